@@ -28,7 +28,7 @@ export async function consume(
   topic: string,
   options: ConsumeOptions = {},
 ): Promise<ConsumedRecord<string | Uint8Array>[]> {
-  const { offset, limit, waitMs, encoding, config } = settingsOf(options);
+  const { offset, recordsMax, waitMs, encoding, config } = settingsOf(options);
   const deadline = loop.engine.elapsed() + (waitMs ?? 0);
 
   // The application under test may have yet to create the topic.
@@ -40,16 +40,16 @@ export async function consume(
   const client = loop.input((engine) => engine.addClient({ kind: "consumer", config }));
   try {
     const timeoutMs = Number(config["default.api.timeout.ms"]);
-    const reader = new TopicReader(loop, client, { topic, partitions, offset, limit, timeoutMs });
+    const reader = new TopicReader(loop, client, { topic, partitions, offset, recordsMax, timeoutMs });
 
     // This result is not used. The request waits for the leaders, and gives a send with acks=0 the time to arrive.
     await reader.endOffsets();
     await waitForReplication(loop, topic, partitions, timeoutMs);
     await reader.readToEnd();
 
-    while (waitMs !== undefined && reader.records.length < limit) {
+    while (waitMs !== undefined && reader.records.length < recordsMax) {
       if (loop.engine.elapsed() >= deadline) {
-        const message = `Got ${reader.records.length} of ${limit} records of ${topic} within ${waitMs} ms`;
+        const message = `Got ${reader.records.length} of ${recordsMax} records of ${topic} within ${waitMs} ms`;
         throw new KafkaError("TimeoutException", message);
       }
       await loop.sleep(POLL_MS);
@@ -65,9 +65,9 @@ export async function consume(
 
 interface Settings {
   offset: number | undefined;
-  /** The most records to return: the option `count` or `limit`. */
-  limit: number;
-  /** How long to wait for `limit` records. It is undefined without the option `count`, and nothing is awaited then. */
+  /** The most records to return: the option `count` or `limit`. It is infinite if neither is given. */
+  recordsMax: number;
+  /** How long to wait for `recordsMax` records. Without the option `count` there is no wait, and this is undefined. */
   waitMs: number | undefined;
   encoding: string;
   /** The consumer's config. */
@@ -89,7 +89,7 @@ function settingsOf(options: ConsumeOptions): Settings {
 
   return {
     offset: optionalInteger("offset", options.offset, 0, Number.MAX_SAFE_INTEGER),
-    limit: count ?? limit ?? Infinity,
+    recordsMax: count ?? limit ?? Infinity,
     waitMs,
     encoding: oneOf("encoding", options.encoding ?? "utf8", ["utf8", "bytes"]),
     config: {
@@ -120,9 +120,11 @@ function decoded(topic: string, record: FetchedRecord, encoding: string): Consum
 }
 
 /**
- * Waits until consumers can read all that the leaders have now, unless a fault prevents it. With acks=1, `produce`
- * resolves before the record is replicated. On a new topic that can take a second, because a follower starts to fetch
- * it only after its previous fetch has returned.
+ * Waits until consumers can read all that the leaders have now. The wait ends without an error after `timeoutMs`, or
+ * once a fault prevents the replication.
+ *
+ * With acks=1, `produce` resolves before the record is replicated. On a new topic, replication can take a second,
+ * because a follower starts to fetch the topic only after its previous fetch has returned.
  */
 async function waitForReplication(
   loop: EventLoop,
@@ -131,7 +133,8 @@ async function waitForReplication(
   timeoutMs: number,
 ): Promise<void> {
   const deadline = loop.engine.elapsed() + timeoutMs;
-  // The range of offsets that the leader has and is still replicating, if there is one.
+  // The offsets from the high watermark to the leader's log end. Undefined if there are none, or if a fault keeps the
+  // high watermark from advancing.
   const replicating = (partition: number) => loop.engine.replicating(topic, partition);
 
   // The ends are fixed now, so that records that arrive later do not prolong the wait.
@@ -150,13 +153,15 @@ async function waitForReplication(
 interface Selection {
   topic: string;
   partitions: number[];
-  /** Where to start in each partition. */
+  /** Where to start in each partition. If this is undefined, the consumer chooses its own position. */
   offset: number | undefined;
-  limit: number;
+  /** The most records to read from all partitions together. */
+  recordsMax: number;
   /** The longest time without progress. */
   timeoutMs: number;
 }
 
+/** Reads the selected partitions one after another. It assigns its consumer to one partition at a time. */
 class TopicReader {
   readonly records: FetchedRecord[] = [];
   /** The offset to continue from, by partition. */
@@ -173,14 +178,17 @@ class TopicReader {
     return (await this.loop.call(this.client, { type: "endOffsets", topic, partitions }, "offsets")).offsets;
   }
 
-  /** Reads each partition up to its current end offset, or until the limit of records is reached. */
+  /** Reads each partition up to its current end offset, or until there are `recordsMax` records. */
   async readToEnd(): Promise<void> {
     for (const { partition, offset: end } of await this.endOffsets()) {
-      if (this.records.length === this.selection.limit) return;
+      if (this.records.length === this.selection.recordsMax) return;
 
       const position = this.#positions.get(partition);
       if (position !== undefined && position >= end) continue;
-      this.#positions.set(partition, await this.#read(partition, position ?? this.selection.offset, end));
+
+      const from = position ?? this.selection.offset;
+      const reached = await this.#read(partition, from, end);
+      this.#positions.set(partition, reached);
     }
   }
 
@@ -193,10 +201,10 @@ class TopicReader {
     if (offsets.length > 0) await this.loop.call(this.client, { type: "commit", offsets }, "offsets");
   }
 
-  /** Reads one partition up to `end` or the limit of records, and returns the offset to continue from. */
+  /** Appends one partition's records to `records`, up to `end` or `recordsMax`. Returns the offset to continue from. */
   async #read(partition: number, from: number | undefined, end: number): Promise<number> {
     const { loop, client, records } = this;
-    const { topic, limit, timeoutMs } = this.selection;
+    const { topic, recordsMax, timeoutMs } = this.selection;
     await loop.call(client, { type: "assign", topic, partition }, "done");
     if (from !== undefined) await loop.call(client, { type: "seek", topic, partition, offset: from }, "done");
     const position = async () => (await loop.call(client, { type: "position", topic, partition }, "offset")).offset;
@@ -209,7 +217,7 @@ class TopicReader {
         // A poll can return records that were appended after the end offset was read. They are left out.
         if (record.offset >= end) continue;
         records.push(record);
-        if (records.length === limit) return record.offset + 1;
+        if (records.length === recordsMax) return record.offset + 1;
       }
 
       // The position also moves past transaction markers and aborted records.

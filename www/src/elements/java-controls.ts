@@ -3,6 +3,9 @@
 // While the reader steps through the program, it is "stepped": a copy of the listing that shows the current line takes
 // the place of the page's own. A "job" is one run of the listing. A listing with the attribute `as` runs as a client of
 // a lab's experiment, which is then called its "scenario".
+//
+// From the base class come `run`, the listing's latest run; `check`, the result of its last compilation; and `code`,
+// its text with the reader's edit. The "complete files" are the listing with all that the compiler has added to it.
 
 import { css, html, nothing, type TemplateResult } from "lit";
 import { state } from "lit/decorators.js";
@@ -63,6 +66,7 @@ export class JavaControls extends BlockControls {
     return this.run?.paced.java;
   }
 
+  /** The job of the latest run. A program's job is told from a shell's by its field `check`. */
   get #job(): ProgramJob | undefined {
     const job = this.run?.job;
     return job && "check" in job ? (job as ProgramJob) : undefined;
@@ -98,10 +102,11 @@ export class JavaControls extends BlockControls {
   protected override async start(mode: StartMode = "run"): Promise<void> {
     this.files = undefined;
     const check = await this.#compile();
-    if (check?.canRun) await this.#run(check.sources, mode);
+    if (check?.canRun) await this.#startSources(check.sources, mode);
   }
 
-  async #run(sources: Source[], mode: StartMode = "run"): Promise<void> {
+  /** Starts the compiled listing. `sources` are those of the compilation, to which a demo may have added code. */
+  async #startSources(sources: Source[], mode: StartMode = "run"): Promise<void> {
     if (!this.check) return;
 
     const startsStepped = mode === "step";
@@ -113,7 +118,9 @@ export class JavaControls extends BlockControls {
     });
 
     // Breakpoints stay only while the same text is stepped again.
-    if (!startsStepped || !hasSameSources) cluster.run.breakpoints.delete(this.#name);
+    const keepsBreakpoints = startsStepped && hasSameSources;
+    if (!keepsBreakpoints) cluster.run.breakpoints.delete(this.#name);
+
     // `isHeld` means that another program is paused at a line. A plain Run must then not resume time.
     if (startsStepped || !paced.java.isHeld) await paced.java.proceed(this.#name, mode);
   }
@@ -121,8 +128,11 @@ export class JavaControls extends BlockControls {
   protected override updated(): void {
     super.updated();
     const wasStepped = this.#wasStepped;
-    this.#wasStepped = this.#isStepped;
-    if (wasStepped !== this.#wasStepped && this.shadowRoot?.activeElement) void this.#reveal();
+    const isStepped = this.#isStepped;
+    this.#wasStepped = isStepped;
+
+    const hasFocus = Boolean(this.shadowRoot?.activeElement);
+    if (wasStepped !== isStepped && hasFocus) void this.#reveal();
   }
 
   /** Scrolls to the block when stepping begins or ends, since the stepped listing and the page's differ in height. */
@@ -173,7 +183,7 @@ export class JavaControls extends BlockControls {
     const actions = {
       button: this.button,
       compile: () => this.#compile(),
-      start: this.#run.bind(this),
+      start: this.#startSources.bind(this),
       args: this.#args,
     };
 
@@ -191,13 +201,20 @@ export class JavaControls extends BlockControls {
     if (this.check?.errors.length && !isAlive(process)) return nothing;
 
     const language = languageOf(this);
-    // An idle consumer normally gets the advice to send it records. If the listing is a client of a lab (`as`), the
-    // lab's scenario sends them. So `idle` is cleared to hide that advice, until the program has been restarted.
-    const awaitsLab = this.command.as && process.waitingConsumers.length > 0 && process.earlierOutput.length === 0;
-    const shownProcess = awaitsLab ? { ...process, idle: [] } : process;
+    const shownProcess = this.#awaitsScenarioRecords(process) ? { ...process, idle: [] } : process;
     return html`${javaOutput(shownProcess, language, { isPlaying: programs.isPlaying })}
       ${this.command.as ? this.#scenarioResult(process) : nothing}
       <p class="interpreter">${javaMessages[language].interpreter} ${this.isOnCopy ? this.text.onCopy : nothing}</p>`;
+  }
+
+  /**
+   * Whether a consumer waits for the records that its lab's scenario sends, and has not been restarted. `#output` then
+   * clears the process's `idle`, which would show the advice to send it records.
+   */
+  #awaitsScenarioRecords({ waitingConsumers, earlierOutput }: JavaProcess): boolean {
+    const isLabClient = Boolean(this.command.as);
+    const wasRestarted = earlierOutput.length > 0;
+    return isLabClient && waitingConsumers.length > 0 && !wasRestarted;
   }
 
   #scenarioResult({ files }: JavaProcess): TemplateResult {
@@ -219,6 +236,7 @@ export class JavaControls extends BlockControls {
     const language = languageOf(this);
     const { source, message, correction } = error;
     const text = javaMessages[language];
+    // A correction that the reader must complete is only compiled. Any other is run at once.
     const correct = (corrected: string) => async (): Promise<unknown> => {
       await this.edit(corrected);
       return correction?.needsEdit ? this.#compile() : this.start();

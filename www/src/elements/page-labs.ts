@@ -1,8 +1,13 @@
-// Opens the clusters on which a page's code blocks run, for the runner in chapter/runner.ts. There are four kinds:
-// - "hidden", also called "unseen": a cluster that no element shows, either empty or from a hidden playground;
-// - "shown": the run of a playground that is on the screen;
-// - "copy": a copy of a lesson at its current position;
-// - "scenario": a lab's scenario, with the page's listings as its clients.
+// Opens the clusters on which a page's code blocks run, for the runner in chapter/runner.ts. A block's lab decides
+// which `kind` of cluster it gets:
+//
+// - "hidden": a cluster that no element shows. It is empty if the block has no lab, and otherwise that of a hidden
+//   playground. Functions call such a cluster "unseen", to tell it from a lab's HTML attribute `hidden`.
+// - "shown": the run of a playground that is on the screen.
+// - "copy": a copy of a lesson at its current position. A lesson with the attribute `hidden` gives a copy too.
+// - "scenario": a lab's experiment from its start, with the page's listings as its clients.
+//
+// Starting a cluster takes time, so one unseen cluster, the "spare", can be started before the reader presses Run.
 
 import type { Listing, TextFile } from "../chapter/listing-files.js";
 import { emptyCluster } from "../chapter/plan/cluster-file.js";
@@ -27,6 +32,7 @@ export interface ScenarioOffers {
   files(): Promise<TextFile[]>;
 }
 
+/** Opens a session with the lab's seed and knobs, unless `opening` has others. */
 async function openSession(lab: StepLab, opening: Pick<Opening, "source"> & Partial<Opening>): Promise<Session> {
   const defaults = { seed: lab.seed, knobs: lab.knobs, link: undefined };
   const { session } = await openScenario({ ...defaults, ...opening }, languageOf(lab));
@@ -40,7 +46,7 @@ export const isUnseen = (lab: StepLab | undefined): boolean =>
 
 type Hidden = Extract<Opened, { kind: "hidden" }>;
 
-/** Opens a hidden cluster: that of a hidden playground, or without a lab an empty one with these brokers. */
+/** Opens an unseen cluster: that of a hidden playground, or without a lab an empty one with these brokers. */
 export async function openUnseen(lab: StepLab | undefined, brokers: number[]): Promise<Hidden> {
   if (lab) {
     const source = sourceOf(lab, labMessages[languageOf(lab)]);
@@ -52,6 +58,14 @@ export async function openUnseen(lab: StepLab | undefined, brokers: number[]): P
   const session = new engine.Session(emptyCluster(engine, brokers), undefined, {});
   session.runUntil(0);
   return { kind: "hidden", session };
+}
+
+/** Opens an unseen cluster, and waits until its session is ready to be read. */
+async function startUnseen(lab: StepLab | undefined, brokers: number[]): Promise<Hidden> {
+  const opened = await openUnseen(lab, brokers);
+  // Even with a condition that always holds, `workUntil` waits until the session is ready.
+  await workUntil(opened.session, () => true);
+  return opened;
 }
 
 /** All that an unseen cluster depends on, as one string. */
@@ -71,22 +85,18 @@ export class PageLabs implements Host<StepLab> {
   readonly loadEngine = loadEngine;
   readonly loadCompiler = loadJava;
   readonly labOf = labOf;
+  /** What the page offers with each session that `openScenario` has opened. */
   readonly offers = new WeakMap<Session, ScenarioOffers>();
-  /** A hidden cluster that `openAhead` has started, and that no block has used yet. */
+  /** The spare cluster, until a block takes it. `opened` resolves to undefined if it has failed to start. */
   #spare: { key: string; opened: Promise<Hidden | undefined> } | undefined;
 
-  /** Starts a hidden cluster ahead of time, for `open` to return. If this fails, `open` tries again and reports it. */
+  /** Starts a spare cluster, in place of any other. If this fails, `open` tries again and reports the error. */
   async openAhead(lab: StepLab | undefined, brokers: number[]): Promise<void> {
     const key = keyOf(lab, brokers);
     if (!isUnseen(lab) || key === this.#spare?.key) return;
 
     void this.#spare?.opened.then((opened) => opened?.session.free());
-    const start = async (): Promise<Hidden> => {
-      const opened = await openUnseen(lab, brokers);
-      await workUntil(opened.session, () => true);
-      return opened;
-    };
-    this.#spare = { key, opened: start().catch(() => undefined) };
+    this.#spare = { key, opened: startUnseen(lab, brokers).catch(() => undefined) };
     await this.#spare.opened;
   }
 
@@ -99,17 +109,22 @@ export class PageLabs implements Host<StepLab> {
     return spare.opened;
   }
 
+  /** Opens a cluster of any kind but "scenario". `brokers` apply only if there is no lab. */
   async open(lab: StepLab | undefined, brokers: number[]): Promise<Opened> {
     if (!lab) warnOfUnreachableLab();
-    if (!lab || isUnseen(lab)) return (await this.#takeSpare(keyOf(lab, brokers))) ?? openUnseen(lab, brokers);
+    if (!lab || isUnseen(lab)) {
+      const spare = await this.#takeSpare(keyOf(lab, brokers));
+      return spare ?? openUnseen(lab, brokers);
+    }
 
     const source = sourceOf(lab, labMessages[languageOf(lab)]);
-    const shown = await lab.playgroundOrLessonRun();
+    const content = await lab.playgroundOrLessonRun();
     // A lab gives its <step-playground> element if it shows one, and otherwise its lesson's run.
-    if (shown instanceof HTMLElement) return { kind: "shown", run: await shown.whenOpen() };
+    if (content instanceof HTMLElement) return { kind: "shown", run: await content.whenOpen() };
 
-    const { us, event } = shown.state.position;
-    const link = parseLink(playgroundParameters(source.name, shown, {}));
+    // The lesson is copied by opening a link to its run in a new session.
+    const { us, event } = content.state.position;
+    const link = parseLink(playgroundParameters(source.name, content, {}));
     return { kind: "copy", session: await openSession(lab, { source, link }), us, event };
   }
 
@@ -117,14 +132,14 @@ export class PageLabs implements Host<StepLab> {
   async openScenario(lab: StepLab, listings: Listing[], chosen = lab.chosenKnobs): Promise<Opened> {
     const source = sourceOf(lab, labMessages[languageOf(lab)]);
     const clients = listings.map(({ client }) => client);
-    const fixedKnobs =
-      "experiment" in source.written ? (await loadEngine()).programKnobs(await source.load(), clients) : [];
+    const isBuiltIn = "experiment" in source.written;
+    const fixedKnobs = isBuiltIn ? (await loadEngine()).programKnobs(await source.load(), clients) : [];
     const freeKnobs = Object.entries(chosen ?? {}).filter(([name]) => !fixedKnobs.includes(name));
 
-    const session = await openSession(lab, {
-      source: { ...source, load: () => source.load(listings) },
-      knobs: [lab.knobs, ...freeKnobs.map((pair) => pair.join("="))].join(),
-    });
+    // The reader's values are appended to the attribute `knobs`, which is a list such as `acks=1,retries=0`.
+    const knobs = [lab.knobs, ...freeKnobs.map(([name, value]) => `${name}=${value}`)].join();
+    const sourceWithListings = { ...source, load: () => source.load(listings) };
+    const session = await openSession(lab, { source: sourceWithListings, knobs });
     this.offers.set(session, { fixedKnobs, files: async () => source.files?.(listings) ?? [] });
     return { kind: "scenario", session };
   }

@@ -42,13 +42,15 @@ export class PageRunner {
   readonly #labs = new PageLabs();
   readonly #runner = new Runner(this.#labs);
   readonly #paced = new WeakMap<ChapterCluster, PacedCluster>();
-  /** How often each lab's lesson has moved. */
+  /** How often each lab's lesson has moved. `start` compares the counts to notice a move while it waits. */
   readonly #moves = new WeakMap<Tag, number>();
   readonly #draw: (cluster?: ChapterCluster) => void;
   /** The page's path when the last block ran. */
   #path = location.pathname;
-  /** The queue of rehearsals (see rehearsal.ts), which run one at a time. A click on Run cancels them. */
-  readonly #rehearsals = { last: Promise.resolve(), cancel: new AbortController() };
+  /** Resolves when the last queued preparation has ended. Preparations run one at a time. */
+  #lastPreparation: Promise<void> = Promise.resolve();
+  /** Aborting this cancels the preparations that are queued or running. */
+  #preparations = new AbortController();
 
   /** `draw` updates the controls of one cluster's blocks, or of all blocks. */
   constructor(draw: (cluster?: ChapterCluster) => void) {
@@ -69,35 +71,46 @@ export class PageRunner {
     return paced;
   }
 
-  /** Makes a block's first Run faster, by starting its cluster and rehearsing it. It does nothing while one runs. */
+  /** Queues a preparation, which makes a block's first Run faster. Starting any block cancels it. */
   prepare(chapter: Chapter, block: Block, language: Language): Promise<void> {
-    const { last, cancel } = this.#rehearsals;
-    const prepareInTurn = async (): Promise<void> => {
-      const { brokers } = await planOf(this.#labs, chapter, block).of(block);
-      const { clusters } = this.#runner;
-      const [pre] = block.tags;
+    const { signal } = this.#preparations;
+    this.#lastPreparation = this.#lastPreparation
+      .then(() => this.#prepareNow(chapter, block, language, signal))
+      // An error is ignored here, because the reader's Run will show it.
+      .catch(() => undefined);
+    return this.#lastPreparation;
+  }
 
-      const isNoLongerUseful = cancel.signal.aborted || this.runOf(pre) !== undefined;
-      if (isNoLongerUseful || clusters.some(({ run }) => run.playing)) return;
+  /** Starts a spare cluster for the block, and rehearses the block. It does nothing while time runs in any cluster. */
+  async #prepareNow(chapter: Chapter, block: Block, language: Language, signal: AbortSignal): Promise<void> {
+    const { brokers } = await planOf(this.#labs, chapter, block).of(block);
+    const { clusters } = this.#runner;
+    const [pre] = block.tags;
 
-      // A listing that is a client of a lab opens that lab's scenario, and would not use a cluster that is started now.
-      const usesSpareCluster = clusters.length === 0 && !block.client;
-      if (usesSpareCluster) await this.#labs.openAhead(this.#labs.labOf(block), brokers);
-      await rehearse(chapter, block, language, cancel.signal);
-    };
+    const isNoLongerUseful = signal.aborted || this.runOf(pre) !== undefined;
+    if (isNoLongerUseful || clusters.some(({ run }) => run.playing)) return;
 
-    // An error is ignored here, because the reader's Run will show it.
-    this.#rehearsals.last = last.then(prepareInTurn).catch(() => undefined);
-    return this.#rehearsals.last;
+    // A listing that is a client of a lab opens that lab's scenario, and would not use a cluster that is started now.
+    const usesSpareCluster = clusters.length === 0 && !block.client;
+    if (usesSpareCluster) await this.#labs.openAhead(this.#labs.labOf(block), brokers);
+    await rehearse(chapter, block, language, signal);
+  }
+
+  #cancelPreparations(): void {
+    this.#preparations.abort();
+    this.#preparations = new AbortController();
+  }
+
+  /** Discards all clusters if the host's router has changed the page since the last block ran. */
+  #discardClustersOfOtherPage(): void {
+    if (this.#path !== location.pathname) this.#runner.discard();
+    this.#path = location.pathname;
   }
 
   /** Starts a block. This does not start the clock; the caller does that. */
   async start(chapter: Chapter, block: Block, language: Language, choices?: Choices): Promise<ShownRun> {
-    this.#rehearsals.cancel.abort();
-    this.#rehearsals.cancel = new AbortController();
-    // A router may have changed the page since the last block ran.
-    if (this.#path !== location.pathname) this.#runner.discard();
-    this.#path = location.pathname;
+    this.#cancelPreparations();
+    this.#discardClustersOfOtherPage();
 
     const lab = this.#labs.labOf(block);
     lab?.addEventListener("step-change", this.#lessonMoved);
@@ -134,13 +147,10 @@ export class PageRunner {
     const results = await runner.runAll(chapter, runner.earlier(chapter, block), language);
     this.#draw();
 
-    // Reports the first block that has failed. A block that is still running, or that is a lab's client, is left out.
-    for (const result of results.filter(({ block, job }) => !block.client && !job?.isRunning)) {
-      // A command that the console refuses is no failure, because the plan prepares its effects for the later blocks.
-      const [pre] = result.block.tags;
-      const plan = runner.runOf(pre)?.plan;
-      const isRefusedAsWritten = plan && isRefused(plan) && result.block.edited === undefined;
-      if (isRefusedAsWritten) continue;
+    // A block that is still running, or that is a lab's client, is not judged.
+    const judged = results.filter((result) => !result.block.client && !result.job?.isRunning);
+    for (const result of judged) {
+      if (this.#isRefusedAsWritten(result.block)) continue;
 
       const { problems } = verdictOf(result.block, outcomeOf(result), language);
       if (problems.length === 0) continue;
@@ -149,6 +159,16 @@ export class PageRunner {
       const heading = proseMessages[language].earlierFailed(firstLine);
       throw new Error([heading, ...problems.map(({ text }) => text)].join("\n"));
     }
+  }
+
+  /**
+   * Whether the console refuses the author's own text of a block. That is no failure, because the chapter's plan
+   * prepares the block's effects for the later blocks.
+   */
+  #isRefusedAsWritten(block: Block): boolean {
+    const [pre] = block.tags;
+    const plan = this.#runner.runOf(pre)?.plan;
+    return plan !== undefined && isRefused(plan) && block.edited === undefined;
   }
 
   /** Discards clusters, and restarts those that a playground shows. `isSelected` chooses them by their owner. */

@@ -1,5 +1,6 @@
 // The controls below a block of shell commands: Run or Stop, the commands' output, and a field for a producer's input.
 // A "job" is one run of the block. A "correction" is a command that the console suggests in place of one that failed.
+// A job "awaits the reader" while a producer or a file editor waits for input that the block does not supply.
 
 import { css, html, nothing, type TemplateResult } from "lit";
 
@@ -29,15 +30,18 @@ export class ShellControls extends BlockControls {
     `,
   ];
 
+  /** The job of the latest run. A shell's job is told from a program's by its field `terminal`. */
   get #job(): ShellJob | undefined {
     const job = this.run?.job;
     return job && "terminal" in job ? (job as ShellJob) : undefined;
   }
 
+  /** Runs the block, or `commands` in its place. */
   protected override async start(commands?: string): Promise<void> {
     if (await this.isSkipped()) return;
 
     const { paced } = await this.startJob({}, commands);
+    // `java.resume` starts the whole cluster's clock, whether or not it has Java programs.
     paced.java.resume();
   }
 
@@ -48,41 +52,48 @@ export class ShellControls extends BlockControls {
   }
 
   protected override below(): unknown {
-    return this.#job ? html`${this.#screen(this.#job)} ${this.#offer(this.#job)}` : nothing;
+    return this.#job ? html`${this.#screen(this.#job)} ${this.#followUpButton(this.#job)}` : nothing;
   }
 
-  /** A button that sends sample records to a waiting producer, or that runs several corrected commands at once. */
-  #offer({ awaitsReader, view, samples, corrections, isRunning }: ShellJob): unknown {
+  /**
+   * A button that sends sample records to a waiting producer, or that runs several corrected commands at once. A single
+   * correction is run from the output.
+   */
+  #followUpButton({ awaitsReader, view, samples, corrections, isRunning }: ShellJob): unknown {
     const text = planMessages[languageOf(this)];
-    const offer = (label: string, act: () => unknown): TemplateResult =>
+    const remark = (label: string, act: () => unknown): TemplateResult =>
       html`<p class="remark">${this.button(label, act)}</p>`;
 
-    if (awaitsReader && view.running && samples.length > 0) return offer(text.sendSamples, this.#sendSamples);
+    if (awaitsReader && view.running && samples.length > 0) return remark(text.sendSamples, this.#sendSamples);
     if (isRunning || corrections.size < 2) return nothing;
-    return offer(text.runCorrections(corrections.size), () => this.start([...corrections.values()].join("\n")));
+    return remark(text.runCorrections(corrections.size), () => this.start([...corrections.values()].join("\n")));
   }
 
-  #screen({ view, isRunning: running, awaitsReader, block }: ShellJob): TemplateResult {
-    const text = this.text;
-    const language = languageOf(this);
-
-    const { lines } = view;
-    const editing = awaitsReader && view.editing;
-    // The input field is shown whenever a producer runs, even while it processes a line, so that it keeps the focus.
-    const prompt = running && view.state === "producing" && view.prompt;
-
-    // Commands are echoed only if there are several, or if a correction has run in place of the block's own text.
+  /** The lines of the output. Commands are echoed only if there are several, or if they are not the block's text. */
+  #shownLines({ view: { lines }, block }: ShellJob): ShellJob["view"]["lines"] {
     const printed = lines.filter(({ kind }) => kind !== "command");
     const commandCount = lines.length - printed.length;
     const echoesCommands = commandCount > 1 || textOf(block) !== this.code;
-    const shown = echoesCommands ? lines : printed;
-    const isBlank = shown.every((line) => line.text === "") && !prompt && !editing;
+    return echoesCommands ? lines : printed;
+  }
+
+  /** Draws the output, and below it the file editor or the producer's input field, if either is open. */
+  #screen(job: ShellJob): TemplateResult {
+    const { view, isRunning: running, awaitsReader } = job;
+    const text = this.text;
+    const language = languageOf(this);
+
+    const editedFile = awaitsReader ? view.editing : undefined;
+    // The input field is shown whenever a producer runs, even while it processes a line, so that it keeps the focus.
+    const prompt = running && view.state === "producing" ? view.prompt : undefined;
+    const lines = this.#shownLines(job);
+    const isBlank = lines.every((line) => line.text === "") && !prompt && !editedFile;
 
     return html`<div class="screen">
       <div class="lines" tabindex="0" role="log" aria-label=${text.output}>
-        <div>${terminalLines(shown, language, this.#runOffer)}</div>
+        <div>${terminalLines(lines, language, this.#runOffer)}</div>
       </div>
-      ${editing ? fileEditor(editing, language, this.#type) : nothing}
+      ${editedFile ? fileEditor(editedFile, language, this.#type) : nothing}
       ${isBlank ? html`<p>${running ? text.running : text.noOutput}</p>` : nothing}
       ${this.isOnCopy && !running ? html`<p>${text.onCopy}</p>` : nothing} ${prompt ? this.#entry(prompt) : nothing}
     </div>`;
@@ -107,7 +118,10 @@ export class ShellControls extends BlockControls {
   readonly #runOffer = (line: string): void =>
     void this.attempt(() => this.start(this.#job?.corrections.get(line) ?? line));
 
-  /** Acts on the job, and resumes time. The reader may have rewound the picture, so it first returns to the present. */
+  /**
+   * Acts on the job, resumes time, and scrolls to the input field. The reader may have rewound the picture, so it first
+   * returns to the present.
+   */
   async #act(action: (job: ShellJob) => unknown): Promise<void> {
     await this.run?.cluster.returnToPresent();
     if (this.#job) await action(this.#job);

@@ -11,7 +11,7 @@ import { labBeside } from "./find-lab.js";
 import { preOf } from "./page-chapter.js";
 import type { ShownRun } from "./page-runner.js";
 import { reveal } from "./reveal.js";
-import { Stage } from "./stage.js";
+import { Stage, type StageListener } from "./stage.js";
 
 /** A share of the window's height. A reader whose block has scrolled above this line is reading the text after it. */
 const READING_LINE = 1 / 3;
@@ -28,35 +28,44 @@ interface Controls extends Holder {
   command: Element;
 }
 
+/** The stage that the page shows. */
+interface Placement {
+  /** The controls of the block to which the stage belongs. */
+  controls: Controls;
+  /** The element that renders the stage: the lab beside the block, or else `controls`. */
+  holder: Holder;
+  /** Aborting this removes the scroll listener of `followReading`. */
+  watching: AbortController;
+}
+
 export class StagePlacement {
-  /** The block whose stage is shown, and the element that renders it. `watching` ends the scroll listener. */
-  #shown: { controls: Controls; holder: Holder; watching: AbortController } | undefined;
+  #shown: Placement | undefined;
 
   /** Whether the stage is visible, and belongs to the block with these controls. */
   isOf(controls: Controls): boolean {
     return this.#shown?.controls === controls && this.#shown.holder.stage !== undefined;
   }
 
-  /** Shows the picture of a block's run. `rerun` is called when the reader changes a knob of a lab's scenario. */
-  async show(controls: Controls, block: Block, { paced, job }: ShownRun, rerun: (knobs: Knobs) => void): Promise<void> {
+  /**
+   * Replaces the page's stage with that of a block's run. If the playground beside the block shows that run already,
+   * the page gets no stage. `rerun` is called when the reader changes a knob of a lab's scenario.
+   */
+  async show(controls: Controls, block: Block, run: ShownRun, rerun: (knobs: Knobs) => void): Promise<void> {
     const lab = labBeside(controls.command);
 
     // Removing another block's stage may move this block up. Scrolling by the same distance keeps it in its place.
-    const { top } = controls.getBoundingClientRect();
+    const topBefore = controls.getBoundingClientRect().top;
     if (!this.isOf(controls)) await this.remove();
-    scrollBy({ top: controls.getBoundingClientRect().top - top, behavior: "instant" });
+    scrollBy({ top: controls.getBoundingClientRect().top - topBefore, behavior: "instant" });
 
     // This block's own earlier stage is removed without waiting, since the new one replaces it in the same render.
     void this.remove();
-    // The playground beside the block shows this cluster already.
-    if (paced.cluster.kind === "shown" && lab && lab === labOf(block)) return;
+    const isShownByPlayground = run.paced.cluster.kind === "shown" && lab !== undefined && lab === labOf(block);
+    if (isShownByPlayground) return;
 
     const holder = lab ?? controls;
-    const close = (): void => {
-      if (holder.stage === stage) void this.remove();
-    };
-    const listener = { close, rerun: block.client ? rerun : undefined };
-    const stage = Object.assign(new Stage(), { paced, job, listener, language: languageOf(controls) });
+    // Only a listing that runs as a client of a lab has knobs.
+    const stage = this.#createStage(controls, holder, run, block.client ? rerun : undefined);
     stage.toggleAttribute("covers", lab !== undefined);
     holder.stage = stage;
 
@@ -67,6 +76,16 @@ export class StagePlacement {
     }
   }
 
+  /** Creates a stage for `holder` to render. Closing it has no effect while `holder` does not show it. */
+  #createStage(controls: Controls, holder: Holder, { paced, job }: ShownRun, rerun: StageListener["rerun"]): Stage {
+    const stage = new Stage();
+    const close = (): void => {
+      if (holder.stage === stage) void this.remove();
+    };
+    return Object.assign(stage, { paced, job, listener: { close, rerun }, language: languageOf(controls) });
+  }
+
+  /** Removes the page's stage at once. Resolves when its holder has rendered without it. */
   async remove(): Promise<void> {
     const holder = this.#shown?.holder;
     this.#shown?.watching.abort();
@@ -76,10 +95,13 @@ export class StagePlacement {
   }
 }
 
-/** Uncovers the lab when the reader scrolls away from the block, and covers it again when the reader comes back. */
+/**
+ * Uncovers the lab when the reader scrolls away from the block, and covers it again when the reader comes back.
+ * The block consists of `code` and, below that, `controls`.
+ */
 function followReading(controls: Controls, code: Element, lab: Holder, stage: Stage, signal: AbortSignal): void {
   // The reader has left the block once its bottom is above this distance from the top of the window.
-  const line = Math.min(READING_LINE * innerHeight, controls.getBoundingClientRect().bottom - SCROLL_PX_MIN);
+  const leftAtPx = Math.min(READING_LINE * innerHeight, controls.getBoundingClientRect().bottom - SCROLL_PX_MIN);
   let isAway = false;
   const follow = (): void => {
     const { top, bottom } = controls.getBoundingClientRect();
@@ -87,8 +109,9 @@ function followReading(controls: Controls, code: Element, lab: Holder, stage: St
     // must then not cover the lesson again.
     if (!isAway && lab.stage !== stage) return;
 
-    const hasScrolledPast = bottom < line;
-    const isBelowWindow = top - code.clientHeight > innerHeight;
+    const hasScrolledPast = bottom < leftAtPx;
+    const codeTop = top - code.clientHeight;
+    const isBelowWindow = codeTop > innerHeight;
     isAway = hasScrolledPast || isBelowWindow;
     lab.stage = isAway || stage.paced.cluster.run.isClosed ? undefined : stage;
   };

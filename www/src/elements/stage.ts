@@ -7,6 +7,7 @@
 // - The "job" is the current run of the block. It is either a Java program or a list of shell commands.
 // - A "scenario" block is a listing that runs as a client of a lab's experiment. It shows that experiment's knobs.
 // - The "present" is the latest instant of the cluster. The reader can rewind the picture to an earlier one.
+// - Time is "held" while it is paused at a line of a program that the reader steps through.
 //
 // The styles depend on three attributes: `covers` (the stage lies over the lab beside the block), `stepped` (the
 // reader steps through the program), and `acted` (the reader has applied an action in the picture).
@@ -67,6 +68,12 @@ function topicsOf(client: ClientView): string[] {
   const items = LIST_NAMES.flatMap((name) => client[name]?.items ?? []);
   const partitions = items.filter((item) => "record" in item).flatMap(({ record }) => record.partition ?? []);
   return [...client.assignment, ...partitions].map(({ topic }) => topic);
+}
+
+/** Whether a client uses at least one topic, and none of `topics`. */
+function usesOnlyOtherTopics(client: ClientView, topics: string[]): boolean {
+  const usedTopics = topicsOf(client);
+  return usedTopics.length > 0 && !usedTopics.some((topic) => topics.includes(topic));
 }
 
 @customElement("step-stage")
@@ -164,6 +171,10 @@ export class Stage extends Viewer<LiveRun> {
     return this.job instanceof ProgramJob ? this.job.name : "";
   }
 
+  get #isShellBlock(): boolean {
+    return this.#program === "";
+  }
+
   get #isScenario(): boolean {
     return this.listener.rerun !== undefined;
   }
@@ -199,24 +210,28 @@ export class Stage extends Viewer<LiveRun> {
     if (isSeek) cluster.rememberPresent();
     if (command.do === "apply") {
       // An action in the past would discard the later commands of a shell block.
-      const isShellBlock = this.#program === "";
-      if (isShellBlock) await cluster.returnToPresent();
-      this.#runsUntilUs = run.state.position.us + AFTER_ACTION_US;
-      // This attribute reveals the caption, which says what the action has caused.
-      this.toggleAttribute("acted", true);
+      if (this.#isShellBlock) await cluster.returnToPresent();
+      this.#showEffectsOfAction(run);
     }
 
     await super.handle(command, run);
 
-    // A seek pauses the run. Time resumes once the reader is back at the present, unless a program is being stepped.
+    // A seek pauses the run. Time resumes once the reader is back at the present, unless it is held.
     const isBackAtPresent = isSeek && !cluster.isRewound;
     if (isBackAtPresent && !java.isHeld) java.resume();
     run.redraw();
   }
 
+  /** Keeps time running for a while, and reveals the caption, which says what the action has caused. */
+  #showEffectsOfAction(run: LiveRun): void {
+    this.#runsUntilUs = run.state.position.us + AFTER_ACTION_US;
+    this.toggleAttribute("acted", true);
+  }
+
   async #showView(view: View): Promise<void> {
     if (view !== "cluster") await PANEL_MODULES[view]?.();
     this.view = view;
+    // The height that `#growToFit` has found applies only to the previous view.
     this.style.removeProperty("--_needed");
 
     // After a render, the stage measures itself and may render again. `updateComplete` is false in that case.
@@ -254,19 +269,21 @@ export class Stage extends Viewer<LiveRun> {
     const mayOmitClients = omitsTopics || this.#endedPrograms.length > 0;
     if (!mayOmitClients) return filter;
 
-    const usesOnlyOtherTopics = (client: ClientView): boolean => {
-      const isOfThisBlock = belongsTo(client, this.#program) || words.includes(client.group ?? "");
-      if (!omitsTopics || isOfThisBlock) return false;
-
-      const usedTopics = topicsOf(client);
-      return usedTopics.length > 0 && !usedTopics.some((topic) => namedTopics.includes(topic));
+    const isOmitted = (client: ClientView): boolean => {
+      const isUnrelated =
+        omitsTopics && !this.#isOfThisBlock(client, words) && usesOnlyOtherTopics(client, namedTopics);
+      return isUnrelated || this.#endedPrograms.some((program) => belongsTo(client, program));
     };
-    const hasEnded = (client: ClientView): boolean => this.#endedPrograms.some((program) => belongsTo(client, program));
 
     // This scene is read only for its clients, so its logs get a single column.
     const { clients } = session.scene({ columns: 1, chips: RECORDS_FOR_TOPICS, ...filter });
-    const drawn = clients.filter((client) => !usesOnlyOtherTopics(client) && !hasEnded(client));
+    const drawn = clients.filter((client) => !isOmitted(client));
     return drawn.length < clients.length ? { ...filter, cards: drawn.map(({ name }) => name) } : filter;
+  }
+
+  /** Whether the block's program has created a client, or the block's `words` name the client's group. */
+  #isOfThisBlock(client: ClientView, words: string[]): boolean {
+    return belongsTo(client, this.#program) || words.includes(client.group ?? "");
   }
 
   /**
@@ -274,7 +291,7 @@ export class Stage extends Viewer<LiveRun> {
    * program may have thrown before it created a client.
    */
   #failure(): Parts["reason"] {
-    const hasEndedByItself = this.#program && !this.job.isRunning && !this.job.stop;
+    const hasEndedByItself = !this.#isShellBlock && !this.job.isRunning && !this.job.stop;
     if (!hasEndedByItself || this.paced.cluster.isRewound) return undefined;
 
     const { program } = this.job.outcome;
@@ -332,7 +349,10 @@ export class Stage extends Viewer<LiveRun> {
     </div>`;
   }
 
-  /** The line at which the program crashes. A stepped listing shows its own line instead. */
+  /**
+   * The program's code for the excerpt below the logs, with the line at which it has crashed. There is none without a
+   * crash, nor while the program is stepped, because its listing then shows the current line.
+   */
   #excerpt(scene: Scene): Parts["excerpt"] {
     const { java } = this.paced;
     const name = this.#program;
@@ -352,9 +372,8 @@ export class Stage extends Viewer<LiveRun> {
     const { lesson, timeline } = state;
     const text = proseMessages[language];
     const isScenario = this.#isScenario;
-    // A knob is fixed if it changes a program that a listing has replaced.
+    // A knob is not offered if it changes a program that a listing has replaced.
     const offered = lesson.knobs.filter(({ name }) => !this.paced.offers?.fixedKnobs.includes(name));
-    const hasPanels = false;
 
     return {
       heading: html`<h2 id="title">${isScenario ? lesson.title[language] : text.stageTitle}</h2>
@@ -368,7 +387,7 @@ export class Stage extends Viewer<LiveRun> {
       clock: this.#clock(run),
       popover: (shown) =>
         "menu" in shown && shown.menu === "card"
-          ? cardMenu(shown.card, controls, clientLabels(lesson.clients, language), language, { hasPanels })
+          ? cardMenu(shown.card, controls, clientLabels(lesson.clients, language), language, { hasPanels: false })
           : undefined,
     };
   }

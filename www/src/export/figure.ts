@@ -3,6 +3,7 @@
 // A caller moves `player` to a position, and calls `show`. Then `picture` captures what stands still, and `motion` what
 // moves, as lists of marks (shapes and labels). Two kinds of height are kept constant from one picture to the next:
 // those of the figure's sections (`heights`), and those of the cards in the cluster view (`#cardHeights`).
+// The sections are the caption, the "stage" with the current view, and the row of counters.
 
 import { LitElement, css, html, nothing, type TemplateResult } from "lit";
 
@@ -157,7 +158,7 @@ export class StepFigure extends LitElement {
     </section>`;
   }
 
-  /** Lays out the player's position. */
+  /** Lays out the player's position. Resolves once the figure can be captured. */
   async show(captioning: Captioning): Promise<void> {
     this.#captioning = captioning;
     await loadView(this.player.view);
@@ -170,21 +171,32 @@ export class StepFigure extends LitElement {
       await this.#update();
     }
 
-    for (const [name, section] of this.#sections()) section.style.minHeight = `${this.heights[name] ?? 0}px`;
+    this.#applySectionHeights();
+    this.#layOutCluster();
 
-    // The samples are the lesson's scenes in which a card can be tallest.
-    const cluster = this.renderRoot.querySelector(".cluster");
-    const samples = samplesOf(this.player, this.#space, this.language);
-    if (cluster && samples) {
-      this.#cardHeights.measure(cluster, samples);
-      this.#cardHeights.apply(cluster, samples);
-    }
-    if (cluster) placeLines(cluster);
-
-    // A view that is not drawn from the scene measures itself, and draws again in the next frame.
+    // A view that is not drawn from the scene measures itself, and draws again in the next frame. That frame is
+    // complete once the one after it begins.
     if (isSceneView(this.player.view)) return;
     await new Promise(requestAnimationFrame);
     await new Promise(requestAnimationFrame);
+  }
+
+  #applySectionHeights(): void {
+    for (const [name, section] of this.#sections()) section.style.minHeight = `${this.heights[name] ?? 0}px`;
+  }
+
+  /** If the cluster view is shown, gives each card its greatest height, and then draws the lines between the cards. */
+  #layOutCluster(): void {
+    const cluster = this.renderRoot.querySelector(".cluster");
+    // The samples are the lesson's scenes in which a card can be tallest.
+    const samples = samplesOf(this.player, this.#space, this.language);
+    if (!cluster) return;
+
+    if (samples) {
+      this.#cardHeights.measure(cluster, samples);
+      this.#cardHeights.apply(cluster, samples);
+    }
+    placeLines(cluster);
   }
 
   #update(): Promise<boolean> {
@@ -192,7 +204,8 @@ export class StepFigure extends LitElement {
     return this.updateComplete;
   }
 
-  #sections(): [keyof Heights, HTMLElement][] {
+  /** The sections that are drawn, each with its key in `heights`. */
+  #sections(): [name: keyof Heights, section: HTMLElement][] {
     const selectors = { caption: ".narration", stage: ".stage", counters: ".counters" } as const;
     return (["caption", "stage", "counters"] as const).flatMap((name) => {
       const section = this.renderRoot.querySelector<HTMLElement>(selectors[name]);
@@ -208,7 +221,7 @@ export class StepFigure extends LitElement {
 
   /** Captures the picture without its moving parts. */
   picture(): Picture {
-    const lab = this.#part(".lab");
+    const lab = this.#requiredElement(".lab");
     const { width, height } = lab.getBoundingClientRect();
     const moving = this.#moving();
     for (const part of moving) part.hidden = true;
@@ -238,15 +251,16 @@ export class StepFigure extends LitElement {
     return [...this.renderRoot.querySelectorAll<HTMLElement>(".traffic, .timer")];
   }
 
+  /** The figure's top left corner in the viewport. */
   get #origin(): DOMPoint {
-    const { x, y } = this.#part(".lab").getBoundingClientRect();
+    const { x, y } = this.#requiredElement(".lab").getBoundingClientRect();
     return new DOMPoint(x, y);
   }
 
-  #part(selector: string): Element {
-    const part = this.renderRoot.querySelector(selector);
-    if (!part) throw new Error(`the figure has no ${selector}`);
-    return part;
+  #requiredElement(selector: string): Element {
+    const element = this.renderRoot.querySelector(selector);
+    if (!element) throw new Error(`the figure has no ${selector}`);
+    return element;
   }
 }
 

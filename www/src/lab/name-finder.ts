@@ -2,10 +2,10 @@
 // value. Each thing in the picture is a shape, which has an id (views/cluster/shapes.ts).
 //
 // Each possible name in a scene is a regular expression, for English and Chinese. `nameFinder` joins them into one.
+// If several names match at the same position, the first in its list is taken. A name without shapes is left out.
 
 import { escapeRegExp } from "../basics/escape-regexp.js";
 import type { CellText, ClientView, LessonInfo, RecordView, Scene } from "../engine/index.js";
-import type { BoundaryKind } from "../views/cluster/boundaries.js";
 import { isMarker, partitionName, recordLabel, recordsOf } from "../views/cluster/labels.js";
 import { shape } from "../views/cluster/shapes.js";
 import { memberTone, nodeTone, troubleOf, type Tone } from "../views/cluster/tones.js";
@@ -63,24 +63,32 @@ function literal(text: string): string {
 
 /** The names of the offsets that are marked on logs, such as "high watermark". */
 function boundaryNames({ partitions, groups }: Scene): Name[] {
-  const name = (kind: BoundaryKind, tone: Tone, pattern: string, isDrawn: boolean): Name => ({
-    pattern,
-    tone,
-    shapes: isDrawn ? [shape.boundary(kind)] : [],
-  });
-
   const isReplicated = partitions.some(({ replicas }) => replicas.length > 1);
   const hasTransactions = partitions.some(({ lastStableOffset }) => lastStableOffset !== undefined);
   const hasCommit = groups.some(({ offsets }) => offsets.some(({ committed }) => committed !== undefined));
+  const hasShareGroup = partitions.some(({ shares }) => shares);
 
   return [
-    name("highWatermark", "accent", "[Hh]igh watermarks?|高水位", isReplicated),
-    name("lastStableOffset", "warn", "[Ll]ast stable offset|LSO|最后稳定位移", hasTransactions),
-    name("committedOffset", "violet", "[Cc]ommitted offsets?|已提交位移", hasCommit),
+    {
+      pattern: "[Hh]igh watermarks?|高水位",
+      tone: "accent",
+      shapes: isReplicated ? [shape.boundary("highWatermark")] : [],
+    },
+    {
+      pattern: "[Ll]ast stable offset|LSO|最后稳定位移",
+      tone: "warn",
+      shapes: hasTransactions ? [shape.boundary("lastStableOffset")] : [],
+    },
+    {
+      pattern: "[Cc]ommitted offsets?|已提交位移",
+      tone: "violet",
+      shapes: hasCommit ? [shape.boundary("committedOffset")] : [],
+    },
+    // This is a share group's start offset, which must not be confused with the log start offset.
     {
       pattern: "(?<!log )start offset|(?<!日志)起始位移",
       tone: "violet",
-      shapes: partitions.some(({ shares }) => shares) ? [shape.startOffset] : [],
+      shapes: hasShareGroup ? [shape.startOffset] : [],
     },
   ];
 }
@@ -149,7 +157,10 @@ function clientNames(scene: Scene, lesson: LessonInfo): Name[] {
   ];
 }
 
-/** Records with the same label share one name. This adds a record to that name, or creates the name. */
+/**
+ * Records with the same label share one name. This adds a record to that name, or creates the name. The name gets the
+ * colour of its last record that has a mark.
+ */
 function addToName(names: Map<string, Name>, label: string, record: RecordView): void {
   const earlier = names.get(label);
   const haveSameKey = !earlier || earlier.key === record.key;
@@ -199,18 +210,19 @@ export function nameFinder(
 
   return (text) =>
     [...text.matchAll(anyName)].flatMap((match) => {
+      // The one group that has matched has the same index as its name.
       const [, ...groups] = match;
       const name = names[groups.findIndex((group) => group !== undefined)];
       return name ? { name, match } : [];
     });
 }
 
-/** The shapes that a name would refer to in a caption. */
-export function shapesNamed(name: string, scene: Scene, lesson: LessonInfo): string[] {
+/** The shapes to which `words`, such as "broker 2", would refer in a caption. */
+export function shapesNamed(words: string, scene: Scene, lesson: LessonInfo): string[] {
   const find = nameFinder(scene, lesson);
-  // The patterns expect a sentence, so the name gets some context. With a comma after it, "a" is read as a record and
+  // The patterns expect a sentence, so the words get some context. With a comma after it, "a" is read as a record and
   // not as the article. With "the" before it, "producer" is read as the only producer.
-  let found = find(`${name},`);
-  if (found.length === 0) found = find(`the ${name},`);
+  let found = find(`${words},`);
+  if (found.length === 0) found = find(`the ${words},`);
   return found.flatMap(({ name }) => name.shapes);
 }

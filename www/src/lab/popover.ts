@@ -1,4 +1,5 @@
-// The box that opens beside a click: opening, closing and the focus. Its host supplies the content.
+// The box that opens beside a click: opening, closing and the focus. The "host" is the element that renders the popover
+// and supplies its content, and the "anchor" is the element that was clicked. placement.ts computes the position.
 
 import { html, nothing, type ReactiveController, type ReactiveElement, type TemplateResult } from "lit";
 
@@ -55,28 +56,30 @@ export class Popover<Content> implements ReactiveController {
 
     const element = lab.querySelector<HTMLElement>(".popover");
     if (!element) return;
-    // A record's details must not cover the picture that they are about.
-    // They are laid over a pane that the lab keeps free for them.
+    // A record's details must not cover the picture that they are about. They are laid over a pane that the lab keeps
+    // free for them, if it has one. Any other popover stands beside its anchor.
     const pane = element.matches(".record") ? lab.querySelector(".pane:not(.picture)") : null;
-    const move = async (): Promise<void> => (pane ? dock(element, pane, lab) : place(element, bounds, lab));
+    const position = async (): Promise<void> => (pane ? dock(element, pane, lab) : place(element, bounds, lab));
+    this.#repositionOnResize(pane ?? element, opened, position);
 
-    // The popover's content renders later and may change its size, so the popover is positioned again after each
-    // resize.
-    const observer = new ResizeObserver(() => {
-      if (this.#opened === opened) requestAnimationFrame(() => void move());
-      else observer.disconnect();
-    });
-    observer.observe(pane ?? element);
-
-    await move();
+    await position();
     if (pane) element.scrollIntoView({ block: "nearest" });
-
-    if (this.hasFocus) return;
-    const focused = element.querySelector<HTMLElement>("[data-focus]") ?? element;
-    focused.focus({ preventScroll: true });
+    if (!this.hasFocus) focusInside(element);
   }
 
-  /** Closes the popover, and returns the focus to where it was opened from. */
+  /**
+   * Calls `position` after each resize of `observed`, for as long as `opened` is the open popover. The content renders
+   * later than the popover, and may change its size.
+   */
+  #repositionOnResize(observed: Element, opened: Opened<Content>, position: () => Promise<void>): void {
+    const observer = new ResizeObserver(() => {
+      if (this.#opened === opened) requestAnimationFrame(() => void position());
+      else observer.disconnect();
+    });
+    observer.observe(observed);
+  }
+
+  /** Closes the popover. If it has the focus, that returns to the anchor. */
   close(): void {
     if (!this.#opened) return;
 
@@ -101,12 +104,19 @@ export class Popover<Content> implements ReactiveController {
     </div>`;
   }
 
+  /** Unlike `close`, this leaves the focus to the click. */
   readonly #closeOnOutsideClick = (event: Event): void => {
     const element = this.#host.renderRoot.querySelector(".popover");
     if (!element || event.composedPath().includes(element)) return;
     this.#opened = undefined;
     this.#host.requestUpdate();
   };
+}
+
+/** Focuses the element that the content has marked with `data-focus`, or else the popover itself. */
+function focusInside(popover: HTMLElement): void {
+  const target = popover.querySelector<HTMLElement>("[data-focus]") ?? popover;
+  target.focus({ preventScroll: true });
 }
 
 function boundsWithin(element: Element, parent: Element): DOMRect {

@@ -1,6 +1,8 @@
 // Measures the space that the page gives a lab's picture, and switches the lab to full screen and back.
 // The "host" is the element that draws the lab.
 //
+// The "space" is the width and height that the column of brokers may take. The layout is computed from it.
+//
 // The picture has the brokers in the middle, and a "side" of client cards on their left and right: the producers and
 // the consumers. In a narrow lab the layout is "stacked": the sides are above and below the brokers. A side whose cards
 // do not fit is "tight", and is drawn compact. A picture at its smallest size has the class "dense".
@@ -50,6 +52,7 @@ interface PictureElements {
 
 /** One attempt to fit a lesson into a lab of one size. It is replaced when the lesson or that size changes. */
 interface LessonFit {
+  /** The sides that have been found too tall. This list only grows. */
   tightSides: Side[];
 }
 
@@ -63,10 +66,13 @@ interface LessonHeights {
 
 /**
  * Centres the picture vertically, where the stylesheet puts the book's static picture of the opening. The offset is
- * reduced if the picture would otherwise not fit at some step. `estimated` is the picture's height as the layout has
- * computed it, and `actual` is its height in the browser.
+ * reduced if the picture would otherwise not fit at some step.
  */
-function setTopOffset(cluster: HTMLElement, heights: LessonHeights, estimated: number, actual: number): void {
+function setTopOffset(cluster: HTMLElement, heights: LessonHeights): void {
+  // The element `.space` has the height that the layout has computed, and `.drawing` is the picture itself.
+  const estimated = heightOf(cluster.querySelector(".space"));
+  const actual = heightOf(cluster.querySelector(".drawing"));
+
   const centred = (heights.opening - estimated) / 2;
   const spare = Math.floor(heights.least - Math.max(estimated, actual));
   cluster.style.setProperty("--top", `${Math.max(0, Math.min(centred, spare))}px`);
@@ -178,23 +184,19 @@ export class Room implements ReactiveController {
     const measuresInSlices = isFirstLayout && !isPlaying && !isStacked(brokers);
 
     if (isSettled) {
-      if (measuresInSlices) this.#measureSlice(cluster, samples);
-      else this.#reservedHeights.measure(cluster, samples);
-
+      const hasAllHeights = this.#reserveHeights(cluster, samples, { measuresInSlices });
       // If samples remain, a later render continues. Until then only the lines between the cards are kept in place.
-      const hasAllHeights = this.#reservedHeights.apply(cluster, samples);
       if (!hasAllHeights) {
         placeLines(cluster);
         return;
       }
     } else if (measuresInSlices) {
+      // The first slice is measured only after the next frame.
       this.#waitForFrame(cluster);
     }
 
     const legendHeight = heightOf(cluster.querySelector(".legend"));
-    const estimatedHeight = heightOf(cluster.querySelector(".space"));
-    const actualHeight = heightOf(cluster.querySelector(".drawing"));
-    setTopOffset(cluster, heights, estimatedHeight, actualHeight);
+    setTopOffset(cluster, heights);
 
     if (isSettled) {
       const overflowing = SIDES.filter((side) => isTooTall(side, picture, heights.least));
@@ -204,7 +206,15 @@ export class Room implements ReactiveController {
     this.#updateSpace(fit, picture, { height: heights.least - legendHeight, tightSides: fit.tightSides });
     // The samples are still to be measured, which takes another render even if the space has not changed.
     if (!isSettled) this.#host.requestUpdate();
+    // The first layout is complete once nothing above has asked for another render.
     if (!this.#host.isUpdatePending) this.#laidOutCluster = cluster;
+  }
+
+  /** Measures samples. Once all are measured, this gives each card its greatest height, and returns true. */
+  #reserveHeights(cluster: Element, samples: Samples, { measuresInSlices }: { measuresInSlices: boolean }): boolean {
+    if (measuresInSlices) this.#measureSlice(cluster, samples);
+    else this.#reservedHeights.measure(cluster, samples);
+    return this.#reservedHeights.apply(cluster, samples);
   }
 
   /** Marks sides as tight. A tight side stays tight, and the space is measured afresh with its cards compact. */
@@ -270,9 +280,9 @@ export class Room implements ReactiveController {
   }
 
   /**
-   * Updates `space`, and renders again if it has changed. `height` is what the brokers and the clients have together.
-   * While `content` stays the same, the space only shrinks. Otherwise wrapped text or a scrollbar could make the layout
-   * oscillate.
+   * Places the lines between the cards, updates `space`, and renders again if that has changed. `height` is what the
+   * brokers and the clients have together. While `content` stays the same, the space only shrinks. Otherwise wrapped
+   * text or a scrollbar could make the layout oscillate.
    */
   #updateSpace(
     content: unknown,

@@ -7,7 +7,8 @@
 //    the reader starts.
 // 2. The `Destination`, which may be "first" or "last", is resolved to a `Target`: a step, a time, an event, or "here",
 //    which is the session's current position.
-// 3. If the target is a step, the lesson's storyboard is computed, unless the build has stored one.
+// 3. If the target is a step, the lesson's storyboard is computed, unless the build has stored one. A storyboard has
+//    the scenes ("shots") of every step's animation.
 // 4. The engine simulates as far as the target, and the session seeks there.
 // 5. The rest of the run is simulated in the background.
 //
@@ -36,7 +37,10 @@ export class Run implements OpenRun {
   readonly session: Session;
   /** Actions of a link that have no counterpart in this run. */
   unapplied: string[] = [];
-  /** While true, the session is between two branches and cannot be read. */
+  /**
+   * While true, the session is between two branches and cannot be read. A change of branch sets this, and the first
+   * move that arrives afterwards clears it.
+   */
   replaying = true;
   readonly #listener: RunListener;
   /** The storyboards that the build has computed, which the engine then need not compute. */
@@ -56,7 +60,7 @@ export class Run implements OpenRun {
     this.#listener = listener;
   }
 
-  /** Valid once the first `go` has resolved. */
+  /** Valid once the first `go` has resolved to true. */
   get state(): RunState {
     if (!this.#state) throw new Error("the run has not started");
     return this.#state;
@@ -78,18 +82,19 @@ export class Run implements OpenRun {
    * was closed.
    */
   async catchUpWith(stored: StoredRun): Promise<boolean> {
-    let repeated = 0;
-    let reached: RunState | undefined;
-    while (reached !== stored.state) {
-      for (const change of stored.changes.slice(repeated)) {
+    let repeatedChanges = 0;
+    let followedState: RunState | undefined;
+    while (followedState !== stored.state) {
+      for (const change of stored.changes.slice(repeatedChanges)) {
         if ("action" in change) this.session.apply(change.action);
         else this.session.switchTo(change.branch);
         this.replaying = true;
       }
 
-      repeated = stored.changes.length;
-      reached = stored.state;
-      if (!(await this.go({ step: reached.step ?? 0 }))) return false;
+      repeatedChanges = stored.changes.length;
+      followedState = stored.state;
+      const hasArrived = await this.go({ step: followedState.step ?? 0 });
+      if (!hasArrived) return false;
     }
     return true;
   }
@@ -119,6 +124,7 @@ export class Run implements OpenRun {
     const lesson = this.replaying ? session.lesson() : this.state.lesson;
     const target = resolve(destination, lesson);
 
+    // A new branch has a storyboard of its own. If none is stored for its knobs, it is computed when a step needs it.
     if (this.replaying) this.#storyboard = this.#storyboards?.find(knobsOf(lesson))?.steps;
     if (!this.#storyboard && isStep(target)) await this.#makeStoryboard(lesson, signal);
 
@@ -144,23 +150,13 @@ export class Run implements OpenRun {
     const branches = isUnchanged ? this.state.branches : this.#branches();
 
     const step = this.#seek(target, timeline);
-    if (step === undefined) {
-      const position = this.session.position();
-      return {
-        lesson,
-        timeline,
-        branches,
-        step,
-        shots: undefined,
-        storyboard: undefined,
-        opening: isOpening,
-        position,
-      };
-    }
+    const position = this.session.position();
 
-    const storyboard = this.#storyboard;
-    const shots = storyboard?.[step]?.shots;
-    return { lesson, timeline, branches, step, shots, storyboard, opening: false, position: this.session.position() };
+    // Only a position at a step has shots, and only one that is not at a step can be the opening.
+    const isAtStep = step !== undefined;
+    const storyboard = isAtStep ? this.#storyboard : undefined;
+    const shots = isAtStep ? storyboard?.[step]?.shots : undefined;
+    return { lesson, timeline, branches, step, shots, storyboard, opening: isOpening && !isAtStep, position };
   }
 
   /**
@@ -186,8 +182,9 @@ export class Run implements OpenRun {
     }
     if (signal.aborted) return;
 
-    const boundary = direction > 0 ? { us: Infinity } : START;
-    await this.go(tryToMove() ? "here" : boundary);
+    const hasMoved = tryToMove();
+    const startOrEnd = direction > 0 ? { us: Infinity } : START;
+    await this.go(hasMoved ? "here" : startOrEnd);
   }
 
   /** Starts a new branch. Rejects, and changes nothing, if Kafka refuses the setting. */
@@ -251,10 +248,14 @@ export class Run implements OpenRun {
   /** Whether the simulation has got as far as the target. */
   #hasSimulated(target: Target, computedUs: number): boolean {
     if (target === "here" || "event" in target) return true;
-    return "us" in target ? computedUs > target.us : this.session.timeline().steps.length > target.step;
+    if ("us" in target) return computedUs > target.us;
+    return this.session.timeline().steps.length > target.step;
   }
 
-  /** Moves the session. Returns the narration step at which it arrives, if the target is a step. */
+  /**
+   * Moves the session. Returns the narration step at which it arrives, if the target is a step. A time after the run's
+   * end leads to that end, and so does a step if the run has none.
+   */
   #seek(target: Target, { steps, endUs }: TimelineInfo): number | undefined {
     if (target === "here") return undefined;
 
@@ -313,6 +314,7 @@ function destinationAfter(action: UserAction, samePlace: Destination): Destinati
   return action.kind === "setting" ? "last" : "here";
 }
 
+/** Replaces "first" and "last" with a step or a time, and limits a step's number to the lesson's last. */
 function resolve(destination: Destination, { stepCount, opening }: LessonInfo): Target {
   if (stepCount === 0 && leadsToOpening(destination)) return opening?.us ? { us: opening.us } : START;
   if (destination === "first") return { step: 0 };

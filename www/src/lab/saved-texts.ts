@@ -15,10 +15,16 @@ const BACKUPS = ":backups";
 /** What the browser has refused to store, by key. It lasts while the page is open. */
 const unstored = new Map<string, string>();
 
+function setOrDelete(texts: URLSearchParams, name: string, text: string): void {
+  if (text) texts.set(name, text);
+  else texts.delete(name);
+}
+
 export class SavedTexts {
   readonly #key: string;
-  /** The texts as this tab has read or written them. */
+  /** The texts as this tab has read or written them. Those in the storage differ if another tab has written since. */
   readonly #texts: URLSearchParams;
+  /** The backups as last read. Each change reads them again first, to keep what other tabs have added. */
   #backups: URLSearchParams;
 
   constructor(key: string) {
@@ -57,13 +63,12 @@ export class SavedTexts {
     // If another tab has stored a different text since this tab read it, that text is backed up before it is
     // overwritten.
     const stored = this.#read(TEXTS);
-    if (stored.get(name) !== this.#texts.get(name)) this.#backUp(name, stored.get(name) ?? "");
+    const isChangedByOtherTab = stored.get(name) !== this.#texts.get(name);
+    if (isChangedByOtherTab) this.#backUp(name, stored.get(name) ?? "");
 
     // What is written is `stored` and not `#texts`, which keeps the changes of other tabs to other names.
-    for (const texts of [this.#texts, stored]) {
-      if (text) texts.set(name, text);
-      else texts.delete(name);
-    }
+    setOrDelete(this.#texts, name, text);
+    setOrDelete(stored, name, text);
     this.#write(TEXTS, stored);
   }
 
@@ -84,10 +89,11 @@ export class SavedTexts {
 
   /**
    * Makes the newest backup the text, and returns it. The previous text becomes the oldest backup, so repeated calls
-   * visit every backup.
+   * visit every backup. If no backup differs from the text, the text stays.
    */
   restore(name: string): string {
     const current = this.get(name) ?? "";
+    this.#reloadBackups();
     const others = this.#backupsExcept(name, current);
     const newest = others.pop();
     if (newest === undefined) return current;
@@ -97,21 +103,25 @@ export class SavedTexts {
     return newest;
   }
 
+  /** Makes `text` the newest backup of `name`, in place of any equal one. */
   #backUp(name: string, text: string): void {
+    this.#reloadBackups();
     this.#setBackups(name, [...this.#backupsExcept(name, text), text]);
   }
 
-  /**
-   * Reloads `#backups`, which another tab may have changed, and returns the backups of `name` that differ from `text`.
-   */
-  #backupsExcept(name: string, text: string): string[] {
+  #reloadBackups(): void {
     this.#backups = this.#read(BACKUPS);
+  }
+
+  #backupsExcept(name: string, text: string): string[] {
     return this.#backups.getAll(name).filter((backup) => backup !== text);
   }
 
+  /** Stores the backups of `name`, oldest first. Empty texts are dropped, and so are the oldest if there are too many. */
   #setBackups(name: string, texts: string[]): void {
+    const kept = texts.filter((text) => text !== "").slice(-BACKUPS_MAX);
     this.#backups.delete(name);
-    for (const text of texts.filter(Boolean).slice(-BACKUPS_MAX)) this.#backups.append(name, text);
+    for (const text of kept) this.#backups.append(name, text);
     this.#write(BACKUPS, this.#backups);
   }
 

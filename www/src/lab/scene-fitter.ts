@@ -3,8 +3,10 @@
 // The layout decides how many columns a log has, and how many records (chips) a client lists. That is the scene's
 // `Width`. But the layout depends on the labels in the scene, so a scene may have to be requested twice.
 //
-// A lesson has one layout for all steps, which is computed from the shots of its storyboard. Any other run gets a new
-// layout for each scene. A gap is the part of a long log that is left out of the picture, until the reader opens it.
+// A lesson has one layout for all steps. It is computed from the lesson's storyboard, which has a stored scene, called
+// a shot, for each picture of each step. Any other run gets a new layout for each scene.
+//
+// A gap is the part of a long log that is left out of the picture, until the reader opens it.
 
 import { Memo } from "../basics/memo.js";
 import type { Around, LessonInfo, Scene, SceneOptions, Shot } from "../engine/index.js";
@@ -38,19 +40,24 @@ export interface FittedScene {
   keys: string[];
 }
 
+/** Supplies the scene that is being fitted, with the columns and chips of a width. */
 type SceneOf = (width: Width) => Scene;
 
 export class SceneFitter {
   readonly #runKind: RunKind;
   /** The offset around which the reader has opened a gap in a log. */
   #around: Around | undefined;
+  /** The groups that the latest filter wants drawn even without a client. */
   #groups: string[] | undefined;
+  /** The keys that have a colour, and the widest labels, of all scenes that `#addLabels` has been given. */
   #keys: string[] = [];
   #labels = NO_LABELS;
+  /** The width of the latest layout outside a lesson. The next scene is first requested with it. */
   #width = FIRST_WIDTH;
   /** The latest scene from the session. It is cached because finding the available space takes several renders. */
   readonly #scene = new Memo<Scene>();
   readonly #fitted = new Memo<FittedScene>();
+  /** The scenes of all shots of the storyboard. */
   readonly #lessonScenes = new Memo<Scene[]>();
   readonly #lessonLayout = new Memo<Layout>();
 
@@ -103,17 +110,21 @@ export class SceneFitter {
     space: Space,
     sceneOf: SceneOf,
   ): Omit<FittedScene, "us"> {
-    const scenes = this.#lessonScenes.of([storyboard], () => {
-      // The labels and key colours are collected from all scenes, so that they are the same at every step.
-      const scenes = storyboard.flatMap(({ shots }) => shots.map(({ scene }) => scene));
-      this.#labels = NO_LABELS;
-      this.#keys = [];
-      for (const scene of scenes) this.#addLabels(scene, lesson);
-      return scenes;
-    });
-
+    const scenes = this.#lessonScenes.of([storyboard], () => this.#beginLesson(storyboard, lesson));
     const layout = this.#lessonLayout.of([scenes, space], () => this.#layout(scenes, lesson, space));
     return { layout, keys: this.#keys, scene: sceneOf(widthOf(layout)) };
+  }
+
+  /**
+   * Replaces `#labels` and `#keys` with those of a whole storyboard, so that they are the same at every step. Returns
+   * the storyboard's scenes.
+   */
+  #beginLesson(storyboard: StepShots[], lesson: LessonInfo): Scene[] {
+    const scenes = storyboard.flatMap(({ shots }) => shots.map(({ scene }) => scene));
+    this.#labels = NO_LABELS;
+    this.#keys = [];
+    for (const scene of scenes) this.#addLabels(scene, lesson);
+    return scenes;
   }
 
   /** Computes the layout from the scene at the previous width, and requests the scene again if the width changes. */
@@ -126,8 +137,10 @@ export class SceneFitter {
     const width = widthOf(layout);
     this.#width = width;
 
-    // A scene without cells has no labels to measure, so a layout that needs cells is computed again.
-    if (previousWidth.withoutCells && !layout.tiles) return this.#withOwnLayout(lesson, space, sceneOf);
+    // A layout with tiles draws no records, so its scenes are requested without cells. Such a scene has no labels to
+    // measure. If the new layout draws records again, it is computed once more, from a scene with cells.
+    const lacksCells = previousWidth.withoutCells && !layout.tiles;
+    if (lacksCells) return this.#withOwnLayout(lesson, space, sceneOf);
 
     const isSameWidth = JSON.stringify(width) === JSON.stringify(previousWidth);
     return { layout, keys: this.#keys, scene: isSameWidth ? scene : sceneOf(width) };

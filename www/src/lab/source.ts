@@ -1,5 +1,8 @@
-// Turns the attributes of <step-lab> into a compiled experiment. Errors name the attribute and the fix.
-// The parameter `text` has the lab's messages in the page's language.
+// Turns the attributes of <step-lab> into a `Source`, which loads and compiles an experiment. Errors name the attribute
+// and the fix. The parameter `messages` has the lab's texts in the page's language.
+//
+// An experiment is built in (`experiment`), a file at a URL (`src`), or "inline": written inside the lab, in a <script>
+// or in a code block.
 
 import { closest, distance } from "fastest-levenshtein";
 
@@ -10,6 +13,7 @@ import { fetchFile } from "../engine/load.js";
 import { once } from "../engine/once.js";
 import { LocalizedError, messageOf } from "../messages/error-message.js";
 import type { LabMessages } from "../messages/lab.js";
+import type { Language } from "../messages/language.js";
 import { builtInName, fileName } from "../run/attributes.js";
 import { FILE_CHARACTERS_MAX } from "./file-limit.js";
 import { hasMarkdownOutput, hasUnrenderedFence, inlineCodeBlock, inlineScript } from "./inline-file.js";
@@ -48,48 +52,66 @@ export interface SourceAttributes extends Element {
   mode: string;
 }
 
+/** An author's experiment file. */
+interface ExperimentFile {
+  /** The experiment's name in links. */
+  name: string;
+  /** What errors call the file. */
+  nameInErrors: string;
+  toml: string;
+  /** If the file has an error, this is put before the error's message. */
+  hint?: string | undefined;
+}
+
 /** The source that a <step-lab> specifies: a file written inside it, a URL (`src`) or a built-in experiment. */
-export function writtenSource(lab: SourceAttributes, text: LabMessages): Source {
+export function writtenSource(lab: SourceAttributes, messages: LabMessages): Source {
   const { src } = lab;
   const script = inlineScript(lab);
   // If an attribute names the experiment, a code block inside the lab is only a placeholder that shows while it loads.
   const hasOtherSource = Boolean(lab.experiment || src);
   const inline = script || (hasOtherSource ? "" : inlineCodeBlock(lab));
-  if (!inline && !hasOtherSource && hasUnrenderedFence(lab)) throw new Error(text.errors.unrenderedFence);
+  if (!inline && !hasOtherSource && hasUnrenderedFence(lab)) throw new Error(messages.errors.unrenderedFence);
 
-  const experiment = builtInName(lab, inline, text);
+  // This call also validates the attributes, so it is made for every kind of source.
+  const experiment = builtInName(lab, inline, messages);
 
   const storyboard = lab.storyboard ? new URL(lab.storyboard, lab.baseURI) : undefined;
-  // A page that steplog generates from a file gives that file's name here, so that errors can use it.
-  const file = lab.getAttribute("data-file-name");
+  // A page that steplog generates from a file gives that file's path here, so that errors can use it.
+  const path = lab.getAttribute("data-file-name");
 
   if (inline) {
     const name = lab.id || "inline";
-    const nameInErrors = file ?? (script ? SCRIPT_NAME : CODE_BLOCK_NAME);
-    const hint = hasMarkdownOutput(script) ? text.errors.markdown : undefined;
-    return {
-      name,
-      key: inline,
-      written: { inline },
-      storyboards: async (seed) => storyboard && Storyboards.ofFile(storyboard, Promise.resolve(inline), seed),
-      load: (listings) => compileFile(name, nameInErrors, inline, text, listings, hint),
-      files: async (listings) => [
-        { name: file?.split("/").at(-1) ?? `${name}.toml`, text: inline },
-        ...javaFiles(listings),
-      ],
-    };
+    const nameInErrors = path ?? (script ? SCRIPT_NAME : CODE_BLOCK_NAME);
+    const hint = hasMarkdownOutput(script) ? messages.errors.markdown : undefined;
+    const downloadName = path?.split("/").at(-1) ?? `${name}.toml`;
+    return inlineSource({ name, nameInErrors, toml: inline, hint }, downloadName, messages, storyboard);
   }
 
-  if (src) return fileSource(new URL(src, lab.baseURI), file ?? src, text, storyboard);
-  return builtIn(experiment, text);
+  if (src) return fileSource(new URL(src, lab.baseURI), path ?? src, messages, storyboard);
+  return builtIn(experiment, messages);
 }
 
-/** The source of an experiment at a URL. `file` is its name in errors. */
-export function fileSource(url: URL, file: string, text: LabMessages, storyboard?: URL): Source {
+/** The source of a file that is written inside the lab. `storyboard` is the URL of its stored storyboards. */
+function inlineSource(file: ExperimentFile, downloadName: string, messages: LabMessages, storyboard?: URL): Source {
+  const { name, toml } = file;
+  return {
+    name,
+    key: toml,
+    written: { inline: toml },
+    storyboards: async (seed) => storyboard && Storyboards.ofFile(storyboard, Promise.resolve(toml), seed),
+    load: (listings) => compileFile(file, messages, listings),
+    files: async (listings) => [{ name: downloadName, text: toml }, ...javaFiles(listings)],
+  };
+}
+
+/** The source of an experiment at a URL. The file is downloaded on its first use. */
+export function fileSource(url: URL, nameInErrors: string, messages: LabMessages, storyboard?: URL): Source {
   const name = fileName(url);
-  const toml = once(async () => {
+  const fetchToml = once(async () => {
     const response = await fetchFile(url).catch((cause: unknown) => {
-      throw new LocalizedError((language) => `${messageOf(cause, language)}\n\n${text.errors.unpublished}`, { cause });
+      const withAdvice = (language: Language): string =>
+        `${messageOf(cause, language)}\n\n${messages.errors.unpublished}`;
+      throw new LocalizedError(withAdvice, { cause });
     });
     return response.text();
   });
@@ -97,46 +119,42 @@ export function fileSource(url: URL, file: string, text: LabMessages, storyboard
   return {
     name,
     key: url.href,
-    written: { src: file },
-    storyboards: async (seed) => storyboard && Storyboards.ofFile(storyboard, toml(), seed),
-    load: async (listings) => compileFile(name, file, await toml(), text, listings),
-    files: async (listings) => [{ name: `${name}.toml`, text: await toml() }, ...javaFiles(listings)],
+    written: { src: nameInErrors },
+    storyboards: async (seed) => storyboard && Storyboards.ofFile(storyboard, fetchToml(), seed),
+    load: async (listings) => compileFile({ name, nameInErrors, toml: await fetchToml() }, messages, listings),
+    files: async (listings) => [{ name: `${name}.toml`, text: await fetchToml() }, ...javaFiles(listings)],
   };
 }
 
-/** Compiles an experiment file. If the file has an error, `hint` is put before the error's message. */
-async function compileFile(
-  name: string,
-  file: string,
-  toml: string,
-  text: LabMessages,
-  listings?: Listing[],
-  hint?: string,
-): Promise<Uint8Array> {
-  if (toml.length > FILE_CHARACTERS_MAX) throw new Error(text.errors.tooLarge(file, FILE_CHARACTERS_MAX));
+async function compileFile(file: ExperimentFile, messages: LabMessages, listings?: Listing[]): Promise<Uint8Array> {
+  const { name, nameInErrors, toml, hint } = file;
+  if (toml.length > FILE_CHARACTERS_MAX) throw new Error(messages.errors.tooLarge(nameInErrors, FILE_CHARACTERS_MAX));
 
   await loadEngine();
-  return compile(name, file, toml, listings).catch((cause: unknown) => {
+  return compile(name, nameInErrors, toml, listings).catch((cause: unknown) => {
     throw hint ? new LocalizedError((language) => `${hint}\n\n${messageOf(cause, language)}`, { cause }) : cause;
   });
 }
 
 /** The source of a built-in experiment. For an unknown name, it throws an error that suggests a similar one. */
-export function builtIn(name: string, text: LabMessages): Source {
-  if (experimentNames.includes(name))
-    return {
-      name,
-      key: name,
-      written: { experiment: name },
-      storyboards: (seed) => Storyboards.ofBuiltIn(name, seed),
-      load: async (listings) => withListings(await compiledExperiment(name), listings),
-      files: async (listings) => javaFiles(listings),
-    };
+export function builtIn(name: string, messages: LabMessages): Source {
+  if (!experimentNames.includes(name)) throw unknownExperiment(name, messages);
 
+  return {
+    name,
+    key: name,
+    written: { experiment: name },
+    storyboards: (seed) => Storyboards.ofBuiltIn(name, seed),
+    load: async (listings) => withListings(await compiledExperiment(name), listings),
+    files: async (listings) => javaFiles(listings),
+  };
+}
+
+function unknownExperiment(name: string, messages: LabMessages): Error {
   const typed = name.slice(0, NAME_CHARACTERS_MAX);
   const nearest = closest(typed, experimentNames);
   // A typo changes at most one character, plus a third of the name.
   const isLikelyTypo = distance(typed, nearest) <= 1 + typed.length / 3;
   const suggestion = isLikelyTypo ? nearest : undefined;
-  throw new Error(text.errors.experiment(typed, suggestion, landingPage() ?? "`steplog list`"));
+  return new Error(messages.errors.experiment(typed, suggestion, landingPage() ?? "`steplog list`"));
 }

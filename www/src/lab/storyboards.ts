@@ -1,4 +1,5 @@
 // The stored storyboards of a lesson, one for each choice of knobs. bin/storyboard-file.ts writes them.
+// A storyboard has the scenes ("shots") of every step, so that the lesson can play before the engine has loaded.
 
 import { fetchGzippedText, gunzip } from "../engine/assets.js";
 import type { LessonInfo, Outcome, Position, SequenceView, Shot, TimelineInfo } from "../engine/index.js";
@@ -41,15 +42,15 @@ export interface Storyboard {
 
 export class Storyboards {
   readonly #header: StoryboardsHeader;
-  /** Each variant stays a line of JSON until its first use. */
-  readonly #variants: (string | Storyboard)[];
+  /** The storyboards, in the order of the header's `variants`. Each stays a line of JSON until its first use. */
+  readonly #storyboards: (string | Storyboard)[];
   readonly #seed: bigint | undefined;
 
-  /** `seed` replaces the experiment's own. */
+  /** With `seed`, only the variants that were made with that seed are found. */
   constructor(text: string, seed: bigint | undefined) {
-    const [header = "", ...variants] = text.split("\n");
+    const [header = "", ...storyboards] = text.split("\n");
     this.#header = JSON.parse(header) as StoryboardsHeader;
-    this.#variants = variants;
+    this.#storyboards = storyboards;
     this.#seed = seed;
   }
 
@@ -81,18 +82,22 @@ export class Storyboards {
   /** The storyboard for these knob values. A knob that is not named has its default. */
   find(knobs: Knobs): Storyboard | undefined {
     const { variants } = this.#header;
-    const wanted = Object.entries({ ...variants[0]?.knobs, ...knobs });
+    const defaults = variants[0]?.knobs;
+    const wanted = Object.entries({ ...defaults, ...knobs });
     const index = variants.findIndex((variant) => {
       const hasSeed = this.#seed === undefined || String(this.#seed) === variant.seed;
       return hasSeed && wanted.every(([name, value]) => variant.knobs[name] === value);
     });
+    return index < 0 ? undefined : this.#parsed(index);
+  }
 
-    // This returns a variant that is parsed already. If none matches, `index` is -1, and this returns undefined.
-    const variant = this.#variants[index];
-    if (typeof variant !== "string") return variant;
+  /** The storyboard at an index. Every call returns the same object, so that callers can compare by identity. */
+  #parsed(index: number): Storyboard | undefined {
+    const stored = this.#storyboards[index];
+    if (typeof stored !== "string") return stored;
 
-    const storyboard = JSON.parse(variant) as Storyboard;
-    this.#variants[index] = storyboard;
+    const storyboard = JSON.parse(stored) as Storyboard;
+    this.#storyboards[index] = storyboard;
     return storyboard;
   }
 }

@@ -6,7 +6,9 @@
 // 2. If another picture has the same rows in that part, each at least as long, the part is at least as tall there.
 // 3. A picture is dropped if that is true for all of its parts.
 //
-// The remaining pictures must still be measured, because only the browser knows where a row wraps.
+// For example, a card whose list is ["a", "b"] is no taller than one with ["a", "bb", "c"]. But if one picture has the
+// list ["long value"] and another ["a", "b"], both are kept. The remaining pictures must still be measured, because
+// only the browser knows where a row wraps.
 
 import type { TemplateResult } from "lit";
 import { isTemplateResult } from "lit/directive-helpers.js";
@@ -17,23 +19,28 @@ import { columnsOf } from "../views/cluster/labels.js";
 /** Where a `${value}` stands in its template: in the content, in a `height` attribute, or in another attribute. */
 type Slot = "content" | "height" | "attribute";
 
-/** Describes one template literal. All rows that it produces share this object. */
-interface Kind {
+/** Describes one template literal in the source code. All rows that it produces share this object. */
+interface Literal {
   /** Whether the template is a part of the picture whose height is reserved. */
   isPart: boolean;
+  /** The slot of each value, by the value's index. */
   slots: Slot[];
 }
 
 /** A whole template, or one value in it. */
 interface Row {
-  kind: Kind;
+  literal: Literal;
   /** The index of the value in the template. It is absent in the row for the whole template. */
   valueIndex?: number;
-  /** The length of the text in monospace columns, or the value of a `height` attribute. */
+  /**
+   * The length of the text in monospace columns, or the value of a `height` attribute. For a whole template, it is 1
+   * plus the sizes of its values.
+   */
   size: number;
 }
 
-const kinds = new Map<TemplateStringsArray, Kind>();
+/** JavaScript passes the same `strings` array each time that a template literal is evaluated, so that is the key. */
+const literals = new Map<TemplateStringsArray, Literal>();
 
 /** The slot of the value that follows this markup. */
 function slotAfter(markup: string): Slot {
@@ -42,64 +49,70 @@ function slotAfter(markup: string): Slot {
   return markup.lastIndexOf("<") > markup.lastIndexOf(">") ? "attribute" : "content";
 }
 
-function kindOf({ strings }: TemplateResult): Kind {
-  const kind = kinds.get(strings) ?? {
+function literalOf({ strings }: TemplateResult): Literal {
+  const literal = literals.get(strings) ?? {
     isPart: strings.some((text) => text.includes("data-part=")),
     slots: strings.map((_, index) => slotAfter(strings.slice(0, index + 1).join(""))),
   };
-  kinds.set(strings, kind);
-  return kind;
+  literals.set(strings, literal);
+  return literal;
 }
 
-/** The rows of each part of a picture, by the part's path in the templates. Paths are the same in all pictures. */
+/**
+ * The rows of each part of a picture, by the part's path. A path lists the indexes of the values and array items that
+ * lead to the part, such as " 2 0 1". It is the same in all pictures.
+ */
 function partsOf(picture: TemplateResult): Map<string, Row[]> {
   const parts = new Map<string, Row[]>();
 
-  /**
-   * Appends the rows of a value to `outerRows`, or to a new list if the value is a part. Returns the value's size: the
-   * length of its text, plus 1 for each template.
-   */
-  function flatten(value: unknown, path: string, outerRows: Row[]): number {
+  /** Appends the rows of any templates in a value to `rows`, and returns the value's size. */
+  function flatten(value: unknown, path: string, rows: Row[]): number {
     if (typeof value === "number" || typeof value === "string") return columnsOf(String(value));
-    if (Array.isArray(value)) return sum(value.map((item, index) => flatten(item, `${path} ${index}`, outerRows)));
-    if (!isTemplateResult(value)) return 0;
+    if (Array.isArray(value)) return sum(value.map((item, index) => flatten(item, `${path} ${index}`, rows)));
+    return isTemplateResult(value) ? flattenTemplate(value as TemplateResult, path, rows) : 0;
+  }
 
-    const template = value as TemplateResult;
-    const kind = kindOf(template);
-    const rows = kind.isPart ? [] : outerRows;
-    if (kind.isPart) parts.set(path, rows);
+  /** Appends a template's rows to `outerRows`, or to a new list if it is a part. Returns the template's size. */
+  function flattenTemplate(template: TemplateResult, path: string, outerRows: Row[]): number {
+    const literal = literalOf(template);
+    const rows = literal.isPart ? [] : outerRows;
+    if (literal.isPart) parts.set(path, rows);
 
     let total = 1;
-    for (const [index, item] of template.values.entries()) {
-      const slot = kind.slots[index];
+    for (const [valueIndex, value] of template.values.entries()) {
+      const slot = literal.slots[valueIndex];
       if (slot === "attribute") continue;
 
-      const size = slot === "height" ? Number(item) : flatten(item, `${path} ${index}`, rows);
-      if (size > 0) rows.push({ kind, valueIndex: index, size });
+      const size = slot === "height" ? Number(value) : flatten(value, `${path} ${valueIndex}`, rows);
+      if (size > 0) rows.push({ literal, valueIndex, size });
       total += size;
     }
 
-    rows.push({ kind, size: total });
+    rows.push({ literal, size: total });
     return total;
   }
 
-  flatten(picture, "", []);
+  // The rows outside any part are not needed.
+  const discardedRows: Row[] = [];
+  flatten(picture, "", discardedRows);
   return parts;
 }
 
 /** Whether `otherRows` includes all of `rows` in their order, each at least as long, and so is at least as tall. */
 function fitsInto(rows: Row[], otherRows: Row[] = []): boolean {
-  let found = 0;
-  for (const { kind, valueIndex, size } of otherRows) {
-    const row = rows[found];
-    if (row?.kind === kind && row.valueIndex === valueIndex && row.size <= size) found++;
+  let matchedCount = 0;
+  for (const other of otherRows) {
+    const wanted = rows[matchedCount];
+    const isSameRow = wanted?.literal === other.literal && wanted.valueIndex === other.valueIndex;
+    if (isSameRow && wanted.size <= other.size) matchedCount++;
   }
-  return found === rows.length;
+  return matchedCount === rows.length;
 }
 
 /** The pictures to measure. A picture is left out if each of its parts is at least as tall in some other picture. */
 export function tallest(pictures: TemplateResult[]): TemplateResult[] {
   const kept = new Map(pictures.map((picture) => [picture, partsOf(picture)]));
+  // A picture is compared only with those that are still kept. So of two equal pictures, the later one stays.
   for (const [picture, parts] of kept) {
     const others = [...kept.values()].filter((other) => other !== parts);
     const isCovered = [...parts].every(([path, rows]) => others.some((other) => fitsInto(rows, other.get(path))));

@@ -7,6 +7,8 @@
 //    command is still running, the console shows it as "held", with buttons that let the reader decide.
 // 2. It is "in flight": the console has raised it as an `apply` command. Only one line is in flight at a time.
 // 3. It has "arrived": the run has applied it, which changes the property `actions`.
+//
+// Each queued line has an origin: "reader" for ordinary input, or "urgent" for the line that closes the file editor.
 
 import { LitElement, html, nothing, type PropertyValues, type TemplateResult } from "lit";
 import { property, query, state } from "lit/decorators.js";
@@ -68,7 +70,7 @@ export class StepConsole extends LitElement {
   #views: TerminalView[] = [];
   #queue = new LineQueue();
   /** The line in flight to the engine: its terminal, and the value of `actions` when it was sent. */
-  #inFlight: { terminal: number; actions: number } | undefined;
+  #inFlight: { terminal: number; actionsWhenSent: number } | undefined;
   /** The lines that the reader has entered, oldest first. */
   readonly #history: string[] = [];
   /** The index of the history's entry that is in the field. One past the last entry stands for an empty field. */
@@ -86,26 +88,32 @@ export class StepConsole extends LitElement {
       this.tabCount = 1;
       this.discardWaiting();
     }
-    if (!changed.has("position") && !changed.has("session")) return;
+    if (changed.has("position") || changed.has("session")) this.#readTerminals();
+  }
 
+  /** Reads what the terminals show at the run's position, and notes whether the line in flight has arrived. */
+  #readTerminals(): void {
     // Every terminal with output gets a tab, also after a link has been opened.
     this.#views = Array.from({ length: TERMINALS_MAX }, (_, id) => this.session.terminal(id));
     const lastUsed = this.#views.findLastIndex(({ lines }) => lines.length > 0);
     this.tabCount = Math.max(this.tabCount, lastUsed + 1);
 
-    const hasLineArrived = this.#inFlight?.actions !== this.actions;
+    const hasLineArrived = this.#inFlight !== undefined && this.#inFlight.actionsWhenSent !== this.actions;
     if (hasLineArrived) this.#inFlight = undefined;
   }
 
   protected override updated(): void {
     if (this.screen && this.#followsOutput) this.screen.scrollTop = this.screen.scrollHeight;
+    this.#focusNewEditor();
+    this.#sendNextLine();
+  }
 
+  /** Moves the focus to a file editor that has just opened, provided that the input field has the focus. */
+  #focusNewEditor(): void {
     const editor = this.renderRoot.querySelector<HTMLElement>(".file-editor textarea");
     const hasFieldFocus = this.shadowRoot?.activeElement === this.field;
     if (editor !== this.#previousEditor && hasFieldFocus) editor?.focus({ preventScroll: true });
     this.#previousEditor = editor;
-
-    this.#sendNextLine();
   }
 
   /** Whether a line for this terminal is queued or in flight. */
@@ -150,7 +158,7 @@ export class StepConsole extends LitElement {
     this.requestUpdate();
   }
 
-  /** Drops all queued lines. The playground calls this when the engine has refused a line. */
+  /** Drops all queued lines, and stops waiting for the one in flight. The playground calls this after an error. */
   discardWaiting(): void {
     this.#queue = new LineQueue();
     this.#inFlight = undefined;
@@ -309,6 +317,7 @@ export class StepConsole extends LitElement {
 
     const { value, selectionStart, selectionEnd } = this.field;
     const key = event.ctrlKey ? `Ctrl-${event.key.toLowerCase()}` : event.key;
+    // At the shell's prompt the field holds a command. While a command runs, it holds that command's input.
     const isCommand = !this.#views[this.selected]?.running;
     const addsLine = event.shiftKey || (isCommand && CONTINUED.test(value));
     const hasSelection = (): boolean => selectionStart !== selectionEnd || Boolean(getSelection()?.toString());
@@ -365,7 +374,7 @@ export class StepConsole extends LitElement {
     const action = this.#inFlight ? undefined : this.#queue.next(this.#views);
     this.skipped = this.#queue.skipped;
     if (!action) return;
-    this.#inFlight = { terminal: action.terminal, actions: this.actions };
+    this.#inFlight = { terminal: action.terminal, actionsWhenSent: this.actions };
     command(this, { do: "apply", action });
   }
 

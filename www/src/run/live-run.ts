@@ -9,9 +9,10 @@
 //
 // Both end in `#refresh`, which copies the session's state into this object, and tells the listener to draw it.
 //
-// A "mark" is one thing that happened at an event, such as an election. The caption below the picture is written from
-// marks. A Java program is "stepped" while the reader steps through its lines, and a "stop" is an instant at which it
-// is about to execute a line. Times that end in `Us` are simulated microseconds, and those in `Ms` are real time.
+// The "journal" lists the actions of the current branch. The "caption" is the sentence below the picture.
+// A "mark" is one thing that happened at an event, such as an election. The caption is written from marks.
+// A Java program is "stepped" while the reader steps through its lines, and a "stop" is an instant at which it is about
+// to execute a line. Times that end in `Us` are simulated microseconds, and those in `Ms` are real time.
 
 import type {
   Controls,
@@ -387,10 +388,9 @@ export class LiveRun implements OpenRun {
 
   /** Called for each frame while time runs. */
   protected advance(elapsedMs: number): void {
-    this.approach(
-      this.us + Math.round(elapsedMs * 1000 * this.speed),
-      Math.min(elapsedMs * WORK_SHARE, FRAME_WORK_MS_MAX),
-    );
+    const targetUs = this.us + Math.round(elapsedMs * 1000 * this.speed);
+    const budgetMs = Math.min(elapsedMs * WORK_SHARE, FRAME_WORK_MS_MAX);
+    this.approach(targetUs, budgetMs);
   }
 
   /** Moves as far towards an instant as the budget allows. */
@@ -444,6 +444,7 @@ export class LiveRun implements OpenRun {
     try {
       session.runUntil(targetUs);
       for (;;) {
+        // `ready` is false while the session replays a branch. `stopped` is the reason why it cannot simulate further.
         const { ready, done, computedUs, unapplied, stopped } = session.work(SLICE_MS);
         if (stopped) this.#stopWithProblem(stopped);
         this.unapplied = unapplied;
@@ -489,15 +490,7 @@ export class LiveRun implements OpenRun {
     const isForward =
       previousUs !== undefined && previousUs <= position.us && this.journal.length <= session.journal().length;
 
-    this.us = position.us;
-    this.#drawnUs = position.us;
-    const lesson = session.lesson();
-    const timeline = session.timeline();
-    const branches = session.branches();
-    this.state = { lesson, timeline, branches, position, step: undefined, opening: false };
-    this.controls = session.controls();
-    this.journal = session.journal();
-
+    this.#readState(position);
     if (isForward) {
       this.#updateMarks(Math.max(previousUs, position.us - SKIPPED_US_MAX));
     } else {
@@ -507,6 +500,20 @@ export class LiveRun implements OpenRun {
 
     this.#listener?.moved(transition);
     this.#notifyWatchers();
+  }
+
+  /** Copies what is drawn from the session, which is at `position`. */
+  #readState(position: RunState["position"]): void {
+    const { session } = this;
+    this.us = position.us;
+    this.#drawnUs = position.us;
+
+    const lesson = session.lesson();
+    const timeline = session.timeline();
+    const branches = session.branches();
+    this.state = { lesson, timeline, branches, position, step: undefined, opening: false };
+    this.controls = session.controls();
+    this.journal = session.journal();
   }
 
   /**

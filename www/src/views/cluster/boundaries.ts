@@ -32,36 +32,48 @@ const LABEL_GAP = 4;
 /** The distance between bars at the same offset. */
 const BAR_GAP = 3;
 
-export function boundariesOf(
-  partition: PartitionView,
-  replica: ReplicaView,
-  { scene: { groups }, details, text, live }: Picture,
-): Boundary[] {
+/** The boundary at an offset, labelled with `name` and that offset. The list is empty if there is no offset. */
+function boundaryAt(kind: BoundaryKind, offset: number | undefined, name: string): Boundary[] {
+  return offset === undefined ? [] : [{ kind, offset, label: `${name} ${offset}`, isHidden: false }];
+}
+
+/** The boundaries on one replica's log. */
+export function boundariesOf(partition: PartitionView, replica: ReplicaView, picture: Picture): Boundary[] {
+  const { text } = picture;
   const boundaries: Boundary[] = [];
-  const add = (kind: BoundaryKind, offset: number | undefined, name = text[kind]): void => {
-    if (offset === undefined) return;
-    const isHidden = kind === "highWatermark" && !details.includes("high-watermarks");
-    boundaries.push({ kind, offset, label: isHidden ? "" : `${name} ${offset}`, isHidden });
-  };
 
   const isReplicated = partition.replicas.length > 1;
-  if (replica.logStart > 0) add("logStartOffset", replica.logStart);
-  if (isReplicated) add("highWatermark", replica.highWatermark);
+  if (replica.logStart > 0) boundaries.push(...boundaryAt("logStartOffset", replica.logStart, text.logStartOffset));
+  if (isReplicated) boundaries.push(...highWatermarkOf(replica, picture));
   // The remaining offsets concern consumers, which read from the leader.
   if (isReplicated && replica.node !== partition.leader) return boundaries;
 
-  add("lastStableOffset", partition.lastStableOffset);
-
-  for (const { id, offsets, protocol } of groups) {
-    if (protocol === "share" || !details.includes("committed-offsets")) continue;
-    const progress = offsets.find((offset) => partitionName(offset.partition) === partitionName(partition));
-    // If there are several groups, the label says whose committed offset it is.
-    const groupLabel = live ? `${id} ${text.committedBy}` : id;
-    add("committedOffset", progress?.committed, groups.length > 1 ? groupLabel : undefined);
-    add("pendingOffset", progress?.pending);
-  }
-
+  boundaries.push(...boundaryAt("lastStableOffset", partition.lastStableOffset, text.lastStableOffset));
+  if (picture.details.includes("committed-offsets")) boundaries.push(...groupBoundaries(partition, picture));
   return boundaries;
+}
+
+/** A replica's high watermark. It is hidden in a lesson that does not show high watermarks. */
+function highWatermarkOf({ highWatermark }: ReplicaView, { details, text }: Picture): Boundary[] {
+  const boundaries = boundaryAt("highWatermark", highWatermark, text.highWatermark);
+  if (details.includes("high-watermarks")) return boundaries;
+  return boundaries.map((boundary) => ({ ...boundary, label: "", isHidden: true }));
+}
+
+/** The committed and the pending offset of each consumer group. Share groups are drawn by shares.ts. */
+function groupBoundaries(partition: PartitionView, { scene: { groups }, text, live }: Picture): Boundary[] {
+  const consumerGroups = groups.filter(({ protocol }) => protocol !== "share");
+  return consumerGroups.flatMap(({ id, offsets }) => {
+    const progress = offsets.find((offset) => partitionName(offset.partition) === partitionName(partition));
+
+    // If there are several groups, the label says whose committed offset it is.
+    const nameWithGroup = live ? `${id} ${text.committedBy}` : id;
+    const committedName = groups.length > 1 ? nameWithGroup : text.committedOffset;
+    return [
+      ...boundaryAt("committedOffset", progress?.committed, committedName),
+      ...boundaryAt("pendingOffset", progress?.pending, text.pendingOffset),
+    ];
+  });
 }
 
 /**
@@ -105,7 +117,9 @@ export function placeBoundaries(
   const placed: PlacedBoundary[] = [];
   for (const bar of bars) {
     const width = Math.min(stripWidth, columnsOf(bar.label) * LABEL_CHARACTER);
-    placed.push({ ...bar, width, ...firstFreePosition(candidateLefts(bar.x, width, stripWidth), width, placed) });
+    const lefts = candidateLefts(bar.x, width, stripWidth);
+    const { line, left } = firstFreePosition(lefts, width, placed);
+    placed.push({ ...bar, width, line, left });
   }
 
   // A hidden boundary has a bar, but no label to place.

@@ -8,7 +8,7 @@ import { html, nothing, type TemplateResult } from "lit";
 
 import { icon } from "../../dom/icons.js";
 import { shortName, shortNamesIn } from "../../dom/short-name.js";
-import type { NodeView, PartitionView, ReplicaView, TransactionView } from "../../engine/index.js";
+import type { ClientView, NodeView, PartitionView, ReplicaView, TransactionView } from "../../engine/index.js";
 import { cardAction, cardHeader, cutPill, isCut, pill, statusPill } from "./card.js";
 import { hasQuorum, placeholder } from "./cards.js";
 import type { Picture } from "./cluster-view.js";
@@ -63,14 +63,17 @@ export function brokers(picture: Picture): TemplateResult {
 function summaries(picture: Picture): TemplateResult[] {
   const replicated = picture.scene.partitions.filter(({ replicas }) => replicas.length > 1);
 
-  // Partitions with the same key share a line. In a lesson, each partition is its own key.
-  const lines = new Map<string | PartitionView, [PartitionView, ...PartitionView[]]>();
+  // A "summary" is one such line. Partitions with the same key share it. In a lesson, each partition is its own key.
+  const partitionsByKey = new Map<string | PartitionView, [PartitionView, ...PartitionView[]]>();
   for (const partition of replicated) {
     const key = picture.live ? summaryKey(partition) : partition;
-    lines.set(key, [...(lines.get(key) ?? []), partition]);
+    partitionsByKey.set(key, [...(partitionsByKey.get(key) ?? []), partition]);
   }
 
-  return [...lines.values()].map((partitions) => summary(partitionNames(partitions), partitions[0], picture));
+  return [...partitionsByKey.values()].map((partitions) => {
+    const [first] = partitions;
+    return summary(partitionNames(partitions), first, picture);
+  });
 }
 
 /** A key that is equal for partitions whose summaries would read the same. */
@@ -176,6 +179,7 @@ function onlyTopic({ scene: { partitions } }: Picture): string | undefined {
   return partitions.every((partition) => partition.topic === topic) ? topic : undefined;
 }
 
+/** Draws a card's tiles. Their class says whether they are followers beside strips, or have short names such as `p0`. */
 function tiles(logs: Log[], picture: Picture): TemplateResult {
   let style = "";
   if (picture.layout.followerTiles) style = "followers";
@@ -198,32 +202,39 @@ function tile({ partition, replica: { logEnd }, role }: Log, picture: Picture): 
   </span>`;
 }
 
+/** What is written below a log's name, and the log's colour. */
+interface LogStatus {
+  note?: string;
+  tone?: Tone;
+}
+
 /**
- * Draws a log with its name. A note below the name gives the replica's role, or says that nobody reads the partition.
- * The log of an unreplicated partition with exactly one reader has that consumer's colour.
+ * The note gives the replica's role, or else says that nobody reads the partition. Without a note, the log of an
+ * unreplicated partition with exactly one reader has that consumer's colour.
  */
-function namedLog({ partition, replica, role }: Log, picture: Picture): TemplateResult {
-  const { scene, text } = picture;
+function logStatus({ partition, role }: Log, readers: ClientView[], { scene, text }: Picture): LogStatus {
+  if (role) return { note: text.roles[role], tone: ROLE_TONES[role] };
+
+  const hasLostReader = pausedAt(partition, scene) !== undefined;
+  if (hasLostReader) return { note: text.noReader, tone: "bad" };
+
+  const onlyReader = readers.length === 1 ? readers[0] : undefined;
+  const isUnreplicated = partition.replicas.length === 1;
+  return isUnreplicated && onlyReader ? { tone: memberTone(onlyReader, scene) } : {};
+}
+
+/** A lesson that has only consumers and no records is about the assignment of partitions. */
+function isAboutAssignment({ scene, live }: Picture): boolean {
+  return !live && scene.totals.sent === 0 && scene.clients.every(({ role }) => role === "consumer");
+}
+
+/** Draws a log with its name and status. In a lesson about the assignment, its colour fills the whole log. */
+function namedLog(log: Log, picture: Picture): TemplateResult {
+  const { partition, replica } = log;
   const name = partitionName(partition);
-  const readers = readersOf(partition, scene);
-  const unreplicatedReader = partition.replicas.length === 1 ? readers[0] : undefined;
-
-  let note: string | undefined;
-  let tone: Tone | undefined;
-  if (role) {
-    note = text.roles[role];
-    tone = ROLE_TONES[role];
-  } else if (pausedAt(partition, scene) !== undefined) {
-    note = text.noReader;
-    tone = "bad";
-  } else if (unreplicatedReader && readers.length === 1) {
-    tone = memberTone(unreplicatedReader, scene);
-  }
-
-  // A lesson that has only consumers and no records is about the assignment, so the whole log gets its reader's colour.
-  const isAboutAssignment =
-    !picture.live && scene.totals.sent === 0 && scene.clients.every((client) => client.role === "consumer");
-  const isTinted = unreplicatedReader && isAboutAssignment;
+  const readers = readersOf(partition, picture.scene);
+  const { note, tone } = logStatus(log, readers, picture);
+  const isTinted = partition.replicas.length === 1 && readers.length > 0 && isAboutAssignment(picture);
 
   return html`<div class="log ${picture.layout.names} ${tone ?? ""} ${isTinted ? "tinted" : ""}">
     <div class="log-name ${note ? "with-note" : ""}" title=${name}>

@@ -1,4 +1,7 @@
 // The sides of the cluster view: producers, consumers in their groups, and the application's database.
+//
+// `picture.layout.cards` lists the cards of all steps of a lesson, and `picture.scene` has only what exists at this
+// instant. A card whose client is not in the scene gets a placeholder, so that the other cards do not move.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -21,20 +24,23 @@ const GROUP_END_CHARACTERS = 10;
 /** A group in any other state is rebalancing. */
 const SETTLED_STATES = ["stable", "empty", "dead"];
 
-function card({ name }: ClientCard, picture: Picture): TemplateResult {
+function cardOrPlaceholder({ name }: ClientCard, picture: Picture): TemplateResult {
   const client = picture.scene.clients.find((client) => client.name === name);
   return client ? clientCard(client, picture) : placeholder(shape.card(name));
 }
 
 export const producers = (picture: Picture): TemplateResult[] =>
-  picture.layout.cards.producers.map((client) => card(client, picture));
+  picture.layout.cards.producers.map((client) => cardOrPlaceholder(client, picture));
 
+/** Draws the consumers by group, and then the database. `namedGroups` are drawn even without a consumer. */
 export function consumers(picture: Picture): TemplateResult {
-  const { consumers, namedGroups, hasDatabase } = picture.layout.cards;
-  const groupIds = new Set([...consumers.map(({ group }) => group), ...namedGroups]);
+  const { consumers: allCards, namedGroups, hasDatabase } = picture.layout.cards;
+  // The id `undefined` stands for the consumers without a group.
+  const groupIds = new Set([...allCards.map(({ group }) => group), ...namedGroups]);
   const groups = [...groupIds].map((id) => {
-    const cards = consumers.filter(({ group }) => group === id);
-    return id === undefined ? cards.map((client) => card(client, picture)) : subscribers(id, cards, picture);
+    const cards = allCards.filter(({ group }) => group === id);
+    if (id === undefined) return cards.map((client) => cardOrPlaceholder(client, picture));
+    return subscribers(id, cards, picture);
   });
   return html`${groups} ${hasDatabase ? databaseCard(picture) : nothing}`;
 }
@@ -49,7 +55,7 @@ function subscribers(id: string, cards: ClientCard[], picture: Picture): Templat
   const isEmpty = cards.length === 0 && group?.members.length === 0;
   const subscriber = (client: ClientCard): TemplateResult => {
     const isMember = clients.some(({ name, isMember }) => isMember && name === client.name);
-    return html`<div class="subscriber ${isMember ? "group" : ""}">${card(client, picture)}</div>`;
+    return html`<div class="subscriber ${isMember ? "group" : ""}">${cardOrPlaceholder(client, picture)}</div>`;
   };
 
   return html`<div class="subscribers">
@@ -58,37 +64,42 @@ function subscribers(id: string, cards: ClientCard[], picture: Picture): Templat
   </div>`;
 }
 
-/** `shareText` is undefined unless the group is a share group. */
+/**
+ * Draws a group's name, lag and state. `group` is undefined if the scene does not have the group, and `shareMessages`
+ * is undefined unless it is a share group.
+ */
 function groupHeader(
   id: string,
   group: GroupView | undefined,
-  shareText: ShareMessages | undefined,
+  shareMessages: ShareMessages | undefined,
   picture: Picture,
 ): TemplateResult {
   const { text, details } = picture;
-  const label = (shareText ?? text).group(id);
+  const label = (shareMessages ?? text).group(id);
   const lags = group?.offsets.flatMap(({ lag }) => lag ?? []) ?? [];
-  const lag = lags.reduce((sum, value) => sum + value, 0);
-  const rule = details.includes("assignor") && text.assignors[group?.assignor ?? ""];
-
-  const isRebalancing = group && !SETTLED_STATES.includes(group.state.toLowerCase());
-  const showsGeneration = details.includes("epochs") && !shareText;
-
-  let state: unknown = nothing;
-  if (isRebalancing) {
-    state = pill(text.rebalancing, "warn");
-  } else if (showsGeneration && group && group.generation > 0) {
-    const generation = text.generation(group.generation, group.protocol === "classic");
-    state = html`<span class="note" title=${text.terms.generation}>${generation}</span>`;
-  }
+  const totalLag = lags.reduce((sum, value) => sum + value, 0);
+  const lagHint = (shareMessages ?? text.terms).lag;
+  // A sentence that says how the group's assignor distributes the partitions.
+  const rule = details.includes("assignor") ? text.assignors[group?.assignor ?? ""] : undefined;
+  const showsGeneration = details.includes("epochs") && !shareMessages;
+  const state = group ? groupState(group, picture, { showsGeneration }) : nothing;
 
   return html`<header>
       <h3 title=${id}>${picture.live ? shortName(label, GROUP_END_CHARACTERS) : label}</h3>
-      ${lags.length > 0 ? pill(text.lag(lag), lag > 0 ? "warn" : "good", (shareText ?? text.terms).lag) : nothing}
-      ${state}
+      ${lags.length > 0 ? pill(text.lag(totalLag), totalLag > 0 ? "warn" : "good", lagHint) : nothing} ${state}
     </header>
     ${rule ? html`<p class="note assignor">${group?.assignor}${PUNCTUATION[text.language].colon}${rule}</p>` : nothing}
-    ${lagChart(id, lag, picture)}`;
+    ${lagChart(id, totalLag, picture)}`;
+}
+
+/** Says that a group is rebalancing, or else gives its generation once it has one. */
+function groupState(group: GroupView, { text }: Picture, { showsGeneration }: { showsGeneration: boolean }): unknown {
+  const isRebalancing = !SETTLED_STATES.includes(group.state.toLowerCase());
+  if (isRebalancing) return pill(text.rebalancing, "warn");
+  if (!showsGeneration || group.generation <= 0) return nothing;
+
+  const generation = text.generation(group.generation, group.protocol === "classic");
+  return html`<span class="note" title=${text.terms.generation}>${generation}</span>`;
 }
 
 function databaseCard(picture: Picture): TemplateResult {
@@ -109,6 +120,7 @@ function databaseCard(picture: Picture): TemplateResult {
   </div>`;
 }
 
+/** Draws a table's latest rows as chips. A row is marked if it is uncommitted, or if an earlier row has its key. */
 function table(name: string, rows: RowView[], uncommitted: RowView[], { text }: Picture): TemplateResult {
   const chip = (row: RowView): TemplateResult => {
     const repeatsEarlierKey = rows.find(({ key }) => key === row.key) !== row;

@@ -79,7 +79,10 @@ function indexLinks(segment: FileInfo, { files, go }: Context): TemplateResult[]
   );
 }
 
-/** A page of a segment's batches, and the damage that follows the last. */
+/**
+ * Draws a page of a segment's batches, between the buttons that lead to the other pages. After them come any damaged
+ * bytes, the bytes that recovery has truncated, and the card's note.
+ */
 export function strip(card: Card, context: Context): TemplateResult {
   const { file, page, selected, truncatedBytes } = card;
   const { text, go } = context;
@@ -160,8 +163,9 @@ export function isUnflushed(batch: BatchInfo, file: FileInfo): boolean {
   return !file.isTemporary && batch.position + batch.size > file.flushed;
 }
 
-function cell(offset: unknown, label: string, classes = {}): TemplateResult {
-  return html`<span class=${classMap({ record: true, ...classes })}><i>${offset}</i><b>${label}</b></span>`;
+/** Draws one cell of a batch. `heading` is its offset, which may have a key beside it. */
+function cell(heading: unknown, label: string, classes = {}): TemplateResult {
+  return html`<span class=${classMap({ record: true, ...classes })}><i>${heading}</i><b>${label}</b></span>`;
 }
 
 /**
@@ -176,12 +180,12 @@ function batchCells(batch: BatchInfo, removed: number[], { cells, details, text 
   for (const record of records) {
     const heading = html`${record.offset}${keyTab(keyLabel(record, details))}`;
     const classes = { removed: removed.includes(record.offset), tombstone: record.value === undefined };
-    content.push(gap(nextOffset, record.offset), cell(heading, label(record, cells), classes));
+    content.push(gap(nextOffset, record.offset), cell(heading, recordLabel(record, cells), classes));
     nextOffset = record.offset + 1;
   }
 
   if (commits !== undefined) {
-    // The batch is a transaction marker.
+    // The batch is a transaction marker, and `commits` tells COMMIT from ABORT.
     content.push(cell(baseOffset, commits ? text.commit : text.abort, { control: true }));
   } else if (recordCount <= 0) {
     content.push(cell(baseOffset, text.noRecords, { control: true }));
@@ -201,6 +205,7 @@ function batchButton(batch: BatchInfo, card: Card, context: Context, open: () =>
   const { scanned, timestamps } = card;
   const unflushed = isUnflushed(batch, card.file);
   const removed = card.removed?.(batch) ?? [];
+  // ▲ marks a batch that has an entry in the offset index, and ◆ one that has an entry in the time index.
   const positionText = `${batch.inIndex ? "▲" : ""}${position}${isCrcValid ? "" : ` ${text.badCrc}`}`;
 
   const description = [
@@ -233,6 +238,7 @@ function batchButton(batch: BatchInfo, card: Card, context: Context, open: () =>
 
 const keyTab = (key: string | undefined): unknown => key && html` <span class="key">${key}</span>`;
 
-function label({ key = "null", value = "null" }: RecordInfo, cells: CellText): string {
+/** A record's key, its value or both, as the lesson's option `cells` chooses. */
+function recordLabel({ key = "null", value = "null" }: RecordInfo, cells: CellText): string {
   return { key, value, both: `${key}=${value}` }[cells];
 }

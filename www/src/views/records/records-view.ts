@@ -53,14 +53,18 @@ export class StepRecords extends LitElement {
   #table: RecordTable = { rows: [], matches: 0, deleted: 0 };
   /** The label of each row's value. */
   #labels: string[] = [];
-  /** What the table was last read for, and the earliest time of the next read while time runs. */
-  #lastRead = { query: "", event: -1, nextMs: 0 };
+  /** The query, as JSON, and the run's event at the last read of the table. */
+  #lastRead = { query: "", event: -1 };
+  /** While time runs, the same query is not read again before this time, by `performance.now()`. */
+  #nextReadMs = 0;
+  /** Whether the row that the reader has just opened is still to be scrolled into view. */
   #scrollsToOpened = false;
+  /** The timer that starts the search after a pause in typing. */
   #typing: ReturnType<typeof setTimeout> | undefined;
 
   static override styles = [shared, recordsStyles];
 
-  /** The session cannot be read while it replays a branch. `work(0)` is called for its status. */
+  /** The session cannot be read while it replays a branch. With a budget of 0 ms, `work` only reports its status. */
   get #canRead(): boolean {
     return this.isConnected && this.session.work(0).ready;
   }
@@ -72,7 +76,11 @@ export class StepRecords extends LitElement {
 
   protected override willUpdate(changed: PropertyValues): void {
     if (changed.has("searchText")) this.rowLimit = PAGE_ROWS;
+    this.#readTableIfDue();
+  }
 
+  /** Reads the table from the session if the query has changed, or if a refresh is due. */
+  #readTableIfDue(): void {
     const { session, topics, searchText, isWholeWord, rowLimit, position } = this;
     const query = { topics, text: searchText.trim(), isWholeWord, rows: rowLimit };
     const startMs = performance.now();
@@ -81,19 +89,19 @@ export class StepRecords extends LitElement {
 
     this.#table = session.recordTable(query);
     // The opened row is read again too. It closes if the log no longer has its record.
-    this.opened &&= this.#wholeRow(this.opened);
+    if (this.opened) this.opened = this.#wholeRow(this.opened);
     if (isSameQuery) this.#keepOpenedRow();
     this.#labels = valueLabels(this.#table.rows);
 
     const readMs = performance.now() - startMs;
-    const nextMs = startMs + Math.max(REFRESH_MS, readMs / WORK_SHARE);
-    this.#lastRead = { query: JSON.stringify(query), event: position.event, nextMs };
+    this.#nextReadMs = startMs + Math.max(REFRESH_MS, readMs / WORK_SHARE);
+    this.#lastRead = { query: JSON.stringify(query), event: position.event };
   }
 
   /** Whether the run has moved since the last read. While time runs, the interval must have passed too. */
   #isRefreshDue(nowMs: number): boolean {
     const hasMoved = this.position.event !== this.#lastRead.event;
-    return hasMoved && (!this.playing || nowMs >= this.#lastRead.nextMs);
+    return hasMoved && (!this.playing || nowMs >= this.#nextReadMs);
   }
 
   /** Appends the opened row to the table if newer records have pushed it out. */
@@ -172,7 +180,7 @@ export class StepRecords extends LitElement {
     const position = text.position(partitionName(partition), offset);
     const headerList = headers.map((header) => `${header.name}=${payloadLabel(header.value)}`).join(", ");
 
-    return html`<tr class="row" @click=${() => this.#toggle(opened ? undefined : row)}>
+    return html`<tr class="row" @click=${() => this.#setOpened(opened ? undefined : row)}>
         <td class="time">${seconds(us)}</td>
         <td class="position">
           <button aria-expanded=${opened !== undefined} aria-label=${position} title=${position}>
@@ -188,6 +196,7 @@ export class StepRecords extends LitElement {
       ${opened ? this.#content(opened) : nothing}`;
   }
 
+  /** Draws the opened row's whole record, with buttons that search for its key and that explain its state. */
   #content(row: RecordRow): TemplateResult {
     const text = applicationMessages[this.language].records;
     const { key } = row;
@@ -207,11 +216,14 @@ export class StepRecords extends LitElement {
 
   /** Delays the next refresh, because a click is lost if its row moves before the button is released. */
   #holdRows(): void {
-    this.#lastRead.nextMs = Math.max(this.#lastRead.nextMs, performance.now() + REFRESH_MS);
+    this.#nextReadMs = Math.max(this.#nextReadMs, performance.now() + REFRESH_MS);
   }
 
-  /** Opens a row, or closes the open one. Opening stops time, or new rows would push the record out of view. */
-  #toggle(row: RecordRow | undefined): void {
+  /**
+   * Opens `row`, or closes the open row if `row` is undefined. Opening stops time, or new rows would push the record
+   * out of view.
+   */
+  #setOpened(row: RecordRow | undefined): void {
     if (!this.#canRead) return;
     this.opened = row && this.#wholeRow(row);
     this.#scrollsToOpened = true;

@@ -18,13 +18,14 @@ import type { Language } from "../../messages/language.js";
 import { settingsMessages } from "../../messages/settings.js";
 import { command } from "../commands.js";
 
-/** Something whose settings can be changed. */
+/** An entry in the menu of targets. */
 interface Choice {
   target: Target;
   label: string;
   /** Determines which keys the form suggests. */
   kind: SettingKind;
-  config: [string, string][];
+  /** The settings that the target has now. */
+  config: [key: string, value: string][];
 }
 
 /** Common keys, which get a button even if they are not set, because a reader may not know their names. */
@@ -139,6 +140,7 @@ export class StepSettings extends LitElement {
     const { target } = this;
     if (!changed.has("target") || !target) return;
 
+    // The host may pass an equal target in a new object. That must not clear what the reader has typed.
     const before = changed.get("target");
     if (!before || idOf(before) !== idOf(target)) this.#select(idOf(target));
   }
@@ -176,29 +178,31 @@ export class StepSettings extends LitElement {
   override render(): TemplateResult | typeof nothing {
     const text = settingsMessages[this.language];
     const choices = this.#choices;
-    const choice = choices.find(({ target }) => idOf(target) === this.selected) ?? choices[0];
-    if (!choice) return nothing;
+    const selected = choices.find(({ target }) => idOf(target) === this.selected) ?? choices[0];
+    if (!selected) return nothing;
 
     // A Java client's settings are those that its code has given it.
-    const { target } = choice;
+    const { target } = selected;
     const isClient = target.kind === "client";
     const configInCode = isClient ? this.session.createdConfig(target.name) : undefined;
-    choice.config = configInCode ?? choice.config;
+    const choice = { ...selected, config: configInCode ?? selected.config };
+    const isLive = this.liveNodes !== undefined;
 
     return html`
       <h3>${text.heading}</h3>
       <form @submit=${(event: SubmitEvent) => this.#submit(event, target)} @keydown=${keepTypedKeys}>
-        ${this.#targets(choices, choice)} ${this.#current(choice)} ${this.#common(choice)} ${this.#fields(choice)}
+        ${this.#targets(choices, selected)} ${this.#current(choice)} ${this.#common(choice)} ${this.#fields(choice)}
         ${isClient ? html`<p>${configInCode && text.replacesCode} ${text.nextStart}</p>` : nothing}
         ${this.error ? html`<p role="alert">${this.error}</p>` : nothing}
         <div class="actions">
-          <button class="primary">${this.liveNodes ? text.fromHere : text.rerun}</button>
-          ${isClient && !this.liveNodes ? html`<button name="from-here">${text.fromHere}</button>` : nothing}
+          <button class="primary">${isLive ? text.fromHere : text.rerun}</button>
+          ${isClient && !isLive ? html`<button name="from-here">${text.fromHere}</button>` : nothing}
         </div>
       </form>
     `;
   }
 
+  /** Draws the menu of targets. */
   #targets(choices: Choice[], chosen: Choice): TemplateResult {
     const text = settingsMessages[this.language];
     const group = (label: string, ...kinds: Target["kind"][]): TemplateResult | typeof nothing => {
@@ -246,11 +250,13 @@ export class StepSettings extends LitElement {
     </ul>`;
   }
 
+  /** Draws the fields for a key and its value, with their suggestions, and a hint about the typed key. */
   #fields(choice: Choice): TemplateResult {
     const text = settingsMessages[this.language];
-    const keys = this.#keysOf(choice);
-    const known = keys.find(({ key }) => key === this.key.trim());
-    const defaultOf = (key: SettingKey): string => (key.default ? text.defaultValue(key.default) : text.noDefault);
+    const settings = this.#keysOf(choice);
+    const known = settings.find(({ key }) => key === this.key.trim());
+    const defaultOf = (setting: SettingKey): string =>
+      setting.default ? text.defaultValue(setting.default) : text.noDefault;
 
     const allowed = known && known.values.length > 0 ? ` · ${text.allowed(known.values)}` : "";
     return html`
@@ -285,7 +291,7 @@ export class StepSettings extends LitElement {
         </label>
       </div>
       <datalist id="keys">
-        ${keys.map((setting) => html`<option value=${setting.key}>${setting.key} · ${defaultOf(setting)}</option>`)}
+        ${settings.map((setting) => html`<option value=${setting.key}>${setting.key} · ${defaultOf(setting)}</option>`)}
       </datalist>
       <datalist id="values">${known?.values.map((value) => html`<option value=${value}></option>`)}</datalist>
       <p id="hint">${known ? defaultOf(known) + allowed : text.keyHint}</p>
@@ -300,8 +306,8 @@ export class StepSettings extends LitElement {
 
   /** Typing or pasting `=` continues in the value field. */
   #onKeyInput(event: Event): void {
-    const [key = "", ...value] = valueOf(event).split("=");
-    if (value.length > 0) this.#edit(key.trim(), value.join("=").trim(), "after-value");
+    const [key = "", ...valueParts] = valueOf(event).split("=");
+    if (valueParts.length > 0) this.#edit(key.trim(), valueParts.join("=").trim(), "after-value");
     else this.key = key;
   }
 
