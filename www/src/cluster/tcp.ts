@@ -1,5 +1,5 @@
 // Serves the brokers over TCP. Each socket is mirrored by a connection of the engine's gateway, which passes its bytes
-// to and from a simulated broker.
+// to and from a simulated broker. The engine knows a socket only by a number, which is called its id here.
 //
 // Both directions have backpressure. A socket is paused while too many of its bytes wait for the broker. The engine's
 // connection is paused (`setResponseFlow`) while the socket's write buffer is full.
@@ -25,11 +25,13 @@ const BACKLOG_BYTES_MAX = 1 << 20;
 const RESERVED_FILES = 32;
 
 interface Port {
+  /** The port's number. If the system is to choose it, this is 0 until the first bind. A restarted broker keeps it. */
   number: number;
   /** The listening server. It is absent while the broker refuses connections. */
   server?: Server | undefined;
   /** Resolves when the port accepts connections again after a restart of its broker. */
   bound?: Promise<void>;
+  /** The listener for the same port on IPv6's loopback address, if there is one. */
   ipv6?: Ipv6Listener;
 }
 
@@ -41,9 +43,12 @@ interface Connection {
   forwarded: number;
 }
 
+/** Whether so many of a socket's bytes wait for the broker that the socket must not be read. */
+const isBacklogFull = ({ received, forwarded }: Connection): boolean => received - forwarded > BACKLOG_BYTES_MAX;
+
 /** Tells the engine whether to pass on the responses for a socket. */
-function setResponseFlow(engine: EmbeddedCluster, socket: number, flow: "paused" | "resumed"): void {
-  engine.pauseSocket(socket, flow === "paused");
+function setResponseFlow(engine: EmbeddedCluster, id: number, flow: "paused" | "resumed"): void {
+  engine.pauseSocket(id, flow === "paused");
 }
 
 export async function listen(loop: EventLoop, options: ListenOptions): Promise<Listeners> {
@@ -95,11 +100,14 @@ function closePort(port: Port): void {
 class TcpListeners implements Listeners {
   addresses: string[] = [];
   readonly #loop: EventLoop;
+  /** Where the brokers listen, and which addresses they advertise to clients. */
   readonly #clients: ClientAddresses;
   /** Each broker's port, by broker id. */
   readonly #ports = new Map<number, Port>();
+  /** The open connections, by their sockets' ids. */
   readonly #connections = new Map<number, Connection>();
   #nextConnection = 0;
+  /** True from the end of `start` until `close`. A socket that is accepted at any other time is destroyed. */
   #isServing = false;
 
   constructor(loop: EventLoop, clients: ClientAddresses) {
@@ -159,8 +167,9 @@ class TcpListeners implements Listeners {
 
     // A failed accept, for example without free file descriptors, affects only that client.
     server.on("error", () => {});
-    if (!server.listening) return;
-    port.number ||= (server.address() as AddressInfo).port;
+    const wasClosedMeanwhile = !server.listening;
+    if (wasClosedMeanwhile) return;
+    if (port.number === 0) port.number = (server.address() as AddressInfo).port;
 
     // A port that serves IPv4's loopback also gets IPv6's, because `localhost` may resolve to either.
     if (![LOOPBACK, "0.0.0.0"].includes(boundHost)) return;
@@ -197,48 +206,50 @@ class TcpListeners implements Listeners {
     const connection = { socket, received: 0, forwarded: 0 };
     this.#connections.set(id, connection);
 
-    // Gives the engine work, unless this connection has been closed.
-    const input = (give: (engine: EmbeddedCluster) => void) => {
-      try {
-        if (this.#connections.has(id)) this.#loop.input(give);
-      } catch (error) {
-        // If the engine has failed, the loop is closed, and `onClose` has already reported that.
-        if (!this.#loop.isClosed) throw error;
-      }
-    };
     const disconnect = () => {
-      input((engine) => engine.closeSocket(id));
+      this.#inputIfOpen(id, (engine) => engine.closeSocket(id));
       this.#connections.delete(id);
       socket.destroySoon();
     };
 
-    input((engine) => engine.openSocket(id, broker));
+    this.#inputIfOpen(id, (engine) => engine.openSocket(id, broker));
     socket.on("data", (bytes) => {
-      input((engine) => engine.writeSocket(id, bytes));
+      this.#inputIfOpen(id, (engine) => engine.writeSocket(id, bytes));
       connection.received += bytes.length;
-      if (connection.received - connection.forwarded > BACKLOG_BYTES_MAX) socket.pause();
+      if (isBacklogFull(connection)) socket.pause();
     });
-    socket.on("drain", () => input((engine) => setResponseFlow(engine, id, "resumed")));
+    socket.on("drain", () => this.#inputIfOpen(id, (engine) => setResponseFlow(engine, id, "resumed")));
     socket.on("end", disconnect).on("close", disconnect);
+  }
+
+  /** Gives the engine work for a connection, unless that has been closed. */
+  #inputIfOpen(id: number, give: (engine: EmbeddedCluster) => void): void {
+    try {
+      if (this.#connections.has(id)) this.#loop.input(give);
+    } catch (error) {
+      // If the engine has failed, the loop is closed, and `onClose` has already reported that.
+      if (!this.#loop.isClosed) throw error;
+    }
   }
 
   #handle(event: ClusterEvent): void {
     if (event.type === "brokersChanged") return this.#followBrokers();
     if (!("socket" in event)) return;
 
-    const connection = this.#connections.get(event.socket);
+    const id = event.socket;
+    const connection = this.#connections.get(id);
     if (!connection) return;
 
     const { socket } = connection;
     if (event.type === "data") {
       const hasRoom = socket.write(event.bytes);
-      if (!hasRoom) this.#loop.input((engine) => setResponseFlow(engine, event.socket, "paused"));
+      if (!hasRoom) this.#loop.input((engine) => setResponseFlow(engine, id, "paused"));
     } else if (event.type === "forwarded") {
       connection.forwarded = event.total;
-      if (connection.received - connection.forwarded <= BACKLOG_BYTES_MAX) socket.resume();
+      if (!isBacklogFull(connection)) socket.resume();
     } else {
       // The broker's side has closed the connection.
-      this.#connections.delete(event.socket);
+      this.#connections.delete(id);
       if (event.reset) socket.resetAndDestroy();
       else socket.destroySoon();
     }

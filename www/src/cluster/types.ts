@@ -290,7 +290,7 @@ export interface Cluster extends AsyncDisposable {
   listTopics(): Promise<string[]>;
   /** The controller's view, which is available even when every broker is down. */
   describeTopic(name: string): Promise<TopicDescription>;
-  /** The id of the broker that leads a partition, by default partition 0. It waits for a failover. */
+  /** The id of the broker that leads a partition, by default partition 0. Waits until a leader is available. */
   leader(topic: string, partition?: number): Promise<number>;
   /**
    * Makes `broker` the partition's preferred and current leader. If it has no replica of the partition, the old

@@ -1,5 +1,5 @@
-// Reads a host page's code block as the reader sees it, in the markup of any highlighter.
-// It goes by structure, because a lab's children are not rendered and so have no computed styles.
+// Reads a host page's code block as the reader sees it, in the markup of any highlighter. It uses only elements and
+// their classes, because a block inside a lab is not rendered and so has no computed styles.
 //
 // `linesOf` first splits the markup into lines of pieces, which are parts of text nodes. Line numbers are then dropped.
 // In a diff, the removed text is dropped too. A block's "frame" is the markup around its `<pre>`.
@@ -124,36 +124,44 @@ function outerFrame(element: Element): Element {
   return frame ? outerFrame(frame) : element;
 }
 
-/**
- * Splits code into lines. A line ends at a newline, a `<br>`, or the end of a row, a list item or a top-level `<div>`.
- */
+/** Whether a line ends with this node: a `<br>`, a table's row, a list item, or a `<div>` directly inside `code`. */
+function endsLine(node: Node, code: Element): boolean {
+  return /^(BR|TR|LI)$/.test(node.nodeName) || (node.nodeName === "DIV" && node.parentNode === code);
+}
+
+/** Splits code into lines. A line ends at a newline, or at the end of a node for which `endsLine` holds. */
 function linesOf(code: Element): Piece[][] {
   const lines: Piece[][] = [[]];
-  const visit = (node: Node, isInRemoved: boolean): void => {
-    const linesBefore = lines.length;
-    const isMarked = node !== code && node instanceof HTMLElement && marksRemoval(node.localName, node.className);
-    const isRemoved = isInRemoved || isMarked;
+  const beginLine = (): void => void lines.push([]);
+  const append = (piece: Piece): void => void lines.at(-1)?.push(piece);
+
+  const visit = (node: Node, parent: { isRemoved: boolean }): void => {
+    const lineCountBefore = lines.length;
+    const beginsRemoval = node !== code && node instanceof HTMLElement && marksRemoval(node.localName, node.className);
+    const isRemoved = parent.isRemoved || beginsRemoval;
     // An empty piece records the removal even if the line has no text.
-    if (isMarked) lines.at(-1)?.push({ text: "", isRemoved });
+    if (beginsRemoval) append({ text: "", isRemoved });
 
-    if (node instanceof Text)
+    if (node instanceof Text) {
       for (const [index, text] of node.data.split("\n").entries()) {
-        if (index > 0) lines.push([]);
-        if (text) lines.at(-1)?.push({ text, isRemoved });
+        if (index > 0) beginLine();
+        if (text) append({ text, isRemoved });
       }
-    node.childNodes.forEach((child) => visit(child, isRemoved));
+    }
+    node.childNodes.forEach((child) => visit(child, { isRemoved }));
 
-    const endsLine = /^(BR|TR|LI)$/.test(node.nodeName) || (node.nodeName === "DIV" && node.parentNode === code);
     // An element that already contains a line break does not add another.
-    if (endsLine && lines.length === linesBefore) lines.push([]);
+    const containsLineBreak = lines.length > lineCountBefore;
+    if (endsLine(node, code) && !containsLineBreak) beginLine();
   };
 
-  visit(code, false);
+  visit(code, { isRemoved: false });
   return lines;
 }
 
-export const marksRemoval = (element: string, classes: string): boolean =>
-  /^(del|s)$/.test(element) || REMOVED_CLASS.test(classes);
+/** Whether an element with this tag name and `class` attribute holds text that a diff removes. */
+export const marksRemoval = (tagName: string, classes: string): boolean =>
+  /^(del|s)$/.test(tagName) || REMOVED_CLASS.test(classes);
 
 /** Removes the indentation that a text has from the HTML around it. */
 export function dedent(text: string): string {

@@ -281,7 +281,7 @@ export class Stage extends Viewer<LiveRun> {
     return drawn.length < clients.length ? { ...filter, cards: drawn.map(({ name }) => name) } : filter;
   }
 
-  /** Whether the block's program has created a client, or the block's `words` name the client's group. */
+  /** Whether the block's program has created this client, or the block's `words` name its group. */
   #isOfThisBlock(client: ClientView, words: string[]): boolean {
     return belongsTo(client, this.#program) || words.includes(client.group ?? "");
   }

@@ -26,13 +26,16 @@ export class DetailsView {
   /** Why Kafka refused the setting that was entered. */
   error = "";
   readonly #run: ShownRun;
+  /** The run as Share and the checks describe it, with its source. */
   readonly #shared: Subject | undefined;
   /**
    * The chain of causes of the record. It is read only once: a click on a cause moves back in time, where the chain
    * would be shorter.
    */
   #why: Why | undefined;
+  /** The experiment's files, for the checks. They are requested at the first render. */
   #files: Promise<TextFile[]> | undefined;
+  /** The bytes of the batch that is shown. They are read when the popover opens. */
   readonly #batch: FilePart | undefined;
 
   constructor(details: Details, run: ShownRun, shared?: Subject) {
@@ -50,6 +53,7 @@ export class DetailsView {
 
     if (details.show === "history") return history(state, language);
     if (details.show === "share") return html`<step-share .subject=${this.#shared} .language=${language}></step-share>`;
+    // Only the two views above work without the engine.
     if (!session) return html``;
 
     switch (details.show) {
@@ -85,17 +89,20 @@ export class DetailsView {
               ${labMessages[language].takeControl}
             </button>
           </p>`;
-      case "checks":
+      case "checks": {
+        const checks = session.checks();
+        this.#files ??= this.#shared?.source.files?.();
         return html`<step-checks
           .language=${language}
           .session=${session}
-          .checks=${session.checks()}
+          .checks=${checks}
           .lesson=${lesson}
           .seed=${lesson.seed}
-          .files=${(this.#files ??= this.#shared?.source.files?.())}
+          .files=${this.#files}
           .hash=${session.hash()}
           >${fullSizeLink(lesson, language)}</step-checks
         >`;
+      }
     }
   }
 }

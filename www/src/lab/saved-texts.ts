@@ -117,7 +117,7 @@ export class SavedTexts {
     return this.#backups.getAll(name).filter((backup) => backup !== text);
   }
 
-  /** Stores the backups of `name`, oldest first. Empty texts are dropped, and so are the oldest if there are too many. */
+  /** Stores the backups of `name`, oldest first. Empty texts are dropped, and so are the oldest beyond the limit. */
   #setBackups(name: string, texts: string[]): void {
     const kept = texts.filter((text) => text !== "").slice(-BACKUPS_MAX);
     this.#backups.delete(name);

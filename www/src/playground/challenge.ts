@@ -1,4 +1,5 @@
-// The banner of a challenge: its task, its hint, and whether the reader has solved it.
+// The banner of a challenge: its task, its hint, and whether the reader has solved it. A challenge is a task that the
+// reader solves with actions in the playground. A "timed" one opens paused, because it fails if too much time passes.
 
 import { css, html, nothing, type TemplateResult } from "lit";
 
@@ -21,9 +22,15 @@ export class ChallengeBanner {
     return this.#solved !== undefined;
   }
 
-  #read({ session, state: { branches, position } }: LiveRun): ChallengeView | undefined {
+  /**
+   * Reads the challenge's state at the run's position, and updates `#solved`. A change of branch, or a rewind to before
+   * the solution, makes the challenge open again.
+   */
+  #refresh({ session, state: { branches, position } }: LiveRun): ChallengeView | undefined {
     const branch = branches.find(({ current }) => current)?.id;
-    if (this.#solved && this.#solved.branch === branch && this.#solved.us <= position.us) return this.#solved.view;
+    const solved = this.#solved;
+    const staysSolved = solved !== undefined && solved.branch === branch && solved.us <= position.us;
+    if (staysSolved) return solved.view;
 
     const view = session.challenge();
     this.#solved = view?.state === "solved" ? { branch, us: position.us, view } : undefined;
@@ -31,7 +38,7 @@ export class ChallengeBanner {
   }
 
   render(run: LiveRun, catalog: Catalog | undefined, language: Language): TemplateResult | typeof nothing {
-    const challenge = this.#read(run);
+    const challenge = this.#refresh(run);
     if (!challenge) return nothing;
 
     const text = playgroundMessages[language].challenge;

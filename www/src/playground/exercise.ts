@@ -55,6 +55,7 @@ const FAULT_STATES = {
   untried: { tone: "", sign: "○" },
 };
 
+/** Draws one kind of fault with its state. If both flags are set, `hasFailed` decides. */
 function faultItem(
   label: string,
   result: { hasFailed: boolean | undefined; hasPassed: boolean | undefined },
@@ -72,6 +73,7 @@ function faultList(
   language: Language,
 ): TemplateResult {
   const text = exerciseMessages[language];
+  // `failed` lists the kinds of fault in the failing run. It is empty if the code fails even without a fault.
   const failed = verdict?.failure?.faults;
   const survived = (verdict ?? progress)?.survived;
 
@@ -110,6 +112,7 @@ export class Exercise {
   #hintNumber = 0;
   /** Whether the reader has unfolded the task. A failure folds it, to make room for the failure's history. */
   #isTaskReopened = false;
+  /** Aborting this cancels the check that is running. */
   #checking = new AbortController();
 
   constructor(view: ExerciseView, run: LiveRun, programs: JavaPrograms, listener: Listener) {
@@ -188,7 +191,8 @@ export class Exercise {
     const actionWithCode = session.programActions(this.view.program, code).at(-1) ?? "";
     // `failure` is false if a link says that its run does not fail. An old link says nothing.
     const mayOriginFail = origin !== undefined && origin.failure !== false;
-    const { actions } = mayOriginFail && origin.actions.includes(actionWithCode) ? origin : link;
+    const offersOrigin = mayOriginFail && origin.actions.includes(actionWithCode);
+    const { actions } = offersOrigin ? origin : link;
 
     const isSameRun = JSON.stringify(actions) === JSON.stringify(session.linkActions());
     if (!isSameRun) this.replacedActions = actions;
@@ -212,34 +216,44 @@ export class Exercise {
     this.#listener.linkChanged();
   }
 
-  /** Checks the code in slices, and resolves to the verdict, or to undefined after `cancel`. */
-  async #runChecker({ code, firstFaults, openRun }: CheckRequest): Promise<Verdict | undefined> {
-    this.cancel();
-    this.#checking = new AbortController();
-    const { signal } = this.#checking;
-    const isCancelled = (): boolean => signal.aborted || this.#run.isClosed;
-
+  /** Forgets the previous check's result, and shows a check that has made no progress yet. */
+  #resetForCheck(): void {
     this.replacedActions = undefined;
     this.#isTaskReopened = false;
     this.#setProgress({ runs: 0, total: 1, survived: [] });
     this.result = undefined;
     this.showsSolution = false;
+  }
+
+  /**
+   * Cancels any earlier check, checks the code in slices, and stores the result. Resolves to the verdict, or to
+   * undefined if this check is cancelled or the run is closed.
+   */
+  async #runChecker({ code, firstFaults, openRun }: CheckRequest): Promise<Verdict | undefined> {
+    this.cancel();
+    this.#checking = new AbortController();
+    const { signal } = this.#checking;
+    const isCancelled = (): boolean => signal.aborted || this.#run.isClosed;
+    this.#resetForCheck();
 
     await nextTask();
     if (isCancelled()) return undefined;
 
+    // The checker is created inside the `try`, because that throws if the code does not compile.
     let checker;
     try {
       checker = this.#run.session.checker(code);
       checker.tryFirst(firstFaults);
       while (!isCancelled()) {
         const progress = checker.work(SLICE_MS);
-        if (progress.verdict) {
-          const journalKey = await openRun(progress.verdict);
-          if (isCancelled()) break;
-          this.result = { verdict: progress.verdict, code, journalKey };
+        const { verdict } = progress;
+        if (verdict) {
+          const journalKey = await openRun(verdict);
+          if (isCancelled()) return undefined;
+
+          this.result = { verdict, code, journalKey };
           this.#listener.linkChanged();
-          return progress.verdict;
+          return verdict;
         }
 
         if (progress.runs !== this.progress?.runs) this.#setProgress(progress);

@@ -41,6 +41,17 @@ function obstacleOf({ origin, kind }: Waiting, { state, editing }: TerminalView)
   return kind === "record" ? "no-producer" : undefined;
 }
 
+/**
+ * What happens to the first line of a terminal. A line with an obstacle waits, except in a code block: there the next
+ * command ends a producer, and a record without a producer is dropped.
+ */
+function decisionOn(first: Waiting, view: TerminalView): "send" | "wait" | "end-producer" | "drop" {
+  const obstacle = obstacleOf(first, view);
+  if (!obstacle) return "send";
+  if (first.origin !== "block" || obstacle === "running") return "wait";
+  return obstacle === "producer" ? "end-producer" : "drop";
+}
+
 function pastedLines(text: string, view: TerminalView, origin: Origin): PastedLine[] {
   if (origin === "urgent") return [{ line: text, kind: "input", hasPrompts: false }];
   return readTranscript(text, view.state === "producing");
@@ -97,8 +108,9 @@ export class LineQueue {
   /** The records at the front of a terminal's queue, including a key such as Ctrl-C that ends them. */
   records(terminal: number): string[] {
     const typed = this.#waiting.filter((waiting) => waiting.terminal === terminal && waiting.kind !== "output");
-    const end = typed.findIndex(({ kind, line }) => kind !== "record" && !endsInput(line));
-    return typed.slice(0, end < 0 ? undefined : end).map(({ line }) => line);
+    const firstOther = typed.findIndex(({ kind, line }) => kind !== "record" && !endsInput(line));
+    const records = firstOther < 0 ? typed : typed.slice(0, firstOther);
+    return records.map(({ line }) => line);
   }
 
   hasCommand(terminal: number): boolean {
@@ -135,15 +147,15 @@ export class LineQueue {
 
     for (let first = this.#first(terminal); first; first = this.#first(terminal)) {
       const { line, origin } = first;
-      const obstacle = obstacleOf(first, view);
-      // For a code block the queue decides: the next command ends a producer, and a record without one is dropped.
-      if (origin === "block" && obstacle === "producer") return endOfInput;
-      const isDropped = origin === "block" && obstacle === "no-producer";
-      if (obstacle && !isDropped) return undefined;
+      const decision = decisionOn(first, view);
+      if (decision === "wait") return undefined;
+      // The command stays in the queue, and is entered once the producer has ended.
+      if (decision === "end-producer") return endOfInput;
 
       this.#remove(first);
+      // A key such as Ctrl-C ends the input of whatever is running.
       if (endsInput(line) && view.running) return endOfInput;
-      if (isDropped) continue;
+      if (decision === "drop") continue;
 
       const entered = textToEnter(first, view);
       if (entered !== undefined) return { kind: "console", terminal, line: entered };

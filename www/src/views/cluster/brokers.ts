@@ -179,7 +179,7 @@ function onlyTopic({ scene: { partitions } }: Picture): string | undefined {
   return partitions.every((partition) => partition.topic === topic) ? topic : undefined;
 }
 
-/** Draws a card's tiles. Their class says whether they are followers beside strips, or have short names such as `p0`. */
+/** Draws a card's tiles. Their class says whether they are followers, or have short names such as `p0`. */
 function tiles(logs: Log[], picture: Picture): TemplateResult {
   let style = "";
   if (picture.layout.followerTiles) style = "followers";

@@ -11,12 +11,17 @@ import type { Scene, Shot, ShotMessage, Tab, Wait } from "../../engine/index.js"
 /** The lengths of the intervals, before they are scaled to the length of the step. */
 const INTERVAL_MS = {
   round: 620,
+  /** A round that has only background traffic, such as heartbeats. */
   backgroundRound: 240,
+  /** A round in which a message is lost, delayed or unread, or has an error. */
   failedRound: 1300,
+  /** A wait that a setting determines. Any other wait is `idle`. */
   wait: 1500,
   idle: 700,
+  /** The rest after a round of messages. The rest after any other change is `otherChange`. */
   afterMessages: 260,
   otherChange: 560,
+  /** The moment before a first change to which no wait or message leads. */
   leadIn: 250,
 };
 /** The intervals of a step are scaled so that their sum is within this range. */
@@ -56,21 +61,31 @@ function intervalsLeadingTo({ wait, rounds }: Shot, before: Shot): ShotInterval[
  */
 export function shotIntervalsOf(shots: Shot[]): ShotInterval[] {
   const intervals: ShotInterval[] = [];
+  // The first shot is the scene from which the animation starts, so nothing leads to it.
   for (const [index, shot] of shots.entries()) {
     const before = shots[index - 1];
     if (!before) continue;
 
     const leading = intervalsLeadingTo(shot, before);
-    // A change without a visible cause is easy to miss, so the scene before it is shown for a moment.
-    if (index === 1 && leading.length === 0) intervals.push({ shot: before, ms: INTERVAL_MS.leadIn });
+    // A first change without a visible cause is easy to miss, so the scene before it is shown for a moment.
+    const isFirstChange = index === 1;
+    if (isFirstChange && leading.length === 0) intervals.push({ shot: before, ms: INTERVAL_MS.leadIn });
     intervals.push(...leading);
 
-    if (index < shots.length - 1) {
-      const latest = leading.findLast(({ messages }) => messages);
-      intervals.push({ shot, latest, ms: latest ? INTERVAL_MS.afterMessages : INTERVAL_MS.otherChange });
-    }
+    const isLastShot = index === shots.length - 1;
+    if (!isLastShot) intervals.push(restAt(shot, leading));
   }
+  return scaledToStep(intervals);
+}
 
+/** The interval in which a shot is shown at rest. `leading` are the intervals that have led to it. */
+function restAt(shot: Shot, leading: ShotInterval[]): ShotInterval {
+  const latest = leading.findLast(({ messages }) => messages);
+  return { shot, latest, ms: latest ? INTERVAL_MS.afterMessages : INTERVAL_MS.otherChange };
+}
+
+/** Scales the intervals so that their sum is within `STEP_MS`, as far as `SLOWDOWN_MAX` allows. */
+function scaledToStep(intervals: ShotInterval[]): ShotInterval[] {
   const naturalMs = intervals.reduce((sum, { ms }) => sum + ms, 0);
   const targetMs = Math.max(STEP_MS.min, Math.min(STEP_MS.max, naturalMs));
   const scale = Math.min(SLOWDOWN_MAX, targetMs / naturalMs);
@@ -90,14 +105,15 @@ const DRAWN: Partial<Record<Tab, (scene: Scene) => unknown>> = {
  */
 export function shotsFor(view: Tab, shots: Shot[]): Shot[] {
   if (view === "cluster") return shots;
-  const drawn = DRAWN[view];
-  if (!drawn) return [];
+  const drawnPart = DRAWN[view];
+  if (!drawnPart) return [];
 
-  const shown = ({ scene }: Shot): string =>
-    JSON.stringify([drawn(scene), scene.counters.length > 0 ? scene.counters : scene.totals]);
-  const changes = (shot: Shot, index: number): boolean => {
+  // The totals are shown only if a lesson has no counters of its own.
+  const contentOf = ({ scene }: Shot): string =>
+    JSON.stringify([drawnPart(scene), scene.counters.length > 0 ? scene.counters : scene.totals]);
+  const isAnimated = (shot: Shot, index: number): boolean => {
     const before = shots[index - 1];
-    return !before || shot.wait !== undefined || shown(before) !== shown(shot);
+    return !before || shot.wait !== undefined || contentOf(before) !== contentOf(shot);
   };
-  return shots.filter(changes).map((shot) => ({ ...shot, rounds: [] }));
+  return shots.filter(isAnimated).map((shot) => ({ ...shot, rounds: [] }));
 }

@@ -128,6 +128,7 @@ export class StepFiles extends LitElement {
     const { step } = this;
     // A step's focus is about its result, so it applies once the step has played.
     const focus = this.earlierEvent === undefined ? step?.files : undefined;
+    // The key includes the focus, so a step that has one is new twice: when its animation begins, and when it ends.
     // Between steps, the key stays as it is, so leaving a step does not count as reaching a new one.
     const stepKey = step ? JSON.stringify([step.event, focus]) : this.#followedStep;
     const isNewStep = stepKey !== this.#followedStep;
@@ -137,8 +138,8 @@ export class StepFiles extends LitElement {
     // shown.
     if (isNewStep && (step?.files || this.chosen === LOCAL)) this.chosen = undefined;
 
-    const hasMoved = ["session", "position", "earlierEvent", "chosen"].some((name) => changed.has(name));
-    if (isNewStep || hasMoved || !this.#simulated) this.#readDirectory();
+    const isDirectoryStale = ["session", "position", "earlierEvent", "chosen"].some((name) => changed.has(name));
+    if (isNewStep || isDirectoryStale || !this.#simulated) this.#readDirectory();
 
     if (isNewStep) this.mode = modeOf(focus, this.#simulated);
     if (this.mode.show === "lookup") this.lookupKey = this.mode.by;
@@ -278,6 +279,7 @@ export class StepFiles extends LitElement {
       const name = valueOf(event);
       this.mode = name ? { show: "file", name } : SEGMENTS;
     };
+    // The files of the parent directory are listed last, and are not counted among the partition's.
     const inPartition = files.filter(({ name }) => !name.startsWith("../"));
     const inParent = files.filter(({ name }) => name.startsWith("../"));
     const options = [...inPartition, ...inParent].map(
@@ -374,19 +376,22 @@ export class StepFiles extends LitElement {
     if (!["mode", "chosen", "step", "earlierEvent"].some((name) => changed.has(name))) return;
 
     const pane = this.renderRoot.querySelector(".picture:not(.compaction), .strip");
+    // The first of these that is drawn is scrolled to: a batch, the segment of a lookup, or the active segment.
     const target = [".selected", ".chosen", ".pill.active"]
       .map((selector) => pane?.querySelector(selector))
       .find(Boolean);
-    if (!pane || !target) return;
-
-    // In each direction in which the target is not wholly visible, it is centred.
-    const paneBox = pane.getBoundingClientRect();
-    const targetBox = target.getBoundingClientRect();
-    if (targetBox.top < paneBox.top || targetBox.bottom > paneBox.bottom)
-      pane.scrollTop += targetBox.top - paneBox.top - (paneBox.height - targetBox.height) / 2;
-    if (targetBox.left < paneBox.left || targetBox.right > paneBox.right)
-      pane.scrollLeft += targetBox.left - paneBox.left - (paneBox.width - targetBox.width) / 2;
+    if (pane && target) centreIfHidden(pane, target);
   }
+}
+
+/** Scrolls a pane so that `target` is centred in each direction in which it is not wholly visible. */
+function centreIfHidden(pane: Element, target: Element): void {
+  const paneBox = pane.getBoundingClientRect();
+  const targetBox = target.getBoundingClientRect();
+  if (targetBox.top < paneBox.top || targetBox.bottom > paneBox.bottom)
+    pane.scrollTop += targetBox.top - paneBox.top - (paneBox.height - targetBox.height) / 2;
+  if (targetBox.left < paneBox.left || targetBox.right > paneBox.right)
+    pane.scrollLeft += targetBox.left - paneBox.left - (paneBox.width - targetBox.width) / 2;
 }
 
 function valueOf({ target }: Event): string {

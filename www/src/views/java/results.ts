@@ -13,7 +13,10 @@ import { customDeserializer } from "../../run/sample-records.js";
 import "../code/copy-button.js";
 import { downloadButton } from "../code/download-button.js";
 
-/** The most lines that are drawn while time runs. More would slow down a program that prints without a pause. */
+/**
+ * The most lines that are drawn while time runs. More would slow down a program that prints without a pause. The output
+ * of each earlier start always has this limit.
+ */
 const PLAYING_LINES_MAX = 200;
 
 function stateLine({ state, files, willRestart }: JavaProcess, isPlaying: boolean, language: Language): TemplateResult {
@@ -63,12 +66,11 @@ function clientLog(log: ClientLogLine[], language: Language): TemplateResult {
   </details>`;
 }
 
+/** The engine's remarks on a process, and a note for each deserializer for which no sample records can be made. */
 function hints({ idle, problems, notices, waitingConsumers }: JavaProcess, language: Language): string[] {
   const ofEngine = [...idle, ...problems, ...notices].map((hint) => hint[language]);
-  const deserializers = new Set(
-    waitingConsumers.flatMap(({ deserializers }) => customDeserializer(deserializers) ?? []),
-  );
-  return [...ofEngine, ...[...deserializers].map(javaMessages[language].noSamples)];
+  const customNames = new Set(waitingConsumers.flatMap(({ deserializers }) => customDeserializer(deserializers) ?? []));
+  return [...ofEngine, ...[...customNames].map(javaMessages[language].noSamples)];
 }
 
 /**
@@ -83,6 +85,7 @@ function restartLine(
   const text = javaMessages[language];
   // If the program is killed now, the latest crash belongs to the current start instead.
   const endedInLatestCrash = index === earlierOutput.length - 1 && state.kind !== "killed";
+  // Lines count from 1, so the default of 0 for an unknown `crashLine` finds no code.
   const code = endedInLatestCrash ? files[0]?.text.split("\n")[crashLine - 1]?.trim() : undefined;
   return code ? text.restartedAfter(crashLine, code) : text.restarted;
 }
