@@ -7,12 +7,12 @@ use super::producers::{BatchMetadata, ProducerState, ProducerStates};
 use crate::disk::{Disk, DiskError, FileId, read_file};
 
 const VERSION: i16 = 1;
-/// The size of the version, the CRC and the number of entries.
+/// The size of the header: the version, the CRC and the number of entries. The entries follow it, one per producer.
 const HEADER_BYTES: usize = 10;
-/// The position of the CRC, which covers everything from [`ENTRIES_OFFSET`] on.
-const CRC_OFFSET: usize = 2;
-/// The position of the number of entries, which the entries follow.
-const ENTRIES_OFFSET: usize = 6;
+/// The position of the CRC, which covers everything after it.
+const CRC_AT: usize = 2;
+/// The position of the number of entries.
+const COUNT_AT: usize = 6;
 const ENTRY_BYTES: usize = 46;
 
 /// Whether a snapshot must reach stable storage. A lost or partial snapshot only makes the next startup slower.
@@ -80,7 +80,8 @@ impl ProducerStates {
     }
 
     /// Loads the newest valid snapshot in (log start offset, log end offset], or resets to an empty state at the log
-    /// start offset. Removes later and corrupt snapshots, and skips expired producers.
+    /// start offset. Removes the snapshots outside that range and the corrupt ones that it meets, and skips expired
+    /// producers.
     pub(super) fn truncate_and_reload(
         &mut self,
         disk: &mut dyn Disk,
@@ -162,17 +163,19 @@ fn encode(producers: &ProducerStates) -> Vec<u8> {
         out.extend_from_slice(&state.current_txn_first_offset.unwrap_or(-1).to_be_bytes());
     }
 
-    let crc = crate::checksum::crc32c(&out[ENTRIES_OFFSET..]);
-    out[CRC_OFFSET..ENTRIES_OFFSET].copy_from_slice(&crc.to_be_bytes());
+    let crc = crate::checksum::crc32c(&out[COUNT_AT..]);
+    out[CRC_AT..COUNT_AT].copy_from_slice(&crc.to_be_bytes());
     out
 }
 
 pub(crate) fn decode(bytes: &[u8]) -> Option<Vec<(i64, ProducerState)>> {
-    let (header, entries) = bytes.split_at_checked(HEADER_BYTES)?;
-    let crc = u32::from_be_bytes(field(header, CRC_OFFSET)?);
-    let count = i32::from_be_bytes(field(header, ENTRIES_OFFSET)?);
-    let is_valid = i16::from_be_bytes(field(header, 0)?) == VERSION
-        && crate::checksum::crc32c(bytes.get(ENTRIES_OFFSET..)?) == crc
+    let (mut header, entries) = bytes.split_at_checked(HEADER_BYTES)?;
+    let version = i16::from_be_bytes(take(&mut header)?);
+    let crc = u32::from_be_bytes(take(&mut header)?);
+    let count = i32::from_be_bytes(take(&mut header)?);
+
+    let is_valid = version == VERSION
+        && crate::checksum::crc32c(bytes.get(COUNT_AT..)?) == crc
         && i64::from(count) * ENTRY_BYTES as i64 == entries.len() as i64;
     if !is_valid {
         return None;
@@ -180,26 +183,32 @@ pub(crate) fn decode(bytes: &[u8]) -> Option<Vec<(i64, ProducerState)>> {
     entries.chunks_exact(ENTRY_BYTES).map(decode_entry).collect()
 }
 
-/// Decodes one producer. The positions follow from the order in which [`encode`] writes the fields.
-fn decode_entry(entry: &[u8]) -> Option<(i64, ProducerState)> {
-    let newest = BatchMetadata {
-        last_sequence: i32::from_be_bytes(field(entry, 10)?),
-        last_offset: i64::from_be_bytes(field(entry, 14)?),
-        offset_delta: i32::from_be_bytes(field(entry, 22)?),
-        timestamp: i64::from_be_bytes(field(entry, 26)?),
-    };
-    let txn_first_offset = i64::from_be_bytes(field(entry, 38)?);
+/// Decodes one producer's id and state.
+fn decode_entry(mut entry: &[u8]) -> Option<(i64, ProducerState)> {
+    let producer_id = i64::from_be_bytes(take(&mut entry)?);
+    let producer_epoch = i16::from_be_bytes(take(&mut entry)?);
+    let last_sequence = i32::from_be_bytes(take(&mut entry)?);
+    let last_offset = i64::from_be_bytes(take(&mut entry)?);
+    let offset_delta = i32::from_be_bytes(take(&mut entry)?);
+    let timestamp = i64::from_be_bytes(take(&mut entry)?);
+    let coordinator_epoch = i32::from_be_bytes(take(&mut entry)?);
+    let txn_first_offset = i64::from_be_bytes(take(&mut entry)?);
+
     // An offset of −1 means that the producer has no open transaction, or no batch.
+    let newest = BatchMetadata { last_sequence, last_offset, offset_delta, timestamp };
     let state = ProducerState {
-        producer_epoch: i16::from_be_bytes(field(entry, 8)?),
-        coordinator_epoch: i32::from_be_bytes(field(entry, 34)?),
-        last_timestamp: newest.timestamp,
+        producer_epoch,
+        coordinator_epoch,
+        last_timestamp: timestamp,
         current_txn_first_offset: (txn_first_offset >= 0).then_some(txn_first_offset),
-        batches: if newest.last_offset >= 0 { [newest].into() } else { Default::default() },
+        batches: if last_offset >= 0 { [newest].into() } else { Default::default() },
     };
-    Some((i64::from_be_bytes(field(entry, 0)?), state))
+    Some((producer_id, state))
 }
 
-fn field<const N: usize>(bytes: &[u8], at: usize) -> Option<[u8; N]> {
-    bytes.get(at..at + N)?.try_into().ok()
+/// Takes the next field off the front of `bytes`.
+fn take<const N: usize>(bytes: &mut &[u8]) -> Option<[u8; N]> {
+    let (field, rest) = bytes.split_first_chunk()?;
+    *bytes = rest;
+    Some(*field)
 }

@@ -98,7 +98,22 @@ impl Peer {
     fn awaits_api_versions(&self) -> bool {
         self.in_flight.front().is_some_and(|request| request.number.is_none())
     }
+
+    /// Takes the oldest request in flight together with its response, if that has arrived in full.
+    fn next_completed(&mut self) -> Result<Option<(Request, Bytes)>, InvalidResponse> {
+        let Some(frame) = self.received.next_frame().map_err(|_| InvalidResponse)? else { return Ok(None) };
+        let correlation_id = frame.first_chunk().map(|id| i32::from_be_bytes(*id));
+        // If the ids differ, the request stays in flight, so that it fails with the others when the connection closes.
+        let request = self
+            .in_flight
+            .pop_front_if(|request| Some(request.correlation_id) == correlation_id)
+            .ok_or(InvalidResponse)?;
+        Ok(Some((request, frame)))
+    }
 }
+
+/// A frame is malformed or unsolicited, or has the wrong correlation id.
+struct InvalidResponse;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Peers {
@@ -293,34 +308,13 @@ impl Peers {
         let Some(peer) = self.peers.get_mut(&channel) else { return };
         peer.received.push(bytes);
 
-        let mut completed = Vec::new();
-        let is_valid = loop {
-            match peer.received.next_frame() {
-                Ok(None) => break true,
-                Ok(Some(frame)) => {
-                    let correlation_id = frame.first_chunk().map(|id| i32::from_be_bytes(*id));
-                    let request = peer
-                        .in_flight
-                        .pop_front_if(|request| Some(request.correlation_id) == correlation_id);
-                    match request {
-                        Some(request) => completed.push((request, frame)),
-                        // The response is unsolicited or has the wrong correlation id. The oldest request stays in
-                        // flight, so that it fails with the others when the connection is closed.
-                        None => break false,
-                    }
-                }
-                Err(_) => break false,
+        while let Some(peer) = self.peers.get_mut(&channel) {
+            match peer.next_completed() {
+                Ok(Some((request, frame))) => self.finish(channel, request, Some(frame)),
+                // If the ApiVersions response was among the frames, the unsent requests can go out now.
+                Ok(None) => return self.flush(out, channel),
+                Err(InvalidResponse) => return self.disconnect(out, channel),
             }
-        };
-
-        for (request, frame) in completed {
-            self.finish(channel, request, Some(frame));
-        }
-
-        if is_valid {
-            self.flush(out, channel);
-        } else {
-            self.disconnect(out, channel);
         }
     }
 
@@ -429,10 +423,11 @@ mod tests {
         let bytes = Bytes::from_static(&[0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 0, 4, 0, 0, 0, 7]);
         peers.handle(out, &Input::Bytes { conn, bytes });
 
-        let results = std::iter::from_fn(|| peers.next_response());
-        let results: Vec<_> = results
-            .map(|result| (result.number, result.response.is_some()))
-            .collect();
+        let mut results = Vec::new();
+        while let Some(result) = peers.next_response() {
+            let has_response = result.response.is_some();
+            results.push((result.number, has_response));
+        }
         assert_eq!(results, [(first, true), (second, false), (third, false)]);
         assert_eq!(effects.last().map(|effect| &effect.kind), Some(&EffectKind::Close(conn)));
     }

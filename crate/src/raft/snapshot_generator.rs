@@ -28,7 +28,7 @@ const HEADER_BYTES_MAX: u64 = 64 * 1024;
 pub(super) struct SnapshotGenerator {
     /// The log's `written_bytes` at the last snapshot.
     written_bytes: u64,
-    last: Instant,
+    last_snapshot_at: Instant,
     pending: Option<PendingSnapshot>,
 }
 
@@ -37,14 +37,35 @@ struct PendingSnapshot {
     snapshot: Snapshot,
     metadata: SnapshotBuilder,
     voters: VoterRecords,
+    /// The log has been read up to this offset. The snapshot is complete once that is its end offset.
     next_offset: i64,
     /// The maximum timestamp of the last batch read.
     timestamp: i64,
 }
 
+impl PendingSnapshot {
+    /// Reads the next slice of the log, and applies its records.
+    fn read_slice(&mut self, disk: &dyn Disk, log: &MetadataLog) -> Result<(), QuorumError> {
+        let bytes = log.read_between(disk, self.next_offset, self.snapshot.end_offset)?;
+        let mut records = Vec::new();
+        for batch in Batches::new(bytes) {
+            let batch = batch.map_err(|error| corrupt(self.next_offset, error))?;
+            self.next_offset = batch.next_offset();
+            self.timestamp = batch.max_timestamp();
+            self.voters.replay(&batch);
+            decode_batch(&batch, &mut records)?;
+        }
+
+        for (offset, record) in records {
+            self.metadata.add(offset, &record);
+        }
+        Ok(())
+    }
+}
+
 impl SnapshotGenerator {
     pub fn new(now: Instant) -> SnapshotGenerator {
-        SnapshotGenerator { written_bytes: 0, last: now, pending: None }
+        SnapshotGenerator { written_bytes: 0, last_snapshot_at: now, pending: None }
     }
 }
 
@@ -57,27 +78,14 @@ impl Quorum {
     ) -> Result<(), QuorumError> {
         let now = out.at().now;
         let mut pending = match self.snapshots.pending.take() {
-            // Abandon the pending snapshot if the log was replaced by a downloaded one.
+            // The guard fails if the log was replaced by a downloaded snapshot. The pending one is then abandoned.
             Some(pending) if pending.next_offset >= self.log.start_offset() => pending,
             _ if self.is_snapshot_due(now.mono) => self.begin_snapshot(disk)?,
             _ => return Ok(()),
         };
 
-        let end_offset = pending.snapshot.end_offset;
-        let bytes = self.log.read_between(disk, pending.next_offset, end_offset)?;
-        let mut records = Vec::new();
-        for batch in Batches::new(bytes) {
-            let batch = batch.map_err(|error| corrupt(pending.next_offset, error))?;
-            pending.next_offset = batch.next_offset();
-            pending.timestamp = batch.max_timestamp();
-            pending.voters.replay(&batch);
-            decode_batch(&batch, &mut records)?;
-        }
-        for (offset, record) in records {
-            pending.metadata.add(offset, &record);
-        }
-
-        if pending.next_offset < end_offset {
+        pending.read_slice(disk, &self.log)?;
+        if pending.next_offset < pending.snapshot.end_offset {
             self.snapshots.pending = Some(pending);
             out.emit(EffectKind::Slice(SliceToken::GENERATE_SNAPSHOT));
             return Ok(());
@@ -86,7 +94,9 @@ impl Quorum {
         let snapshot = pending.snapshot;
         disk.replace(&snapshot.path(), &encode_snapshot(pending, now.wall_ms)?)?;
         self.log.snapshots.push(snapshot);
-        self.clean(disk, now)
+        self.snapshots =
+            SnapshotGenerator { written_bytes: self.log.written_bytes, last_snapshot_at: now.mono, pending: None };
+        self.apply_retention(disk, now)
     }
 
     fn is_snapshot_due(&self, now: Instant) -> bool {
@@ -94,7 +104,7 @@ impl Quorum {
         let has_new_records = self.committed > self.log.latest_snapshot().map_or(0, |latest| latest.end_offset);
         let written = self.log.written_bytes.saturating_sub(self.snapshots.written_bytes);
         let is_due_by_size = written >= config.bytes_between;
-        let is_due_by_time = || config.interval.0 > 0 && now.since(self.snapshots.last) >= config.interval;
+        let is_due_by_time = || config.interval.0 > 0 && now.since(self.snapshots.last_snapshot_at) >= config.interval;
         has_new_records && (is_due_by_size || is_due_by_time())
     }
 
@@ -118,10 +128,9 @@ impl Quorum {
         Ok(PendingSnapshot { snapshot, metadata, voters, next_offset, timestamp: 0 })
     }
 
-    /// Resets the counters for the next snapshot. Then, while a retention limit is exceeded, deletes the oldest
-    /// snapshot and the log before the next one. The latest snapshot is always kept.
-    fn clean(&mut self, disk: &mut dyn Disk, now: Now) -> Result<(), QuorumError> {
-        self.snapshots = SnapshotGenerator { written_bytes: self.log.written_bytes, last: now.mono, pending: None };
+    /// While a retention limit is exceeded, deletes the oldest snapshot and the log before the next one. The latest
+    /// snapshot is always kept.
+    fn apply_retention(&mut self, disk: &mut dyn Disk, now: Now) -> Result<(), QuorumError> {
         let config = &self.config.snapshots;
         while let [earliest, _, ..] = self.log.snapshots[..] {
             // A negative limit means unlimited.

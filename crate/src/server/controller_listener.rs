@@ -1,5 +1,8 @@
 //! Receives requests on the controller listener, and routes the responses of the controller and the quorum back to
 //! their requesters (`kafka.server.ControllerServer`, `EnvelopeUtils`).
+//!
+//! Each request gets a *token*, a number that the controller or the quorum returns with its response. The listener
+//! keeps the [`Requester`] of each token until then.
 
 use bytes::Bytes;
 
@@ -48,35 +51,36 @@ impl ControllerListener {
         token
     }
 
-    /// The next request for the controller or the quorum. A forwarded request is unwrapped from its Envelope.
+    /// The next request for the controller or the quorum, with its token and the event that delivered it. A forwarded
+    /// request is unwrapped from its Envelope. Invalid requests are refused here, and skipped.
     pub fn next_request(&mut self, cx: &mut Context<'_>) -> Option<(u64, RequestFrame, EventId)> {
         while let Some((id, request)) = self.connections.next_request(cx) {
-            let versions = request
-                .api_key()
-                .api()
-                .and_then(|api| api.served(ListenerKind::Controller));
-            let known = versions.is_some_and(|versions| versions.contains(&request.version()));
-            if !known && request.api_key() != ApiKey::API_VERSIONS {
+            if !is_served(&request) {
                 self.connections.refuse(cx, id.conn);
-                continue;
-            }
-            if request.api_key() != ApiKey::ENVELOPE {
+            } else if request.api_key() != ApiKey::ENVELOPE {
                 let token = self.token(Requester::Peer(id, request.clone()));
                 return Some((token, request, id.cause));
-            }
-
-            let inner = request
-                .read::<EnvelopeRequest>()
-                .map(|envelope| envelope.request_data);
-            match inner.and_then(|inner| RequestFrame::new(inner).ok()) {
-                Some(inner) if !inner.api_key().is_forwardable() => {
-                    self.refuse_envelope(cx, id, ErrorCode::INVALID_REQUEST)
-                }
-                Some(inner) => return Some((self.token(Requester::Envelope(id)), inner, id.cause)),
-                None => self.connections.refuse(cx, id.conn),
+            } else if let Some(forwarded) = self.open_envelope(cx, id, &request) {
+                let token = self.token(Requester::Envelope(id));
+                return Some((token, forwarded, id.cause));
             }
         }
         None
+    }
+
+    /// The request inside an Envelope. If that is malformed or may not be forwarded, refuses it and returns `None`.
+    fn open_envelope(&mut self, cx: &mut Context<'_>, id: RequestId, request: &RequestFrame) -> Option<RequestFrame> {
+        let envelope = request.read::<EnvelopeRequest>();
+        let Some(forwarded) = envelope.and_then(|envelope| RequestFrame::new(envelope.request_data).ok()) else {
+            self.connections.refuse(cx, id.conn);
+            return None;
+        };
+
+        if !forwarded.api_key().is_forwardable() {
+            self.refuse_envelope(cx, id, ErrorCode::INVALID_REQUEST);
+            return None;
+        }
+        Some(forwarded)
     }
 
     /// Sends a response. If the requester is in this process, returns the response instead.
@@ -139,4 +143,12 @@ impl ControllerListener {
         self.connections
             .respond(cx, id, &EnvelopeResponse { error_code: error.0, ..Default::default() });
     }
+}
+
+/// Whether a controller serves the request's API in this version. ApiVersions gets a response in any version, since
+/// that is how a client learns the supported ones.
+fn is_served(request: &RequestFrame) -> bool {
+    let api = request.api_key().api();
+    let versions = api.and_then(|api| api.served(ListenerKind::Controller));
+    request.api_key() == ApiKey::API_VERSIONS || versions.is_some_and(|versions| versions.contains(&request.version()))
 }

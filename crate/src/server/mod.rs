@@ -224,36 +224,21 @@ impl Server<crate::disk::MemoryDisk> {
 impl<D: Disk> Node for Server<D> {
     fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
         let mut cx = Context { disk: &mut self.disk, out: Outbox::new(at, out) };
-        // The stage is taken out, and stays `Ended` unless a branch puts another one back.
-        let exit_reason = match std::mem::replace(&mut self.stage, Stage::Ended) {
-            Stage::New if !matches!(input, Input::Started) => {
-                self.stage = Stage::New;
-                None
+        // The stage is taken out, so that a router can be consumed when it stops. After an exit it stays `Ended`.
+        let next_stage = match std::mem::replace(&mut self.stage, Stage::Ended) {
+            Stage::New if matches!(input, Input::Started) => {
+                Router::start(&mut cx, Arc::clone(&self.config), &self.rng).map(Stage::Running)
             }
-            Stage::New => match Router::start(&mut cx, Arc::clone(&self.config), &self.rng) {
-                Ok(router) => {
-                    self.stage = Stage::Running(router);
-                    None
-                }
-                Err(why) => Some(why),
-            },
-            Stage::Running(mut router) => match router.handle(&mut cx, input) {
-                Ok(()) if router.is_stopping() => Some(match router.stop(&mut cx) {
-                    Ok(()) => ExitReason::Shutdown,
-                    Err(why) => why,
-                }),
-                Ok(()) => {
-                    self.stage = Stage::Running(router);
-                    None
-                }
-                Err(why) => Some(why),
-            },
-            Stage::Ended => None,
+            Stage::Running(router) => pass_to_router(router, &mut cx, input),
+            ignoring @ (Stage::New | Stage::Ended) => Ok(ignoring),
         };
 
-        if let Some(why) = exit_reason {
-            let code = if why == ExitReason::Shutdown { 0 } else { 1 };
-            cx.out.emit(EffectKind::Exit { code, why });
+        match next_stage {
+            Ok(stage) => self.stage = stage,
+            Err(why) => {
+                let code = if why == ExitReason::Shutdown { 0 } else { 1 };
+                cx.out.emit(EffectKind::Exit { code, why });
+            }
         }
     }
 
@@ -263,4 +248,15 @@ impl<D: Disk> Node for Server<D> {
             Stage::New | Stage::Ended => None,
         }
     }
+}
+
+/// Passes an input to a running server. Returns its next stage, or the reason why it exits.
+fn pass_to_router(mut router: Box<Router>, cx: &mut Context<'_>, input: Input) -> Result<Stage, ExitReason> {
+    router.handle(cx, input)?;
+    if !router.is_stopping() {
+        return Ok(Stage::Running(router));
+    }
+
+    router.stop(cx)?;
+    Err(ExitReason::Shutdown)
 }

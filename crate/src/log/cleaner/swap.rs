@@ -84,6 +84,7 @@ pub(in crate::log) fn complete_swaps(disk: &mut dyn Disk, directory: &str) -> Re
     let first_incomplete = base_offsets_at_stage(&names, CLEANED_SUFFIX)
         .min()
         .unwrap_or(i64::MAX);
+    // A segment has several files, so the same base offset comes up repeatedly. Both branches may be repeated.
     for base in base_offsets_at_stage(&names, SWAP_SUFFIX) {
         if base >= first_incomplete {
             Segment::remove_files(disk, directory, base, SWAP_SUFFIX)?;
@@ -126,18 +127,23 @@ fn complete_swap(disk: &mut dyn Disk, directory: &str, names: &[String], base: i
 /// The offset after the last batch of a `.log.swap` file.
 fn next_offset(disk: &mut dyn Disk, path: String, base_offset: i64) -> Result<i64, LogError> {
     let file = disk.open_existing(&path)?;
-    let mut scan = Scan::new(file, base_offset, 0, disk.len(file)?, HEADERS_WINDOW_BYTES);
-    let mut next = base_offset;
-
-    let end = loop {
-        match scan.next_or_error(disk) {
-            Ok(Some(found)) if found.header().follows(next, base_offset) => next = found.header().last_offset() + 1,
-            Ok(None) if scan.is_at_end() => break Ok(next),
-            Err(error @ LogError::Disk(_)) => break Err(error),
-            _ => break Err(LogError::UnfinishedSwap { path }),
-        }
-    };
-
+    let scan = Scan::new(file, base_offset, 0, disk.len(file)?, HEADERS_WINDOW_BYTES);
+    let end = scan_to_end(disk, scan, path);
     disk.close(file);
     end
+}
+
+/// Returns the offset after the last batch. The copy was flushed in step 1, so a crash cannot have left it incomplete:
+/// a partial, invalid or out-of-order batch is an error.
+fn scan_to_end(disk: &dyn Disk, mut scan: Scan, path: String) -> Result<i64, LogError> {
+    let base_offset = scan.segment_base_offset();
+    let mut next = base_offset;
+    loop {
+        match scan.next_or_error(disk) {
+            Ok(Some(found)) if found.header().follows(next, base_offset) => next = found.header().last_offset() + 1,
+            Ok(None) if scan.is_at_end() => return Ok(next),
+            Err(error @ LogError::Disk(_)) => return Err(error),
+            _ => return Err(LogError::UnfinishedSwap { path }),
+        }
+    }
 }

@@ -196,20 +196,21 @@ async fn proxies(
 /// The node faults that a run can inject, each with the number of its `[[fault]]`, from 1. The caller may use only the
 /// kind of each fault, because its process id is a placeholder.
 fn node_faults(experiment: &Experiment) -> impl Iterator<Item = (usize, Fault)> {
-    (1..).zip(&experiment.faults).flat_map(|(number, fault)| {
-        let any_process = ProcessId(0);
+    let any_process = ProcessId(0);
+    let mut faults = Vec::new();
+    for (number, fault) in (1..).zip(&experiment.faults) {
         // An experiment's fault has a start, such as a kill, and may have an end, such as the restart.
-        let (start, end) = fault.what.start_and_end(|_| Some(any_process), |_| None).unzip();
+        let Some((start, end)) = fault.what.start_and_end(|_| Some(any_process), |_| None) else { continue };
+        faults.push((number, start));
         // A slow kill (`Die`) is followed by a `Kill`.
-        let kill = match start {
-            Some(Fault::Die { .. }) => Some(Fault::Kill(any_process)),
-            _ => None,
-        };
-        [start, kill, end.flatten()]
-            .into_iter()
-            .flatten()
-            .map(move |fault| (number, fault))
-    })
+        if matches!(start, Fault::Die { .. }) {
+            faults.push((number, Fault::Kill(any_process)));
+        }
+        if let Some(end) = end {
+            faults.push((number, end));
+        }
+    }
+    faults.into_iter()
 }
 
 fn reject_simulator_faults(experiment: &Experiment) -> Result<(), RunError> {
@@ -233,6 +234,7 @@ fn reject_unavailable_signals(experiment: &Experiment) -> Result<(), RunError> {
         return Ok(());
     };
 
+    // A slow kill pauses the process first, so its verb is `Pause` too.
     let kind = match fault {
         Fault::Die { .. } => message!("run-mode-slow-kill"),
         _ => Message::verbatim("`pause`"),

@@ -52,36 +52,48 @@ const BITNAMI_DEFAULTS: [(&str, &str); 5] = [
 pub(super) struct Environment<'a>(pub &'a [(String, String)]);
 
 impl<'a> Environment<'a> {
-    /// Adds the keys that the variables set to `given`, where they override those of the file.
+    /// Adds the keys that the variables set to `given`, where they override those of the file. Also adds the defaults
+    /// that the images would.
     pub fn apply(self, given: &mut Given, has_file: bool) {
-        let source = |variable: &str| Source::Environment { variable: variable.to_owned() };
-        let (of_bitnami, others): (Vec<_>, Vec<_>) =
-            self.0.iter().partition(|(name, _)| name.starts_with(BITNAMI_PREFIX));
-        let is_bitnami = !of_bitnami.is_empty();
-        if is_bitnami && !has_file {
+        if self.is_bitnami() && !has_file {
             for (key, value) in BITNAMI_DEFAULTS {
-                given.insert(key.to_owned(), (value.to_owned(), source("KAFKA_CFG_*")));
+                given.insert(key.to_owned(), (value.to_owned(), source_of("KAFKA_CFG_*")));
             }
         }
+        self.set_keys(given);
+        self.derive_missing_keys(given);
+    }
 
+    /// Whether the variables are written for Bitnami's image.
+    fn is_bitnami(self) -> bool {
+        self.0.iter().any(|(name, _)| name.starts_with(BITNAMI_PREFIX))
+    }
+
+    fn set_keys(self, given: &mut Given) {
+        let is_bitnami = self.is_bitnami();
         // As in Bitnami's image, `KAFKA_X` wins over `KAFKA_CFG_X`, so it is applied later.
+        let (of_bitnami, others): (Vec<_>, Vec<_>) =
+            self.0.iter().partition(|(name, _)| name.starts_with(BITNAMI_PREFIX));
         for (variable, value) in of_bitnami.into_iter().chain(others) {
             let key = match BITNAMI_ALIASES.iter().find(|(alias, _)| alias == variable) {
                 Some((_, key)) if is_bitnami => Some((*key).to_owned()),
                 _ => key_of(variable),
             };
             if let Some(key) = key {
-                given.insert(key, (value.clone(), source(variable)));
+                given.insert(key, (value.clone(), source_of(variable)));
             }
         }
+    }
 
-        // Two keys get a default from other variables.
+    /// Gives `controller.quorum.voters` and `listeners` a default from other variables, unless they are set.
+    fn derive_missing_keys(self, given: &mut Given) {
         let variable = "KAFKA_INITIAL_CONTROLLERS";
         if let Some(controllers) = self.get(variable) {
             given
                 .entry("controller.quorum.voters".to_owned())
-                .or_insert((voters_for(controllers), source(variable)));
+                .or_insert((voters_for(controllers), source_of(variable)));
         }
+
         // `listeners` is derived only from a variable's `advertised.listeners`, and not from the file's.
         if let Some((advertised, source @ Source::Environment { .. })) = given.get("advertised.listeners").cloned() {
             given
@@ -100,12 +112,17 @@ impl<'a> Environment<'a> {
         }
     }
 
+    /// The value of a variable, unless it is unset or empty.
     fn get(self, variable: &str) -> Option<&'a str> {
         self.0
             .iter()
             .find(|(name, value)| name == variable && !value.is_empty())
             .map(|(_, value)| value.as_str())
     }
+}
+
+fn source_of(variable: &str) -> Source {
+    Source::Environment { variable: variable.to_owned() }
 }
 
 /// The key that a variable sets: `_` stands for `.`, `__` for `_` and `___` for `-`.

@@ -61,18 +61,11 @@ pub fn write(
     let failed = |path: &Path, error: io::Error| Outcome::Failed(format!("cannot write {}: {error}", path.display()));
     let directory = std::path::absolute(directory).map_err(|error| failed(directory, error))?;
 
-    let (cluster_id, controllers) = existing_cluster(&directory).unzip();
-    if let Some(controllers) = controllers
-        && !with_role(roles, Role::Controller).eq(controllers.iter().copied())
-    {
-        let controllers: Vec<String> = controllers.iter().map(i32::to_string).collect();
-        return Err(Outcome::Wrong(format!(
-            "{} holds a cluster with controllers {}. Changing them would lose its metadata. Use the same controllers as \
-             before, or choose another --directory.",
-            directory.display(),
-            controllers.join(", ")
-        )));
+    let existing = ExistingCluster::read(&directory);
+    if let Some(existing) = &existing {
+        existing.check_same_controllers(roles, &directory)?;
     }
+    let cluster_id = existing.map(|existing| existing.id);
 
     let file_of = |id: &i32| directory.join(format!("node-{id}.properties"));
     if let Some(id) = roles.keys().find(|id| is_foreign(&file_of(id), **id)) {
@@ -85,12 +78,14 @@ pub fn write(
 
     let mut written = BTreeMap::new();
     for id in roles.keys() {
+        // The settings are validated in the form of `--set` arguments, where the user's come last and so win.
         let mut keys = keys(roles, ports, *id, &directory);
         let generated = keys.iter().map(|(key, value)| format!("{key}={value}"));
         let arguments: Vec<String> = generated.chain(set.iter().cloned()).collect();
         let sources = Sources { set: &arguments, ..Sources::default() };
         let (config, unknown_keys) = sources.load().map_err(|error| Outcome::Wrong(error.to_string()))?;
 
+        // The file gets the same settings, without the defaults that the validation has added to `config`.
         let settings = set.iter().filter_map(|argument| argument.split_once('='));
         keys.extend(settings.map(|(key, value)| (key.trim().to_owned(), value.to_owned())));
 
@@ -134,21 +129,43 @@ fn is_foreign(file: &Path, node: i32) -> bool {
     !is_generated && !text.is_empty()
 }
 
-/// The id and the controllers of the cluster that a directory already holds, according to its first node.
-fn existing_cluster(directory: &Path) -> Option<(String, Vec<i32>)> {
-    let value = |file: &str, key: &str| {
-        let text = std::fs::read_to_string(directory.join(file)).ok()?;
-        let found = properties::parse(&text)
-            .ok()?
-            .into_iter()
-            .find(|property| property.key == key)?;
-        Some(found.value)
-    };
-    let voters = value("node-1.properties", "controller.quorum.voters")?;
+/// The cluster that a directory already holds, according to its first node.
+struct ExistingCluster {
+    id: String,
+    controllers: Vec<i32>,
+}
 
-    // A voter is written as `ID@HOST:PORT`.
-    let ids = voters
-        .split(',')
-        .filter_map(|voter| voter.split_once('@')?.0.parse().ok());
-    Some((value("node-1/meta.properties", "cluster.id")?, ids.collect()))
+impl ExistingCluster {
+    fn read(directory: &Path) -> Option<ExistingCluster> {
+        let voters = read_property(&directory.join("node-1.properties"), "controller.quorum.voters")?;
+        let id = read_property(&directory.join("node-1/meta.properties"), "cluster.id")?;
+
+        // A voter is written as `ID@HOST:PORT`.
+        let controllers = voters.split(',').filter_map(|voter| {
+            let (node_id, _address) = voter.split_once('@')?;
+            node_id.parse().ok()
+        });
+        Some(ExistingCluster { id, controllers: controllers.collect() })
+    }
+
+    fn check_same_controllers(&self, roles: &Roles, directory: &Path) -> Result<(), Outcome> {
+        if with_role(roles, Role::Controller).eq(self.controllers.iter().copied()) {
+            return Ok(());
+        }
+
+        let controllers: Vec<String> = self.controllers.iter().map(i32::to_string).collect();
+        Err(Outcome::Wrong(format!(
+            "{} holds a cluster with controllers {}. Changing them would lose its metadata. Use the same controllers as \
+             before, or choose another --directory.",
+            directory.display(),
+            controllers.join(", ")
+        )))
+    }
+}
+
+fn read_property(file: &Path, key: &str) -> Option<String> {
+    let text = std::fs::read_to_string(file).ok()?;
+    let entries = properties::parse(&text).ok()?;
+    let found = entries.into_iter().find(|property| property.key == key)?;
+    Some(found.value)
 }

@@ -1,4 +1,7 @@
 //! A share group, whose members accept, release, reject and renew records, outlast their locks, leave and crash.
+//!
+//! Each member's program is a [`Service`]. An admin client, the *supervisor*, controls the members with two labels: they
+//! subscribe once it has reached `share_configured`, and stop once it has reached `share_done`.
 
 use super::groups::{Service, indent, try_catch};
 use super::{AUDITOR, EXPIRING_TOPIC, OUTPUT_TOPIC, SHARE_GROUP, Scenario, TABLE_TOPIC, TOPIC, Workload, pipeline};
@@ -38,21 +41,24 @@ impl Scenario {
 
     /// Adds the members of the share group, their supervisor, and faults for the requests to the share coordinator.
     pub(super) fn share_group(&mut self, workload: Workload, partitions: u64) {
-        let mut topics = vec![(TOPIC, partitions)];
+        let mut topics = vec![TOPIC];
+        let mut all_partitions = partitions;
         let mut waits = "wait for recovery\n".to_owned();
         if workload == Workload::Pipeline {
-            topics.push((OUTPUT_TOPIC, pipeline::PARTITIONS));
+            topics.push(OUTPUT_TOPIC);
+            all_partitions += pipeline::PARTITIONS;
             waits += &format!("wait for {AUDITOR}\n");
         }
         if self.cleanup_config.is_some() {
-            topics.extend([(TABLE_TOPIC, 1), (EXPIRING_TOPIC, 1)]);
+            // These two have one partition each.
+            topics.extend([TABLE_TOPIC, EXPIRING_TOPIC]);
+            all_partitions += 2;
         }
 
-        let (names, partition_counts): (Vec<_>, Vec<_>) = topics.into_iter().unzip();
         for index in 1..=self.one_of(&[2, 3]) {
-            self.share_member(&format!("sharer{index}"), &names.join(", "));
+            self.share_member(&format!("sharer{index}"), &topics.join(", "));
         }
-        self.client("share_supervisor", "admin", &supervisor(&waits, partition_counts.iter().sum()), "");
+        self.client("share_supervisor", "admin", &supervisor(&waits, all_partitions), "");
         self.inter_broker_faults(&["WriteShareGroupState", "WriteShareGroupState", "ReadShareGroupState"]);
     }
 
@@ -64,27 +70,30 @@ impl Scenario {
         };
 
         let setup = format!("wait until reached(share_configured)\nsubscribe({topics})\n");
-        let iteration = format!("{POLL}{acknowledge}{}", self.one_of(&[COMMIT, COMMIT, "commit_async\n", ""]));
-        let stall = format!("{POLL}{}{acknowledge}{COMMIT}{iteration}", self.stall());
+        let commit = self.one_of(&[COMMIT, COMMIT, "commit_async\n", ""]);
+        let iteration = format!("{POLL}{acknowledge}{commit}");
+
+        let crash_with_records = POLL;
+        let clean_close = format!("{POLL}close\n");
+        let stall_with_records = format!("{POLL}{}{acknowledge}{COMMIT}{iteration}", self.stall());
         let renewals = format!("{POLL}{renew}wait 600 ms\n").repeat(3) + &iteration.repeat(2);
-        // A run ends with a crash that holds records, a clean close, a stall that may outlast the locks, or renewals.
-        let endings = [POLL, &format!("{POLL}close\n"), &stall, &renewals];
+        let endings = [crash_with_records, &clean_close, &stall_with_records, &renewals];
         let program =
             self.service(&Service { until: "share_done", setup: &setup, iteration: &iteration, endings: &endings });
 
         let acquire_mode = self.one_of(&["batch_optimized", "record_limit"]);
         let records = self.one_of(&[20, 500]);
+        let request_timeout = self.one_of(&[1500, 30_000]);
         let config = format!(
             r#""group.id" = "{SHARE_GROUP}"
 "share.acknowledgement.mode" = "{mode}"
 "share.acquire.mode" = "{acquire_mode}"
 "max.poll.records" = {records}
 "max.poll.interval.ms" = 4000
-"request.timeout.ms" = {}
+"request.timeout.ms" = {request_timeout}
 "default.api.timeout.ms" = 5000
 "metadata.max.age.ms" = 3000
-"#,
-            self.one_of(&[1500, 30_000])
+"#
         );
 
         self.client(name, "share-consumer", &program, &config);
