@@ -2,6 +2,12 @@
 //!
 //! The texts are the Fluent catalogs in `crate/messages`. The build script compiles them, and fails if one lacks a
 //! translation. [`message!`] checks its id and its arguments at compile time.
+//!
+//! The generated `messages.rs` has three tables:
+//!
+//! - `SIGNATURES` is sorted, and has each message's id followed by the names of its arguments. An [`Id`] indexes it.
+//! - `TEMPLATES` has the texts, by language and then by `Id`. U+0001 to U+0008 stand for the first to eighth argument.
+//! - `ENGLISH_SINGULARS` has the singular forms, each with its `Id` and the index of the argument that is the count.
 
 use std::fmt;
 use std::sync::Arc;
@@ -92,10 +98,17 @@ pub struct Message(Arc<Content>);
 
 #[derive(PartialEq, Eq)]
 enum Content {
-    Catalog { id: Id, arguments: Vec<Message> },
+    Catalog {
+        id: Id,
+        arguments: Vec<Message>,
+    },
     Verbatim(String),
     Number(i128),
-    Joined { parts: Vec<Message>, separator: Message },
+    Joined {
+        parts: Vec<Message>,
+        separator: Message,
+    },
+    /// The texts in the order of [`Language`].
     Translated([String; 2]),
 }
 
@@ -172,27 +185,31 @@ fn template(Id(id): Id, arguments: &[Message], language: Language) -> &'static s
 ///
 /// Chinese text has a space only next to Latin text. A template has spaces around its arguments, so such a space is
 /// dropped if it would stand between two Chinese characters.
-fn fill(mut template: &str, arguments: &[Message], language: Language) -> String {
+fn fill(template: &str, arguments: &[Message], language: Language) -> String {
     let is_chinese = |c: char| language == Language::Chinese && matches!(c, '\u{3001}'..='\u{9fff}' | '！'..='？');
-    let mut text = String::new();
-    while let Some(at) = template.find(|c| matches!(c, '\u{1}'..='\u{8}')) {
-        let argument = arguments[usize::from(template.as_bytes()[at] - 1)].text(language);
+    let is_between_chinese = |left: &str, right: &str| left.ends_with(is_chinese) && right.starts_with(is_chinese);
 
-        text += &template[..at];
-        if argument.starts_with(is_chinese) && text.strip_suffix(' ').is_some_and(|text| text.ends_with(is_chinese)) {
+    let mut text = String::new();
+    let mut rest = template;
+    while let Some(placeholder) = rest.find(|c| matches!(c, '\u{1}'..='\u{8}')) {
+        let argument_index = usize::from(rest.as_bytes()[placeholder] - 1);
+        let argument = arguments[argument_index].text(language);
+        text += &rest[..placeholder];
+        rest = &rest[placeholder + 1..];
+
+        if let Some(before_space) = text.strip_suffix(' ')
+            && is_between_chinese(before_space, &argument)
+        {
             text.pop();
         }
         text += &argument;
-
-        template = &template[at + 1..];
-        if let Some(rest) = template.strip_prefix(' ')
-            && argument.ends_with(is_chinese)
-            && rest.starts_with(is_chinese)
+        if let Some(after_space) = rest.strip_prefix(' ')
+            && is_between_chinese(&argument, after_space)
         {
-            template = rest;
+            rest = after_space;
         }
     }
-    text + template
+    text + rest
 }
 
 impl From<Content> for Message {
@@ -298,7 +315,8 @@ mod tests {
 
     #[test]
     fn chinese_has_spaces_only_beside_latin_text() {
-        let texts = ["数字", "topic"].map(|word| fill("这是 \u{1} 吗", &[word.to_message()], Language::Chinese));
-        assert_eq!(texts, ["这是数字吗", "这是 topic 吗"]);
+        let sentence_with = |word: &str| fill("这是 \u{1} 吗", &[word.to_message()], Language::Chinese);
+        assert_eq!(sentence_with("数字"), "这是数字吗");
+        assert_eq!(sentence_with("topic"), "这是 topic 吗");
     }
 }

@@ -1,6 +1,8 @@
 //! Implements `steplog grade`, which checks students' Java answers to an exercise and prints the verdicts. The native
 //! and the npm command both use it.
 //!
+//! An *answer* is one student's program, with the other files whose classes it uses (see `submissions`).
+//!
 //! The checker runs an answer on each of the exercise's *data sets*, and supplies names such as `handle` and `db`. A
 //! student may have worked on a copy that was exported for a JVM. That copy declares those names itself, with
 //! *stand-ins*. The unchanged stand-ins are removed before the check, so that the checker's own declarations apply.
@@ -39,6 +41,14 @@ fn path_cell(path: &str) -> String {
     escape_controls(path).replace('\n', "\\n").replace('\t', "\\t")
 }
 
+/// The text as `//` lines. Java takes `\u` for the start of a Unicode escape even in a comment, so those two characters
+/// are separated.
+fn as_java_comment(text: &str) -> String {
+    text.lines()
+        .map(|line| format!("// {}\n", line.replace("\\u", "\\ u")))
+        .collect()
+}
+
 #[derive(Clone, Copy)]
 pub(crate) struct Grade<'a> {
     pub lesson: &'a Lesson,
@@ -71,34 +81,26 @@ struct Skipped<'a> {
 impl Grade<'_> {
     /// Checks one answer, whose first file is the program. The error says why there is no verdict.
     fn verdict(self, files: &[Source]) -> Result<Verdict, Message> {
+        let program = &files[0];
         let mut data_sets = self.lesson.data_sets(self.variant);
 
         // Each data set has an experiment of its own, so the stand-ins of all of them are removed from the program.
-        let mut text = files[0].text.clone();
+        let mut program_text = program.text.clone();
         for DataSet { experiment, exercise, .. } in &data_sets {
-            text = experiment.without_jvm_stand_ins(&exercise.client, &text);
+            program_text = experiment.without_jvm_stand_ins(&exercise.client, &program_text);
         }
 
         // The checker takes only the program's text, so the answer's other files are added to each experiment.
+        let no_setup = "";
         let other_files: Vec<Source> = files[1..]
             .iter()
-            .map(|file| Source::new(file_name(&file.name).to_owned(), &file.text, ""))
+            .map(|file| Source::new(file_name(&file.name).to_owned(), &file.text, no_setup))
             .collect();
         for DataSet { experiment, exercise, .. } in &mut data_sets {
-            experiment.add_answer_files(&exercise.client, &text, &other_files);
+            experiment.add_answer_files(&exercise.client, &program_text, &other_files);
         }
 
-        // `source` is the index of the file that has the error.
-        let locate = |CompileError { source, line, column, message, .. }| {
-            let Source { name, text, .. } = files.get(source).unwrap_or(&files[0]);
-            with_pasted_hint(ReadError { file: name.clone(), line, column, message }, text).to_message()
-        };
-        let mut checker = Checker::new(data_sets, &text).map_err(|error| match error {
-            CheckError::NoExercise => self.no_exercise(),
-            CheckError::Run(why) => why.to_message(),
-            CheckError::Compile(errors) => Message::joined(errors.into_iter().map(locate).collect(), "\n"),
-        })?;
-
+        let mut checker = Checker::new(data_sets, &program_text).map_err(|error| self.why_not_checked(error, files))?;
         let mut never_pause = || false;
         let mut verdict = loop {
             if let Some(verdict) = checker.work(&mut never_pause).map_err(|why| why.to_message())? {
@@ -110,9 +112,22 @@ impl Grade<'_> {
         if let Some(failure) = &mut verdict.failure
             && failure.faults.is_empty()
         {
-            failure.causes.extend(edited_stand_in(&text));
+            failure.causes.extend(edited_stand_in(&program_text));
         }
         Ok(verdict)
+    }
+
+    /// Why the checker cannot start on the answer with these files.
+    fn why_not_checked(self, error: CheckError, files: &[Source]) -> Message {
+        let with_position = |CompileError { source: file_index, line, column, message, .. }| {
+            let Source { name, text, .. } = files.get(file_index).unwrap_or(&files[0]);
+            with_pasted_hint(ReadError { file: name.clone(), line, column, message }, text).to_message()
+        };
+        match error {
+            CheckError::NoExercise => self.no_exercise(),
+            CheckError::Run(why) => why.to_message(),
+            CheckError::Compile(errors) => Message::joined(errors.into_iter().map(with_position).collect(), "\n"),
+        }
     }
 
     /// Grades the submissions. `arguments` has each path of the command line, with the files that were found there.
@@ -252,20 +267,15 @@ impl Grade<'_> {
             return self.invalid(&message!("check-no-solution", name = experiment.name));
         }
 
-        // The task is followed by the faults and the data sets that an answer is checked with.
-        let conditions = (!is_solution).then(|| checked_with(&self.lesson.data_sets(self.variant)).text(self.language));
-        let prose = self
-            .language
-            .of(about)
-            .lines()
-            .chain(conditions.iter().flat_map(|text| text.lines()));
-        // Java takes `\u` for the start of a Unicode escape even in a comment, so the two characters are separated.
-        let comment: String = prose
-            .map(|line| format!("// {}\n", line.replace("\\u", "\\ u")))
-            .collect();
+        let mut comment = as_java_comment(self.language.of(about));
+        if !is_solution {
+            // The task is followed by the faults and the data sets that an answer is checked with.
+            let conditions = checked_with(&self.lesson.data_sets(self.variant));
+            comment += &as_java_comment(&conditions.text(self.language));
+        }
 
         let stdout = escape_controls(&format!("{comment}{}\n", code.trim_end().replace('\t', "    ")));
-        output(stdout, true)
+        Output { stdout, stderr: String::new(), status: ExitStatus::Success }
     }
 
     fn no_exercise(self) -> Message {

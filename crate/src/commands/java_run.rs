@@ -3,6 +3,10 @@
 //!
 //! A file may be a *fragment*: statements without a class, which can use names that it does not declare, such as
 //! `producer`. steplog then *supplies* a sample declaration for each such name.
+//!
+//! The steps are [`check_arguments`], [`compile_files`], [`JavaRun::new`] and [`JavaRun::simulate`]. To run on a real
+//! cluster, the caller drives the programs of [`JavaRun::load`] itself, and then calls [`JavaRun::conclude`]. Java
+//! files that are given together with an experiment file go from [`compile_files`] to [`client_listings`] instead.
 
 use std::sync::Arc;
 
@@ -61,34 +65,33 @@ pub(crate) fn compile_files(
     files: &[(String, String)],
     arguments: &[String],
 ) -> Result<Vec<CompiledFile>, Vec<ReadError>> {
-    let source = |(path, text): &(String, String)| Source::new(file_name(path).to_owned(), &normalize(text), "");
-    let all: Vec<Source> = files.iter().map(source).collect();
+    let no_setup = "";
+    let as_source =
+        |(path, text): &(String, String)| Source::new(file_name(path).to_owned(), &normalize(text), no_setup);
+    // The sources in the order of `files`.
+    let all_sources: Vec<Source> = files.iter().map(as_source).collect();
 
     let mut compiled = Vec::new();
     let mut errors = Vec::new();
     for (index, (path, _)) in files.iter().enumerate() {
-        // Put the file to compile first, then the earlier files from the nearest one, then the later files. For the
-        // third of A, B, C and D, that gives C, B, A, D.
-        let mut ordered = all.clone();
-        ordered[..=index].reverse();
-        ordered[0].arguments = arguments.to_vec();
-        let earlier_count = index;
-        let check = JavaCheck::in_text(ordered, Some(earlier_count));
+        let check = check_file(&all_sources, index, arguments);
         let notes = notes(&check, path);
 
+        // The check's own sources begin with the compiled file, and its errors have an index into them.
         let sources = check.sources;
-        for CompileError { source, line, column, message, .. } in check.errors {
-            // `source` is an index into `sources`, which begins with the compiled file. Find its index in `files`.
-            let is_in_compiled_file = source == 0;
+        for CompileError { source: source_index, line, column, message, .. } in check.errors {
+            let is_in_compiled_file = source_index == 0;
             let file_index = if is_in_compiled_file {
                 index
             } else {
-                all.iter()
-                    .position(|other| *other == sources[source])
+                all_sources
+                    .iter()
+                    .position(|other| *other == sources[source_index])
                     .unwrap_or(index)
             };
             let (file, _) = &files[file_index];
             let error = ReadError { file: file.clone(), line, column, message };
+            // A file is compiled again with each file that uses it, but its errors are reported once.
             if !errors.contains(&error) {
                 errors.push(error);
             }
@@ -102,6 +105,18 @@ pub(crate) fn compile_files(
     }
 
     if errors.is_empty() { Ok(compiled) } else { Err(errors) }
+}
+
+/// Compiles the file at `index`, which may use the others.
+fn check_file(all_sources: &[Source], index: usize, arguments: &[String]) -> JavaCheck {
+    // Put the file to compile first, then the earlier files from the nearest one, then the later files. For the third
+    // of A, B, C and D, that gives C, B, A, D.
+    let mut ordered = all_sources.to_vec();
+    ordered[..=index].reverse();
+    ordered[0].arguments = arguments.to_vec();
+
+    let earlier_count = index;
+    JavaCheck::in_text(ordered, Some(earlier_count))
 }
 
 /// Prepares Java files that are run together with an experiment file. Each runnable file becomes the program of the
@@ -354,12 +369,16 @@ impl JavaRun {
 
             let has_default_limit = self.options.until == Some(RUN_MAX);
             if has_default_limit && lab.world().next_ordinal() > DEFAULT_EVENTS_MAX {
-                let time = seconds(lab.elapsed());
-                let millions = DEFAULT_EVENTS_MAX / 1_000_000;
-                let why = message!("run-java-too-many-events", time, millions).text(self.options.language);
-                return Ok(Conclusion { stderr: format!("steplog: {why}\n"), status: 1 });
+                return Ok(self.conclude_at_event_limit(&lab));
             }
         }
+    }
+
+    fn conclude_at_event_limit(&self, lab: &Lab) -> Conclusion {
+        let time = seconds(lab.elapsed());
+        let millions = DEFAULT_EVENTS_MAX / 1_000_000;
+        let why = message!("run-java-too-many-events", time, millions).text(self.options.language);
+        Conclusion { stderr: format!("steplog: {why}\n"), status: 1 }
     }
 
     fn report_progress(&self, lab: &Lab, print: Print<'_>) {

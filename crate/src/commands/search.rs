@@ -49,21 +49,20 @@ pub(crate) fn search<'a>(lessons: &'a [Summary], query: &str, words_file: &str) 
         documents: &documents,
     };
 
-    // `acks = all` becomes `acks=all`, which is one word.
-    let query = normalize(query)
-        .split('=')
-        .map(str::trim)
-        .collect::<Vec<_>>()
-        .join("=");
+    let query = normalize_query(query);
     let words = dictionary.words(&query);
     let terms: Vec<Term<'_>> = words.iter().map(|word| dictionary.term(word)).collect();
     let whole_queries = [query.as_str(), &words.join(" ")];
 
     let ratings = documents.iter().map(|document| document.rate(whole_queries, &terms));
-    let mut rated: Vec<_> = lessons.iter().zip(ratings).collect();
+    best_matches(lessons.iter().zip(ratings).collect(), terms.len())
+}
 
+/// The lessons in which the most terms were found, by descending score. There are none if that is less than half of the
+/// query's terms.
+fn best_matches(mut rated: Vec<(&Summary, Rating)>, term_count: usize) -> Vec<&Summary> {
     let most_found = rated.iter().map(|(_, rating)| rating.terms_found).max().unwrap_or(0);
-    if most_found == 0 || 2 * most_found < terms.len() {
+    if most_found == 0 || 2 * most_found < term_count {
         return Vec::new();
     }
 
@@ -75,6 +74,16 @@ pub(crate) fn search<'a>(lessons: &'a [Summary], query: &str, words_file: &str) 
     rated.into_iter().map(|(lesson, _)| lesson).collect()
 }
 
+/// Normalizes the query, and removes the spaces around `=`. So `acks = all` becomes `acks=all`, which is one word.
+fn normalize_query(query: &str) -> String {
+    normalize(query)
+        .split('=')
+        .map(str::trim)
+        .collect::<Vec<_>>()
+        .join("=")
+}
+
+/// A value in `book/search.toml`.
 type Node<'a> = Spanned<DeValue<'a>>;
 
 fn items<'a>(list: Option<&'a Node<'a>>) -> impl Iterator<Item = &'a Node<'a>> {
@@ -103,6 +112,11 @@ fn is_latin(c: char) -> bool {
 
 fn is_chinese(c: char) -> bool {
     ('\u{4e00}'..='\u{9fff}').contains(&c)
+}
+
+/// The longest start of `text` in which every character is allowed.
+fn prefix_while(text: &str, is_allowed: fn(char) -> bool) -> &str {
+    &text[..text.find(|c| !is_allowed(c)).unwrap_or(text.len())]
 }
 
 /// Counts the word's stem in `text`. Chinese matches anywhere, and English only at the beginning of a word.
@@ -141,8 +155,9 @@ impl Document {
         Document { headings: headings.join("\n"), text: normalize(&texts.join("\n")) }
     }
 
-    fn score(&self, term: &[&str]) -> usize {
-        let count = |text: &str| term.iter().map(|word| occurrences(text, word)).sum::<usize>();
+    /// The score of the term with these words, before its weight is applied. It is 0 if the lesson lacks the term.
+    fn score(&self, words: &[&str]) -> usize {
+        let count = |text: &str| words.iter().map(|word| occurrences(text, word)).sum::<usize>();
         let heading_score = if count(&self.headings) > 0 { HEADING_SCORE } else { 0 };
         heading_score + count(&self.text).min(TEXT_SCORE_MAX)
     }
@@ -165,7 +180,7 @@ impl Document {
     }
 }
 
-/// Splits a query into words.
+/// Splits a query into words, and turns each into a term. The ignored words and the synonyms are the *listed* words.
 struct Dictionary<'a> {
     ignored: Vec<String>,
     synonyms: Vec<Vec<String>>,
@@ -220,30 +235,22 @@ impl Dictionary<'_> {
 
     /// The length in bytes of the word with which `text` begins.
     fn word_length(&self, text: &str) -> usize {
-        let listed = self.listed_length(text);
-
         // A section number, as in `2.5.LEO`, is a word of its own.
-        let number = text
-            .split(|c: char| !c.is_ascii_digit() && c != '.')
-            .next()
-            .unwrap_or(text);
+        let number = prefix_while(text, |c| c.is_ascii_digit() || c == '.');
         if number.ends_with('.') {
             return number.len();
         }
 
-        if text.starts_with(is_latin) {
-            // A word includes the punctuation inside `min.insync.replicas` or `acks=all`.
-            let word = text
-                .split(|c| !is_latin(c) && !"._='-".contains(c))
-                .next()
-                .unwrap_or(text);
-            let word_length = word.trim_end_matches(|c| !is_latin(c)).len();
-            // An ignored word or a synonym is longer than that if it is a phrase of several words.
-            return word_length.max(listed.unwrap_or(0));
+        let listed_length = self.listed_length(text);
+        if !text.starts_with(is_latin) {
+            return listed_length.unwrap_or_else(|| self.chinese_length(text));
         }
 
-        // The text begins with a Chinese character.
-        listed.unwrap_or_else(|| self.chinese_length(text))
+        // A word includes the punctuation inside `min.insync.replicas` or `acks=all`, but none at its end.
+        let with_punctuation = prefix_while(text, |c| is_latin(c) || "._='-".contains(c));
+        let word = with_punctuation.trim_end_matches(|c| !is_latin(c));
+        // A listed word is longer than that if it is a phrase of several words.
+        word.len().max(listed_length.unwrap_or(0))
     }
 
     /// The length of the longest ignored word or synonym with which `text` begins.

@@ -1,5 +1,8 @@
 //! A broker's layered configuration, by precedence: dynamic per-broker, dynamic cluster-wide, static, and default
 //! (KIP-226).
+//!
+//! The *synonyms* of a key are the keys that can give it its value, including itself. Most are one setting in several
+//! units, such as `log.retention.ms` and `log.retention.hours`.
 
 use super::ServerConfig;
 use super::key::{BROKER_KEYS, QUOTA_KEYS};
@@ -44,12 +47,17 @@ const UNIT_SYNONYMS: &[&[&str]] = &[
     &["log.retention.ms", "log.retention.minutes", "log.retention.hours"],
 ];
 
+/// The group of [`UNIT_SYNONYMS`] that has this key.
+fn unit_synonyms(name: &str) -> Option<&'static [&'static str]> {
+    UNIT_SYNONYMS.iter().copied().find(|names| names.contains(&name))
+}
+
 /// The keys that can give `name` its value, in order of precedence (`DynamicBrokerConfig.brokerConfigSynonyms`).
 fn synonym_names(name: &str) -> Vec<&str> {
     if name == "log.flush.interval.ms" {
         return vec![name, "log.flush.scheduler.interval.ms"];
     }
-    match UNIT_SYNONYMS.iter().find(|names| names.contains(&name)) {
+    match unit_synonyms(name) {
         Some(names) => names.to_vec(),
         // A listener-prefixed key falls back to the key without the prefix.
         None => std::iter::once(name).chain(base_name(name)).collect(),
@@ -84,17 +92,18 @@ impl<'a> BrokerConfigs<'a> {
             [ConfigSource::Broker, ConfigSource::ClusterDefault, ConfigSource::StaticBroker, ConfigSource::Default];
 
         let names = synonym_names(name);
-        let mut synonyms = Vec::new();
+        let mut candidates = Vec::new();
         for source in LAYERS {
             for synonym in &names {
-                if let Some(value) = self.set(source, synonym)
-                    && (!synonyms.is_empty() || *synonym == name)
-                {
-                    synonyms.push(Synonym { name: (*synonym).to_string(), value: value.to_string(), source });
+                if let Some(value) = self.set(source, synonym) {
+                    candidates.push(Synonym { name: (*synonym).to_string(), value: value.to_string(), source });
                 }
             }
         }
-        synonyms
+        candidates
+            .into_iter()
+            .skip_while(|candidate| candidate.name != name)
+            .collect()
     }
 
     /// The effective value, unparsed. `None` if it is null.
@@ -114,8 +123,7 @@ impl<'a> BrokerConfigs<'a> {
 
         // A dynamic value overrides the static values of all its synonyms. For example, a dynamic `log.retention.ms`
         // hides a static `log.retention.hours`.
-        let synonyms = UNIT_SYNONYMS.iter().find(|names| names.contains(&name));
-        if synonyms.is_some_and(|names| names.iter().any(|other| dynamic(other).is_some())) {
+        if unit_synonyms(name).is_some_and(|names| names.iter().any(|other| dynamic(other).is_some())) {
             return None;
         }
 
@@ -127,6 +135,7 @@ impl<'a> BrokerConfigs<'a> {
         key.parse(self.explicit(key.name()))
     }
 
+    /// The effective value as a number. It is 0 if the value is null or no number.
     pub(super) fn number(&self, name: &str) -> i64 {
         self.value(name)
             .and_then(|value| value.trim().parse().ok())

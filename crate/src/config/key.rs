@@ -157,20 +157,22 @@ impl Table {
 
     /// Binary search in a sorted table, linear search otherwise.
     pub const fn find(self, name: &str) -> Option<Key> {
-        let mut rest = self.text;
-        while !rest.is_empty() {
+        // The lines that can still have the key.
+        let mut remaining = self.text;
+        while !remaining.is_empty() {
             // Probe the line that has the middle byte, or in an unsorted table the first line.
-            let mut start = if self.is_sorted { rest.len() / 2 } else { 0 };
-            while start > 0 && rest.as_bytes()[start - 1] != b'\n' {
-                start -= 1;
+            let mut line_start = if self.is_sorted { remaining.len() / 2 } else { 0 };
+            while line_start > 0 && remaining.as_bytes()[line_start - 1] != b'\n' {
+                line_start -= 1;
             }
 
-            let (before, from) = rest.split_at(start);
-            let (line, after) = split(from, b'\n');
-            match compare(name, split(line, b' ').0) {
+            let (lines_before, from_line) = remaining.split_at(line_start);
+            let (line, lines_after) = split(from_line, b'\n');
+            let (line_name, _) = split(line, b' ');
+            match compare(name, line_name) {
                 Ordering::Equal => return Some(Key::of(line)),
-                Ordering::Less if self.is_sorted => rest = before,
-                _ => rest = after,
+                Ordering::Less if self.is_sorted => remaining = lines_before,
+                _ => remaining = lines_after,
             }
         }
         None

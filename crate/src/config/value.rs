@@ -116,7 +116,21 @@ fn parse(key: &Key, value: &str) -> Result<String, &'static str> {
 }
 
 fn has_list_validator(key: &Key) -> bool {
-    key.kind == Type::List && matches!(key.valid.split(':').next(), Some("in" | "in!" | "IN" | "list" | "list!"))
+    key.kind == Type::List && matches!(Validator::of(key).rule, "in" | "in!" | "IN" | "list" | "list!")
+}
+
+/// The two parts of a key's validator. `in:a,b` has the rule `in` and the choices `a,b`.
+struct Validator {
+    rule: &'static str,
+    /// The choices, separated by commas. It is empty if the rule has none.
+    choices: &'static str,
+}
+
+impl Validator {
+    fn of(key: &Key) -> Validator {
+        let (rule, choices) = key.valid.split_once(':').unwrap_or((key.valid, ""));
+        Validator { rule, choices }
+    }
 }
 
 /// A value of this type in canonical form.
@@ -127,29 +141,30 @@ pub fn shown(kind: Type, value: &str) -> String {
 /// Parses a value and formats it like `ConfigDef.convertToString`. The error is the reason why parsing failed.
 fn canonical(kind: Type, value: &str) -> Result<String, &'static str> {
     let value = value.trim();
-    let integer = match kind {
+    match kind {
         Type::Int => value
             .parse::<i32>()
-            .map(i64::from)
-            .map_err(|_| "Not a number of type INT")?,
+            .map(|number| number.to_string())
+            .map_err(|_| "Not a number of type INT"),
         Type::Short => value
             .parse::<i16>()
-            .map(i64::from)
-            .map_err(|_| "Not a number of type SHORT")?,
-        Type::Long => value.parse::<i64>().map_err(|_| "Not a number of type LONG")?,
+            .map(|number| number.to_string())
+            .map_err(|_| "Not a number of type SHORT"),
+        Type::Long => value
+            .parse::<i64>()
+            .map(|number| number.to_string())
+            .map_err(|_| "Not a number of type LONG"),
         Type::Boolean if value.eq_ignore_ascii_case("true") || value.eq_ignore_ascii_case("false") => {
-            return Ok(value.to_ascii_lowercase());
+            Ok(value.to_ascii_lowercase())
         }
-        Type::Boolean => return Err("Expected value to be either true or false"),
-        Type::Double if value == "NaN" => return Ok(value.to_string()),
-        Type::Double => {
-            let number = Decimal::parse(value).ok_or("Not a number of type DOUBLE")?;
-            return Ok(number.to_java());
-        }
-        Type::List => return Ok(list(value).join(",")),
-        Type::Class | Type::Password | Type::String => return Ok(value.to_string()),
-    };
-    Ok(integer.to_string())
+        Type::Boolean => Err("Expected value to be either true or false"),
+        Type::Double if value == "NaN" => Ok(value.to_string()),
+        Type::Double => Decimal::parse(value)
+            .map(|number| number.to_java())
+            .ok_or("Not a number of type DOUBLE"),
+        Type::List => Ok(list(value).join(",")),
+        Type::Class | Type::Password | Type::String => Ok(value.to_string()),
+    }
 }
 
 /// Applies the key's validator to a value in canonical form.
@@ -158,7 +173,7 @@ fn check_valid(key: &Key, parsed: &str) -> Result<(), ConfigError> {
         return check_list(key, parsed);
     }
 
-    match key.valid.split(':').next().unwrap_or_default() {
+    match Validator::of(key).rule {
         "nonempty" if parsed.is_empty() => Err(invalid(key.name, parsed, "String must be non-empty")),
         "-" | "nonempty" => Ok(()),
         "in" | "IN" => check_choice(key, parsed),
@@ -201,8 +216,9 @@ fn out_of_range(rule: &str, parsed: &str) -> Option<String> {
 
 /// `ConfigDef.ValidList`.
 fn check_list(key: &Key, parsed: &str) -> Result<(), ConfigError> {
-    let (rule, choices) = key.valid.split_once(':').unwrap_or((key.valid, ""));
-    if parsed.is_empty() && rule.ends_with('!') {
+    let Validator { rule, choices } = Validator::of(key);
+    let forbids_empty_list = rule.ends_with('!');
+    if parsed.is_empty() && forbids_empty_list {
         let valid = match choices {
             "" => "any non-empty value".to_string(),
             _ => format!("[{}]", choices.replace(',', ", ")),
@@ -226,7 +242,7 @@ fn check_list(key: &Key, parsed: &str) -> Result<(), ConfigError> {
 
 /// `ConfigDef.ValidString` and `ConfigDef.CaseInsensitiveValidString`.
 fn check_choice(key: &Key, value: &str) -> Result<(), ConfigError> {
-    let (rule, choices) = key.valid.split_once(':').unwrap_or_default();
+    let Validator { rule, choices } = Validator::of(key);
     let any_case = rule == "IN";
     let is_match = |choice: &str| if any_case { choice.eq_ignore_ascii_case(value) } else { choice == value };
     if choices.split(',').any(is_match) {

@@ -46,12 +46,11 @@ impl Corrector<'_> {
         let mut outcome = Outcome::default();
         if has_failed || has_placeholder("topic") || has_placeholder("group") {
             outcome = self.correct_arguments(&program, kind, given.clone(), Some(&given));
-        } else if given.has("all-topics")
-            && let Some(preparation) = self.group_preparation(kind, &given, &mut outcome)
-        {
-            outcome
-                .offers
-                .insert(0, Offer::Corrected { preparation, program: given.command_line(&program) });
+        } else if given.has("all-topics") {
+            let preparation = self.group_preparation(kind, &given, &mut outcome);
+            if let Some(preparation) = preparation {
+                offer_first(&mut outcome, preparation, given.command_line(&program));
+            }
         }
 
         outcome.hints.extend(self.group_hint(kind, &given));
@@ -109,18 +108,17 @@ impl Corrector<'_> {
             outcome.hints.push(message!("correction-topic-configs"));
         }
 
-        if !preparations.is_empty() || given != Some(&arguments) {
-            let offer =
-                Offer::Corrected { preparation: preparations.join(" && "), program: arguments.command_line(&program) };
-            outcome.offers.insert(0, offer);
+        let is_changed = given != Some(&arguments);
+        if is_changed || !preparations.is_empty() {
+            offer_first(&mut outcome, preparations.join(" && "), arguments.command_line(&program));
         }
 
         // Offer a topic with a similar name only to a command that reads. A wrong guess must not modify a topic.
         let only_reads = arguments.has("describe") || kind == ToolKind::GetOffsets;
         if only_reads && let Some(similar) = arguments.value("topic").and_then(|topic| self.similar_topic(topic)) {
             arguments.replace("topic", &["--topic", &similar]);
-            let offer = Offer::Corrected { preparation: String::new(), program: arguments.command_line(&program) };
-            outcome.offers.insert(0, offer);
+            let no_preparation = String::new();
+            offer_first(&mut outcome, no_preparation, arguments.command_line(&program));
         }
         outcome
     }
@@ -145,13 +143,14 @@ impl Corrector<'_> {
             .brokers()
             .map(|node| node.id.to_string())
             .collect();
-        // The flag that names brokers, and how many IDs its corrected value has.
-        let (flag, count) = match kind {
-            ToolKind::ReassignPartitions | ToolKind::LogDirs => ("broker-list", ids.len()),
+        // The flag that names brokers, and the IDs of its corrected value.
+        let first_id = ids.get(..1).unwrap_or_default();
+        let (flag, corrected_ids) = match kind {
+            ToolKind::ReassignPartitions | ToolKind::LogDirs => ("broker-list", ids.as_slice()),
             // A deletion is never redirected to a broker that the user has not named.
             ToolKind::Configs if arguments.has("delete-config") => return,
-            ToolKind::Configs if arguments.value("entity-type") == Some("brokers") => ("entity-name", 1),
-            ToolKind::Configs => ("broker", 1),
+            ToolKind::Configs if arguments.value("entity-type") == Some("brokers") => ("entity-name", first_id),
+            ToolKind::Configs => ("broker", first_id),
             _ => return,
         };
 
@@ -160,7 +159,7 @@ impl Corrector<'_> {
             .value(flag)
             .is_some_and(|listed| !listed.split(',').all(is_known));
         if is_wrong {
-            arguments.replace(flag, &[&format!("--{flag}"), &ids.get(..count).unwrap_or_default().join(",")]);
+            arguments.replace(flag, &[&format!("--{flag}"), &corrected_ids.join(",")]);
         }
 
         // A reassignment always gets the hint, because the wrong IDs may be in its JSON file.
@@ -171,43 +170,61 @@ impl Corrector<'_> {
         }
     }
 
-    /// Corrects the files that the arguments name.
+    /// Corrects the files that the arguments name. Each file gets the first of these that applies:
     ///
-    /// - A client properties file that is missing or configures security is removed from the arguments.
-    /// - For a file with the whole output of `--generate`, it offers to keep only the proposed JSON.
-    /// - For another file that is missing, or any plain text file, it offers the editor.
+    /// 1. If it configures security, a hint that the cluster has none.
+    /// 2. If it has the whole output of `--generate`, an offer to keep only the proposed JSON.
+    /// 3. If it is missing, or is a plain text file, an offer of the editor.
+    ///
+    /// In addition, a properties file that is missing or configures security is removed from the arguments.
     fn correct_files(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) {
         for (file_kind, path) in kind.files(&arguments.words()) {
             if path.starts_with("/dev/") {
                 continue;
             }
 
-            let text = self.files.text_of(self.cluster, &path, &mut Outcome::default());
-            let is_secured = text
-                .as_ref()
-                .is_some_and(|text| SECURITY_KEYS.iter().any(|key| text.contains(key)));
+            let mut ignored_hints = Outcome::default();
+            let text = self.files.text_of(self.cluster, &path, &mut ignored_hints);
+            let file_contains = |part: &str| text.as_ref().is_some_and(|text| text.contains(part));
+            let is_missing = text.is_none();
+            let configures_security = SECURITY_KEYS.into_iter().any(file_contains);
 
-            if is_secured {
+            if configures_security {
                 outcome.hints.push(message!("correction-no-security"));
-            } else if text.as_ref().is_some_and(|text| text.contains(PROPOSED_HEADING)) {
-                let path = quote(&path);
-                // The proposed assignment is the last line that begins with a brace.
-                let keep_proposal = format!("JSON=$(grep '^{{' {path} | tail -n 1); echo \"$JSON\" > {path}");
+            } else if file_contains(PROPOSED_HEADING) {
                 outcome.hints.push(message!("correction-proposed-json"));
-                outcome.offers.push(Offer::Command(keep_proposal));
-            } else if text.is_none() || file_kind == FileKind::Text {
+                outcome.offers.push(Offer::Command(command_to_keep_proposal(&path)));
+            } else if is_missing || file_kind == FileKind::Text {
                 outcome.offers.push(Offer::Command(format!("vi {}", quote(&path))));
             }
 
-            let is_dispensable = file_kind == FileKind::Properties && (is_secured || text.is_none());
-            let flag = arguments
-                .flags()
-                .find(|flag| flag.value == Some(&path))
-                .map(|flag| flag.name.to_owned());
-            if is_dispensable && let Some(flag) = flag {
-                arguments.replace(&flag, &[]);
-                outcome.hints.push(message!("correction-leaves-out", flag));
+            if file_kind == FileKind::Properties && (configures_security || is_missing) {
+                leave_out_file(&path, arguments, outcome);
             }
         }
+    }
+}
+
+/// Offers a corrected command ahead of all other offers. `preparation` runs before it, and may be empty.
+fn offer_first(outcome: &mut Outcome, preparation: String, program: String) {
+    outcome.offers.insert(0, Offer::Corrected { preparation, program });
+}
+
+/// The command that reduces a file with the output of `--generate` to the proposed assignment, which is the last line
+/// that begins with a brace.
+fn command_to_keep_proposal(path: &str) -> String {
+    let path = quote(path);
+    format!("JSON=$(grep '^{{' {path} | tail -n 1); echo \"$JSON\" > {path}")
+}
+
+/// Removes the flag whose value is this path, and says so in a hint.
+fn leave_out_file(path: &str, arguments: &mut Arguments, outcome: &mut Outcome) {
+    let flag = arguments
+        .flags()
+        .find(|flag| flag.value == Some(path))
+        .map(|flag| flag.name.to_owned());
+    if let Some(flag) = flag {
+        arguments.replace(&flag, &[]);
+        outcome.hints.push(message!("correction-leaves-out", flag));
     }
 }

@@ -24,6 +24,8 @@ use crate::node::EventId;
 use crate::sh::{self, Field, SyntaxError};
 use crate::tools::{Tool, ToolKind};
 
+/// A dry run uses only the first terminal.
+const TERMINAL: usize = 0;
 /// How many commands are listed for one line, which may be a long loop.
 const CALLS_MAX: usize = 200;
 
@@ -109,12 +111,12 @@ impl DryRun {
     /// Enters a line in the first terminal, and reports what it would do.
     pub fn enter(&mut self, line: &str) -> DryLine {
         // The line may continue an incomplete command.
-        let command = self.console.terminals[0].continued.clone() + line;
+        let command = self.console.terminals[TERMINAL].continued.clone() + line;
         self.console.dry_line = Some(Box::default());
         self.console
-            .enter_line(&mut self.cluster, 0, line.to_owned(), EventId::default());
+            .enter_line(&mut self.cluster, TERMINAL, line.to_owned(), EventId::default());
 
-        let terminal = &self.console.terminals[0];
+        let terminal = &self.console.terminals[TERMINAL];
         let failures = &terminal.outcome.failures;
         let editor_limit = terminal
             .editing
@@ -142,7 +144,7 @@ impl DryRun {
     /// Discards an incomplete command.
     pub fn interrupt(&mut self) {
         self.console
-            .signal(&mut self.cluster, 0, Signal::Interrupt, EventId::default());
+            .signal(&mut self.cluster, TERMINAL, Signal::Interrupt, EventId::default());
     }
 }
 
@@ -200,7 +202,7 @@ fn address_placeholder(kind: ToolKind, arguments: &Arguments, variables: &Variab
     let flag = arguments.flags().find(is_address)?;
     let address = flag.value?;
 
-    let is_placeholder = if address.contains('$') {
+    let is_left_to_reader = if address.contains('$') {
         variables
             .unexpanded_in(address)
             .is_some_and(|variable| variable.name_for_reader().is_some())
@@ -211,7 +213,14 @@ fn address_placeholder(kind: ToolKind, arguments: &Arguments, variables: &Variab
         // The rule for topics also recognizes a description in Chinese, such as `服务器地址`.
         has_named_port || is_placeholder_of("topic", address) || address.contains('{')
     };
-    is_placeholder.then(|| arguments.0[flag.index + 1].source.clone())
+    let address_field = &arguments.0[flag.index + 1];
+    is_left_to_reader.then(|| address_field.source.clone())
+}
+
+/// Whether a key in the properties files, or one of the arguments, is a setting of TLS or SASL.
+fn configures_security(properties: &[(String, String)], args: &[String]) -> bool {
+    let mut texts = properties.iter().map(|(key, _)| key).chain(args);
+    texts.any(|text| SECURITY_KEYS.iter().any(|key| text.contains(key)))
 }
 
 impl Shell<'_> {
@@ -226,21 +235,22 @@ impl Shell<'_> {
         let mut updated = given.clone();
         update_flags(kind, &mut updated);
 
-        // If the tool refuses the arguments as they are written, the call is listed with their Kafka 4 spelling.
-        let (environment, _) = self.environment(kind, call.args, call.input)?;
-        let refusal = Tool::new(kind, call.args, environment).refusal();
-        let words = if refusal.is_some() { &updated.words() } else { call.args };
+        // Creating the tool shows whether it refuses the arguments as they are written, and with which messages.
+        let (given_environment, _) = self.environment(kind, call.args, call.input)?;
+        let refusal = Tool::new(kind, call.args, given_environment).refusal();
+        let is_refused = refusal.is_some();
 
-        let (environment, file_outcome) = self.environment(kind, words, call.input)?;
-        let missing_file_limit = file_outcome.limit;
+        // A refused call is listed with the Kafka 4 spelling of its arguments, which may name other files.
+        let listed_arguments = if is_refused { &updated } else { &given };
+        let listed_words = if is_refused { &updated.words() } else { call.args };
+        let (environment, Outcome { limit: missing_file_limit, .. }) =
+            self.environment(kind, listed_words, call.input)?;
         let properties = Vec::from_iter(environment.property_files.into_values().flatten());
-        let mut settings = properties.iter().map(|(key, _)| key).chain(call.args);
-        let has_security_setting = settings.any(|text| SECURITY_KEYS.iter().any(|key| text.contains(key)));
 
         let lacks_file = missing_file_limit.is_some();
         let limit = if lacks_file {
             missing_file_limit
-        } else if refusal.is_some() && has_security_setting {
+        } else if is_refused && configures_security(&properties, call.args) {
             Some(message!("console-no-security"))
         } else {
             refusal.iter().flatten().find_map(as_limit)
@@ -248,7 +258,7 @@ impl Shell<'_> {
 
         Ok(self.list(ListedCall {
             program: kind.script(),
-            is_refused: refusal.is_some(),
+            is_refused,
             reads_terminal: call.input.is_none() && kind.reads_input(call.args),
             input: call.input.unwrap_or_default().to_owned(),
             placeholders: placeholders(&given),
@@ -257,7 +267,7 @@ impl Shell<'_> {
             files: environment.text_files.into_values().collect(),
             lacks_file,
             limit,
-            ..ListedCall::new(call, if refusal.is_some() { &updated } else { &given })
+            ..ListedCall::new(call, listed_arguments)
         }))
     }
 

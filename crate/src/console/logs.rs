@@ -116,8 +116,12 @@ impl NodeFiles<'_> {
     /// Runs `kafka-dump-log`, with the patterns in `--files` expanded. If a file is missing, it offers similar ones.
     pub fn dump_log(&self, call: &Call<'_>) -> CommandResult {
         let (program, mut arguments) = call.split_program();
-        rejoin_values(&mut arguments, &[]);
-        let files_value = arguments.abbreviated("files", 1).unwrap_or_default().to_owned();
+        let subcommands = [];
+        rejoin_values(&mut arguments, &subcommands);
+        let files_value = arguments
+            .abbreviated("files", "f".len())
+            .unwrap_or_default()
+            .to_owned();
         let with_slashes = files_value.replace('\\', "/");
         let patterns: Vec<&str> = with_slashes.split(',').filter(|path| !path.is_empty()).collect();
         if patterns.is_empty() && arguments.has("files") {
@@ -125,22 +129,14 @@ impl NodeFiles<'_> {
         }
 
         let container = self.container_for(call.node, &patterns)?;
-        let mut paths = Vec::new();
-        let mut first_missing = None;
-        for pattern in &patterns {
-            let found = container.expand(pattern);
-            if found.is_empty() {
-                // The pattern is passed on as it is, so that the tool prints its own error about it.
-                first_missing.get_or_insert(*pattern);
-                paths.push((*pattern).to_owned());
-            }
-            paths.extend(found);
-        }
+        let ExpandedPatterns { paths, first_missing } = expand_patterns(container, &patterns);
 
+        // The tool gets the expanded paths in place of the value of `--files`.
         let mut args = arguments.words();
         for arg in args.iter_mut().filter(|arg| **arg == files_value) {
             *arg = paths.join(",");
         }
+
         let mut outcome = dump(container, &args);
         note_unknown_file_type(&args, &mut outcome);
         if call.prints_to_terminal {
@@ -182,7 +178,8 @@ impl NodeFiles<'_> {
         let extension = file_name(missing)
             .rsplit_once('.')
             .map_or("log", |(_, extension)| extension);
-        let partition = match missing.rsplit('/').nth(1) {
+        let parent_directory = missing.rsplit('/').nth(1);
+        let partition = match parent_directory {
             Some(name) if is_partition(name) && self.is_on_node(call, name) => name.to_owned(),
             _ => format!("{}-0", self.cluster.example_topic()),
         };
@@ -190,6 +187,29 @@ impl NodeFiles<'_> {
         self.is_on_node(call, &partition)
             .then(|| format!("{}/{partition}/*.{extension}", LOG_DIRS[0]))
     }
+}
+
+struct ExpandedPatterns<'a> {
+    paths: Vec<String>,
+    /// The first pattern that matches no file.
+    first_missing: Option<&'a str>,
+}
+
+/// Expands the patterns of `--files`. A pattern without a match stays as it is, so that the tool prints its own error
+/// about it.
+fn expand_patterns<'a>(container: Container<'_>, patterns: &[&'a str]) -> ExpandedPatterns<'a> {
+    let mut paths = Vec::new();
+    let mut first_missing = None;
+    for &pattern in patterns {
+        let found = container.expand(pattern);
+        if found.is_empty() {
+            first_missing = first_missing.or(Some(pattern));
+            paths.push(pattern.to_owned());
+        } else {
+            paths.extend(found);
+        }
+    }
+    ExpandedPatterns { paths, first_missing }
 }
 
 /// Appends what `ls` prints for these paths of a node: first the files, and then a paragraph for each directory.

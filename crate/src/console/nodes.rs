@@ -1,4 +1,8 @@
 //! The `docker` command. It treats each simulated node as a container that can be listed, stopped, killed and started.
+//!
+//! The *verb* is the first argument, such as `kill`. Compose's verbs `up` and `down` are handled here too. A verb
+//! becomes a [`NodeCommand`] for each named container. `restart` needs two: the node is shut down, and its start stays
+//! *pending* until its process has exited.
 
 use super::commands::Call;
 use super::files::Files;
@@ -33,7 +37,7 @@ const SETUP_VERBS: [&str; 11] =
 pub(super) struct NodeStarts {
     /// The node that each properties file has started, by the file's name.
     pub by_file: BTreeMap<String, i32>,
-    /// Nodes that start again as soon as they have shut down, each with its boot time.
+    /// The nodes with a pending start, each with its boot time.
     pending: BTreeMap<i32, Duration>,
     /// Whether containers exit and start without [`CONTAINER_EXIT`] and [`CONTAINER_BOOT`].
     pub are_containers_instant: bool,
@@ -66,15 +70,8 @@ impl NodeCommands<'_> {
 
     /// Starts the node whose process has just exited, if a start is pending for it.
     pub fn restart_if_wanted(&mut self, exited: ProcessId, event: EventId) {
-        let Some(node) = self
-            .cluster
-            .nodes()
-            .iter()
-            .find(|node| node.process == exited)
-            .map(|node| node.id)
-        else {
-            return;
-        };
+        let nodes = self.cluster.nodes();
+        let Some(node) = nodes.iter().find(|node| node.process == exited).map(|node| node.id) else { return };
         let Some(delay) = self.starts.pending.remove(&node) else { return };
 
         let started = self.cluster.command_node(node, NodeCommand::Start, delay, event);
@@ -99,18 +96,19 @@ impl NodeCommands<'_> {
             return Ok(Outcome::already_installed());
         }
 
-        // `kill`, `stop`, `start`, `pause` and `unpause` are supported only without options. Only Compose may omit the
-        // names, which means all nodes.
+        // A verb of `DockerVerb` (`kill`, `stop`, `start`, `pause` or `unpause`) is supported only without options.
+        // Only Compose may omit the names, which means all nodes.
         let is_compose = call.program.iter().any(|field| field.value.ends_with("compose"));
         let verb_and_names = 1 + names.len();
         let has_options = call.args.len() != verb_and_names;
-        let is_supported = !has_options && (is_compose || !names.is_empty());
+        let has_supported_arguments = !has_options && (is_compose || !names.is_empty());
         let command = match verb {
             "ps" | "ls" | "get" => return Ok(Outcome::text(self.docker_ps())),
             "logs" => return Ok(Outcome::refusal(message!("console-no-server-log")).offer("docker ps")),
             "up" => NodeCommand::Start,
+            // For `restart`, the command only selects the containers. `restart_node` gives the actual commands.
             "down" | "restart" => NodeCommand::ShutDown,
-            _ if is_supported && let Some(verb) = DockerVerb::named(verb) => verb.into(),
+            _ if has_supported_arguments && let Some(docker_verb) = DockerVerb::named(verb) => docker_verb.into(),
             _ => return Ok(Outcome::refusal(message!("console-docker-usage")).offer("docker ps")),
         };
         self.command_containers(call, verb, command, names)
@@ -124,8 +122,7 @@ impl NodeCommands<'_> {
         command: NodeCommand,
         names: &[&str],
     ) -> CommandResult {
-        let mut outcome = Outcome { pause: (!call.is_last).then_some(NODE_COMMAND_PAUSE), ..Outcome::default() };
-        let delay = self.container_delay(verb, &mut outcome);
+        let (delay, mut outcome) = self.delay_and_outcome(verb, call);
         for name in self.container_names(names, command) {
             if name.contains("zookeeper") || name.starts_with("zk") {
                 outcome.hints.push(message!("console-no-zookeeper"));
@@ -139,15 +136,10 @@ impl NodeCommands<'_> {
                 return Err(missing.caused_by_limit(message!("console-no-container", name)).into());
             };
 
-            // `restart` starts a stopped node at once. A running node is shut down, and starts when it has exited.
-            if verb != "restart" {
-                self.command(call, node, command, delay).map_err(failed)?;
-            } else if self.cluster.is_stopped(node) {
-                self.command(call, node, NodeCommand::Start, delay).map_err(failed)?;
+            if verb == "restart" {
+                self.restart_node(call, node, delay).map_err(failed)?;
             } else {
-                self.command(call, node, NodeCommand::ShutDown, delay)
-                    .map_err(failed)?;
-                self.starts.pending.insert(node, Duration::ZERO);
+                self.command(call, node, command, delay).map_err(failed)?;
             }
             outcome.stdout += &format!("{name}\n");
         }
@@ -160,28 +152,35 @@ impl NodeCommands<'_> {
         Ok(outcome)
     }
 
-    /// How long the verb takes to have its effect. If there is a delay, `outcome` gets a hint about it. After `kill`,
-    /// it also makes the next command wait.
-    fn container_delay(&self, verb: &str, outcome: &mut Outcome) -> Duration {
-        if self.starts.are_containers_instant {
-            return Duration::ZERO;
+    /// Starts a stopped node at once. A running node is shut down, and starts when it has exited.
+    fn restart_node(&mut self, call: &Call<'_>, node: i32, delay: Duration) -> Check {
+        if self.cluster.is_stopped(node) {
+            return self.command(call, node, NodeCommand::Start, delay);
         }
 
+        self.command(call, node, NodeCommand::ShutDown, delay)?;
+        self.starts.pending.insert(node, Duration::ZERO);
+        Ok(())
+    }
+
+    /// How long the verb takes to have its effect, and the command's outcome so far: a hint about that delay, and the
+    /// pause before the line's next command.
+    fn delay_and_outcome(&self, verb: &str, call: &Call<'_>) -> (Duration, Outcome) {
+        let pause = if call.is_last { None } else { Some(NODE_COMMAND_PAUSE) };
+        let has_delays = !self.starts.are_containers_instant;
+
         match verb {
-            "kill" => {
-                outcome
-                    .hints
-                    .push(message!("console-container-exit", ms = CONTAINER_EXIT.as_ms()));
-                outcome.pause = Some(Duration(CONTAINER_EXIT.0 + NODE_COMMAND_PAUSE.0));
-                CONTAINER_EXIT
+            "kill" if has_delays => {
+                let hint = message!("console-container-exit", ms = CONTAINER_EXIT.as_ms());
+                // The terminal waits for the exit, even if this is the line's last command.
+                let until_exit = Duration(CONTAINER_EXIT.0 + NODE_COMMAND_PAUSE.0);
+                (CONTAINER_EXIT, Outcome { pause: Some(until_exit), ..Outcome::remark(hint) })
             }
-            "start" => {
-                outcome
-                    .hints
-                    .push(message!("console-container-boot", ms = CONTAINER_BOOT.as_ms()));
-                CONTAINER_BOOT
+            "start" if has_delays => {
+                let hint = message!("console-container-boot", ms = CONTAINER_BOOT.as_ms());
+                (CONTAINER_BOOT, Outcome { pause, ..Outcome::remark(hint) })
             }
-            _ => Duration::ZERO,
+            _ => (Duration::ZERO, Outcome { pause, ..Outcome::default() }),
         }
     }
 

@@ -10,7 +10,11 @@
 //! 2. When the consumer has exited, the producer becomes the current stage, with that text as its input.
 //!
 //! A round begins in `start_stage`, and ends in `end_stage`. If the stage is a process, `take_output` handles its
-//! output in between. A [`Sink`] is where an output stream goes.
+//! output in between.
+//!
+//! A [`Sink`] is where an output stream goes. Text that is written to `Sink::Pipe` passes through the round's filters,
+//! of which there may be none, and then goes to `Pipeline::round_stdout`. Without a redirection, that is the
+//! terminal in the last round. In an earlier one it is `Sink::Pipe` again, which then means `Pipeline::piped`.
 
 use std::collections::VecDeque;
 
@@ -20,7 +24,7 @@ use super::job::Shell;
 use super::limits::as_limit;
 use super::line_outcome::CommandFailure;
 use super::outcome::{CommandResult, NOT_FOUND, Offer, Outcome};
-use super::stage::{PipeFilter, Sink, Stage};
+use super::stage::{FilterCommand, PipeFilter, Sink, Stage};
 use super::{Check, ConsoleEventKind, Process, TerminalLineKind, pasted_characters};
 use crate::message::{Message, message};
 use crate::node::ConsoleOutput;
@@ -32,11 +36,12 @@ use crate::tools::{INTERRUPTED, Remark, ToolKind};
 pub(super) struct Pipeline {
     /// The stages that have not begun.
     pub stages: VecDeque<Stage>,
+    /// The stage that has started last.
     pub current: Stage,
     /// The filters that read the current stage's output, in order.
     filters: Vec<PipeFilter>,
-    /// Where the output of the last filter goes.
-    stdout: Sink,
+    /// The standard output of the round's last command: the last filter, or else the current stage.
+    round_stdout: Sink,
     /// The input of the next stage.
     piped: Option<String>,
     /// Whether the process has been told that nothing reads its output.
@@ -47,12 +52,29 @@ pub(super) struct Pipeline {
 enum StageKind {
     /// The console refuses the command, with this outcome.
     Refused(Box<Outcome>),
-    /// The stage is a filter itself, such as `grep x FILE`. Without files, it reads its standard input.
+    /// The stage is a filter itself, such as `grep x FILE`. Its output is the text of `files`, or else its standard
+    /// input, and the filtering is left to the first of the round's filters.
     Filter { files: Vec<String> },
     /// The stage only assigns the output of a command substitution, as in `ID=$(…)`.
     Assignment,
     /// The stage is in the table of commands.
     Command,
+}
+
+impl Pipeline {
+    /// Makes `stage` the current stage, and connects its output to `round_stdout` through the filters.
+    fn begin_round(&mut self, mut stage: Stage, filters: Vec<PipeFilter>, round_stdout: Sink) {
+        // Only text for the pipe passes through the filters, even if the only one is the stage's own.
+        if !filters.is_empty() {
+            stage.stdout = Sink::Pipe;
+        }
+
+        self.piped = Some(String::new());
+        self.current = stage;
+        self.filters = filters;
+        self.round_stdout = round_stdout;
+        self.is_closed = false;
+    }
 }
 
 /// Whether the command can follow a pipe.
@@ -74,6 +96,7 @@ impl Shell<'_> {
             }
         }
 
+        // The first stage can be any command. Each later one must be able to read a pipe.
         let unsupported = (1..stages.len()).find(|&index| !reads_pipe(&Launch::of(&stages[index].words).name));
         if let Some(index) = unsupported {
             return self.refuse(self.absent_filter(&stages, index));
@@ -123,7 +146,7 @@ impl Shell<'_> {
         let mut filters = Vec::new();
         let kind = if let Some(refusal) = refuse_log_reader(&call) {
             StageKind::Refused(Box::new(refusal))
-        } else if let Some((filter, files)) = self.filter(&stage)? {
+        } else if let Some(FilterCommand { filter, files }) = self.filter(&stage)? {
             filters.push(filter);
             StageKind::Filter { files }
         } else if launch.name.is_empty() && stage.source.contains("$(") {
@@ -131,23 +154,15 @@ impl Shell<'_> {
         } else {
             StageKind::Command
         };
-        let is_filter = matches!(kind, StageKind::Filter { .. });
-        let stdout = self.take_following_filters(stage.stdout.clone(), &mut filters)?;
+        let has_own_filter = matches!(kind, StageKind::Filter { .. });
+        let round_stdout = self.take_following_filters(stage.stdout.clone(), &mut filters)?;
 
-        let result = match kind {
-            StageKind::Refused(refusal) => Err(refusal),
-            StageKind::Filter { files } => self.filter_input(&call, &stage, &files),
-            // An assignment keeps the exit code of its command substitution.
-            StageKind::Assignment => Ok(Outcome { status: self.job.status, ..Outcome::default() }),
-            StageKind::Command => self
-                .run_command(&call)
-                .map(|outcome| self.with_foreground_hint(outcome, &stage, &stdout)),
-        };
-        let outcome = result.unwrap_or_else(|outcome| *outcome);
+        let outcome = self.run_stage(kind, &call, &stage, &round_stdout);
         self.line_outcome().has_run |= !outcome.is_ignored;
 
-        if outcome.status != 0 && outcome.stdout.is_empty() {
-            // The stage has failed without output, so the later stages are not started.
+        let has_failed_without_output = outcome.status != 0 && outcome.stdout.is_empty();
+        if has_failed_without_output {
+            // The later rounds are not started.
             self.job.pipeline.stages.clear();
 
             // A refusal by the console has only hints, whereas an ordinary error is printed to stderr.
@@ -155,29 +170,32 @@ impl Shell<'_> {
             if is_refusal {
                 // The following filters do not run, because they would replace the refusal's exit code.
                 filters.clear();
-            } else if is_filter {
+            } else if has_own_filter {
                 // As in bash, the following filters run after an ordinary error. Only the stage's own is dropped.
                 filters.remove(0);
             }
         }
 
-        // The output reaches its sink through the filters, even if the only one is the stage's own.
-        if !filters.is_empty() {
-            stage.stdout = Sink::Pipe;
-        }
-
-        let pipeline = &mut self.job.pipeline;
-        pipeline.piped = Some(String::new());
-        pipeline.current = stage;
-        pipeline.filters = filters;
-        pipeline.stdout = stdout;
-        pipeline.is_closed = false;
-
+        self.job.pipeline.begin_round(stage, filters, round_stdout);
         if !self.job.has_process {
             return self.end_stage(outcome);
         }
         self.print_hints_and_offers(outcome);
         Ok(())
+    }
+
+    /// Runs the stage's command, or starts its process. The output is in the outcome, and has not been written yet.
+    fn run_stage(&mut self, kind: StageKind, call: &Call<'_>, stage: &Stage, round_stdout: &Sink) -> Outcome {
+        let result = match kind {
+            StageKind::Refused(refusal) => Err(refusal),
+            StageKind::Filter { files } => self.filter_input(call, stage, &files),
+            // An assignment keeps the exit code of its command substitution.
+            StageKind::Assignment => Ok(Outcome { status: self.job.status, ..Outcome::default() }),
+            StageKind::Command => self
+                .run_command(call)
+                .map(|outcome| self.with_foreground_hint(outcome, stage, round_stdout)),
+        };
+        result.unwrap_or_else(|failure| *failure)
     }
 
     /// Gives the stage the previous stage's output, unless it has redirected its input. Also finds the unset variable
@@ -192,12 +210,13 @@ impl Shell<'_> {
         stage.unset_variable = self.unset_variable_in(stage).or(piped_variable);
     }
 
-    /// Moves the next stages to `filters`, as long as they are filters that read the pipe. Returns the last one's sink.
+    /// Moves the next stages to `filters`, as long as they are filters that read the pipe. `stdout` is the sink of the
+    /// stage that is starting. Returns the sink of the last stage that was moved, or else `stdout`.
     fn take_following_filters(&mut self, mut stdout: Sink, filters: &mut Vec<PipeFilter>) -> Check<Sink> {
         while stdout == Sink::Pipe
             && let Some(next) = self.job.pipeline.stages.front().cloned()
             && next.input.is_none()
-            && let Some((filter, files)) = self.filter(&next)?
+            && let Some(FilterCommand { filter, files }) = self.filter(&next)?
             && files.is_empty()
         {
             self.job.pipeline.stages.pop_front();
@@ -222,10 +241,10 @@ impl Shell<'_> {
     }
 
     /// Adds a hint if a tool does not run as it would in a shell with several processes.
-    fn with_foreground_hint(&self, outcome: Outcome, stage: &Stage, stdout: &Sink) -> Outcome {
+    fn with_foreground_hint(&self, outcome: Outcome, stage: &Stage, round_stdout: &Sink) -> Outcome {
         if !self.job.has_process {
             outcome
-        } else if *stdout == Sink::Pipe {
+        } else if *round_stdout == Sink::Pipe {
             outcome.hint(message!("console-sequential-pipe"))
         } else if stage.is_background && stage.input.is_none() {
             outcome.hint(message!("console-no-background"))
@@ -373,30 +392,34 @@ impl Shell<'_> {
                 self.console.files.append(path, &text)?;
             }
         }
-        self.deliver(&self.job.pipeline.stdout.clone(), &text)
+        self.deliver(&self.job.pipeline.round_stdout.clone(), &text)
     }
 
-    /// Writes text that has passed all filters.
+    /// Writes text that needs no more filtering. Here, `Sink::Pipe` is the input of the next round.
     fn deliver(&mut self, sink: &Sink, text: &str) -> Check {
         let terminal = &mut self.console.terminals[self.terminal];
-        let buffer = match sink {
-            Sink::Stdout => self.job.captures.last_mut(),
-            Sink::Pipe => self.job.pipeline.piped.as_mut(),
-            _ => None,
-        };
-        // The text is buffered for a command substitution, or for the next stage.
-        if let Some(buffer) = buffer {
-            check_length(buffer.len() + text.len())?;
-            *buffer += text;
-            return Ok(());
-        }
-
         match sink {
-            Sink::Stdout => terminal.write(TerminalLineKind::Stdout, text),
+            // Inside a command substitution, standard output is captured.
+            Sink::Stdout => match self.job.captures.last_mut() {
+                Some(capture) => append_within_limit(capture, text)?,
+                None => terminal.write(TerminalLineKind::Stdout, text),
+            },
             Sink::Stderr => terminal.write(TerminalLineKind::Stderr, text),
+            Sink::Pipe => {
+                if let Some(piped) = &mut self.job.pipeline.piped {
+                    append_within_limit(piped, text)?;
+                }
+            }
             Sink::File(path) => self.console.files.append(path, text)?,
-            Sink::Null | Sink::Pipe => {}
+            Sink::Null => {}
         }
         Ok(())
     }
+}
+
+/// Appends text to a buffer, and fails instead if the buffer would get too long.
+fn append_within_limit(buffer: &mut String, text: &str) -> Check {
+    check_length(buffer.len() + text.len())?;
+    buffer.push_str(text);
+    Ok(())
 }

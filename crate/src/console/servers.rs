@@ -1,7 +1,8 @@
 //! Nodes as processes: `kafka-server-start`, `kafka-server-stop`, `ps` and `kill`.
 //!
 //! A tutorial starts each broker from a properties file of its own. The console does not read that file, but associates
-//! its name with a node (`NodeStarts::by_file`). So the same name later starts or stops the same node.
+//! its name with a node (`NodeStarts::by_file`), which is then *claimed*. So the same name later starts or stops the
+//! same node.
 
 use super::Arguments;
 use super::ConsoleEventKind;
@@ -30,6 +31,11 @@ fn has_roles(node: &ServerNode, list: &str) -> bool {
     })
 }
 
+/// The outcome of a command that has started a node.
+fn starting_outcome(hint: Message) -> Outcome {
+    Outcome { pause: Some(NODE_START_PAUSE), ..Outcome::remark(hint) }
+}
+
 impl NodeCommands<'_> {
     fn running_nodes(&self) -> Vec<i32> {
         self.cluster
@@ -42,8 +48,8 @@ impl NodeCommands<'_> {
     pub fn ps(&self) -> String {
         let mut listing = String::new();
         for node in self.running_nodes() {
-            let started = self.starts.by_file.iter().find(|(_, started)| **started == node);
-            let file = started.map_or_else(|| format!("server-{node}.properties"), |(file, _)| file.clone());
+            let claim = self.starts.by_file.iter().find(|(_, claimed)| **claimed == node);
+            let file = claim.map_or_else(|| format!("server-{node}.properties"), |(file, _)| file.clone());
             listing += &format!("kafka {} java kafka.Kafka config/{file}\n", process_id(node));
         }
         listing
@@ -116,34 +122,30 @@ impl NodeCommands<'_> {
             return Err(message!("sh-usage", usage = "kafka-server-start server-N.properties").into());
         };
         let file = file_name(path);
-        let ids = self.cluster.node_ids();
+        let ids_before_start = self.cluster.node_ids();
 
         self.reserve_only_node(file);
 
+        // The command names a node by an override of its ID, or by the container that it runs in.
         let overrides = Arguments::new(call.args).pairs(&["override"]);
         let overridden_id = overrides
             .get("node.id")
             .or(overrides.get("broker.id"))
             .and_then(|id| id.parse().ok());
-        let requested = overridden_id.or(call.node).filter(|node| ids.contains(node));
+        let named = overridden_id
+            .or(call.node)
+            .filter(|node| ids_before_start.contains(node));
 
-        let starting = |hint: Message| Outcome { pause: Some(NODE_START_PAUSE), ..Outcome::remark(hint) };
-        let (node, mut outcome) = match requested.or_else(|| self.node_for_file(file)) {
-            Some(node) if !self.cluster.is_stopped(node) => {
-                (node, Outcome::remark(message!("node-is-running", node = message!("file-node", id = node))))
-            }
-            Some(node) => {
-                self.command(call, node, NodeCommand::Start, Duration::ZERO)?;
-                (node, starting(message!("node-is-starting", node = message!("file-node", id = node))))
-            }
+        let (node, mut outcome) = match named.or_else(|| self.node_for_file(file)) {
+            Some(node) => (node, self.start_if_stopped(call, node)?),
             None => {
                 let node = self.cluster.add_broker(call.event)?;
                 self.record(call.terminal, ConsoleEventKind::AddedBroker);
-                (node, starting(message!("console-broker-added", node)))
+                (node, starting_outcome(message!("console-broker-added", node)))
             }
         };
-        // A node that the command has named explicitly is not associated with the file.
-        if requested.is_none() {
+        // The file claims only a node that was chosen for it.
+        if named.is_none() {
             self.starts.by_file.insert(file.to_owned(), node);
         }
 
@@ -152,12 +154,23 @@ impl NodeCommands<'_> {
             outcome.hints.push(message!("console-override"));
         }
         // Offer to start each other node that is stopped.
-        for other in ids {
+        for other in ids_before_start {
             if other != node && self.cluster.is_stopped(other) {
                 outcome = outcome.offer(format!("kafka-server-start.sh server.properties --override node.id={other}"));
             }
         }
         Ok(outcome)
+    }
+
+    /// Starts a node. If it is running already, the outcome only says so.
+    fn start_if_stopped(&mut self, call: &Call<'_>, node: i32) -> CommandResult {
+        let name = message!("file-node", id = node);
+        if !self.cluster.is_stopped(node) {
+            return Ok(Outcome::remark(message!("node-is-running", node = name)));
+        }
+
+        self.command(call, node, NodeCommand::Start, Duration::ZERO)?;
+        Ok(starting_outcome(message!("node-is-starting", node = name)))
     }
 
     /// A reader who has written a numbered file, such as `server-1.properties`, for a cluster of one running node wants

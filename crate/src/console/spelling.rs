@@ -1,5 +1,8 @@
 //! Rewrites a tool's arguments to those that Kafka 4 accepts. It handles the flags of older versions, typos, and damage
 //! from copying a command out of a web page.
+//!
+//! Throughout, `known` is the list of what the tool accepts: its flags with their dashes (`--topic`), and its
+//! subcommands (`describe`). [`Arguments`] takes and gives a flag's name without dashes (`topic`).
 
 use super::Arguments;
 use super::arguments::{Flag, flag_name};
@@ -40,7 +43,6 @@ pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) -> Vec<Str
         return Vec::new();
     }
 
-    // `known` has the tool's flags with their dashes, and its subcommands.
     let known = kind.flags();
     repair_words(arguments, &known);
     rejoin_values(arguments, &known);
@@ -53,26 +55,31 @@ pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) -> Vec<Str
         correct_reader_properties(arguments);
     }
 
-    // Leave out the flags that belong to another action, such as `--partitions` with `--describe`.
-    if arguments.has("describe") || arguments.has("list") {
-        let of_other_actions: &[&str] = match kind {
-            ToolKind::Topics => &["partitions", "replication-factor"],
-            ToolKind::ConsumerGroups | ToolKind::ShareGroups => &["all-topics", "topic"],
-            _ => &[],
-        };
-        for flag in of_other_actions {
-            leave_out(arguments, flag, &mut left_out);
-        }
-    }
-
+    leave_out_flags_of_other_actions(kind, arguments, &mut left_out);
     correct_bootstrap_server(arguments, &known);
     correct_formatter(arguments, &mut left_out);
     left_out
 }
 
+/// Leaves out the flags that `--describe` and `--list` do not take, such as `--partitions`.
+fn leave_out_flags_of_other_actions(kind: ToolKind, arguments: &mut Arguments, left_out: &mut Vec<String>) {
+    if !arguments.has("describe") && !arguments.has("list") {
+        return;
+    }
+
+    let flags: &[&str] = match kind {
+        ToolKind::Topics => &["partitions", "replication-factor"],
+        ToolKind::ConsumerGroups | ToolKind::ShareGroups => &["all-topics", "topic"],
+        _ => &[],
+    };
+    for flag in flags {
+        leave_out(arguments, flag, left_out);
+    }
+}
+
 /// Whether `--flag` is among a tool's `known` flags.
 fn is_known(flag: &str, known: &[String]) -> bool {
-    known.iter().any(|known| known.strip_prefix("--") == Some(flag))
+    known.iter().any(|word| word.strip_prefix("--") == Some(flag))
 }
 
 fn leave_out(arguments: &mut Arguments, flag: &str, left_out: &mut Vec<String>) {
@@ -103,43 +110,53 @@ fn replace_unknown_flags(kind: ToolKind, arguments: &mut Arguments, known: &[Str
         .map(|flag| flag.name)
         .filter(|flag| !is_known(flag, known))
     {
-        // A flag such as `--broker-list` is not an address in a tool that still has it.
-        let is_old_address = nearest_within(flag, ADDRESS_FLAGS, 1).is_some_and(|meant| !is_known(meant, known));
-        if is_old_address {
+        if is_old_address_flag(flag, known) {
             let words: &[&str] = if arguments.has("bootstrap-server") { &[] } else { &BOOTSTRAP };
             arguments.replace(flag, words);
-            continue;
-        }
-
-        let is_subcommand = known.iter().any(|known| known == flag);
-        let completions = known
-            .iter()
-            .filter(|known| known.trim_start_matches('-').starts_with(flag));
-        let is_abbreviation = completions.count() == 1;
-        match REMOVED.iter().find(|(removed, _)| *removed == flag) {
-            Some((_, "")) => leave_out(arguments, flag, left_out),
-            Some((_, successor)) => arguments.rename(flag, successor),
-            // A subcommand was written with dashes. `flag` has none, so `--describe` becomes `describe`.
-            None if is_subcommand => arguments.rename(flag, flag),
-            // The tool's parser accepts an unambiguous prefix.
-            None if is_abbreviation => {}
+        } else if let Some((_, successor)) = REMOVED.iter().find(|(removed, _)| *removed == flag) {
+            if successor.is_empty() {
+                leave_out(arguments, flag, left_out);
+            } else {
+                arguments.rename(flag, successor);
+            }
+        } else if let Some(subcommand) = known.iter().find(|word| *word == flag) {
+            // A subcommand was written with dashes: `--describe` becomes `describe`.
+            arguments.rename(flag, subcommand);
+        } else if is_unambiguous_prefix(flag, known) {
+            // The tool's parser accepts it as it is.
+        } else if kind == ToolKind::ConsumerGroups
+            && flag == "partition"
+            && let Some(topic) = given.value("topic")
+            && let Some(partition) = given.value(flag)
+        {
             // `--topic t --partition 0` becomes `--topic t:0`.
-            None if (kind, flag) == (ToolKind::ConsumerGroups, "partition")
-                && let (Some(topic), Some(partition)) = (given.value("topic"), given.value(flag)) =>
-            {
-                arguments.replace(flag, &[]);
-                arguments.replace("topic", &["--topic", &format!("{topic}:{partition}")]);
-            }
-            // The flag is misspelled. One edit is allowed for every four characters, and two in any case.
-            None => {
-                let distance_max = (flag.len() / 4).max(2);
-                if let Some(nearest) =
-                    nearest_within(&format!("--{flag}"), known.iter().map(String::as_str), distance_max)
-                {
-                    arguments.rename(flag, nearest);
-                }
-            }
+            arguments.replace(flag, &[]);
+            arguments.replace("topic", &["--topic", &format!("{topic}:{partition}")]);
+        } else {
+            correct_misspelled_flag(flag, arguments, known);
         }
+    }
+}
+
+/// Whether the flag is one of [`ADDRESS_FLAGS`], or one typo away from it. A flag such as `--broker-list` does not
+/// count in a tool that still has it.
+fn is_old_address_flag(flag: &str, known: &[String]) -> bool {
+    let distance_max = 1;
+    nearest_within(flag, ADDRESS_FLAGS, distance_max).is_some_and(|meant| !is_known(meant, known))
+}
+
+fn is_unambiguous_prefix(flag: &str, known: &[String]) -> bool {
+    let completions = known
+        .iter()
+        .filter(|word| word.trim_start_matches('-').starts_with(flag));
+    completions.count() == 1
+}
+
+/// Renames the flag to the nearest known one. One edit is allowed for every four characters, and two in any case.
+fn correct_misspelled_flag(flag: &str, arguments: &mut Arguments, known: &[String]) {
+    let distance_max = (flag.len() / 4).max(2);
+    if let Some(nearest) = nearest_within(&format!("--{flag}"), known.iter().map(String::as_str), distance_max) {
+        arguments.rename(flag, nearest);
     }
 }
 
@@ -154,7 +171,7 @@ fn correct_bootstrap_server(arguments: &mut Arguments, known: &[String]) {
         return;
     }
 
-    let has_flag = arguments.abbreviated("bootstrap-server", 2).is_some();
+    let has_flag = arguments.abbreviated("bootstrap-server", "bo".len()).is_some();
     let has_property = arguments
         .0
         .iter()
@@ -178,8 +195,10 @@ fn correct_formatter(arguments: &mut Arguments, left_out: &mut Vec<String>) {
 
 /// The words to add because another flag requires them, such as `--partition 0` for `--offset`. Usually there are none.
 fn missing_flag(kind: ToolKind, arguments: &Arguments) -> &'static [&'static str] {
-    let is_given = |flag: &&str| arguments.has(flag) || arguments.abbreviated(flag, 3).is_some();
-    let lacks = |flag: &str, alternatives: &[&str]| arguments.has(flag) && !alternatives.iter().any(is_given);
+    let shortest_abbreviation = 3;
+    let is_given = |flag: &&str| arguments.has(flag) || arguments.abbreviated(flag, shortest_abbreviation).is_some();
+    // Whether `flag` is given without any of the flags of which it needs one.
+    let lacks = |flag: &str, needs_one_of: &[&str]| arguments.has(flag) && !needs_one_of.iter().any(is_given);
 
     match kind {
         ToolKind::ConsoleConsumer if lacks("offset", &["partition"]) => &["--partition", "0"],
@@ -191,16 +210,16 @@ fn missing_flag(kind: ToolKind, arguments: &Arguments) -> &'static [&'static str
 
 /// Undoes what typesetting has done to a command. It goes backwards, so that a repair does not shift the remaining
 /// words.
-fn repair_words(arguments: &mut Arguments, flags: &[String]) {
+fn repair_words(arguments: &mut Arguments, known: &[String]) {
     for index in (0..arguments.0.len()).rev() {
         let word = as_typed(&arguments.0[index].value);
         let next = arguments.0.get(index + 1);
 
-        if let Some(flag) = next.and_then(|next| split_flag(&word, &next.value, flags)) {
+        if let Some(flag) = next.and_then(|next| split_flag(&word, &next.value, known)) {
             // A space has split a flag: `--bootstrap -server`.
             arguments.0.splice(index..=index + 1, [Field::new(flag)]);
         } else if let Some(flag_start @ 1..) = word.rfind("--")
-            && flags.iter().any(|flag| *flag == word[flag_start..])
+            && known.iter().any(|flag| *flag == word[flag_start..])
         {
             // The space before a flag is missing: `orders--describe`.
             arguments.0[index] = Field::new(&word[..flag_start]);
@@ -213,14 +232,14 @@ fn repair_words(arguments: &mut Arguments, flags: &[String]) {
 }
 
 /// The flag that a space has split into these two words, as in `--bootstrap -server`.
-fn split_flag<'a>(word: &str, next: &str, flags: &'a [String]) -> Option<&'a str> {
-    let is_whole_flag = flags.iter().any(|flag| flag == word);
+fn split_flag<'a>(word: &str, next: &str, known: &'a [String]) -> Option<&'a str> {
+    let is_whole_flag = known.iter().any(|flag| flag == word);
     if is_whole_flag {
         return None;
     }
 
     let equals_next_word = |rest: &str| rest.trim_start_matches('-') == next.trim_start_matches('-');
-    flags
+    known
         .iter()
         .map(String::as_str)
         .find(|flag| flag.strip_prefix(word).is_some_and(equals_next_word))
@@ -252,12 +271,14 @@ fn correct_reader_properties(arguments: &mut Arguments) {
     }
 }
 
-/// Removes the spaces that a line break has left in a list, a path or a key, as in `a:1, b:1`.
-pub(super) fn rejoin_values(arguments: &mut Arguments, subcommands: &[String]) {
+/// Removes the spaces that a line break has left in a list, a path or a key, as in `a:1, b:1`. A subcommand in `known`
+/// is never joined to its neighbour.
+pub(super) fn rejoin_values(arguments: &mut Arguments, known: &[String]) {
     // The first field is a flag or a subcommand, so the earliest pair of values is at 1 and 2.
     for index in (2..arguments.0.len()).rev() {
-        let [first, second] = [index - 1, index].map(|index| arguments.0[index].value.clone());
-        let is_value = |word: &String| flag_name(word).is_none() && !subcommands.contains(word);
+        let first = arguments.0[index - 1].value.clone();
+        let second = arguments.0[index].value.clone();
+        let is_value = |word: &String| flag_name(word).is_none() && !known.contains(word);
         let is_broken = first.ends_with([',', '/', '-', '.', ':', '=']) || second.starts_with([',', ':', '=']);
 
         if is_value(&first) && is_value(&second) && is_broken {

@@ -1,4 +1,6 @@
-//! Prepares one command of a pipeline: expands its words, and opens its files.
+//! Prepares one command of a pipeline: expands its words, and opens its files. The result is a [`Stage`].
+//!
+//! The rest of the file derives from a stage what is needed to run it (a filter or a [`Call`]) and to correct it.
 
 use std::ops::Range;
 
@@ -20,6 +22,13 @@ pub(super) struct PipeFilter {
     pub filter: Filter,
     /// The files to which `tee` copies the filter's output.
     pub copies: Vec<String>,
+}
+
+/// A stage that is a filter, such as `grep x FILE`.
+pub(super) struct FilterCommand {
+    pub filter: PipeFilter,
+    /// The files that the filter reads in place of its standard input.
+    pub files: Vec<String>,
 }
 
 /// Where a command's standard output or standard error goes.
@@ -98,14 +107,14 @@ impl Shell<'_> {
             match redirection {
                 Redirection::Input(path) => {
                     let path = self.path(path)?;
-                    match self
-                        .console
-                        .files
-                        .read(self.cluster, self.node_of(None), "bash", &[path])
-                    {
-                        Ok(read) => stage.input = Some(self.print_hints_and_offers(read).stdout),
-                        Err(outcome) => return Ok(Err(outcome)),
-                    }
+                    let node = self.node_of(None);
+                    // In a real terminal, bash opens the file, so an error begins with that name.
+                    let read = match self.console.files.read(self.cluster, node, "bash", &[path]) {
+                        Ok(read) => read,
+                        Err(failure) => return Ok(Err(failure)),
+                    };
+                    let Outcome { stdout: file_text, .. } = self.print_hints_and_offers(read);
+                    stage.input = Some(file_text);
                 }
                 // A here-document or a here-string.
                 Redirection::Text(word) => {
@@ -170,13 +179,14 @@ impl Shell<'_> {
 
         // Bash expands the words before it assigns, so `$NAME` is the variable's earlier value, if it has one.
         // A command without words is an ordinary assignment.
-        let any_directory = "";
+        let any_directory = ""; // `get` needs this for the value of `PWD`, but no value is used here.
         for (name, _) in &command.assignments {
             if !command.words.is_empty() && variables.get(name, any_directory).is_none() {
                 hidden.insert(name.clone(), Unset::AssignedInFront);
             }
         }
 
+        // `inherited_variables` are those that the script of a `bash -c` expects from the shell that starts it.
         if !command.inherited_variables.is_empty() && runs_in_container(command) {
             for name in &command.inherited_variables {
                 if variables.is_assigned(name) {
@@ -189,11 +199,11 @@ impl Shell<'_> {
 
     /// The first unset variable in the stage's words or its input.
     pub fn unset_variable_in(&self, stage: &Stage) -> Option<UnsetVariable> {
-        // Only the end of the program's path matters, so `$KAFKA_DIR/bin/kafka-topics.sh` needs no value.
+        // The program's own path is skipped. Only its end matters, so `$KAFKA_DIR/bin/kafka-topics.sh` needs no value.
         let launch = Launch::of(&stage.words);
-        let wrapper = &stage.words[..launch.program_index];
+        let before_program = &stage.words[..launch.program_index];
 
-        let mut texts = wrapper.iter().chain(launch.args).chain(&stage.input);
+        let mut texts = before_program.iter().chain(launch.args).chain(&stage.input);
         texts
             .find_map(|text| self.console.variables.unexpanded_in(text))
             .cloned()
@@ -215,15 +225,15 @@ impl Shell<'_> {
         Ok(path)
     }
 
-    /// The stage as a filter, and the files that it reads in place of its input.
-    pub fn filter(&mut self, stage: &Stage) -> Check<Option<(PipeFilter, Vec<String>)>> {
+    /// The stage as a filter, or `None` if it is another command. For `tee`, this opens the files that it writes.
+    pub fn filter(&mut self, stage: &Stage) -> Check<Option<FilterCommand>> {
         let Launch { name, args, .. } = Launch::of(&stage.words);
         if name == "tee" {
-            return Ok(Some((self.tee(args)?, Vec::new())));
+            return Ok(Some(FilterCommand { filter: self.tee(args)?, files: Vec::new() }));
         }
 
         let Some((filter, files)) = Filter::new(&name, args).transpose()? else { return Ok(None) };
-        Ok(Some((PipeFilter { filter, copies: Vec::new() }, files)))
+        Ok(Some(FilterCommand { filter: PipeFilter { filter, copies: Vec::new() }, files }))
     }
 
     fn tee(&mut self, args: &[String]) -> Check<PipeFilter> {
@@ -266,18 +276,28 @@ impl Shell<'_> {
 
     /// The text of the current statement, with `program` in place of the current stage's program and arguments.
     pub fn statement_with(&self, program: &str) -> String {
-        let Stage { source, range, fields, words, .. } = &self.job.pipeline.current;
+        let stage = &self.job.pipeline.current;
+        let around_stage = stage
+            .range
+            .clone()
+            .and_then(|range| self.job.statement.split_around(range));
+        let Some((before, after)) = around_stage else { return program.to_owned() };
 
-        // What precedes the program in the stage, such as `docker exec NAME`, is kept. The program's start is found by
-        // searching the source backwards for each of its words, from the last to the first.
-        let mut program_fields = fields[Launch::of(words).program_index..].iter().rev();
-        let start = program_fields.try_fold(source.len(), |end, field| source[..end].rfind(&field.source));
-
-        match range.clone().and_then(|range| self.job.statement.split_around(range)) {
-            Some((before, after)) => format!("{before}{}{program}{after}", &source[..start.unwrap_or(0)]),
-            None => program.to_owned(),
-        }
+        // What precedes the program in the stage, such as `docker exec NAME`, is kept.
+        let before_program = &stage.source[..program_start(stage).unwrap_or(0)];
+        format!("{before}{before_program}{program}{after}")
     }
+}
+
+/// Where the program begins in the stage's source. The source is searched backwards for each of the program's fields,
+/// from the last argument to the program's name. Returns `None` if one of them is not found.
+fn program_start(stage: &Stage) -> Option<usize> {
+    let program_fields = &stage.fields[Launch::of(&stage.words).program_index..];
+    let mut start = stage.source.len();
+    for field in program_fields.iter().rev() {
+        start = stage.source[..start].rfind(&field.source)?;
+    }
+    Some(start)
 }
 
 fn runs_in_container(command: &Command) -> bool {

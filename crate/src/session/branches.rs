@@ -5,7 +5,17 @@
 //!
 //! Knobs, settings and edited programs apply from the start of the run. All other actions are *timed*: they happen at
 //! the position, which is the point of the run that the reader is viewing. A journal without any action other than
-//! knobs is *scripted*, because its run is as the author wrote it.
+//! knobs is *scripted*, because its run is as the author wrote it. A lesson's narration belongs to its scripted run.
+//!
+//! A *live* run has no end, and is computed only as far as the reader has played it. A *control*, such as killing a
+//! node, makes a run live.
+//!
+//! This file maintains these fields of [`Session`]:
+//!
+//! - `current` is an *index* into `branches`. It changes when a branch before it is discarded.
+//! - `previous` is the *id* of the branch that was current before. An id never changes.
+//! - `replay` computes the current branch's run. `select_branch` leaves it alone, so its callers update it first.
+//! - `unapplied` and `translation` belong to a share link that is being opened. Changing the branch clears them.
 
 use serde::Serialize;
 
@@ -77,22 +87,30 @@ impl Session {
         let was_scripted = journal.is_scripted();
         journal.timed = taken.into_iter().map(Placement::Named).collect();
 
-        if self.link_error.is_none() {
-            let reason = self.unapplied.first().map(|text| self.rejection_reason(text));
-            self.link_error = reason.map(|reason| (reason.clone(), reason.to_string()));
+        if self.link_error.is_none()
+            && let Some(rejected) = self.unapplied.first()
+        {
+            let reason = self.rejection_reason(rejected);
+            let english = reason.to_string();
+            self.link_error = Some((reason, english));
         }
 
-        let journal = self.journal();
-        if journal.is_scripted() && !was_scripted {
-            // None of the actions applied, so the journal is the author's run again. Replay it once more, because only
-            // a replay that starts without actions has a narrator.
-            let journal = journal.clone();
-            // Changing the branch clears `unapplied`, which must be kept.
-            let unapplied = std::mem::take(&mut self.unapplied);
-            self.abandon_branch()?;
-            self.show(journal)?;
-            self.unapplied = unapplied;
+        let has_lost_all_actions = self.journal().is_scripted() && !was_scripted;
+        if has_lost_all_actions {
+            self.replay_with_narration()?;
         }
+        Ok(())
+    }
+
+    /// Replays a journal that has become the author's run again, because only a replay that starts without actions has
+    /// a narrator. The branch that was added for the actions is discarded.
+    fn replay_with_narration(&mut self) -> Result<(), Localized<SessionError>> {
+        let journal = self.journal().clone();
+        // Changing the branch clears `unapplied`, which must be kept.
+        let unapplied = std::mem::take(&mut self.unapplied);
+        self.abandon_branch()?;
+        self.show(journal)?;
+        self.unapplied = unapplied;
         Ok(())
     }
 
@@ -114,7 +132,7 @@ impl Session {
     /// Otherwise it starts a branch, or returns to the branch that has the same journal. If the action is refused,
     /// nothing changes.
     ///
-    /// A knob or a setting reruns the experiment without the actions taken during the run, and moves to t = 0.
+    /// A knob, a setting or an edited program reruns the experiment without the timed actions, and moves to t = 0.
     ///
     /// Any other action discards the actions after the position. The position then moves to just after the action's
     /// event, or in a live run to after all events of that instant.
@@ -164,7 +182,6 @@ impl Session {
     /// Takes an action at the position, and records it in the current branch or in a new one.
     fn intervene(&mut self, intervention: Intervention) -> Result<(), Localized<SessionError>> {
         let run = self.run()?;
-        // A control makes the run live.
         let is_live = run.is_live() || matches!(intervention, Intervention::Control(_));
         let us = run.at();
         let is_at_newest_instant = is_live && run.ordinal() >= run.story().next_ordinal();
@@ -310,15 +327,15 @@ impl Session {
             return;
         }
 
-        let previous = self.branches[self.current].id;
-        self.previous = Some(previous);
+        let previous_id = self.branches[self.current].id;
+        self.previous = Some(previous_id);
         if let Some(known) = self.branches.iter().position(|branch| branch.journal == journal) {
             self.current = known;
             return;
         }
 
         if self.branches.len() == BRANCHES_MAX {
-            self.discard_oldest_branch(previous);
+            self.discard_oldest_branch(previous_id);
         }
 
         self.current = self.branches.len();
@@ -327,10 +344,10 @@ impl Session {
         self.next_id += 1;
     }
 
-    /// Discards the oldest branch other than the first, the `previous` and the newest scripted one.
-    fn discard_oldest_branch(&mut self, previous: u32) {
+    /// Discards the oldest branch other than the first, the previous and the newest scripted one.
+    fn discard_oldest_branch(&mut self, previous_id: u32) {
         let scripted = self.branches.iter().rfind(|branch| branch.journal.is_scripted());
-        let kept_ids = [FIRST_BRANCH_ID, previous, scripted.map_or(FIRST_BRANCH_ID, |branch| branch.id)];
+        let kept_ids = [FIRST_BRANCH_ID, previous_id, scripted.map_or(FIRST_BRANCH_ID, |branch| branch.id)];
         let oldest = self.branches.iter().position(|branch| !kept_ids.contains(&branch.id));
         self.branches.remove(oldest.unwrap_or(1));
     }

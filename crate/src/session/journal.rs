@@ -97,9 +97,10 @@ impl Journal {
             .cloned()
             .collect();
 
-        let value_in = |experiment, setting: &InitialSetting| config(experiment, &setting.target)?.get(&setting.key);
+        // A setting is dropped if the two variants declare different values for its key.
+        let declared_in = |experiment, setting: &InitialSetting| config(experiment, &setting.target)?.get(&setting.key);
         let mut kept = self.settings.clone();
-        kept.retain(|setting| value_in(old, setting) == value_in(new, setting));
+        kept.retain(|setting| declared_in(old, setting) == declared_in(new, setting));
         journal.set_valid_settings(lesson, kept);
         Ok(journal)
     }
@@ -147,46 +148,45 @@ impl Journal {
 
     /// The journal with the longest valid prefix of a link's actions added, and the length of that prefix.
     ///
-    /// A link lists its knobs, programs and settings first, and then its timed actions. Settings that are valid only
-    /// together are accepted once the last of them has been read.
+    /// A link lists its initial actions first, and then its timed ones. Some settings are valid only together. So an
+    /// initial action that makes the journal invalid is kept *tentatively*, and is accepted if a later initial action
+    /// makes the journal valid again.
     pub fn with_link(&self, lesson: &Lesson, actions: &[String]) -> (Journal, usize) {
-        // The journal with all knobs, programs and settings so far. It may be invalid.
-        let mut candidate = self.clone();
-        // The last journal that was valid, and how many of the actions it has.
-        let mut valid = self.clone();
-        let mut valid_count = 0;
-        // The number of initial actions that have been read.
+        // The journal with the first `accepted_count` actions.
+        let mut accepted = self.clone();
+        let mut accepted_count = 0;
+        // The journal with all `initial_count` initial actions that have been read, including the tentative ones.
+        let mut tentative = self.clone();
         let mut initial_count = 0;
 
         for (index, text) in actions.iter().enumerate() {
-            let Some(entry) = Entry::parse(text, &candidate.variant(lesson).experiment) else { break };
+            let Some(entry) = Entry::parse(text, &tentative.variant(lesson).experiment) else { break };
 
-            // A timed action is added directly to `valid`, because the replay checks it later.
-            if !entry.action.is_from_start() {
-                let follows_invalid = valid_count < index;
-                if follows_invalid || valid.timed.len() == JOURNAL_MAX || entry.position.us > ACTION_US_MAX {
+            if entry.action.is_from_start() {
+                // Each initial action is checked by building the experiment. That is costly, so there is a limit.
+                if initial_count == ACTIONS_MAX {
                     break;
                 }
-                valid.timed.push(Placement::Named(entry));
-                valid_count += 1;
-                continue;
-            }
+                initial_count += 1;
+                let Some(extended) = tentative.with_initial_action(lesson, entry.action) else { break };
+                tentative = extended;
 
-            // Each initial action is checked by building the experiment, which is costly, so their number is limited.
-            if initial_count == ACTIONS_MAX {
-                break;
-            }
-            initial_count += 1;
-            let Some(extended) = candidate.with_initial_action(lesson, entry.action) else { break };
-
-            // The candidate is kept even if it is invalid, because a later setting may resolve its conflict.
-            candidate = extended;
-            if candidate.is_valid(lesson) {
-                valid = candidate.clone();
-                valid_count = index + 1;
+                if tentative.is_valid(lesson) {
+                    accepted = tentative.clone();
+                    accepted_count = index + 1;
+                }
+            } else {
+                // Only the limits of a timed action are checked here. The replay finds out whether it applies.
+                let has_tentative_actions = accepted_count < index;
+                let exceeds_limits = accepted.timed.len() == JOURNAL_MAX || entry.position.us > ACTION_US_MAX;
+                if has_tentative_actions || exceeds_limits {
+                    break;
+                }
+                accepted.timed.push(Placement::Named(entry));
+                accepted_count = index + 1;
             }
         }
-        (valid, valid_count)
+        (accepted, accepted_count)
     }
 
     /// The journal with another knob, program or setting. It is `None` for an unknown knob value, or any other action.

@@ -170,8 +170,15 @@ struct Sequence {
     first: i64,
     last: i64,
     step: i64,
-    /// The width to which numbers are padded with zeros. A sequence of letters has none.
-    width: Option<usize>,
+    kind: SequenceKind,
+}
+
+#[derive(PartialEq)]
+enum SequenceKind {
+    /// Numbers, which are padded with zeros to this width.
+    Numbers { width: usize },
+    /// Letters. The sequence's `first` and `last` are their ASCII codes.
+    Letters,
 }
 
 impl Sequence {
@@ -184,24 +191,23 @@ impl Sequence {
             && first.is_ascii_alphabetic()
             && last.is_ascii_alphabetic()
         {
-            return Some(Sequence { first: first.into(), last: last.into(), step, width: None });
+            return Some(Sequence { first: first.into(), last: last.into(), step, kind: SequenceKind::Letters });
         }
 
         // A leading zero, as in `{01..10}`, pads all numbers to the same width.
         let is_padded = |number: &str| matches!(number.trim_start_matches('-').as_bytes(), [b'0', _, ..]);
         let width = if is_padded(first) || is_padded(last) { first.len().max(last.len()) } else { 0 };
-        // `format!` panics above this width.
-        let width = u16::try_from(width).ok()?.into();
-        Some(Sequence { first: first.parse().ok()?, last: last.parse().ok()?, step, width: Some(width) })
+        // `format!` panics if a width does not fit into a `u16`.
+        let kind = SequenceKind::Numbers { width: u16::try_from(width).ok()?.into() };
+        Some(Sequence { first: first.parse().ok()?, last: last.parse().ok()?, step, kind })
     }
 
     /// Whether the range has letters of both cases, as in `{A..z}`.
     ///
     /// Such a range includes the backslash and the backtick, which would be read as syntax.
     fn has_both_cases(&self) -> bool {
-        let is_of_letters = self.width.is_none();
         let is_uppercase = |letter: i64| letter < i64::from(b'a');
-        is_of_letters && is_uppercase(self.first) != is_uppercase(self.last)
+        self.kind == SequenceKind::Letters && is_uppercase(self.first) != is_uppercase(self.last)
     }
 
     fn words(&self) -> Result<Vec<String>, Message> {
@@ -212,9 +218,9 @@ impl Sequence {
         let mut bytes = 0;
         let mut next = Some(self.first);
         while let Some(value) = next.filter(|value| range.contains(value)) {
-            let word = match self.width {
-                Some(width) => format!("{value:0width$}"),
-                None => char::from(value as u8).to_string(),
+            let word = match self.kind {
+                SequenceKind::Numbers { width } => format!("{value:0width$}"),
+                SequenceKind::Letters => char::from(value as u8).to_string(),
             };
             push_word(&mut words, &mut bytes, word)?;
             next = value.checked_add(step);

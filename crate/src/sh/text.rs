@@ -1,4 +1,5 @@
-//! `echo`, `printf` and `seq`.
+//! The commands that only print text: `echo`, `printf` and `seq`. Each returns its whole output, or refuses an option
+//! or a format that the console does not support.
 
 use super::{Escapes, check_length};
 use crate::message::{Message, message};
@@ -75,16 +76,23 @@ fn print_format(format: &str, values: &mut std::slice::Iter<'_, String>, text: &
             return Err(message!("sh-only", usage = "printf %d DECIMAL"));
         }
 
-        let columns = width.trim_start_matches('-').parse().unwrap_or(0);
-        check_length(text.len().saturating_add(columns))?;
         let filler = if is_number && width.starts_with('0') { "0" } else { " " };
-        let padding = filler.repeat(columns.saturating_sub(value.chars().count()));
-        let is_left_aligned = width.starts_with('-');
-        text.extend(if is_left_aligned { [value, &padding] } else { [&padding, value] });
+        append_padded(text, value, width, filler)?;
         rest = &conversion[1..];
     }
 
     *text += &Escapes::Printf.text(rest)?;
+    Ok(())
+}
+
+/// Appends `value`, padded with `filler` to a conversion's width. A width such as `-5` aligns it to the left.
+fn append_padded(text: &mut String, value: &str, width: &str, filler: &str) -> Result<(), Message> {
+    let columns = width.trim_start_matches('-').parse().unwrap_or(0);
+    check_length(text.len().saturating_add(columns))?;
+
+    let padding = filler.repeat(columns.saturating_sub(value.chars().count()));
+    let is_left_aligned = width.starts_with('-');
+    text.extend(if is_left_aligned { [value, &padding] } else { [&padding, value] });
     Ok(())
 }
 
@@ -95,20 +103,25 @@ fn is_printed_as_written(value: &str, width: &str) -> bool {
 }
 
 pub fn seq(args: &[String]) -> Result<String, Message> {
-    // The real `seq` has more options and formats, and fractions.
-    let is_beyond_console = args.iter().any(|arg| arg.starts_with('-') || arg.contains('.'));
+    // The real `seq` has more options and formats, and fractions. Invalid arguments that look like those are reported
+    // as a limit of the console, and others as a mistake.
+    let may_be_valid_in_bash = args.iter().any(|arg| arg.starts_with('-') || arg.contains('.'));
     let usage = || {
-        if is_beyond_console { message!("sh-only", usage = SEQ_USAGE) } else { message!("sh-usage", usage = SEQ_USAGE) }
+        if may_be_valid_in_bash {
+            message!("sh-only", usage = SEQ_USAGE)
+        } else {
+            message!("sh-usage", usage = SEQ_USAGE)
+        }
     };
 
-    let (format, args) = match args {
-        [flag, format, args @ ..] if flag == "-f" => (format.replace("%.0f", "%g"), args),
-        args => ("%g".to_owned(), args),
+    let (format, operands) = match args {
+        [flag, format, operands @ ..] if flag == "-f" => (format.replace("%.0f", "%g"), operands),
+        operands => ("%g".to_owned(), operands),
     };
     let (before, after) = format.split_once("%g").ok_or_else(usage)?;
 
-    let numbers: Option<Vec<i64>> = args.iter().map(|arg| arg.parse().ok()).collect();
-    let (first, step, last) = match numbers.as_deref() {
+    let parsed_operands: Option<Vec<i64>> = operands.iter().map(|operand| operand.parse().ok()).collect();
+    let (first, step, last) = match parsed_operands.as_deref() {
         Some(&[last]) => (1, 1, last),
         Some(&[first, last]) => (first, 1, last),
         Some(&[first, step, last]) if step != 0 => (first, step, last),

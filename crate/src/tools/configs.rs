@@ -1,4 +1,7 @@
 //! kafka-configs (ConfigCommand), for topics, brokers, groups and client metrics.
+//!
+//! The thing that has a configuration is an *entity*, with a type such as `topics`, and a name. A command alters one
+//! entity. It describes one, or all of a type if it gives no name.
 
 use super::admin::{Admin, check};
 use super::console::{Invocation, Properties, Step, Stop, rethrow};
@@ -279,17 +282,24 @@ fn alter(entity_type: &EntityType, name: &str, invocation: &Invocation, admin: &
 
 /// The names of all entities of a type. For brokers, [`DEFAULT_ENTITY`] is among them.
 fn existing_names(resource_type: i8, admin: &mut Admin<'_>) -> Step<Vec<String>> {
-    let mut names: BTreeSet<String> = match resource_type {
+    match resource_type {
         BROKER => {
             let ids = admin.brokers()?.into_keys().map(|id| id.to_string());
-            return Ok(ids.chain([DEFAULT_ENTITY.to_owned()]).collect());
+            Ok(ids.chain([DEFAULT_ENTITY.to_owned()]).collect())
         }
-        TOPIC => return Ok(java_hash_map_order(admin.list_topics()?.into_iter().map(|topic| topic.name), |name| name)),
-        GROUP => admin.list_groups()?.into_iter().map(|group| group.group_id).collect(),
-        _ => BTreeSet::new(),
-    };
+        TOPIC => Ok(java_hash_map_order(admin.list_topics()?.into_iter().map(|topic| topic.name), |name| name)),
+        GROUP => {
+            // A group without members or offsets is not listed, but exists if it has a configuration.
+            let mut names: BTreeSet<String> = admin.list_groups()?.into_iter().map(|group| group.group_id).collect();
+            names.extend(configured_names(resource_type, admin)?);
+            Ok(names.into_iter().collect())
+        }
+        _ => Ok(configured_names(resource_type, admin)?.into_iter().collect()),
+    }
+}
 
-    // Other types, and groups without members or offsets, exist as soon as they have a configuration.
+/// The names of the entities of a type that have a configuration.
+fn configured_names(resource_type: i8, admin: &mut Admin<'_>) -> Step<BTreeSet<String>> {
     let configured: Vec<String> = admin.call("listConfigResources", |attempt| {
         let request = ListConfigResourcesRequest { resource_types: vec![resource_type], ..Default::default() };
         let response: ListConfigResourcesResponse = attempt.send_if_supported(None, request)?.unwrap_or_default();
@@ -300,25 +310,23 @@ fn existing_names(resource_type: i8, admin: &mut Admin<'_>) -> Step<Vec<String>>
             .map(|resource| resource.resource_name)
             .collect())
     })?;
-    names.extend(configured);
-    Ok(names.into_iter().collect())
+    Ok(configured.into_iter().collect())
 }
 
 /// Prints the configuration of the named entity, or else of all entities of the type. Only the values that are set on
-/// the entity itself are printed, unless `all` (`--all`) is set.
-fn describe(entity_type: &EntityType, name: Option<&str>, all: bool, admin: &mut Admin<'_>) -> Step<()> {
+/// the entity itself are printed, unless `shows_all` (`--all`) is set.
+fn describe(entity_type: &EntityType, name: Option<&str>, shows_all: bool, admin: &mut Admin<'_>) -> Step<()> {
     let resource_type = entity_type.resource_type;
     let singular = entity_type.singular();
-    if let Some(name) = name
-        && !all
-        && !existing_names(resource_type, admin)?
+    if !shows_all && let Some(name) = name {
+        let exists = existing_names(resource_type, admin)?
             .iter()
-            .any(|existing| existing == name)
-    {
-        admin
-            .console
-            .println(format!("The {singular} '{name}' doesn't exist and doesn't have dynamic config."));
-        return Ok(());
+            .any(|existing| existing == name);
+        if !exists {
+            let notice = format!("The {singular} '{name}' doesn't exist and doesn't have dynamic config.");
+            admin.console.println(notice);
+            return Ok(());
+        }
     }
 
     let names = match name {
@@ -326,27 +334,27 @@ fn describe(entity_type: &EntityType, name: Option<&str>, all: bool, admin: &mut
         None => existing_names(resource_type, admin)?,
     };
 
-    // Each broker describes only itself.
+    // Each broker describes only itself. All entities of another type are in one request.
     let names_per_request = if resource_type == BROKER { 1 } else { usize::MAX };
     let include_synonyms = true;
     let mut configs = BTreeMap::new();
-    for names in names.chunks(names_per_request) {
-        let broker = entity_type.broker(&names[0]);
-        configs.extend(admin.describe_configs(broker, resource_type, names, include_synonyms)?);
+    for requested in names.chunks(names_per_request) {
+        let broker = entity_type.broker(&requested[0]);
+        configs.extend(admin.describe_configs(broker, resource_type, requested, include_synonyms)?);
     }
 
     for name in names {
         admin.console.println(match name.as_str() {
             DEFAULT_ENTITY => format!("Default configs for {} in the cluster are:", entity_type.name),
-            _ => format!("{} configs for {singular} {name} are:", if all { "All" } else { "Dynamic" }),
+            _ => format!("{} configs for {singular} {name} are:", if shows_all { "All" } else { "Dynamic" }),
         });
 
-        let source = if name == DEFAULT_ENTITY { ConfigSource::ClusterDefault } else { entity_type.source };
+        let own_source = if name == DEFAULT_ENTITY { ConfigSource::ClusterDefault } else { entity_type.source };
         let entries = configs
             .get(&name)
             .into_iter()
             .flatten()
-            .filter(|entry| all || entry.config_source == source as i8);
+            .filter(|entry| shows_all || entry.config_source == own_source as i8);
         let by_name: BTreeMap<_, _> = entries.map(|entry| (&entry.name, entry)).collect();
         for entry in by_name.values() {
             admin.console.println(entry_line(entry));

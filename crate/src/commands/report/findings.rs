@@ -2,7 +2,8 @@
 //! finish, faults that never began, facts without a value, and programs that lack a `flush` or a `wait for`.
 //!
 //! A *fact* is a value that the experiment computes from what its clients have measured, and compares with an expected
-//! value. An *unjudged* fact has no expected value for the chosen knobs.
+//! value. An *unjudged* fact has no expected value for the chosen knobs. A fault *begins* when it is injected, and
+//! `Measures::fault_at` has the time of each that has begun, by the fault's index.
 
 use crate::experiment::{ClientKind, Experiment, Fault, FaultKind, Report, Variant, When};
 use crate::message::{Message, message};
@@ -65,12 +66,7 @@ impl<'a> Run<'a> {
             Ending::Ended => {}
             Ending::Stopped => warnings.extend(unfinished_lines),
             Ending::TimedOut(limit) => {
-                let longer_s = limit
-                    .as_ms()
-                    .div_ceil(1000)
-                    .max(1)
-                    .saturating_mul(SUGGESTED_LIMIT_FACTOR);
-                errors.push(message!("report-time-limit", limit = seconds(limit), longer = longer_s));
+                errors.push(message!("report-time-limit", limit = seconds(limit), longer = suggested_limit_s(limit)));
                 errors.extend(unfinished_lines);
                 warnings.extend(timeout_causes(experiment, unfinished));
             }
@@ -78,14 +74,10 @@ impl<'a> Run<'a> {
 
         // After `--until`, it is normal that later faults have not begun.
         if ending != Ending::Stopped {
-            for (index, fault) in experiment.faults.iter().enumerate() {
-                if !measures.fault_at.contains_key(&index) {
-                    let why = why_not_begun(fault, report.elapsed);
-                    warnings.push(message!("report-fault-missed", number = index + 1, why));
-                }
-            }
+            warnings.extend(missed_faults(experiment, measures, report.elapsed));
         }
 
+        // The remaining warnings are only for a run in which every program has finished without an error.
         if ending == Ending::Ended && errors.is_empty() {
             for program in &experiment.programs {
                 warnings.extend(missing_flush(program, measures));
@@ -97,6 +89,23 @@ impl<'a> Run<'a> {
         report.ok &= errors.is_empty();
         Run { variant, report, measures, ending, errors, warnings }
     }
+}
+
+/// The time limit to suggest, in whole seconds, after a run has reached `limit`.
+fn suggested_limit_s(limit: Duration) -> u64 {
+    let limit_s = limit.as_ms().div_ceil(1000).max(1);
+    limit_s.saturating_mul(SUGGESTED_LIMIT_FACTOR)
+}
+
+/// A warning for each fault that never began in a run that lasted for `elapsed`.
+fn missed_faults(experiment: &Experiment, measures: &Measures, elapsed: Duration) -> Vec<Message> {
+    let mut warnings = Vec::new();
+    for (index, fault) in experiment.faults.iter().enumerate() {
+        if !measures.fault_at.contains_key(&index) {
+            warnings.push(message!("report-fault-missed", number = index + 1, why = why_not_begun(fault, elapsed)));
+        }
+    }
+    warnings
 }
 
 /// The likely reasons why the `unfinished` programs reached the time limit.

@@ -3,6 +3,9 @@
 //! Its main part is the table of the experiment's *facts*, which are values that the run has measured. A *structural*
 //! fact must equal its expected value, whereas a *timing* fact is only printed. A fact is *unjudged* if its expected
 //! value was recorded for other knob values. Its *published* figure is the value that a book gives for it.
+//!
+//! Each fact has two forms, in lists of the same order. A [`Fact`] is its declaration in the experiment, where `is` is
+//! the expression that computes it. A [`Judged`] is its result in the run's report, even if the fact is unjudged.
 
 use super::findings::{Ending, Run, seconds};
 use super::{Conclusion, trace_hash};
@@ -72,6 +75,7 @@ fn details(run: &Run<'_>, conclusion: &Conclusion, length: Length) -> String {
     let Run { variant, report, measures, .. } = run;
     let experiment = &variant.experiment;
     let unshortened = |text: &str| text.lines().map(|line| printable(line, Length::Full)).collect();
+    let counters = conclusion.counters.iter().map(|line| printable(line, length));
 
     let mut sections: Vec<(&str, Vec<String>)> = vec![
         ("fact descriptions", fact_descriptions(experiment, length)),
@@ -79,14 +83,7 @@ fn details(run: &Run<'_>, conclusion: &Conclusion, length: Length) -> String {
         ("program output", measures.printed.iter().map(|line| printable(line, length)).collect()),
         ("failed sends", exceptions(measures, length)),
         ("fetched batches", fetched_batches(experiment, measures)),
-        (
-            "counters",
-            conclusion
-                .counters
-                .iter()
-                .map(|line| printable(line, length))
-                .collect(),
-        ),
+        ("counters", counters.collect()),
     ];
     if let Some(last_step) = &conclusion.last_step {
         sections.push(("last step", unshortened(last_step)));
@@ -162,54 +159,56 @@ impl ValueFormatter {
 
 /// The table of facts.
 fn facts(run: &Run<'_>, length: Length) -> String {
-    let facts = &run.report.facts;
+    let results = &run.report.facts;
     // The last column is shown only if some fact has a published figure.
     let headings = ["fact", "kind", "value", "expected", "holds", "published"];
-    let column_count = if facts.iter().any(|fact| fact.book.is_some()) { headings.len() } else { headings.len() - 1 };
+    let has_published_figure = results.iter().any(|judged| judged.book.is_some());
+    let column_count = if has_published_figure { headings.len() } else { headings.len() - 1 };
     let mut table = table::new(&headings[..column_count]);
     let value_column = 2;
     table::wrap(&mut table, value_column..=column_count - 1, CELL_WIDTH);
 
     let mut values = ValueFormatter { length, has_shortened: false };
-    for (fact, declared) in facts.iter().zip(&run.variant.experiment.facts) {
-        let is_in_ms = fact.kind == FactKind::Timing && declared.is.is_time();
-        let unit = if is_in_ms { " ms" } else { "" };
-        // The expected value and the published figure of an unjudged fact belong to other knob values.
-        let applies = !run.variant.unjudged.contains(&fact.name);
-        let holds = match fact.holds {
-            _ if !applies => "not judged",
-            Some(true) => "yes",
-            Some(false) => "NO",
-            None => "",
-        };
-
-        let value = match &fact.value {
-            Some(value) => values.format(value) + unit,
-            None => "–".to_string(),
-        };
-        let expected = match &fact.expected {
-            _ if !applies => String::new(),
-            Expected::Value(value) => values.format(value) + unit,
-            unbounded @ Expected::Range { min: None, max: None } => unbounded.to_string(),
-            range => format!("{range}{unit}"),
-        };
-        let published = match &fact.book {
-            Some(figure) if applies => values.format(figure),
-            _ => String::new(),
-        };
-
-        let row = [
-            printable(&fact.name, length),
-            fact.kind.name().to_string(),
-            value,
-            expected,
-            holds.to_string(),
-            published,
-        ];
+    for (judged, fact) in results.iter().zip(&run.variant.experiment.facts) {
+        let is_unjudged = run.variant.unjudged.contains(&judged.name);
+        let row = fact_row(fact, judged, is_unjudged, &mut values);
         table.add_row(&row[..column_count]);
     }
 
     table::text(&table) + if values.has_shortened { " (--full shows the shortened values)\n" } else { "" }
+}
+
+/// A fact's cells, in the order of the table's headings.
+fn fact_row(fact: &Fact, judged: &Judged, is_unjudged: bool, values: &mut ValueFormatter) -> [String; 6] {
+    let is_in_ms = judged.kind == FactKind::Timing && fact.is.is_time();
+    let unit = if is_in_ms { " ms" } else { "" };
+
+    let name = printable(&judged.name, values.length);
+    let kind = judged.kind.name().to_string();
+    let value = match &judged.value {
+        Some(value) => values.format(value) + unit,
+        None => "–".to_string(),
+    };
+    // The expected value and the published figure of an unjudged fact belong to other knob values.
+    if is_unjudged {
+        return [name, kind, value, String::new(), "not judged".to_string(), String::new()];
+    }
+
+    let expected = match &judged.expected {
+        Expected::Value(value) => values.format(value) + unit,
+        unbounded @ Expected::Range { min: None, max: None } => unbounded.to_string(),
+        range => format!("{range}{unit}"),
+    };
+    let holds = match judged.holds {
+        Some(true) => "yes",
+        Some(false) => "NO",
+        None => "",
+    };
+    let published = judged
+        .book
+        .as_ref()
+        .map_or_else(String::new, |figure| values.format(figure));
+    [name, kind, value, expected, holds.to_string(), published]
 }
 
 /// A value as it is written in an experiment file.
@@ -311,6 +310,7 @@ fn exceptions(measures: &Measures, length: Length) -> Vec<String> {
     ids_by_exception.iter().map(line).collect()
 }
 
+/// The last line: how many facts hold, what else has gone wrong, and the trace hash.
 fn summary(run: &Run<'_>) -> String {
     let Run { variant, report, measures, .. } = run;
     let checked = report.facts.iter().filter(|fact| fact.holds.is_some()).count();

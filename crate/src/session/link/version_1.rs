@@ -4,7 +4,8 @@
 //!
 //! One table per experiment, generated from the release, translates them (`www/public/links-v1`). Its first line is
 //! `HASH SEED ORDINAL`. One line per event follows, from that ordinal on: the microseconds since the previous event,
-//! then `EFFECT:NAME` for each frame that the event sent.
+//! then `EFFECT:NAME` for each frame that the event sent. `EFFECT` is the index of the sending effect among the event's
+//! effects. Together with the event's ordinal, it is the frame's [`WriteId`].
 //!
 //! Normally today's engine numbers the events of an unchanged experiment as the release did, so the link's ordinals can
 //! be used as they are. To verify that, the experiment is run with the table's seed, and compared with the table.
@@ -55,12 +56,17 @@ impl Table {
         Some(table)
     }
 
-    /// The position after `ordinal` events.
+    /// The position after `ordinal` events: the time of the last of them, and how many of them happened at that time.
     fn position(&self, ordinal: u64) -> Option<TimePosition> {
         let count = usize::try_from(ordinal.checked_sub(self.first_ordinal)?).ok()?;
-        let happened = self.event_times_us.get(..count)?;
-        let us = *happened.last()?;
-        Some(TimePosition { us, events: happened.iter().rev().take_while(|at| **at == us).count() })
+        let times_so_far = self.event_times_us.get(..count)?;
+        let us = *times_so_far.last()?;
+        let events = times_so_far
+            .iter()
+            .rev()
+            .take_while(|event_us| **event_us == us)
+            .count();
+        Some(TimePosition { us, events })
     }
 
     /// Whether `run` sends each of the table's frames in the same event as the release did.
@@ -102,16 +108,51 @@ fn parse_action(text: &str, experiment: &Experiment) -> Option<Placement> {
     Some(Placement::AtOrdinal(ordinal, Intervention::FrameFault(write, action)))
 }
 
+/// The run of today's engine that is compared with a table.
+struct Verification {
+    table: Table,
+    warm_up: WarmUp,
+    /// The run, once it has warmed up.
+    run: Option<Run>,
+}
+
+/// How far a [`Verification`] has got.
+enum Verdict {
+    /// There are more events to compute.
+    Undecided,
+    DoesNotStart,
+    Matches,
+    Differs,
+}
+
+impl Verification {
+    /// Computes one event: first of the warm-up, and then of the run up to the table's last frame.
+    fn advance(&mut self) -> Verdict {
+        let Some(run) = &mut self.run else {
+            let Ok(run) = self.warm_up.advance() else { return Verdict::DoesNotStart };
+            self.run = run;
+            return Verdict::Undecided;
+        };
+
+        let last_frame_ordinal = self.table.frames.last().map_or(0, |(write, _)| write.ordinal);
+        if run.story().next_ordinal() <= last_frame_ordinal {
+            let has_advanced = run.advance();
+            if has_advanced {
+                return Verdict::Undecided;
+            }
+        }
+        if self.table.matches(run) { Verdict::Matches } else { Verdict::Differs }
+    }
+}
+
 /// Turns a version 1 link into placements, one event of the verifying run at a time.
 pub(crate) struct Translation {
     /// The link's actions by ordinal.
     placements: Vec<Placement>,
     /// The link's seed.
     seed: u64,
-    /// The table, and the warm-up of the run that is compared with it. It is `None` if there is nothing to verify.
-    verification: Option<(Table, WarmUp)>,
-    /// The run that is compared with the table, once it has warmed up.
-    run: Option<Run>,
+    /// The comparison with the table. It is `None` if no table has the link's hash, or its run cannot be created.
+    verification: Option<Verification>,
 }
 
 impl Translation {
@@ -121,7 +162,7 @@ impl Translation {
         let table = Table::parse(table).filter(|table| table.hash == hash);
         let verification = table.and_then(|table| {
             let warm_up = WarmUp::new(experiment.clone().into(), Some(table.seed)).ok()?;
-            Some((table, warm_up))
+            Some(Verification { table, warm_up, run: None })
         });
 
         let mut todays_hash = TraceHash::default();
@@ -137,40 +178,26 @@ impl Translation {
                     .map_while(|text| parse_action(text, experiment)),
             );
         }
-        Translation { placements, seed, verification, run: None }
+        Translation { placements, seed, verification }
     }
 
     /// Computes one event of the verifying run, and returns `None` while there is more to compute.
     ///
     /// At the end, it returns the placements of the actions that apply, and must not be called again.
     pub fn advance(&mut self) -> Option<Vec<Placement>> {
-        let Some((table, warm_up)) = &mut self.verification else { return Some(std::mem::take(&mut self.placements)) };
+        let Some(verification) = &mut self.verification else { return Some(std::mem::take(&mut self.placements)) };
 
-        // First warm up the run to compare. If it does not start, no action applies.
-        let Some(run) = &mut self.run else {
-            let Ok(run) = warm_up.advance() else { return Some(Vec::new()) };
-            self.run = run;
-            return None;
-        };
-
-        // Then compute it up to the table's last frame.
-        let last_frame = table.frames.last().map_or(0, |(write, _)| write.ordinal);
-        if run.story().next_ordinal() <= last_frame {
-            let has_advanced = run.advance();
-            if has_advanced {
-                return None;
+        let verdict = verification.advance();
+        let table = &verification.table;
+        match verdict {
+            Verdict::Undecided => None,
+            Verdict::Matches => Some(std::mem::take(&mut self.placements)),
+            // The ordinals no longer apply. The table translates the first action, but only for its own seed.
+            Verdict::Differs if self.seed == table.seed => {
+                let first = self.placements.first().and_then(|first| table.translate(first));
+                Some(Vec::from_iter(first))
             }
+            Verdict::Differs | Verdict::DoesNotStart => Some(Vec::new()),
         }
-        if table.matches(run) {
-            return Some(std::mem::take(&mut self.placements));
-        }
-
-        // The run differs from the release's, so only the first action can be translated, and only with the table's
-        // seed.
-        if self.seed != table.seed {
-            return Some(Vec::new());
-        }
-        let first = self.placements.first().and_then(|first| table.translate(first));
-        Some(Vec::from_iter(first))
     }
 }

@@ -7,6 +7,10 @@
 //! Whether a frame is worth drawing depends on what its arrival causes. The history notes that as *marks*, such as
 //! "appended", on the event of the arrival. It flags routine frames and marks as *background*. The lesson's *focus*
 //! lists the APIs that the lesson is about.
+//!
+//! A *send* is the history's entry for one record that a producer was given, and a *lane* is its index of a process. Of
+//! a [`FrameRow`], `event` is the event that sent it, `sent` is the time of that event, and `ended` is the event in
+//! which it arrived or was lost.
 
 use std::ops::Range;
 
@@ -94,7 +98,7 @@ pub(super) struct Arrival {
     kind: MessageKind,
     /// The event that sent the message.
     pub sent: u64,
-    /// The event in which the leader appended the first record of a successful response.
+    /// For a successful response with records: the event that appended the earliest of them. See [`rounds`].
     appended: Option<u64>,
 }
 
@@ -200,10 +204,33 @@ impl<'a> ArrivingFrame<'a> {
         )
     }
 
+    /// The ids of the sends whose records a fetch response delivers. It is `None` for any other frame, and for a
+    /// response without records of a drawn topic.
+    fn fetched_sends(&self) -> Option<Vec<usize>> {
+        let is_fetch_response = self.api == ApiKey::FETCH && self.is_response;
+        if is_fetch_response { sends_fetched_in(self.events, self.event) } else { None }
+    }
+
+    /// The error in a response that its receiver gets. It is `None` for a request, and for a lost response.
+    fn received_error(&self) -> Option<ErrorCode> {
+        if self.is_response && !self.is_lost { error_of(self.events, self.frame) } else { None }
+    }
+
+    /// The importance of the frame's message. An error, records or a visible effect raise it above `base`.
+    fn importance_of(&self, message: &ShotMessage, base: Importance) -> Importance {
+        if message.error.is_some() {
+            Importance::Disruption
+        } else if !message.records.is_empty() || self.has_effect() {
+            base.max(Importance::Progress)
+        } else {
+            base
+        }
+    }
+
     /// The importance of a frame that neither fetches nor acknowledges records, or `None` if it is not drawn.
     ///
     /// Most frames are routine traffic. Each case below says when a frame has a visible effect nevertheless.
-    fn importance_without_records(&self) -> Option<Importance> {
+    fn importance_of_other_frame(&self) -> Option<Importance> {
         let events = self.events;
         // A lost heartbeat or fetch is simply repeated, so it is not drawn.
         if self.is_lost {
@@ -268,19 +295,19 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
     let from = events.card(frame.from)?;
     let to = events.card(frame.to)?;
 
-    // Find the records that a fetch delivers, or that a share consumer acquires or acknowledges.
-    let fetched = if api == ApiKey::FETCH && is_response { fetched_sends(events, event) } else { None };
+    // Decide whether the frame is drawn. It is if a share consumer acquires or acknowledges records with it, or if it
+    // delivers fetched records. Any other frame, including a Produce request, needs a reason of its own.
+    let fetched = arriving.fetched_sends();
     let share_records = events.run.share_records(frame);
     let base_importance = if share_records.is_some() {
         if is_lost { Importance::Disruption } else { Importance::Progress }
     } else if fetched.is_some() && !is_lost {
         Importance::Progress
     } else {
-        arriving.importance_without_records()?
+        arriving.importance_of_other_frame()?
     };
 
-    let is_received_response = is_response && !is_lost;
-    let error_code = if is_received_response { error_of(events, frame) } else { None };
+    let error_code = arriving.received_error();
     if error_code.is_some_and(is_routine_error) {
         return None;
     }
@@ -301,16 +328,8 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
     }
     message.is_background = !arriving.is_in_focus() && !is_lost && error.is_none() && message.records.is_empty();
 
-    // An error, records or a visible effect make the message more important.
-    let importance = if error.is_some() {
-        Importance::Disruption
-    } else if !message.records.is_empty() || arriving.has_effect() {
-        base_importance.max(Importance::Progress)
-    } else {
-        base_importance
-    };
-
-    let is_success = is_received_response && error.is_none();
+    let importance = arriving.importance_of(&message, base_importance);
+    let is_success = is_response && !is_lost && error.is_none();
     let appended = if is_success { sends().filter_map(|send| last_append(send, frame.event)).min() } else { None };
     let is_between_brokers = !events.is_client(frame.from) && !events.is_client(frame.to);
     let kind = MessageKind { api, is_response, error, is_lost, is_between_brokers };
@@ -375,7 +394,7 @@ fn is_paused(events: &StepEvents<'_>, lane: usize, event: u64) -> bool {
 
 /// The ids of the sends whose records a follower appends or a poll returns in this event. It is `None` if the event has
 /// no records of a drawn topic.
-fn fetched_sends(events: &StepEvents<'_>, event: u64) -> Option<Vec<usize>> {
+fn sends_fetched_in(events: &StepEvents<'_>, event: u64) -> Option<Vec<usize>> {
     // Each record as its partition, leader epoch and offset.
     let mut positions = Vec::new();
     for effect in events.run.event(event)?.effects() {

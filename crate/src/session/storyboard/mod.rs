@@ -77,8 +77,7 @@ struct StepEvents<'a> {
 }
 
 impl StepEvents<'_> {
-    /// The name of the card that shows a lane's process: a client name or a node id. A lane is the history's index of a
-    /// process, and a card is its box in the scene.
+    /// The name of the card that shows a lane's process: a client name or a node id.
     ///
     /// A dedicated controller has no card, nor has a client that the lesson does not draw. A producer that a consumer's
     /// program uses is shown on that consumer's card.
@@ -132,12 +131,14 @@ pub(super) fn shots(
     run.seek_event(step.event)?;
     let last_decisions = waits::committed_decisions(run);
     run.seek_event(previous.map_or(0, |previous| previous.event))?;
-    let first = run.last_event();
+    // The previous step's last event is shown again as the initial shot. This step's own events follow it.
+    let initial_event = run.last_event();
 
     let topics = if step.topics.is_empty() { &presentation.topics } else { &step.topics };
-    let events = StepEvents { run, story: run.story(), presentation, topics, ordinals: first + 1..step.event + 1 };
-    let mut plan = plan_transitions(&events, &last_decisions, first, step.event);
-    plan.insert(0, Transition { event: first, wait: None, rounds: Vec::new() });
+    let ordinals = initial_event + 1..step.event + 1;
+    let events = StepEvents { run, story: run.story(), presentation, topics, ordinals };
+    let mut plan = plan_transitions(&events, &last_decisions, initial_event, step.event);
+    plan.insert(0, Transition { event: initial_event, wait: None, rounds: Vec::new() });
 
     let options =
         SceneOptions { topics: topics.clone(), is_narrowable: true, ..SceneOptions::new(COLUMNS_MAX, CHIPS_MAX) };
@@ -173,36 +174,44 @@ fn push_shot(shots: &mut Vec<Shot>, shot: Shot) {
     }
 }
 
-/// Divides the events after `first`, up to `last`, into transitions with few enough rounds of messages. The run's
-/// position must be at `first`.
-fn plan_transitions(events: &StepEvents<'_>, last_decisions: &[Decision], first: u64, last: u64) -> Vec<Transition> {
+/// Divides the events after `initial_event`, up to `last_event`, into transitions with few enough rounds of messages.
+/// The run's position must be at `initial_event`.
+fn plan_transitions(
+    events: &StepEvents<'_>,
+    last_decisions: &[Decision],
+    initial_event: u64,
+    last_event: u64,
+) -> Vec<Transition> {
     let run = events.run;
-    let first_us = run.at();
+    let start_us = run.at();
     let arrivals = messages::arrivals(events);
     let changes = changes::of(events, &arrivals);
-    let waits = waits::of(events, &changes, last_decisions, first_us);
+    let waits = waits::of(events, &changes, last_decisions, start_us);
 
-    let transitions = |repeats| {
+    // A cut is an event after which a scene is shown. Each transition covers the events from one cut to the next.
+    let plan_with = |repeats| {
         let mut transitions = Vec::new();
-        let mut from = first;
-        for event in selection::cuts(&changes, &waits, last, repeats) {
-            if event <= first {
+        let mut previous_cut = initial_event;
+        for cut in selection::cuts(&changes, &waits, last_event, repeats) {
+            if cut <= initial_event {
                 continue;
             }
 
-            // The transition covers the events after `from` up to `event`, and shows a wait that ends in their time.
-            let span_us = run.at_event(from).max(first_us) + 1..=run.at_event(event);
+            // The transition shows a wait that ends in the time of its events.
+            let previous_us = run.at_event(previous_cut).max(start_us);
+            let span_us = previous_us + 1..=run.at_event(cut);
             let wait = waits.iter().find(|wait| span_us.contains(&wait.until_us)).cloned();
-            transitions.push(Transition { event, wait, rounds: messages::rounds(&arrivals, from + 1..event + 1) });
-            from = event;
+            let rounds = messages::rounds(&arrivals, previous_cut + 1..cut + 1);
+            transitions.push(Transition { event: cut, wait, rounds });
+            previous_cut = cut;
         }
         transitions
     };
 
     // If there are too many rounds, repeated changes first lose their own scenes. Then single rounds are dropped.
-    let mut plan = transitions(Repeats::Shown);
+    let mut plan = plan_with(Repeats::Shown);
     if round_count(&plan) > ROUNDS_MAX {
-        plan = transitions(Repeats::Merged);
+        plan = plan_with(Repeats::Merged);
     }
     while round_count(&plan) > ROUNDS_MAX {
         remove_least_round(&mut plan);
@@ -262,8 +271,15 @@ fn round_count(plan: &[Transition]) -> usize {
 /// Removes the round that matters least. A round that repeats an earlier one matters less than any new one, and after
 /// that its importance decides. Among equals, the last is removed.
 fn remove_least_round(plan: &mut [Transition]) {
+    /// How much a round matters. The fields are compared in their order.
+    #[derive(PartialEq, Eq, PartialOrd, Ord)]
+    struct Rank {
+        is_new: bool,
+        importance: Importance,
+    }
+
     struct Candidate {
-        rank: (bool, Importance),
+        rank: Rank,
         transition_index: usize,
         round_index: usize,
     }
@@ -273,7 +289,7 @@ fn remove_least_round(plan: &mut [Transition]) {
     for (transition_index, transition) in plan.iter().enumerate() {
         for (round_index, round) in transition.rounds.iter().enumerate() {
             let is_new = !earlier.iter().any(|other| round.repeats(other));
-            let rank = (is_new, round.importance);
+            let rank = Rank { is_new, importance: round.importance };
             if least.as_ref().is_none_or(|least| rank <= least.rank) {
                 least = Some(Candidate { rank, transition_index, round_index });
             }

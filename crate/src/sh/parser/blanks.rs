@@ -31,6 +31,7 @@ pub(super) fn starts_with_option(line: &str) -> bool {
 impl Parser {
     /// Skips white space, line continuations and comments, and records a repair for each that bash would not skip.
     pub(super) fn skip_blanks(&mut self) -> Parsed {
+        // Where the last comment on the current line began.
         let mut comment_start = None;
         loop {
             let rest = self.rest();
@@ -42,23 +43,34 @@ impl Parser {
                 }
             } else if self.is_at_wrapped_line() {
                 // A backslash at the end of a comment continues nothing, so the backslash replaces the comment.
-                self.repair_missing_backslash(comment_start.take().unwrap_or(at));
+                self.repair_missing_backslash(comment_start.unwrap_or(at));
+                comment_start = None;
                 self.next();
             } else if self.is_at_joined_continuation() {
                 self.repair(Repair::TextAfterBackslash, at..at + "\\ ".len(), "");
                 self.next();
             } else if rest.starts_with('#') || rest.strip_prefix("//").is_some_and(is_prose) {
-                // Bash has no `//` comments. At the start of the text it would run `//` as a command, which needs a
-                // repair. After a command it passes the words on as arguments, which Kafka's tools ignore.
-                let starts_with_slashes = rest.starts_with('/') && at == 0;
-                self.source.at += rest.find('\n').unwrap_or(rest.len());
                 comment_start = Some(at);
-                if starts_with_slashes {
-                    self.repair(Repair::Comment, 0.."//".len(), "#");
+                self.skip_comment();
+            } else {
+                let has_skipped = self.skip_continuation()?;
+                if !has_skipped {
+                    return Ok(());
                 }
-            } else if !self.skip_continuation()? {
-                return Ok(());
             }
+        }
+    }
+
+    /// Skips the `#` or `//` comment that comes next, but not the line break after it.
+    ///
+    /// Bash has no `//` comments. At the start of the text it would run `//` as a command, which needs a repair. After
+    /// a command it passes the words on as arguments, which Kafka's tools ignore.
+    fn skip_comment(&mut self) {
+        let rest = self.rest();
+        let bash_would_run_it = rest.starts_with("//") && self.source.at == 0;
+        self.source.at += rest.find('\n').unwrap_or(rest.len());
+        if bash_would_run_it {
+            self.repair(Repair::Comment, 0.."//".len(), "#");
         }
     }
 
@@ -111,10 +123,10 @@ impl Parser {
         let is_backslash = self.rest().starts_with('\\');
         let has_trailing_blanks = marker.len() > 1;
 
-        let unread = match next_line.trim_start().strip_prefix(['>', '$']) {
-            Some(after_prompt) if starts_with_option(after_prompt) => after_prompt,
-            _ => next_line,
-        };
+        let after_copied_prompt = next_line.trim_start().strip_prefix(['>', '$']);
+        let unread = after_copied_prompt
+            .filter(|text| starts_with_option(text))
+            .unwrap_or(next_line);
         self.source.at = self.source.text.len() - unread.len();
 
         if is_backslash && has_trailing_blanks {

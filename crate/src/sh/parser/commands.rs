@@ -1,7 +1,11 @@
 //! Parses a simple command: its assignments, its arguments and its redirections.
+//!
+//! An argument gets two corrections for text that was copied from a web page. Its typographic dashes become hyphens, as
+//! in `–topic`. And the braces of a *template* such as `--topic {a,b}` are kept, and not expanded. The arguments of a
+//! *text command* are exempt from both, because there such characters are usually meant.
 
 use super::blanks::starts_with_option;
-use super::words::Role;
+use super::words::{Role, WrittenWord};
 use super::{Parsed, Parser};
 use crate::message::message;
 use crate::sh::Command;
@@ -13,6 +17,17 @@ const TEXT_COMMANDS: [&str; 3] = ["echo", "printf", "grep"];
 /// Whether any word so far is one of the [`TEXT_COMMANDS`], as in `docker exec NAME echo`.
 fn has_text_command(words: &[Word]) -> bool {
     words.iter().any(|word| TEXT_COMMANDS.contains(&&*word.source))
+}
+
+/// Whether the word is an option of up to three characters, such as `-n` or `-ne`.
+fn is_short_option(source: &str) -> bool {
+    starts_with_option(source) && source.chars().count() <= 3
+}
+
+/// Whether the word has the form `NAME=VALUE`.
+fn is_name_and_value(source: &str) -> bool {
+    let (name, after) = split_name(source);
+    is_name(name) && after.starts_with('=')
 }
 
 impl Parser {
@@ -33,8 +48,11 @@ impl Parser {
 
             if command.words.is_empty() && self.is_at_assignment()? {
                 command.assignments.push(self.assignment()?);
-            } else if !self.argument(&mut command.words)? {
-                break;
+            } else {
+                let has_read = self.argument(&mut command.words)?;
+                if !has_read {
+                    break;
+                }
             }
             // The command's `source` ends before its first redirection, so a correction that replaces it keeps them.
             if command.redirections.is_empty() {
@@ -92,13 +110,10 @@ impl Parser {
         let role = if is_text || is_export { Role::Text } else { Role::Argument };
         let Some(mut written) = self.written_word(role)? else { return Ok(false) };
 
-        let source = &written.word.source;
-        let (name, after) = split_name(source);
-        let is_short_option = starts_with_option(source) && source.chars().count() <= 3;
-        let repairs_dashes = !is_text || is_short_option;
-        written.word.is_declaration = is_export && is_name(name) && after.starts_with('=');
-        // The parser's `with_hyphens` also records the repair, which needs the word's position in the line.
+        written.word.is_declaration = is_export && is_name_and_value(&written.word.source);
+        let repairs_dashes = !is_text || is_short_option(&written.word.source);
         if repairs_dashes {
+            // The parser's `with_hyphens` also records the repair, which needs the word's position in the line.
             written.word = self.with_hyphens(&written.word);
         }
 
@@ -108,19 +123,26 @@ impl Parser {
             return Ok(true);
         }
 
-        let declaration = written.word.is_declaration.then(|| written.word.source.clone());
-        let expanded = self.expand_braces(written)?;
-        // In `export A={x,y}$B`, bash splits the value of `$B`, unlike in other declarations. The console refuses that.
-        if let Some(source) = declaration
-            && expanded.len() > 1
-        {
-            self.refuse(&source, message!("sh-use-words"));
-        }
-
         // Brace expansion parses its words anew from the original spelling, so their dashes need repairing again.
-        for word in expanded {
+        for word in self.expand_argument(written)? {
             words.push(if repairs_dashes { word.with_hyphens() } else { word });
         }
         Ok(true)
+    }
+
+    /// Expands the braces of an argument, and refuses a declaration that becomes several words.
+    ///
+    /// In `export A={x,y}$B`, bash splits the value of `$B`, unlike in other declarations. The console does not.
+    fn expand_argument(&mut self, written: WrittenWord) -> Parsed<Vec<Word>> {
+        if !written.word.is_declaration {
+            return self.expand_braces(written);
+        }
+
+        let source = written.word.source.clone();
+        let expanded = self.expand_braces(written)?;
+        if expanded.len() > 1 {
+            self.refuse(&source, message!("sh-use-words"));
+        }
+        Ok(expanded)
     }
 }

@@ -20,6 +20,7 @@ impl Parser {
             self.skip_parentheses()?;
             Part::Text(String::new())
         } else if self.eat("$(") {
+            // The commands compile to operations between the reserved start of the capture and its end.
             let capture = self.reserve();
             self.nested_in_parentheses(|parser| parser.list(")"))?;
             self.captured(capture, is_quoted)
@@ -188,22 +189,29 @@ impl Parser {
 
 /// If `text` begins with `$NAME`, `${NAME}`, `$?` or cmd's `%NAME%`, returns the name, and the length of the whole.
 fn variable(text: &str) -> Option<(&str, usize)> {
-    if let Some(rest) = text.strip_prefix("${") {
-        let (name, after) = rest.split_at(rest.find(|c: char| !c.is_alphanumeric() && !"_.- ".contains(c))?);
-        // A template such as `${topic-name}` or `${主题}` is read as a variable that is never set.
-        let is_template = name.starts_with(|c: char| c.is_alphabetic() && !c.is_ascii_uppercase());
-        let is_variable = after.starts_with('}') && (is_name(name) || is_template);
-        return is_variable.then_some((name, "${}".len() + name.len()));
-    }
     if text.starts_with("$?") {
-        return Some(("?", 2));
+        Some(("?", "$?".len()))
+    } else if let Some(inside) = text.strip_prefix("${") {
+        braced_name(inside).map(|name| (name, "${}".len() + name.len()))
+    } else if let Some(after_dollar) = text.strip_prefix('$') {
+        let (name, _) = split_name(after_dollar);
+        is_name(name).then_some((name, "$".len() + name.len()))
+    } else {
+        let (name, after) = split_name(text.strip_prefix('%')?);
+        // cmd's `%NAME%` needs a name of three characters or more, so that a format such as `%k%s` stays text.
+        let is_variable = name.len() >= 3 && is_name(name) && after.starts_with('%');
+        is_variable.then_some((name, "%%".len() + name.len()))
     }
+}
 
-    let (name, after) = split_name(text.strip_prefix(['$', '%'])?);
-    if text.starts_with('$') {
-        return is_name(name).then_some((name, name.len() + 1));
-    }
-    // cmd's `%NAME%` needs a name of three characters or more, so that a format such as `%k%s` stays text.
-    let is_variable = name.len() > 2 && is_name(name) && after.starts_with('%');
-    is_variable.then_some((name, name.len() + 2))
+/// The name in `${NAME}`, given the text after `${`. It is `None` if the braces have more, as in `${NAME:-default}`.
+///
+/// A tutorial's template, such as `${topic-name}` or `${主题}`, counts as a variable too, which is never set. A
+/// template does not begin with an ASCII capital.
+fn braced_name(inside: &str) -> Option<&str> {
+    let name_end = inside.find(|c: char| !c.is_alphanumeric() && !"_.- ".contains(c))?;
+    let (name, after) = inside.split_at(name_end);
+    let is_template = name.starts_with(|c: char| c.is_alphabetic() && !c.is_ascii_uppercase());
+    let is_variable = after.starts_with('}') && (is_name(name) || is_template);
+    is_variable.then_some(name)
 }

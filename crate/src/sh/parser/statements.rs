@@ -11,8 +11,15 @@
 //! Pipeline([b])
 //! ```
 //!
-//! A `Pipeline` holds only simple commands. A loop, a group or the script of `bash -c` is compiled to operations in
-//! front of its pipeline, and so is a command substitution.
+//! There is a `Statement` for each pipeline, with the text from that pipeline to the end. A failure is reported with
+//! that text, and a correction replaces it. The commands inside a loop, a group or a substitution have no `Statement`
+//! of their own.
+//!
+//! A `Pipeline` holds only simple commands. A loop, a group or the script of `bash -c` is a *compiled stage*: it
+//! becomes operations in front of its pipeline, as a command substitution does. It joins the pipeline in two ways:
+//!
+//! - Its output is captured, and an added `cat` passes it on. So `{ a; b; } | c` runs like `cat <<< "$(a; b)" | c`.
+//! - If it reads input, it must be one pipeline, whose commands take its place: `a | { b | c; }` becomes `a | b | c`.
 
 use super::words::Role;
 use super::{Parsed, Parser, Source, SyntaxError};
@@ -52,12 +59,13 @@ impl Parser {
 
     /// Parses pipelines that `&&` and `||` join, and a `&` after them.
     pub(super) fn statement(&mut self) -> Parsed {
-        let mut statements = Vec::new();
+        let mut pending_statements = Vec::new();
         // The skip that precedes the pipeline being parsed. The first pipeline has none.
         let mut skip = None;
         loop {
-            if self.depth == 0 {
-                statements.push(PendingStatement { operation: self.reserve(), start: self.source.at });
+            let is_top_level = self.depth == 0;
+            if is_top_level {
+                pending_statements.push(PendingStatement { operation: self.reserve(), start: self.source.at });
             }
             self.pipeline()?;
             if let Some(PendingSkip { operation, is_and }) = skip {
@@ -65,15 +73,18 @@ impl Parser {
                 self.script[operation] = Operation::SkipIf { has_failed: is_and, to: self.script.len() };
             }
 
-            let is_and = self.eat("&&");
-            if !is_and && !self.eat("||") {
+            let is_and = if self.eat("&&") {
+                true
+            } else if self.eat("||") {
+                false
+            } else {
                 break;
-            }
+            };
             self.skip_separators(&['\n'])?;
             skip = Some(PendingSkip { operation: self.reserve(), is_and });
         }
 
-        for PendingStatement { operation, start } in statements {
+        for PendingStatement { operation, start } in pending_statements {
             self.script[operation] = Operation::Statement(self.statement_since(start));
         }
         if self.eat("&")
@@ -125,51 +136,59 @@ impl Parser {
     /// instead, and adds commands only if it is part of a pipeline or has redirections.
     fn stage(&mut self, commands: &mut Vec<Command>) -> Parsed {
         // If the stage turns out to be compiled and its output is needed, the capture begins here.
-        let start = self.reserve();
+        let first_operation = self.reserve();
         if self.compound()? {
-            return self.end_compiled_stage(start, Command::default(), commands);
+            return self.end_compiled_stage(first_operation, Command::default(), commands);
         }
 
         let mut command = self.simple_command()?;
         if self.inline_script(&mut command)? {
-            return self.end_compiled_stage(start, command, commands);
+            return self.end_compiled_stage(first_operation, command, commands);
         }
 
-        let has_input = !commands.is_empty() || command.redirections.iter().any(Redirection::is_input);
-        command.has_input_in_script = has_input && !self.inline_script.prefix.is_empty();
+        // The prefix is the `docker exec NAME` before the `bash -c` whose script is being parsed.
+        let is_in_wrapped_script = !self.inline_script.prefix.is_empty();
+        command.has_input_in_script = is_in_wrapped_script && has_input(&command, commands);
         commands.push(command);
         Ok(())
     }
 
     /// Reads the redirections after a loop, a group or an inline script, and connects that stage to its pipeline.
     ///
-    /// The stage's operations follow the reserved one at `start`. `command` has the redirections that were read before.
-    fn end_compiled_stage(&mut self, start: usize, mut command: Command, commands: &mut Vec<Command>) -> Parsed {
+    /// The stage's operations follow the reserved `first_operation`. `command` has the redirections that were read
+    /// before.
+    fn end_compiled_stage(
+        &mut self,
+        first_operation: usize,
+        mut command: Command,
+        commands: &mut Vec<Command>,
+    ) -> Parsed {
         while self.redirection(&mut command)? {}
-        let has_input = !commands.is_empty() || command.redirections.iter().any(Redirection::is_input);
-        if has_input {
-            commands.extend(self.only_pipeline_since(start, command.redirections));
+
+        if has_input(&command, commands) {
+            commands.extend(self.take_only_pipeline(first_operation, command.redirections));
         } else if !command.redirections.is_empty() || self.is_at_pipe() {
             // The output goes to a file or a pipe. It is captured, and an added `cat` passes it on.
-            let output = Word { parts: vec![self.captured(start, true)], ..Word::default() };
+            let is_quoted = true;
+            let output = Word { parts: vec![self.captured(first_operation, is_quoted)], ..Word::default() };
             command.redirections.push(Redirection::Text(output));
             commands.push(Command { words: vec![Word::text("cat")], ..command });
         }
         Ok(())
     }
 
-    /// Removes the pipeline that a group has compiled since `start`, and returns its commands with the group's
-    /// redirections added.
+    /// Removes the pipeline that a group has compiled since `first_operation`, and returns its commands with the
+    /// group's redirections added.
     ///
     /// This serves a group that reads input. The console refuses such a group unless it is exactly one pipeline.
-    fn only_pipeline_since(&mut self, start: usize, redirections: Vec<Redirection>) -> Vec<Command> {
-        // Unused placeholders are jumps, and do not count.
-        let operations = self.script[start..]
+    fn take_only_pipeline(&mut self, first_operation: usize, redirections: Vec<Redirection>) -> Vec<Command> {
+        // Reserved operations that were not needed are jumps, and do not count.
+        let operation_count = self.script[first_operation..]
             .iter()
             .filter(|operation| !matches!(operation, Operation::Jump(_)))
             .count();
         let mut commands = match self.script.pop() {
-            Some(Operation::Pipeline(commands)) if operations == 1 => commands,
+            Some(Operation::Pipeline(commands)) if operation_count == 1 => commands,
             _ => {
                 self.note_refusal(message!("sh-group-input"));
                 return Vec::new();
@@ -230,6 +249,11 @@ impl Parser {
         self.script[head] = Operation::NextValue { variable, end: self.script.len() };
         Ok(())
     }
+}
+
+/// Whether a stage's standard input is a redirection, or a pipe from the earlier stages.
+fn has_input(command: &Command, earlier_stages: &[Command]) -> bool {
+    !earlier_stages.is_empty() || command.redirections.iter().any(Redirection::is_input)
 }
 
 /// Whether the text begins with the `{` of a group of commands. Pasted JSON also begins with a brace.

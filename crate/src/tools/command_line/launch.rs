@@ -38,18 +38,18 @@ pub(crate) enum ContainerInput {
 }
 
 impl ContainerInput {
-    /// `wrapper` is the words before the command in the container, such as `docker exec -it kafka`.
-    fn of(wrapper: &[String]) -> ContainerInput {
+    /// `exec_words` are the words before the command in the container, such as `docker exec -it kafka`.
+    fn of(exec_words: &[String]) -> ContainerInput {
         let has_flag = |letter: char, long_names: &[&str]| {
-            wrapper.iter().any(|word| match word.strip_prefix("--") {
+            exec_words.iter().any(|word| match word.strip_prefix("--") {
                 Some(long) => long_names.contains(&long.trim_end_matches("=true")),
                 None => word.starts_with('-') && word.contains(letter),
             })
         };
-        let program = wrapper.first().map_or("", |word| base_name(word));
+        let program = exec_words.first().map_or("", |word| base_name(word));
 
         // Compose passes the input by default.
-        if program.ends_with("-compose") || wrapper.iter().any(|word| word == "compose") {
+        if program.ends_with("-compose") || exec_words.iter().any(|word| word == "compose") {
             ContainerInput::Passed
         } else if !has_flag('i', &["interactive", "stdin"]) {
             ContainerInput::Closed
@@ -77,30 +77,34 @@ pub(crate) struct Launch<'a> {
 }
 
 impl Launch<'_> {
-    /// Skips wrappers and assignments until it finds the program.
+    /// Skips wrappers, assignments and container commands until it finds the program. The name is empty if there are no
+    /// words.
     pub fn of(all_words: &[String]) -> Launch<'_> {
-        let mut words = all_words;
+        // The words that have not been skipped. In the end, the first of them names the program.
+        let mut remaining = all_words;
         let mut container = None;
         let mut container_input = ContainerInput::Passed;
 
         let (name, args) = loop {
-            let [word, args @ ..] = words else { break (String::new(), words) };
-            let name = base_name(word);
-            if let Some(command) = after_prefix(word, args) {
-                words = command;
-            } else if CONTAINER_PROGRAMS.contains(&name) {
-                let args = after_options(args);
-                let Some((named_container, command)) = command_in_container(args) else {
-                    break ("docker".to_owned(), args);
-                };
-                container = named_container.or(container);
-                container_input = ContainerInput::of(&words[..words.len() - command.len()]);
-                words = command;
-            } else {
-                break standard_program(name, args);
+            let [first_word, following @ ..] = remaining else { break (String::new(), remaining) };
+            if let Some(command) = after_prefix(first_word, following) {
+                remaining = command;
+                continue;
             }
+
+            let program = base_name(first_word);
+            if !CONTAINER_PROGRAMS.contains(&program) {
+                break standard_program(program, following);
+            }
+
+            let from_verb = after_options(following);
+            let Some(inner) = command_in_container(from_verb) else { break ("docker".to_owned(), from_verb) };
+            let exec_words = &remaining[..remaining.len() - inner.words.len()];
+            container = inner.container.or(container);
+            container_input = ContainerInput::of(exec_words);
+            remaining = inner.words;
         };
-        Launch { container, container_input, name, program_index: all_words.len() - words.len(), args }
+        Launch { container, container_input, name, program_index: all_words.len() - remaining.len(), args }
     }
 }
 
@@ -134,16 +138,23 @@ fn standard_program<'a>(name: &str, args: &'a [String]) -> (String, &'a [String]
     (name.to_owned(), args)
 }
 
-/// The command that `exec` or `run` starts, and the container that `exec` names. `args` begin with the verb.
-fn command_in_container(args: &[String]) -> Option<(Option<&str>, &[String])> {
-    let (verb, rest) = args.split_first()?;
+/// A command that `docker exec` or `docker run` starts.
+struct CommandInContainer<'a> {
+    /// The container that `exec` names. `run` names none.
+    container: Option<&'a str>,
+    words: &'a [String],
+}
+
+/// The command that a container command starts, if it starts one. `args` begin with the verb.
+fn command_in_container(args: &[String]) -> Option<CommandInContainer<'_>> {
+    let (verb, after_verb) = args.split_first()?;
     match verb.as_str() {
         "exec" => {
-            let (name, rest) = after_options(rest).split_first()?;
-            let command = after_options(rest);
-            (!command.is_empty()).then_some((Some(name.as_str()), command))
+            let (name, after_name) = after_options(after_verb).split_first()?;
+            let words = after_options(after_name);
+            if words.is_empty() { None } else { Some(CommandInContainer { container: Some(name), words }) }
         }
-        "run" => Some((None, tool_of_image(rest)?)),
+        "run" => Some(CommandInContainer { container: None, words: tool_of_image(after_verb)? }),
         _ => None,
     }
 }
@@ -197,12 +208,12 @@ fn script_of(class: &str) -> Option<String> {
 }
 
 impl ToolKind {
-    /// Its name in the console.
+    /// The tool's name in the console, such as `kafka-topics`.
     pub(crate) fn script(self) -> String {
         if self == ToolKind::Kcat { self.name().to_owned() } else { format!("kafka-{}", self.name()) }
     }
 
-    /// Whether it sends the lines of standard input.
+    /// Whether the tool sends the lines of standard input as records.
     pub(crate) fn reads_input(self, args: &[String]) -> bool {
         self == ToolKind::ConsoleProducer || (self == ToolKind::Kcat && kcat::reads_input(args))
     }

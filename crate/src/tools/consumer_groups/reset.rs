@@ -61,8 +61,8 @@ pub fn reset(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 
     // If there is no group at all, the CSV form prints an empty line, in place of a table with only its headings.
     if options.has("export") || ids.is_empty() {
-        // If the command names only one group, the CSV leaves out the group, which is the first column.
-        let first_column = if options.values("group").len() == 1 { 1 } else { 0 };
+        // The CSV leaves out the group, which is the first column, if the command names only one.
+        let first_column = if names_one_group(options) { 1 } else { 0 };
         admin
             .console
             .println(join(rows.iter().map(|row| csv::line(&row[first_column..])), ""));
@@ -70,6 +70,11 @@ pub fn reset(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         admin.console.println(plan_table(&rows));
     }
     Ok(())
+}
+
+/// Whether the command names exactly one group. A CSV file then has no column for the group.
+fn names_one_group(options: &Options) -> bool {
+    options.values("group").len() == 1
 }
 
 pub fn plan_rows(group: &str, plan: Plan) -> Vec<Vec<String>> {
@@ -120,8 +125,8 @@ fn validate(options: &Options, admin: &mut Admin<'_>) -> Step<&'static str> {
 fn plan_for_group(invocation: &Invocation, scenario: &str, group: &str, admin: &mut Admin<'_>) -> Step<Plan> {
     let options = &invocation.options;
     if scenario == "from-file" {
-        let is_only_group = options.values("group").len() == 1;
-        let plan = csv::plan(invocation.text_file("from-file")?, group, is_only_group).map_err(Stop::Error)?;
+        let text = invocation.text_file("from-file")?;
+        let plan = csv::plan(text, group, names_one_group(options)).map_err(Stop::Error)?;
         if plan.is_empty() {
             print_error(admin.console, &format!("No reset plan for group {group} found"));
         }
@@ -131,8 +136,10 @@ fn plan_for_group(invocation: &Invocation, scenario: &str, group: &str, admin: &
     let committed = rethrow(calls::committed_offsets(admin, &[group.to_owned()]), as_runtime_exception)?
         .remove(group)
         .unwrap_or_default();
+    // `--all-topics` means the partitions for which the group has committed offsets.
     let partitions = if options.has("all-topics") {
-        scope(committed.keys().cloned().collect(), &[], admin)?
+        let no_topic_arguments = [];
+        scope(committed.keys().cloned().collect(), &no_topic_arguments, admin)?
     } else {
         scope(BTreeSet::new(), &options.values("topic"), admin)?
     };
@@ -293,10 +300,14 @@ fn clamp_to_log(mut plan: Plan, admin: &mut Admin<'_>) -> Step<Plan> {
     let ends = list_offsets(&partitions, LATEST, admin)?;
 
     for (partition, offset) in &mut plan {
-        let (limit, comparison) = match (starts[partition], ends[partition]) {
-            (_, end) if *offset > end => (end, "higher than latest"),
-            (start, _) if *offset < start => (start, "lower than earliest"),
-            _ => continue,
+        let start = starts[partition];
+        let end = ends[partition];
+        let (limit, comparison) = if *offset > end {
+            (end, "higher than latest")
+        } else if *offset < start {
+            (start, "lower than earliest")
+        } else {
+            continue;
         };
 
         let partition = display(partition);

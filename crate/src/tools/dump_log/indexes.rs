@@ -23,6 +23,10 @@ const OFFSET_ENTRY_POSITION_AT: usize = 4;
 const TIME_ENTRY_TIMESTAMP_AT: usize = 0;
 const TIME_ENTRY_OFFSET_AT: usize = 8;
 
+// A producer snapshot begins with a version of two bytes, and a CRC of four that covers the body.
+const SNAPSHOT_CRC_AT: usize = 2;
+const SNAPSHOT_BODY_AT: usize = 6;
+
 /// The batch of the segment that an entry of the time index is compared with.
 struct IndexedBatch {
     last_offset: i64,
@@ -50,14 +54,15 @@ impl Index {
 
     /// Checks the index as a starting broker does, to decide whether to rebuild it.
     ///
-    /// `N` is the size of an entry, and `offset_at` the position of the relative offset in it. The bytes before that
-    /// are the timestamp. An offset index has none, so its timestamps all read as 0.
+    /// `N` is the size of an entry, and `offset_at` the position of the relative offset in it.
     fn check_sanity<const N: usize>(&mut self, offset_at: usize, out: &mut Output<'_, '_>) -> Result<(), Failure> {
         let entries = self.file.len / N as u64;
         let trailing_bytes = self.file.len % N as u64;
         let last_slot = entries.saturating_sub(1);
         if let (Some(first), Some(last)) = (self.file.entry::<N>(0)?, self.file.entry::<N>(last_slot)?) {
-            let timestamp = |entry: &[u8; N]| i64::from_be_bytes(field(&entry[..offset_at], 0));
+            // The timestamp is the bytes before the offset. An offset index has none, and `field` then reads zeros, so
+            // the comparison of timestamps always passes.
+            let timestamp = |entry: &[u8; N]| i64::from_be_bytes(field(&entry[..offset_at], TIME_ENTRY_TIMESTAMP_AT));
             let corrupt = |why| Err(self.file.damage(last_slot * N as u64, why));
             if timestamp(&last) < timestamp(&first) {
                 return corrupt("the last timestamp is less than the first");
@@ -127,6 +132,7 @@ impl Index {
         let path = self.file.path.clone();
         let mut previous_timestamp = NO_TIMESTAMP;
         let mut previous_offset = i64::MIN;
+        // Where in the segment the previous entry's batch begins. The search for the next batch continues from there.
         let mut log_position = 0;
         for slot in 0.. {
             let Some(entry) = self.file.entry::<TIME_ENTRY_BYTES>(slot)? else { break };
@@ -208,9 +214,8 @@ pub(super) fn dump_aborted_transactions(mut file: Input, out: &mut Output<'_, '_
 pub(super) fn dump_producer_snapshot(mut file: Input, out: &mut Output<'_, '_>) -> Result<(), Failure> {
     let bytes = file.read(0, u64::MAX)?;
     let Some(producers) = decode_producer_snapshot(bytes) else {
-        // The file begins with a version of two bytes, and a CRC of four that covers the rest.
-        let stored = u32::from_be_bytes(field(bytes, 2));
-        return match bytes.get(6..).map(crate::checksum::crc32c) {
+        let stored = u32::from_be_bytes(field(bytes, SNAPSHOT_CRC_AT));
+        return match bytes.get(SNAPSHOT_BODY_AT..).map(crate::checksum::crc32c) {
             Some(computed) if computed != stored => out.warn(format_args!(
                 "Snapshot is corrupt (CRC is no longer valid). Stored crc: {stored}. Computed crc: {computed}"
             )),

@@ -78,7 +78,7 @@ struct AssignedPartition {
 #[derive(Debug, Clone)]
 pub struct Consumer {
     arguments: Arguments,
-    /// The script that fetches `metadata`, before the client starts.
+    /// The script that fetches `metadata`, before the client starts. It is `None` once it has the metadata.
     lookup: Option<Box<Script>>,
     metadata: MetadataResponse,
     pub client: EmbeddedClient,
@@ -89,7 +89,7 @@ pub struct Consumer {
     /// How many more records -c allows.
     records_left: u64,
     assigned: Vec<AssignedPartition>,
-    /// The calls to make before the next poll, in reverse order. Only `plan_first` adds to them.
+    /// The calls to make before the next poll, as a stack: the next call is last. Only `plan_first` adds to them.
     planned: Vec<Command>,
     /// The planned call that has been made, and has no reply yet.
     pending_call: Option<(CallId, Command)>,
@@ -141,13 +141,8 @@ impl Consumer {
         let settings = ConsumerSettings::parse(&config).map_err(error)?;
         let client = EmbeddedClient::consumer("kcat", settings, environment.seed);
 
-        let mut lookup_config = Properties::new();
-        for key in ["bootstrap.servers", "client.id"] {
-            set_default(&mut lookup_config, key, config.get(key).map_or("", String::as_str));
-        }
-
         Ok(Consumer {
-            lookup: Some(metadata::script(metadata::fetch, args, lookup_config, environment)?),
+            lookup: Some(metadata::script(metadata::fetch, args, lookup_config(&config), environment)?),
             metadata: MetadataResponse::default(),
             client,
             group: if is_member { group } else { None },
@@ -293,12 +288,11 @@ impl Consumer {
 
     fn on_reply(&mut self, call: CallId, reply: Reply, console: &mut Console) -> Step<()> {
         // The planned command that this is the reply to. A poll or the closing call has none.
-        let command = self
-            .pending_call
-            .take_if(|(pending, _)| *pending == call)
-            .map(|(_, command)| command);
+        let completed = self.pending_call.take_if(|(pending, _)| *pending == call);
+        let command = completed.map(|(_, command)| command);
 
         match (command, reply) {
+            // A rebalance happens inside another call, which may be the closing one. It does not end that call.
             (_, Reply::Rebalance { event, partitions }) => self.on_rebalance(event, partitions),
             _ if self.closing == Some(call) => console.exit(0),
             (_, Reply::Failed(exception)) => return Err(error(format!("Consumer error: {}", exception.message))),
@@ -310,7 +304,7 @@ impl Consumer {
             }
             (_, Reply::Polled { records, batches }) => {
                 self.is_polling = false;
-                self.print(&records, &batches, console)?;
+                self.on_records(&records, &batches, console)?;
             }
             (Some(Command::EndOffsets { .. }), Reply::Offsets(ends)) => self.on_end_offsets(ends),
             // The other calls that return offsets are `BeginningOffsets` and `OffsetsForTimes`.
@@ -388,40 +382,51 @@ impl Consumer {
     }
 
     /// Prints the records of a poll, as far as -c allows, and plans the calls that follow the poll.
-    fn print(&mut self, records: &[ConsumerRecord], batches: &[FetchedBatch], console: &mut Console) -> Step<()> {
+    fn on_records(&mut self, records: &[ConsumerRecord], batches: &[FetchedBatch], console: &mut Console) -> Step<()> {
         let count = self.records_left.min(records.len() as u64);
         let (printed, unprinted) = records.split_at(count as usize);
+        self.print(printed, batches, console)?;
+        self.plan_rewind(unprinted);
 
+        self.is_done |= self.records_left == 0;
+        if !self.is_done {
+            self.plan_end_checks(records);
+        }
+        Ok(())
+    }
+
+    /// Prints the records, and counts them towards -c.
+    fn print(&mut self, records: &[ConsumerRecord], batches: &[FetchedBatch], console: &mut Console) -> Step<()> {
         let mut text = Vec::new();
-        for record in printed {
+        for record in records {
             self.records_left -= 1;
             text.append(&mut self.format(record, batches)?);
         }
         if !text.is_empty() {
             console.write(text);
         }
+        Ok(())
+    }
 
-        // Closing commits the positions, which must not pass the unprinted records. So seek back to each of them, from
-        // the last to the first, which leaves each partition at its lowest such offset.
+    /// Closing commits the positions, which must not pass the unprinted records. So this plans a seek back to each of
+    /// them, from the last to the first, which leaves each partition at its lowest such offset.
+    fn plan_rewind(&mut self, unprinted: &[ConsumerRecord]) {
         let seek_to = |record: &ConsumerRecord| Command::Seek {
             partition: record.partition.clone(),
             to: SeekTo::Offset(record.offset),
         };
         self.plan_first(unprinted.iter().rev().map(seek_to).collect());
+    }
 
-        self.is_done |= self.records_left == 0;
-        if self.is_done {
-            return Ok(());
-        }
-
-        // Get each position, from which `report_end` decides whether the partition is at its end.
+    /// Notes which partitions the poll has returned records of, and plans a call for each partition's position. From
+    /// both, `report_end` decides whether the partition is at its end.
+    fn plan_end_checks(&mut self, polled: &[ConsumerRecord]) {
         let mut calls = Vec::new();
         for assigned in &mut self.assigned {
-            assigned.has_records = records.iter().any(|record| record.partition == assigned.partition);
+            assigned.has_records = polled.iter().any(|record| record.partition == assigned.partition);
             calls.push(Command::Position { partition: assigned.partition.clone() });
         }
         self.plan_first(calls);
-        Ok(())
     }
 
     fn format(&self, record: &ConsumerRecord, batches: &[FetchedBatch]) -> Step<Vec<u8>> {
@@ -475,6 +480,15 @@ impl Consumer {
             .as_deref()
             .map_or_else(|| self.client.next_timeout(), Script::next_timeout)
     }
+}
+
+/// The part of the consumer's configuration that the lookup's admin client gets.
+fn lookup_config(consumer_config: &Properties) -> Properties {
+    let mut config = Properties::new();
+    for key in ["bootstrap.servers", "client.id"] {
+        set_default(&mut config, key, consumer_config.get(key).map_or("", String::as_str));
+    }
+    config
 }
 
 fn blank_record() -> ConsumerRecord {

@@ -67,8 +67,9 @@ pub struct ConsumerPerfTest {
     reporting_interval: Option<Duration>,
     date_format: String,
     start_wall_ms: i64,
-    /// The counts since the start, and those since the last report.
+    /// The counts since the start.
     total: Counts,
+    /// The counts since the last report.
     window: Counts,
     last_record_at: Instant,
     assigned_partitions: usize,
@@ -85,9 +86,10 @@ impl ConsumerPerfTest {
 
         let to = match one_of(options, ["topic", "include"])? {
             "topic" => SubscribeTo::Topics(vec![options.required("topic")?.to_owned()]),
-            flag => SubscribeTo::ClientPattern(options.required(flag)?.to_owned()),
+            _ => SubscribeTo::ClientPattern(options.required("include")?.to_owned()),
         };
-        let mut records_wanted = options.required_number(one_of(options, ["messages", "num-records"])?)?;
+        let count_flag = one_of(options, ["messages", "num-records"])?;
+        let mut records_wanted = options.required_number(count_flag)?;
         options.forbid_together("consumer.config", &["command-config"])?;
 
         let reporting_ms = options
@@ -177,37 +179,46 @@ impl ConsumerPerfTest {
         self.client.call(Command::ListenerReturned);
     }
 
+    /// Counts the records of a poll. Then it polls again, or ends the test.
     fn on_records(&mut self, now: Now, records: &[ConsumerRecord], console: &mut Console) {
         for record in records {
-            self.last_record_at = now.mono;
-            let bytes: usize = record.key.iter().chain(&record.value).map(|bytes| bytes.len()).sum();
-            for counts in [&mut self.total, &mut self.window] {
-                counts.records += 1;
-                counts.bytes += bytes as u64;
-            }
-
-            if self
-                .reporting_interval
-                .is_some_and(|interval| now.mono >= self.window.start + interval)
-            {
-                let time = datetime::format_as(&self.date_format, now.wall_ms);
-                // The 0 is the column `threadId`.
-                console.println(format!("{time}, 0, {}", self.columns(&self.window, now.mono)));
-                self.window = Counts { start: now.mono, ..Counts::default() };
-            }
+            self.count(record, now.mono);
+            self.report_window_if_due(now, console);
         }
 
         let is_complete = self.total.records >= self.records_wanted;
         let deadline = self.last_record_at + self.timeout;
-        if !is_complete && now.mono < deadline {
-            // The client counts in whole milliseconds, so round up.
-            let left = deadline.since(now.mono) + Duration::from_ms(1);
-            self.client
-                .call(Command::Poll { timeout: left.min(POLL_TIMEOUT_MAX) });
+        if is_complete || now.mono >= deadline {
+            self.finish(now, console);
             return;
         }
 
-        self.finish(now, console);
+        // The client counts in whole milliseconds, so round up.
+        let left = deadline.since(now.mono) + Duration::from_ms(1);
+        self.client
+            .call(Command::Poll { timeout: left.min(POLL_TIMEOUT_MAX) });
+    }
+
+    fn count(&mut self, record: &ConsumerRecord, now: Instant) {
+        self.last_record_at = now;
+        let bytes: usize = record.key.iter().chain(&record.value).map(|bytes| bytes.len()).sum();
+        for counts in [&mut self.total, &mut self.window] {
+            counts.records += 1;
+            counts.bytes += bytes as u64;
+        }
+    }
+
+    /// Prints the window's line and starts the next window, if the reporting interval has passed.
+    fn report_window_if_due(&mut self, now: Now, console: &mut Console) {
+        let Some(interval) = self.reporting_interval else { return };
+        if now.mono < self.window.start + interval {
+            return;
+        }
+
+        let time = datetime::format_as(&self.date_format, now.wall_ms);
+        let thread_id = 0;
+        console.println(format!("{time}, {thread_id}, {}", self.columns(&self.window, now.mono)));
+        self.window = Counts { start: now.mono, ..Counts::default() };
     }
 
     /// Prints the summary, and closes the consumer.
@@ -237,15 +248,16 @@ impl ConsumerPerfTest {
             _ => rate(amount, unit, fetch_ms, DECIMALS),
         };
 
+        let megabytes = decimal(self.total.bytes.into(), MEGABYTE.into(), DECIMALS);
+        let megabyte_rate = rate(counts.bytes, MEGABYTE, elapsed_ms, DECIMALS);
+        let records = self.total.records;
+        let record_rate = rate(counts.records, 1, elapsed_ms, DECIMALS);
+        let rebalance_ms = counts.rebalance_ms;
+        let fetch_megabyte_rate = fetch_rate(counts.bytes, MEGABYTE);
+        let fetch_record_rate = fetch_rate(counts.records, 1);
         format!(
-            "{}, {}, {}, {}, {}, {fetch_ms}, {}, {}",
-            decimal(self.total.bytes.into(), MEGABYTE.into(), DECIMALS),
-            rate(counts.bytes, MEGABYTE, elapsed_ms, DECIMALS),
-            self.total.records,
-            rate(counts.records, 1, elapsed_ms, DECIMALS),
-            counts.rebalance_ms,
-            fetch_rate(counts.bytes, MEGABYTE),
-            fetch_rate(counts.records, 1)
+            "{megabytes}, {megabyte_rate}, {records}, {record_rate}, {rebalance_ms}, {fetch_ms}, \
+             {fetch_megabyte_rate}, {fetch_record_rate}"
         )
     }
 

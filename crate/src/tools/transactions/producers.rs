@@ -1,4 +1,8 @@
-//! The subcommands of kafka-transactions that read the producer state of partitions.
+//! The subcommands of kafka-transactions that read the producer state of partitions: `describe-producers`, `abort` and
+//! `find-hanging`.
+//!
+//! A transaction is *hanging* if it is open on a partition, although its coordinator does not have that partition in
+//! the transaction. `find-hanging` collects the old open transactions, and leaves out those that a coordinator knows.
 
 use super::{describe_transaction, failed_to, list_transactions, partitions};
 use crate::client::topics::{display, indexes_by_topic};
@@ -18,6 +22,18 @@ use crate::wire::messages::write_txn_markers::{
 const MINUTE_MS: i64 = 60_000;
 /// The default of `--max-transaction-timeout`.
 const DEFAULT_TIMEOUT_MINUTES: i32 = 15;
+
+/// A producer's state on one partition.
+#[derive(Clone)]
+struct PartitionProducer {
+    partition: TopicPartition,
+    state: ProducerState,
+}
+
+/// Whether the producer has an open transaction on the partition.
+fn has_open_transaction(state: &ProducerState) -> bool {
+    state.current_txn_start_offset >= 0
+}
 
 pub fn run(subcommand: &str, options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let broker = options.number("broker-id")?;
@@ -64,7 +80,7 @@ fn active_producers(
     partitions: &[TopicPartition],
     broker: Option<i32>,
     admin: &mut Admin<'_>,
-) -> Step<Vec<(TopicPartition, ProducerState)>> {
+) -> Step<Vec<PartitionProducer>> {
     admin.call("describeProducers", |attempt| {
         let results = match broker {
             None => attempt.on_leaders(partitions, request_producers)?,
@@ -79,7 +95,11 @@ fn active_producers(
 
         let mut producers = Vec::new();
         for (partition, states) in results {
-            producers.extend(states?.into_iter().map(|state| (partition.clone(), state)));
+            producers.extend(
+                states?
+                    .into_iter()
+                    .map(|state| PartitionProducer { partition: partition.clone(), state }),
+            );
         }
         Ok(producers)
     })
@@ -91,12 +111,9 @@ fn describe(partition: &TopicPartition, broker: Option<i32>, admin: &mut Admin<'
     let producers =
         rethrow(active_producers(std::slice::from_ref(partition), broker, admin), |cause| failed_to(&action, &cause))?;
 
-    let rows = producers.iter().map(|(_, state)| {
-        let start = if state.current_txn_start_offset < 0 {
-            "None".to_owned()
-        } else {
-            state.current_txn_start_offset.to_string()
-        };
+    let rows = producers.iter().map(|PartitionProducer { state, .. }| {
+        let start =
+            if has_open_transaction(state) { state.current_txn_start_offset.to_string() } else { "None".to_owned() };
         row![
             state.producer_id,
             state.producer_epoch,
@@ -127,10 +144,9 @@ fn abort(partition: &TopicPartition, start_offset: i64, admin: &mut Admin<'_>) -
     let producers = rethrow(active_producers(partitions, None, admin), |cause| {
         failed_to(&format!("validate producer state for partition {name}"), &cause)
     })?;
-    let Some((_, state)) = producers
-        .iter()
-        .find(|(_, state)| start_offset >= 0 && state.current_txn_start_offset == start_offset)
-    else {
+    let mut states = producers.iter().map(|producer| &producer.state);
+    let found = states.find(|state| has_open_transaction(state) && state.current_txn_start_offset == start_offset);
+    let Some(state) = found else {
         return Err(Stop::error(format!(
             "Could not find any open transactions starting at offset {start_offset} on partition {name}"
         )));
@@ -191,12 +207,12 @@ fn search_scope(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -
 }
 
 /// Removes the open transactions whose coordinator has their partition in the transaction.
-fn remove_known_transactions(open: &mut Vec<(TopicPartition, ProducerState)>, admin: &mut Admin<'_>) -> Step<()> {
+fn remove_known_transactions(open: &mut Vec<PartitionProducer>, admin: &mut Admin<'_>) -> Step<()> {
     if open.is_empty() {
         return Ok(());
     }
 
-    let producer_id_filters = open.iter().map(|(_, state)| state.producer_id).collect();
+    let producer_id_filters = open.iter().map(|producer| producer.state.producer_id).collect();
     let request = ListTransactionsRequest { producer_id_filters, ..Default::default() };
     for (_coordinator, listed) in list_transactions(&request, admin)? {
         let described = describe_transaction(&listed.transactional_id, admin);
@@ -204,7 +220,7 @@ fn remove_known_transactions(open: &mut Vec<(TopicPartition, ProducerState)>, ad
         let Some((_coordinator, transaction)) = described else { continue };
 
         let known = partitions(&transaction);
-        open.retain(|(partition, state)| {
+        open.retain(|PartitionProducer { partition, state }| {
             let is_known = state.producer_id == listed.producer_id && known.contains(partition);
             !is_known
         });
@@ -212,8 +228,7 @@ fn remove_known_transactions(open: &mut Vec<(TopicPartition, ProducerState)>, ad
     Ok(())
 }
 
-/// Lists the hanging transactions: those that are open on a partition, although their coordinator does not have that
-/// partition in the transaction.
+/// Lists the hanging transactions that are older than `--max-transaction-timeout`.
 fn find_hanging(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -> Step<()> {
     let timeout_minutes = options
         .number("max-transaction-timeout")?
@@ -224,30 +239,32 @@ fn find_hanging(options: &Options, broker: Option<i32>, admin: &mut Admin<'_>) -
 
     let now_ms = admin.wall_ms()?;
     let age_ms = |state: &ProducerState| now_ms.saturating_sub(state.last_timestamp);
-    open.retain(|(_, state)| state.current_txn_start_offset >= 0 && age_ms(state) > min_age_ms);
+    open.retain(|PartitionProducer { state, .. }| has_open_transaction(state) && age_ms(state) > min_age_ms);
 
     remove_known_transactions(&mut open, admin)?;
 
-    let rows = open.iter().map(|(TopicPartition { topic, partition }, state)| {
-        let ProducerState {
-            producer_id,
-            producer_epoch,
-            coordinator_epoch,
-            current_txn_start_offset,
-            last_timestamp,
-            ..
-        } = state;
-        row![
-            topic,
-            partition,
-            producer_id,
-            producer_epoch,
-            coordinator_epoch,
-            current_txn_start_offset,
-            last_timestamp,
-            age_ms(state) / MINUTE_MS
-        ]
-    });
+    let rows = open
+        .iter()
+        .map(|PartitionProducer { partition: TopicPartition { topic, partition }, state }| {
+            let ProducerState {
+                producer_id,
+                producer_epoch,
+                coordinator_epoch,
+                current_txn_start_offset,
+                last_timestamp,
+                ..
+            } = state;
+            row![
+                topic,
+                partition,
+                producer_id,
+                producer_epoch,
+                coordinator_epoch,
+                current_txn_start_offset,
+                last_timestamp,
+                age_ms(state) / MINUTE_MS
+            ]
+        });
 
     let headers = [
         "Topic",

@@ -3,6 +3,9 @@
 //! A *mark* is something that the history notes about one process, and a *lane* is the history's index of that process.
 //! A *card* is the name under which the scene draws it. A frame's `sent` and `end` are the times at which it was sent
 //! and at which it arrived, and its `event` and `ended` are the corresponding events.
+//!
+//! A [`Limit`] is a timeout's setting with its value. It makes a [`Wait`] in two ways: `expired` for a wait that has
+//! lasted the whole timeout, and so needs only its end, and `wait` for one with a known start and end.
 
 use super::{Limit, StepEvents, WAIT_US_MIN, Wait, WaitKind};
 use crate::experiment::{ClientKind, Role};
@@ -13,23 +16,27 @@ use crate::node::{Command, GroupState, Input, TransitionCause};
 use crate::sim::EventKind;
 use crate::wire::{ApiKey, ErrorCode};
 
+/// How far a measured duration may differ from a setting, and still count as that setting's timeout.
+const TOLERANCE_US: i64 = WAIT_US_MIN;
+
 impl StepEvents<'_> {
     /// The wait that ends with this mark, if the mark is the result of a timeout.
     pub(super) fn wait_for_mark(&self, mark: &MarkRow) -> Option<Wait> {
         let card = self.card(mark.lane)?;
-        let expired = |kind, key| Some(self.client_limit(mark.lane, key)?.expired(kind, card, mark.at));
+        // The wait of a client whose own timeout, which `key` sets, has run out.
+        let client_timeout = |kind, key| Some(self.client_limit(mark.lane, key)?.expired(kind, card, mark.at));
 
         match &mark.what {
-            MarkEvent::BatchExpired { .. } => expired(WaitKind::Delivery, "delivery.timeout.ms"),
+            MarkEvent::BatchExpired { .. } => client_timeout(WaitKind::Delivery, "delivery.timeout.ms"),
             MarkEvent::BatchRetried { error, .. } if ErrorCode(error.0) == ErrorCode::REQUEST_TIMED_OUT => {
-                expired(WaitKind::Response, "request.timeout.ms")
+                client_timeout(WaitKind::Response, "request.timeout.ms")
             }
             MarkEvent::Failed { record_id, .. } => {
                 // A send has failed. It waited for metadata if it had been blocked for about `max.block.ms`.
                 let waiting = MarkEvent::WaitingForMetadata { record_id: Some(*record_id) };
                 let blocked = self.marks(0..mark.event).rfind(|earlier| earlier.what == waiting)?;
                 let limit = self.client_limit(mark.lane, "max.block.ms")?;
-                let has_timed_out = (mark.at - blocked.at).abs_diff(limit.us()) <= WAIT_US_MIN.unsigned_abs();
+                let has_timed_out = (mark.at - blocked.at).abs_diff(limit.us()) <= TOLERANCE_US.unsigned_abs();
                 has_timed_out.then(|| limit.expired(WaitKind::Metadata, card, mark.at))
             }
             MarkEvent::Fault { kind: MarkKind::Continued, .. } if !self.is_client(mark.lane) => {
@@ -52,31 +59,32 @@ impl StepEvents<'_> {
     }
 
     /// The wait that ends when a member's session times out.
-    fn wait_for_session(&self, mark: &MarkRow, name: &str) -> Option<Wait> {
-        let member = self.lane_named(name)?;
-        let limit = if self.client(member)?.kind == ClientKind::ShareConsumer {
+    fn wait_for_session(&self, mark: &MarkRow, member: &str) -> Option<Wait> {
+        let lane = self.lane_named(member)?;
+        // Only the classic protocol lets the client set its session timeout.
+        let limit = if self.client(lane)?.kind == ClientKind::ShareConsumer {
             self.node_limit(Role::Broker, "group.share.session.timeout.ms")?
-        } else if self.client_value(member, "group.protocol").as_deref() == Some("consumer") {
+        } else if self.client_value(lane, "group.protocol").as_deref() == Some("consumer") {
             self.node_limit(Role::Broker, "group.consumer.session.timeout.ms")?
         } else {
-            self.client_limit(member, "session.timeout.ms")?
+            self.client_limit(lane, "session.timeout.ms")?
         };
 
-        let wait = limit.expired(WaitKind::MemberHeartbeat, name, mark.at);
-        Some(wait.since_fault(self.last_fault(member, mark.event)))
+        let wait = limit.expired(WaitKind::MemberHeartbeat, member, mark.at);
+        Some(wait.since_fault(self.last_fault(lane, mark.event)))
     }
 
     /// The wait that ends when a member is removed, if it has made no call for `max.poll.interval.ms`.
-    fn wait_for_poll(&self, mark: &MarkRow, name: &str) -> Option<Wait> {
-        let member = self.lane_named(name)?;
-        let calls = self.story.calls.get(&self.story.lanes.get(member)?.client?)?;
+    fn wait_for_poll(&self, mark: &MarkRow, member: &str) -> Option<Wait> {
+        let lane = self.lane_named(member)?;
+        let client = self.story.lanes.get(lane)?.client?;
+        let calls = self.story.calls.get(&client)?;
         let (last_call_event, _) = calls.iter().rfind(|(began, _returned)| *began < mark.event)?;
 
-        let wait = self
-            .client_limit(member, "max.poll.interval.ms")?
-            .expired(WaitKind::Poll, name, mark.at);
+        let limit = self.client_limit(lane, "max.poll.interval.ms")?;
+        let wait = limit.expired(WaitKind::Poll, member, mark.at);
         // If the member has made a call since this wait would have begun, it was removed for another reason.
-        let has_timed_out = self.run.at_event(*last_call_event) <= wait.from_us + WAIT_US_MIN;
+        let has_timed_out = self.run.at_event(*last_call_event) <= wait.from_us + TOLERANCE_US;
         has_timed_out.then_some(wait)
     }
 
@@ -87,7 +95,8 @@ impl StepEvents<'_> {
             .rfind(|earlier| matches!(earlier.what, MarkEvent::GroupState { .. }))?;
         let limit = self.node_limit(Role::Broker, "group.initial.rebalance.delay.ms")?;
         let was_delayed = limit.ms > 0 && mark.at - last_state_change.at >= limit.us();
-        was_delayed.then(|| limit.wait(WaitKind::MoreMembers, "", last_state_change.at, mark.at))
+        let no_subject = "";
+        was_delayed.then(|| limit.wait(WaitKind::MoreMembers, no_subject, last_state_change.at, mark.at))
     }
 
     /// The wait that ends when a lock expires. It begins with the acquisition of the records, or the last renewal.
@@ -141,7 +150,8 @@ impl StepEvents<'_> {
         let limit = self.client_limit(request.from, "linger.ms")?;
         let from_us = self.run.at_event(first_record.sent);
         let lingered_us = request.sent - from_us;
-        let has_lingered = limit.us() >= WAIT_US_MIN && (lingered_us - limit.us()).abs() < WAIT_US_MIN;
+        let is_long_enough_to_show = limit.us() >= WAIT_US_MIN;
+        let has_lingered = is_long_enough_to_show && (lingered_us - limit.us()).abs() < TOLERANCE_US;
         has_lingered.then(|| limit.wait(WaitKind::Linger, name, from_us, request.sent))
     }
 
@@ -181,7 +191,7 @@ impl StepEvents<'_> {
             .marks(0..response.event)
             .rfind(|mark| mark.what.kind() == MarkKind::GroupState)?;
         let limit = self.client_limit(response.to, "heartbeat.interval.ms")?;
-        let is_next_heartbeat = response.sent - last_state_change.at <= limit.us() + WAIT_US_MIN;
+        let is_next_heartbeat = response.sent - last_state_change.at <= limit.us() + TOLERANCE_US;
         is_next_heartbeat.then(|| limit.wait(WaitKind::NextHeartbeat, name, last_state_change.at, response.sent))
     }
 }

@@ -3,6 +3,9 @@
 //! The test makes one call at a time, and sends each record when `--throughput` says that it is due. A record's latency
 //! is the time from its send to its acknowledgement. The latencies go into three statistics: the *total*, the *window*
 //! since the last progress line, and the *steady state*, which leaves out the first `--warmup-records`.
+//!
+//! Before its next call, the test may wait for one of three things: the previous call's return (`blocked_on`), the time
+//! at which the next record is due (`wake_at`), or its turn after it has yielded (`awaits_slice`).
 
 mod arguments;
 
@@ -144,13 +147,15 @@ impl ProducerPerfTest {
                 return;
             }
 
+            // The records are due at equal intervals from the start of the measurement.
             let due_after_us = self.sent_records.saturating_mul(self.workload.interval_ns) / 1000;
             let due = self.total.start + Duration(due_after_us);
             if now < due {
                 self.wake_at = Some(due);
                 return;
             }
-            slice_bytes += self.call_next(now);
+            let call_bytes = self.call_next(now);
+            slice_bytes += call_bytes;
         }
     }
 
@@ -180,7 +185,8 @@ impl ProducerPerfTest {
 
     /// Sends the next record, and returns the length of its value.
     fn send(&mut self, now: Instant) -> usize {
-        if self.sent_records > 0 && self.sent_records == self.workload.warmup_records {
+        let has_warmup = self.workload.warmup_records > 0;
+        if has_warmup && self.sent_records == self.workload.warmup_records {
             self.steady_state = Some(Statistics::new(now));
         }
 
@@ -204,9 +210,10 @@ impl ProducerPerfTest {
             return;
         }
 
-        // A send has two replies: `Returned` when the call returns, and later `Acked` or `Failed`.
-        let index = self.in_flight.binary_search_by_key(&call, |sent| sent.call).ok();
-        match (reply, index) {
+        // A send has two replies: `Returned` when the call returns, and later `Acked` or `Failed`. A transaction's call
+        // replies `Done`, and has no index in `in_flight`.
+        let send_index = self.in_flight.binary_search_by_key(&call, |sent| sent.call).ok();
+        match (reply, send_index) {
             (Reply::Returned | Reply::Done, _) => {
                 if self.blocked_on == Some(call) {
                     self.blocked_on = None;
@@ -227,6 +234,7 @@ impl ProducerPerfTest {
                 console.note_error(&java::to_string(&exception));
                 console.eprintln(java::stack_trace(&exception));
             }
+            // A call itself has failed, which ends the test.
             (Reply::Failed(exception) | Reply::Threw(exception), _) => console.stop(exception.into()),
             _ => {}
         }
@@ -236,6 +244,7 @@ impl ProducerPerfTest {
         }
     }
 
+    /// Adds an acknowledged record to the statistics, and prints a progress line if one is due.
     fn record_latency(&mut self, sent: Sent, now: Instant, console: &mut Console) {
         let latency_ms = now.since(sent.sent_at).as_ms();
         self.total.record(latency_ms, sent.bytes);
@@ -254,16 +263,22 @@ impl ProducerPerfTest {
 
         self.window.record(latency_ms, sent.bytes);
         if now >= self.window.start + self.workload.reporting_interval {
-            let is_first_steady_window = self
-                .steady_state
-                .as_ref()
-                .is_some_and(|steady_state| steady_state.records == self.window.records);
-            if is_first_steady_window {
-                console.println("In steady state.");
-            }
-            console.println(self.window.progress(now));
-            self.window = Statistics::new(now);
+            self.report_window(now, console);
         }
+    }
+
+    /// Prints the window's progress line, and starts the next window.
+    fn report_window(&mut self, now: Instant, console: &mut Console) {
+        // The steady state's first window has all of its records so far.
+        let is_first_steady_window = self
+            .steady_state
+            .as_ref()
+            .is_some_and(|steady_state| steady_state.records == self.window.records);
+        if is_first_steady_window {
+            console.println("In steady state.");
+        }
+        console.println(self.window.progress(now));
+        self.window = Statistics::new(now);
     }
 
     fn print_summary(&self, now: Instant, console: &mut Console) {
