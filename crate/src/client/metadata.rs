@@ -129,7 +129,7 @@ pub(super) struct Metadata {
     equivalent_responses: u32,
     /// An update of all topics in use has been requested.
     need_full: bool,
-    /// An update of only `new_topics` has been requested.
+    /// An update for new topics has been requested. It is partial only for a producer (see `next_request`).
     need_partial: bool,
     /// These two backoffs result from `attempts` and `equivalent_responses`. Their jitter is drawn when those counters
     /// change, so that reading the deadline does not advance the RNG.
@@ -424,8 +424,13 @@ impl Metadata {
 
     /// Replaces the cached nodes and topics with those of a response, or merges them if the update is partial.
     fn apply_response(&mut self, update: Update, response: MetadataResponse, now_ms: i64) {
-        let mut reported = describe_response(&response);
-        let racks = response
+        let described = describe_response(&response);
+        let names_in_response: BTreeSet<String> = response
+            .topics
+            .iter()
+            .filter_map(|topic| topic.name.clone())
+            .collect();
+        let broker_racks = response
             .brokers
             .iter()
             .filter_map(|broker| Some((broker.node_id, broker.rack.clone()?)))
@@ -435,13 +440,35 @@ impl Metadata {
             .into_iter()
             .filter_map(|node| node_address(node.node_id, node.host, node.port));
 
-        let mut topics = BTreeMap::new();
-        let mut names_in_response = BTreeSet::new();
+        let mut topics = self.read_topics(response.topics, &broker_racks, now_ms);
+        if update.partial {
+            self.keep_omitted_topics(&mut topics, &names_in_response, now_ms);
+            self.nodes.extend(brokers);
+        } else {
+            self.nodes = brokers.collect();
+        }
+        self.topics = topics;
+        self.update_reported(described, &names_in_response);
+
+        let topics_in_use = &self.topics_in_use;
+        self.last_seen_leader_epochs
+            .retain(|partition, _| self.scope == TopicScope::All || topics_in_use.contains_key(&partition.topic));
+        self.new_topics.retain(|topic| !names_in_response.contains(topic));
+    }
+
+    /// Builds the cache entries of a response's topics that are still wanted. A topic with an error gets no entry, and
+    /// its error is stored in `errors` instead.
+    fn read_topics(
+        &mut self,
+        response_topics: Vec<MetadataResponseTopic>,
+        broker_racks: &BTreeMap<i32, String>,
+        now_ms: i64,
+    ) -> BTreeMap<String, TopicMetadata> {
         self.errors.clear();
 
-        for topic in response.topics {
+        let mut topics = BTreeMap::new();
+        for topic in response_topics {
             let Some(name) = topic.name.clone() else { continue };
-            names_in_response.insert(name.clone());
             self.expire_if_idle(&name, now_ms);
             if !self.is_wanted(&name) {
                 continue;
@@ -449,46 +476,45 @@ impl Metadata {
 
             let error = ErrorCode(topic.error_code);
             if error.is_error() {
-                self.errors.insert(name.clone(), error);
+                self.errors.insert(name, error);
                 self.need_full |= error.invalidates_metadata();
                 continue;
             }
-            let known = self.update_topic(&name, topic, &racks);
-            topics.insert(name, known);
+            let entry = self.update_topic(&name, topic, broker_racks);
+            topics.insert(name, entry);
         }
+        topics
+    }
 
-        if update.partial {
-            // A partial update keeps the topics that it does not mention.
-            for (name, topic) in std::mem::take(&mut self.topics) {
-                if names_in_response.contains(&name) {
-                    continue;
-                }
-                self.expire_if_idle(&name, now_ms);
-                if self.is_wanted(&name) {
-                    topics.insert(name, topic);
-                }
+    /// Moves the cached topics that a partial response omits into `topics`, if they are still wanted.
+    fn keep_omitted_topics(
+        &mut self,
+        topics: &mut BTreeMap<String, TopicMetadata>,
+        names_in_response: &BTreeSet<String>,
+        now_ms: i64,
+    ) {
+        for (name, topic) in std::mem::take(&mut self.topics) {
+            if names_in_response.contains(&name) {
+                continue;
             }
-            self.nodes.extend(brokers);
-        } else {
-            self.nodes = brokers.collect();
+            self.expire_if_idle(&name, now_ms);
+            if self.is_wanted(&name) {
+                topics.insert(name, topic);
+            }
         }
+    }
 
-        // `reported` must describe the same topics as the cache. A cached topic that the response omits therefore
-        // keeps its old description, and a topic that is not cached has none.
+    /// Replaces `reported` with a response's description, adjusted to have the same topics as the updated cache. A
+    /// cached topic that the response omits keeps its old description, and a topic that is not cached has none.
+    fn update_reported(&mut self, mut described: ClusterMetadata, names_in_response: &BTreeSet<String>) {
         let omitted = self
             .reported
             .topics
             .iter()
             .filter(|topic| !names_in_response.contains(&topic.name));
-        reported.topics.extend(omitted.cloned());
-        reported.topics.retain(|topic| topics.contains_key(&topic.name));
-        self.reported = Arc::new(reported);
-        self.topics = topics;
-
-        let topics_in_use = &self.topics_in_use;
-        self.last_seen_leader_epochs
-            .retain(|partition, _| self.scope == TopicScope::All || topics_in_use.contains_key(&partition.topic));
-        self.new_topics.retain(|topic| !names_in_response.contains(topic));
+        described.topics.extend(omitted.cloned());
+        described.topics.retain(|topic| self.topics.contains_key(&topic.name));
+        self.reported = Arc::new(described);
     }
 
     /// Stops using a topic that has been idle for metadata.max.idle.ms. A new topic does not expire.

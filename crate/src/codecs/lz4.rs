@@ -44,37 +44,41 @@ pub fn compress(level: i32, bytes: &[u8]) -> Vec<u8> {
     out.push(descriptor_checksum(&descriptor));
 
     for block in bytes.chunks(BLOCK_BYTES) {
-        // A block is preceded by its length in four bytes, which are filled in last.
-        let length_at = out.len();
-        let start = length_at + 4;
-        let compressed_size = if level == FAST_LEVEL {
-            out.resize(start + get_maximum_output_size(block.len()), 0);
-            // Cannot fail: the buffer has the worst-case size.
-            compress_into(block, out.get_mut(start..).unwrap_or_default()).unwrap_or(usize::MAX)
-        } else {
-            let compressed = lz4_high::compress_block(block, level);
-            out.resize(start, 0);
-            out.extend_from_slice(&compressed);
-            compressed.len()
-        };
-
-        // A block that compression has not shortened is stored uncompressed instead.
-        let length = if compressed_size < block.len() {
-            out.truncate(start + compressed_size);
-            compressed_size as u32
-        } else {
-            out.truncate(start);
-            out.extend_from_slice(block);
-            block.len() as u32 | INCOMPRESSIBLE
-        };
-        if let Some(field) = out.get_mut(length_at..start) {
-            field.copy_from_slice(&length.to_le_bytes());
-        }
+        write_block(&mut out, block, level);
     }
 
     // A length of zero ends the frame.
     out.extend_from_slice(&0u32.to_le_bytes());
     out
+}
+
+/// Appends a block: its length in four bytes, which are filled in last, and then its data.
+fn write_block(out: &mut Vec<u8>, block: &[u8], level: i32) {
+    let length_start = out.len();
+    let data_start = length_start + 4;
+    let compressed_size = if level == FAST_LEVEL {
+        out.resize(data_start + get_maximum_output_size(block.len()), 0);
+        // Cannot fail: the buffer has the worst-case size.
+        compress_into(block, out.get_mut(data_start..).unwrap_or_default()).unwrap_or(usize::MAX)
+    } else {
+        let compressed = lz4_high::compress_block(block, level);
+        out.resize(data_start, 0);
+        out.extend_from_slice(&compressed);
+        compressed.len()
+    };
+
+    // A block that compression has not shortened is stored uncompressed instead.
+    let length = if compressed_size < block.len() {
+        out.truncate(data_start + compressed_size);
+        compressed_size as u32
+    } else {
+        out.truncate(data_start);
+        out.extend_from_slice(block);
+        block.len() as u32 | INCOMPRESSIBLE
+    };
+    if let Some(field) = out.get_mut(length_start..data_start) {
+        field.copy_from_slice(&length.to_le_bytes());
+    }
 }
 
 /// What a frame's header says about the rest of the frame.
@@ -105,7 +109,7 @@ fn take_header(bytes: &mut &[u8]) -> Result<FrameHeader, Refused> {
     }
 
     if flags & CONTENT_SIZE != 0 {
-        take::<8>(bytes)?;
+        let _content_size = take::<8>(bytes)?;
     }
 
     // The descriptor is everything between the magic number and the checksum.
@@ -134,19 +138,17 @@ pub fn decompress(mut bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
         }
 
         let block = take_slice(&mut bytes, size)?;
-        if flags & BLOCK_CHECKSUM != 0 && u32::from_le_bytes(take(&mut bytes)?) != xxh32(block) {
-            return Err(Refused::Corrupt);
+        if flags & BLOCK_CHECKSUM != 0 {
+            let checksum = u32::from_le_bytes(take(&mut bytes)?);
+            if checksum != xxh32(block) {
+                return Err(Refused::Corrupt);
+            }
         }
 
         if length & INCOMPRESSIBLE != 0 {
             out.extend_from_slice(block);
         } else {
-            /// The maximum expansion per input byte, reached by the length bytes of a match.
-            const RATIO_MAX: usize = 256;
-            let start = out.len();
-            out.resize(start + block_bytes_max.min(size * RATIO_MAX), 0);
-            let written = decompress_into(block, out.get_mut(start..).unwrap_or_default());
-            out.truncate(start + written.map_err(|_| Refused::Corrupt)?);
+            decompress_block(block, block_bytes_max, &mut out)?;
         }
 
         if out.len() > limit {
@@ -155,7 +157,19 @@ pub fn decompress(mut bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
     }
 
     if flags & CONTENT_CHECKSUM != 0 {
-        take::<4>(&mut bytes)?;
+        let _content_checksum = take::<4>(&mut bytes)?;
     }
     Ok(out)
+}
+
+/// Appends a decompressed block to `out`. Its size is not stored, so room is made for the most that it can be.
+fn decompress_block(block: &[u8], block_bytes_max: usize, out: &mut Vec<u8>) -> Result<(), Refused> {
+    /// The maximum expansion per input byte, reached by the length bytes of a match.
+    const RATIO_MAX: usize = 256;
+
+    let start = out.len();
+    out.resize(start + block_bytes_max.min(block.len() * RATIO_MAX), 0);
+    let written = decompress_into(block, out.get_mut(start..).unwrap_or_default()).map_err(|_| Refused::Corrupt)?;
+    out.truncate(start + written);
+    Ok(())
 }

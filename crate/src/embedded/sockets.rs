@@ -26,6 +26,8 @@ use crate::wire::{RequestFrame, Uuid};
 
 /// The most `client.id`s that get a gateway each. Further ones share a gateway, because a world cannot drop a process.
 const CLIENT_IDS_MAX: usize = 100;
+/// The name of the gateway that those further clients share.
+const OTHER_CLIENTS: &str = "(other clients)";
 
 /// What happened at one of the host's sockets. Inputs for a closed socket are ignored.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -159,7 +161,7 @@ impl Cluster {
         } else {
             socket.full_since = None;
         }
-        // `resume_sockets` checks whether the buffer has room.
+        // The socket is listed in either case. `resume_sockets` skips it while its buffer is full.
         self.resumable.push(id);
     }
 
@@ -231,23 +233,26 @@ impl Cluster {
             .saturating_add_unsigned(self.now().since(world.now()).as_ms());
         let action = self
             .interceptor
-            .on_request(id, broker, time_ms, &request, &|id| topic_name(&self.lab, id));
+            .on_request(id, broker, time_ms, &request, &|topic_id| topic_name(&self.lab, topic_id));
         self.forward(id, GatewayInput::Request(frame, action));
     }
 
-    /// The gateway for the request's `client.id`, which is started if it is new. Without a recording, all clients share
+    /// The `client.id` whose gateway is to carry a request. Without a recording it is `None`: all clients then share
     /// one gateway, which does not decode their frames.
-    fn gateway_for(&mut self, request: &Bytes) -> ProcessId {
+    fn gateway_client_id(&self, request: &Bytes) -> Option<String> {
+        if !self.is_recording() {
+            return None;
+        }
         let request = RequestFrame::new(request.clone());
-        let mut client_id = self
-            .is_recording()
-            .then(|| shown_client_id(request.as_ref().map_or("", RequestFrame::client_id)));
+        Some(shown_client_id(request.as_ref().map_or("", RequestFrame::client_id)))
+    }
+
+    /// The gateway for a socket's first request, which is started if it is new.
+    fn gateway_for(&mut self, request: &Bytes) -> ProcessId {
+        let mut client_id = self.gateway_client_id(request);
         let is_beyond_limit = self.gateways.len() >= CLIENT_IDS_MAX && self.existing_gateway(&client_id).is_none();
-        if is_beyond_limit {
-            // All further clients share the gateway of this name.
-            if let Some(client_id) = &mut client_id {
-                "(other clients)".clone_into(client_id);
-            }
+        if is_beyond_limit && client_id.is_some() {
+            client_id = Some(OTHER_CLIENTS.to_owned());
             self.mark_findings_incomplete(FindingCause::TooManyClients);
         }
 

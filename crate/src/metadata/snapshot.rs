@@ -88,7 +88,9 @@ impl SnapshotBuilder {
             _ => {}
         }
 
+        // The record's field is 1 to enter controlled shutdown, and 0 for no change.
         broker.in_controlled_shutdown |= record.in_controlled_shutdown == 1;
+        // An empty list means that the directories are unchanged.
         if !record.log_dirs.is_empty() {
             broker.log_dirs = record.log_dirs.clone();
         }
@@ -97,42 +99,19 @@ impl SnapshotBuilder {
         }
     }
 
+    /// The records of the snapshot, in the order in which they are written.
     pub fn into_records(self) -> Vec<MetadataRecord> {
         let SnapshotBuilder { image, brokers, credentials, unused } = self;
-        let feature = |(name, level): (&String, &i16)| {
-            FeatureLevelRecord { name: name.clone(), feature_level: *level, ..Default::default() }.into()
-        };
-        let (first, others): (Vec<_>, Vec<_>) = image.features.iter().partition(|(name, _)| *name == METADATA_VERSION);
-        let mut records: Vec<MetadataRecord> = first.into_iter().chain(others).map(feature).collect();
+        let mut records = Vec::new();
 
+        add_features(&image, &mut records);
         records.extend(brokers.into_values().map(MetadataRecord::from));
-        records.extend(image.controllers.into_values().map(MetadataRecord::from));
-
+        records.extend(image.controllers.values().cloned().map(MetadataRecord::from));
         for topic in image.topics.values() {
             add_topic(topic, &mut records);
         }
-
-        for ((resource_type, resource_name), configs) in &image.configs {
-            records.extend(configs.iter().map(|(name, value)| {
-                let resource_name = resource_name.clone();
-                let value = Some(value.clone());
-                let name = name.clone();
-                ConfigRecord { resource_type: *resource_type, resource_name, name, value, ..Default::default() }.into()
-            }));
-        }
-
-        for (entity, quotas) in &image.client_quotas {
-            let part = |(entity_type, entity_name): (&String, &Option<String>)| QuotaEntityData {
-                entity_type: entity_type.clone(),
-                entity_name: entity_name.clone(),
-                ..Default::default()
-            };
-            records.extend(quotas.iter().map(|(key, bits)| {
-                let entity = entity.iter().map(part).collect();
-                let key = key.clone();
-                ClientQuotaRecord { entity, key, value: f64::from_bits(*bits), ..Default::default() }.into()
-            }));
-        }
+        add_configs(&image, &mut records);
+        add_quotas(&image, &mut records);
 
         if image.next_producer_id > 0 {
             let next_producer_id = image.next_producer_id;
@@ -142,6 +121,49 @@ impl SnapshotBuilder {
         records.extend(credentials.into_values().map(MetadataRecord::from));
         records.extend(unused.into_values());
         records
+    }
+}
+
+fn add_features(image: &MetadataImage, records: &mut Vec<MetadataRecord>) {
+    let (metadata_version, others): (Vec<_>, Vec<_>) =
+        image.features.iter().partition(|(name, _)| *name == METADATA_VERSION);
+    for (name, level) in metadata_version.into_iter().chain(others) {
+        records.push(FeatureLevelRecord { name: name.clone(), feature_level: *level, ..Default::default() }.into());
+    }
+}
+
+fn add_configs(image: &MetadataImage, records: &mut Vec<MetadataRecord>) {
+    for ((resource_type, resource_name), configs) in &image.configs {
+        for (name, value) in configs {
+            let record = ConfigRecord {
+                resource_type: *resource_type,
+                resource_name: resource_name.clone(),
+                name: name.clone(),
+                value: Some(value.clone()),
+                ..Default::default()
+            };
+            records.push(record.into());
+        }
+    }
+}
+
+fn add_quotas(image: &MetadataImage, records: &mut Vec<MetadataRecord>) {
+    let entity_part = |(entity_type, entity_name): (&String, &Option<String>)| QuotaEntityData {
+        entity_type: entity_type.clone(),
+        entity_name: entity_name.clone(),
+        ..Default::default()
+    };
+
+    for (entity, quotas) in &image.client_quotas {
+        for (key, value_bits) in quotas {
+            let record = ClientQuotaRecord {
+                entity: entity.iter().map(entity_part).collect(),
+                key: key.clone(),
+                value: f64::from_bits(*value_bits),
+                ..Default::default()
+            };
+            records.push(record.into());
+        }
     }
 }
 
@@ -217,12 +239,16 @@ mod tests {
 
     #[test]
     fn snapshot_of_a_log_matches_kafkas_snapshot() {
-        let mut compaction = SnapshotBuilder::default();
-        for (offset, record) in recorded("metadata.log.gz").iter().filter(|(offset, _)| *offset < 208) {
-            compaction.add(*offset, record);
+        const SNAPSHOT_END_OFFSET: i64 = 208;
+        let mut builder = SnapshotBuilder::default();
+        for (offset, record) in recorded("metadata.log.gz")
+            .iter()
+            .filter(|(offset, _)| *offset < SNAPSHOT_END_OFFSET)
+        {
+            builder.add(*offset, record);
         }
 
-        let ours = compaction.into_records();
+        let ours = builder.into_records();
         let kafkas: Vec<MetadataRecord> = recorded("00000000000000000208-0000000004.checkpoint.gz")
             .into_iter()
             .map(|(_, record)| record)

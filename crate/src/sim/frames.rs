@@ -5,6 +5,8 @@
 //!
 //! Frames are numbered from 0 in the order in which they were sent. A long run *prunes* old frames, so a frame's
 //! *number* can differ from its *index* in the list. The maps of [`Frames`] hold numbers, which never change.
+//!
+//! The age of a frame or connection is measured in event *ordinals*, which count the events of the trace.
 
 use super::ProcessId;
 use super::fault::Fault;
@@ -71,6 +73,15 @@ pub struct Wire {
     pub ends: Vec<(EventId, Instant, ConnId)>,
 }
 
+impl Wire {
+    /// Whether an end has closed, and the last such event is older than the event with this ordinal.
+    fn has_ended_before(&self, ordinal: u64) -> bool {
+        self.ends
+            .last()
+            .is_some_and(|(event, _time, _end)| event.ordinal < ordinal)
+    }
+}
+
 /// An index of frames and connections, built by passing every event of a trace to [`Frames::absorb`] in order.
 #[derive(Debug, Clone, Default)]
 pub struct Frames {
@@ -108,7 +119,7 @@ impl Frames {
     }
 
     pub fn by_write(&self, write: Cause) -> Option<&Frame> {
-        self.get(self.index_of(write)?)
+        self.get(*self.by_write.get(&write)?)
     }
 
     /// How many frames were sent.
@@ -139,11 +150,7 @@ impl Frames {
     /// Removes the frames and connections that are older than the event with the ordinal `first_recent`, unless they
     /// are still needed.
     pub(crate) fn prune(&mut self, first_recent: u64) {
-        self.wires.retain(|_, wire| {
-            wire.ends
-                .last()
-                .is_none_or(|(event, ..)| event.ordinal >= first_recent)
-        });
+        self.wires.retain(|_, wire| !wire.has_ended_before(first_recent));
         self.connecting
             .retain(|attempt, _| attempt.event.ordinal >= first_recent);
 
@@ -197,10 +204,15 @@ impl Frames {
         let is_current = |frame: &Frame| frame.outcome == Outcome::Pending || frame.write.event.ordinal >= first_recent;
         let mut is_needed: Vec<bool> = self.frames.iter().map(is_current).collect();
 
-        let current = self.frames.iter().filter(|frame| is_current(frame));
-        let referred_writes = current.flat_map(|frame| [frame.copy_of, frame.header.and_then(|header| header.answers)]);
-        let referred_numbers = referred_writes.filter_map(|write| self.index_of(write?));
-        for number in referred_numbers.chain(self.open_requests.values().copied()) {
+        let mut referred_numbers: Vec<usize> = self.open_requests.values().copied().collect();
+        for frame in self.frames.iter().filter(|frame| is_current(frame)) {
+            let request = frame.header.and_then(|header| header.answers);
+            for write in [frame.copy_of, request].into_iter().flatten() {
+                referred_numbers.extend(self.by_write.get(&write));
+            }
+        }
+
+        for number in referred_numbers {
             if let Some(index) = index_in(&self.numbers, number) {
                 is_needed[index] = true;
             }
@@ -291,11 +303,10 @@ impl Frames {
 
     /// Records that `process` has got its end of a connection. Each of the two ends has such an event.
     fn record_open(&mut self, event: &Event, process: ProcessId, conn: ConnId, by: &OpenedBy, peer: &Address) {
-        // The cause of a connection's first event is the `Connect` effect, which tells who has opened it.
-        let opener = event
-            .cause
-            .and_then(|attempt| self.connecting.remove(&attempt))
-            .unwrap_or(process);
+        // Whichever end opens first creates the wire. If that is the accepting end, the cause of its event is the
+        // `Connect` effect, which tells who the opener is.
+        let connecting_process = event.cause.and_then(|attempt| self.connecting.remove(&attempt));
+        let opener = connecting_process.unwrap_or(process);
         let new_wire = Wire { opener, acceptor: None, opened_at: event.at, ends: Vec::new() };
         let wire = self.wires.entry(connection_number(conn)).or_insert(new_wire);
 
@@ -326,11 +337,7 @@ impl Frames {
         let Some(to) = to else { return };
 
         let start = first_bytes(chunks);
-        let header = if is_request { request_header(start) } else { self.response_header(start, peer) };
-        if is_request && let Some(header) = header {
-            // `count` is the number that the frame gets below.
-            self.open_requests.insert((conn, header.correlation_id), self.count);
-        }
+        let header = if is_request { self.open_request(start, conn) } else { self.close_request(start, peer) };
 
         self.push(Frame {
             write,
@@ -369,9 +376,18 @@ impl Frames {
         self.push(copy);
     }
 
-    /// A response header has no API key or version, so they come from the request with the same correlation id. That
-    /// request is then no longer open.
-    fn response_header(&mut self, start: FrameStart, requester: ConnId) -> Option<Header> {
+    /// Reads the header of the request that is the next frame, and remembers the request until its response.
+    fn open_request(&mut self, start: FrameStart, requester: ConnId) -> Option<Header> {
+        let header = request_header(start)?;
+        let next_number = self.count;
+        self.open_requests
+            .insert((requester, header.correlation_id), next_number);
+        Some(header)
+    }
+
+    /// Matches a response with the open request that has its correlation id, and returns the response's header. A
+    /// response has no API key or version, so they come from that request.
+    fn close_request(&mut self, start: FrameStart, requester: ConnId) -> Option<Header> {
         // The correlation id follows the 4-byte size.
         let correlation_id = i32::from_be_bytes([start[4], start[5], start[6], start[7]]);
         let request_number = self.open_requests.remove(&(requester, correlation_id))?;

@@ -7,9 +7,9 @@
 //! | `side`       | The index of an end, and of the pipe to which it writes. Its peer is `opposite(side)`   |
 //! | `conn`       | The id by which a node knows its end, made of `connection` and `side`                   |
 //!
-//! In the functions that move or discard data, `side` is that of the sender. A write takes these steps: `pump` puts it
-//! on the wire, `arrive` takes it off, `receive_write` puts it into the receiver's kernel, and `deliver` *feeds* it to
-//! the process, which is to let its node handle it as an input.
+//! In the functions that move or discard data, `side` is that of the sender. In those that close an end, it is that
+//! end. A write takes these steps: `pump` puts it on the wire, `arrive` takes it off, `receive_write` puts it into the
+//! receiver's kernel, and `deliver` *feeds* it to the process, which is to let its node handle it as an input.
 //!
 //! A function that returns `Option<Stepped>` returns the event that it has recorded, if any.
 
@@ -55,6 +55,7 @@ impl<M: Machine> World<M> {
 
         let port = address.port;
         let target = self.host_of(address)?;
+        // The SYN-ACK or the refusal reaches the opener at this time.
         let response_at = self.arrival(connection, ACCEPTING, self.now)?;
         let Some(listener) = self.accepting_listener(target, port) else {
             self.connections.remove(&connection);
@@ -166,23 +167,13 @@ impl<M: Machine> World<M> {
     fn receive_write(&mut self, connection: u64, side: usize, write: Write, trace: &mut dyn Trace) -> Option<Stepped> {
         let tcp = self.connections.get_mut(&connection)?;
         let end = &tcp.ends[opposite(side)];
+        if !end.open {
+            return self.drop_at_closed_end(connection, side, &write, trace);
+        }
+
         let conn = conn_of(connection, opposite(side));
         let len = write.len();
         let cause = write.cause;
-
-        // The receiver has closed its end, so the data is lost.
-        if !end.open {
-            let why = end.loss_reason;
-            tcp.pipes[side].free_window(len);
-            self.reset_after_power_cut(connection, opposite(side));
-            self.remove_if_finished(connection);
-            if write.fin {
-                return None;
-            }
-            let lost = EventKind::Lost { conn, write: cause, len, place: LostIn::Flight, why };
-            return Some(self.record_event(Some(cause), Vec::new(), lost, trace));
-        }
-
         let fin = write.fin;
         let process = end.process;
         // Data must queue behind earlier unread writes to keep the stream in order.
@@ -193,11 +184,34 @@ impl<M: Machine> World<M> {
         }
 
         self.schedule_read(connection, side);
-        // Only data gets an event for being buffered or lost, and a FIN has none.
+        // A FIN has no data, so it gets no event for being buffered.
         if fin {
             return None;
         }
         Some(self.record_event(Some(cause), Vec::new(), EventKind::Buffered { conn, write: cause, len }, trace))
+    }
+
+    /// Discards a write from `side` whose receiver has closed its end. A FIN has no data, so its loss gets no event.
+    fn drop_at_closed_end(
+        &mut self,
+        connection: u64,
+        side: usize,
+        write: &Write,
+        trace: &mut dyn Trace,
+    ) -> Option<Stepped> {
+        let receiver = opposite(side);
+        let tcp = self.connections.get_mut(&connection)?;
+        let why = tcp.ends[receiver].loss_reason;
+        tcp.pipes[side].free_window(write.len());
+        self.reset_after_power_cut(connection, receiver);
+        self.remove_if_finished(connection);
+        if write.fin {
+            return None;
+        }
+
+        let conn = conn_of(connection, receiver);
+        let lost = EventKind::Lost { conn, write: write.cause, len: write.len(), place: LostIn::Flight, why };
+        Some(self.record_event(Some(write.cause), Vec::new(), lost, trace))
     }
 
     /// Handles data that arrives at the closed end `side`. If a power cut closed it, and the host has power again, the
@@ -262,11 +276,12 @@ impl<M: Machine> World<M> {
             return Some(self.feed(process, input, Some(write.cause), earlier, trace));
         }
 
-        // The write is a FIN, which closes the receiving end.
-        end.open = false;
+        // The write is a FIN, which closes the receiving end. That end's own unsent writes are lost. If a fault has cut
+        // the connection, the FIN comes from the network, and the cut is the reason for such losses.
         let why = CloseReason::Finished;
-        end.loss_reason = if tcp.pipes[side].cut.is_some() { LostWhy::Cut } else { LostWhy::Closed(why) };
-        let loss_reason = end.loss_reason;
+        let loss_reason = if tcp.pipes[side].cut.is_some() { LostWhy::Cut } else { LostWhy::Closed(why) };
+        end.open = false;
+        end.loss_reason = loss_reason;
         self.discard_unsent(connection, opposite(side), loss_reason, write.cause);
         self.remove_if_finished(connection);
         Some(self.feed(process, Input::Closed { conn, why }, Some(write.cause), Vec::new(), trace))
@@ -295,8 +310,9 @@ impl<M: Machine> World<M> {
         for write in pipe.unread.iter().chain(pipe.in_transit()).filter(|write| !write.fin) {
             self.lose(conn, write.cause, write.len(), LostIn::Flight, LostWhy::Closed(CloseReason::Reset), write.cause);
         }
-        for side in [CONNECTING, ACCEPTING] {
-            self.queue.push(self.now, None, Item::Reset { connection, side });
+        for receiver in [CONNECTING, ACCEPTING] {
+            self.queue
+                .push(self.now, None, Item::Reset { connection, side: receiver });
         }
     }
 

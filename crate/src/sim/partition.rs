@@ -135,28 +135,29 @@ impl<M: Machine> World<M> {
         None
     }
 
-    /// Requeues all undelivered segments of `side` for immediate arrival, unless the link has been cut again.
-    pub(super) fn retransmit(&mut self, connection: u64, side: usize, cause: Option<Cause>) {
-        let Some(ends) = self.between(connection, side) else { return };
-        if self.outages.cuts.contains_key(&ends) {
+    /// Requeues all undelivered segments of `side` for immediate arrival, unless the link has been cut again. If the
+    /// sender has lost power in the meantime, its data is discarded instead. `restored_by` is the fault that ended the
+    /// outage.
+    pub(super) fn retransmit(&mut self, connection: u64, side: usize, restored_by: Option<Cause>) {
+        let Some(direction) = self.between(connection, side) else { return };
+        if self.outages.cuts.contains_key(&direction) {
             return;
         }
 
         let Some(undelivered) = self.outages.undelivered.remove(&(connection, side)) else { return };
         if let Some(tcp) = self.connections.get_mut(&connection) {
-            // A host that has lost power retransmits nothing.
-            if tcp.ends[side].silent
-                && let Some(cause) = cause
-            {
-                return self.discard_in_flight(connection, side, cause);
+            let has_lost_power = tcp.ends[side].silent;
+            if has_lost_power && let Some(restored_by) = restored_by {
+                return self.discard_in_flight(connection, side, restored_by);
             }
+            // The trace then names the end of the outage as a cause of each delivery.
             for write in &mut tcp.pipes[side].in_flight {
-                write.held_by = cause.map(|cause| cause.event);
+                write.held_by = restored_by.map(|cause| cause.event);
             }
         }
 
-        for (item, cause) in undelivered.items {
-            self.queue.push(self.now, cause, item);
+        for (item, original_cause) in undelivered.items {
+            self.queue.push(self.now, original_cause, item);
         }
     }
 }
@@ -179,8 +180,11 @@ mod tests {
 
     #[test]
     fn retransmission_backs_off_exponentially() {
-        let after = |now: u64| next_retransmission(Instant(0), Instant(now * 1_000), DATA_TIMEOUT).0 / 1_000;
-        assert_eq!([0, 199, 200, 600, 1_400, 3_000].map(after), [200, 200, 600, 1_400, 3_000, 6_200]);
+        let retransmission_ms =
+            |now_ms: u64| next_retransmission(Instant(0), Instant(now_ms * 1_000), DATA_TIMEOUT).0 / 1_000;
+        for (now_ms, expected_ms) in [(0, 200), (199, 200), (200, 600), (600, 1_400), (1_400, 3_000), (3_000, 6_200)] {
+            assert_eq!(retransmission_ms(now_ms), expected_ms, "at {now_ms} ms");
+        }
         assert_eq!(next_retransmission(Instant(0), Instant(900_000_000), DATA_TIMEOUT).0 / 1_000, 924_600);
     }
 }

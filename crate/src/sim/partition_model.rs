@@ -42,6 +42,11 @@ fn batch_at(batches: &[Batch], offset: i64) -> Option<&Batch> {
     batches.get(index).filter(|batch| batch.base_offset <= offset)
 }
 
+/// Whether `batch` has the epoch of the `merged` batch at its offset, if there is one.
+fn agrees_by_epoch(merged: &[Batch], batch: &Batch) -> bool {
+    batch_at(merged, batch.base_offset).is_none_or(|merged| merged.leader_epoch == batch.leader_epoch)
+}
+
 /// One node's log of the partition.
 #[derive(Debug, Clone, Default)]
 pub(super) struct ReplicaLog {
@@ -172,17 +177,15 @@ impl PartitionModel {
 
         let mut first_difference = None;
         for batch in newly_committed {
-            let first_committed = self.committed.get(&batch.base_offset).copied();
-            let agrees = match first_committed {
-                Some(first_committed) => first_committed == *batch,
-                None => batch_at(&self.merged_committed, batch.base_offset)
-                    .is_none_or(|merged| merged.leader_epoch == batch.leader_epoch),
+            let agrees = match self.committed.get(&batch.base_offset) {
+                Some(first_committed) => first_committed == batch,
+                None => agrees_by_epoch(&self.merged_committed, batch),
             };
 
-            if !agrees {
+            if agrees {
+                self.committed.entry(batch.base_offset).or_insert(*batch);
+            } else {
                 first_difference.get_or_insert(batch.base_offset);
-            } else if first_committed.is_none() {
-                self.committed.insert(batch.base_offset, *batch);
             }
         }
 
@@ -210,10 +213,11 @@ impl PartitionModel {
         // A node that learns late of its leadership in an old epoch need not have records of later epochs.
         let is_required = |ack: &Acknowledgement| ack.leader_epoch <= leader_epoch;
 
+        // The first loss that is found gives the offset and the event. Later ones only add to the count.
         let mut lost = None;
         let mut add_lost = |offsets: Range<i64>, ack: &Acknowledgement| {
-            let none_yet = LostRecords { first_offset: offsets.start, acknowledged_in: ack.event, count: 0 };
-            lost.get_or_insert(none_yet).count += (offsets.end - offsets.start) as u32;
+            let first_loss = LostRecords { first_offset: offsets.start, acknowledged_in: ack.event, count: 0 };
+            lost.get_or_insert(first_loss).count += (offsets.end - offsets.start) as u32;
         };
 
         for (range, ack) in &mut self.merged_acknowledged {
@@ -226,6 +230,7 @@ impl PartitionModel {
             let kept_end = last_kept.map_or(range.start, |last| last + 1);
             if kept_end < range.end {
                 add_lost(kept_end..range.end, ack);
+                // Unlike a single acknowledgement, a range is not marked as lost. It drops the lost offsets instead.
                 range.end = kept_end;
             }
         }

@@ -2,6 +2,8 @@
 //!
 //! A trap is first *set*, and later *armed*. It counts frames only once it is armed. But a response has no API key, so
 //! a trap for responses tracks the matching requests as soon as it is set.
+//!
+//! A trap from `lose_next_response` differs in two ways: it is armed at once, and it matches the frames of any client.
 
 use super::Machine;
 use super::fault::Fault;
@@ -44,8 +46,30 @@ struct TrapState {
 }
 
 impl TrapState {
+    /// Whether this is a trap of `lose_next_response` that has not been triggered or cancelled.
     fn awaits_any_client(&self) -> bool {
         self.is_for_any_client && self.armed && self.triggered_by.is_none()
+    }
+
+    /// Whether the trap concerns this API between these two processes, in either direction.
+    fn concerns(&self, client: ProcessId, server: ProcessId, api_key: i16) -> bool {
+        let is_for_client = self.trap.client == client || self.awaits_any_client();
+        is_for_client && self.trap.server == server && self.trap.api_key == api_key
+    }
+
+    /// Counts a matching frame, if the trap is armed. Returns the fault to inject if it is the n-th one.
+    fn count_frame(&mut self, write: Cause) -> Option<Fault> {
+        if !self.armed {
+            return None;
+        }
+        self.matching_frames += 1;
+        if self.matching_frames != self.trap.nth {
+            return None;
+        }
+
+        let write_id = WriteId::of(write)?;
+        self.triggered_by = Some(write_id);
+        Some(Fault::Frame { write: write_id, action: self.trap.action })
     }
 }
 
@@ -158,31 +182,21 @@ impl<M: Machine> World<M> {
         let Some(api_key) = api_key else { return };
 
         for state in &mut traps.set {
-            let trap = &state.trap;
-            let is_for_client = trap.client == client || state.awaits_any_client();
-            if !is_for_client || trap.server != server || trap.api_key != api_key {
+            if !state.concerns(client, server, api_key) {
                 continue;
             }
 
-            // A trap for responses remembers each matching request, to recognize its response later.
-            if trap.response
-                && !is_response
+            let has_trapped_direction = state.trap.response == is_response;
+            if has_trapped_direction {
+                if let Some(fault) = state.count_frame(write) {
+                    self.queue
+                        .push(self.now, Some(write), Item::Fault { fault, earlier: Vec::new() });
+                }
+            } else if state.trap.response
                 && let Some(correlation_id) = int_at(bytes, REQUEST_CORRELATION_ID_AT)
             {
+                // The frame is a request whose response the trap has to recognize later.
                 traps.open_requests.insert((connection, correlation_id), api_key);
-            }
-            if trap.response != is_response || !state.armed {
-                continue;
-            }
-
-            state.matching_frames += 1;
-            if state.matching_frames == trap.nth
-                && let Some(write_id) = WriteId::of(write)
-            {
-                state.triggered_by = Some(write_id);
-                let fault = Fault::Frame { write: write_id, action: trap.action };
-                self.queue
-                    .push(self.now, Some(write), Item::Fault { fault, earlier: Vec::new() });
             }
         }
     }

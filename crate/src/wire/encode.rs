@@ -39,7 +39,10 @@ fn request_frame(header: &RequestHeader, schema: &Schema, body: &dyn Struct) -> 
     }
     check_version(schema, version)?;
     let header_version = request_header_version(schema.is_flexible(version));
-    frame((header, RequestHeader::SCHEMA, header_version), (body, schema, version))
+    frame(
+        Part { message: header, schema: RequestHeader::SCHEMA, version: header_version },
+        Part { message: body, schema, version },
+    )
 }
 
 fn response_frame(
@@ -51,18 +54,24 @@ fn response_frame(
     check_version(schema, version)?;
     let header = ResponseHeader { correlation_id, ..Default::default() };
     let header_version = response_header_version(schema.kind.key(), schema.is_flexible(version));
-    frame((&header, ResponseHeader::SCHEMA, header_version), (body, schema, version))
+    frame(
+        Part { message: &header, schema: ResponseHeader::SCHEMA, version: header_version },
+        Part { message: body, schema, version },
+    )
 }
 
-/// A struct, its schema, and the version in which it is to be written.
-type Versioned<'a> = (&'a dyn Struct, &'a Schema, i16);
+/// The header or the body of a frame, with the version in which it is to be written.
+struct Part<'a> {
+    message: &'a dyn Struct,
+    schema: &'a Schema,
+    version: i16,
+}
 
 /// Encodes a size prefix, a header and a body.
-fn frame(header: Versioned<'_>, body: Versioned<'_>) -> Result<Vec<Slice>, WireError> {
-    let (_, schema, version) = header;
-    let mut writer = Writer::new(version, schema.is_flexible(version));
+fn frame(header: Part<'_>, body: Part<'_>) -> Result<Vec<Slice>, WireError> {
+    let mut writer = Writer::new(header.version, header.schema.is_flexible(header.version));
     writer.open_frame();
-    for (message, schema, version) in [header, body] {
+    for Part { message, schema, version } in [header, body] {
         writer.version = version;
         writer.flexible = schema.is_flexible(version);
         write_struct(&mut writer, message)?;
@@ -105,7 +114,8 @@ fn write_struct(writer: &mut Writer, source: &dyn Struct) -> Result<(), WireErro
     }
 }
 
-/// Writes the tagged section: known fields that differ from their default, and unknown ones, by ascending tag.
+/// Writes the tagged section by ascending tag: the `tagged_count` known fields that differ from their defaults, merged
+/// with the `unknown` ones. For the known tags 1 and 4 and the unknown tags 2 and 7, the order is 1, 2, 4, 7.
 fn write_tags(
     writer: &mut Writer,
     source: &dyn Struct,
@@ -113,59 +123,70 @@ fn write_tags(
     mut unknown: &[UnknownTag],
 ) -> Result<(), WireError> {
     writer.unsigned_varint(tagged_count + length_u32(unknown.len() as u64)?);
-    let mut last: Option<u32> = None;
-    // Tables list tagged fields in any order, so each step looks for the lowest known tag above the last one written.
-    // The unknown tags below it are written first.
+
+    let mut last_tag: Option<u32> = None;
     for _ in 0..tagged_count {
-        let next = lowest_tag_above(writer.version, source, last);
-        let Some((index, field, tag)) = next else { break };
-        unknown = write_unknown(writer, unknown, Some(tag), &mut last)?;
-        if let Some(value) = source.value(index) {
-            let start = writer.open_tag();
-            write_value(writer, field, &field.ty, &value).map_err(|error| error.in_field(field.name))?;
-            writer.close_tag(start, tag)?;
-        }
-        last = Some(tag);
+        let Some(TaggedField { field, tag, value }) = next_tagged_field(writer.version, source, last_tag) else {
+            break;
+        };
+        unknown = write_unknown(writer, unknown, Some(tag), &mut last_tag)?;
+
+        let start = writer.open_tag();
+        write_value(writer, field, &field.ty, &value).map_err(|error| error.in_field(field.name))?;
+        writer.close_tag(start, tag)?;
+        last_tag = Some(tag);
     }
 
-    write_unknown(writer, unknown, None, &mut last).map(|_| ())
+    write_unknown(writer, unknown, None, &mut last_tag)?;
+    Ok(())
 }
 
-/// The index, definition and tag of the next known tagged field to write after the tag `last`.
-fn lowest_tag_above(version: i16, source: &dyn Struct, last: Option<u32>) -> Option<(usize, &'static Field, u32)> {
-    let fields = source.table().fields.iter().enumerate();
-    fields
-        .filter_map(|(index, field)| Some((index, field, field.tag?)))
-        .filter(|(index, field, tag)| {
-            last.is_none_or(|last| *tag > last)
-                && field.is_in(version)
-                && source
-                    .value(*index)
-                    .is_some_and(|value| !is_default(field.preset, &value))
-        })
-        .min_by_key(|(_, _, tag)| *tag)
+/// A tagged field of the schema that has to be written.
+struct TaggedField<'a> {
+    field: &'static Field,
+    tag: u32,
+    value: Value<'a>,
 }
 
-/// Writes the unknown tagged fields whose tags are below `limit` (all, if it is `None`), and returns the rest. `last`
-/// is the last tag that was written. It is an error if an unknown tag is out of order, or equals a known one.
+/// The field to write that has the lowest tag above `last_tag`. It takes a search, because a table lists its tagged
+/// fields in any order.
+fn next_tagged_field(version: i16, source: &dyn Struct, last_tag: Option<u32>) -> Option<TaggedField<'_>> {
+    let mut lowest: Option<TaggedField<'_>> = None;
+    for (index, field) in source.table().fields.iter().enumerate() {
+        let Some(tag) = field.tag else { continue };
+        let is_passed = last_tag.is_some_and(|last_tag| tag <= last_tag);
+        if is_passed || !field.is_in(version) {
+            continue;
+        }
+
+        let Some(value) = source.value(index) else { continue };
+        if !is_default(field.preset, &value) && lowest.as_ref().is_none_or(|lowest| tag < lowest.tag) {
+            lowest = Some(TaggedField { field, tag, value });
+        }
+    }
+    lowest
+}
+
+/// Writes the unknown tagged fields that precede the known field with `next_known_tag`, or with `None` all of them, and
+/// returns the rest. It is an error if an unknown tag is out of order, or equals a known one.
 fn write_unknown<'a>(
     writer: &mut Writer,
     mut unknown: &'a [UnknownTag],
-    limit: Option<u32>,
-    last: &mut Option<u32>,
+    next_known_tag: Option<u32>,
+    last_tag: &mut Option<u32>,
 ) -> Result<&'a [UnknownTag], WireError> {
     while let Some((first, rest)) = unknown.split_first() {
-        if limit.is_some_and(|limit| first.tag > limit) {
+        if next_known_tag.is_some_and(|known_tag| first.tag > known_tag) {
             break;
         }
-        if limit == Some(first.tag) || last.is_some_and(|last| first.tag <= last) {
+        if next_known_tag == Some(first.tag) || last_tag.is_some_and(|last_tag| first.tag <= last_tag) {
             return Err(WireError::new(0, WireErrorKind::TagOrder { tag: first.tag }));
         }
 
         let start = writer.open_tag();
         writer.put(&first.bytes);
         writer.close_tag(start, first.tag)?;
-        *last = Some(first.tag);
+        *last_tag = Some(first.tag);
         unknown = rest;
     }
     Ok(unknown)

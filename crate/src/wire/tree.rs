@@ -165,18 +165,18 @@ impl<'a> Walk<'a> {
         self.depth += 1;
         let result = read(self);
         self.depth -= 1;
-        self.set(index, None);
-        result
-    }
-
-    /// Ends node `index` at the current position, and sets its value if one is given.
-    fn set(&mut self, index: usize, value: Option<Leaf>) {
         let end = self.reader.position as u32;
         if let Some(node) = self.tree.nodes.get_mut(index) {
             node.end = end;
-            if let Some(value) = value {
-                node.value = value;
-            }
+        }
+        result
+    }
+
+    /// Sets the value of the newest node. A struct or an array must therefore do so before it reads its children. That
+    /// also keeps the node right if reading a child fails.
+    fn set_value(&mut self, value: Leaf) {
+        if let Some(node) = self.tree.nodes.last_mut() {
+            node.value = value;
         }
     }
 
@@ -199,20 +199,15 @@ impl<'a> Walk<'a> {
             .map_err(|error| error.in_field(field.name))
     }
 
+    /// Adds the node of a field or an array element. Its value is `Null` until `read_value` sets another.
     fn value(&mut self, label: Label, field: &'static Field, ty: &'static Type) -> Result<(), WireError> {
-        let index = self.tree.nodes.len();
-        self.node(label, Leaf::Null, |walk| {
-            let value = walk.leaf(index, field, ty)?;
-            walk.set(index, value);
-            Ok(())
-        })
+        self.node(label, Leaf::Null, |walk| walk.read_value(field, ty))
     }
 
-    /// Reads the value of node `index`, and returns it. For a struct or an array it returns `None`, and sets the node's
-    /// value itself before it reads the children, so that the node is right even if reading a child fails.
-    fn leaf(&mut self, index: usize, field: &'static Field, ty: &'static Type) -> Result<Option<Leaf>, WireError> {
+    /// Reads the value of the newest node, and adds its children.
+    fn read_value(&mut self, field: &'static Field, ty: &'static Type) -> Result<(), WireError> {
         let reader = &mut self.reader;
-        Ok(Some(match ty {
+        let value = match ty {
             Type::Bool => Leaf::Bool(reader.array::<1>()? != [0]),
             Type::Int8 => Leaf::Int(i8::from_be_bytes(reader.array()?).into()),
             Type::Int16 => Leaf::Int(i16::from_be_bytes(reader.array()?).into()),
@@ -222,36 +217,42 @@ impl<'a> Walk<'a> {
             Type::Int64 => Leaf::Int(i64::from_be_bytes(reader.array()?)),
             Type::Float64 => Leaf::Float64(f64::from_be_bytes(reader.array()?)),
             Type::Uuid => Leaf::Uuid(Uuid(reader.array()?)),
-            Type::Struct(table) => {
-                if !reader.presence(field)? {
-                    return Ok(Some(Leaf::Null));
-                }
-                self.set(index, Some(Leaf::Struct));
-                self.fields(table)?;
-                return Ok(None);
-            }
-            Type::String | Type::Bytes | Type::Records | Type::Array(_) => match reader.length_or_count(field, ty)? {
-                Some(length) => return self.sized(index, ty, length),
-                None => Leaf::Null,
-            },
-        }))
+            Type::Struct(table) => return self.read_struct(field, table),
+            Type::String | Type::Bytes | Type::Records | Type::Array(_) => return self.read_sized(field, ty),
+        };
+        self.set_value(value);
+        Ok(())
     }
 
-    /// Reads a string, bytes or an array whose length is known. The result is that of [`Walk::leaf`].
-    fn sized(&mut self, index: usize, ty: &'static Type, length: usize) -> Result<Option<Leaf>, WireError> {
-        Ok(Some(match ty {
+    fn read_struct(&mut self, field: &'static Field, table: &'static Table) -> Result<(), WireError> {
+        let is_present = self.reader.presence(field)?;
+        if !is_present {
+            return Ok(());
+        }
+        self.set_value(Leaf::Struct);
+        self.fields(table)
+    }
+
+    /// Reads a value that starts with its length or count, which can also mean null.
+    fn read_sized(&mut self, field: &'static Field, ty: &'static Type) -> Result<(), WireError> {
+        let Some(length) = self.reader.length_or_count(field, ty)? else { return Ok(()) };
+        let value = match ty {
+            Type::Array(item_type) => return self.read_items(item_type, length),
             Type::String => Leaf::Text(self.reader.text(length)?),
             Type::Records => Leaf::Records { length: self.reader.take(length)?.len() as u32 },
-            Type::Array(item) => {
-                self.set(index, Some(Leaf::Array(length as u32)));
-                self.reader.take_elements(length)?;
-                for number in 0..length {
-                    self.value(Label::Item(number as u32), &ITEM, item)?;
-                }
-                return Ok(None);
-            }
             _ => Leaf::Bytes { length: self.reader.take(length)?.len() as u32 },
-        }))
+        };
+        self.set_value(value);
+        Ok(())
+    }
+
+    fn read_items(&mut self, item_type: &'static Type, count: usize) -> Result<(), WireError> {
+        self.set_value(Leaf::Array(count as u32));
+        self.reader.take_elements(count)?;
+        for index in 0..count {
+            self.value(Label::Item(index as u32), &ITEM, item_type)?;
+        }
+        Ok(())
     }
 
     fn tags(&mut self, table: &'static Table) -> Result<(), WireError> {

@@ -61,11 +61,14 @@ pub fn check(error_code: i16, message: Option<&str>) -> Attempted<()> {
 }
 
 /// One run of a call's code. It yields the responses received so far, in the order of their requests.
-pub struct Attempt<'a>(std::slice::Iter<'a, Completion>);
+pub struct Attempt<'a> {
+    /// The responses that this run has not used yet.
+    responses: std::slice::Iter<'a, Completion>,
+}
 
 impl<'a> Attempt<'a> {
     pub(super) fn new(responses: &'a [Completion]) -> Attempt<'a> {
-        Attempt(responses.iter())
+        Attempt { responses: responses.iter() }
     }
 
     /// Returns the next recorded response. If there is none, asks the client to send the request that `build` makes
@@ -75,8 +78,10 @@ impl<'a> Attempt<'a> {
         route: Route,
         build: impl Fn(i16, i32) -> M + Send + Sync + 'static,
     ) -> Attempted<&'a Completion> {
-        let Some(done) = self.0.next() else { return Err(Failure::Send(Outgoing { route, body: Arc::new(build) })) };
-        Ok(done)
+        match self.responses.next() {
+            Some(done) => Ok(done),
+            None => Err(Failure::Send(Outgoing { route, body: Arc::new(build) })),
+        }
     }
 
     /// Like `exchange`, for a request that depends on neither the version nor the deadline.
@@ -135,6 +140,9 @@ impl<'a> Attempt<'a> {
     }
 
     /// Calls `send` for each leader with its partitions. `send` returns each partition's error code and value.
+    ///
+    /// A partition that is unknown or has no leader gets an exception as its result. A retriable error from a leader
+    /// starts the whole attempt over.
     pub fn on_leaders<T>(
         &mut self,
         partitions: &[TopicPartition],
@@ -147,32 +155,26 @@ impl<'a> Attempt<'a> {
 
         let metadata = self.metadata(Some(partitions.iter().map(|partition| &*partition.topic).collect()))?;
         let brokers = brokers(&metadata);
+        let leaders = leader_ids(&metadata);
 
-        let mut leaders = BTreeMap::new();
-        for topic in &metadata.topics {
-            let name = topic.name.as_deref().unwrap_or_default();
-            for entry in &topic.partitions {
-                leaders.insert((name, entry.partition_index), entry.leader_id);
-            }
-        }
-
-        // Every partition starts with an error as its result, which its leader's response then replaces.
         let mut by_leader: BTreeMap<i32, Vec<TopicPartition>> = BTreeMap::new();
         for partition in partitions {
             let error = match leaders.get(&(&*partition.topic, partition.partition)) {
-                Some(leader) if brokers.contains_key(leader) => {
+                None => ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
+                Some(leader) if !brokers.contains_key(leader) => ErrorCode::LEADER_NOT_AVAILABLE,
+                Some(leader) => {
                     by_leader.entry(*leader).or_default().push(partition.clone());
+                    // The leader's response replaces this error below, unless it omits the partition.
                     ErrorCode::UNKNOWN_SERVER_ERROR
                 }
-                Some(_) => ErrorCode::LEADER_NOT_AVAILABLE,
-                None => ErrorCode::UNKNOWN_TOPIC_OR_PARTITION,
             };
             results.insert(partition.clone(), Err(exception(error)));
         }
 
-        for (leader, partitions) in by_leader {
-            for (partition, error_code, value) in send(self, &brokers[&leader], &partitions)? {
-                // The leader of a new partition may not have applied the metadata yet.
+        for (leader, led_partitions) in by_leader {
+            for (partition, error_code, value) in send(self, &brokers[&leader], &led_partitions)? {
+                // Unlike `is_retried`, this includes UNKNOWN_TOPIC_OR_PARTITION: the leader of a new partition may not
+                // have applied the metadata yet.
                 if ErrorCode(error_code).is_retriable() {
                     return Err(Failure::Retry);
                 }
@@ -229,6 +231,18 @@ pub(super) fn unsupported(name: &str) -> Exception {
 
 pub(super) fn node(id: i32, host: &str, port: i32) -> ClusterNode {
     ClusterNode { id, address: Address { host: host.to_owned(), port: u16::try_from(port).unwrap_or(0) } }
+}
+
+/// The leader of each partition, by topic name and partition index.
+fn leader_ids(metadata: &MetadataResponse) -> BTreeMap<(&str, i32), i32> {
+    let mut leaders = BTreeMap::new();
+    for topic in &metadata.topics {
+        let name = topic.name.as_deref().unwrap_or_default();
+        for entry in &topic.partitions {
+            leaders.insert((name, entry.partition_index), entry.leader_id);
+        }
+    }
+    leaders
 }
 
 fn brokers(metadata: &MetadataResponse) -> BTreeMap<i32, ClusterNode> {

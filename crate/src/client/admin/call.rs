@@ -174,13 +174,52 @@ impl Call {
     pub fn send(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) -> Result<bool, UnsupportedVersion> {
         let (State::Unsent { contacted }, Some(request)) = (self.state, &self.request) else { return Ok(false) };
 
+        // If the attempt to connect to a resolved broker has failed, starting over looks the broker up again.
+        if let Route::Resolved(broker) = &request.route
+            && contacted
+            && network.is_disconnected(broker.id)
+        {
+            self.start_over(network, outbox.at);
+            return Ok(true);
+        }
+
+        let Some(node) = self.find_node(network, outbox) else { return Ok(false) };
+        if !network.ready_or_wake(node, outbox) {
+            // That check has begun to connect, unless the node is still in its reconnect backoff.
+            self.state = State::Unsent { contacted: !network.is_disconnected(node) };
+            return Ok(false);
+        }
+
+        self.send_to(node, network, outbox)?;
+        Ok(true)
+    }
+
+    /// The node that the request's route leads to. If that is not known yet, this starts the lookup that the route
+    /// needs, and returns `None`.
+    fn find_node(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) -> Option<i32> {
         let now_ms = outbox.now_ms();
-        let node = match &request.route {
-            Route::AnyBroker => network.least_loaded_node(now_ms),
-            Route::Broker(node) => network.metadata.nodes().contains_key(node).then_some(*node),
+        match &self.request.as_ref()?.route {
+            Route::AnyBroker => {
+                let node = network.least_loaded_node(now_ms);
+                if node.is_none() && self.policy.waits_for_broker {
+                    network.wake_at(Some(network.retry_at_ms(outbox)));
+                }
+                node
+            }
+            Route::Broker(node) => {
+                if !network.metadata.nodes().contains_key(node) {
+                    network.metadata.request_update();
+                    return None;
+                }
+                Some(*node)
+            }
             Route::Leader(partition) => {
                 network.metadata.add(&partition.topic, now_ms);
-                network.metadata.leader(partition)
+                let leader = network.metadata.leader(partition);
+                if leader.is_none() {
+                    network.metadata.request_update();
+                }
+                leader
             }
             Route::Coordinator(key) => {
                 self.policy = self.policy.with_lookup();
@@ -188,32 +227,17 @@ impl Call {
                     .get_or_insert_with(|| Coordinator::new(key.clone()))
                     .ready(network, outbox)
             }
-            // The attempt to connect has failed. Starting over looks the broker up again.
-            Route::Resolved(broker) if contacted && network.is_disconnected(broker.id) => {
-                self.start_over(network, outbox.at);
-                return Ok(true);
-            }
             Route::Resolved(broker) => {
+                // The network's metadata may not list this broker, so it gets the address as for a coordinator.
                 network.add_coordinator(broker.id, broker.address.clone());
                 Some(broker.id)
             }
-        };
-
-        // There is no node to send to yet.
-        let Some(node) = node else {
-            match request.route {
-                Route::Broker(_) | Route::Leader(_) => network.metadata.request_update(),
-                Route::AnyBroker if self.policy.waits_for_broker => network.wake_at(Some(network.retry_at_ms(outbox))),
-                _ => {}
-            }
-            return Ok(false);
-        };
-
-        if !network.ready_or_wake(node, outbox) {
-            // That check has begun to connect, unless the node is still in its reconnect backoff.
-            self.state = State::Unsent { contacted: !network.is_disconnected(node) };
-            return Ok(false);
         }
+    }
+
+    /// Sends the request to a node that is ready.
+    fn send_to(&mut self, node: i32, network: &mut Network, outbox: &mut Outbox<'_>) -> Result<(), UnsupportedVersion> {
+        let Some(request) = &self.request else { return Ok(()) };
 
         let time_left = Duration(self.deadline.0.saturating_sub(self.policy.now(outbox.at).0));
         let timeout_ms = i32::try_from(time_left.as_ms()).unwrap_or(i32::MAX);
@@ -227,6 +251,6 @@ impl Call {
         }
 
         self.state = State::InFlight;
-        Ok(true)
+        Ok(())
     }
 }

@@ -38,6 +38,13 @@ pub(super) struct Collected {
     pub causes: Vec<EventId>,
 }
 
+/// One partition of a Fetch response, with the offset from which it was requested.
+struct FetchedPartition {
+    partition: TopicPartition,
+    fetch_offset: i64,
+    data: PartitionData,
+}
+
 impl Consumer {
     /// Sends fetches for all fetchable partitions without buffered data. Returns true if a request was sent.
     pub(super) fn send_fetches(&mut self, outbox: &mut Outbox<'_>) -> bool {
@@ -154,6 +161,8 @@ impl Consumer {
         is_sent
     }
 
+    /// Updates the fetch session. If that accepts the response, buffers its partitions and applies the new leaders that
+    /// it reports.
     pub(super) fn on_fetch_response(&mut self, done: Completion, outbox: &mut Outbox<'_>) {
         self.fetching.remove(&done.node);
         let Ok(response) = done.response::<FetchResponse>() else { return self.on_fetch_lost(&done, outbox) };
@@ -162,19 +171,20 @@ impl Consumer {
             .throttle(done.node, response.throttle_time_ms, outbox.now_ms());
 
         let Some(session) = self.sessions.get_mut(&done.node) else { return };
-        // Resolve each entry of the response to a partition of the session, or to `None` if it is not in the session.
-        let mut partitions = Vec::new();
+        let mut fetched = Vec::new();
+        // What the session checks: the partition of each entry, or `None` for an entry that is not in the session.
+        let mut returned = Vec::new();
         for topic in response.responses {
             for data in topic.partitions {
-                partitions.push((session.partition(&topic.topic, topic.topic_id, data.partition_index), data));
+                let in_session = session.partition(&topic.topic, topic.topic_id, data.partition_index);
+                if let Some(partition) = &in_session
+                    && let Some(fetch_offset) = session.fetch_offset(partition)
+                {
+                    fetched.push(FetchedPartition { partition: partition.clone(), fetch_offset, data });
+                }
+                returned.push(in_session);
             }
         }
-
-        let returned: Vec<Option<TopicPartition>> = partitions.iter().map(|(partition, _)| partition.clone()).collect();
-        let fetch_offsets: Vec<Option<i64>> = returned
-            .iter()
-            .map(|partition| session.fetch_offset(partition.as_ref()?))
-            .collect();
 
         let session_error = ErrorCode(response.error_code);
         let is_valid = session.handle_response(session_error, response.session_id, &returned);
@@ -186,8 +196,7 @@ impl Consumer {
         }
 
         let mut new_leaders = Vec::new();
-        for ((partition, data), fetch_offset) in partitions.into_iter().zip(fetch_offsets) {
-            let (Some(partition), Some(fetch_offset)) = (partition, fetch_offset) else { continue };
+        for FetchedPartition { partition, fetch_offset, data } in fetched {
             let error = ErrorCode(data.error_code);
             let leader = &data.current_leader;
             new_leaders.extend(NewLeader::reported(error, &partition, leader.leader_id, leader.leader_epoch));

@@ -3,7 +3,8 @@
 //! A lookup has one of two purposes ([`Lookup`]), which share the requests but keep their progress in different places:
 //!
 //! - A *reset* gives a partition a position. Its progress is the partition's `FetchState::AwaitReset`.
-//! - A *call* of the application asks for offsets. Its progress is an [`OffsetsCall`].
+//! - A *call* of the application asks for offsets. Its progress is an [`OffsetsCall`], named `query` in the code to
+//!   distinguish it from its `call` id.
 //!
 //! A partition whose lookup fails is requested again after a backoff, with fresh metadata.
 
@@ -110,6 +111,12 @@ pub(in crate::client) enum Lookup {
     Call(CallId),
 }
 
+/// One partition of a ListOffsets response.
+struct PartitionResult {
+    error: ErrorCode,
+    found: OffsetAndTimestamp,
+}
+
 impl Consumer {
     /// Sends ListOffsets for partitions that await a reset. Returns true if a request was sent.
     pub(super) fn reset_positions(&mut self, outbox: &mut Outbox<'_>) -> bool {
@@ -122,6 +129,7 @@ impl Consumer {
     pub(super) fn send_offsets_calls(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
         let mut made_progress = false;
+        // The loop uses indexes, because `look_up` changes the calls.
         for index in 0..self.offsets_calls.len() {
             let Some(query) = self.offsets_calls.get(index) else { continue };
             if query.not_before_ms > now_ms {
@@ -153,6 +161,8 @@ impl Consumer {
         made_progress
     }
 
+    /// Sends one ListOffsets request, and marks its partitions so that they are not requested again at once. Returns
+    /// false if the node does not support the request.
     fn send_lookup(
         &mut self,
         node: i32,
@@ -172,18 +182,9 @@ impl Consumer {
 
         for (partition, timestamp) in partitions {
             match &lookup {
-                Lookup::Reset => {
-                    // If the node does not support the request, the reset is tried again after the request timeout.
-                    let not_before_ms = outbox
-                        .now_ms()
-                        .saturating_add(self.config.connection.request_timeout_ms);
-                    let state = FetchState::AwaitReset { timestamp, not_before_ms, in_flight: is_sent };
-                    // The reset keeps its original cause.
-                    let set_by = self.subscription.get(&partition).map(|assigned| assigned.set_by);
-                    self.subscription.set(&partition, state, set_by.unwrap_or_default());
-                }
-                // If the node does not support the request, the partition stays marked until the call times out.
+                Lookup::Reset => self.mark_reset_requested(&partition, timestamp, is_sent, outbox.now_ms()),
                 Lookup::Call(call) => {
+                    // If the request was not sent, the partition stays marked until the call times out.
                     for query in self.offsets_calls.iter_mut().filter(|query| query.call == *call) {
                         query.in_flight.insert(partition.clone());
                     }
@@ -191,6 +192,16 @@ impl Consumer {
             }
         }
         is_sent
+    }
+
+    /// If the request was not sent, the reset is tried again after the request timeout.
+    fn mark_reset_requested(&mut self, partition: &TopicPartition, timestamp: i64, is_sent: bool, now_ms: i64) {
+        let not_before_ms = now_ms.saturating_add(self.config.connection.request_timeout_ms);
+        let state = FetchState::AwaitReset { timestamp, not_before_ms, in_flight: is_sent };
+
+        let original_cause = self.subscription.get(partition).map(|assigned| assigned.set_by);
+        self.subscription
+            .set(partition, state, original_cause.unwrap_or_default());
     }
 
     fn list_offsets_request(&self, partitions: &[(TopicPartition, i64)]) -> ListOffsetsRequest {
@@ -233,18 +244,22 @@ impl Consumer {
     ) {
         let results = self.read_results(&done, outbox);
         for (partition, timestamp) in partitions {
-            let result = results.get(&partition).copied();
-            if let Some((ErrorCode::TOPIC_AUTHORIZATION_FAILED, _)) = result {
+            let Some(&PartitionResult { error, found }) = results.get(&partition) else {
+                self.retry_lookup(&lookup, &partition, timestamp, outbox);
+                continue;
+            };
+            if error == ErrorCode::TOPIC_AUTHORIZATION_FAILED {
                 // The application gets the exception. Like any other error, this one also schedules a retry below.
                 self.lookup_failed(&lookup, topic_authorization(&partition.topic), outbox);
             }
+
             // A search by time may find no record, which is a result for a call. A reset needs an offset.
-            let accepts_no_offset = timestamp >= 0 && lookup != Lookup::Reset;
-            match result {
-                Some((ErrorCode::NONE, found)) if found.offset >= 0 || accepts_no_offset => {
-                    self.offset_found(&lookup, partition, timestamp, found, done.sent_by, outbox);
-                }
-                _ => self.retry_lookup(&lookup, &partition, timestamp, outbox),
+            let is_search_by_time = timestamp >= 0;
+            let accepts_no_offset = is_search_by_time && lookup != Lookup::Reset;
+            if error == ErrorCode::NONE && (found.offset >= 0 || accepts_no_offset) {
+                self.offset_found(&lookup, partition, timestamp, found, done.sent_by, outbox);
+            } else {
+                self.retry_lookup(&lookup, &partition, timestamp, outbox);
             }
         }
 
@@ -257,7 +272,7 @@ impl Consumer {
         &mut self,
         done: &Completion,
         outbox: &mut Outbox<'_>,
-    ) -> BTreeMap<TopicPartition, (ErrorCode, OffsetAndTimestamp)> {
+    ) -> BTreeMap<TopicPartition, PartitionResult> {
         let mut results = BTreeMap::new();
         let Outcome::Response(frame) = &done.outcome else { return results };
         let Ok((_, response)) = wire::decode_response::<ListOffsetsResponse>(frame, done.version) else {
@@ -270,7 +285,8 @@ impl Consumer {
         for topic in response.topics {
             for result in topic.partitions {
                 let partition = TopicPartition { topic: topic.name.clone(), partition: result.partition_index };
-                results.insert(partition, (ErrorCode(result.error_code), found_offset(&result)));
+                let error = ErrorCode(result.error_code);
+                results.insert(partition, PartitionResult { error, found: found_offset(&result) });
             }
         }
         results
@@ -299,15 +315,7 @@ impl Consumer {
             Lookup::Reset => {
                 // Ignore the response if a seek has superseded this reset.
                 if self.awaits_reset(&partition, timestamp) {
-                    let position = Position { offset: found.offset, offset_epoch: found.leader_epoch };
-                    self.subscription
-                        .set(&partition, FetchState::Fetching(position), outbox.event());
-                    let logged =
-                        Position { offset_epoch: None, ..position }.describe(&partition, &self.network.metadata);
-                    let name = topics::display(&partition);
-                    Logger::SUBSCRIPTION
-                        .info(outbox, format_args!("Resetting offset for partition {name} to position {logged}."));
-                    outbox.note(&[sent_by], Note::PositionSet { partition, offset: found.offset });
+                    self.finish_reset(partition, found, sent_by, outbox);
                 }
             }
             Lookup::Call(call) => {
@@ -319,6 +327,24 @@ impl Consumer {
                 }
             }
         }
+    }
+
+    /// Makes the offset that was found the partition's position.
+    fn finish_reset(
+        &mut self,
+        partition: TopicPartition,
+        found: OffsetAndTimestamp,
+        sent_by: EventId,
+        outbox: &mut Outbox<'_>,
+    ) {
+        let position = Position { offset: found.offset, offset_epoch: found.leader_epoch };
+        self.subscription
+            .set(&partition, FetchState::Fetching(position), outbox.event());
+
+        let logged = Position { offset_epoch: None, ..position }.describe(&partition, &self.network.metadata);
+        let name = topics::display(&partition);
+        Logger::SUBSCRIPTION.info(outbox, format_args!("Resetting offset for partition {name} to position {logged}."));
+        outbox.note(&[sent_by], Note::PositionSet { partition, offset: found.offset });
     }
 
     fn awaits_reset(&self, partition: &TopicPartition, timestamp: i64) -> bool {

@@ -108,32 +108,38 @@ impl FetchSession {
             return false;
         }
 
-        // A response must not name a partition that is not in the session.
-        let has_extra = returned.iter().any(Option::is_none);
         if self.is_full() {
-            // A full response must list exactly the requested partitions. It may also create a session.
-            let omits = returned.len() != self.partitions.len();
-            self.id = INVALID_SESSION_ID;
-            self.epoch = INITIAL_EPOCH;
-            if has_extra || omits {
-                return false;
-            }
-            if session_id != INVALID_SESSION_ID {
-                self.id = session_id;
-                self.epoch = INITIAL_EPOCH + 1;
-            }
-            return true;
+            self.handle_full_response(session_id, returned)
+        } else {
+            self.handle_incremental_response(session_id, returned)
         }
+    }
 
-        if has_extra {
+    /// A full response must list exactly the requested partitions. It may create a session.
+    fn handle_full_response(&mut self, session_id: i32, returned: &[Option<TopicPartition>]) -> bool {
+        // The request has closed the previous session, if there was one.
+        self.forget_session();
+
+        if has_unknown_partition(returned) || returned.len() != self.partitions.len() {
+            return false;
+        }
+        if session_id != INVALID_SESSION_ID {
+            self.id = session_id;
+            self.epoch = INITIAL_EPOCH + 1;
+        }
+        true
+    }
+
+    /// An incremental response may omit partitions, but must not name one that is not in the session.
+    fn handle_incremental_response(&mut self, session_id: i32, returned: &[Option<TopicPartition>]) -> bool {
+        if has_unknown_partition(returned) {
             self.epoch = INITIAL_EPOCH;
             return false;
         }
 
         if session_id == INVALID_SESSION_ID {
             // The broker has closed the session.
-            self.id = INVALID_SESSION_ID;
-            self.epoch = INITIAL_EPOCH;
+            self.forget_session();
         } else {
             // The epoch wraps to 1, because 0 requests a new session.
             self.epoch = self.epoch.checked_add(1).unwrap_or(1);
@@ -141,11 +147,21 @@ impl FetchSession {
         true
     }
 
+    /// Makes the next request a full fetch that has no session to close.
+    fn forget_session(&mut self) {
+        self.id = INVALID_SESSION_ID;
+        self.epoch = INITIAL_EPOCH;
+    }
+
     /// Handles a failed request. The broker may or may not have advanced the epoch, so the next request closes the
     /// session and creates a new one.
     pub fn failed(&mut self) {
         self.epoch = INITIAL_EPOCH;
     }
+}
+
+fn has_unknown_partition(returned: &[Option<TopicPartition>]) -> bool {
+    returned.iter().any(Option::is_none)
 }
 
 /// Groups consecutive partitions of the same topic, preserving the fetch order.

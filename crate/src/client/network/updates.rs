@@ -16,6 +16,20 @@ struct LeastLoaded {
     any_ready: bool,
 }
 
+/// A ready node that has requests in flight.
+#[derive(Clone, Copy)]
+struct BusyNode {
+    node: i32,
+    in_flight_count: usize,
+}
+
+/// A disconnected node whose reconnect backoff has ended.
+#[derive(Clone, Copy)]
+struct ConnectableNode {
+    node: i32,
+    last_attempt_ms: i64,
+}
+
 impl Network {
     pub(super) fn is_update_due(&self, now_ms: i64) -> bool {
         !self.update_in_flight && self.metadata.is_due(now_ms)
@@ -69,27 +83,30 @@ impl Network {
             least_loaded = self.least_loaded(now_ms);
         }
 
-        let retry_ms = Some(now_ms.saturating_add(self.settings.reconnect_backoff_ms.max(1)));
-        let Some(node) = least_loaded.node else {
-            self.update_retry_ms = retry_ms;
-            return made_progress;
-        };
-        if self.can_send(node, now_ms) {
-            return self.send_metadata_request(node, outbox) || made_progress;
+        if let Some(node) = least_loaded.node {
+            if self.can_send(node, now_ms) {
+                let is_sent = self.send_metadata_request(node, outbox);
+                return is_sent || made_progress;
+            }
+
+            // Open only one connection at a time for the sake of metadata.
+            if !self.is_connecting_to_any_node() && self.can_connect(node, now_ms) {
+                self.connect(node, outbox);
+                made_progress = true;
+            }
         }
 
-        // Open only one connection at a time for the sake of metadata.
-        let connecting = |node: &i32| {
-            self.connections
-                .get(node)
-                .is_some_and(|c| matches!(c.state, State::Connecting(_)))
-        };
-        if !self.metadata.nodes().keys().any(connecting) && self.can_connect(node, now_ms) {
-            self.connect(node, outbox);
-            made_progress = true;
-        }
-        self.update_retry_ms = retry_ms;
+        // No node can take the request yet.
+        self.update_retry_ms = Some(now_ms.saturating_add(self.settings.reconnect_backoff_ms.max(1)));
         made_progress
+    }
+
+    fn is_connecting_to_any_node(&self) -> bool {
+        self.metadata
+            .nodes()
+            .keys()
+            .filter_map(|node| self.connections.get(node))
+            .any(|connection| matches!(connection.state, State::Connecting(_)))
     }
 
     fn send_metadata_request(&mut self, node: i32, outbox: &mut Outbox<'_>) -> bool {
@@ -118,36 +135,37 @@ impl Network {
         let nodes: Vec<i32> = self.metadata.nodes().keys().copied().collect();
         let offset = self.rng.below(nodes.len() as u64) as usize;
         let mut any_ready = false;
-        // The best candidate of each kind so far. Two of them are paired with the value that ranks them.
-        let mut least_busy: Option<(usize, i32)> = None;
+        // The best candidate of each kind so far.
+        let mut least_busy: Option<BusyNode> = None;
         let mut connecting: Option<i32> = None;
-        let mut connectable: Option<(i64, i32)> = None;
+        let mut connectable: Option<ConnectableNode> = None;
 
         for node in nodes.iter().cycle().skip(offset).take(nodes.len()).copied() {
             let connection = self.connections.get(&node);
             any_ready |= connection.is_some_and(|c| c.is_ready(now_ms));
             if self.can_send(node, now_ms) {
-                let load = connection.map_or(0, |c| c.in_flight.len());
-                if load == 0 {
+                let in_flight_count = connection.map_or(0, |c| c.in_flight.len());
+                if in_flight_count == 0 {
                     return LeastLoaded { node: Some(node), any_ready: true };
                 }
-                if least_busy.is_none_or(|(lowest_load, _)| load < lowest_load) {
-                    least_busy = Some((load, node));
+                if least_busy.is_none_or(|best| in_flight_count < best.in_flight_count) {
+                    least_busy = Some(BusyNode { node, in_flight_count });
                 }
             } else if connection.is_some_and(Connection::is_preparing) {
                 connecting = Some(node);
             } else if self.can_connect(node, now_ms) {
+                // A node that has never been tried counts as the oldest.
                 let last_attempt_ms = connection.map_or(i64::MIN, |c| c.last_attempt_ms);
-                if connectable.is_none_or(|(oldest_ms, _)| last_attempt_ms < oldest_ms) {
-                    connectable = Some((last_attempt_ms, node));
+                if connectable.is_none_or(|best| last_attempt_ms < best.last_attempt_ms) {
+                    connectable = Some(ConnectableNode { node, last_attempt_ms });
                 }
             }
         }
 
         let node = least_busy
-            .map(|(_, node)| node)
+            .map(|best| best.node)
             .or(connecting)
-            .or(connectable.map(|(_, node)| node));
+            .or(connectable.map(|best| best.node));
         LeastLoaded { node, any_ready }
     }
 }

@@ -72,6 +72,20 @@ impl Settings {
             backoff: ExponentialBackoff::new(retry_backoff_ms, retry_backoff_max_ms),
         }
     }
+
+    fn is_unavailable(&self, latency: Option<&NodeLatency>) -> bool {
+        latency.is_some_and(|latency| latency.exceeds(self.availability_timeout_ms))
+    }
+
+    /// When the retry backoff or the linger.ms of a queue's first batch ends, or `None` if it can be sent now.
+    fn waits_until_ms(&self, batch: &ProducerBatch, skips_linger: bool, now_ms: i64) -> Option<i64> {
+        if batch.is_backing_off(now_ms) {
+            return Some(batch.last_attempt_ms().saturating_add(batch.retry_backoff_ms));
+        }
+
+        let linger_end_ms = batch.last_attempt_ms().saturating_add(self.linger_ms);
+        if skips_linger || linger_end_ms <= now_ms { None } else { Some(linger_end_ms) }
+    }
 }
 
 #[derive(Debug, Clone)]
@@ -101,6 +115,12 @@ pub(super) enum Appended {
     In { batch: BatchId, partition: TopicPartition, is_new: bool },
     /// The caller must first allocate this many bytes of buffer.memory.
     NeedsMemory(u64),
+}
+
+/// The batch that has taken a record, and the bytes by which it has grown. Those of a new batch include its header.
+struct AddedRecord {
+    batch: BatchId,
+    bytes: u64,
 }
 
 /// The result of `ready`.
@@ -161,7 +181,9 @@ impl Accumulator {
         now_ms: i64,
     ) -> Appended {
         let is_sticky = explicit_partition.is_none();
+        // The memory for a new batch. It is allocated at most once, even if the loop starts over.
         let mut allocated = memory_granted;
+
         // The loop starts over whenever the sticky partitioner switches to another partition.
         loop {
             let topic = self.topics.entry(record.topic.clone()).or_default();
@@ -174,23 +196,17 @@ impl Accumulator {
                 }
             }
 
-            let last = self.queue(&partition).back().copied();
-            if let Some(batch) = last.and_then(|id| self.batches.get_mut(&id)) {
-                let size_before = batch.size_in_bytes();
-                if batch.try_append(record, waiter, now_ms) {
-                    let id = batch.id;
-                    let added_bytes = batch.size_in_bytes() - size_before;
-                    // No new batch is needed after all, so any memory that was allocated for one is released.
-                    self.memory.deallocate(allocated.unwrap_or(0));
-                    if is_sticky {
-                        self.count_sticky_bytes(&partition, added_bytes, topic_metadata);
-                    }
-                    return Appended::In { batch: id, partition, is_new: false };
+            if let Some(added) = self.append_to_last_batch(&partition, record, waiter, now_ms) {
+                // No new batch is needed after all, so any memory that was allocated for one is released.
+                self.memory.deallocate(allocated.unwrap_or(0));
+                if is_sticky {
+                    self.count_sticky_bytes(&partition, added.bytes, topic_metadata);
                 }
+                return Appended::In { batch: added.batch, partition, is_new: false };
             }
 
-            let size = self.settings.batch_size.max(size_upper_bound(record));
             if allocated.is_none() {
+                let size = self.new_batch_size(record);
                 if !self.memory.allocate(size) {
                     return Appended::NeedsMemory(size);
                 }
@@ -204,34 +220,73 @@ impl Accumulator {
                 }
             }
 
-            let id = self.new_batch(partition.clone(), size, now_ms, waiter.sent_by);
-            let mut added_bytes = 0;
-            if let Some(batch) = self.batches.get_mut(&id) {
-                batch.allocated = allocated.unwrap_or(0);
-                batch.try_append(record, waiter, now_ms);
-                added_bytes = batch.size_in_bytes();
-            }
-            self.queue(&partition).push_back(id);
+            let added = self.append_to_new_batch(&partition, record, waiter, allocated.unwrap_or(0), now_ms);
             if is_sticky {
-                self.count_sticky_bytes(&partition, added_bytes, topic_metadata);
+                self.count_sticky_bytes(&partition, added.bytes, topic_metadata);
             }
-            return Appended::In { batch: id, partition, is_new: true };
+            return Appended::In { batch: added.batch, partition, is_new: true };
         }
     }
 
-    fn new_batch(&mut self, at: TopicPartition, size: u64, now_ms: i64, event: EventId) -> BatchId {
+    /// Returns `None` if the partition's queue is empty, or if its last batch does not take the record.
+    fn append_to_last_batch(
+        &mut self,
+        partition: &TopicPartition,
+        record: &ProducerRecord,
+        waiter: Waiter,
+        now_ms: i64,
+    ) -> Option<AddedRecord> {
+        let id = *self.queue(partition).back()?;
+        let batch = self.batches.get_mut(&id)?;
+
+        let size_before = batch.size_in_bytes();
+        if !batch.try_append(record, waiter, now_ms) {
+            return None;
+        }
+        Some(AddedRecord { batch: id, bytes: batch.size_in_bytes() - size_before })
+    }
+
+    /// Queues a new batch with this record. The batch takes over the `allocated` bytes of buffer.memory.
+    fn append_to_new_batch(
+        &mut self,
+        partition: &TopicPartition,
+        record: &ProducerRecord,
+        waiter: Waiter,
+        allocated: u64,
+        now_ms: i64,
+    ) -> AddedRecord {
+        let size = self.new_batch_size(record);
+        let id = self.new_batch(partition.clone(), size, now_ms, waiter.sent_by);
+
+        let mut bytes = 0;
+        if let Some(batch) = self.batches.get_mut(&id) {
+            batch.allocated = allocated;
+            batch.try_append(record, waiter, now_ms);
+            bytes = batch.size_in_bytes();
+        }
+        self.queue(partition).push_back(id);
+        AddedRecord { batch: id, bytes }
+    }
+
+    /// The size of a batch that starts with this record: batch.size, or more if the record needs it.
+    fn new_batch_size(&self, record: &ProducerRecord) -> u64 {
+        self.settings.batch_size.max(size_upper_bound(record))
+    }
+
+    /// Creates an empty batch, which is not queued yet.
+    fn new_batch(&mut self, partition: TopicPartition, size: u64, now_ms: i64, event: EventId) -> BatchId {
         let id = self.next_batch;
         self.next_batch += 1;
         let limit = usize::try_from(size).unwrap_or(usize::MAX);
         let ratio = self
             .topics
-            .get(&at.topic)
+            .get(&partition.topic)
             .map_or(CompressionRatio::ONE, |topic| topic.estimated_ratio);
         let builder = BatchBuilder::new()
             .compressed(self.settings.compression, ratio)
             .transactional(self.transactional);
         self.batches
-            .insert(id, ProducerBatch::new(id, at, limit, builder, now_ms, event));
+            .insert(id, ProducerBatch::new(id, partition, limit, builder, now_ms, event));
         id
     }
 
@@ -278,14 +333,10 @@ impl Accumulator {
                 let leader = metadata.leader(&partition);
                 let front = queue.front().and_then(|id| self.batches.get_mut(id));
                 if let (Some(queue_lengths), Some(leader)) = (&mut queue_lengths, leader) {
-                    let timeout_ms = self.settings.availability_timeout_ms;
-                    let is_unavailable = self
-                        .latencies
-                        .get(&leader)
-                        .is_some_and(|latency| latency.exceeds(timeout_ms));
-                    // The partitioner chooses only among the partitions in `queue_lengths`.
-                    let waits_for_unavailable_leader = front.is_some() && is_unavailable;
-                    if !waits_for_unavailable_leader {
+                    // The partitioner chooses only among the partitions in `queue_lengths`. It is not to choose one
+                    // whose batches wait for a leader that accepts no requests.
+                    let is_stuck = front.is_some() && self.settings.is_unavailable(self.latencies.get(&leader));
+                    if !is_stuck {
                         queue_lengths.push(QueueLength { partition: *index, batches: queue.len() as u64 });
                     }
                 }
@@ -300,15 +351,13 @@ impl Accumulator {
                     continue;
                 }
 
-                let backing_off = batch.is_backing_off(now_ms);
-                let wait_ms = if backing_off { batch.retry_backoff_ms } else { self.settings.linger_ms };
-                let due_ms = batch.last_attempt_ms().saturating_add(wait_ms);
                 // A second batch in the queue means that the first had no more room.
-                let full = queue.len() > 1 || batch.is_full();
-                if !backing_off && (full || skips_linger || due_ms <= now_ms) {
-                    ready.nodes.insert(leader);
-                } else {
-                    ready.next_check_ms = earliest(&[ready.next_check_ms, Some(due_ms)]);
+                let is_full = queue.len() > 1 || batch.is_full();
+                match self.settings.waits_until_ms(batch, is_full || skips_linger, now_ms) {
+                    Some(due_ms) => ready.next_check_ms = earliest(&[ready.next_check_ms, Some(due_ms)]),
+                    None => {
+                        ready.nodes.insert(leader);
+                    }
                 }
             }
             queues
@@ -385,11 +434,13 @@ impl Accumulator {
             }
 
             queue.pop_front();
-            let first_time = !batch.is_closed();
-            size += batch.close().len() as u64;
+            // Only its first drain closes a batch, so a retry finds it closed.
+            let is_first_drain = !batch.is_closed();
+            let encoded = batch.close();
+            size += encoded.len() as u64;
             drained.push(batch.id);
             // The observed ratio improves the size estimate of later batches (CompressionRatioEstimator).
-            if first_time && let Some(topic) = self.topics.get_mut(&partition.topic) {
+            if is_first_drain && let Some(topic) = self.topics.get_mut(&partition.topic) {
                 topic.estimated_ratio = topic.estimated_ratio.updated(batch.compression_ratio);
                 self.last_drained = Some(BatchFill::of(batch, now_ms));
             }
@@ -418,18 +469,27 @@ impl Accumulator {
 
     /// Puts a batch at the front of its queue or, with `in_sequence`, behind the batches with lower sequences.
     fn insert(&mut self, id: BatchId, partition: &TopicPartition, in_sequence: bool) {
-        let sequence = |id: &BatchId| self.batches.get(id).map_or(NO_SEQUENCE, |b| b.producer.base_sequence);
-        let mut at = 0;
-        if in_sequence {
-            let topic = self.topics.get(&partition.topic);
-            let queue = topic.and_then(|topic| topic.partitions.get(&partition.partition));
-            let base_sequence = sequence(&id);
-            // Several in-flight batches can fail in turn. Pushing each to the front would reverse their order.
-            // The range starts at 0 to exclude batches that have no sequence yet.
-            let has_lower_sequence = |other: &&BatchId| (0..base_sequence).contains(&sequence(other));
-            at = queue.map_or(0, |queue| queue.iter().take_while(has_lower_sequence).count());
-        }
-        self.queue(partition).insert(at, id);
+        let index = if in_sequence { self.index_in_sequence(id, partition) } else { 0 };
+        self.queue(partition).insert(index, id);
+    }
+
+    /// The index in the partition's queue that follows the batches with lower sequences than that of batch `id`.
+    /// Several in-flight batches can fail in turn, and pushing each to the front would reverse their order.
+    fn index_in_sequence(&self, id: BatchId, partition: &TopicPartition) -> usize {
+        let topic = self.topics.get(&partition.topic);
+        let Some(queue) = topic.and_then(|topic| topic.partitions.get(&partition.partition)) else { return 0 };
+
+        let sequence_of = |id: &BatchId| {
+            self.batches
+                .get(id)
+                .map_or(NO_SEQUENCE, |batch| batch.producer.base_sequence)
+        };
+        // The range starts at 0 to exclude batches that have no sequence yet.
+        let lower_sequences = 0..sequence_of(&id);
+        queue
+            .iter()
+            .take_while(|other| lower_sequences.contains(&sequence_of(other)))
+            .count()
     }
 
     /// Splits a batch that the broker rejected as too large and enqueues the parts. The target size is batch.size, or

@@ -6,6 +6,9 @@
 //!
 //! A batch's **waiters** are the `send` calls of its records, in order. A batch is **done** once they have their
 //! replies. A batch that expires or is aborted in flight is done, but keeps its memory until its request completes.
+//!
+//! An application that uses `PrepareSend` (the producer's `prepared` is set) also gets `InBatch` replies. One precedes
+//! the result of a batch's last record, and that of every failed record.
 
 use super::batch::BatchId;
 use super::idempotence::{FailedSequences, ProducerIdAndEpoch, State};
@@ -55,6 +58,15 @@ impl PartitionResponse {
         }
     }
 
+    /// The metadata of the record at `index` of a batch that has succeeded.
+    fn record_metadata(&self, partition: &TopicPartition, index: i64, create_time_ms: i64) -> RecordMetadata {
+        // With acks=0 the base offset is unknown.
+        let offset = if self.base_offset < 0 { UNKNOWN } else { self.base_offset.saturating_add(index) };
+        // The log append time is known only if the topic uses LogAppendTime.
+        let timestamp = if self.log_append_time_ms == UNKNOWN { create_time_ms } else { self.log_append_time_ms };
+        RecordMetadata { partition: partition.clone(), offset, timestamp }
+    }
+
     /// The exception for the record at `index` of a batch that has failed with `of_batch`.
     fn record_exception(&self, index: i32, of_batch: &Exception) -> Exception {
         if self.record_errors.is_empty() {
@@ -78,20 +90,21 @@ impl PartitionResponse {
 
 impl Producer {
     /// Handles a completed request.
-    pub(super) fn completed(&mut self, done: Completion, outbox: &mut Outbox<'_>) {
+    pub(super) fn completed(&mut self, completion: Completion, outbox: &mut Outbox<'_>) {
+        let Completion { request, node, version, outcome, sent_by } = completion;
         let retry_at_ms = outbox
             .now_ms()
             .saturating_add(self.config.connection.retry_backoff_ms);
-        match (done.request, done.outcome) {
+        match (request, outcome) {
             (Request::Produce(ids), outcome) => {
-                self.on_produce_completion(done.node, done.version, ids, outcome, done.sent_by, outbox);
+                self.on_produce_completion(node, version, ids, outcome, sent_by, outbox)
             }
             (Request::InitProducerId, Outcome::Response(frame)) => {
-                match wire::decode_response::<InitProducerIdResponse>(&frame, done.version) {
-                    Ok((_, response)) => self.on_init_producer_id_response(response, done.sent_by, outbox),
+                match wire::decode_response::<InitProducerIdResponse>(&frame, version) {
+                    Ok((_, response)) => self.on_init_producer_id_response(response, sent_by, outbox),
                     Err(_) => {
                         self.set_needs_id(retry_at_ms);
-                        drive::close_connection(self, done.node, outbox);
+                        drive::close_connection(self, node, outbox);
                     }
                 }
             }
@@ -133,6 +146,7 @@ impl Producer {
         }
     }
 
+    /// Completes the batches of a Produce request. Without a readable response, they all get the same result.
     fn on_produce_completion(
         &mut self,
         node: i32,
@@ -149,6 +163,7 @@ impl Producer {
             }
             Outcome::Disconnected => (ErrorCode::NETWORK_EXCEPTION, Some(format!("Disconnected from node {node}"))),
             Outcome::Unsupported => (ErrorCode::UNSUPPORTED_VERSION, None),
+            // With acks=0, a request succeeds once it is written.
             Outcome::Written => (ErrorCode::NONE, None),
             Outcome::Response(frame) => match wire::decode_response::<ProduceResponse>(&frame, version) {
                 Ok((_, response)) => return self.on_produce_response(node, ids, response, sent_by, outbox),
@@ -186,17 +201,21 @@ impl Producer {
                     .unwrap_or_default()
                     .to_owned()
             };
-            for partition in topic.partition_responses {
-                let at = TopicPartition { topic: name.clone(), partition: partition.index };
-                let is_its_batch =
-                    |id: &BatchId| self.accumulator.batch(*id).is_some_and(|batch| batch.partition == at);
-                let Some(index) = ids.iter().position(is_its_batch) else { continue };
+            for entry in topic.partition_responses {
+                let partition = TopicPartition { topic: name.clone(), partition: entry.index };
+                // A request has at most one batch of each partition.
+                let is_of_partition = |id: &BatchId| {
+                    self.accumulator
+                        .batch(*id)
+                        .is_some_and(|batch| batch.partition == partition)
+                };
+                let Some(index) = ids.iter().position(is_of_partition) else { continue };
                 let id = ids.remove(index);
 
-                let error = ErrorCode(partition.error_code);
-                let leader = &partition.current_leader;
-                new_leaders.extend(NewLeader::reported(error, &at, leader.leader_id, leader.leader_epoch));
-                self.complete_batch(id, partition_response(partition), sent_by, outbox);
+                let error = ErrorCode(entry.error_code);
+                let leader = &entry.current_leader;
+                new_leaders.extend(NewLeader::reported(error, &partition, leader.leader_id, leader.leader_epoch));
+                self.complete_batch(id, partition_response(entry), sent_by, outbox);
             }
         }
 
@@ -359,19 +378,10 @@ impl Producer {
         let note = Note::BatchCompleted { batch: id, base_offset: result.base_offset };
         outbox.note(&[sent_by, batch.created_by], note);
 
-        // With acks=0 the base offset is unknown. So is the log append time, unless the topic uses LogAppendTime.
         let last_call = batch.waiters.last().map(|waiter| waiter.call);
         for (index, waiter) in (0..).zip(&batch.waiters) {
-            let metadata = RecordMetadata {
-                partition: partition.clone(),
-                offset: if result.base_offset < 0 { UNKNOWN } else { result.base_offset.saturating_add(index) },
-                timestamp: match result.log_append_time_ms {
-                    UNKNOWN => waiter.timestamp,
-                    time => time,
-                },
-            };
+            let metadata = result.record_metadata(&partition, index, waiter.timestamp);
             self.plugins.on_acknowledgement(&metadata, None, waiter.call, outbox);
-            // An application that uses `PrepareSend` is also told which record ends the batch.
             if self.prepared.is_some() && last_call == Some(waiter.call) {
                 let position = ExtendedReply::InBatch { partition: partition.partition, is_last: true };
                 outbox.reply(&[], waiter.call, position.into());

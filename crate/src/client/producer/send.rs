@@ -6,7 +6,11 @@
 //! 2. `choose_partition` selects the partition, and checks the record's size.
 //! 3. `append` adds the record to a batch. If it needs a new batch, it waits for buffer memory.
 //!
-//! A call that has to wait joins the producer's `blocked` queue, and `unblock` resumes it or times it out.
+//! Every call is a [`BlockedCall`] from its start. Only one that has to wait joins the producer's `blocked` queue, and
+//! `unblock` resumes it or times it out.
+//!
+//! An application may take step 1 in a call of its own, `PrepareSend`, before the `Send`. The producer's `prepared` map
+//! then carries the time that step 1 has taken over to the `Send`, so that both calls share one `max.block.ms`.
 
 use super::accumulator::Appended;
 use super::batch::{Waiter, size_upper_bound};
@@ -23,7 +27,7 @@ use crate::node::{CallId, EventId, Exception, ExtendedReply, Note, ProducerRecor
 pub(super) enum Waiting {
     /// A metadata update newer than this version.
     Metadata { version: u32 },
-    /// `size` bytes of buffer.memory. The wait began at `since_ms`.
+    /// `size` bytes of buffer.memory. This wait began at `since_ms`, after any wait for metadata.
     Memory { size: u64, since_ms: i64 },
 }
 
@@ -115,19 +119,21 @@ impl Producer {
         }
 
         self.network.metadata.add(&topic, now_ms);
-        // The time that a preceding `PrepareSend` has waited counts towards this send's max.block.ms.
-        let waited_ms = match (&blocked.kind, &mut self.prepared) {
-            (CallKind::Send(_), Some(prepared)) => prepared.remove(&topic),
-            _ => None,
-        };
-        blocked.since_ms -= waited_ms.unwrap_or(0);
-        // That `PrepareSend` has already waited for the partition, so only the topic must still be known.
-        let is_prepared = waited_ms.is_some() && self.network.metadata.partition_count(&topic).is_some();
+        let prepared_wait_ms = self.take_prepared_wait_ms(&blocked.kind);
+        blocked.since_ms -= prepared_wait_ms.unwrap_or(0);
+        // A `PrepareSend` has already waited for the partition, so only the topic must still be known.
+        let is_prepared = prepared_wait_ms.is_some() && self.network.metadata.partition_count(&topic).is_some();
 
         if is_prepared || self.is_known(&blocked.kind) {
             return self.proceed(blocked, outbox);
         }
         self.wait_for_metadata(blocked, outbox);
+    }
+
+    /// How long the `PrepareSend` before this call has waited. `None` if there was none, or the call is not a `Send`.
+    fn take_prepared_wait_ms(&mut self, kind: &CallKind) -> Option<i64> {
+        let CallKind::Send(record) = kind else { return None };
+        self.prepared.as_mut()?.remove(&record.topic)
     }
 
     /// Whether the metadata has the call's topic and, if the call names one, its partition.
@@ -263,11 +269,7 @@ impl Producer {
             // Kafka's message reports the part of max.block.ms that was left after the wait for metadata.
             let metadata_wait_ms = waiting_since_ms - blocked.since_ms;
             let left_ms = self.config.max_block_ms - metadata_wait_ms;
-            let exception = self
-                .accumulator
-                .memory
-                .exhausted(size, left_ms, self.config.batch_size);
-            self.fail_call(&blocked, exception, outbox);
+            self.fail_for_lack_of_memory(&blocked, size, left_ms, outbox);
             return true;
         }
 
@@ -350,7 +352,7 @@ impl Producer {
 
     /// Appends the record of a `Send` to the accumulator, or blocks the call until there is memory. `granted` is the
     /// memory that has already been allocated for it.
-    fn append(&mut self, mut blocked: BlockedCall, granted: Option<u64>, outbox: &mut Outbox<'_>) {
+    fn append(&mut self, blocked: BlockedCall, granted: Option<u64>, outbox: &mut Outbox<'_>) {
         let CallKind::Send(record) = &blocked.kind else { return };
         if let Some(transactions) = &self.transactions
             && let Err(failure) = transactions.check_send(&record.topic, blocked.partition)
@@ -383,22 +385,31 @@ impl Producer {
                 outbox.note(&earlier, Note::RecordBatched { call: blocked.call, batch });
                 outbox.reply(&earlier, blocked.call, Reply::Returned);
             }
-            Appended::NeedsMemory(size) => match self.accumulator.memory.check_limit(size) {
-                Some(exception) => self.fail_call(&blocked, exception, outbox),
-                None if self.has_timed_out(&blocked, outbox.now_ms()) => {
-                    let left_ms = 0;
-                    let exception = self
-                        .accumulator
-                        .memory
-                        .exhausted(size, left_ms, self.config.batch_size);
-                    self.fail_call(&blocked, exception, outbox);
-                }
-                None => {
-                    blocked.waiting = Waiting::Memory { size, since_ms: outbox.now_ms() };
-                    self.blocked.push_back(blocked);
-                }
-            },
+            Appended::NeedsMemory(size) => self.wait_for_memory(blocked, size, outbox),
         }
+    }
+
+    /// Blocks a send until `size` bytes are free. It fails at once if they exceed buffer.memory, or if no time is left.
+    fn wait_for_memory(&mut self, mut blocked: BlockedCall, size: u64, outbox: &mut Outbox<'_>) {
+        if let Some(exception) = self.accumulator.memory.check_limit(size) {
+            return self.fail_call(&blocked, exception, outbox);
+        }
+        if self.has_timed_out(&blocked, outbox.now_ms()) {
+            let left_ms = 0;
+            return self.fail_for_lack_of_memory(&blocked, size, left_ms, outbox);
+        }
+
+        blocked.waiting = Waiting::Memory { size, since_ms: outbox.now_ms() };
+        self.blocked.push_back(blocked);
+    }
+
+    /// Fails a send that has not got `size` bytes within `left_ms`, its remaining part of max.block.ms.
+    fn fail_for_lack_of_memory(&mut self, blocked: &BlockedCall, size: u64, left_ms: i64, outbox: &mut Outbox<'_>) {
+        let exception = self
+            .accumulator
+            .memory
+            .exhausted(size, left_ms, self.config.batch_size);
+        self.fail_call(blocked, exception, outbox);
     }
 
     pub(super) fn waits_for_memory(&self) -> bool {

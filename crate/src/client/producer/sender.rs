@@ -14,7 +14,7 @@ use crate::client::exceptions;
 use crate::client::network::{SendOptions, UnsupportedVersion};
 use crate::client::outbox::Outbox;
 use crate::disk::Slice;
-use crate::node::{Note, earliest};
+use crate::node::{EventId, Note, earliest};
 use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
 use crate::wire::messages::init_producer_id::InitProducerIdRequest;
@@ -105,10 +105,14 @@ impl Producer {
 
         let retry_at_ms = now_ms.saturating_add(self.config.connection.retry_backoff_ms.max(1));
         let candidate = self.network.least_loaded_node(now_ms);
-        let Some(node) = candidate.filter(|node| self.network.ready(*node, outbox)) else {
-            // `ready` has begun to connect if it could. If no node is even connecting, back off and refresh the
-            // metadata.
-            if candidate.is_none_or(|node| self.network.is_unavailable(node, now_ms)) {
+        // If the node is not ready, `ready` begins to connect if it can.
+        let ready_node = match candidate {
+            Some(node) if self.network.ready(node, outbox) => Some(node),
+            _ => None,
+        };
+        let Some(node) = ready_node else {
+            let has_no_usable_node = candidate.is_none_or(|node| self.network.is_unavailable(node, now_ms));
+            if has_no_usable_node {
                 self.set_needs_id(retry_at_ms);
                 self.network.metadata.request_update();
             }
@@ -180,7 +184,9 @@ impl Producer {
             self.add_in_flight(*id);
         }
 
-        let made_progress = self.expire(now_ms, outbox) || !drained.is_empty();
+        // The drained batches count as in flight by now, so they can expire here before they are sent.
+        let has_expired = self.expire(now_ms, outbox);
+        let made_progress = has_expired || !drained.is_empty();
         for (node, batches) in drained {
             self.send_produce_request(node, batches, outbox);
         }
@@ -216,30 +222,36 @@ impl Producer {
 
     /// Fails batches that are older than delivery.timeout.ms, queued or in flight. Returns true if there were any.
     fn expire(&mut self, now_ms: i64, outbox: &mut Outbox<'_>) -> bool {
-        let delivery_timeout_ms = self.config.delivery_timeout_ms;
-        let mut sent = Vec::new();
-        for ids in self.in_flight.values_mut() {
-            // A partition's first batch is its oldest, unless retries have reordered the batches.
-            while let Some(batch) = ids.first().and_then(|id| self.accumulator.batch(*id)) {
-                if !batch.has_reached_delivery_timeout(delivery_timeout_ms, now_ms) {
-                    break;
-                }
-                sent.push(ids.remove(0));
-            }
-        }
-
-        self.in_flight.retain(|_, ids| !ids.is_empty());
+        let in_flight = self.take_expired_in_flight(now_ms);
         let queued = self.accumulator.take_expired(now_ms);
-        let made_progress = !queued.is_empty() || !sent.is_empty();
+        let made_progress = !queued.is_empty() || !in_flight.is_empty();
+
         for id in queued {
             self.fail_expired(id, now_ms, outbox);
             self.accumulator.remove(id);
         }
         // An in-flight batch keeps its memory until its request completes.
-        for id in sent {
+        for id in in_flight {
             self.fail_expired(id, now_ms, outbox);
         }
         made_progress
+    }
+
+    /// Removes the batches that are older than delivery.timeout.ms from `in_flight`, and returns them.
+    fn take_expired_in_flight(&mut self, now_ms: i64) -> Vec<BatchId> {
+        let mut expired = Vec::new();
+        for ids in self.in_flight.values_mut() {
+            // A partition's first batch is its oldest, unless retries have reordered the batches.
+            while let Some(batch) = ids.first().and_then(|id| self.accumulator.batch(*id)) {
+                if !batch.has_reached_delivery_timeout(self.config.delivery_timeout_ms, now_ms) {
+                    break;
+                }
+                expired.push(ids.remove(0));
+            }
+        }
+
+        self.in_flight.retain(|_, ids| !ids.is_empty());
+        expired
     }
 
     fn fail_expired(&mut self, id: BatchId, now_ms: i64, outbox: &mut Outbox<'_>) {
@@ -268,30 +280,28 @@ impl Producer {
         }
     }
 
-    fn send_produce_request(&mut self, node: i32, ids: Vec<BatchId>, outbox: &mut Outbox<'_>) {
+    /// Marks the batches as in flight, and returns their data by topic. Their events are added to `causes`.
+    fn start_attempts(&mut self, ids: &[BatchId], causes: &mut Vec<EventId>) -> Vec<TopicProduceData> {
         let mut by_topic: BTreeMap<String, Vec<PartitionProduceData>> = BTreeMap::new();
-        let mut earlier = vec![self.network.metadata.changed_by];
-        for id in &ids {
+        for id in ids {
             let Some(batch) = self.accumulator.batch_mut(*id) else { continue };
             // The batch has expired between being drained and being sent.
             if batch.done {
                 continue;
             }
+
             batch.in_flight = true;
             batch.correlation_id = self.network.next_correlation_id();
-            earlier.extend([batch.created_by, batch.moved_by]);
-            earlier.extend(batch.waiters.last().map(|waiter| waiter.sent_by));
+            causes.extend([batch.created_by, batch.moved_by]);
+            causes.extend(batch.waiters.last().map(|waiter| waiter.sent_by));
+
             let records = Some(Slice::Bytes(batch.close()));
             let data = PartitionProduceData { index: batch.partition.partition, records, ..Default::default() };
             by_topic.entry(batch.partition.topic.clone()).or_default().push(data);
         }
 
-        if by_topic.is_empty() {
-            return;
-        }
-
         let metadata = &self.network.metadata;
-        let topic_data: Vec<TopicProduceData> = by_topic
+        by_topic
             .into_iter()
             .map(|(name, partition_data)| TopicProduceData {
                 topic_id: metadata.topic_id(&name),
@@ -299,7 +309,16 @@ impl Producer {
                 partition_data,
                 ..Default::default()
             })
-            .collect();
+            .collect()
+    }
+
+    /// Sends drained batches to their leader. They fail if it supports no version that the request can use.
+    fn send_produce_request(&mut self, node: i32, ids: Vec<BatchId>, outbox: &mut Outbox<'_>) {
+        let mut earlier = vec![self.network.metadata.changed_by];
+        let topic_data = self.start_attempts(&ids, &mut earlier);
+        if topic_data.is_empty() {
+            return;
+        }
 
         // If a topic id is unknown, use a version that identifies topics by name.
         let has_ids = topic_data.iter().all(|topic| !topic.topic_id.is_zero());

@@ -2,7 +2,13 @@
 //! response. It uses one connection to the first bootstrap server and runs one call at a time. It does not negotiate
 //! versions or retry a Produce request, and it reports an error code as a normal result.
 //!
-//! It handles ProduceRaw, Close and PartitionsFor, which lets an experiment wait for its topics to exist.
+//! It handles ProduceRaw, Close and PartitionsFor, which lets an experiment wait for its topics to exist. PartitionsFor
+//! is retried until its deadline. A Produce request that was sent ends with one of these results:
+//!
+//! - `Answered`: the broker has responded.
+//! - `Closed`: the broker has closed the connection.
+//! - `Silent`: the request has timed out, its response cannot be decoded, or with acks=0 the connection
+//!   has stayed open.
 
 mod request;
 
@@ -43,6 +49,14 @@ struct Call {
     deadline_ms: i64,
     /// The correlation id of the response that completes the call, once the request is sent.
     pending_id: Option<i32>,
+}
+
+impl Call {
+    /// Whether a response has the correlation id that this call waits for.
+    fn is_completed_by(&self, response: &Bytes) -> bool {
+        let correlation_id = response.first_chunk().map(|bytes| i32::from_be_bytes(*bytes));
+        self.pending_id.is_some() && self.pending_id == correlation_id
+    }
 }
 
 /// The header fields of a request that the trace records.
@@ -246,14 +260,11 @@ impl Raw {
         outbox.emit(earlier, EffectKind::Send { conn, chunks });
     }
 
+    /// Handles the responses to the active call, and ignores any other frame.
     fn receive(&mut self, bytes: Bytes, outbox: &mut Outbox<'_>) {
         self.received.push(bytes);
         while let Ok(Some(frame)) = self.received.next_frame() {
-            let correlation_id = frame.first_chunk().map(|bytes| i32::from_be_bytes(*bytes));
-            let Some(first) = self.calls.front() else { continue };
-            if first.pending_id.is_none() || first.pending_id != correlation_id {
-                continue;
-            }
+            let Some(first) = self.calls.front().filter(|first| first.is_completed_by(&frame)) else { continue };
 
             match &first.kind {
                 CallKind::Partitions(_) => match partitions(&frame) {

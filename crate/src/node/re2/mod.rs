@@ -44,6 +44,30 @@ struct Flags {
     dot_matches_newline: bool,
 }
 
+/// How often a repetition operator repeats its operand.
+#[derive(Clone, Copy)]
+struct Repetition {
+    min: u32,
+    /// `None` if there is no upper limit.
+    max: Option<u32>,
+}
+
+impl Repetition {
+    /// Reads `{n}`, `{n,}` or `{n,m}` from the start of `text`, and returns it with the text after it.
+    fn in_braces(text: &str) -> Option<(Repetition, &str)> {
+        let (min, after_min) = leading_count(text.strip_prefix('{')?)?;
+        if let Some(rest) = after_min.strip_prefix('}') {
+            return Some((Repetition { min, max: Some(min) }, rest));
+        }
+        if let Some(rest) = after_min.strip_prefix(",}") {
+            return Some((Repetition { min, max: None }, rest));
+        }
+
+        let (max, after_max) = leading_count(after_min.strip_prefix(',')?)?;
+        Some((Repetition { min, max: Some(max) }, after_max.strip_prefix('}')?))
+    }
+}
+
 #[derive(Default)]
 struct Translator<'a> {
     /// The part of the pattern that has not been read yet.
@@ -55,7 +79,7 @@ struct Translator<'a> {
     group_names: BTreeSet<&'a str>,
     /// Whether the output ends with something that can be repeated.
     has_operand: bool,
-    /// Whether the last thing read is a repetition operator. Another one is then an error, as in `a**`.
+    /// Whether a repetition operator is an error here, because it would follow another, as in `a**`, or a literal `{`.
     follows_repetition: bool,
 }
 
@@ -82,8 +106,8 @@ impl<'a> Translator<'a> {
 
     /// Reads the next element of the pattern, and appends its translation to the output.
     fn translate_next(&mut self) -> Parsed<()> {
-        if let Some(counts) = self.take_repetition()? {
-            return self.add_repetition(counts);
+        if let Some(repetition) = self.take_repetition()? {
+            return self.add_repetition(repetition);
         }
         // RE2/J refuses to repeat a brace, even if that is a literal.
         self.follows_repetition = self.rest.starts_with('{');
@@ -141,39 +165,37 @@ impl<'a> Translator<'a> {
             (r"\b", r"(?:\b)"),
             (r"\B", r"(?:\B)"),
         ];
-        translations
-            .into_iter()
-            .find(|(written, _)| self.skip(written))
-            .map(|(_, translation)| translation)
+        for (written, translation) in translations {
+            if self.skip(written) {
+                return Some(translation);
+            }
+        }
+        None
     }
 
-    /// Reads a repetition operator, and returns its least and greatest count. A brace that begins no such counts is a
-    /// literal.
-    fn take_repetition(&mut self) -> Parsed<Option<(u32, Option<u32>)>> {
-        for (operator, counts) in [("*", (0, None)), ("+", (1, None)), ("?", (0, Some(1)))] {
+    /// Reads a repetition operator, if there is one. A brace that does not begin one is a literal.
+    fn take_repetition(&mut self) -> Parsed<Option<Repetition>> {
+        let operators = [
+            ("*", Repetition { min: 0, max: None }),
+            ("+", Repetition { min: 1, max: None }),
+            ("?", Repetition { min: 0, max: Some(1) }),
+        ];
+        for (operator, repetition) in operators {
             if self.skip(operator) {
-                return Ok(Some(counts));
+                return Ok(Some(repetition));
             }
         }
 
-        // The forms are `{n}`, `{n,}` and `{n,m}`.
-        let Some((min, mut rest)) = self.rest.strip_prefix('{').and_then(leading_count) else { return Ok(None) };
-        let mut max = Some(min);
-        if let Some(after_comma) = rest.strip_prefix(',') {
-            let count = leading_count(after_comma);
-            max = count.map(|(max, _)| max);
-            rest = count.map_or(after_comma, |(_, rest)| rest);
-        }
-
-        let Some(rest) = rest.strip_prefix('}') else { return Ok(None) };
-        if !(min..=REPEATS_MAX).contains(&max.unwrap_or(min)) {
+        let Some((repetition, rest)) = Repetition::in_braces(self.rest) else { return Ok(None) };
+        let highest_count = repetition.max.unwrap_or(repetition.min);
+        if highest_count < repetition.min || highest_count > REPEATS_MAX {
             return Err("invalid repeat count");
         }
         self.rest = rest;
-        Ok(Some((min, max)))
+        Ok(Some(repetition))
     }
 
-    fn add_repetition(&mut self, (min, max): (u32, Option<u32>)) -> Parsed<()> {
+    fn add_repetition(&mut self, Repetition { min, max }: Repetition) -> Parsed<()> {
         // A further `?` makes the repetition lazy. It is dropped, because that does not change which whole names match.
         self.skip("?");
         if self.follows_repetition {
@@ -200,9 +222,12 @@ impl<'a> Translator<'a> {
             if !self.group_names.insert(name) {
                 return Err("duplicate capture group name");
             }
-        } else if self.skip("?") && self.take_flags()? == ')' {
-            // Flags alone, as in `(?i)`, open no group.
-            return Ok(());
+        } else if self.skip("?") {
+            let end_of_flags = self.take_flags()?;
+            if end_of_flags == ')' {
+                // Flags alone, as in `(?i)`, open no group.
+                return Ok(());
+            }
         }
 
         self.outer_flags.push(outer);

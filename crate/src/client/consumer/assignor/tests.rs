@@ -1,4 +1,7 @@
 //! Compares the assignors with results recorded from Kafka's, and checks them on random groups.
+//!
+//! A recorded *case* has topics, racks and a list of *rounds*. Each round gives the group's members, and may replace
+//! the topics. For each assignor, the case has one result per round: a single assignment, or a list of `rebalances`.
 
 use serde_json::Value;
 
@@ -42,44 +45,76 @@ fn recorded_member(id: &str, given: &Value) -> Member {
     }
 }
 
+/// What the members own after the rebalances so far.
+#[derive(Default)]
+struct GroupState {
+    /// The number of rebalances so far.
+    generation: i32,
+    /// The partitions of each member, by its id.
+    owned: BTreeMap<String, Vec<TopicPartition>>,
+}
+
+impl GroupState {
+    /// A recorded member as it joins the next rebalance, with the partitions that it owns.
+    fn joining_member(&self, id: &str, given: &Value, assignor: Assignor) -> Member {
+        let mut member = recorded_member(id, given);
+        if let Some(previous) = self.owned.get(&member.id) {
+            member.generation = self.generation;
+            member.owned = previous.clone();
+        }
+
+        // Only StickyAssignor reports partitions of topics that the member no longer subscribes to.
+        if assignor != Assignor::Sticky {
+            member
+                .owned
+                .retain(|partition| member.topics.contains(&partition.topic));
+        }
+        member
+    }
+
+    fn rebalance(&mut self, assignor: Assignor, recorded_members: &Value, topics: &Value, racks: &[String]) {
+        let members: Vec<Member> = recorded_members
+            .as_object()
+            .unwrap()
+            .iter()
+            .map(|(id, given)| self.joining_member(id, given, assignor))
+            .collect();
+
+        let assigned = assign(assignor, &members, &partitions(topics, racks, &members));
+        self.generation += 1;
+        self.owned = members.into_iter().map(|member| member.id).zip(assigned).collect();
+    }
+}
+
+/// The recorded rebalances of one round's result.
+fn rebalances(result: &Value) -> &[Value] {
+    match result["rebalances"].as_array() {
+        Some(rebalances) => rebalances,
+        None => std::slice::from_ref(result),
+    }
+}
+
 /// Replays the rounds of a recorded case. Returns the number of assignments compared.
 fn replay(case: &Value, assignor: Assignor) -> usize {
     let Some(results) = case["result"][assignor.name()].as_array() else { return 0 };
+    let racks = strings(&case["racks"]);
 
     let mut topics = &case["topics"];
-    let mut owned: BTreeMap<String, Vec<TopicPartition>> = BTreeMap::new();
-    let mut generation = 0;
+    let mut group = GroupState::default();
     for (round, result) in case["rounds"].as_array().unwrap().iter().zip(results) {
         topics = round.get("topics").unwrap_or(topics);
-        for expected in result["rebalances"].as_array().unwrap_or(&vec![result.clone()]) {
-            let member = |(id, given): (&String, &Value)| {
-                let mut member = recorded_member(id, given);
-                if let Some(previous) = owned.get(id) {
-                    member.generation = generation;
-                    member.owned = previous.clone();
-                }
-                // Only StickyAssignor reports partitions of topics that the member no longer subscribes to.
-                if assignor != Assignor::Sticky {
-                    member
-                        .owned
-                        .retain(|partition| member.topics.contains(&partition.topic));
-                }
-                member
-            };
-            let members: Vec<Member> = round["members"].as_object().unwrap().iter().map(member).collect();
+        for expected in rebalances(result) {
+            group.rebalance(assignor, &round["members"], topics, &racks);
 
-            let assigned = assign(assignor, &members, &partitions(topics, &strings(&case["racks"]), &members));
-            generation += 1;
-            owned = members.into_iter().map(|member| member.id).zip(assigned).collect();
-
-            for (id, ours) in &owned {
-                let ours: BTreeSet<String> = ours.iter().map(display).collect();
+            let generation = group.generation;
+            for (id, owned) in &group.owned {
+                let ours: BTreeSet<String> = owned.iter().map(display).collect();
                 let kafkas: BTreeSet<String> = strings(&expected["assignment"][id]).into_iter().collect();
                 assert_eq!(ours, kafkas, "{} with {assignor:?}, generation {generation}, member {id}", case["case"]);
             }
         }
     }
-    generation as usize
+    group.generation as usize
 }
 
 #[test]

@@ -118,9 +118,15 @@ pub(super) struct ClassicMember {
 
 impl Membership for ClassicMember {
     fn next_step(&mut self, subscribed: &Subscribed, cx: &mut Context<'_, '_>) -> Result<Option<Step>, Exception> {
+        // The phase is moved out, because two phases own data. It is `Idle` until the next one is stored.
         let (next_phase, step) = match std::mem::replace(&mut self.phase, Phase::Idle) {
-            Phase::Idle if self.needs_rejoin(subscribed, &cx.network.metadata) => (Phase::Revoke, Step::AutoCommit),
-            Phase::Idle => return Ok(None),
+            Phase::Idle => {
+                self.request_rejoin_if_outdated(subscribed, &cx.network.metadata);
+                if self.rejoin_reason.is_none() {
+                    return Ok(None);
+                }
+                (Phase::Revoke, Step::AutoCommit)
+            }
             Phase::Revoke => (Phase::Join, self.release_before_join(subscribed, cx)),
             Phase::Join => {
                 // Only a response or a reset ends this phase.
@@ -243,8 +249,13 @@ impl ClassicMember {
     }
 
     fn request_rejoin(&mut self, reason: &str) {
+        self.request_rejoin_and_log(reason, reason.to_owned());
+    }
+
+    /// Requests a rejoin whose reason is worded differently in JoinGroup and in the log.
+    fn request_rejoin_and_log(&mut self, reason: &str, logged_reason: String) {
         self.rejoin_reason = Some(reason.to_owned());
-        self.unlogged_reason = self.rejoin_reason.clone();
+        self.unlogged_reason = Some(logged_reason);
     }
 
     fn reset(&mut self, reason: &str) {
@@ -264,18 +275,19 @@ impl ClassicMember {
         self.reset(&format!("encountered {} from {api} response", error.name()));
     }
 
-    /// Whether the member has to join. It first requests a rejoin if the subscription has changed, or on the leader if
-    /// the partition count of an assigned topic has changed.
-    fn needs_rejoin(&mut self, subscribed: &Subscribed, metadata: &Metadata) -> bool {
-        if self.rejoin_reason.is_none() {
-            let changed = |(topic, count): (&String, &Option<i32>)| metadata.partition_count(topic) != *count;
-            if self.joined_topics != subscribed.topics {
-                self.request_rejoin("subscription has changed");
-            } else if metadata.is_current() && self.assigned_counts.iter().any(changed) {
-                self.request_rejoin("cached metadata has changed");
-            }
+    /// Requests a rejoin if the subscription has changed, or on the leader if the partition count of an assigned topic
+    /// has changed. A rejoin that is already requested keeps its reason.
+    fn request_rejoin_if_outdated(&mut self, subscribed: &Subscribed, metadata: &Metadata) {
+        if self.rejoin_reason.is_some() {
+            return;
         }
-        self.rejoin_reason.is_some()
+
+        let has_changed = |(topic, count): (&String, &Option<i32>)| metadata.partition_count(topic) != *count;
+        if self.joined_topics != subscribed.topics {
+            self.request_rejoin("subscription has changed");
+        } else if metadata.is_current() && self.assigned_counts.iter().any(has_changed) {
+            self.request_rejoin("cached metadata has changed");
+        }
     }
 
     /// The step that gives up partitions before JoinGroup. A member that has lost its generation has lost them all. An
@@ -318,10 +330,11 @@ impl ClassicMember {
         let revoked = cx.subscription.partitions_except(&partitions);
         // The revoked partitions get their new owners in a second rebalance (KIP-429).
         if !revoked.is_empty() {
-            self.request_rejoin("need to revoke partitions and re-join");
             let names = topics::display_all(&revoked);
-            self.unlogged_reason =
-                Some(format!("need to revoke partitions {names} as indicated by the current assignment and re-join"));
+            self.request_rejoin_and_log(
+                "need to revoke partitions and re-join",
+                format!("need to revoke partitions {names} as indicated by the current assignment and re-join"),
+            );
         }
         (Phase::Assign(partitions), Step::release_if_any(RebalanceEvent::Revoked, revoked))
     }
@@ -412,6 +425,7 @@ impl ClassicMember {
         Ok(())
     }
 
+    /// Sends SyncGroup if the member has just joined. The leader first computes the assignment of the whole group.
     fn send_sync(&mut self, cx: &mut Context<'_, '_>) -> Result<(), WireError> {
         let State::Joined { assignor, members, skip_assignment } = &self.state else { return Ok(()) };
         let is_leader = !members.is_empty();
@@ -427,20 +441,16 @@ impl ClassicMember {
             .map(|topic| (topic.clone(), metadata.partition_count(topic)))
             .collect();
 
-        let mut assignments = Vec::new();
-        // A static leader that restarts keeps the group's assignment (KIP-814).
-        if !skip_assignment {
-            let topics = self.assigned_counts.keys();
-            let partitions: Partitions = topics.flat_map(|topic| metadata.replica_racks(topic)).collect();
-            for (member, assigned) in members.iter().zip(assignor::assign(*assignor, members, &partitions)) {
-                let assignment = protocol::encode_assignment(&assigned)?;
-                assignments.push(SyncGroupRequestAssignment {
-                    member_id: member.id.clone(),
-                    assignment,
-                    ..Default::default()
-                });
-            }
-        }
+        let assignments = if *skip_assignment {
+            // A static leader that restarts keeps the group's assignment (KIP-814).
+            Vec::new()
+        } else {
+            let subscribed_topics = self.assigned_counts.keys();
+            let partitions: Partitions = subscribed_topics
+                .flat_map(|topic| metadata.replica_racks(topic))
+                .collect();
+            assign_partitions(*assignor, members, &partitions)?
+        };
 
         let body = SyncGroupRequest {
             group_id: cx.config.group_id.clone(),
@@ -491,8 +501,10 @@ impl ClassicMember {
     ) -> Result<(), Exception> {
         cx.coordinator.on_error(node, error);
         let Exception { class, message, .. } = exception(error);
-        self.request_rejoin(&format!("rebalance failed due to {class}"));
-        self.unlogged_reason = Some(format!("rebalance failed due to '{message}' ({class})"));
+        self.request_rejoin_and_log(
+            &format!("rebalance failed due to {class}"),
+            format!("rebalance failed due to '{message}' ({class})"),
+        );
 
         match error {
             ErrorCode::UNKNOWN_MEMBER_ID | ErrorCode::ILLEGAL_GENERATION => self.reset_after(error, api),
@@ -561,6 +573,21 @@ impl ClassicMember {
         self.session_deadline_ms = cx.after(cx.config.session_timeout_ms);
         Ok(())
     }
+}
+
+/// Runs the assignor, and encodes each member's partitions for SyncGroup. Only the leader has `members`, so the result
+/// is empty on the others.
+fn assign_partitions(
+    assignor: Assignor,
+    members: &[Member],
+    partitions: &Partitions,
+) -> Result<Vec<SyncGroupRequestAssignment>, WireError> {
+    let mut assignments = Vec::new();
+    for (member, assigned) in members.iter().zip(assignor::assign(assignor, members, partitions)) {
+        let assignment = protocol::encode_assignment(&assigned)?;
+        assignments.push(SyncGroupRequestAssignment { member_id: member.id.clone(), assignment, ..Default::default() });
+    }
+    Ok(assignments)
 }
 
 fn malformed(error: WireError) -> Exception {

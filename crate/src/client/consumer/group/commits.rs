@@ -125,26 +125,33 @@ impl Commits {
     /// Sends the pending commits in order, and finishes those that are empty or have timed out. A commit that cannot be
     /// sent yet blocks the later ones. `member` is absent for a consumer with a manual assignment.
     pub fn send(&mut self, member: Option<&dyn Membership>, cx: &mut Context<'_, '_>) {
-        let mut blocked = false;
+        let mut is_blocked = false;
         for id in self.pending.keys().copied().collect::<Vec<_>>() {
             let is_oldest = self.pending.keys().next() == Some(&id);
             let Some(commit) = self.pending.get_mut(&id) else { continue };
-            let needs_sending = commit.sent_generation.is_none() && !commit.offsets.is_empty();
+            let is_empty = commit.offsets.is_empty();
+            let is_in_flight = commit.sent_generation.is_some();
+
             // An empty commit needs no request, but it completes only after the earlier ones.
-            if commit.offsets.is_empty() && is_oldest {
+            if is_empty && is_oldest {
                 self.finish(id, Ok(()), cx.outbox);
-            } else if cx.reached(commit.deadline_ms) {
+                continue;
+            }
+            if cx.reached(commit.deadline_ms) {
                 let expired = commit.timeout_exception();
                 self.finish(id, Err(expired), cx.outbox);
-            } else if needs_sending && !blocked {
-                let committer = match member {
-                    Some(member) => member.committer(),
-                    None => Ok(GroupMetadata::new(cx.config.group_id.clone())),
-                };
-                match committer {
-                    Ok(committer) => blocked = !commit.send(id, committer, cx),
-                    Err(refused) => self.finish(id, Err(refused), cx.outbox),
+                continue;
+            }
+            if is_empty || is_in_flight || is_blocked {
+                continue;
+            }
+
+            match committer(member, cx) {
+                Ok(committer) => {
+                    let is_sent = commit.send(id, committer, cx);
+                    is_blocked = !is_sent;
                 }
+                Err(refused) => self.finish(id, Err(refused), cx.outbox),
             }
         }
     }
@@ -179,22 +186,17 @@ impl Commits {
         }
     }
 
+    /// Removes a commit from the queue, and reports its result to the watcher and to the call that made it.
     fn finish(&mut self, id: u64, result: Result<(), Exception>, outbox: &mut Outbox<'_>) {
         let Some(commit) = self.pending.remove(&id) else { return };
-
-        // Kafka's `commitSync()` without offsets returns before it calls the interceptors.
-        let is_skipped = commit.offsets.is_empty() && matches!(commit.kind, CommitKind::Sync(_));
-        if result.is_ok()
-            && !is_skipped
-            && let Some(watcher) = self.watcher
-        {
-            let offsets = commit.offsets.clone().into_iter().collect();
-            outbox.reply(&[commit.called_by], watcher, ExtendedReply::Offsets(offsets).into());
+        if result.is_ok() {
+            self.report_to_watcher(&commit, outbox);
         }
 
         let reply = result.map_or_else(Reply::Failed, |()| group_offsets::reply(commit.offsets));
         match commit.kind {
             CommitKind::Sync(call) => {
+                // The callbacks of finished `commitAsync()` calls run before `commitSync()` returns.
                 self.run_callbacks(outbox);
                 outbox.reply(&[commit.called_by], call, reply);
             }
@@ -202,6 +204,26 @@ impl Commits {
             // Kafka only logs a failed auto-commit.
             CommitKind::Periodic | CommitKind::BeforeRelease => {}
         }
+    }
+
+    fn report_to_watcher(&self, commit: &Commit, outbox: &mut Outbox<'_>) {
+        let Some(watcher) = self.watcher else { return };
+        // Kafka's `commitSync()` without offsets returns before it calls the interceptors.
+        if commit.offsets.is_empty() && matches!(commit.kind, CommitKind::Sync(_)) {
+            return;
+        }
+
+        let offsets = commit.offsets.clone().into_iter().collect();
+        outbox.reply(&[commit.called_by], watcher, ExtendedReply::Offsets(offsets).into());
+    }
+}
+
+/// The identity that a commit carries: the member's, or only the group id for a consumer with a manual assignment.
+/// Fails if the member may not commit now.
+fn committer(member: Option<&dyn Membership>, cx: &Context<'_, '_>) -> Result<GroupMetadata, Exception> {
+    match member {
+        Some(member) => member.committer(),
+        None => Ok(GroupMetadata::new(cx.config.group_id.clone())),
     }
 }
 

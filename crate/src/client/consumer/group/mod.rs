@@ -313,20 +313,28 @@ impl Group {
     /// Sends requests and takes steps until none is possible. `poll` is the running `poll()`, if there is one. Returns
     /// the `unsubscribe()` or `close()` in progress once it has finished.
     pub fn advance(&mut self, poll: Option<CallId>, cx: &mut Context<'_, '_>) -> Option<Leaving> {
+        // The time that the listener takes counts towards max.poll.interval.ms, so the interval does not restart then.
         if poll.is_some() && !self.in_listener() {
             self.poll_deadline_ms = cx.after(cx.config.max_poll_interval_ms);
         }
 
         loop {
             self.send_requests(cx);
-            let progressed = match (self.leaving, poll) {
-                _ if self.in_listener() => false,
-                (Some(leaving), _) if self.has_left(leaving, cx) => return self.finish_leave(cx),
-                (Some(leaving), _) => self.leave_step(leaving, cx),
-                (None, Some(call)) => self.poll_step(call, cx),
-                (None, None) => false,
+            if self.in_listener() {
+                return None;
+            }
+
+            let made_progress = if let Some(leaving) = self.leaving {
+                if self.has_left(leaving, cx) {
+                    return self.finish_leave(cx);
+                }
+                self.leave_step(leaving, cx)
+            } else if let Some(call) = poll {
+                self.poll_step(call, cx)
+            } else {
+                false
             };
-            if !progressed {
+            if !made_progress {
                 return None;
             }
         }
@@ -406,10 +414,7 @@ impl Group {
                 let deadline_ms = cx.after(cx.config.max_poll_interval_ms);
                 self.commits.auto_commit(CommitKind::BeforeRelease, deadline_ms, cx);
             }
-            Step::Release(event, partitions) => {
-                self.listener_call = Some(ListenerCall { released: partitions.clone() });
-                self.invoke_listener(event, partitions, call, cx);
-            }
+            Step::Release(event, partitions) => self.invoke_listener(event, partitions, call, cx),
             Step::Assign(partitions) => {
                 let added = partitions
                     .iter()
@@ -418,13 +423,13 @@ impl Group {
                     .collect();
                 cx.subscription.assign(partitions, cx.outbox.event());
                 self.commits.restart_interval(cx);
-                self.listener_call = Some(ListenerCall { released: Vec::new() });
                 self.invoke_listener(RebalanceEvent::Assigned, added, call, cx);
             }
         }
     }
 
-    /// Invokes the listener through a reply to `call`. Without a listener, `listener_call` ends at once.
+    /// Invokes the listener through a reply to `call`. Revoked and lost partitions stay assigned until it returns.
+    /// Without a listener, the effect is that of one that returns at once.
     fn invoke_listener(
         &mut self,
         event: RebalanceEvent,
@@ -432,6 +437,12 @@ impl Group {
         call: CallId,
         cx: &mut Context<'_, '_>,
     ) {
+        let released = match event {
+            RebalanceEvent::Revoked | RebalanceEvent::Lost => partitions.clone(),
+            RebalanceEvent::Assigned => Vec::new(),
+        };
+        self.listener_call = Some(ListenerCall { released });
+
         let has_listener = self
             .subscribed
             .as_ref()

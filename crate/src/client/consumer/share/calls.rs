@@ -148,10 +148,13 @@ impl ShareConsumer {
         !self.renewed.is_empty() || self.pending.iter().any(|pending| pending.acquisition.has_renewals())
     }
 
-    /// Moves whole batches to `polled` until it has `max.poll.records`, and returns whether it has any record. New
-    /// records wait while others are being renewed.
+    /// Moves acquisitions, which are whole batches, to `polled`. Returns whether they have any record, or the exception
+    /// of a batch that could not be read.
+    ///
+    /// While records are being renewed, it takes only the renewed ones, without a limit. Otherwise it takes from
+    /// `buffer` until it has `max.poll.records`.
     fn collect(&mut self) -> Result<bool, Exception> {
-        let (queue, max) = if self.is_renewing() {
+        let (queue, records_max) = if self.is_renewing() {
             (&mut self.renewed, usize::MAX)
         } else {
             (&mut self.buffer, usize::try_from(self.consumer.config.max_poll_records).unwrap_or(1))
@@ -159,34 +162,25 @@ impl ShareConsumer {
 
         let mut collected_count = 0;
         while let Some(mut next) = queue.pop_front() {
+            let has_records = collected_count > 0;
             let next_count = next.deliveries().count();
-            let exceeds_limit = collected_count >= max && next_count > 0;
+            let exceeds_limit = collected_count >= records_max && next_count > 0;
             // An exception must not discard the records that have been collected, so it waits for the next poll.
-            let defers_failure = collected_count > 0 && next.failure.is_some();
-            let is_for_next_poll = exceeds_limit || defers_failure;
-            if is_for_next_poll {
+            let defers_failure = has_records && next.failure.is_some();
+            if exceeds_limit || defers_failure {
                 queue.push_front(next);
                 break;
             }
 
-            // Merge `next` with the records of its partition that are already in `polled`. The merge fails if the
-            // offsets are out of order, as after an expired lock, or come from another leader. `next` then waits for
-            // the next poll, unless this poll has no record yet.
-            let same_partition = self
-                .polled
-                .iter_mut()
-                .rfind(|polled| polled.source.partition == next.source.partition);
-            if let Some(polled) = same_partition {
-                let is_merged = polled.try_append(&mut next);
-                if !is_merged && collected_count > 0 {
-                    queue.push_front(next);
-                    break;
-                }
+            let merge = merge_with_polled(&mut self.polled, &mut next);
+            if merge == Merge::Conflict && has_records {
+                queue.push_front(next);
+                break;
             }
 
             collected_count += next_count;
             let failure = next.failure.take();
-            // A merge has left `next` empty.
+            // After a merge, `next` is empty, because its offsets are already in `polled`.
             if !next.is_empty() {
                 self.polled.push(next);
             }
@@ -280,4 +274,27 @@ impl ShareConsumer {
             .with_group(outbox, |group, cx| group.begin_leave(call, LeaveKind::Close, deadline_ms - now_ms, cx));
         true
     }
+}
+
+/// The result of [`merge_with_polled`].
+#[derive(PartialEq, Eq)]
+enum Merge {
+    /// The offsets have moved to the polled acquisition of their partition.
+    Merged,
+    /// Nothing of the partition has been polled.
+    NewPartition,
+    /// The offsets are out of order, as after an expired lock, or come from another leader. They wait for the next
+    /// poll, unless this poll has no record yet.
+    Conflict,
+}
+
+/// Tries to move the offsets of `next` to the latest acquisition of the same partition in `polled`.
+fn merge_with_polled(polled: &mut [Acquisition], next: &mut Acquisition) -> Merge {
+    let same_partition = polled
+        .iter_mut()
+        .rfind(|earlier| earlier.source.partition == next.source.partition);
+    let Some(earlier) = same_partition else { return Merge::NewPartition };
+
+    let is_merged = earlier.try_append(next);
+    if is_merged { Merge::Merged } else { Merge::Conflict }
 }

@@ -66,7 +66,8 @@ impl Transactions {
         }
     }
 
-    /// Chooses the next request, in order of priority: new partitions, offsets, EndTxn, InitProducerId.
+    /// Chooses the next request, in order of priority: new partitions, offsets, EndTxn, InitProducerId. The chosen
+    /// partitions leave `new_partitions`, and a transaction that needs no EndTxn ends here.
     fn next_request(&mut self, has_batches: bool, network: &Network) -> Option<TxnRequest> {
         // An aborting transaction discards its unsent batches, so their partitions need not be added.
         if !self.new_partitions.is_empty() && self.state != State::Aborting {
@@ -313,11 +314,7 @@ impl TxnRequest {
                     .results_by_topic_v3_and_below;
                 let partitions = topics.iter().flat_map(|topic| &topic.results_by_partition);
                 let errors = partitions.filter_map(|partition| check(partition.partition_error_code).err());
-                // OPERATION_NOT_ATTEMPTED only says that another partition has the real error, so any other error is
-                // preferred (`false` sorts first).
-                errors
-                    .min_by_key(|error| *error == ErrorCode::OPERATION_NOT_ATTEMPTED)
-                    .map_or(Ok(None), Err)
+                first_real_error(errors).map_or(Ok(None), Err)
             }
             TxnRequest::CommitOffsets(..) => {
                 let topics = done.response::<TxnOffsetCommitResponse>()?.topics;
@@ -376,4 +373,17 @@ impl TxnRequest {
         };
         Exception::new("KafkaException", format!("{prefix} {}", exception(error).message))
     }
+}
+
+/// The error of an AddPartitionsToTxn response. OPERATION_NOT_ATTEMPTED only says that another partition has the real
+/// error, so it is the result only if there is no other.
+fn first_real_error(errors: impl Iterator<Item = ErrorCode>) -> Option<ErrorCode> {
+    let mut not_attempted = None;
+    for error in errors {
+        if error != ErrorCode::OPERATION_NOT_ATTEMPTED {
+            return Some(error);
+        }
+        not_attempted = Some(error);
+    }
+    not_attempted
 }
