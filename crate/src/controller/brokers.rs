@@ -21,7 +21,7 @@ use crate::wire::{ErrorCode, Uuid};
 
 use super::replication::ReplicationControl;
 
-/// Identifies one registration of a broker: its id and broker epoch.
+/// Identifies one registration of a broker: its id and broker epoch. [`BrokerRegistration::life`] returns it.
 pub type BrokerSession = (i32, i64);
 
 /// A broker's state according to its heartbeats.
@@ -146,18 +146,17 @@ impl ReplicationControl<'_> {
         }
 
         let mut record = registration_record(request, context.next_offset);
-        match existing {
-            // The same incarnation is retrying its registration, and keeps its epoch and state.
-            Some(same) if other_incarnation.is_none() => {
-                record.fenced = same.fenced;
-                record.in_controlled_shutdown = same.in_controlled_shutdown;
-                record.broker_epoch = same.broker_epoch;
-            }
-            _ => {
-                // After a clean shutdown, the broker sends the epoch stored in its clean shutdown file (KIP-966).
-                let clean = existing.is_some_and(|broker| broker.broker_epoch == request.previous_broker_epoch);
-                self.end_incarnation(request.broker_id, clean, records);
-            }
+        let same_incarnation = existing.filter(|broker| broker.incarnation_id == request.incarnation_id);
+        if let Some(registered) = same_incarnation {
+            // The broker is retrying its registration, and keeps its epoch and state.
+            record.fenced = registered.fenced;
+            record.in_controlled_shutdown = registered.in_controlled_shutdown;
+            record.broker_epoch = registered.broker_epoch;
+        } else {
+            // After a clean shutdown, the broker sends the epoch stored in its clean shutdown file (KIP-966).
+            let was_shutdown_clean =
+                existing.is_some_and(|broker| broker.broker_epoch == request.previous_broker_epoch);
+            self.end_incarnation(request.broker_id, was_shutdown_clean, records);
         }
 
         sessions.progress.insert(request.broker_id, NO_PROGRESS);
@@ -167,6 +166,7 @@ impl ReplicationControl<'_> {
     }
 
     /// Renews the broker's session, and moves the broker to the state that [`Self::next_state`] chooses.
+    /// Also records the log directories that the heartbeat reports, and the broker's progress.
     pub fn heartbeat(
         &self,
         request: &BrokerHeartbeatRequest,
@@ -175,6 +175,7 @@ impl ReplicationControl<'_> {
         records: &mut Vec<MetadataRecord>,
     ) -> BrokerHeartbeatResponse {
         let session = (request.broker_id, request.broker_epoch);
+        // A stale epoch gets a session too. `end_session` removes it when it expires, without fencing the broker.
         sessions.record_heartbeat(session, context.now);
         let broker = self.image.brokers.get(&request.broker_id);
         let Some(broker) = broker.filter(|broker| broker.life() == session) else {
@@ -182,8 +183,8 @@ impl ReplicationControl<'_> {
         };
 
         let is_caught_up = request.current_metadata_offset >= broker.registered_at;
-        let mut shutdown_offset = sessions.progress_of(broker.broker_id).shutdown_offset;
-        let current = match shutdown_offset {
+        let previous_shutdown_offset = sessions.progress_of(broker.broker_id).shutdown_offset;
+        let current = match previous_shutdown_offset {
             Some(_) => BrokerControlState::ControlledShutdown,
             None if broker.fenced => BrokerControlState::Fenced,
             None => BrokerControlState::Unfenced,
@@ -191,23 +192,19 @@ impl ReplicationControl<'_> {
 
         let next = self.next_state(broker, request, is_caught_up, sessions);
         if next != current {
-            match next {
-                BrokerControlState::Fenced | BrokerControlState::ShutdownNow => self.fence(broker, records),
-                BrokerControlState::Unfenced => self.unfence(broker, records),
-                BrokerControlState::ControlledShutdown => self.begin_controlled_shutdown(broker, records),
-            }
+            self.enter_state(broker, next, records);
         }
         self.update_directories(broker, request, records);
 
-        if next == BrokerControlState::ControlledShutdown {
-            // The other brokers must replay the records that have just moved this broker's leaderships.
+        let shutdown_offset = if next == BrokerControlState::ControlledShutdown {
+            // The offset is fixed when the shutdown begins. It covers the records that move the broker's leaderships.
             let last_record_offset = context.next_offset + records.len() as i64 - 1;
-            shutdown_offset.get_or_insert(last_record_offset);
+            Some(previous_shutdown_offset.unwrap_or(last_record_offset))
         } else {
-            shutdown_offset = None;
-        }
+            None
+        };
 
-        // Kafka resets the offset on every registration change, until the next heartbeat.
+        // Kafka resets the metadata offset on every registration change, until the next heartbeat.
         let has_registration_changed = records
             .iter()
             .any(|record| matches!(record, MetadataRecord::BrokerRegistrationChange(_)));
@@ -221,6 +218,15 @@ impl ReplicationControl<'_> {
             is_fenced: matches!(next, BrokerControlState::Fenced | BrokerControlState::ShutdownNow),
             should_shut_down: next == BrokerControlState::ShutdownNow,
             ..Default::default()
+        }
+    }
+
+    /// Adds the records that move a broker into `state`.
+    fn enter_state(&self, broker: &BrokerRegistration, state: BrokerControlState, records: &mut Vec<MetadataRecord>) {
+        match state {
+            BrokerControlState::Fenced | BrokerControlState::ShutdownNow => self.fence(broker, records),
+            BrokerControlState::Unfenced => self.unfence(broker, records),
+            BrokerControlState::ControlledShutdown => self.begin_controlled_shutdown(broker, records),
         }
     }
 

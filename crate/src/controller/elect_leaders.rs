@@ -23,43 +23,53 @@ impl ReplicationControl<'_> {
         };
 
         let mut results = Vec::new();
-        let is_for_all_partitions = body.topic_partitions.is_none();
-        let mut elect = |topic: &str, partitions: &mut dyn Iterator<Item = i32>| {
-            let mut partition_result = Vec::new();
-            for partition_id in partitions {
-                let (error, text) = match self.elect_leader(topic, partition_id, election) {
-                    Ok(record) => {
-                        records.push(record);
-                        (ErrorCode::NONE, None)
-                    }
-                    // In a request for all partitions, Kafka omits those that need no election.
-                    Err((ErrorCode::ELECTION_NOT_NEEDED, _)) if is_for_all_partitions => continue,
-                    Err(refusal) => refusal,
-                };
-                partition_result.push(PartitionResult {
-                    partition_id,
-                    error_code: error.0,
-                    error_message: text,
-                    ..Default::default()
-                });
-            }
-            results.push(ReplicaElectionResult { topic: topic.to_string(), partition_result, ..Default::default() });
-        };
-
         match &body.topic_partitions {
             Some(topics) => {
                 for topic in topics {
-                    elect(&topic.topic, &mut topic.partitions.iter().copied());
+                    results.push(self.elect_in_topic(&topic.topic, &topic.partitions, election, records));
                 }
             }
+            // A request without topics is for all partitions. Kafka then omits those that need no election.
             None => {
                 for topic in self.image.topics_by_name() {
-                    elect(&topic.name, &mut topic.partitions.keys().copied());
+                    let partition_ids: Vec<i32> = topic.partitions.keys().copied().collect();
+                    let mut result = self.elect_in_topic(&topic.name, &partition_ids, election, records);
+                    result
+                        .partition_result
+                        .retain(|partition| partition.error_code != ErrorCode::ELECTION_NOT_NEEDED.0);
+                    results.push(result);
                 }
             }
         }
 
         ElectLeadersResponse { replica_election_results: results, ..Default::default() }
+    }
+
+    /// Runs an election in each of these partitions, and adds the records of the successful ones.
+    fn elect_in_topic(
+        &self,
+        topic: &str,
+        partition_ids: &[i32],
+        election: Election,
+        records: &mut Vec<MetadataRecord>,
+    ) -> ReplicaElectionResult {
+        let mut partition_result = Vec::new();
+        for &partition_id in partition_ids {
+            let (error, error_message) = match self.elect_leader(topic, partition_id, election) {
+                Ok(record) => {
+                    records.push(record);
+                    (ErrorCode::NONE, None)
+                }
+                Err(refusal) => refusal,
+            };
+            partition_result.push(PartitionResult {
+                partition_id,
+                error_code: error.0,
+                error_message,
+                ..Default::default()
+            });
+        }
+        ReplicaElectionResult { topic: topic.to_string(), partition_result, ..Default::default() }
     }
 
     fn elect_leader(&self, name: &str, partition_id: i32, election: Election) -> Result<MetadataRecord, ApiError> {

@@ -83,7 +83,8 @@ impl PartitionChange<'_> {
 
         let mut target_elr = self.target_elr();
         let elected = self.choose_leader(&target_elr);
-        if elected.leader != partition.leader {
+        let has_leader_changed = elected.leader != partition.leader;
+        if has_leader_changed {
             self.install_leader(&elected, &mut record, &mut target_elr);
         }
 
@@ -93,17 +94,12 @@ impl PartitionChange<'_> {
             record.leader = partition.leader;
         }
 
-        // Only an unclean election has set the ISR at this point. Such an election invalidates the ELR.
-        let was_election_unclean = record.isr.is_some();
-        if was_election_unclean || !self.elr_enabled {
-            target_elr.clear();
-        }
-        record.eligible_leader_replicas = changed(target_elr, &partition.elr);
-
-        // Without ELR, the last member stays in the ISR: nothing else records which replica is safe to elect.
-        let is_target_isr_allowed = self.elr_enabled || !self.target_isr.is_empty();
-        if !was_election_unclean && is_target_isr_allowed {
-            record.isr = changed(std::mem::take(&mut self.target_isr), &partition.isr);
+        if has_leader_changed && elected.unclean {
+            // The new leader may lack committed records. It is alone in the ISR, and the ELR is no longer valid.
+            record.isr = Some(vec![elected.leader]);
+            record.eligible_leader_replicas = changed(Vec::new(), &partition.elr);
+        } else {
+            self.set_isr_and_elr(&mut record, target_elr);
         }
 
         self.update_last_known_leader(&mut record);
@@ -113,6 +109,17 @@ impl PartitionChange<'_> {
         }
 
         has_changes(&record).then_some(record)
+    }
+
+    /// Writes the target ISR and the target ELR to the record, where they differ from the current ones.
+    fn set_isr_and_elr(&mut self, record: &mut PartitionChangeRecord, target_elr: Vec<i32>) {
+        let elr = if self.elr_enabled { target_elr } else { Vec::new() };
+        record.eligible_leader_replicas = changed(elr, &self.partition.elr);
+
+        // Without ELR, the last member stays in the ISR: nothing else records which replica is safe to elect.
+        if self.elr_enabled || !self.target_isr.is_empty() {
+            record.isr = changed(std::mem::take(&mut self.target_isr), &self.partition.isr);
+        }
     }
 
     /// The replicas that left the ISR while it was below `min_isr` and have had no unclean shutdown. The high watermark
@@ -147,11 +154,8 @@ impl PartitionChange<'_> {
             target_elr.retain(|replica| *replica != elected.leader);
         }
         record.leader = elected.leader;
-        if elected.unclean {
-            record.isr = Some(vec![elected.leader]);
-            if self.partition.recovery != RecoveryState::Recovering {
-                record.leader_recovery_state = RecoveryState::Recovering as i8;
-            }
+        if elected.unclean && self.partition.recovery != RecoveryState::Recovering {
+            record.leader_recovery_state = RecoveryState::Recovering as i8;
         }
     }
 

@@ -1,4 +1,7 @@
 //! Replays outages recorded from Kafka clusters and compares the partition's state (`tests/fixtures/controller`).
+//!
+//! An outage is a JSON object. `what` is its title, and `replicas`, `min_isr`, `elr` and `unclean` set up a partition.
+//! Each of its `steps` is a list: a command (see [`OnePartition::step`]), and optionally the result that Kafka had.
 
 use serde_json::{Value, json};
 
@@ -44,7 +47,7 @@ impl OnePartition {
         };
         let min_isr = outage["min_isr"].as_i64().unwrap_or(1).to_string();
         let unclean = outage["unclean"].as_bool().unwrap_or(false).to_string();
-        let replicas = numbers(&outage["replicas"]);
+        let replicas = broker_ids(&outage["replicas"]);
 
         let mut records: Vec<MetadataRecord> = vec![
             FeatureLevelRecord { name: feature, feature_level: level, ..Default::default() }.into(),
@@ -82,15 +85,17 @@ impl OnePartition {
         self.image.partition(TOPIC, 0).expect("created")
     }
 
-    /// Applies one step, such as `fence 3` or `isr 1 2`, and returns the controller's records. `return` registers a
-    /// restarted broker, after a clean shutdown if the step ends with "in order". `prefer` runs a preferred election,
-    /// and `force` runs an unclean election.
+    /// Applies one command, and returns the controller's records. The commands are:
+    ///
+    /// - `fence 3` and `unfence 3`.
+    /// - `return 3`: the broker registers after a crash, or after a clean shutdown if the command ends with "in order".
+    /// - `isr 1 2`: the leader proposes this ISR.
+    /// - `prefer` and `force`: a preferred and an unclean election.
     fn step(&mut self, step: &str) -> Vec<MetadataRecord> {
         let control = ReplicationControl { image: &self.image, config: &self.config };
         let words: Vec<&str> = step.split(' ').collect();
-        let numbers = words[1..].iter().filter_map(|word| word.parse::<i32>().ok());
-        let numbers: Vec<i32> = numbers.collect();
-        let broker = numbers.first().map(|id| &self.image.brokers[id]);
+        let ids: Vec<i32> = words[1..].iter().filter_map(|word| word.parse().ok()).collect();
+        let broker = ids.first().map(|id| &self.image.brokers[id]);
         let topic = self.image.topic_by_id(TOPIC).expect("created");
         let mut records = Vec::new();
 
@@ -98,10 +103,11 @@ impl OnePartition {
             ("fence", Some(broker)) => control.fence(broker, &mut records),
             ("unfence", Some(broker)) => control.unfence(broker, &mut records),
             ("return", Some(broker)) => {
-                control.end_incarnation(broker.broker_id, step.ends_with("in order"), &mut records);
+                let was_shutdown_clean = step.ends_with("in order");
+                control.end_incarnation(broker.broker_id, was_shutdown_clean, &mut records);
             }
             ("isr", _) => {
-                let response = control.alter_partition(&alter_isr_request(self.partition(), &numbers), &mut records);
+                let response = control.alter_partition(&alter_isr_request(self.partition(), &ids), &mut records);
                 assert_eq!(response.topics[0].partitions[0].error_code, 0);
             }
             ("prefer", _) => {
@@ -151,7 +157,7 @@ fn alter_isr_request(partition: &PartitionRegistration, isr: &[i32]) -> AlterPar
     AlterPartitionRequest { broker_id: partition.leader, broker_epoch: 0, topics: vec![topic], ..Default::default() }
 }
 
-fn numbers(list: &Value) -> Vec<i32> {
+fn broker_ids(list: &Value) -> Vec<i32> {
     list.as_array()
         .expect("a list")
         .iter()
@@ -159,7 +165,8 @@ fn numbers(list: &Value) -> Vec<i32> {
         .collect()
 }
 
-/// A step's PartitionChange record as Kafka's dump prints it, without the topic and partition ids.
+/// A step's PartitionChange record as Kafka's dump prints it, without the topic and partition ids. It is null if the
+/// step has written none, and a step must not write several.
 fn partition_change(records: &[MetadataRecord]) -> Value {
     let changes = records.iter().filter_map(|record| match record {
         MetadataRecord::PartitionChange(change) => Some(change),
@@ -183,15 +190,14 @@ fn partition_state_matches_kafka_during_outages() {
     for outage in &outages {
         let mut cluster = OnePartition::new(outage);
         for step in outage["steps"].as_array().expect("steps") {
-            let name = step[0].as_str().expect("a step");
-            let change = partition_change(&cluster.step(name));
-            // A step expects either a line of `kafka-topics --describe`, or a change record, or nothing.
-            let seen = match step.get(1) {
-                Some(Value::String(_)) => json!(cluster.described()),
-                Some(_) => change,
-                None => continue,
-            };
-            assert_eq!(Some(&seen), step.get(1), "{}: {name}", outage["what"]);
+            let command = step[0].as_str().expect("a step");
+            let records = cluster.step(command);
+            let change = partition_change(&records);
+
+            // A step expects either nothing, or a line of `kafka-topics --describe`, or a change record.
+            let Some(expected) = step.get(1) else { continue };
+            let actual = if expected.is_string() { json!(cluster.described()) } else { change };
+            assert_eq!(&actual, expected, "{}: {command}", outage["what"]);
         }
     }
 }
@@ -226,7 +232,7 @@ fn unclean_shutdown_removes_broker_from_elr_unless_rule_is_off() {
 
 #[test]
 fn stale_partition_epoch_is_rejected_unless_rule_is_off() {
-    let answer = |rules| {
+    let error_code_with = |rules| {
         let mut cluster = OnePartition::new(&json!({ "replicas": [1, 2, 3] }));
         cluster.config.rules = rules;
         let before = cluster.partition().clone();
@@ -235,6 +241,6 @@ fn stale_partition_epoch_is_rejected_unless_rule_is_off() {
         let response = control.alter_partition(&alter_isr_request(&before, &[1, 2]), &mut Vec::new());
         response.topics[0].partitions[0].error_code
     };
-    assert_eq!(answer(Rules::default()), ErrorCode::INVALID_UPDATE_VERSION.0);
-    assert_eq!(answer(Rules::default().without(Rule::PartitionEpochs)), 0);
+    assert_eq!(error_code_with(Rules::default()), ErrorCode::INVALID_UPDATE_VERSION.0);
+    assert_eq!(error_code_with(Rules::default().without(Rule::PartitionEpochs)), ErrorCode::NONE.0);
 }

@@ -2,8 +2,11 @@
 //! over racks and over the brokers of each rack, unfenced ones first, to spread leaders and followers evenly.
 //!
 //! For example, with three brokers in one rack and a replication factor of 2, the first three partitions may get the
-//! replicas `[1, 2]`, `[2, 3]` and `[3, 1]`. As in Kafka, an "epoch" here is the placement of one partition. A "turn" is
-//! a position in the order of the racks, which wraps around. Each turn yields at most one replica.
+//! replicas `[1, 2]`, `[2, 3]` and `[3, 1]`.
+//!
+//! Each partition starts one rack after the previous partition, and within each rack one broker later. The placer
+//! numbers the partitions, so that a list of brokers can tell when a new one begins (Kafka calls that number an epoch).
+//! A "turn" is a position in the order of the racks, which wraps around. Each turn yields at most one replica.
 
 use crate::metadata::MetadataImage;
 use crate::ordered::BTreeMap;
@@ -27,43 +30,45 @@ pub fn usable_brokers(image: &MetadataImage) -> impl Iterator<Item = UsableBroke
     usable.map(|broker| UsableBroker { id: broker.broker_id, rack: broker.rack.clone(), fenced: broker.fenced })
 }
 
-/// A round-robin list. Each epoch returns every broker once, and starts one position after the previous epoch.
+/// A round-robin list. A partition can take each broker once, and starts one position after the previous partition.
 #[derive(Debug, Clone, Default)]
 struct BrokerList {
     brokers: Vec<i32>,
-    /// How many brokers the current epoch has taken.
-    index: usize,
-    /// The position in `brokers` at which the current epoch starts.
-    offset: usize,
-    epoch: usize,
+    /// The number of the partition that last took a broker from this list.
+    partition: usize,
+    /// The position in `brokers` at which that partition started.
+    start: usize,
+    /// How many brokers that partition has taken.
+    taken: usize,
 }
 
 impl BrokerList {
+    /// Sorts the brokers, and chooses a random start.
     fn initialize(&mut self, draw: Draw<'_>) {
         self.brokers.shared_sort();
         if !self.brokers.is_empty() {
-            self.offset = draw(self.brokers.len() as u64) as usize;
+            self.start = draw(self.brokers.len() as u64) as usize;
         }
     }
 
-    /// Takes the next broker for the partition `epoch`. Returns `None` once that partition has taken every broker.
-    fn next(&mut self, epoch: usize) -> Option<i32> {
+    /// Takes the next broker for a partition. Returns `None` once that partition has taken every broker.
+    fn next(&mut self, partition: usize) -> Option<i32> {
         if self.brokers.is_empty() {
             return None;
         }
 
-        if self.epoch != epoch {
-            self.epoch = epoch;
-            self.index = 0;
-            self.offset = (self.offset + 1) % self.brokers.len();
+        if self.partition != partition {
+            self.partition = partition;
+            self.taken = 0;
+            self.start = (self.start + 1) % self.brokers.len();
         }
 
-        if self.index >= self.brokers.len() {
+        if self.taken >= self.brokers.len() {
             return None;
         }
-        let at = (self.index + self.offset) % self.brokers.len();
-        self.index += 1;
-        self.brokers.get(at).copied()
+        let position = (self.start + self.taken) % self.brokers.len();
+        self.taken += 1;
+        self.brokers.get(position).copied()
     }
 }
 
@@ -74,8 +79,8 @@ struct Rack {
 }
 
 impl Rack {
-    fn next(&mut self, epoch: usize) -> Option<i32> {
-        self.unfenced.next(epoch).or_else(|| self.fenced.next(epoch))
+    fn next(&mut self, partition: usize) -> Option<i32> {
+        self.unfenced.next(partition).or_else(|| self.fenced.next(partition))
     }
 }
 
@@ -85,28 +90,26 @@ pub struct ReplicaPlacer {
     racks: Vec<Rack>,
     /// The order of the racks, as indexes into `racks`.
     rack_order: Vec<usize>,
-    /// The number of brokers.
-    total: usize,
-    /// The number of unfenced brokers.
-    unfenced: usize,
-    /// The number of partitions placed since the last shuffle.
-    epoch: usize,
+    broker_count: usize,
+    unfenced_count: usize,
+    /// The number of the next partition, counted from the last shuffle.
+    next_partition: usize,
     /// The position in `rack_order` at which the next partition starts.
-    offset: usize,
+    first_turn: usize,
 }
 
 impl ReplicaPlacer {
     pub fn new(brokers: impl Iterator<Item = UsableBroker>, draw: Draw<'_>) -> ReplicaPlacer {
-        let mut total = 0;
-        let mut unfenced = 0;
+        let mut broker_count = 0;
+        let mut unfenced_count = 0;
         let mut racks: BTreeMap<Option<String>, Rack> = BTreeMap::new();
         for UsableBroker { id, rack, fenced } in brokers {
             let rack = racks.entry(rack).or_default();
             let list = if fenced { &mut rack.fenced } else { &mut rack.unfenced };
             list.brokers.push(id);
-            total += 1;
+            broker_count += 1;
             if !fenced {
-                unfenced += 1;
+                unfenced_count += 1;
             }
         }
 
@@ -116,9 +119,9 @@ impl ReplicaPlacer {
             rack.unfenced.initialize(draw);
         }
 
-        let offset = if racks.is_empty() { 0 } else { draw(racks.len() as u64) as usize };
+        let first_turn = if racks.is_empty() { 0 } else { draw(racks.len() as u64) as usize };
         let rack_order = (0..racks.len()).collect();
-        ReplicaPlacer { racks, rack_order, total, unfenced, epoch: 0, offset }
+        ReplicaPlacer { racks, rack_order, broker_count, unfenced_count, next_partition: 0, first_turn }
     }
 
     /// The replicas of the topic's next partition, the leader first. The error is Kafka's text.
@@ -128,34 +131,38 @@ impl ReplicaPlacer {
                 "Invalid replication factor {replication_factor}: the replication factor must be positive."
             ));
         };
-        if self.unfenced == 0 {
+        if self.unfenced_count == 0 {
             return Err("All brokers are currently fenced, or have all their log directories cordoned.".to_string());
         }
-        if factor > self.total {
+        if factor > self.broker_count {
             return Err(format!(
                 "The target replication factor of {factor} cannot be reached because only {} broker(s) are registered \
                  or some brokers have all their log directories cordoned.",
-                self.total
+                self.broker_count
             ));
         }
 
-        // After one round of all brokers the lists are shuffled, so that partitions do not pair the same ones again.
-        if self.epoch == self.unfenced && self.unfenced > 1 {
-            shuffle(&mut self.rack_order, draw);
-            for rack in &mut self.racks {
-                shuffle(&mut rack.fenced.brokers, draw);
-                shuffle(&mut rack.unfenced.brokers, draw);
-            }
-            self.epoch = 0;
+        // After one partition for each unfenced broker, a shuffle keeps the same brokers from being paired again.
+        if self.next_partition == self.unfenced_count && self.unfenced_count > 1 {
+            self.shuffle_racks_and_brokers(draw);
+            self.next_partition = 0;
         }
-        if self.offset == self.racks.len() {
-            self.offset = 0;
+        if self.first_turn == self.racks.len() {
+            self.first_turn = 0;
         }
 
         let replicas = self.next_replicas(factor);
-        self.epoch += 1;
-        self.offset += 1;
+        self.next_partition += 1;
+        self.first_turn += 1;
         Ok(replicas)
+    }
+
+    fn shuffle_racks_and_brokers(&mut self, draw: Draw<'_>) {
+        shuffle(&mut self.rack_order, draw);
+        for rack in &mut self.racks {
+            shuffle(&mut rack.fenced.brokers, draw);
+            shuffle(&mut rack.unfenced.brokers, draw);
+        }
     }
 
     /// The rack whose turn it is.
@@ -165,15 +172,15 @@ impl ReplicaPlacer {
     }
 
     fn next_replicas(&mut self, factor: usize) -> Vec<i32> {
-        let epoch = self.epoch;
+        let partition = self.next_partition;
         let rack_count = self.racks.len();
-        let first = self.offset;
+        let first = self.first_turn;
         let mut replicas = Vec::with_capacity(factor);
 
         // The leader: from the first rack in turn that has an unfenced broker left.
         let mut leader_turn = None;
         for turn in first..first + rack_count {
-            if let Some(leader) = self.rack(turn).and_then(|rack| rack.unfenced.next(epoch)) {
+            if let Some(leader) = self.rack(turn).and_then(|rack| rack.unfenced.next(partition)) {
                 replicas.push(leader);
                 leader_turn = Some(turn);
                 break;
@@ -182,14 +189,14 @@ impl ReplicaPlacer {
 
         // The followers: round-robin over the racks, skipping the turn that gave the leader. A rack that has run out of
         // brokers gives no replica, so the loop may need as many rounds over the racks as there are brokers.
-        for turn in first..first + rack_count.saturating_mul(self.total + 1) {
+        for turn in first..first + rack_count.saturating_mul(self.broker_count + 1) {
             if replicas.len() == factor {
                 break;
             }
             if leader_turn == Some(turn) {
                 continue;
             }
-            replicas.extend(self.rack(turn).and_then(|rack| rack.next(epoch)));
+            replicas.extend(self.rack(turn).and_then(|rack| rack.next(partition)));
         }
         replicas
     }

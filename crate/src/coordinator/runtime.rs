@@ -148,7 +148,7 @@ impl<S: Shard> Queues<S> {
             || self.open_requests_of(partition).next().is_some()
     }
 
-    /// Drops a partition's work and fails its open requests.
+    /// Drops a partition's timers, waiting tasks and queued appends, and fails its open requests.
     fn abandon(&mut self, partition: i32, cause: EventId, error: ErrorCode) {
         self.timers.retain(|(owner, _)| *owner != partition);
         self.after_commit.remove(&partition);
@@ -161,11 +161,19 @@ impl<S: Shard> Queues<S> {
     }
 }
 
+/// A shard, loaded or still loading, with the progress of its partition's log.
+#[derive(Clone)]
+struct HostedShard<S> {
+    shard: S,
+    progress: Progress,
+}
+
 /// The shards of the partitions that this broker leads.
 #[derive(Clone)]
 pub(crate) struct Runtime<S: Shard> {
     pub shared: S::Shared,
-    shards: BTreeMap<i32, (S, Progress)>,
+    shards: BTreeMap<i32, HostedShard<S>>,
+    /// The partitions whose shard is still replaying its log. Each is also in `shards`.
     loading: BTreeSet<i32>,
     queues: Queues<S>,
     rng: Rng,
@@ -189,17 +197,18 @@ impl<S: Shard> Runtime<S> {
     /// Starts to load a partition that this broker now leads. An existing shard keeps its state if the leader epoch has
     /// grown by at most one, because then no other broker can have led the partition in between.
     pub fn on_election(&mut self, event: EventId, partition: i32, leader_epoch: i32, high_watermark: i64) {
-        match self.shards.get_mut(&partition) {
-            Some((_, progress)) if leader_epoch <= progress.leader_epoch.saturating_add(1) => {
-                progress.leader_epoch = leader_epoch;
-            }
-            _ => {
-                self.unload(event, partition);
-                self.shards
-                    .insert(partition, (S::default(), Progress { leader_epoch, written: 0, high_watermark }));
-                self.loading.insert(partition);
-            }
+        if let Some(HostedShard { progress, .. }) = self.shards.get_mut(&partition)
+            && leader_epoch <= progress.leader_epoch.saturating_add(1)
+        {
+            progress.leader_epoch = leader_epoch;
+            return;
         }
+
+        self.unload(event, partition);
+        let progress = Progress { leader_epoch, written: 0, high_watermark };
+        self.shards
+            .insert(partition, HostedShard { shard: S::default(), progress });
+        self.loading.insert(partition);
     }
 
     /// Drops a shard after a resignation or a failed load.
@@ -212,7 +221,7 @@ impl<S: Shard> Runtime<S> {
 
     /// Discards the state that a failed append left behind, and loads the shard from its log again.
     pub fn roll_back(&mut self, event: EventId, partition: i32) {
-        let Some((_, progress)) = self.shards.remove(&partition) else { return };
+        let Some(HostedShard { progress, .. }) = self.shards.remove(&partition) else { return };
         self.queues.abandon(partition, event, ErrorCode::NOT_COORDINATOR);
         self.on_election(event, partition, progress.leader_epoch, progress.high_watermark);
     }
@@ -220,14 +229,14 @@ impl<S: Shard> Runtime<S> {
     /// A partition that is loading, and the offset from which it needs batches.
     pub fn next_load(&self) -> Option<(i32, i64)> {
         let partition = *self.loading.first()?;
-        let (_, progress) = self.shards.get(&partition)?;
-        Some((partition, progress.written))
+        let hosted = self.shards.get(&partition)?;
+        Some((partition, hosted.progress.written))
     }
 
     /// Applies batches to a loading shard, and returns the offset after them. The last batch may be incomplete. The
     /// error says which batch cannot be read.
     pub fn replay(&mut self, partition: i32, batches: Bytes) -> Result<i64, String> {
-        let (shard, progress) = self
+        let HostedShard { shard, progress } = self
             .shards
             .get_mut(&partition)
             .ok_or("the partition is not loading")?;
@@ -260,15 +269,16 @@ impl<S: Shard> Runtime<S> {
         if self.loading.contains(&partition) {
             return;
         }
-        if let Some((shard, progress)) = self.shards.get_mut(&partition) {
+        if let Some(HostedShard { shard, progress }) = self.shards.get_mut(&partition) {
             shard.replay_marker(producer_id, committed);
             progress.written = end_offset;
         }
     }
 
+    /// Sends the responses, and runs the tasks, that have waited for the records before `offset` to be committed.
     pub fn on_high_watermark(&mut self, env: Environment<'_>, partition: i32, offset: i64) {
-        let Some((_, progress)) = self.shards.get_mut(&partition) else { return };
-        progress.high_watermark = offset;
+        let Some(hosted) = self.shards.get_mut(&partition) else { return };
+        hosted.progress.high_watermark = offset;
 
         while let Some(held) = self.queues.pop_held_if(partition, |held| held.until_offset <= offset) {
             self.queues.complete(partition, held.token, held.cause, held.result);
@@ -308,6 +318,7 @@ impl<S: Shard> Runtime<S> {
         held.chain(self.queues.timers.next_deadline()).min()
     }
 
+    /// Fails the held responses whose commit has timed out, and runs the tasks whose timers are due.
     pub fn tick(&mut self, env: Environment<'_>) {
         let now = env.at.now.mono;
         for partition in self.queues.held.keys().copied().collect::<Vec<_>>() {
@@ -343,11 +354,11 @@ impl<S: Shard> Runtime<S> {
         }
         self.shards
             .get(&partition)
-            .map(|(shard, _)| shard)
+            .map(|hosted| &hosted.shard)
             .ok_or(ErrorCode::NOT_COORDINATOR)
     }
 
-    /// Runs an operation on a loaded shard, then the tasks whose records are committed.
+    /// Runs an operation on a shard, then the tasks whose records are committed. Does nothing unless it is loaded.
     pub fn call(
         &mut self,
         env: Environment<'_>,
@@ -358,7 +369,7 @@ impl<S: Shard> Runtime<S> {
         if self.loading.contains(&partition) {
             return;
         }
-        let Some((shard, progress)) = self.shards.get_mut(&partition) else { return };
+        let Some(HostedShard { shard, progress }) = self.shards.get_mut(&partition) else { return };
 
         let high_watermark = progress.high_watermark;
         let mut cx = Context {

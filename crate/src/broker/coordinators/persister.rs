@@ -39,12 +39,16 @@ pub(crate) struct Completion {
     pub cause: EventId,
 }
 
+/// Who has asked for an operation, and receives its result.
 #[derive(Clone, Copy)]
 enum Waiter {
+    /// A partition leader, which gets a [`Completion`] with the token that it chose.
     Leader { token: u64 },
+    /// A part of a request to the group coordinator.
     Group(PartId),
 }
 
+/// An operation that has no final result yet.
 #[derive(Clone)]
 pub(super) struct Pending {
     pub key: SharePartitionKey,
@@ -66,7 +70,8 @@ pub(crate) struct Persister {
     /// For each share partition with an open operation, the operations that are queued behind it.
     waiting: BTreeMap<SharePartitionKey, VecDeque<Pending>>,
     unrouted: VecDeque<Pending>,
-    /// The operations at this broker's coordinator, by ascending token.
+    /// The operations at this broker's coordinator. They ascend by the token that the coordinator has returned for
+    /// each, which is unrelated to a leader's token.
     local: VecDeque<(u64, Pending)>,
     remote: BrokerQueues<Pending>,
     /// The failed operations, by ascending time of their next attempt.
@@ -95,11 +100,14 @@ impl Persister {
         self.completions.pop_front()
     }
 
+    /// Starts an operation, or queues it if its share partition has an open one.
     fn enqueue(&mut self, key: SharePartitionKey, operation: StateOperation, waiter: (Waiter, EventId)) {
         let pending = Pending { key, operation, waiters: vec![waiter], failures: 0, first_failure: None };
         let Some(queue) = self.waiting.get_mut(&pending.key) else {
+            // The empty queue records that this share partition now has an open operation.
             self.waiting.insert(pending.key.clone(), VecDeque::new());
-            return self.unrouted.push_back(pending);
+            self.unrouted.push_back(pending);
+            return;
         };
 
         if let Some(last) = queue.back_mut()
@@ -109,6 +117,13 @@ impl Persister {
         } else {
             queue.push_back(pending);
         }
+    }
+
+    /// Removes the operation for which this broker's coordinator has returned `token`.
+    fn take_local(&mut self, token: u64) -> Option<Pending> {
+        let index = self.local.binary_search_by_key(&token, |(token, _)| *token).ok()?;
+        let (_, pending) = self.local.remove(index)?;
+        Some(pending)
     }
 
     fn start_next(&mut self, key: &SharePartitionKey) {
@@ -163,8 +178,7 @@ impl Broker {
             persister.enqueue(key, operation, (Waiter::Group(part), cause));
         } else if let Some((token, result)) = self.coordinators.shares.direct_results.pop_front() {
             // This broker's own coordinator has finished an operation.
-            let index = persister.local.binary_search_by_key(&token, |(token, _)| *token).ok();
-            if let Some((_, pending)) = index.and_then(|index| persister.local.remove(index)) {
+            if let Some(pending) = persister.take_local(token) {
                 self.finish_attempt(cx, pending, result.unwrap_or_else(|error| Err((error, None))));
             }
         } else if let Some(pending) = persister.unrouted.pop_front() {
@@ -184,6 +198,7 @@ impl Broker {
         true
     }
 
+    /// Passes an operation to its coordinator. Without one the attempt fails, and a missing state topic is created.
     fn route_state_operation(&mut self, cx: &mut Context<'_>, pending: Pending) {
         let topic = InternalTopic::ShareGroupState;
         let shard = topic.partition_for(&pending.key.coordinator_key(), &self.metadata.image, &self.metadata.config);
@@ -205,6 +220,7 @@ impl Broker {
         }
     }
 
+    /// Finishes the attempts of the batch that was sent to `broker`. `frame` is `None` if the request has failed.
     pub(super) fn on_state_response(&mut self, cx: &mut Context<'_>, broker: i32, frame: Option<bytes::Bytes>) {
         let batch = self.coordinators.persister.remote.finish(broker, frame.is_some());
         // All operations of a batch are of one kind, so the first tells how to decode the response.
@@ -226,28 +242,40 @@ impl Broker {
         }
     }
 
-    /// Schedules a retry, or passes the result to the waiters and starts the share partition's next operation. An error
-    /// that is not retried gets the message of Kafka's persister.
-    fn finish_attempt(&mut self, cx: &mut Context<'_>, mut pending: Pending, mut result: StateResult) {
-        if let Err((error, message)) = &mut result {
-            let name = state_requests::name(&pending.operation);
-            if is_retriable(*error) {
-                pending.failures += 1;
-                let deadline = *pending.first_failure.get_or_insert(cx.now()) + RETRY_PERIOD;
-                let partition_exists = self
-                    .metadata
-                    .image
-                    .partition(pending.key.topic_id, pending.key.partition)
-                    .is_some();
-                let is_exhausted = pending.failures >= ATTEMPTS_MIN && cx.now() >= deadline;
-                if partition_exists && !is_exhausted {
-                    return self.coordinators.persister.retry_later(pending, cx.now());
-                }
-                *message = Some(format!("Exhausted max retries to complete {name} RPC without success."));
+    /// Schedules a retry, or completes the operation. An error that is not retried gets the message of Kafka's
+    /// persister.
+    fn finish_attempt(&mut self, cx: &mut Context<'_>, mut pending: Pending, result: StateResult) {
+        let (error, mut message) = match result {
+            Ok(state) => return self.complete_state_operation(cx, pending, Ok(state)),
+            Err(failure) => failure,
+        };
+
+        let rpc_name = state_requests::name(&pending.operation);
+        if is_retriable(error) {
+            pending.failures += 1;
+            pending.first_failure.get_or_insert(cx.now());
+            if self.may_retry_state_operation(&pending, cx.now()) {
+                return self.coordinators.persister.retry_later(pending, cx.now());
             }
-            *message = Some(format!("Error in {name} RPC. {}", message.as_deref().unwrap_or(error.message())));
+            message = Some(format!("Exhausted max retries to complete {rpc_name} RPC without success."));
         }
 
+        let reason = message.as_deref().unwrap_or(error.message());
+        let failure = (error, Some(format!("Error in {rpc_name} RPC. {reason}")));
+        self.complete_state_operation(cx, pending, Err(failure));
+    }
+
+    /// Whether an operation gets another attempt: its partition still exists, and its retries are not exhausted.
+    fn may_retry_state_operation(&self, pending: &Pending, now: Instant) -> bool {
+        let key = &pending.key;
+        let partition_exists = self.metadata.image.partition(key.topic_id, key.partition).is_some();
+        let is_period_over = pending.first_failure.is_some_and(|first| now >= first + RETRY_PERIOD);
+        let is_exhausted = pending.failures >= ATTEMPTS_MIN && is_period_over;
+        partition_exists && !is_exhausted
+    }
+
+    /// Starts the share partition's next operation, and passes the final result of this one to its waiters.
+    fn complete_state_operation(&mut self, cx: &mut Context<'_>, pending: Pending, result: StateResult) {
         self.coordinators.persister.start_next(&pending.key);
 
         // Each waiter needs its own key and result. `repeat_n` clones them for all waiters but the last.

@@ -3,6 +3,15 @@
 //!
 //! Before it asks, the leader takes a verification guard. It checks this token again before the append, and so detects
 //! a transaction that ended while the coordinator's response was on its way.
+//!
+//! A [`Verification`] takes these steps:
+//!
+//! 1. It is created. A Produce takes its guards itself, and queues a request in `Broker::verifications`. A
+//!    TxnOffsetCommit starts in `verify_offset_commit`. The partition that it appends to is its group's *shard*: the
+//!    partition of `__consumer_offsets` that stores the group.
+//! 2. `route_verification` queues it in `Coordinators::verifications`, under the broker of its transaction coordinator.
+//! 3. The verifications for one broker are sent together, in an AddPartitionsToTxn request.
+//! 4. `resume` continues the Produce or TxnOffsetCommit with the results.
 
 use super::{Call, Caller, InternalTopic, decode, send};
 use crate::broker::Broker;
@@ -22,6 +31,7 @@ use crate::wire::messages::add_partitions_to_txn::{
 };
 use crate::wire::{ErrorCode, Message};
 
+/// The first version of TxnOffsetCommit whose client knows TRANSACTION_ABORTABLE.
 const FIRST_OFFSET_COMMIT_WITH_ABORTABLE: i16 = 4;
 /// The first version of TxnOffsetCommit whose client sends no AddOffsetsToTxn.
 const FIRST_OFFSET_COMMIT_THAT_ADDS_PARTITION: i16 = 5;
@@ -71,8 +81,9 @@ impl Broker {
                     Verification { transactional_id, producer, partitions, verify_only, cause, waiter },
                 );
             }
-            // No verification is needed, or it could not be started.
-            result => self.submit_offset_commit(cx, request, call, result.map(drop)),
+            // No verification is needed.
+            Ok(None) => self.submit_offset_commit(cx, request, call, Ok(())),
+            Err(error) => self.submit_offset_commit(cx, request, call, Err(error)),
         }
     }
 
@@ -98,7 +109,8 @@ impl Broker {
             return Ok(None);
         }
 
-        // The leader adds the partition only under transaction.version 2, where each transaction has a new epoch.
+        // A client leaves adding the partition to the broker only under transaction.version 2. In that version, each
+        // transaction has a new epoch.
         let bumps_epoch = !verify_only;
         let guard = self
             .replicas
@@ -106,6 +118,7 @@ impl Broker {
         Ok(guard.map(|guard| (key, guard)))
     }
 
+    /// Passes a TxnOffsetCommit to the group coordinator. If `verified` is an error, the call only responds with it.
     fn submit_offset_commit(
         &mut self,
         cx: &mut Context<'_>,
@@ -154,18 +167,12 @@ impl Broker {
                 ..Default::default()
             };
             if broker == local {
-                let (coordinators, mut host) = self.coordinators_with_host();
-                let api_version = AddPartitionsToTxnRequest::SCHEMA.last_version;
-                let api =
-                    TransactionApi { version: api_version, config: &host.metadata.config, image: &host.metadata.image };
-                coordinators.transactions.submit(
-                    cx,
-                    &mut host,
-                    Caller::Local { api_version },
-                    add_partitions_to_txn(&api, body),
-                );
-            } else if !send(cx, peers, &self.metadata, Channel::Verification, broker, &body) {
-                self.on_verification_response(cx, broker, None);
+                self.verify_at_local_coordinator(cx, body);
+            } else {
+                let is_sent = send(cx, peers, &self.metadata, Channel::Verification, broker, &body);
+                if !is_sent {
+                    self.on_verification_response(cx, broker, None);
+                }
             }
         } else {
             return false;
@@ -173,6 +180,18 @@ impl Broker {
         true
     }
 
+    /// Submits a request to this broker's own transaction coordinator. The response arrives in `local_responses`.
+    fn verify_at_local_coordinator(&mut self, cx: &mut Context<'_>, body: AddPartitionsToTxnRequest) {
+        let (coordinators, mut host) = self.coordinators_with_host();
+        let api_version = AddPartitionsToTxnRequest::SCHEMA.last_version;
+        let api = TransactionApi { version: api_version, config: &host.metadata.config, image: &host.metadata.image };
+        let call = add_partitions_to_txn(&api, body);
+        coordinators
+            .transactions
+            .submit(cx, &mut host, Caller::Local { api_version }, call);
+    }
+
+    /// Queues a verification for the broker of its coordinator. If there is none, all its partitions fail.
     fn route_verification(&mut self, cx: &mut Context<'_>, verification: Verification) {
         match self
             .metadata
@@ -183,6 +202,7 @@ impl Broker {
         }
     }
 
+    /// Resumes the verifications that were sent to `broker`. `response` is `None` if the request has failed.
     pub(super) fn on_verification_response(
         &mut self,
         cx: &mut Context<'_>,
@@ -200,9 +220,9 @@ impl Broker {
         }
 
         for verification in self.coordinators.verifications.finish(broker, response.is_some()) {
-            self.resume(cx, verification, |id, partition| {
+            self.resume(cx, verification, |transactional_id, partition| {
                 errors
-                    .get(&(id, &partition.topic, partition.partition))
+                    .get(&(transactional_id, &partition.topic, partition.partition))
                     .copied()
                     .unwrap_or(ErrorCode::NETWORK_EXCEPTION)
             });

@@ -24,6 +24,7 @@ use crate::node::{EffectKind, Note, SliceToken, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::raft::METADATA_TOPIC;
 use crate::record::BatchError;
+use crate::wire::Uuid;
 
 use super::identity::StartError;
 use super::{LogManager, is_replica};
@@ -60,6 +61,48 @@ struct Opening {
     key: PartitionKey,
     directory: String,
     recovery: Recovery,
+}
+
+/// What a partition directory says about the topic that it belongs to.
+enum Owner {
+    Topic(Uuid),
+    /// The directory has a log, but no usable topic id. The log is opened, and then becomes a stray.
+    Unknown,
+    /// The directory is empty, and no topic has its name. It is skipped.
+    NoLog,
+}
+
+/// Reads the topic id in a directory's `partition.metadata`, and writes that file if it is missing. `id_of_name` is the
+/// id of the topic that the directory is named after, if there is one.
+fn find_owner(
+    cx: &mut Context<'_>,
+    directory: &str,
+    contents: &PathContents,
+    id_of_name: Option<Uuid>,
+    is_unflushed: bool,
+) -> Result<Owner, LogError> {
+    match PartitionMetadata::read(cx.disk, directory) {
+        Ok(Some(stored)) => Ok(stored.topic_id.parse().map_or(Owner::Unknown, Owner::Topic)),
+        // A log without `partition.metadata` was being created when its broker crashed. It gets the id of the topic of
+        // that name.
+        Ok(None) if let Some(id) = id_of_name => {
+            PartitionMetadata { topic_id: id.to_string() }.write(cx.disk, directory)?;
+            Ok(Owner::Topic(id))
+        }
+        // There is neither a `partition.metadata` nor a topic of that name.
+        Ok(None) => match contents {
+            PathContents::Empty => Ok(Owner::NoLog),
+            PathContents::Unreadable(error) => Err(error.clone().into()),
+            _ => Ok(Owner::Unknown),
+        },
+        Err(DirectoryError::Disk(error)) => Err(error.into()),
+        // A crash left `partition.metadata` blank. No record had been flushed, and any that survived may belong to an
+        // earlier topic of that name. So the name does not identify the topic here.
+        Err(_) if is_unflushed && PartitionMetadata::is_blank(cx.disk, directory) => Ok(Owner::Unknown),
+        Err(DirectoryError::Malformed { path, expected }) => {
+            Err(CheckpointError::Malformed { path, line: 1, expected }.into())
+        }
+    }
 }
 
 /// The startup error for a log that cannot be opened. The operator must decide whether to give up the batches after the
@@ -142,12 +185,15 @@ impl LogManager {
 
     /// Loads until a slice's worth of logs or batches was read. Returns true once all logs are loaded.
     pub fn continue_loading(&mut self, cx: &mut Context<'_>, image: &MetadataImage) -> Result<bool, StartError> {
-        let mut left = LOGS_PER_SLICE;
+        let mut logs_left = LOGS_PER_SLICE;
         while let Some(mut opening) = self.next_to_load(cx, image)? {
-            // Once this slice has opened enough logs, the next one is put off like an unfinished recovery.
-            let progress =
-                if left > 0 { opening.recovery.step(cx.disk, BATCHES_PER_SLICE) } else { Ok(Progress::More) };
-            left = left.saturating_sub(1);
+            let progress = if logs_left > 0 {
+                logs_left -= 1;
+                opening.recovery.step(cx.disk, BATCHES_PER_SLICE)
+            } else {
+                // This slice has opened enough logs, so this one waits for the next, like an unfinished recovery.
+                Ok(Progress::More)
+            };
             match progress {
                 Ok(Progress::More) => {
                     self.loading.opening = Some(opening);
@@ -190,14 +236,14 @@ impl LogManager {
 
         // A partition has two logs if a move was interrupted, or if the replica was recreated while its directory was
         // offline. The later leader epoch wins, then the higher end offset, and then the higher start offset.
-        let progress = |log: &Log| {
+        let rank = |log: &Log| {
             (log.leader_epochs().latest().map(|latest| latest.epoch), log.log_end_offset(), log.log_start_offset())
         };
-        if self
+        let is_behind = self
             .loaded_logs
             .get(&key)
-            .is_some_and(|duplicate| progress(duplicate) > progress(&log))
-        {
+            .is_some_and(|duplicate| rank(duplicate) > rank(&log));
+        if is_behind {
             return self.mark_stray(cx, log);
         }
 
@@ -250,27 +296,10 @@ impl LogManager {
         }
 
         let id_of_name = image.topic_ids.get(&topic).copied();
-        let topic_id = match PartitionMetadata::read(cx.disk, directory) {
-            Ok(Some(stored)) => stored.topic_id.parse().ok(),
-            // A log without `partition.metadata` was being created when its broker crashed. It gets the id of the topic
-            // of that name.
-            Ok(None) if let Some(id) = id_of_name => {
-                PartitionMetadata { topic_id: id.to_string() }.write(cx.disk, directory)?;
-                Some(id)
-            }
-            // There is no such topic. An empty directory is skipped. A log gets no id, and becomes a stray.
-            Ok(None) => match &contents {
-                PathContents::Empty => return Ok(None),
-                PathContents::Unreadable(error) => return Err(error.clone().into()),
-                _ => None,
-            },
-            Err(DirectoryError::Disk(error)) => return Err(error.into()),
-            // The crash left `partition.metadata` blank. No record had been flushed, and any that survived may belong
-            // to an earlier topic of that name. So the log gets no id, and becomes a stray.
-            Err(_) if is_unflushed && PartitionMetadata::is_blank(cx.disk, directory) => None,
-            Err(DirectoryError::Malformed { path, expected }) => {
-                return Err(CheckpointError::Malformed { path, line: 1, expected }.into());
-            }
+        let topic_id = match find_owner(cx, directory, &contents, id_of_name, is_unflushed)? {
+            Owner::Topic(id) => Some(id),
+            Owner::Unknown => None,
+            Owner::NoLog => return Ok(None),
         };
 
         // The id belongs to a topic of another name, so a user has copied this directory. The copy must not replace

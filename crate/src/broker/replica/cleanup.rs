@@ -80,7 +80,8 @@ pub(super) struct CleanupTasks {
     offset_map_bytes: u64,
     /// The log that is being compacted, one at a time. While this is set, a pending slice or flush continues the pass.
     cleaning: Option<PartitionKey>,
-    /// The topics whose cleanup is suspended. The operator is warned once, when a topic enters this set.
+    /// The topics whose settings suspend their cleanup ([`TopicSettings::is_cleanup_suspended`]). The operator is
+    /// warned once, when a topic enters this set.
     suspended: BTreeSet<Uuid>,
     /// When to recompute the timers of all partitions. See [`RESCHEDULE_INTERVAL`].
     reschedule_at: Instant,
@@ -120,6 +121,18 @@ impl CleanupTasks {
         earliest(&[self.retention.due, self.cleaner.due])
     }
 
+    /// How far the wait for the next retention check has got. The first check has a delay of its own.
+    fn wait_for_check(&self, now: Instant) -> CleanupWait {
+        let (setting, interval) = if now < self.retention.first {
+            ("log.initial.task.delay.ms", self.initial_delay)
+        } else {
+            ("log.retention.check.interval.ms", self.retention.interval)
+        };
+        let interval_ms = interval.as_ms().cast_signed();
+        let left_ms = self.retention.run_at(now).since(now).as_ms().cast_signed();
+        CleanupWait::Check { setting, elapsed_ms: interval_ms - left_ms, interval_ms }
+    }
+
     /// Called when a partition's log, high watermark or configuration has changed.
     pub fn schedule(&mut self, now: Now, partition: &Partition) {
         self.retention
@@ -148,41 +161,37 @@ pub(crate) enum CleanupWait {
 }
 
 impl ReplicaManager {
-    /// What a partition's cleanup waits for, or `None` if it waits for nothing.
+    /// What a partition's cleanup waits for, or `None` if it waits for nothing. Of several reasons, the first in this
+    /// order is returned: the next check, the size, a roll, and the age.
     pub(crate) fn cleanup_wait(&self, key: PartitionKey, now: Now) -> Option<CleanupWait> {
         let partition = self.partitions.get(&key)?;
-        let config = partition.log.cleanup_config();
-        let active_records = partition.high_watermark() - partition.log.segment_base_offsets().next_back()?;
+        let log = &partition.log;
+        let config = log.cleanup_config();
+        let high_watermark = partition.high_watermark();
+        let active_base_offset = log.segment_base_offsets().next_back()?;
 
-        let retention_due_ms = partition.log.retention_due_ms(partition.high_watermark());
+        let retention_due_ms = log.retention_due_ms(high_watermark);
         let has_expired = retention_due_ms.is_some_and(|due_ms| due_ms <= now.wall_ms);
-        let has_records = partition.log.log_start_offset() < partition.high_watermark();
-        if has_expired && has_records {
-            let checks = &self.cleanup.retention;
-            let (setting, interval) = if now.mono < checks.first {
-                ("log.initial.task.delay.ms", self.cleanup.initial_delay)
-            } else {
-                ("log.retention.check.interval.ms", checks.interval)
-            };
-            let interval_ms = interval.as_ms().cast_signed();
-            let left_ms = checks.run_at(now.mono).since(now.mono).as_ms().cast_signed();
-            return Some(CleanupWait::Check { setting, elapsed_ms: interval_ms - left_ms, interval_ms });
+        let has_committed_records = log.log_start_offset() < high_watermark;
+        if has_expired && has_committed_records {
+            return Some(self.cleanup.wait_for_check(now.mono));
         }
 
-        if let Some(excess_bytes @ 1..) = partition.log.excess_bytes() {
-            return Some(CleanupWait::Size { bytes: partition.log.size_in_bytes(), excess_bytes });
+        if let Some(excess_bytes @ 1..) = log.excess_bytes() {
+            return Some(CleanupWait::Size { bytes: log.size_in_bytes(), excess_bytes });
         }
+
+        let active_records = high_watermark - active_base_offset;
         if config.compact && active_records > 1 {
             return Some(CleanupWait::Roll);
         }
 
-        let due_ms = retention_due_ms?;
-        // An expired log with committed records has returned above, so this one has none that wait for removal.
+        // An expired log gets this far only if it has no committed records, so nothing in it waits for removal.
         if has_expired {
             return None;
         }
+        let left_ms = retention_due_ms? - now.wall_ms;
         let retention_ms = config.retention_ms?;
-        let left_ms = due_ms - now.wall_ms;
         Some(CleanupWait::Age { age_ms: (retention_ms - left_ms).max(0), retention_ms })
     }
 
@@ -218,6 +227,7 @@ impl ReplicaManager {
         self.schedule_flush(cx.now(), key);
     }
 
+    /// Runs the tasks that are due, and then sets the timers for their next runs.
     pub(super) fn tick_cleanup(&mut self, cx: &mut Context<'_>) {
         let now = cx.now();
         let is_reschedule_due = self.cleanup.reschedule_at <= now;
@@ -243,13 +253,16 @@ impl ReplicaManager {
         }
     }
 
+    /// Runs one slice of a retention check: deletes at most [`SEGMENTS_PER_SLICE`] segments, across all logs.
     fn apply_retention(&mut self, cx: &mut Context<'_>) {
-        let mut left = SEGMENTS_PER_SLICE;
+        let mut segments_left = SEGMENTS_PER_SLICE;
         let now_ms = cx.wall_ms();
         for (key, partition) in &mut self.partitions {
-            while left > 0 {
+            while segments_left > 0 {
                 let high_watermark = partition.high_watermark();
-                let deleted = partition.log.apply_retention(cx.disk, high_watermark, now_ms, left);
+                let deleted = partition
+                    .log
+                    .apply_retention(cx.disk, high_watermark, now_ms, segments_left);
                 let deleted = match deleted {
                     Ok(Some(deleted)) => deleted,
                     Ok(None) => break,
@@ -259,7 +272,7 @@ impl ReplicaManager {
                     }
                 };
 
-                left -= deleted.base_offsets.len();
+                segments_left -= deleted.base_offsets.len();
                 if let Some(base_offset) = deleted.rolled {
                     cx.out
                         .note(Note::SegmentRolled { partition: partition.name(), base_offset });
@@ -278,45 +291,58 @@ impl ReplicaManager {
             }
         }
 
-        if left == 0 {
+        if segments_left == 0 {
             // The slice is used up, so the check continues at once.
             self.cleanup.retention.due = Some(cx.now());
         }
     }
 
-    /// Starts to compact the log with the highest share of uncompacted bytes, if any log needs it.
+    /// Starts a pass over the dirtiest log, if any log needs one. Then recomputes the timers of all partitions.
     fn clean_dirtiest_log(&mut self, cx: &mut Context<'_>) {
-        let now_ms = cx.wall_ms();
-        let candidates = self
+        match self.dirtiest_log(cx.wall_ms()) {
+            Some((key, range)) => self.start_pass(cx, key, range),
+            None => self.cleanup.cleaning = None,
+        }
+        self.reschedule_cleanup(cx);
+    }
+
+    /// The partition with the highest share of uncompacted bytes, and the range that its pass would compact.
+    fn dirtiest_log(&mut self, now_ms: i64) -> Option<(PartitionKey, DirtyRange)> {
+        let cleanable = self
             .partitions
             .iter_mut()
             .filter(|(_, partition)| !partition.is_uncleanable);
-        let dirtiest = candidates
-            .filter_map(|(key, partition)| {
-                Some((partition.log.dirty_range(partition.last_stable_offset(), now_ms)?, *key, partition))
-            })
-            .max_by_key(|(range, ..)| range.ratio_millionths());
+        let dirty = cleanable.filter_map(|(key, partition)| {
+            let range = partition.log.dirty_range(partition.last_stable_offset(), now_ms)?;
+            Some((*key, range))
+        });
+        dirty.max_by_key(|(_, range)| range.ratio_millionths())
+    }
 
-        self.cleanup.cleaning = dirtiest.as_ref().map(|(_, key, _)| *key);
-        if let Some((range, _, partition)) = dirtiest {
-            let DirtyRange { first_dirty_offset, end_offset, dirty_bytes, total_bytes } = range;
-            let is_first_pass = partition.log.first_dirty_offset().is_none();
-            partition
-                .log
-                .start_cleaning(range, self.cleanup.offset_map_bytes, now_ms);
-            let partition = partition.name();
-            cx.out
-                .note(Note::CleaningStarted { partition, first_dirty_offset, end_offset, dirty_bytes, total_bytes });
-            cx.out.emit(EffectKind::Slice(SliceToken::CLEAN_LOG));
-            // Compaction leaves gaps in the offsets. The log's entry in the cleaner checkpoint tells recovery that they
-            // are not damage, even if `cleanup.policy` changes later. So the entry must be durable before the first
-            // gap.
-            if is_first_pass {
-                self.checkpoint_cleaner(cx);
-                self.flush_checkpoints(cx);
-            }
+    fn start_pass(&mut self, cx: &mut Context<'_>, key: PartitionKey, range: DirtyRange) {
+        let Some(partition) = self.partitions.get_mut(&key) else { return };
+        self.cleanup.cleaning = Some(key);
+
+        let DirtyRange { first_dirty_offset, end_offset, dirty_bytes, total_bytes } = range;
+        let is_first_pass = partition.log.first_dirty_offset().is_none();
+        partition
+            .log
+            .start_cleaning(range, self.cleanup.offset_map_bytes, cx.wall_ms());
+        cx.out.note(Note::CleaningStarted {
+            partition: partition.name(),
+            first_dirty_offset,
+            end_offset,
+            dirty_bytes,
+            total_bytes,
+        });
+        cx.out.emit(EffectKind::Slice(SliceToken::CLEAN_LOG));
+
+        // Compaction leaves gaps in the offsets. The log's entry in the cleaner checkpoint tells recovery that they are
+        // not damage, even if `cleanup.policy` changes later. So the entry must be durable before the first gap.
+        if is_first_pass {
+            self.checkpoint_cleaner(cx);
+            self.flush_checkpoints(cx);
         }
-        self.reschedule_cleanup(cx);
     }
 
     /// Runs the next slice of the compaction pass. When the pass ends, starts one on the next log.

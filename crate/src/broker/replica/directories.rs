@@ -5,10 +5,10 @@
 use crate::metadata::MetadataImage;
 use crate::network::Context;
 use crate::node::{Duration, Instant};
-use crate::wire::ErrorCode;
 use crate::wire::messages::assign_replicas_to_dirs::{
     AssignReplicasToDirsRequest, AssignReplicasToDirsResponse, Directory, Partition as AssignedPartition, Topic,
 };
+use crate::wire::{ErrorCode, Uuid};
 
 use super::partition::PartitionKey;
 use super::{ReplicaManager, ReplicaRequest};
@@ -43,19 +43,7 @@ impl ReplicaManager {
                 continue;
             }
 
-            let at = directories
-                .iter()
-                .position(|directory| directory.id == id)
-                .unwrap_or_else(|| {
-                    directories.push(Directory { id, ..Default::default() });
-                    directories.len() - 1
-                });
-            let topics = &mut directories[at].topics;
-            let partition = AssignedPartition { partition_index, ..Default::default() };
-            match topics.last_mut() {
-                Some(last) if last.topic_id == topic_id => last.partitions.push(partition),
-                _ => topics.push(Topic { topic_id, partitions: vec![partition], ..Default::default() }),
-            }
+            add_assignment(&mut directories, id, (topic_id, partition_index));
         }
         directories
     }
@@ -69,12 +57,14 @@ impl ReplicaManager {
             .dirs
             .of(partition.log.directory())
             .and_then(|log_dir| log_dir.id);
+        let (topic_id, partition_index) = key;
         let assigned = image
-            .partition(key.0, key.1)
-            .and_then(|known| known.directory(self.config.node_id));
+            .partition(topic_id, partition_index)
+            .and_then(|registration| registration.directory(self.config.node_id));
         self.assignments.retry.is_some() || actual != assigned
     }
 
+    /// Queues a request with all unreported assignments, unless there are none or a request is in flight.
     pub fn send_assignments(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
         if self.assignments.in_flight {
             return;
@@ -110,5 +100,23 @@ impl ReplicaManager {
         if !is_done || !self.unreported_assignments(image).is_empty() {
             self.assignments.retry = Some(cx.now() + RETRY_DELAY);
         }
+    }
+}
+
+/// Lists a partition under the directory `id`. Consecutive partitions of one topic share that topic's entry.
+fn add_assignment(directories: &mut Vec<Directory>, id: Uuid, (topic_id, partition_index): PartitionKey) {
+    let position = match directories.iter().position(|directory| directory.id == id) {
+        Some(position) => position,
+        None => {
+            directories.push(Directory { id, ..Default::default() });
+            directories.len() - 1
+        }
+    };
+
+    let topics = &mut directories[position].topics;
+    let partition = AssignedPartition { partition_index, ..Default::default() };
+    match topics.last_mut() {
+        Some(last) if last.topic_id == topic_id => last.partitions.push(partition),
+        _ => topics.push(Topic { topic_id, partitions: vec![partition], ..Default::default() }),
     }
 }

@@ -24,11 +24,11 @@ use crate::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, 
 use crate::wire::messages::list_offsets::{
     ListOffsetsPartition, ListOffsetsRequest, ListOffsetsResponse, ListOffsetsTopic,
 };
-use crate::wire::{ErrorCode, decode_response};
+use crate::wire::{ErrorCode, Records, decode_response};
 
 use super::ReplicaManager;
 use super::fetcher::{Fetcher, LeaderRequest, Next};
-use super::partition::PartitionKey;
+use super::partition::{Partition, PartitionKey};
 
 /// The inter-broker request versions of metadata.version 4.3.
 const FETCH_VERSION: i16 = 18;
@@ -133,6 +133,7 @@ impl ReplicaManager {
         fetcher.sent(number, LeaderRequest::Fetch);
     }
 
+    /// The fetch parameters of a partition, from the current state of its log.
     fn fetch_position(&self, key: PartitionKey, leader_epoch: i32) -> Option<FetchPartition> {
         let log = &self.partitions.get(&key)?.log;
         let by_epoch = self.config.rules.holds(Rule::TruncationByLeaderEpoch);
@@ -148,6 +149,7 @@ impl ReplicaManager {
         })
     }
 
+    /// The request for a lookup. [`Fetcher::next_lookup`] returns only [`LeaderRequest::Offset`].
     fn offset_request(&self, lookup: LeaderRequest) -> ListOffsetsRequest {
         let LeaderRequest::Offset { key, leader_epoch, timestamp } = lookup else {
             return ListOffsetsRequest::default();
@@ -234,21 +236,28 @@ impl ReplicaManager {
         }
 
         let diverging = &data.diverging_epoch;
-        // With a diverging epoch, the leader's high watermark is not adopted: even after this truncation, the local
-        // log may hold records that the leader does not have.
-        let result = if diverging.epoch >= 0 && diverging.end_offset >= 0 {
+        let has_diverged = diverging.epoch >= 0 && diverging.end_offset >= 0;
+        let result = if has_diverged {
             let leader_end = EpochEnd { epoch: diverging.epoch, end_offset: diverging.end_offset };
-            match self.partitions.get(&key) {
-                Some(partition) => {
-                    let offset = common_end(&partition.log, leader_end);
-                    self.truncate(cx, key, offset).map_err(ReplicationError::Log)
-                }
-                None => Ok(()),
-            }
+            self.truncate_to_common_end(cx, key, leader_end)
+                .map_err(ReplicationError::Log)
         } else {
             self.append_as_follower(cx, key, leader_epoch, data)
         };
         self.conclude_write(result)
+    }
+
+    /// Truncates a diverging log. The leader's high watermark is not adopted: even after this truncation, the local log
+    /// may hold records that the leader does not have.
+    fn truncate_to_common_end(
+        &mut self,
+        cx: &mut Context<'_>,
+        key: PartitionKey,
+        leader_end: EpochEnd,
+    ) -> Result<(), LogError> {
+        let Some(partition) = self.partitions.get(&key) else { return Ok(()) };
+        let offset = common_end(&partition.log, leader_end);
+        self.truncate(cx, key, offset)
     }
 
     /// Reports a disk error of an append or truncation, and returns the partition's next action.
@@ -265,7 +274,8 @@ impl ReplicaManager {
         }
     }
 
-    /// Appends the fetched records, and adopts the leader's high watermark and log start offset.
+    /// Appends the fetched records, adopts the leader's high watermark and log start offset, and starts the flushes
+    /// that have become due.
     fn append_as_follower(
         &mut self,
         cx: &mut Context<'_>,
@@ -273,31 +283,12 @@ impl ReplicaManager {
         leader_epoch: i32,
         data: &PartitionData,
     ) -> Result<(), ReplicationError> {
-        let now_ms = cx.wall_ms();
         let Some(partition) = self.partitions.get_mut(&key) else { return Ok(()) };
         let first_offset = partition.log.log_end_offset();
-        // The base offset of the new segment, if the append rolls the log.
-        let mut rolled = None;
-        if let Some(records) = data.records.as_ref().filter(|records| records.size_in_bytes() > 0) {
-            let result = partition
-                .log
-                .append_as_follower(cx.disk, &records.to_bytes()?, leader_epoch, now_ms)?;
-            rolled = result.rolled;
-            if let Some(base_offset) = rolled {
-                cx.out
-                    .note(Note::SegmentRolled { partition: partition.name(), base_offset });
-            }
-            for batch in &result.batches {
-                partition.end_verification(batch);
-                cx.out.note(Note::Appended {
-                    partition: partition.name(),
-                    base_offset: batch.base_offset(),
-                    last_offset: batch.last_offset(),
-                    leader_epoch: batch.partition_leader_epoch(),
-                    size: u32::try_from(batch.size_in_bytes()).unwrap_or(u32::MAX),
-                });
-            }
-        }
+        let rolled = match &data.records {
+            Some(records) if records.size_in_bytes() > 0 => append_records(cx, partition, records, leader_epoch)?,
+            _ => None,
+        };
 
         if partition.follow_high_watermark(data.high_watermark) {
             cx.out
@@ -323,6 +314,7 @@ impl ReplicaManager {
         Ok(())
     }
 
+    /// Makes `offset` the log's end. An offset beyond the current end empties the log, and restarts it there.
     fn truncate(&mut self, cx: &mut Context<'_>, key: PartitionKey, offset: i64) -> Result<(), LogError> {
         let now_ms = cx.wall_ms();
         let Some(partition) = self.partitions.get_mut(&key) else { return Ok(()) };
@@ -366,7 +358,6 @@ impl ReplicaManager {
         let is_first_lookup = timestamp == LATEST;
         let is_outside_leaders_log = if is_first_lookup { local_end > found.offset } else { local_end < found.offset };
         let next = match ErrorCode(found.error_code) {
-            // Truncating to an offset beyond the log's end empties the log and restarts it at that offset.
             ErrorCode::NONE if is_outside_leaders_log => {
                 let result = self.truncate(cx, key, found.offset);
                 self.conclude_write(result.map_err(ReplicationError::Log))
@@ -379,6 +370,36 @@ impl ReplicaManager {
         fetcher.schedule(key, next, cx.now(), self.settings.fetch_backoff);
         Ok(())
     }
+}
+
+/// Appends a leader's records to the local log, and reports each batch. Returns the base offset of the new segment, if
+/// the append has rolled the log.
+fn append_records(
+    cx: &mut Context<'_>,
+    partition: &mut Partition,
+    records: &Records,
+    leader_epoch: i32,
+) -> Result<Option<i64>, ReplicationError> {
+    let now_ms = cx.wall_ms();
+    let appended = partition
+        .log
+        .append_as_follower(cx.disk, &records.to_bytes()?, leader_epoch, now_ms)?;
+    if let Some(base_offset) = appended.rolled {
+        cx.out
+            .note(Note::SegmentRolled { partition: partition.name(), base_offset });
+    }
+
+    for batch in &appended.batches {
+        partition.end_verification(batch);
+        cx.out.note(Note::Appended {
+            partition: partition.name(),
+            base_offset: batch.base_offset(),
+            last_offset: batch.last_offset(),
+            leader_epoch: batch.partition_leader_epoch(),
+            size: u32::try_from(batch.size_in_bytes()).unwrap_or(u32::MAX),
+        });
+    }
+    Ok(appended.rolled)
 }
 
 /// The offset to which a follower truncates. `leader_end` is the leader's largest epoch at or below the follower's last

@@ -19,12 +19,19 @@ const CHUNK_BYTES: u64 = 1 << 20;
 /// Disables the leader epoch check: the current log has already accepted these batches.
 const ANY_EPOCH: i32 = i32::MAX;
 
+/// The state of a future log after one step of copying.
+enum CopyProgress {
+    Behind,
+    CaughtUp,
+}
+
 impl ReplicaManager {
-    /// Starts to move a partition's log to the directory at `dir_index`. Cancels a move to any other directory.
+    /// Starts to move a partition's log to the directory at `dir_index`, unless it is there or is being moved there.
+    /// Cancels a move to any other directory.
     pub fn move_log(&mut self, cx: &mut Context<'_>, key: PartitionKey, dir_index: usize) -> ErrorCode {
         let Some(partition) = self.partitions.get(&key) else { return self.missing_log_error(key) };
 
-        let current = self.logs.dirs.index_of(partition.log.directory());
+        let current_dir_index = self.logs.dirs.index_of(partition.log.directory());
         if let Some(future) = self.future_logs.get(&key) {
             let is_same_move = self.logs.dirs.index_of(future.directory()) == Some(dir_index);
             if is_same_move {
@@ -35,7 +42,7 @@ impl ReplicaManager {
             discard(cx, cancelled);
         }
 
-        if current == Some(dir_index) {
+        if current_dir_index == Some(dir_index) {
             return ErrorCode::NONE;
         }
 
@@ -75,11 +82,10 @@ impl ReplicaManager {
     fn continue_move(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey, mut future: Log) {
         let Some(partition) = self.partitions.get(&key) else { return discard(cx, future) };
         match copy_chunk(cx, partition, &mut future) {
-            // The future log has not caught up yet.
-            Ok(false) => {
+            Ok(CopyProgress::Behind) => {
                 self.future_logs.insert(key, future);
             }
-            Ok(true) => {
+            Ok(CopyProgress::CaughtUp) => {
                 if let Err(error) = self.promote(cx, image, key, future) {
                     self.logs.dirs.failed(error);
                 }
@@ -93,7 +99,8 @@ impl ReplicaManager {
         }
     }
 
-    /// Replaces the current log with a future log that has caught up.
+    /// Replaces the current log with a future log that has caught up. The future log is closed, gets the partition's
+    /// usual directory name within its own log directory, and is opened again under that name.
     fn promote(
         &mut self,
         cx: &mut Context<'_>,
@@ -102,8 +109,8 @@ impl ReplicaManager {
         future: Log,
     ) -> Result<(), LogError> {
         let Some(partition) = self.partitions.get_mut(&key) else { return Ok(()) };
-        let moving = future.directory().to_string();
-        let directory = moving.replace(future.name(), partition.log.name());
+        let future_directory = future.directory().to_string();
+        let directory = future_directory.replace(future.name(), partition.log.name());
         let options = OpenOptions {
             clean_shutdown: true,
             recovery_point: 0,
@@ -112,7 +119,7 @@ impl ReplicaManager {
         };
 
         future.close_clean(cx.disk)?;
-        cx.disk.rename(&moving, &directory)?;
+        cx.disk.rename(&future_directory, &directory)?;
         let (mut log, _) = Log::open(cx.disk, &directory, partition.log.config().clone(), options)?.run(cx.disk)?;
         log.inherit(cx.disk, &partition.log)?;
 
@@ -129,27 +136,29 @@ impl ReplicaManager {
 fn create_future_log(cx: &mut Context<'_>, directory: &str, key: PartitionKey, current: &Log) -> Result<Log, LogError> {
     let now_ms = cx.wall_ms();
     let mut log = Log::create(cx.disk, directory, current.config().clone(), now_ms)?;
-    PartitionMetadata { topic_id: key.0.to_string() }.write(cx.disk, directory)?;
+    let (topic_id, _) = key;
+    PartitionMetadata { topic_id: topic_id.to_string() }.write(cx.disk, directory)?;
     log.truncate_fully_and_start_at(cx.disk, current.log_start_offset(), now_ms)?;
     Ok(log)
 }
 
-/// Copies one chunk. Returns whether the future log has caught up.
-fn copy_chunk(cx: &mut Context<'_>, partition: &Partition, future: &mut Log) -> Result<bool, ReplicationError> {
+/// Copies one chunk, or truncates the future log if it has diverged from the current log.
+fn copy_chunk(cx: &mut Context<'_>, partition: &Partition, future: &mut Log) -> Result<CopyProgress, ReplicationError> {
     let current = &partition.log;
     let now_ms = cx.wall_ms();
     let end = current.log_end_offset();
 
     // The current log may have been truncated and appended to since the last chunk.
-    let latest = future.leader_epochs().latest().map(|latest| latest.epoch);
-    if let Some(current_end) = latest.and_then(|epoch| current.leader_epochs().end_offset_for(epoch, end)) {
-        let common = common_end(future, current_end);
-        if common < future.log_end_offset() {
-            future.truncate_to(cx.disk, common, now_ms)?;
-            return Ok(false);
+    let last_copied_epoch = future.leader_epochs().latest().map(|latest| latest.epoch);
+    if let Some(epoch_end) = last_copied_epoch.and_then(|epoch| current.leader_epochs().end_offset_for(epoch, end)) {
+        let common_offset = common_end(future, epoch_end);
+        if common_offset < future.log_end_offset() {
+            future.truncate_to(cx.disk, common_offset, now_ms)?;
+            return Ok(CopyProgress::Behind);
         }
     }
 
+    // The records that come next may have been deleted from the current log.
     if future.log_end_offset() < current.log_start_offset() {
         future.truncate_fully_and_start_at(cx.disk, current.log_start_offset(), now_ms)?;
     }
@@ -164,7 +173,7 @@ fn copy_chunk(cx: &mut Context<'_>, partition: &Partition, future: &mut Log) -> 
             future.append_as_follower(cx.disk, &records.to_bytes()?, ANY_EPOCH, now_ms)?;
         }
     }
-    Ok(future.log_end_offset() == end)
+    Ok(if future.log_end_offset() == end { CopyProgress::CaughtUp } else { CopyProgress::Behind })
 }
 
 /// Deletes a future log. Files left in a failed directory are removed at the next startup.

@@ -54,6 +54,7 @@ impl Partition {
         state.is_some_and(|state| state.producer_epoch == epoch && state.current_txn_first_offset.is_some())
     }
 
+    /// Whether this partition has seen a newer epoch of the producer.
     fn is_stale(&self, producer_id: i64, epoch: i16) -> bool {
         self.log
             .producers()
@@ -61,6 +62,7 @@ impl Partition {
             .is_some_and(|state| epoch < state.producer_epoch)
     }
 
+    /// Checks that `guard` is the producer's current one. A transaction that is already open here needs no guard.
     fn check_guard(&self, producer_id: i64, epoch: i16, guard: Option<VerificationGuard>) -> Result<(), ErrorCode> {
         let is_valid = self
             .verifications
@@ -201,24 +203,37 @@ impl ReplicaManager {
         origin: AppendOrigin,
         batch: &Batch<Bytes>,
     ) -> Result<Origin, ErrorCode> {
-        let producer_id = batch.producer_id();
-        let epoch = batch.producer_epoch();
-        let guard = match origin {
-            AppendOrigin::Client { guard, .. } => guard,
+        match origin {
+            AppendOrigin::Client { guard, .. } => self.check_client_batch(image, partition, guard, batch),
             AppendOrigin::Coordinator => {
-                return self
-                    .check_producer_epoch(partition, producer_id, epoch)
-                    .map(|()| Origin::Coordinator);
+                self.check_producer_epoch(partition, batch.producer_id(), batch.producer_epoch())?;
+                Ok(Origin::Coordinator)
             }
-            AppendOrigin::Marker(marker) => return self.check_marker(partition, marker).map(|()| Origin::Coordinator),
-        };
+            AppendOrigin::Marker(marker) => {
+                self.check_marker(partition, marker)?;
+                Ok(Origin::Coordinator)
+            }
+        }
+    }
 
+    /// Checks the epoch, the guard and the sequence of a client's transactional batch. Any other batch, and a duplicate
+    /// that will not be appended again, is left to the log's own checks.
+    fn check_client_batch(
+        &self,
+        image: &MetadataImage,
+        partition: &Partition,
+        guard: Option<VerificationGuard>,
+        batch: &Batch<Bytes>,
+    ) -> Result<Origin, ErrorCode> {
         let is_transactional = batch.is_transactional() && batch.has_producer_id() && !batch.is_control_batch();
         if !is_transactional || partition.log.producers().find_duplicate(batch).is_some() {
             return Ok(Origin::Client);
         }
 
+        let producer_id = batch.producer_id();
+        let epoch = batch.producer_epoch();
         self.check_producer_epoch(partition, producer_id, epoch)?;
+        // With verification disabled, a batch needs no valid guard.
         if let Err(error) = partition.check_guard(producer_id, epoch, guard)
             && self.is_verification_enabled(image)
         {
@@ -249,12 +264,16 @@ impl ReplicaManager {
             return Err(ErrorCode::INVALID_PRODUCER_EPOCH);
         }
 
-        let last_epoch = partition
+        // A marker from an earlier coordinator must not follow one from its successor.
+        let last_coordinator_epoch = partition
             .log
             .producers()
             .get(producer_id)
             .map_or(-1, |state| state.coordinator_epoch);
-        if marker.coordinator_epoch < last_epoch { Err(ErrorCode::TRANSACTION_COORDINATOR_FENCED) } else { Ok(()) }
+        if marker.coordinator_epoch < last_coordinator_epoch {
+            return Err(ErrorCode::TRANSACTION_COORDINATOR_FENCED);
+        }
+        Ok(())
     }
 
     /// Applies `producer.id.expiration.ms` to every replica, if a check is due.

@@ -12,6 +12,9 @@ use crate::wire::ErrorCode;
 use crate::wire::messages::share::fetch::AcknowledgementBatch;
 use crate::wire::messages::share::state::StateBatch;
 
+/// The code of the acknowledgement type that marks a gap.
+const GAP: i8 = 0;
+/// All other types.
 const TYPES: [AcknowledgeType; 4] =
     [AcknowledgeType::Accept, AcknowledgeType::Release, AcknowledgeType::Reject, AcknowledgeType::Renew];
 
@@ -20,6 +23,7 @@ pub(super) struct Acknowledger<'a> {
     pub config: &'a ShareConfig,
     /// The member that acknowledges, and the expiry that a renewed lock gets.
     pub lock: Lock,
+    /// Identifies the write that will store the changes.
     pub token: u64,
     pub event: EventId,
 }
@@ -32,7 +36,7 @@ pub(super) fn is_well_formed(batches: &[AcknowledgementBatch], is_renew_ack: boo
     for AcknowledgementBatch { first_offset, last_offset, acknowledge_types: types, .. } in batches {
         let is_ascending = previous_last <= *first_offset && first_offset <= last_offset;
         let has_type_per_offset = last_offset.checked_sub(*first_offset) == Some(types.len() as i64 - 1);
-        let are_types_known = types.iter().all(|code| (0..=type_max).contains(code));
+        let are_types_known = types.iter().all(|code| (GAP..=type_max).contains(code));
         if !(is_ascending && (types.len() == 1 || has_type_per_offset) && are_types_known) {
             return false;
         }
@@ -60,6 +64,7 @@ impl SharePartition {
         Ok(states)
     }
 
+    /// Handles one batch, and adds the states that must be written to `states`.
     fn acknowledge_batch(
         &mut self,
         out: &mut Outbox<'_>,
@@ -67,6 +72,7 @@ impl SharePartition {
         batch: &AcknowledgementBatch,
         states: &mut Vec<StateBatch>,
     ) -> Result<(), ApiError> {
+        // The records before the start offset are finished, so a late acknowledgement of them succeeds without effect.
         if batch.last_offset < self.ranges.start_offset {
             return Ok(());
         }
@@ -86,19 +92,24 @@ impl SharePartition {
             let kind = TYPES.into_iter().find(|kind| run.first() == Some(&(*kind as i8)));
             let cause = kind.map_or(TransitionCause::Gap, TransitionCause::Acknowledged);
             for range in self.ranges.isolate(first, last) {
+                // After an acknowledgement of single offsets, Kafka tracks the batch by offset (see `check_holder`).
                 range.batch.is_split |= is_per_offset;
+
+                // A renewal changes only the lock, which is not stored. So it needs no write.
+                if kind == Some(AcknowledgeType::Renew) {
+                    if !by.config.is_renew_enabled {
+                        return invalid_state("Renewing acquisition locks is not enabled for the group.");
+                    }
+                    self.name
+                        .transition(out, range, RecordState::Acquired, Some(by.lock.clone()), cause);
+                    continue;
+                }
+
                 let state = match kind {
                     Some(AcknowledgeType::Accept) => RecordState::Acknowledged,
                     Some(AcknowledgeType::Release) => range.released_state(by.config.delivery_count_limit),
-                    Some(AcknowledgeType::Reject) | None => RecordState::Archived,
-                    Some(AcknowledgeType::Renew) if by.config.is_renew_enabled => {
-                        self.name
-                            .transition(out, range, RecordState::Acquired, Some(by.lock.clone()), cause);
-                        continue;
-                    }
-                    Some(AcknowledgeType::Renew) => {
-                        return invalid_state("Renewing acquisition locks is not enabled for the group.");
-                    }
+                    // The records were rejected, or are a gap.
+                    _ => RecordState::Archived,
                 };
                 range.pending = Some(PendingChange { token: by.token, state, cause, event: by.event });
                 push_state(states, range);
@@ -125,6 +136,8 @@ impl SharePartition {
     }
 }
 
+/// Checks that `member` has the lock on a range. Kafka's message names an offset if the range's in-flight batch is
+/// tracked offset by offset, and otherwise the batch.
 fn check_holder(range: &Range, member: &str) -> Result<(), ApiError> {
     let is_split = range.batch.is_split;
     let message = match range.active_lock() {

@@ -44,7 +44,8 @@ impl SharePartition {
         }
     }
 
-    /// Acquires records of `reader`, which starts at the fetch offset. On an error nothing is acquired.
+    /// Acquires records of `reader`, which starts at the fetch offset. Returns the log's batches, and the ranges in
+    /// them that are now locked. On an error nothing is acquired.
     pub fn acquire(
         &mut self,
         out: &mut Outbox<'_>,
@@ -60,6 +61,7 @@ impl SharePartition {
         let deliverable = if room > 0 { room } else { end - offset };
         limits.max_records = limits.max_records.min(deliverable);
 
+        // Compaction may have removed the records between the fetch offset and the first batch that was read.
         self.skip_compacted(out, offset, reader.base_offset());
         let offset = offset.max(reader.base_offset());
         let mut selected = self.select(config, limits, offset, end, reader);
@@ -71,6 +73,7 @@ impl SharePartition {
         let records = reader.slice(first.first_offset, last.last_offset)?;
         for acquired in &selected {
             for range in self.ranges.isolate(acquired.first_offset, acquired.last_offset) {
+                // Kafka tracks a throttled batch offset by offset, which changes its error messages.
                 range.batch.is_split |= range.delivery_count >= throttle_threshold(config);
                 range.delivery_count = acquired.delivery_count;
                 self.name
@@ -96,7 +99,8 @@ impl SharePartition {
             let Some(batch) = containing_range.map(|range| range.batch) else {
                 // `offset` is in a hole, which ends at the next range.
                 let hole_end = rest.first().map_or(end, |range| range.first);
-                if !self.add_batches(limits, offset, hole_end, reader) {
+                let has_added_batches = self.add_batches(limits, offset, hole_end, reader);
+                if !has_added_batches {
                     break;
                 }
                 // The next iteration finds the new batch at `offset`.
@@ -108,8 +112,8 @@ impl SharePartition {
             let mut available: Vec<&Range> = in_batch.filter(|range| range.is_available()).collect();
             let Some(last_range) = available.last() else { continue };
             // The request's byte limit may end the read before the last available record.
-            let readable = reader.read_through(last_range.last);
-            available.retain(|range| range.first <= readable);
+            let last_readable = reader.read_through(last_range.last);
+            available.retain(|range| range.first <= last_readable);
 
             // A throttled batch is delivered on its own: not after other records, and with none after it.
             let is_throttled = available
@@ -120,7 +124,8 @@ impl SharePartition {
             }
 
             let quota = if limits.is_record_limit { limits.max_records } else { i64::MAX };
-            limits.max_records -= select_in_batch(config, &available, readable, quota, &mut selected);
+            let selected_count = select_in_batch(config, &available, last_readable, quota, &mut selected);
+            limits.max_records -= selected_count;
             if is_throttled {
                 break;
             }
@@ -128,21 +133,29 @@ impl SharePartition {
         selected
     }
 
-    /// Creates in-flight batches for the records in the hole `first..end`, up to the log batch in which `max_records`
-    /// is reached. Returns false if the read ends before the hole.
-    fn add_batches(&mut self, limits: AcquireLimits, mut first: i64, end: i64, reader: &mut BatchReader<'_>) -> bool {
+    /// Creates in-flight batches for the records in the hole `hole_start..hole_end`, up to the log batch in which
+    /// `max_records` is reached. Returns false if the read ends before the hole.
+    fn add_batches(
+        &mut self,
+        limits: AcquireLimits,
+        hole_start: i64,
+        hole_end: i64,
+        reader: &mut BatchReader<'_>,
+    ) -> bool {
         // The read ends with a whole log batch, which may reach beyond `max_records`, but must stay within the hole.
-        let last_wanted = end.min(first.saturating_add(limits.max_records)) - 1;
-        let last = reader.read_through(last_wanted).min(end - 1);
+        let last_wanted = hole_end.min(hole_start.saturating_add(limits.max_records)) - 1;
+        let last_read = reader.read_through(last_wanted).min(hole_end - 1);
 
-        for base_offset in reader.base_offsets(first, last) {
-            if !limits.is_record_limit && base_offset - first >= limits.batch_size.max(1) {
-                self.ranges.fill(first, base_offset - 1);
-                first = base_offset;
+        // With `is_record_limit`, `batch_size` does not apply, and all these records form one in-flight batch.
+        let mut batch_start = hole_start;
+        for base_offset in reader.base_offsets(hole_start, last_read) {
+            if !limits.is_record_limit && base_offset - batch_start >= limits.batch_size.max(1) {
+                self.ranges.fill(batch_start, base_offset - 1);
+                batch_start = base_offset;
             }
         }
-        self.ranges.fill(first, last);
-        first <= last
+        self.ranges.fill(batch_start, last_read);
+        batch_start <= last_read
     }
 
     /// Archives the selected records that belong to aborted transactions, and returns the others. `aborted` has sorted,
@@ -155,11 +168,13 @@ impl SharePartition {
     ) -> Vec<AcquiredRecords> {
         let mut kept = Vec::new();
         for mut rest in selected {
+            // `rest` is the part of a selected range that comes after the aborted ranges handled so far.
             let (_, later) = aborted.split_at(aborted.partition_point(|(_, last)| *last < rest.first_offset));
-            for &(first, last) in later.iter().take_while(|(first, _)| *first <= rest.last_offset) {
-                self.archive_gap(out, first.max(rest.first_offset), last.min(rest.last_offset));
-                kept.push(AcquiredRecords { last_offset: first - 1, ..rest.clone() });
-                rest.first_offset = last + 1;
+            let overlapping = later.iter().take_while(|(first, _)| *first <= rest.last_offset);
+            for &(first_aborted, last_aborted) in overlapping {
+                self.archive_gap(out, first_aborted.max(rest.first_offset), last_aborted.min(rest.last_offset));
+                kept.push(AcquiredRecords { last_offset: first_aborted - 1, ..rest.clone() });
+                rest.first_offset = last_aborted + 1;
             }
             kept.push(rest);
         }
@@ -174,56 +189,81 @@ fn throttle_threshold(config: &ShareConfig) -> i16 {
     (config.delivery_count_limit - config.delivery_count_limit / 2).max(2)
 }
 
-/// Selects at most `quota` records of one in-flight batch, up to the offset `readable`. Returns their number.
-///
-/// Throttling lowers the quota. With a delivery limit of 5 the threshold is 3, so a batch of 100 records is delivered
-/// whole three times, then 50 records at a time, and then record by record.
+/// How throttling limits one delivery of a range.
+enum Throttle {
+    Unlimited,
+    /// At most this many records of the in-flight batch are delivered together.
+    Reduced {
+        size: i64,
+    },
+    /// The last attempt delivers one record alone.
+    LastAttempt,
+}
+
+impl Throttle {
+    /// The throttle for the delivery of `range` that will raise its count to `delivery_count`.
+    ///
+    /// With a delivery limit of 5 the threshold is 3, so a batch of 100 records is delivered whole three times, then 50
+    /// records at a time, and then record by record.
+    fn of(config: &ShareConfig, range: &Range, delivery_count: i16) -> Throttle {
+        // The first two deliveries are never throttled, even if one of them is the last.
+        if delivery_count == config.delivery_count_limit && delivery_count > 2 {
+            return Throttle::LastAttempt;
+        }
+
+        // Each delivery beyond the threshold halves the number of records that are delivered together.
+        let halvings = i32::from(delivery_count) - i32::from(throttle_threshold(config));
+        if halvings <= 0 {
+            return Throttle::Unlimited;
+        }
+        Throttle::Reduced { size: (range.batch.size >> halvings.min(63)).max(1) }
+    }
+}
+
+/// Adds to `selected` at most `quota` records of one in-flight batch, up to the offset `last_readable`. Returns their
+/// number. Throttling lowers the quota.
 fn select_in_batch(
     config: &ShareConfig,
     available: &[&Range],
-    readable: i64,
+    last_readable: i64,
     mut quota: i64,
     selected: &mut Vec<AcquiredRecords>,
 ) -> i64 {
-    let mut count = 0;
-    let mut is_throttled = false;
+    let mut selected_count = 0;
+    let mut has_reduced_range = false;
     for range in available {
-        // This is the count that the records will have after this delivery.
         let delivery_count = range.delivery_count.saturating_add(1);
-        // Each delivery beyond the threshold halves the number of records that are delivered together.
-        let halvings = i32::from(delivery_count) - i32::from(throttle_threshold(config));
-        // The threshold is at least 2, so the first two deliveries are never throttled, even if one is the last.
-        let is_last_attempt = delivery_count == config.delivery_count_limit && delivery_count > 2;
-        if is_last_attempt {
-            // A last attempt is delivered alone. If records are selected already, this quota ends the loop below.
-            quota = 1;
-        } else if halvings > 0 && !is_throttled {
-            // Only the first throttled range of the batch lowers the quota.
-            is_throttled = true;
-            // As in Kafka, the reduced size is ignored if that many records of the batch are already selected.
-            let reduced_size = (range.batch.size >> halvings.min(63)).max(1);
-            if reduced_size > count {
-                quota = quota.min(reduced_size);
+        match Throttle::of(config, range, delivery_count) {
+            // If records are selected already, this quota is used up, and the record waits for a later fetch.
+            Throttle::LastAttempt => quota = 1,
+            // Only the first such range of the batch can lower the quota.
+            Throttle::Reduced { size } if !has_reduced_range => {
+                has_reduced_range = true;
+                // As in Kafka, the reduced size is ignored if that many records of the batch are already selected.
+                if size > selected_count {
+                    quota = quota.min(size);
+                }
             }
+            Throttle::Reduced { .. } | Throttle::Unlimited => {}
         }
 
-        let taken = (range.last.min(readable) - range.first + 1).min(quota - count);
+        let readable_count = range.last.min(last_readable) - range.first + 1;
+        let taken = readable_count.min(quota - selected_count);
         if taken <= 0 {
             break;
         }
 
-        // Adjacent ranges of this batch with the same delivery count become one entry. While `count` is 0, the previous
-        // entry belongs to another batch.
+        // Adjacent ranges of this batch with the same delivery count become one entry.
         let first_offset = range.first;
         let last_offset = range.first + taken - 1;
-        match selected
-            .last_mut()
-            .filter(|previous| count > 0 && previous.delivery_count == delivery_count)
-        {
-            Some(previous) if previous.last_offset + 1 == first_offset => previous.last_offset = last_offset,
+        let previous_in_batch = if selected_count > 0 { selected.last_mut() } else { None };
+        match previous_in_batch {
+            Some(previous) if previous.delivery_count == delivery_count && previous.last_offset + 1 == first_offset => {
+                previous.last_offset = last_offset;
+            }
             _ => selected.push(AcquiredRecords { first_offset, last_offset, delivery_count, ..Default::default() }),
         }
-        count += taken;
+        selected_count += taken;
     }
-    count
+    selected_count
 }

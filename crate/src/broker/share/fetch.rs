@@ -1,5 +1,10 @@
 //! The fetching part of a ShareFetch, which also carries acknowledgements. Waits until records can be acquired, and
 //! divides the request's limits among its partitions (`DelayedShareFetch`).
+//!
+//! 1. `begin_fetch` chooses the partitions from the request's session, and starts to load their share partitions.
+//! 2. Unless they have enough to deliver, `delay` puts the request into the purgatory. `try_complete` checks it again
+//!    after each change of a partition, and `complete` ends the wait.
+//! 3. `finish_fetch` acquires the records, and adds them to the request's results.
 
 use std::sync::Arc;
 
@@ -19,10 +24,12 @@ use crate::wire::messages::share::fetch::{PartitionData, ShareFetchRequest};
 const BATCH_OPTIMIZED: i8 = 0;
 const RECORD_LIMIT: i8 = 1;
 
+/// The state of a request's fetch. `limits.max_records` counts down as its partitions acquire records.
 #[derive(Clone)]
 pub(super) struct Fetch {
-    /// The partitions to read, in the order in which they get their turn.
+    /// The partitions to read, in that order.
     pub partitions: Vec<PartitionKey>,
+    /// The records or the error of each partition so far.
     results: Vec<(PartitionKey, PartitionData)>,
     limits: AcquireLimits,
     min_bytes: u64,
@@ -88,8 +95,9 @@ impl ShareHandler<'_> {
         let Some(session) = self.shares.sessions.open.get(&request.session) else { return Vec::new() };
         let mut existing = Vec::new();
         for &key in &session.partitions {
-            match self.metadata.image.topic_by_id(key.0) {
-                Some(topic) if topic.partitions.contains_key(&key.1) => existing.push(key),
+            let (topic_id, partition_index) = key;
+            match self.metadata.image.topic_by_id(topic_id) {
+                Some(topic) if topic.partitions.contains_key(&partition_index) => existing.push(key),
                 Some(_) => fetch.fail(key, ErrorCode::UNKNOWN_TOPIC_OR_PARTITION),
                 None => fetch.fail(key, ErrorCode::UNKNOWN_TOPIC_ID),
             }
@@ -129,7 +137,7 @@ impl ShareHandler<'_> {
         self.respond_or_wait(cx, request);
     }
 
-    /// A read for each partition that can deliver records, with an equal share of `max_bytes`.
+    /// A read for each partition that can deliver records. `max_bytes` is divided equally among them.
     fn reads(&self, request: &ShareRequest, fetch: &Fetch) -> Vec<(PartitionKey, ReadParams)> {
         let is_consumer = true;
         let isolation = Isolation::of(is_consumer, request.config.is_read_committed.into());
@@ -141,23 +149,29 @@ impl ShareHandler<'_> {
             }
         }
 
-        let share = fetch.max_bytes.div_ceil(reads.len().max(1) as u64);
-        reads.iter_mut().for_each(|(_, read)| read.max_bytes = share);
+        let bytes_each = fetch.max_bytes.div_ceil(reads.len().max(1) as u64);
+        for (_, read) in &mut reads {
+            read.max_bytes = bytes_each;
+        }
         reads
     }
 
     /// Whether the partitions together have `min_bytes` to deliver, or one of them ends the wait for another reason.
     fn has_enough(&self, cx: &Context<'_>, request: &ShareRequest, fetch: &Fetch) -> bool {
-        let mut available = 0;
-        self.reads(request, fetch).iter().any(|(key, read)| {
+        let mut available_bytes = 0;
+        for (key, read) in self.reads(request, fetch) {
             // A partition that this broker no longer leads, or whose bytes are not counted, ends the wait by itself.
-            let Ok(replica) = self.replicas.led_partition(*key) else { return true };
-            let Some(bytes) = readable_bytes(cx, replica, read, fetch.min_bytes) else { return true };
-            available += bytes;
-            available >= fetch.min_bytes
-        })
+            let Ok(replica) = self.replicas.led_partition(key) else { return true };
+            let Some(bytes) = readable_bytes(cx, replica, &read, fetch.min_bytes) else { return true };
+            available_bytes += bytes;
+            if available_bytes >= fetch.min_bytes {
+                return true;
+            }
+        }
+        false
     }
 
+    /// Acquires records, and copies to `request` those results that the session must report.
     fn finish_fetch(&mut self, cx: &mut Context<'_>, request: &mut ShareRequest, mut fetch: Fetch) {
         // If the session's epoch has changed, a later request on another connection has overtaken `request`. Nothing is
         // acquired then, because the client would not read the records, and they would stay locked.
@@ -168,14 +182,16 @@ impl ShareHandler<'_> {
             Some(INITIAL_EPOCH | FINAL_EPOCH) | None => return,
             // The session has advanced. That is an error, except for the request that opened the session.
             Some(_) => {
-                request.error = (request.epoch != INITIAL_EPOCH).then_some(ErrorCode::INVALID_SHARE_SESSION_EPOCH);
+                let has_opened_session = request.epoch == INITIAL_EPOCH;
+                request.error = if has_opened_session { None } else { Some(ErrorCode::INVALID_SHARE_SESSION_EPOCH) };
                 return;
             }
         }
 
         let Some(session) = self.shares.sessions.open.get_mut(&request.session) else { return };
         for (key, fetched) in fetch.results {
-            if session.report(key, &fetched) {
+            let is_in_response = session.report(key, &fetched);
+            if is_in_response {
                 let data = request.results.entry(key).or_default();
                 data.error_code = fetched.error_code;
                 data.records = fetched.records;
@@ -187,19 +203,28 @@ impl ShareHandler<'_> {
     /// Acquires records from all partitions, in two passes as in Kafka: first from the partitions whose fetch offset is
     /// the same as at their last read, then from those where it has moved. Records the new offsets for next time.
     fn acquire_all(&mut self, cx: &mut Context<'_>, request: &ShareRequest, fetch: &mut Fetch) {
-        let (unmoved, moved): (Vec<_>, Vec<_>) = self.reads(request, fetch).into_iter().partition(|(key, read)| {
-            let partition = self
-                .shares
-                .partitions
-                .get_mut(&(*key, Arc::clone(&request.session.group)));
-            let Some(partition) = partition else { return false };
-            let previous_offset = partition.last_read_offset.replace(read.offset);
-            previous_offset == Some(read.offset)
-        });
+        let mut unmoved = Vec::new();
+        let mut moved = Vec::new();
+        for (key, read) in self.reads(request, fetch) {
+            let share_key = (key, Arc::clone(&request.session.group));
+            let mut previous_offset = None;
+            if let Some(partition) = self.shares.partitions.get_mut(&share_key) {
+                previous_offset = partition.last_read_offset;
+                partition.last_read_offset = Some(read.offset);
+            }
+
+            if previous_offset == Some(read.offset) {
+                unmoved.push((key, read));
+            } else {
+                moved.push((key, read));
+            }
+        }
+
         self.acquire_each(cx, request, fetch, &unmoved);
         self.acquire_each(cx, request, fetch, &moved);
     }
 
+    /// One pass of [`Self::acquire_all`].
     fn acquire_each(
         &mut self,
         cx: &mut Context<'_>,
@@ -207,7 +232,7 @@ impl ShareHandler<'_> {
         fetch: &mut Fetch,
         reads: &[(PartitionKey, ReadParams)],
     ) {
-        // Until a partition has returned records, a batch may exceed the byte limit.
+        // Until a partition of this pass has returned records, a batch may exceed the byte limit.
         let mut min_one_batch = true;
         for &(key, read) in reads {
             match self.acquire(cx, request, key, ReadParams { min_one_batch, ..read }, fetch.limits) {
@@ -223,6 +248,8 @@ impl ShareHandler<'_> {
         }
     }
 
+    /// Reads one partition's log, and locks the records that its share partition can deliver. The result is empty if
+    /// the share partition is not loaded, or if this broker no longer leads the partition.
     fn acquire(
         &mut self,
         cx: &mut Context<'_>,
@@ -232,11 +259,9 @@ impl ShareHandler<'_> {
         limits: AcquireLimits,
     ) -> Result<PartitionData, LogError> {
         let mut data = PartitionData::default();
-        let partition = self
-            .shares
-            .partitions
-            .get_mut(&(key, Arc::clone(&request.session.group)));
-        let Some((partition, replica)) = partition.zip(self.replicas.led_partition(key).ok()) else { return Ok(data) };
+        let share_key = (key, Arc::clone(&request.session.group));
+        let Some(partition) = self.shares.partitions.get_mut(&share_key) else { return Ok(data) };
+        let Ok(replica) = self.replicas.led_partition(key) else { return Ok(data) };
 
         let lock = request.new_lock(cx.now());
         let end = replica.read_limit(read.isolation);
@@ -249,6 +274,7 @@ impl ShareHandler<'_> {
                 .log
                 .batch_reader(&*cx.disk, read.offset, read.max_bytes, end)?
             {
+                // Compaction has removed all records from the fetch offset to `end`.
                 None => partition.skip_compacted(out, read.offset, end),
                 // The first batch exceeds the byte limit, and is left for a later fetch.
                 Some(reader) if reader.is_oversized() && !read.min_one_batch => {}
@@ -275,8 +301,8 @@ impl ShareHandler<'_> {
 /// record is enough, or the offset is before the log start, in an older segment, or cannot be looked up.
 fn readable_bytes(cx: &Context<'_>, replica: &Partition, read: &ReadParams, min_bytes: u64) -> Option<u64> {
     let log = &replica.log;
-    let end = replica.read_limit(read.isolation);
-    if read.offset >= end {
+    let end_offset = replica.read_limit(read.isolation);
+    if read.offset >= end_offset {
         return Some(0);
     }
     if min_bytes <= 1 || read.offset < log.log_start_offset() {
@@ -284,7 +310,7 @@ fn readable_bytes(cx: &Context<'_>, replica: &Partition, read: &ReadParams, min_
     }
 
     let start = log.offset_metadata(&*cx.disk, read.offset).ok()?;
-    let end = log.offset_metadata(&*cx.disk, end).ok()?;
+    let end = log.offset_metadata(&*cx.disk, end_offset).ok()?;
     let bytes = end.position.saturating_sub(start.position).min(read.max_bytes);
     (start.segment_base_offset == end.segment_base_offset).then_some(bytes)
 }

@@ -54,13 +54,13 @@ impl Shard for ShareShard {
         match value {
             ShareValue::Snapshot(snapshot) => {
                 let stored = self.partitions.entry(key).or_default();
-                *stored = StoredState {
-                    snapshot_offset: position.offset,
-                    update_count: if stored.update_count < self.updates_per_snapshot { stored.update_count } else { 0 },
-                    leader_epoch_max: stored.leader_epoch_max.max(snapshot.leader_epoch),
-                    state_epoch_max: stored.state_epoch_max.max(snapshot.state_epoch),
-                    current: snapshot,
-                };
+                if stored.update_count >= self.updates_per_snapshot {
+                    stored.update_count = 0;
+                }
+                stored.snapshot_offset = position.offset;
+                stored.leader_epoch_max = stored.leader_epoch_max.max(snapshot.leader_epoch);
+                stored.state_epoch_max = stored.state_epoch_max.max(snapshot.state_epoch);
+                stored.current = snapshot;
             }
             // A pruned log can begin with updates whose snapshot is gone. The state that they create here is
             // incomplete, but a later snapshot or tombstone of the same key replaces it.
@@ -94,29 +94,13 @@ impl Shard for ShareShard {
             return cx.respond(token, Err(error));
         }
 
+        // The response has the state from before this operation's record.
         let state = stored.map(|stored| stored.read(&operation)).unwrap_or_default();
-        let now_ms = cx.now.wall_ms;
-        let updates_max = self.updates_per_snapshot;
-        // The record to append, if the operation changes anything.
-        let value = match (operation, stored) {
-            (StateOperation::Initialize { state_epoch, start_offset }, _) => {
-                self.watched_topics.insert(key.topic_id);
-                initial_snapshot(stored, state_epoch, start_offset, now_ms).map(ShareValue::Snapshot)
-            }
-            (StateOperation::ReadSummary, _) => None,
-            // `check` has refused a read or write without state, so this deletes state that does not exist.
-            (_, None) => None,
-            (StateOperation::Read { leader_epoch }, Some(stored)) => {
-                let update = stored.update_for_new_leader(leader_epoch);
-                update.map(|update| stored.update_or_snapshot(update, updates_max, now_ms))
-            }
-            (StateOperation::Write(write), Some(stored)) => {
-                Some(stored.update_or_snapshot(stored.update_for_write(&write), updates_max, now_ms))
-            }
-            (StateOperation::Delete, Some(_)) => Some(ShareValue::Tombstone),
-        };
+        if matches!(operation, StateOperation::Initialize { .. }) {
+            self.watched_topics.insert(key.topic_id);
+        }
 
-        let appended = match value {
+        let appended = match value_to_append(operation, stored, self.updates_per_snapshot, cx.now.wall_ms) {
             Some(value) => cx.append(self, vec![ShareRecord { key, value }]),
             None => Ok(()),
         };
@@ -167,6 +151,32 @@ fn check(
         return fail(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION);
     }
     Ok(())
+}
+
+/// The value of the record for an operation that has passed [`check`], or `None` if the operation changes nothing.
+fn value_to_append(
+    operation: StateOperation,
+    stored: Option<&StoredState>,
+    updates_max: i32,
+    now_ms: i64,
+) -> Option<ShareValue> {
+    match (operation, stored) {
+        (StateOperation::Initialize { state_epoch, start_offset }, _) => {
+            initial_snapshot(stored, state_epoch, start_offset, now_ms).map(ShareValue::Snapshot)
+        }
+        // A leader's read also writes: it stores a new leader epoch.
+        (StateOperation::Read { leader_epoch }, Some(stored)) => {
+            let update = stored.update_for_new_leader(leader_epoch)?;
+            Some(stored.update_or_snapshot(update, updates_max, now_ms))
+        }
+        (StateOperation::Write(write), Some(stored)) => {
+            Some(stored.update_or_snapshot(stored.update_for_write(&write), updates_max, now_ms))
+        }
+        (StateOperation::Delete, Some(_)) => Some(ShareValue::Tombstone),
+        (StateOperation::ReadSummary, _) | (StateOperation::Delete, None) => None,
+        // `check` has refused these.
+        (StateOperation::Read { .. } | StateOperation::Write(_), None) => None,
+    }
 }
 
 /// The snapshot that initializes a partition, or `None` for a late duplicate of a first initialization. Kafka applies

@@ -1,4 +1,10 @@
 //! The second phase of a commit or abort: a marker in every partition, retried until written, then the final record.
+//!
+//! 1. `begin_completion` waits until the prepared state is committed.
+//! 2. `send_markers` queues a [`Marker`]. The broker splits it by partition leader, and delivers the parts.
+//! 3. `on_marker_results` gets the results of one part. It removes each partition that now has its marker from the
+//!    transaction's `partitions`, and repeats step 2 for those that have failed.
+//! 4. Once `partitions` is empty, `send_markers` appends the final record instead of sending anything.
 
 use super::metadata::State;
 use super::shard::{Cx, RETRY_BACKOFF, Task, TransactionShard};
@@ -78,9 +84,11 @@ impl TransactionShard {
         }
 
         let completed = metadata.complete(cx.now.wall_ms);
-        if self.store(cx, &completion.transactional_id, completed).is_ok() {
+        let stored = self.store(cx, &completion.transactional_id, completed);
+        if stored.is_ok() {
             self.completions.remove(&completion);
         } else {
+            // The retry also finds no partitions left, and so tries to append the final record again.
             cx.schedule(Task::SendMarkers(completion, partitions), RETRY_BACKOFF);
         }
     }
@@ -111,6 +119,7 @@ impl TransactionShard {
             }
         }
 
+        // If partitions are left but none has failed here, they belong to other parts, whose results come later.
         if metadata.partitions.is_empty() {
             // Every marker is written, so this call appends the final record.
             self.send_markers(cx, completion, failed);

@@ -4,6 +4,10 @@
 //! A transaction goes from `Ongoing` to `PrepareCommit` or `PrepareAbort`, and to `CompleteCommit` or `CompleteAbort`
 //! once every partition has its marker. When a producer's epochs run out, it gets a new producer id with epoch 0, which
 //! is called rotation here.
+//!
+//! A client retries a request whose response was lost, and the first attempt may have changed the producer's epoch or
+//! id. For example, under transaction.version 2, an EndTxn in epoch 4 leads to epoch 5. Another EndTxn in epoch 4 is
+//! then a retry, and one in epoch 3 is fenced.
 
 use crate::coordinator::Producer;
 use crate::node::TopicPartition;
@@ -125,7 +129,8 @@ impl TransactionMetadata {
         producer.id == self.previous_producer_id && producer.epoch >= CLIENT_EPOCH_MAX
     }
 
-    /// Checks the identity that a producer claims in InitProducerId (KIP-360).
+    /// Checks the identity that a producer claims in InitProducerId (KIP-360). `expected` is its current id and epoch,
+    /// or `None` for a new producer instance.
     pub fn check_init(&self, expected: Option<Producer>) -> Result<(), ErrorCode> {
         if expected.is_some_and(|expected| expected.id != self.producer.id && !self.was_rotated_from(expected)) {
             Err(ErrorCode::PRODUCER_FENCED)
@@ -201,39 +206,48 @@ impl TransactionMetadata {
     ) -> Result<Option<Self>, ErrorCode> {
         let bumps_epoch = client_version >= EPOCH_BUMP_VERSION;
         // The request has the producer's old id, which the end of the previous transaction has just replaced.
-        let is_rotated = bumps_epoch && self.was_rotated_from(producer) && self.producer.epoch == 0;
+        let is_retry_after_rotation = bumps_epoch && self.was_rotated_from(producer) && self.producer.epoch == 0;
         if bumps_epoch && self.state.is_prepared() && producer == self.next_producer() {
             // This request is for the producer's next transaction, and must wait until the previous one is complete.
             return Err(ErrorCode::CONCURRENT_TRANSACTIONS);
         }
-        if producer.id != self.producer.id && !is_rotated {
+        if producer.id != self.producer.id && !is_retry_after_rotation {
             return Err(ErrorCode::INVALID_PRODUCER_ID_MAPPING);
         }
 
         let is_current = producer.epoch == self.producer.epoch;
-        // A request is a retry if its first attempt would have led to the stored epoch.
+        // A request may be a retry if its first attempt would have led to the stored epoch. Without epoch bumps, that
+        // holds for every request in the current epoch.
         let epoch_after_end = if bumps_epoch { producer.epoch.checked_add(1) } else { Some(producer.epoch) };
-        let is_retry = is_rotated || epoch_after_end == Some(self.producer.epoch);
+        let may_be_retry = is_retry_after_rotation || epoch_after_end == Some(self.producer.epoch);
         let prepared = if commit { State::PrepareCommit } else { State::PrepareAbort };
-        let prepare = |new_id| self.prepare(prepared, client_version, now_ms, new_id).map(Some);
+        let completed = if commit { State::CompleteCommit } else { State::CompleteAbort };
 
-        match (self.state, commit) {
-            (State::Ongoing, _) if is_current => prepare(new_id),
-            // A retry is recognized only in a prepared or complete state, so here any other epoch is fenced.
-            (State::Ongoing | State::Empty, _) if !is_current => Err(ErrorCode::PRODUCER_FENCED),
-            // A retry that asks for the same outcome waits while the markers are written, and then succeeds.
-            (State::PrepareCommit, true) | (State::PrepareAbort, false) if is_retry => {
-                Err(ErrorCode::CONCURRENT_TRANSACTIONS)
-            }
-            (State::CompleteCommit, true) | (State::CompleteAbort, false) if is_retry => Ok(None),
-            // The client cannot know whether its partitions were added, so it may abort an empty transaction.
-            (State::Empty | State::CompleteCommit | State::CompleteAbort, false) if bumps_epoch && is_current => {
-                prepare(new_id)
-            }
-            // The epoch is valid, but there is no open transaction to end, or the retry asks for the opposite outcome.
-            _ if is_current || is_retry => Err(ErrorCode::INVALID_TXN_STATE),
-            _ => Err(ErrorCode::PRODUCER_FENCED),
+        // A retry that asks for the same outcome waits while the markers are written, and then succeeds.
+        if may_be_retry && self.state == prepared {
+            return Err(ErrorCode::CONCURRENT_TRANSACTIONS);
         }
+        if may_be_retry && self.state == completed {
+            return Ok(None);
+        }
+
+        if !is_current {
+            let has_outcome = !matches!(self.state, State::Empty | State::Ongoing);
+            let wants_opposite_outcome = may_be_retry && has_outcome;
+            return Err(if wants_opposite_outcome { ErrorCode::INVALID_TXN_STATE } else { ErrorCode::PRODUCER_FENCED });
+        }
+
+        let may_end = match self.state {
+            State::Ongoing => true,
+            // Under transaction.version 2, the client cannot know whether its partitions were added. So it may abort a
+            // transaction that the coordinator has not seen.
+            State::Empty | State::CompleteCommit | State::CompleteAbort => bumps_epoch && !commit,
+            State::PrepareCommit | State::PrepareAbort => false,
+        };
+        if !may_end {
+            return Err(ErrorCode::INVALID_TXN_STATE);
+        }
+        self.prepare(prepared, client_version, now_ms, new_id).map(Some)
     }
 
     /// Aborts the open transaction in a new epoch, after a timeout or for a new producer instance.
@@ -243,7 +257,8 @@ impl TransactionMetadata {
         }
 
         // In earlier versions `prepare` leaves the epoch unchanged, so it is incremented here.
-        let mut next = self.prepare(State::PrepareAbort, 0, now_ms, new_id)?;
+        let version_without_bump = 0;
+        let mut next = self.prepare(State::PrepareAbort, version_without_bump, now_ms, new_id)?;
         next.producer.epoch = self.producer.epoch.saturating_add(1);
         next.last_producer_epoch = NO_PRODUCER_EPOCH;
         Ok(next)
@@ -296,12 +311,22 @@ impl TransactionMetadata {
 mod tests {
     use super::*;
 
+    const PRODUCER_ID: i64 = 7;
+    /// The id that the producer gets when its epochs run out.
+    const ROTATED_ID: i64 = 8;
+    const TIMEOUT_MS: i32 = 60_000;
+    const NOW_MS: i64 = 1;
+    const COMMIT: bool = true;
+    const ABORT: bool = false;
+
     fn metadata(state: State, epoch: i16) -> TransactionMetadata {
-        TransactionMetadata { state, producer: Producer { id: 7, epoch }, ..TransactionMetadata::new(7, 60_000, 0) }
+        let producer = Producer { id: PRODUCER_ID, epoch };
+        TransactionMetadata { state, producer, ..TransactionMetadata::new(PRODUCER_ID, TIMEOUT_MS, 0) }
     }
 
+    /// The result of an EndTxn: the name of the next state or of the error, or `NONE` for a successful retry.
     fn end(from: &TransactionMetadata, epoch: i16, commit: bool, version: i16) -> &'static str {
-        match from.end(Producer { id: 7, epoch }, commit, version, 1, &mut || Ok(8)) {
+        match from.end(Producer { id: PRODUCER_ID, epoch }, commit, version, NOW_MS, &mut || Ok(ROTATED_ID)) {
             Ok(next) => next.map_or("NONE", |next| next.state.name()),
             Err(error) => error.name(),
         }
@@ -310,38 +335,65 @@ mod tests {
     /// The cases that Kafka's `TransactionCoordinator.endTransaction` documents.
     #[test]
     fn ending_without_an_open_transaction_follows_kafkas_table() {
+        const CURRENT_EPOCH: i16 = 5;
+        const PREVIOUS_EPOCH: i16 = 4;
         let fenced = "PRODUCER_FENCED";
         let invalid = "INVALID_TXN_STATE";
-        for (version, state, expected) in [
-            (2, State::Empty, [fenced, "PrepareAbort", fenced, invalid]),
-            (2, State::CompleteAbort, ["NONE", "PrepareAbort", invalid, invalid]),
-            (2, State::CompleteCommit, [invalid, "PrepareAbort", "NONE", invalid]),
-            (0, State::Empty, [fenced, invalid, fenced, invalid]),
-            (0, State::CompleteAbort, [fenced, "NONE", fenced, invalid]),
-            (0, State::CompleteCommit, [fenced, invalid, fenced, "NONE"]),
+        for (version, state, commit, epoch, expected) in [
+            (2, State::Empty, ABORT, PREVIOUS_EPOCH, fenced),
+            (2, State::Empty, ABORT, CURRENT_EPOCH, "PrepareAbort"),
+            (2, State::Empty, COMMIT, PREVIOUS_EPOCH, fenced),
+            (2, State::Empty, COMMIT, CURRENT_EPOCH, invalid),
+            (2, State::CompleteAbort, ABORT, PREVIOUS_EPOCH, "NONE"),
+            (2, State::CompleteAbort, ABORT, CURRENT_EPOCH, "PrepareAbort"),
+            (2, State::CompleteAbort, COMMIT, PREVIOUS_EPOCH, invalid),
+            (2, State::CompleteAbort, COMMIT, CURRENT_EPOCH, invalid),
+            (2, State::CompleteCommit, ABORT, PREVIOUS_EPOCH, invalid),
+            (2, State::CompleteCommit, ABORT, CURRENT_EPOCH, "PrepareAbort"),
+            (2, State::CompleteCommit, COMMIT, PREVIOUS_EPOCH, "NONE"),
+            (2, State::CompleteCommit, COMMIT, CURRENT_EPOCH, invalid),
+            (0, State::Empty, ABORT, PREVIOUS_EPOCH, fenced),
+            (0, State::Empty, ABORT, CURRENT_EPOCH, invalid),
+            (0, State::Empty, COMMIT, PREVIOUS_EPOCH, fenced),
+            (0, State::Empty, COMMIT, CURRENT_EPOCH, invalid),
+            (0, State::CompleteAbort, ABORT, PREVIOUS_EPOCH, fenced),
+            (0, State::CompleteAbort, ABORT, CURRENT_EPOCH, "NONE"),
+            (0, State::CompleteAbort, COMMIT, PREVIOUS_EPOCH, fenced),
+            (0, State::CompleteAbort, COMMIT, CURRENT_EPOCH, invalid),
+            (0, State::CompleteCommit, ABORT, PREVIOUS_EPOCH, fenced),
+            (0, State::CompleteCommit, ABORT, CURRENT_EPOCH, invalid),
+            (0, State::CompleteCommit, COMMIT, PREVIOUS_EPOCH, fenced),
+            (0, State::CompleteCommit, COMMIT, CURRENT_EPOCH, "NONE"),
         ] {
-            let requests = [(4, false), (5, false), (4, true), (5, true)];
-            let results = requests.map(|(epoch, commit)| end(&metadata(state, 5), epoch, commit, version));
-            assert_eq!(results, expected, "{state:?} in version {version}");
+            let result = end(&metadata(state, CURRENT_EPOCH), epoch, commit, version);
+            assert_eq!(result, expected, "{state:?} in version {version}, with commit={commit} in epoch {epoch}");
         }
     }
 
     #[test]
     fn a_commit_in_the_last_epoch_changes_the_producer_id_and_can_be_retried() {
         let open = metadata(State::Ongoing, 32766);
-        let prepared = open.end(open.producer, true, 2, 1, &mut || Ok(8)).unwrap().unwrap();
-        assert_eq!(prepared.producer, Producer { id: 7, epoch: 32767 });
-        assert_eq!(prepared.check_writer(Producer { id: 8, epoch: 0 }), Err(ErrorCode::CONCURRENT_TRANSACTIONS));
-        let complete = prepared.complete(2);
-        assert_eq!(complete.producer, Producer { id: 8, epoch: 0 });
-        assert_eq!(end(&complete, 32766, true, 2), "NONE");
+        let ended = open.end(open.producer, COMMIT, EPOCH_BUMP_VERSION, NOW_MS, &mut || Ok(ROTATED_ID));
+        let prepared = ended.unwrap().unwrap();
+        assert_eq!(prepared.producer, Producer { id: PRODUCER_ID, epoch: 32767 });
+
+        let rotated = Producer { id: ROTATED_ID, epoch: 0 };
+        assert_eq!(prepared.check_writer(rotated), Err(ErrorCode::CONCURRENT_TRANSACTIONS));
+
+        let complete = prepared.complete(NOW_MS + 1);
+        assert_eq!(complete.producer, rotated);
+        assert_eq!(end(&complete, 32766, COMMIT, EPOCH_BUMP_VERSION), "NONE");
     }
 
     #[test]
     fn a_retried_epoch_increment_gets_the_same_epoch_and_an_older_one_is_fenced() {
-        let init = |from: &TransactionMetadata, epoch| from.init(Some(epoch), 60_000, 1, &mut || Ok(8));
+        let init =
+            |from: &TransactionMetadata, epoch| from.init(Some(epoch), TIMEOUT_MS, NOW_MS, &mut || Ok(ROTATED_ID));
         let first = init(&metadata(State::CompleteAbort, 5), 5).unwrap();
-        assert_eq!((first.producer.epoch, init(&first, 5).unwrap().producer.epoch), (6, 6));
+        assert_eq!(first.producer.epoch, 6);
+
+        let retried = init(&first, 5).unwrap();
+        assert_eq!(retried.producer.epoch, 6);
         assert_eq!(init(&first, 4), Err(ErrorCode::PRODUCER_FENCED));
     }
 }

@@ -1,4 +1,8 @@
 //! The transactional ids of one `__transaction_state` partition: requests, timeouts and expiry.
+//!
+//! A request gets the next state from the id's [`TransactionMetadata`]. `store` appends that state, and then arranges
+//! the next step. A prepared transaction gets its markers (see `markers`). Any other id gets one timer, which aborts
+//! its open transaction after the timeout, or deletes the id once it has been idle for too long.
 
 use std::collections::VecDeque;
 
@@ -124,59 +128,82 @@ impl TransactionShard {
     }
 
     fn execute(&mut self, cx: &mut Cx<'_>, id: &str, operation: Operation) -> Result<TransactionResponse, ErrorCode> {
-        let now_ms = cx.now.wall_ms;
-        let current = self
-            .transactions
-            .get(id)
-            .ok_or(ErrorCode::INVALID_PRODUCER_ID_MAPPING);
-
-        // An experiment can switch off producer fencing. The stored id and epoch then replace those of the request, so
-        // that a producer of any epoch passes the checks.
-        let identity_override = match current {
-            Ok(metadata) if !cx.config.rules.holds(Rule::ProducerFencing) => Some(metadata.producer),
-            _ => None,
-        };
-
-        let (response, next) = match operation {
+        match operation {
             Operation::Init { timeout_ms, expected } => {
-                return self
-                    .init(cx, id, timeout_ms, expected)
-                    .map(TransactionResponse::Producer);
+                let producer = self.init(cx, id, timeout_ms, expected)?;
+                Ok(TransactionResponse::Producer(producer))
             }
             Operation::AddPartitions { producer, partitions, client_version } => {
-                let current = current?;
-                current.check_writer(identity_override.unwrap_or(producer))?;
-                let next = current.add_partitions(&partitions, client_version, now_ms);
-                (TransactionResponse::Missing(BTreeSet::new()), next)
+                let current = self.metadata_for_writer(cx, id, producer)?;
+                if let Some(next) = current.add_partitions(&partitions, client_version, cx.now.wall_ms) {
+                    self.store(cx, id, next)?;
+                }
+                Ok(TransactionResponse::Missing(BTreeSet::new()))
             }
             Operation::Verify { producer, partitions } => {
-                let current = current?;
-                current.check_writer(identity_override.unwrap_or(producer))?;
+                let current = self.metadata_for_writer(cx, id, producer)?;
                 let missing = partitions
                     .into_iter()
                     .filter(|partition| !current.partitions.contains(partition));
-                (TransactionResponse::Missing(missing.collect()), None)
+                Ok(TransactionResponse::Missing(missing.collect()))
             }
             Operation::End { producer, commit, client_version } => {
-                let current = current?;
-                let next =
-                    current.end(identity_override.unwrap_or(producer), commit, client_version, now_ms, &mut || {
-                        cx.shared.producer_ids.generate()
-                    })?;
-                (TransactionResponse::Producer(next.as_ref().unwrap_or(current).next_producer()), next)
+                let next_producer = self.end(cx, id, producer, commit, client_version)?;
+                Ok(TransactionResponse::Producer(next_producer))
             }
             Operation::Describe => {
-                let current = current.or(Err(ErrorCode::TRANSACTIONAL_ID_NOT_FOUND))?;
-                (TransactionResponse::Described(TransactionSnapshot::new(id, current)), None)
+                let current = self
+                    .transactions
+                    .get(id)
+                    .ok_or(ErrorCode::TRANSACTIONAL_ID_NOT_FOUND)?;
+                Ok(TransactionResponse::Described(TransactionSnapshot::new(id, current)))
             }
-        };
-
-        if let Some(next) = next {
-            self.store(cx, id, next)?;
         }
-        Ok(response)
     }
 
+    /// The state of an id, or the error for a producer that uses an unknown id.
+    fn metadata_of(&self, id: &str) -> Result<&TransactionMetadata, ErrorCode> {
+        self.transactions
+            .get(id)
+            .ok_or(ErrorCode::INVALID_PRODUCER_ID_MAPPING)
+    }
+
+    /// The state of an id, if `producer` may write to its transaction.
+    fn metadata_for_writer(
+        &self,
+        cx: &Cx<'_>,
+        id: &str,
+        producer: Producer,
+    ) -> Result<&TransactionMetadata, ErrorCode> {
+        let current = self.metadata_of(id)?;
+        current.check_writer(producer_to_check(cx, current, producer))?;
+        Ok(current)
+    }
+
+    /// Handles EndTxn. Returns the id and epoch of the producer's next transaction.
+    fn end(
+        &mut self,
+        cx: &mut Cx<'_>,
+        id: &str,
+        requester: Producer,
+        commit: bool,
+        client_version: i16,
+    ) -> Result<Producer, ErrorCode> {
+        let current = self.metadata_of(id)?;
+        let producer = producer_to_check(cx, current, requester);
+        let now_ms = cx.now.wall_ms;
+        let mut new_id = || cx.shared.producer_ids.generate();
+        let Some(prepared) = current.end(producer, commit, client_version, now_ms, &mut new_id)? else {
+            // The request is a retry, and its transaction is already complete.
+            return Ok(current.next_producer());
+        };
+
+        let next_producer = prepared.next_producer();
+        self.store(cx, id, prepared)?;
+        Ok(next_producer)
+    }
+
+    /// Handles InitProducerId. Returns the producer's new id and epoch.
     fn init(
         &mut self,
         cx: &mut Cx<'_>,
@@ -206,16 +233,14 @@ impl TransactionShard {
         Ok(producer)
     }
 
+    /// Aborts the id's open transaction in a new epoch, which fences the producer that began it.
     fn fence(&mut self, cx: &mut Cx<'_>, id: &str) -> Result<(), ErrorCode> {
-        let current = self
-            .transactions
-            .get(id)
-            .ok_or(ErrorCode::INVALID_PRODUCER_ID_MAPPING)?;
+        let current = self.metadata_of(id)?;
         let next = current.fence(cluster_version(cx), cx.now.wall_ms, &mut || cx.shared.producer_ids.generate())?;
         self.store(cx, id, next)
     }
 
-    /// Appends and applies a transition.
+    /// Appends and applies a transition, reports it, and arranges the id's next step.
     pub(super) fn store(&mut self, cx: &mut Cx<'_>, id: &str, next: TransactionMetadata) -> Result<(), ErrorCode> {
         debug_assert!(next.may_follow(self.transactions.get(id)), "{next:?} after {:?}", self.transactions.get(id));
         let note = Note::TransactionStateChanged {
@@ -231,6 +256,7 @@ impl TransactionShard {
         Ok(())
     }
 
+    /// Appends the id's new state, or deletes the id if `metadata` is `None`.
     fn append(&mut self, cx: &mut Cx<'_>, id: &str, metadata: Option<TransactionMetadata>) -> Result<(), ErrorCode> {
         let record =
             TransactionRecord { transactional_id: id.to_owned(), metadata, is_flexible: cluster_version(cx) > 0 };
@@ -268,10 +294,17 @@ impl TransactionShard {
         } else {
             self.append(cx, id, None)
         };
+        // After a failed append the id is unchanged, so the next scan tries again.
         if appended.is_err() {
             self.schedule_next_step(cx, id);
         }
     }
+}
+
+/// The identity that a request is checked with. An experiment can switch off producer fencing. The stored id and epoch
+/// then replace those of the request, so that a producer of any epoch passes the checks.
+fn producer_to_check(cx: &Cx<'_>, current: &TransactionMetadata, requester: Producer) -> Producer {
+    if cx.config.rules.holds(Rule::ProducerFencing) { requester } else { current.producer }
 }
 
 fn cluster_version(cx: &Cx<'_>) -> i16 {

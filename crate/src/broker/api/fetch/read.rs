@@ -10,7 +10,7 @@ use crate::network::Context;
 use crate::network::connections::RequestId;
 use crate::node::Instant;
 use crate::wire::messages::fetch::{AbortedTransaction, EpochEndOffset, FetchPartition, FetchRequest, PartitionData};
-use crate::wire::{ErrorCode, Records};
+use crate::wire::{ErrorCode, Records, Uuid};
 
 use super::{FIRST_BY_ID, FetchHandler};
 
@@ -129,19 +129,10 @@ impl FetchHandler<'_> {
                 }
             };
 
-            // The topic was deleted and created again if its name now leads to another id.
-            let (current_topic_id, _) = key;
-            let is_recreated = reader.request.api_version >= FIRST_BY_ID && current_topic_id != *topic_id;
-            let result = if is_recreated {
-                match self.replicas.partition(key) {
-                    Ok(_) => Err(ErrorCode::INCONSISTENT_TOPIC_ID),
-                    // If this broker does not host the new topic's partition, that error takes precedence.
-                    Err(error) => Err(error),
-                }
-            } else {
-                let min_one_batch = read.bytes == 0;
-                self.read_one(cx, reader, key, fetch, bytes_left, min_one_batch)
-            };
+            let min_one_batch = read.bytes == 0;
+            let result = self
+                .check_topic_id(reader, key, *topic_id)
+                .and_then(|()| self.read_one(cx, reader, key, fetch, bytes_left, min_one_batch));
             let partition_read = result.unwrap_or_else(|error| ReadOne::failed(fetch.partition, error));
 
             bytes_left = bytes_left.saturating_sub(partition_read.bytes);
@@ -160,10 +151,10 @@ impl FetchHandler<'_> {
     /// Finds a requested partition in the metadata.
     ///
     /// A fetch session remembers the name of each topic, and Kafka looks partitions up by that name. So if a topic was
-    /// deleted and created again, its old id leads to the new topic. The caller detects that the ids differ.
+    /// deleted and created again, its old id leads to the new topic. [`Self::check_topic_id`] detects that.
     fn find_partition(&self, reader: Reader<'_>, requested: &RequestedPartition) -> Result<PartitionKey, ErrorCode> {
         let image = &self.metadata.image;
-        let id = if reader.request.api_version < FIRST_BY_ID {
+        let topic_id = if reader.request.api_version < FIRST_BY_ID {
             image.topic_ids.get(&requested.topic)
         } else if image.topic_by_id(requested.topic_id).is_some() {
             Some(&requested.topic_id)
@@ -175,9 +166,24 @@ impl FetchHandler<'_> {
             image.topic_ids.get(name)
         };
 
-        let key = id.map(|id| (*id, requested.fetch.partition));
-        key.filter(|key| image.partition(key.0, key.1).is_some())
-            .ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)
+        let partition_index = requested.fetch.partition;
+        match topic_id {
+            Some(&topic_id) if image.partition(topic_id, partition_index).is_some() => Ok((topic_id, partition_index)),
+            _ => Err(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION),
+        }
+    }
+
+    /// Fails if the request names a topic by an id that it had before it was deleted and created again. `key` is the
+    /// partition that [`Self::find_partition`] has found.
+    fn check_topic_id(&self, reader: Reader<'_>, key: PartitionKey, requested_id: Uuid) -> Result<(), ErrorCode> {
+        let (current_id, _) = key;
+        if reader.request.api_version < FIRST_BY_ID || current_id == requested_id {
+            return Ok(());
+        }
+
+        // If this broker does not host the new topic's partition, that error takes precedence.
+        self.replicas.partition(key)?;
+        Err(ErrorCode::INCONSISTENT_TOPIC_ID)
     }
 
     /// Reads one partition, and records a follower's progress. `bytes_left` is what remains of the request's limit.
@@ -228,7 +234,8 @@ impl FetchHandler<'_> {
             data.records = Some(records);
         }
 
-        // A diverging follower was redirected above, so its fetch offset does not count towards the high watermark.
+        // A fetch reports the follower's progress once, so the second read of a delayed fetch skips this. A diverging
+        // follower was redirected above, so its fetch offset does not count towards the high watermark.
         if reader.is_follower() && reader.pass == Pass::OnArrival {
             let fetch = FollowerFetch {
                 fetch_offset: requested.fetch_offset,
@@ -285,7 +292,8 @@ impl FetchHandler<'_> {
             return Err(if has_epoch { ErrorCode::UNKNOWN_LEADER_EPOCH } else { ErrorCode::NOT_LEADER_OR_FOLLOWER });
         }
 
-        Ok(diverging_epoch(partition, requested)?.map(|diverging_epoch| PartitionData { diverging_epoch, ..offsets() }))
+        let Some(diverging_epoch) = diverging_epoch(partition, requested)? else { return Ok(None) };
+        Ok(Some(PartitionData { diverging_epoch, ..offsets() }))
     }
 }
 

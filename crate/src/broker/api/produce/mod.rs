@@ -1,5 +1,11 @@
 //! Produce: the checks in Kafka's order, the append, and waiting for the replicas (`KafkaApis.handleProduceRequest`,
 //! `ReplicaManager.appendRecords`, `DelayedProduce`).
+//!
+//! 1. `request` resolves the partitions, and runs the checks that need no log.
+//! 2. For a transactional request, `verification` waits until the coordinator has confirmed the partitions.
+//! 3. Each batch is appended. The response is built at once, with the offsets of the appended batches.
+//! 4. If `acks` requires it, the response waits in a [`DelayedProduce`]. A partition that fails or times out during the
+//!    wait then gets its error in that response.
 
 mod request;
 mod verification;
@@ -24,6 +30,11 @@ pub(crate) use verification::Verifications;
 /// The first version whose response names the current leader (KIP-951).
 const FIRST_WITH_LEADER_HINTS: i16 = 10;
 
+/// The values of `acks`: no response, a response after the leader's append, and one after the whole ISR has the batch.
+const ACKS_NONE: i16 = 0;
+const ACKS_LEADER: i16 = 1;
+const ACKS_ALL: i16 = -1;
+
 /// A Produce that waits: with acks=all for the ISR, and with acks=1 for `flush.messages`.
 #[derive(Debug, Clone)]
 pub(crate) struct DelayedProduce {
@@ -32,17 +43,26 @@ pub(crate) struct DelayedProduce {
     acks: i16,
     response: ProduceResponse,
     /// The partitions that were appended to, and whose result is still open.
-    waiting: BTreeMap<PartitionKey, Waiting>,
+    waiting: BTreeMap<PartitionKey, WaitingPartition>,
     /// The events that contributed to its completion.
     causes: Vec<EventId>,
 }
 
-/// A partition's position in the response, and the offset that must be replicated or flushed.
+/// A partition whose batch was appended, but may not be replicated or flushed yet.
 #[derive(Debug, Clone, Copy)]
-struct Waiting {
-    topic: usize,
-    partition: usize,
+struct WaitingPartition {
+    /// The position of its topic in the response, and its own position within that topic.
+    topic_position: usize,
+    partition_position: usize,
+    /// The log must be replicated or flushed up to this offset, which is the end of the batch.
     required_offset: i64,
+}
+
+/// The result of a successful append to one partition.
+struct AppendedBatch {
+    /// The offset after the batch's last record.
+    end_offset: i64,
+    response: PartitionProduceResponse,
 }
 
 /// The parts of the broker that Produce needs.
@@ -62,31 +82,14 @@ impl ProduceHandler<'_> {
         }
     }
 
+    /// Appends the batches. Then responds, or delays the response, as `acks` requires.
     fn append_all(&mut self, cx: &mut Context<'_>, produce: &PendingProduce) {
         let request = produce.request;
-        let mut response = ProduceResponse::default();
-        let mut waiting = BTreeMap::new();
-        for (topic_at, topic) in produce.topics.iter().enumerate() {
-            let mut result =
-                TopicProduceResponse { name: topic.name.clone(), topic_id: topic.topic_id, ..Default::default() };
-            for (partition_at, partition) in topic.partitions.iter().enumerate() {
-                let partition_response = match self.append(cx, produce, topic, partition) {
-                    Ok((required_offset, appended)) => {
-                        let slot = Waiting { topic: topic_at, partition: partition_at, required_offset };
-                        waiting.insert((topic.topic_id, partition.index), slot);
-                        appended
-                    }
-                    Err(rejection) => reject(cx, &topic.name, partition.index, rejection),
-                };
-                result.partition_responses.push(partition_response);
-            }
-            response.responses.push(result);
-        }
-
+        let (mut response, waiting) = self.append_batches(cx, produce);
         self.add_leader_hints(request, &mut response);
 
         let acks = produce.acks;
-        if acks == 0 {
+        if acks == ACKS_NONE {
             self.finish_without_response(cx, request, &response);
             return;
         }
@@ -94,26 +97,56 @@ impl ProduceHandler<'_> {
         // acks=all always checks replication. acks=1 waits only if `flush.messages` requires a flush first.
         let must_wait = waiting
             .iter()
-            .any(|(key, slot)| acks == -1 || self.replicas.awaits_flush(*key, slot.required_offset));
+            .any(|(key, partition)| acks == ACKS_ALL || self.replicas.awaits_flush(*key, partition.required_offset));
         if must_wait {
             let deadline = cx.now() + produce.timeout;
             let causes = vec![request.cause];
-            self.wait_for_replicas(cx, DelayedProduce { request, deadline, acks, response, waiting, causes });
+            self.respond_or_delay(cx, DelayedProduce { request, deadline, acks, response, waiting, causes });
         } else {
             self.connections.respond(cx, request, &response);
         }
     }
 
-    /// Appends one partition's batch. Returns the offset after the batch, and the partition's response.
+    /// Returns the response with a result for every partition, and the partitions whose append has succeeded.
+    fn append_batches(
+        &mut self,
+        cx: &mut Context<'_>,
+        produce: &PendingProduce,
+    ) -> (ProduceResponse, BTreeMap<PartitionKey, WaitingPartition>) {
+        let mut response = ProduceResponse::default();
+        let mut waiting = BTreeMap::new();
+        for (topic_position, topic) in produce.topics.iter().enumerate() {
+            let mut topic_response =
+                TopicProduceResponse { name: topic.name.clone(), topic_id: topic.topic_id, ..Default::default() };
+            for (partition_position, partition) in topic.partitions.iter().enumerate() {
+                let partition_response = match self.append(cx, produce, topic, partition) {
+                    Ok(appended) => {
+                        let required_offset = appended.end_offset;
+                        waiting.insert(
+                            (topic.topic_id, partition.index),
+                            WaitingPartition { topic_position, partition_position, required_offset },
+                        );
+                        appended.response
+                    }
+                    Err(rejection) => reject(cx, &topic.name, partition.index, rejection),
+                };
+                topic_response.partition_responses.push(partition_response);
+            }
+            response.responses.push(topic_response);
+        }
+        (response, waiting)
+    }
+
+    /// Runs the remaining checks of one partition's batch, and appends it.
     fn append(
         &mut self,
         cx: &mut Context<'_>,
         produce: &PendingProduce,
         topic: &TopicBatches,
         partition: &PartitionBatch,
-    ) -> Result<(i64, PartitionProduceResponse), Rejection> {
+    ) -> Result<AppendedBatch, Rejection> {
         let batch = partition.batch.as_ref().map_err(Rejection::clone)?;
-        if !matches!(produce.acks, -1..=1) {
+        if !matches!(produce.acks, ACKS_ALL | ACKS_NONE | ACKS_LEADER) {
             return Err(Rejection::of(ErrorCode::INVALID_REQUIRED_ACKS));
         }
         if is_internal(&topic.name) && !produce.allows_internal_topics {
@@ -139,7 +172,7 @@ impl ProduceHandler<'_> {
             log_start_offset,
             ..Default::default()
         };
-        Ok((appended.last_offset + 1, response))
+        Ok(AppendedBatch { end_offset: appended.last_offset + 1, response })
     }
 
     /// Adds the current leader to NOT_LEADER_OR_FOLLOWER errors (KIP-951).
@@ -196,8 +229,10 @@ impl ProduceHandler<'_> {
         }
     }
 
-    fn wait_for_replicas(&mut self, cx: &mut Context<'_>, mut produce: DelayedProduce) {
-        self.check_replication(&mut produce);
+    /// Responds if all partitions are done already. Otherwise the purgatory keeps the request, and later passes it to
+    /// [`Self::try_complete`] or [`Self::expire`].
+    fn respond_or_delay(&mut self, cx: &mut Context<'_>, mut produce: DelayedProduce) {
+        self.remove_finished(&mut produce);
         if produce.waiting.is_empty() {
             self.connections.respond(cx, produce.request, &produce.response);
             return;
@@ -212,25 +247,29 @@ impl ProduceHandler<'_> {
     }
 
     /// Removes the partitions that have succeeded or failed from `waiting`, and records their results.
-    fn check_replication(&self, produce: &mut DelayedProduce) {
+    fn remove_finished(&self, produce: &mut DelayedProduce) {
         let DelayedProduce { acks, response, waiting, causes, .. } = produce;
-        waiting.retain(|key, slot| {
-            let result = match acks {
-                1 => self.replicas.flush_result(*key, slot.required_offset),
-                _ => self.replicas.replication_result(*key, slot.required_offset, causes),
+        waiting.retain(|key, partition| {
+            // The result is `None` while the partition must wait, and `ErrorCode::NONE` once it has succeeded.
+            let result = if *acks == ACKS_LEADER {
+                self.replicas.flush_result(*key, partition.required_offset)
+            } else {
+                self.replicas
+                    .replication_result(*key, partition.required_offset, causes)
             };
-            let Some(error) = result else { return true };
-            set_error(response, *slot, error);
-            false
+            if let Some(error) = result {
+                set_error(response, *partition, error);
+            }
+            result.is_none()
         });
     }
 
     /// Responds if all partitions are done. Returns the operation if it must keep waiting.
     pub fn try_complete(&mut self, cx: &mut Context<'_>, mut produce: DelayedProduce) -> Option<DelayedProduce> {
-        let before = produce.waiting.len();
-        self.check_replication(&mut produce);
+        let waiting_before = produce.waiting.len();
+        self.remove_finished(&mut produce);
         if !produce.waiting.is_empty() {
-            if produce.waiting.len() < before {
+            if produce.waiting.len() < waiting_before {
                 // Some partitions have finished, so the trace lists this event as a cause of the later response.
                 produce.causes.push(cx.event());
             }
@@ -246,22 +285,23 @@ impl ProduceHandler<'_> {
     /// Responds with REQUEST_TIMED_OUT for the partitions that still wait. They keep their offsets, because their
     /// batches were appended.
     pub fn expire(&mut self, cx: &mut Context<'_>, mut produce: DelayedProduce) {
-        self.check_replication(&mut produce);
-        for slot in std::mem::take(&mut produce.waiting).into_values() {
-            set_error(&mut produce.response, slot, ErrorCode::REQUEST_TIMED_OUT);
+        self.remove_finished(&mut produce);
+        for partition in std::mem::take(&mut produce.waiting).into_values() {
+            set_error(&mut produce.response, partition, ErrorCode::REQUEST_TIMED_OUT);
         }
         self.connections
             .respond(&mut cx.because(produce.causes), produce.request, &produce.response);
     }
 }
 
-fn set_error(response: &mut ProduceResponse, slot: Waiting, error: ErrorCode) {
-    let topic = response.responses.get_mut(slot.topic);
-    if let Some(result) = topic.and_then(|topic| topic.partition_responses.get_mut(slot.partition)) {
+fn set_error(response: &mut ProduceResponse, partition: WaitingPartition, error: ErrorCode) {
+    let topic = response.responses.get_mut(partition.topic_position);
+    if let Some(result) = topic.and_then(|topic| topic.partition_responses.get_mut(partition.partition_position)) {
         result.error_code = error.0;
     }
 }
 
+/// Reports a rejected batch in a note, and returns its partition's response.
 fn reject(cx: &mut Context<'_>, topic: &str, index: i32, rejection: Rejection) -> PartitionProduceResponse {
     let partition = TopicPartition { topic: topic.to_owned(), partition: index };
     cx.out

@@ -24,7 +24,7 @@ use crate::wire::messages::sync_group::{SyncGroupRequest, SyncGroupResponse};
 use crate::wire::prefixed::decode_versioned;
 
 /// Drops an error's message, because the classic APIs carry none.
-fn code((error, _): ApiError) -> ErrorCode {
+fn without_message((error, _): ApiError) -> ErrorCode {
     error
 }
 
@@ -36,7 +36,7 @@ fn owned_partitions(image: &MetadataImage, subscription: &ConsumerProtocolSubscr
 }
 
 impl Member {
-    /// Takes the metadata that a classic member sent in JoinGroup.
+    /// Takes the metadata that a classic member sent in JoinGroup. A missing instance id or rack keeps its old value.
     pub fn set_classic_metadata(&mut self, classic: ClassicMember, subscription: ConsumerProtocolSubscription) {
         self.subscribe(subscription.topics);
         let metadata = &mut self.metadata;
@@ -48,6 +48,7 @@ impl Member {
         metadata.client_id = classic.client_id;
         metadata.client_host = classic.client_host;
         metadata.rebalance_timeout_ms = classic.rebalance_timeout_ms;
+        // The classic protocol subscribes only by topic names, so any earlier regular expression is cleared.
         metadata.subscribed_topic_regex = Some(String::new());
         metadata.classic_member_metadata = Some(ClassicMemberMetadata {
             session_timeout_ms: classic.session_timeout_ms,
@@ -72,7 +73,7 @@ impl Draft {
         let identity = Identity::new(&member_id, &request.group_instance_id);
         let classic = ClassicMember::new(client, request);
         self.check_capacity(&member_id, cx.shared.settings.consumer_size_max)
-            .map_err(code)?;
+            .map_err(without_message)?;
         let protocol = self.check_protocols(&request.protocol_type, &classic.protocols)?;
         if is_new && identity.instance_id.is_none() && client.api_version >= MEMBER_ID_REQUIRED_VERSION {
             return Ok(join_error(&member_id, ErrorCode::MEMBER_ID_REQUIRED));
@@ -83,19 +84,20 @@ impl Draft {
         let replaces_consumer = self
             .static_member(identity.instance_id)
             .is_some_and(|(_, old)| old.classic().is_none());
-        // A static member that sends a member id must already be in the group, which `check_member` verifies below.
+        // A dynamic member is added even if it sends an id, which it may have from MEMBER_ID_REQUIRED. A static member
+        // that sends an id must already be in the group, which `check_member` verifies next.
         if is_new || identity.instance_id.is_none() {
             self.add_member(&member_id, identity.instance_id);
         }
 
-        let mut member = Member::clone(self.check_member(identity).map_err(code)?);
+        let mut member = Member::clone(self.check_member(identity).map_err(without_message)?);
         let subscription = decode_versioned(&protocol.metadata).map_err(|_| ErrorCode::UNKNOWN_SERVER_ERROR)?;
         let reported = owned_partitions(cx.image, &subscription);
         member.set_classic_metadata(classic, subscription);
 
         let subscription_changed = self
             .update_member(cx.image, shard.metadata_version, &member_id, member)
-            .map_err(code)?;
+            .map_err(without_message)?;
         if replaces_consumer && self.can_downgrade(&cx.shared.settings) {
             // The group becomes a classic group, which takes the members' existing targets as their assignments.
             self.reconcile(cx.image, &member_id, subscription_changed, Some(&reported));
@@ -106,21 +108,34 @@ impl Draft {
             self.update_targets(cx);
             self.reconcile(cx.image, &member_id, subscription_changed, Some(&reported));
             self.resolve_regexes(cx, shard.loaded_at_offset);
-            self.edit().rejoining.remove(&member_id);
-            self.commit(shard, cx)?;
-            self.renew_session(cx, &member_id);
-            // The member has rejoined in time. Its next deadline is for SyncGroup.
-            cx.cancel(Deadline::Rebalance.of(&self.id, &member_id));
-            cx.schedule(Deadline::Sync.of(&self.id, &member_id), millis(request.rebalance_timeout_ms));
+            self.commit_rejoin(shard, cx, &member_id, request.rebalance_timeout_ms)?;
         }
 
+        let joined = self.check_member(identity).map_err(without_message)?;
         Ok(GroupResponse::Join(JoinGroupResponse {
-            generation_id: self.check_member(identity).map_err(code)?.current.epoch,
+            generation_id: joined.current.epoch,
             protocol_type: Some(request.protocol_type.clone()),
             protocol_name: Some(protocol.name),
             member_id,
             ..Default::default()
         }))
+    }
+
+    /// Commits the draft after a member's JoinGroup. The member has met its deadline to rejoin, and its next deadline
+    /// is for SyncGroup.
+    fn commit_rejoin(
+        &mut self,
+        shard: &mut GroupShard,
+        cx: &mut Context<'_>,
+        member_id: &str,
+        rebalance_timeout_ms: i32,
+    ) -> Result<(), ErrorCode> {
+        self.edit().rejoining.remove(member_id);
+        self.commit(shard, cx)?;
+        self.renew_session(cx, member_id);
+        cx.cancel(Deadline::Rebalance.of(&self.id, member_id));
+        cx.schedule(Deadline::Sync.of(&self.id, member_id), millis(rebalance_timeout_ms));
+        Ok(())
     }
 
     /// Handles LeaveGroup. An administrator also uses it to remove members of the consumer protocol.
@@ -142,7 +157,7 @@ impl Draft {
                     self.remove_member(member_id, RemovalReason::Left);
                     errors.push(ErrorCode::NONE);
                 }
-                Err(error) => errors.push(code(error)),
+                Err(error) => errors.push(without_message(error)),
             }
         }
 
@@ -152,6 +167,7 @@ impl Draft {
 }
 
 impl ModernGroup {
+    /// Handles SyncGroup: returns the partitions that the member may keep, in the version of its subscription.
     pub fn classic_sync(
         &mut self,
         cx: &mut Context<'_>,
@@ -192,6 +208,7 @@ impl ModernGroup {
         })
     }
 
+    /// Handles Heartbeat. Returns REBALANCE_IN_PROGRESS if the member has something to reconcile, so that it rejoins.
     pub fn classic_heartbeat(
         &mut self,
         cx: &mut Context<'_>,
@@ -203,7 +220,9 @@ impl ModernGroup {
 
         let can_advance = match member.current.state {
             MemberState::Stable => false,
+            // The member confirms a revocation by rejoining.
             MemberState::UnrevokedPartitions => true,
+            // The member waits for partitions of its target that other members still own.
             MemberState::UnreleasedPartitions => self.unreleased_partitions(&member).is_empty(),
         };
         // Targets are computed only in ConsumerGroupHeartbeat and JoinGroup. If all members are classic, one of them
@@ -230,14 +249,15 @@ impl ModernGroup {
     }
 
     fn check_generation(&self, identity: Identity<'_>, generation: i32) -> Result<Arc<Member>, ErrorCode> {
-        let member = self.check_member(identity).map_err(code)?;
+        let member = self.check_member(identity).map_err(without_message)?;
         if member.classic().is_none() {
             return Err(ErrorCode::UNKNOWN_MEMBER_ID);
         }
         if member.current.epoch == generation { Ok(Arc::clone(member)) } else { Err(ErrorCode::ILLEGAL_GENERATION) }
     }
 
-    /// Classic members must share a protocol, or the group could not be downgraded. Returns the preferred one.
+    /// Classic members must share a protocol, or the group could not be downgraded. Returns the joining member's
+    /// preferred protocol.
     fn check_protocols(
         &self,
         protocol_type: &str,

@@ -71,7 +71,8 @@ impl ModernGroup {
 
     /// The records that turn `old` into this group.
     pub(super) fn records_since(&self, old: Option<&ModernGroup>, image: &MetadataImage) -> Vec<GroupRecord> {
-        // The order is: tombstones, members, regular expressions, the group epoch, targets, current assignments.
+        // The order is: tombstones, members, regular expressions, the group epoch, targets, the targets' epoch, current
+        // assignments, and the partitions of a share group.
         let mut records = old.map(|old| old.removals(self)).unwrap_or_default();
         let mut targets = Vec::new();
         let mut currents = Vec::new();
@@ -100,32 +101,36 @@ impl ModernGroup {
                 ..Default::default()
             })));
         }
+
+        records.append(&mut targets);
         if old.is_none_or(|old| old.assignment_epoch != self.assignment_epoch) {
-            targets.push(ModernRecord::TargetEpoch(Some(ConsumerGroupTargetAssignmentMetadataValue {
+            records.push(ModernRecord::TargetEpoch(Some(ConsumerGroupTargetAssignmentMetadataValue {
                 assignment_epoch: self.assignment_epoch,
                 assignment_timestamp: self.assignment_timestamp_ms,
                 ..Default::default()
             })));
         }
+        records.append(&mut currents);
 
         let have_partitions_changed = match old {
             Some(old) => old.partitions != self.partitions,
+            // A new group needs this record only if its partitions have been edited.
             None => self.partitions.updated_at_ms.is_some(),
         };
-        let partitions =
-            have_partitions_changed.then(|| ModernRecord::StatePartitions(self.partitions.to_record(image)));
-        self.with_group_id(records.into_iter().chain(targets).chain(currents).chain(partitions))
+        if have_partitions_changed {
+            records.push(ModernRecord::StatePartitions(self.partitions.to_record(image)));
+        }
+        self.with_group_id(records)
     }
 
+    /// The records that delete this group.
     pub fn tombstones(&self) -> Vec<GroupRecord> {
         use ModernRecord::{GroupEpoch, PartitionMetadataTombstone, TargetEpoch};
+        // Compared with an empty group, all members and regular expressions count as removed.
         let empty_group = ModernGroup::new(String::new(), self.protocol);
-        let parts = self.removals(&empty_group);
-        self.with_group_id(
-            parts
-                .into_iter()
-                .chain([TargetEpoch(None), PartitionMetadataTombstone, GroupEpoch(None)]),
-        )
+        let mut records = self.removals(&empty_group);
+        records.extend([TargetEpoch(None), PartitionMetadataTombstone, GroupEpoch(None)]);
+        self.with_group_id(records)
     }
 
     /// Tombstones for the members and regular expressions that `next` lacks.
@@ -139,8 +144,9 @@ impl ModernGroup {
             .collect()
     }
 
-    fn with_group_id(&self, records: impl Iterator<Item = ModernRecord>) -> Vec<GroupRecord> {
+    fn with_group_id(&self, records: Vec<ModernRecord>) -> Vec<GroupRecord> {
         records
+            .into_iter()
             .map(|record| GroupRecord::Modern(self.protocol, self.id.clone(), record))
             .collect()
     }

@@ -85,7 +85,7 @@ impl ModernGroup {
 
 impl Draft {
     /// Stores a member's new metadata, and raises the group epoch if the subscribed topics have changed. Returns
-    /// whether the member's subscription has changed.
+    /// whether the member's subscription has changed. `metadata_version` counts the shard's metadata updates.
     pub fn update_member(
         &mut self,
         image: &MetadataImage,
@@ -96,15 +96,17 @@ impl Draft {
         let before = self.members.get(member_id).cloned().unwrap_or_default();
         let names_changed = before.metadata.subscribed_topic_names != updated.metadata.subscribed_topic_names;
         let regex_changed = before.regex() != updated.regex();
-        let unresolved_regex = updated
-            .regex()
-            .filter(|regex| regex_changed && !self.regexes.contains_key(*regex));
-        // The topics of a new regular expression are not known yet. `resolve_regexes` raises the epoch once they are.
-        let must_bump = names_changed || (regex_changed && unresolved_regex.is_none());
-
-        // Reject an invalid expression before anything is changed.
-        if let Some(regex) = unresolved_regex {
-            compile(regex)?;
+        let mut must_bump = names_changed;
+        if regex_changed {
+            match updated.regex() {
+                // The topics of a new expression are not known yet. `resolve_regexes` raises the epoch once they are.
+                // Compiling it here rejects an invalid one before anything is changed.
+                Some(regex) if !self.regexes.contains_key(regex) => {
+                    compile(regex)?;
+                }
+                // The member has dropped its expression, or has changed to one that is already resolved.
+                _ => must_bump = true,
+            }
         }
 
         if before.metadata != updated.metadata {
@@ -112,8 +114,9 @@ impl Draft {
             self.edit().track_regexes();
         }
 
-        // Hashing the topics is needed only once after each metadata update.
-        if must_bump || self.topics_checked != Some(metadata_version) {
+        // The topics themselves can change only with a metadata update, so they are hashed once after each.
+        let has_new_metadata = self.topics_checked != Some(metadata_version);
+        if must_bump || has_new_metadata {
             self.edit().topics_checked = Some(metadata_version);
             if must_bump || self.hash_topics(image) != self.metadata_hash {
                 self.edit().bump_epoch(image);
@@ -127,19 +130,22 @@ impl Draft {
     /// loaded.
     fn is_regex_resolution_due(&self, cx: &Context<'_>, loaded_at_offset: i64) -> bool {
         // All of a group's expressions are resolved together, so any of them has the time and version of the last run.
-        let Some(last) = self.regexes.values().next() else { return self.has_unresolved_regex };
-        let age_ms = cx.now.wall_ms.saturating_sub(last.timestamp);
+        let Some(last_run) = self.regexes.values().next() else { return self.has_unresolved_regex };
+        // A negative age, after the clock was set back, does not count as recent.
+        let age_ms = cx.now.wall_ms.saturating_sub(last_run.timestamp);
         if (0..=REGEX_REFRESH_INTERVAL_MIN_MS).contains(&age_ms) {
             return false;
         }
 
-        // `version` is the metadata offset of the last resolution.
-        let may_have_missed_topics = last.version < cx.image.last_topic_offset().max(loaded_at_offset);
+        // A run stores its metadata offset in the field `version`.
+        let resolved_at_offset = last_run.version;
+        let may_have_missed_topics = resolved_at_offset < cx.image.last_topic_offset().max(loaded_at_offset);
         let is_refresh_due = age_ms > cx.shared.settings.regex_refresh_interval_ms;
         self.has_unresolved_regex || may_have_missed_topics || is_refresh_due
     }
 
-    /// Matches the members' regular expressions against the cluster's topics, if one is unresolved or stale.
+    /// Matches the members' regular expressions against the cluster's topics, if one is unresolved or stale. Raises the
+    /// group epoch if the subscribed topics have changed.
     pub(super) fn resolve_regexes(&mut self, cx: &Context<'_>, loaded_at_offset: i64) {
         if !self.is_regex_resolution_due(cx, loaded_at_offset) {
             return;

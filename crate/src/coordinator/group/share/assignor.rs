@@ -21,22 +21,22 @@ pub fn assign(members: &[MemberSpec<'_>], is_homogeneous: bool, initialized: &As
 
     let mut targets = vec![Assignment::new(); members.len()];
     // A homogeneous group balances all partitions together. Otherwise each topic is a chunk of its own.
-    for partitions in assignable.chunk_by(|id, next| is_homogeneous || id.0 == next.0) {
-        let subscribers = members
-            .iter()
-            .zip(&mut targets)
-            .filter(|(member, _)| subscribes(member, &partitions[0]));
-        let (previous, mut subscriber_targets): (Vec<_>, Vec<_>) =
-            subscribers.map(|(member, target)| (member.previous, target)).unzip();
+    let chunks = assignable.chunk_by(|(topic_id, _), (next_topic_id, _)| is_homogeneous || topic_id == next_topic_id);
+    for partitions in chunks {
+        // All partitions of a chunk have the same subscribers, so the first stands for all.
+        let subscribers: Vec<usize> = (0..members.len())
+            .filter(|member| subscribes(&members[*member], &partitions[0]))
+            .collect();
+        let previous: Vec<&Assignment> = subscribers.iter().map(|member| members[*member].previous).collect();
 
-        let mut plan = Plan::new(previous.len(), partitions.len());
+        let mut plan = Plan::new(subscribers.len(), partitions.len());
         plan.keep_previous(&previous, partitions);
         plan.fill();
 
         for (partition, assignees) in partitions.iter().zip(plan.assignees) {
             debug_assert!(!assignees.is_empty(), "every subscribed partition has a member");
-            for member in assignees {
-                subscriber_targets[member].insert(*partition);
+            for assignee in assignees {
+                targets[subscribers[assignee]].insert(*partition);
             }
         }
     }
@@ -44,7 +44,8 @@ pub fn assign(members: &[MemberSpec<'_>], is_homogeneous: bool, initialized: &As
     targets
 }
 
-/// An assignment under construction. Members and partitions are indexes, and there is at least one of each.
+/// The assignment of one chunk, under construction. A member is an index into the chunk's subscribers, and a partition
+/// is an index into the chunk. There is at least one of each.
 struct Plan {
     members_per_partition: usize,
     /// How many more partitions each member takes.
@@ -54,18 +55,18 @@ struct Plan {
 }
 
 impl Plan {
-    fn new(members: usize, partitions: usize) -> Plan {
-        let members_per_partition = members.div_ceil(partitions);
-        // The assignments are spread as evenly as possible. For example, 3 members and 2 partitions give 2 members per
-        // partition, so there are 4 assignments, and the quotas are 2, 1 and 1.
-        let assignment_count = members_per_partition * partitions;
-        let taken_before = |member: usize| (assignment_count * member).div_ceil(members);
+    fn new(member_count: usize, partition_count: usize) -> Plan {
+        let members_per_partition = member_count.div_ceil(partition_count);
+        // Each partition has that many slots, which are spread over the members as evenly as possible. For example, 3
+        // members and 2 partitions give 2 members per partition, so there are 4 slots, and the quotas are 2, 1 and 1.
+        let slot_count = members_per_partition * partition_count;
+        let slots_before = |member: usize| (slot_count * member).div_ceil(member_count);
         Plan {
             members_per_partition,
-            quotas: (0..members)
-                .map(|member| taken_before(member + 1) - taken_before(member))
+            quotas: (0..member_count)
+                .map(|member| slots_before(member + 1) - slots_before(member))
                 .collect(),
-            assignees: vec![Vec::new(); partitions],
+            assignees: vec![Vec::new(); partition_count],
         }
     }
 

@@ -5,6 +5,9 @@
 //! A call has one [`Part`] for each partition, and its waiter is the request with the prepared response. A [`Draft`] is a
 //! copy of the group that takes effect only when it is committed. The group records which partitions are `initializing`
 //! or `initialized` in the share coordinator, and which topics it is `deleting` there.
+//!
+//! Results are matched to the response by position: the parts are in the order of the response's partitions that need a
+//! call. Unknown topics, and partitions that already have an error, get no part.
 
 use super::calls::{Part, StateCall};
 use crate::coordinator::RequestToken;
@@ -15,10 +18,10 @@ use crate::metadata::MetadataImage;
 use crate::node::{Note, TopicPartition};
 use crate::ordered::BTreeSet;
 use crate::wire::messages::share::offsets::{
-    AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponsePartition as AlteredPartition,
-    AlterShareGroupOffsetsResponseTopic as AlteredTopic, DeleteShareGroupOffsetsRequest,
-    DeleteShareGroupOffsetsResponseTopic as DeletedTopic, DescribeShareGroupOffsetsRequestGroup,
-    DescribeShareGroupOffsetsResponsePartition as DescribedPartition,
+    AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsRequestTopic,
+    AlterShareGroupOffsetsResponsePartition as AlteredPartition, AlterShareGroupOffsetsResponseTopic as AlteredTopic,
+    DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponseTopic as DeletedTopic,
+    DescribeShareGroupOffsetsRequestGroup, DescribeShareGroupOffsetsResponsePartition as DescribedPartition,
     DescribeShareGroupOffsetsResponseTopic as DescribedTopic,
 };
 use crate::wire::{ErrorCode, Uuid};
@@ -97,42 +100,27 @@ impl GroupShard {
             group.edit().bump_epoch(cx.image);
         }
 
-        // The response lists the unknown topics first, and then the `known` ones.
-        let mut topics = Vec::new();
-        let mut known = Vec::new();
+        let mut unknown_topics = Vec::new();
+        let mut known_topics = Vec::new();
         let mut parts = Vec::new();
         for topic in request.topics {
-            let topic_id = cx.image.topic(&topic.topic_name).map_or(Uuid::ZERO, |topic| topic.id);
-            let mut partitions = Vec::with_capacity(topic.partitions.len());
-            for requested in &topic.partitions {
-                let partition_index = requested.partition_index;
-                let mut altered = AlteredPartition { partition_index, ..Default::default() };
-                if cx.image.partition(topic_id, partition_index).is_some() {
-                    let operation =
-                        StateOperation::Initialize { state_epoch: group.epoch, start_offset: requested.start_offset };
-                    parts.push(Part::new((topic_id, partition_index), operation));
-                } else {
-                    (altered.error_code, altered.error_message) = code_and_message(UNKNOWN);
-                }
-                partitions.push(altered);
-            }
-
-            let altered = AlteredTopic { partitions, topic_name: topic.topic_name, topic_id, ..Default::default() };
-            if topic_id == Uuid::ZERO {
-                topics.push(altered);
+            let altered = prepare_alteration(cx.image, topic, group.epoch, &mut parts);
+            if altered.topic_id == Uuid::ZERO {
+                unknown_topics.push(altered);
             } else {
-                known.push(altered);
+                known_topics.push(altered);
             }
         }
 
-        if !known.is_empty() {
+        if !known_topics.is_empty() {
             // Kafka writes the record even if no partition is valid. `edit_partitions` marks the record as changed.
             group.edit_partitions(cx);
             group.mark_initializing(cx, &parts);
             group.commit(self, cx).map_err(|error| (error, None))?;
         }
 
-        topics.append(&mut known);
+        let mut topics = unknown_topics;
+        topics.append(&mut known_topics);
         let waiter = Some((token, GroupResponse::AlterShareOffsets(topics)));
         self.start_state_call(cx, StateCall::new(request.group_id, parts, waiter));
         Ok(())
@@ -153,7 +141,7 @@ impl GroupShard {
         }
 
         let mut seen = BTreeSet::new();
-        let partitions = group.edit_partitions(cx);
+        let state_partitions = group.edit_partitions(cx);
         let mut topics = Vec::new();
         let mut rejected = Vec::new();
         let mut parts = Vec::new();
@@ -165,18 +153,12 @@ impl GroupShard {
 
             let deleted = DeletedTopic { topic_name: requested.topic_name, ..Default::default() };
             match cx.image.topic(&deleted.topic_name) {
-                Some(topic) if partitions.has_offsets_of(topic) => {
-                    parts.append(&mut partitions.mark_deleting(topic));
+                Some(topic) if state_partitions.has_offsets_of(topic) => {
+                    parts.append(&mut state_partitions.mark_deleting(topic));
                     topics.push(DeletedTopic { topic_id: topic.id, ..deleted });
                 }
-                topic => {
-                    let message = topic.map_or(UNKNOWN.message(), |_| "There is no offset information to delete.");
-                    rejected.push(DeletedTopic {
-                        error_code: UNKNOWN.0,
-                        error_message: Some(message.to_owned()),
-                        ..deleted
-                    });
-                }
+                Some(_) => rejected.push(reject_deletion(deleted, "There is no offset information to delete.")),
+                None => rejected.push(reject_deletion(deleted, UNKNOWN.message())),
             }
         }
 
@@ -247,7 +229,8 @@ impl GroupShard {
         topics: &mut [DeletedTopic],
     ) -> Result<(), ErrorCode> {
         let mut group = self.share_group(group_id).map_err(|(error, _)| error)?;
-        let parts_by_topic = parts.chunk_by(|part, next| part.id.0 == next.id.0);
+        // Each accepted topic has at least one part, and the rejected topics come last.
+        let parts_by_topic = parts.chunk_by(|part, next| topic_id_of(part) == topic_id_of(next));
         for (topic, topic_parts) in topics.iter_mut().zip(parts_by_topic) {
             if let Some(error) = topic_parts.iter().find_map(Part::error) {
                 (topic.error_code, topic.error_message) = code_and_message(error);
@@ -270,11 +253,44 @@ impl GroupShard {
             .initializing
             .iter()
             .chain(&group.partitions.initialized);
-        if created.any(|id| cx.image.topic_by_id(id.0).is_some()) {
+        if created.any(|(topic_id, _)| cx.image.topic_by_id(*topic_id).is_some()) {
             return Err(ErrorCode::NON_EMPTY_GROUP);
         }
         self.delete_group(cx, group_id)
     }
+}
+
+/// Prepares one topic of an AlterShareGroupOffsets response, and adds to `parts` an initialization for each partition
+/// that exists. An unknown topic gets the zero id.
+fn prepare_alteration(
+    image: &MetadataImage,
+    topic: AlterShareGroupOffsetsRequestTopic,
+    state_epoch: i32,
+    parts: &mut Vec<Part>,
+) -> AlteredTopic {
+    let topic_id = image.topic(&topic.topic_name).map_or(Uuid::ZERO, |topic| topic.id);
+    let mut partitions = Vec::with_capacity(topic.partitions.len());
+    for requested in &topic.partitions {
+        let partition_index = requested.partition_index;
+        let mut altered = AlteredPartition { partition_index, ..Default::default() };
+        if image.partition(topic_id, partition_index).is_some() {
+            let operation = StateOperation::Initialize { state_epoch, start_offset: requested.start_offset };
+            parts.push(Part::new((topic_id, partition_index), operation));
+        } else {
+            (altered.error_code, altered.error_message) = code_and_message(UNKNOWN);
+        }
+        partitions.push(altered);
+    }
+    AlteredTopic { partitions, topic_name: topic.topic_name, topic_id, ..Default::default() }
+}
+
+fn reject_deletion(topic: DeletedTopic, message: &str) -> DeletedTopic {
+    DeletedTopic { error_code: UNKNOWN.0, error_message: Some(message.to_owned()), ..topic }
+}
+
+fn topic_id_of(part: &Part) -> Uuid {
+    let (topic_id, _) = part.id;
+    topic_id
 }
 
 fn require_empty(group: Draft) -> Result<Draft, ApiError> {
@@ -313,6 +329,7 @@ fn describe_partition(described: &mut DescribedPartition, part: &Part) {
     }
 }
 
+/// Emits the note for a part that has set or deleted a start offset.
 fn note_change(cx: &mut Context<'_>, group_id: &str, part: &Part) {
     let (topic_id, index) = part.id;
     let Some(topic) = cx.image.topic_by_id(topic_id) else { return };
