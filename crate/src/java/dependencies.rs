@@ -43,6 +43,7 @@ impl<'a> OtherListings<'a> {
 fn needed_sources(program: &Source, others: &[Outline<'_>]) -> Vec<usize> {
     let Ok(program) = Outline::of(program) else { return Vec::new() };
     let mut needed = Vec::new();
+    // The listings whose names have yet to be looked up in `others`.
     let mut unsearched = vec![&program];
     let mut known_classes = Vec::from_iter(program.classes());
     while let Some(searched) = unsearched.pop() {
@@ -76,50 +77,57 @@ fn needed_sources(program: &Source, others: &[Outline<'_>]) -> Vec<usize> {
 
 /// Whether a listing's hidden set-up code has only classes. Such a set-up is compiled as a separate file.
 pub(crate) fn is_only_classes(setup: &str) -> bool {
-    let source = Source::new(String::new(), setup, "");
+    let no_setup = "";
+    let source = Source::new(String::new(), setup, no_setup);
     Outline::of(&source).is_ok_and(|outline| !outline.is_fragment() && outline.classes().next().is_some())
 }
 
 /// Reduces each listing after the first, which is the program, to a file that only provides classes.
-///
-/// Its statements, methods and fields are removed, and so is each class whose name already means another class. If it
-/// has no package, it is put in the package where the program expects its classes.
 pub(super) fn reduce_to_classes(outlines: &mut [Outline<'_>], library: &Library) {
     for index in 1..outlines.len() {
         // The listing is changed while those before it are read, so the slice is split.
         let (earlier, [outline, ..]) = outlines.split_at_mut(index) else { continue };
+        keep_only_classes(outline, earlier, library);
+
+        // A listing without a package is put in the package where the program expects its classes.
         let program = &earlier[0];
-        let is_excerpt = outline.lacks_imports() && outline.package.is_none();
-
-        // A chapter may quote the source of Kafka's `Partitioner`, or have an example class that is called `Producer`.
-        // Neither may replace the library's class.
-        let is_name_taken = |name: &str, declaration: &str| {
-            let is_declared_earlier = earlier.iter().any(|other| other.classes().any(|class| class == name));
-            let is_in_library_package = library
-                .packages_with(name)
-                .any(|package| outline.package.as_deref() == Some(package));
-            let class = OtherClass { name, is_interface: declaration.starts_with("interface"), is_excerpt };
-            is_declared_earlier || is_in_library_package || means_library_class(program, library, &class)
-        };
-
-        // What remains of a fragment counts as set-up. Its imports then do not make it look like a whole file, so
-        // missing imports are still supplied.
-        if outline.is_fragment() {
-            outline.parts.iter_mut().for_each(|part| part.is_setup = true);
-        }
-        outline.parts.retain(|part| match part.kind {
-            // `head` is the part's text before the keyword, so the declaration begins with `class` or the like.
-            PartKind::Class { name, head, .. } => !is_name_taken(name, &part.text[head.len()..]),
-            kind => matches!(kind, PartKind::Package | PartKind::Import),
-        });
-        // The items of depth 1 are the top-level variables, methods and statements that have just been removed.
-        outline.items.retain(|item| item.depth > 1);
-
         if outline.package.is_none() {
             let expected = outline.classes().find_map(|class| expected_package(program, class));
             outline.package = expected.or_else(|| program.package.clone());
         }
     }
+}
+
+/// Removes a listing's statements, methods and fields, and each class whose name already means another class.
+///
+/// `earlier` are the listings before it, of which the first is the program.
+fn keep_only_classes(outline: &mut Outline<'_>, earlier: &[Outline<'_>], library: &Library) {
+    let program = &earlier[0];
+    let is_excerpt = outline.lacks_imports() && outline.package.is_none();
+
+    // A chapter may quote the source of Kafka's `Partitioner`, or have an example class that is called `Producer`.
+    // Neither may replace the library's class.
+    let is_name_taken = |name: &str, declaration: &str| {
+        let is_declared_earlier = earlier.iter().any(|other| other.classes().any(|class| class == name));
+        let is_in_library_package = library
+            .packages_with(name)
+            .any(|package| outline.package.as_deref() == Some(package));
+        let class = OtherClass { name, is_interface: declaration.starts_with("interface"), is_excerpt };
+        is_declared_earlier || is_in_library_package || means_library_class(program, library, &class)
+    };
+
+    // A fragment gets its missing imports supplied, and so must its classes once they are alone. But classes with
+    // visible imports count as a whole file, which gets none. So the parts, with their imports, become hidden set-up.
+    if outline.is_fragment() {
+        outline.parts.iter_mut().for_each(|part| part.is_setup = true);
+    }
+    outline.parts.retain(|part| match part.kind {
+        // `head` is the part's text before the keyword, so the declaration begins with `class` or the like.
+        PartKind::Class { name, head, .. } => !is_name_taken(name, &part.text[head.len()..]),
+        kind => matches!(kind, PartKind::Package | PartKind::Import),
+    });
+    // The items of depth 1 are the top-level variables, methods and statements that have just been removed.
+    outline.items.retain(|item| item.depth > 1);
 }
 
 /// A class that a listing other than the program declares.

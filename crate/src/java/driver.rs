@@ -163,8 +163,12 @@ impl Library {
             .map(|error| self.locate(error))
             .collect();
 
-        for index in 0..reported.len() {
-            offer_replacement(&errors, index, listings, &mut reported);
+        for first_call in 0..reported.len() {
+            let calls = calls_with_same_replacement(&errors, first_call);
+            // Each group of calls is treated once, at its first call.
+            if calls.first() == Some(&first_call) {
+                offer_replacement(&errors, &calls, listings, &mut reported);
+            }
         }
 
         // The first error may be due to missing imports.
@@ -193,23 +197,32 @@ impl Library {
     }
 }
 
-/// Offers a correction for the calls of a method that the library has removed.
-///
-/// It acts only if `errors[current]` is the first such call in its source. The errors of all calls of that method then
-/// get the same correction, which rewrites them all. `reported[i]` is the user's form of `errors[i]`.
-fn offer_replacement(errors: &[Error], current: usize, listings: &[Listing<'_>], reported: &mut [CompileError]) {
-    let Error { unit, replacement: Some(replacement), .. } = &errors[current] else { return };
-    let Some(listing) = listings.get(reported[current].source) else { return };
-    let is_alike =
-        |index: &usize| errors[*index].unit == *unit && errors[*index].replacement.as_ref() == Some(replacement);
-    let alike: Vec<usize> = (0..errors.len()).filter(is_alike).collect();
-    if alike[0] != current {
-        return;
+/// The indexes of the errors about calls of a removed method that have the source and the replacement of
+/// `errors[index]`. The list is empty if that error has no replacement.
+fn calls_with_same_replacement(errors: &[Error], index: usize) -> Vec<usize> {
+    let Error { unit, replacement, .. } = &errors[index];
+    if replacement.is_none() {
+        return Vec::new();
     }
 
-    let calls: Vec<Position> = alike.iter().map(|index| errors[*index].at).collect();
-    let (text, new_calls) = correct(listing, replacement, &calls);
-    for (index, new_call) in alike.into_iter().zip(new_calls) {
+    (0..errors.len())
+        .filter(|other| errors[*other].unit == *unit && errors[*other].replacement == *replacement)
+        .collect()
+}
+
+/// Gives the errors about the `calls` of a removed method one correction, which rewrites them all.
+///
+/// `calls` are indexes into `errors`, and `reported[i]` is the user's form of `errors[i]`. The replacement is a
+/// template for the new call, in which `$1` stands for the first argument.
+fn offer_replacement(errors: &[Error], calls: &[usize], listings: &[Listing<'_>], reported: &mut [CompileError]) {
+    let first_call = calls[0];
+    let Some(replacement) = &errors[first_call].replacement else { return };
+    let Some(listing) = listings.get(reported[first_call].source) else { return };
+
+    let positions: Vec<Position> = calls.iter().map(|index| errors[*index].at).collect();
+    // `text` is the whole corrected listing, and `new_calls` has the new code of each call that could be rewritten.
+    let (text, new_calls) = correct(listing, replacement, &positions);
+    for (&index, new_call) in calls.iter().zip(new_calls) {
         // The errors past `ERRORS_MAX` are not reported.
         let Some(error) = reported.get_mut(index) else { continue };
         let label = new_call.as_ref().map(|code| message!("fragment-change-to", code));
@@ -342,10 +355,11 @@ mod tests {
     #[test]
     fn the_whole_library_compiles() {
         let library = library();
+        // Without sources, the compiler checks every class of the library.
         assert_eq!(library.finish(library.read(&[]).unwrap().generate(&[]).unwrap()), Ok(None));
     }
 
-    /// The order of the directories decides which one an error suggests, and a fragment imports.
+    /// The order of the library's directories decides which class an error suggests, and which one a fragment imports.
     #[test]
     fn the_usual_class_comes_first_among_those_of_one_name() {
         let library = library();

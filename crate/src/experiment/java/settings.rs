@@ -31,29 +31,34 @@ pub(crate) struct ListedSetting {
 }
 
 /// The keys that the producer, the consumer and the admin client know.
-pub(super) struct ClientKeys([(ClientKind, Vec<KnownKey>); 3]);
+pub(super) struct ClientKeys {
+    by_kind: [(ClientKind, Vec<KnownKey>); 3],
+}
 
 impl ClientKeys {
     pub fn new() -> ClientKeys {
-        ClientKeys(
-            [ClientKind::Producer, ClientKind::Consumer, ClientKind::Admin].map(|kind| (kind, kind.known_keys())),
-        )
+        let kinds = [ClientKind::Producer, ClientKind::Consumer, ClientKind::Admin];
+        ClientKeys { by_kind: kinds.map(|kind| (kind, kind.known_keys())) }
+    }
+
+    fn kinds(&self) -> impl Iterator<Item = ClientKind> {
+        self.by_kind.iter().map(|(kind, _)| *kind)
     }
 
     pub fn find(&self, kind: ClientKind, key: &str) -> Option<&KnownKey> {
-        let (_, keys) = self.0.iter().find(|(known_kind, _)| *known_kind == kind)?;
+        let (_, keys) = self.by_kind.iter().find(|(known_kind, _)| *known_kind == kind)?;
         keys.iter().find(|known| known.name == key)
     }
 
     fn all(&self) -> impl Iterator<Item = &KnownKey> {
-        self.0.iter().flat_map(|(_, keys)| keys)
+        self.by_kind.iter().flat_map(|(_, keys)| keys)
     }
 
     pub fn is_known(&self, key: &str) -> bool {
         self.all().any(|known| known.name == key)
     }
 
-    /// A key's default. If the clients' defaults differ, it is the producer's.
+    /// A key's default, from the first kind of client that knows the key: the producer, the consumer, the admin client.
     pub fn default_of(&self, key: &str) -> Option<String> {
         self.all().find(|known| known.name == key)?.default.clone()
     }
@@ -69,9 +74,7 @@ impl ClientKeys {
     fn rejection(&self, mut config: Config) -> Option<Message> {
         config.retain(|key, _| self.is_known(key) && !key.ends_with("serializer") && !key.contains(".class"));
         let kind = self
-            .0
-            .iter()
-            .map(|(kind, _)| *kind)
+            .kinds()
             .find(|kind| config.keys().all(|key| self.find(*kind, key).is_some()))?;
 
         // A listing may leave out the required keys, which is not a mistake.
@@ -86,8 +89,8 @@ impl ClientKeys {
     /// A key's default, for display. If the clients' defaults differ, it lists each client with its own.
     fn describe_default(&self, key: &str) -> Message {
         let mut defaults = Vec::new();
-        for (kind, _) in &self.0 {
-            let Some(known) = self.find(*kind, key) else { continue };
+        for kind in self.kinds() {
+            let Some(known) = self.find(kind, key) else { continue };
             let text = match &known.default {
                 Some(default) if !default.is_empty() => Message::verbatim(default),
                 _ => message!("fragment-no-default"),
@@ -140,21 +143,25 @@ pub(super) fn listed_settings(
         return Vec::new();
     }
 
-    // Only `props`, and maps with at least one client key, count. Another map may hold a topic's configuration, or
-    // data.
     let keys = ClientKeys::new();
+    keep_client_maps(&mut puts, &keys);
+
+    mistakes.extend(keys.rejection(constants_of_first_map(&puts)));
+    puts.iter()
+        .filter_map(|put| listed_setting(source, put, &keys))
+        .collect()
+}
+
+/// Keeps only the puts into `props`, and into maps with at least one client key. Another map may hold a topic's
+/// configuration, or data.
+fn keep_client_maps(puts: &mut Vec<Put<'_>>, keys: &ClientKeys) {
     let mut client_maps = vec![Some("props")];
-    for put in &puts {
+    for put in puts.iter() {
         if keys.is_known(put.key) {
             client_maps.push(put.map_name());
         }
     }
     puts.retain(|put| client_maps.contains(&put.map_name()));
-
-    mistakes.extend(keys.rejection(constants_of_first_map(&puts)));
-    puts.iter()
-        .filter_map(|put| listed_setting(source, put.key, put.call, &keys))
-        .collect()
 }
 
 /// A call that puts a constant key in a map.
@@ -190,9 +197,10 @@ fn has_visible_effect(call: &Reference) -> bool {
     call.owner == "java.io.PrintStream" || (client_kind(&call.owner).is_some() && !is_preparation)
 }
 
-fn listed_setting(source: &Source, key: &str, put: &Reference, keys: &ClientKeys) -> Option<ListedSetting> {
-    let constant = put.arguments.last()?.as_deref();
-    let value = constant.or_else(|| last_argument(&source.text, put.at))?;
+/// The setting that a put makes. `None` if its value is no constant, and its code cannot be found in the text.
+fn listed_setting(source: &Source, &Put { key, call }: &Put<'_>, keys: &ClientKeys) -> Option<ListedSetting> {
+    let constant = call.arguments.last()?.as_deref();
+    let value = constant.or_else(|| last_argument(&source.text, call.at))?;
     // Kafka's logs hide these too.
     let value = if key.ends_with("password") || key.ends_with("jaas.config") { "[hidden]" } else { value };
 

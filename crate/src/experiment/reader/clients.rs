@@ -31,7 +31,7 @@ const KINDS: [(&str, ClientKind); 5] = [
 /// The clients of a file.
 #[derive(Default)]
 pub(super) struct Clients<'a> {
-    /// The clients with a valid name and kind.
+    /// The clients that have a name and a known kind.
     pub valid: Vec<Client>,
     /// The names of all clients, so that an error in a client does not make every use of its name an error.
     names: Vec<&'a str>,
@@ -46,7 +46,7 @@ pub(super) struct Clients<'a> {
 
 /// The `program` of a client.
 struct Script<'a> {
-    /// The client's name and kind, if both are valid.
+    /// The client's name and kind, if both could be read.
     client: Option<(&'a str, ClientKind)>,
     text: At<&'a str>,
 }
@@ -61,7 +61,7 @@ impl<'a> Clients<'a> {
             .iter()
             .map(|topic| (topic.name.as_str(), topic.partitions))
             .collect();
-        // The scripts can add topics and labels.
+        // A script can create topics, and can label a line so that `reached(label)` refers to it.
         let mut announced = program::Announced { topics, ..program::Announced::default() };
         for script in &self.scripts {
             announced.read(script.text.value);
@@ -75,6 +75,7 @@ impl<'a> Clients<'a> {
             labels: announced.labels,
             ..Names::default()
         };
+        // A script also declares the names of the results that it keeps.
         for script in &self.scripts {
             names.declare(script.text.value);
         }
@@ -99,16 +100,7 @@ impl<'a> Reader<'a> {
     }
 
     fn add_client(&self, mut section: Section<'a>, clients: &mut Clients<'a>, settings: &mut Settings) {
-        let name = section.checked("name", Section::text).map(|name| name.value);
-        let problem = match name {
-            Some("") => Some(message!("file-empty-client-name")),
-            Some(ADMIN) => Some(message!("file-reserved-client-name", name = ADMIN)),
-            Some(name) if clients.names.contains(&name) => Some(message!("file-duplicate-client", name)),
-            _ => None,
-        };
-        if let Some(problem) = problem {
-            self.source.report_at(section.byte_of("name"), problem);
-        }
+        let name = self.client_name(&mut section, &clients.names);
         clients.names.extend(name);
 
         let label = section.given("label", Section::localized);
@@ -150,18 +142,26 @@ impl<'a> Reader<'a> {
         section.finish();
     }
 
+    /// Reads a client's `name`. A name that is empty, reserved or `taken` is reported, but still returned.
+    fn client_name(&self, section: &mut Section<'a>, taken: &[&str]) -> Option<&'a str> {
+        let name = section.checked("name", Section::text)?.value;
+        let problem = match name {
+            "" => message!("file-empty-client-name"),
+            ADMIN => message!("file-reserved-client-name", name = ADMIN),
+            _ if taken.contains(&name) => message!("file-duplicate-client", name),
+            _ => return Some(name),
+        };
+        self.source.report_at(section.byte_of("name"), problem);
+        Some(name)
+    }
+
     /// Parses the scripts. Returns the programs of the valid clients, and the text of each.
     pub(super) fn parse_scripts(&self, clients: &Clients<'a>, names: &Names<'_>) -> (Vec<Program>, Vec<At<&'a str>>) {
         let mut programs = Vec::new();
         let mut texts = Vec::new();
         for &Script { client, text } in &clients.scripts {
             let Some((client, kind)) = client else {
-                // The client's name or kind is invalid. To still report the script's own errors, it is parsed for each
-                // kind of client, and the kind with the fewest errors is assumed.
-                let errors = KINDS.map(|(_, kind)| program::parse_all("", kind, text.value.trim_end(), names).errors);
-                for error in &errors.into_iter().min_by_key(Vec::len).unwrap_or_default() {
-                    self.source.report(self.source.error_in_string(text, error));
-                }
+                self.report_script_without_client(text, names);
                 continue;
             };
 
@@ -178,24 +178,43 @@ impl<'a> Reader<'a> {
         (programs, texts)
     }
 
-    /// Makes the checks of the scripts that need the whole experiment. The scripts are the first of its programs.
+    /// Reports the errors of a script whose client lacks a name or a kind.
+    ///
+    /// The script is parsed for each kind of client, and the kind with the fewest errors is assumed.
+    fn report_script_without_client(&self, text: At<&str>, names: &Names<'_>) {
+        let no_name = "";
+        let errors_by_kind =
+            KINDS.map(|(_, kind)| program::parse_all(no_name, kind, text.value.trim_end(), names).errors);
+        let fewest = errors_by_kind.into_iter().min_by_key(Vec::len).unwrap_or_default();
+        for error in &fewest {
+            self.source.report(self.source.error_in_string(text, error));
+        }
+    }
+
+    /// Warns of each condition in a script that cannot become true.
+    fn warn_of_impossible_conditions(&self, experiment: &Experiment, program: &Program, text: At<&str>) {
+        for step in &program.steps {
+            let Some(condition) = step.what.condition() else { continue };
+            // A constant condition, as in `repeat until false`, is intentional, and gets no warning.
+            if matches!(condition, Expr::Value(_)) {
+                continue;
+            }
+            if let Some(warning) = condition.never_holds(&experiment.programs) {
+                self.source
+                    .warn(self.source.error_in_string(text, &program.error_at(step, warning)));
+            }
+        }
+    }
+
+    /// Makes the checks of the scripts that need the whole experiment. `texts` are those of its first programs, which
+    /// are the scripts.
     pub(super) fn check_scripts(&self, experiment: &Experiment, texts: &[At<&str>]) {
         let programs = || experiment.programs.iter().zip(texts);
         for (program, text) in programs() {
             for error in references::check(experiment, program) {
                 self.source.report(self.source.error_in_string(*text, &error));
             }
-            for step in &program.steps {
-                let Some(condition) = step.what.condition() else { continue };
-                // A constant condition, as in `repeat until false`, is intentional, and gets no warning.
-                if matches!(condition, Expr::Value(_)) {
-                    continue;
-                }
-                if let Some(warning) = condition.never_holds(&experiment.programs) {
-                    self.source
-                        .warn(self.source.error_in_string(*text, &program.error_at(step, warning)));
-                }
-            }
+            self.warn_of_impossible_conditions(experiment, program, *text);
         }
 
         // The limit on data is for all scripts together. Only the first script that exceeds it is reported.

@@ -26,16 +26,7 @@ impl<'a> Reader<'a> {
         let mut facts = Vec::<Fact>::new();
         let mut unjudged = Vec::new();
         for mut section in root.sections("fact", "[[fact]]") {
-            // A fact is judged only for the default knob values, unless `knobs` names others. The values in `only`
-            // count too. Otherwise a fact that exists only for other values than the defaults would never be judged.
-            let mut condition = Condition::new();
-            for key in [ONLY_KEY, "knobs"] {
-                let Some(node) = section.value(key) else { continue };
-                if let Some(given) = self.source.recover(self.knobs.condition(self.source, key, node)) {
-                    condition.extend(given);
-                }
-            }
-
+            let judged_for = self.judged_for(&mut section);
             let byte = section.byte_of("name");
             let fact = self.fact(section, names);
             if !fact.name.is_empty() && facts.iter().any(|other| other.name == fact.name) {
@@ -43,12 +34,27 @@ impl<'a> Reader<'a> {
                     .report_at(byte, message!("file-duplicate-fact", name = fact.name));
             }
 
-            if !self.knobs.judges(&condition, self.choices) {
+            if !self.knobs.judges(&judged_for, self.choices) {
                 unjudged.push(fact.name.clone());
             }
             facts.push(fact);
         }
         (facts, unjudged)
+    }
+
+    /// The knob values for which a fact is judged. A knob that the condition does not name must have its default.
+    ///
+    /// The key `knobs` names such values. The key `only`, which says for which values the fact exists at all, counts
+    /// too. Otherwise a fact that exists only for other values than the defaults would never be judged.
+    fn judged_for(&self, section: &mut Section<'a>) -> Condition {
+        let mut condition = Condition::new();
+        for key in [ONLY_KEY, "knobs"] {
+            let Some(node) = section.value(key) else { continue };
+            if let Some(given) = self.source.recover(self.knobs.condition(self.source, key, node)) {
+                condition.extend(given);
+            }
+        }
+        condition
     }
 
     /// Reads one fact. A key with an error gets a placeholder, so that the fact's name stays known.
@@ -66,18 +72,7 @@ impl<'a> Reader<'a> {
         let kind = section
             .given("kind", |section, key| section.word(key, &KINDS))
             .unwrap_or(FactKind::Structural);
-        let expected = match (section.value("expected"), expr_type) {
-            (Some(node), Some(expr_type)) => self.source.recover(self.expected(node, expr_type)),
-            // A condition is expected to be true by default.
-            (None, Some(Type::Truth)) => Some(Expected::Value(Value::Bool(true))),
-            (None, Some(_)) if kind == FactKind::Structural => {
-                // Any other structural fact needs `expected`. This call reports that the key is missing.
-                let what = message!("file-a-value-or-range");
-                section.checked("expected", |section, key| section.required(key, &what));
-                None
-            }
-            _ => None,
-        };
+        let expected = self.expectation(&mut section, expr_type, kind);
 
         let source = section.given("source", |section, key| self.recorded(section.text(key)?));
         let book = section.given("book", |section, key| self.book(section.section(key, "`book`")?));
@@ -96,26 +91,52 @@ impl<'a> Reader<'a> {
         }
     }
 
-    /// Reads the value or range that an expression is compared with. `found` is the type of that expression.
-    fn expected(&self, node: &'a Node<'a>, found: Type) -> Read<Expected> {
+    /// Reads `expected`, or gives its default. `expr_type` is the type of the fact's expression, if that is valid.
+    ///
+    /// Returns `None` after an error, and for a timing fact without `expected`, which may have any value.
+    fn expectation(&self, section: &mut Section<'a>, expr_type: Option<Type>, kind: FactKind) -> Option<Expected> {
+        // The key is asked for even if the expression is invalid, so that `finish` does not report it as unknown.
+        let node = section.value("expected");
+        let expr_type = expr_type?;
+        if let Some(node) = node {
+            return self.source.recover(self.expected(node, expr_type));
+        }
+
+        // A condition is expected to be true by default.
+        if expr_type == Type::Truth {
+            return Some(Expected::Value(Value::Bool(true)));
+        }
+        if kind == FactKind::Structural {
+            // Any other structural fact needs `expected`. This call reports that the key is missing.
+            let what = message!("file-a-value-or-range");
+            section.checked("expected", |section, key| section.required(key, &what));
+        }
+        None
+    }
+
+    /// Reads the value or range that an expression of the type `expr_type` is compared with.
+    fn expected(&self, node: &'a Node<'a>, expr_type: Type) -> Read<Expected> {
         let mismatch = |given: &dyn Argument, fix: Option<Message>| {
-            let message = message!("file-expected-type", given, found);
-            let message = match fix {
-                Some(fix) => message.with_detail(&fix),
-                None => message,
-            };
+            let mut message = message!("file-expected-type", given, found = expr_type);
+            if let Some(fix) = fix {
+                message = message.with_detail(&fix);
+            }
             self.source.error_at(node.span().start, message)
         };
         // A list cannot be compared with a number, but its `count(…)` can.
-        let use_count = matches!(found, Type::List | Type::Texts).then(|| message!("file-use-count"));
+        let is_list = matches!(expr_type, Type::List | Type::Texts);
+        let count_advice = if is_list { Some(message!("file-use-count")) } else { None };
 
         if node.get_ref().is_table() {
             let range = self.range(Section::of(self.source, message!("file-a-range"), node)?)?;
-            return if found == Type::Number { Ok(range) } else { Err(mismatch(&message!("file-a-range"), use_count)) };
+            if expr_type != Type::Number {
+                return Err(mismatch(&message!("file-a-range"), count_advice));
+            }
+            return Ok(range);
         }
 
-        Ok(Expected::Value(match (literal(self.source, node)?, found) {
-            (value, _) if type_of(&value) == found => value,
+        Ok(Expected::Value(match (literal(self.source, node)?, expr_type) {
+            (value, _) if type_of(&value) == expr_type => value,
             // `[]` is read as a list of numbers, but also serves as an empty list of strings.
             (Value::List(list), Type::Texts) if list.is_empty() => Value::Texts(Vec::new()),
             // A duration such as `"2 s"` stands for its milliseconds.
@@ -123,7 +144,7 @@ impl<'a> Reader<'a> {
             (Value::Text(_), Type::Number | Type::Truth) => {
                 return Err(mismatch(&Type::Text, Some(message!("file-remove-quotes"))));
             }
-            (Value::Int(_), _) => return Err(mismatch(&Type::Number, use_count)),
+            (Value::Int(_), _) => return Err(mismatch(&Type::Number, count_advice)),
             (value, _) => return Err(mismatch(&type_of(&value), None)),
         }))
     }

@@ -4,7 +4,10 @@
 //! compiles the program, and reports the compiler's errors at their positions in the experiment file.
 //!
 //! A program can call `handle(record)`, which adds the record to named *results* that the experiment's facts can check.
-//! A [`Section`] is one TOML table. Its `given` reads an optional key, and returns `None` after reporting an error.
+//! Those are the results that `handle_as` names, or else the default result.
+//!
+//! A [`Section`] is one TOML table. Its `given` reads an optional key, and returns `None` after reporting an error. An
+//! [`At`] is a value with its position. [`Source`] is the experiment file, whereas [`java::Source`] is a Java file.
 
 use std::sync::Arc;
 
@@ -139,39 +142,55 @@ struct Listing<'a> {
     classes: Vec<At<&'a str>>,
 }
 
+/// A line of one of the experiment file's strings.
+struct LineInString<'a> {
+    string: At<&'a str>,
+    /// The line's number in that string, counted from 1.
+    line: u32,
+}
+
 impl Listing<'_> {
     /// The program, followed by a file for each of the classes.
     fn files(&self, client: &str) -> Vec<java::Source> {
         let file = |text: &str, setup| java::Source::new(format!("{client}.java"), text, setup);
         let program: String = self.parts.iter().map(|part| part.value).collect();
-        let mut files = vec![file(&program, self.setup.map_or("", |setup| setup.value))];
-        files.extend(self.classes.iter().map(|class| file(class.value, "")));
+        let no_setup = "";
+        let mut files = vec![file(&program, self.setup.map_or(no_setup, |setup| setup.value))];
+        files.extend(self.classes.iter().map(|class| file(class.value, no_setup)));
         files
     }
 
     /// Reports a compiler's error at its position in the experiment file. `program` is the first of the files.
     fn report(&self, section: &Section<'_>, program: &java::Source, error: CompileError) {
-        let CompileError { source: file, line, column, message, .. } = error;
-        // File 0 is the program with its set-up, and the files of `classes` follow it.
-        let located = if let Some(class_index) = file.checked_sub(1) {
-            self.classes.get(class_index).map(|class| (*class, line))
-        } else if let (Some(setup), Some(line)) = (self.setup, program.line_in_setup(line)) {
-            Some((setup, line))
-        } else {
-            part_with(&self.parts, line)
-        };
-
+        let CompileError { source: file_index, line: line_in_file, column, message, .. } = error;
         let source = section.source;
-        match located {
-            Some((text, line)) => source.report(source.error_in_string(text, &ParseError { line, column, message })),
+        match self.locate(program, file_index, line_in_file) {
+            Some(LineInString { string, line }) => {
+                source.report(source.error_in_string(string, &ParseError { line, column, message }))
+            }
             None => source.report_at(section.byte_of("java"), message),
         }
+    }
+
+    /// Finds a line of one of the [`Self::files`] in the experiment file.
+    fn locate(&self, program: &java::Source, file_index: usize, line: u32) -> Option<LineInString<'_>> {
+        // File 0 is the program with its set-up, and the files of `classes` follow it.
+        if let Some(class_index) = file_index.checked_sub(1) {
+            return Some(LineInString { string: *self.classes.get(class_index)?, line });
+        }
+        if let Some(setup) = self.setup
+            && let Some(line_in_setup) = program.line_in_setup(line)
+        {
+            return Some(LineInString { string: setup, line: line_in_setup });
+        }
+        part_with(&self.parts, line)
     }
 }
 
 /// Reads a client's Java program, and adds the names in its `handle_as` to `results`.
 ///
-/// Returns `None` if the client has no Java. `client` is absent if its name or kind is invalid.
+/// Returns `None` if the client has no Java, or if `client` is absent, which means that its name or kind is invalid.
+/// A program with compile errors is still returned, after they have been reported.
 pub(super) fn read<'a>(
     source: Source<'a>,
     section: &mut Section<'a>,
@@ -184,9 +203,14 @@ pub(super) fn read<'a>(
     keys.check(section, origin);
 
     let client = client?;
-    let parts = if origin == JavaOrigin::OutsideListing { Vec::new() } else { keys.parts? };
+    let parts = match origin {
+        JavaOrigin::ExperimentFile => keys.parts?,
+        JavaOrigin::OutsideListing => Vec::new(),
+        JavaOrigin::None => return None,
+    };
     let listing = Listing { parts, setup: keys.setup, classes: keys.classes };
     let mut files = listing.files(&client.name);
+    // The first file is the program, whose `main` gets the arguments.
     files[0].arguments = Vec::from_iter(keys.arguments.iter().map(|argument| argument.value.to_owned()));
     let fixed = fixed_settings(source, &keys.fixed, client);
 
@@ -197,12 +221,7 @@ pub(super) fn read<'a>(
         let compilation = compile(section, &listing, &files, client, &fixed);
         compilation.is_some_and(|compilation| compilation.calls_handle)
     };
-    // `handle` adds its records to the results named in `handle_as`, or else to the default result.
-    let records = |name: &str| (name.to_owned(), QueryKind::Records);
-    let mut kept_results: Vec<_> = keys.handle_as.iter().map(|name| records(name.value)).collect();
-    if kept_results.is_empty() && may_call_handle {
-        kept_results.push(records(HANDLED));
-    }
+    let kept_results = handled_results(&keys.handle_as, may_call_handle);
 
     let java = JavaProgram {
         files,
@@ -217,6 +236,15 @@ pub(super) fn read<'a>(
         fixed,
     };
     Some(Program { kept: kept_results, ..java.into_program(&client.name) })
+}
+
+/// The results to which `handle` adds its records: those named in `handle_as`, or else the default one if it is needed.
+fn handled_results(handle_as: &[At<&str>], may_call_handle: bool) -> Vec<(String, QueryKind)> {
+    let records = |name: &str| (name.to_owned(), QueryKind::Records);
+    if handle_as.is_empty() && may_call_handle {
+        return vec![records(HANDLED)];
+    }
+    handle_as.iter().map(|name| records(name.value)).collect()
 }
 
 fn optional_duration(section: &mut Section<'_>, key: &'static str) -> Option<Duration> {
@@ -245,19 +273,23 @@ fn compile(
     client: &Client,
     fixed: &BTreeMap<String, String>,
 ) -> Option<Arc<Compilation>> {
-    match executable(files, &client.config, fixed) {
-        Ok(code) if can_be_drawn_as(code.kind, client.kind) => return Some(code),
-        Ok(code) => {
-            let message = message!("file-java-kind", kind = client.kind.name(), found = code.kind.name());
-            section.source.report_at(section.byte_of("kind"), message);
-        }
+    let compilation = match executable(files, &client.config, fixed) {
+        Ok(compilation) => compilation,
         Err(errors) => {
             for error in errors {
                 listing.report(section, &files[0], error);
             }
+            return None;
         }
+    };
+
+    // A program must suit the declared kind, because the views draw it as that kind of client.
+    if !can_be_drawn_as(compilation.kind, client.kind) {
+        let message = message!("file-java-kind", kind = client.kind.name(), found = compilation.kind.name());
+        section.source.report_at(section.byte_of("kind"), message);
+        return None;
     }
-    None
+    Some(compilation)
 }
 
 /// Reports a name in `handle_as` that an expression cannot read, or that a script's query would overwrite.
@@ -273,17 +305,16 @@ pub(super) fn check_result(source: Source<'_>, At { value: name, byte }: At<&str
     }
 }
 
-/// Converts a line number of the whole program to one of the strings that it was joined from.
-///
-/// Returns the string in which the line ends, and the line's number in that string.
-fn part_with<'a>(parts: &[At<&'a str>], mut line: u32) -> Option<(At<&'a str>, u32)> {
+/// Finds a line of the whole program in the `parts` that it was joined from. A line that spans several parts belongs
+/// to the one in which it ends.
+fn part_with<'a>(parts: &[At<&'a str>], mut line: u32) -> Option<LineInString<'a>> {
     let (last, earlier) = parts.split_last()?;
     for part in earlier {
         let complete_lines = part.value.matches('\n').count() as u32;
         if line <= complete_lines {
-            return Some((*part, line));
+            return Some(LineInString { string: *part, line });
         }
         line -= complete_lines;
     }
-    Some((*last, line))
+    Some(LineInString { string: *last, line })
 }

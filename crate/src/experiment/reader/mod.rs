@@ -58,8 +58,12 @@ use crate::pasted::Pasted;
 use crate::script::Names;
 use crate::sorting::SharedSort;
 
-/// The top-level keys that describe the lesson. All others describe the scenario, which a twin replaces.
+/// The top-level keys that describe the lesson: its presentation, `knob` and `twin`. All others describe the scenario,
+/// which a twin replaces.
 const LESSON_KEYS: [&str; 9] = ["lesson", "knob", "counter", "bar", "step", "challenge", "exercise", "console", "twin"];
+
+/// For a file whose clients all have their programs in the file itself. See [`check_lesson`].
+const NO_LISTED_CLIENTS: &[String] = &[];
 
 /// The built-in experiments that a file can refer to.
 #[derive(Clone, Copy)]
@@ -104,7 +108,8 @@ impl<'a> Catalog<'a> {
 /// Reads every variant, and returns the first error that is found. `file` is what errors call the text. Without a
 /// catalog, built-in twins are an error and `full_size` is not checked.
 pub(crate) fn read_lesson(name: &str, file: &str, text: &str, catalog: Option<Catalog<'_>>) -> Read<Lesson> {
-    read_with(name, file, text, catalog, &[], |document| document.lesson()).map_err(|mut errors| errors.swap_remove(0))
+    read_with(name, file, text, catalog, NO_LISTED_CLIENTS, |document| document.lesson())
+        .map_err(|mut errors| errors.swap_remove(0))
 }
 
 /// Like [`read_lesson`], but returns all errors, in the order of the file.
@@ -126,15 +131,16 @@ pub(crate) fn check_lesson(
 /// Reads only the default variant, which is cheaper. An error that affects only other variants is not reported.
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) fn read_default(name: &str, file: &str, text: &str, catalog: Option<Catalog<'_>>) -> Read<Experiment> {
-    let default = read_with(name, file, text, catalog, &[], |document| {
+    let default = read_with(name, file, text, catalog, NO_LISTED_CLIENTS, |document| {
         document.source.recover(document.variant(&document.knobs.defaults()))
     });
-    default.map(|(variant, _)| variant.experiment).map_err(|mut errors| {
-        // Reading all variants shows whether the error depends on a knob.
-        read_lesson(name, file, text, catalog)
+    match default {
+        Ok(ReadVariant { variant, .. }) => Ok(variant.experiment),
+        // The error from reading all variants is preferred, because it says whether it depends on a knob.
+        Err(mut errors) => Err(read_lesson(name, file, text, catalog)
             .err()
-            .unwrap_or_else(|| errors.swap_remove(0))
-    })
+            .unwrap_or_else(|| errors.swap_remove(0))),
+    }
 }
 
 /// Parses the text and calls `read`. Returns its result, or at least one error, in the order in which they were found.
@@ -193,6 +199,12 @@ struct Document<'a> {
 /// The value of `full_size`, if the file has one. It names the large experiment of which this is a small version.
 type FullSize = Option<At<String>>;
 
+struct ReadVariant {
+    variant: Variant,
+    /// `full_size` belongs to the whole lesson. But a switch could make it differ, so each variant's value is compared.
+    full_size: FullSize,
+}
+
 impl<'a> Document<'a> {
     fn parse(name: &'a str, source: Source<'a>, catalog: Option<Catalog<'a>>) -> Option<Document<'a>> {
         if source.text.trim_start().starts_with('{') {
@@ -249,8 +261,14 @@ impl<'a> Document<'a> {
         Ok(())
     }
 
+    /// Reads all variants, and makes the checks that compare them.
     fn lesson(&self) -> Option<Lesson> {
-        let (variants, full_sizes): (Vec<Variant>, Vec<FullSize>) = self.variants()?.into_iter().unzip();
+        let mut variants = Vec::new();
+        let mut full_sizes = Vec::new();
+        for ReadVariant { variant, full_size } in self.variants()? {
+            variants.push(variant);
+            full_sizes.push(full_size);
+        }
         self.source.recover(self.knobs.check_effects(self.source, &variants));
 
         let defaults = self.knobs.defaults();
@@ -273,7 +291,7 @@ impl<'a> Document<'a> {
     }
 
     /// Every variant, if none has an error.
-    fn variants(&self) -> Option<Vec<(Variant, FullSize)>> {
+    fn variants(&self) -> Option<Vec<ReadVariant>> {
         // The source's list of errors is emptied before each variant, so that it shows which variant has which errors.
         let errors_so_far = self.source.errors.take();
         let combinations = self.knobs.combinations();
@@ -336,7 +354,7 @@ impl<'a> Document<'a> {
 
     /// Reads the variant for these knob values. Its presentation always comes from this file, while its scenario may
     /// come from a twin.
-    fn variant(&self, choices: &Choices) -> Read<(Variant, FullSize)> {
+    fn variant(&self, choices: &Choices) -> Read<ReadVariant> {
         let is_presentation_key = |key: &str| key != "knob" && key != "twin" && LESSON_KEYS.contains(&key);
         let table = switch::resolve(self.source, &self.knobs, choices, &self.table, is_presentation_key)?;
 
@@ -352,7 +370,8 @@ impl<'a> Document<'a> {
             Some(twin) => self.twin(twin, choices, present)?,
             None => self.scenario(choices, present)?,
         };
-        Ok((Variant { choices: choices.clone(), ..variant }, full_size))
+        // A twin was read with choices of its own, which are replaced by this file's.
+        Ok(ReadVariant { variant: Variant { choices: choices.clone(), ..variant }, full_size })
     }
 
     /// This file's own scenario.
@@ -363,6 +382,7 @@ impl<'a> Document<'a> {
     ) -> Read<Variant> {
         let table = switch::resolve(self.source, &self.knobs, choices, &self.table, |key| !LESSON_KEYS.contains(&key))?;
         let mut root = Section::root(self.source, &table);
+        // The lesson's keys are not read here, but are valid.
         root.allow(&LESSON_KEYS);
         Ok(Reader { source: self.source, knobs: &self.knobs, choices }.variant(self.name, root, present))
     }
@@ -385,17 +405,19 @@ impl<'a> Document<'a> {
         // `file` is what errors call the twin. It and `text` are declared here, because the twin borrows them.
         let file;
         let text;
+        // The twin gets no catalog, because only its own scenario is read, and none of its twins.
+        let no_catalog = None;
         let twin = if let Some(table) = in_this_file {
             file = format!("[twin.{}]", name.value);
-            Document::new(name.value, self.source, None, table.clone())?
+            Document::new(name.value, self.source, no_catalog, table.clone())?
         } else {
             let catalog = self
                 .catalog
                 .ok_or_else(|| error(message!("file-twin-in-page", name = name.value)))?;
             file = Catalog::file_of(name.value);
             text = normalize(catalog.text_of(name.value).map_err(error)?);
-            let twin = Document::parse(name.value, Source { file: &file, text: &text, ..self.source }, None);
-            twin.ok_or_else(|| error(message!("file-twin-has-errors", name = name.value)))?
+            let parsed = Document::parse(name.value, Source { file: &file, text: &text, ..self.source }, no_catalog);
+            parsed.ok_or_else(|| error(message!("file-twin-has-errors", name = name.value)))?
         };
 
         let mut twin_choices = twin.knobs.defaults();

@@ -1,4 +1,8 @@
 //! Checks all Kafka settings in a file, and reports each error at its key.
+//!
+//! The settings are validated by the parsers of the server and the clients. Those stop at their first error, and know
+//! no positions. So [`Checker`] finds the key that an error is about, reports the error there, and parses the settings
+//! again without that key. An [`At`] is a value with its `byte` position in the file.
 
 use super::section::{Config, without_positions};
 use super::source::{At, Source};
@@ -29,34 +33,42 @@ impl Settings {
     /// Validates every setting with the parser of the process that uses it.
     pub fn check(&self, source: Source<'_>, experiment: &Experiment) {
         let mut checker = Checker { source, reported: BTreeSet::new() };
-        let nodes = &experiment.cluster.nodes;
-        let is_controller = |node: &ServerNode| node.roles.contains(&Role::Controller);
 
-        // Topics are checked against the configuration of the first valid controller.
-        let mut controller = None;
-        // A cluster without a controller has been reported already. Its nodes are not checked.
-        if nodes.iter().any(is_controller) {
-            for (node, config) in nodes.iter().zip(&self.nodes) {
-                let server =
-                    checker.check(config, |config| check_node(experiment, &ServerNode { config, ..node.clone() }));
-                if controller.is_none() && is_controller(node) {
-                    controller = server;
-                }
-            }
-        }
-
+        // Topics are checked against the configuration of a controller, and so only if there is a valid one.
+        let controller = self.check_nodes(&mut checker, experiment);
         if let Some(server) = &controller {
             let broker = BrokerConfigs { node: None, cluster: None, server };
-            for config in &self.topics {
-                checker.check(config, |config| check_topic(&config, broker));
+            for settings in &self.topics {
+                checker.check(settings, |config| check_topic(&config, broker));
             }
         }
 
-        // A Java program's clients check their own settings when they are created, as in Kafka.
-        let clients = experiment.clients.iter().zip(&self.clients);
-        for (client, config) in clients.filter(|(client, _)| !experiment.is_created_by_program(&client.name)) {
-            checker.check(config, |config| check_client(experiment, &Client { config, ..client.clone() }));
+        for (client, settings) in experiment.clients.iter().zip(&self.clients) {
+            // A Java program's clients check their own settings when they are created, as in Kafka.
+            if !experiment.is_created_by_program(&client.name) {
+                checker.check(settings, |config| check_client(experiment, &Client { config, ..client.clone() }));
+            }
         }
+    }
+
+    /// Checks each node. Returns the configuration of the first controller that is valid without its rejected keys.
+    fn check_nodes(&self, checker: &mut Checker<'_>, experiment: &Experiment) -> Option<ServerConfig> {
+        let nodes = &experiment.cluster.nodes;
+        let is_controller = |node: &ServerNode| node.roles.contains(&Role::Controller);
+        // A cluster without a controller has been reported already. Its nodes are not checked.
+        if !nodes.iter().any(is_controller) {
+            return None;
+        }
+
+        let mut controller = None;
+        for (node, settings) in nodes.iter().zip(&self.nodes) {
+            let server =
+                checker.check(settings, |config| check_node(experiment, &ServerNode { config, ..node.clone() }));
+            if controller.is_none() && is_controller(node) {
+                controller = server;
+            }
+        }
+        controller
     }
 }
 
@@ -67,40 +79,48 @@ struct Checker<'a> {
 }
 
 impl Checker<'_> {
-    /// Runs `check` on the settings. After an error, it reports the error at its key, removes that key, and runs
-    /// `check` again, to find further errors. Returns the first successful result, if there is one.
+    /// Runs `parse` on the settings. After an error, it reports the error at its key, removes that key, and runs
+    /// `parse` again, to find further errors. Returns the first successful result, if there is one.
     fn check<T>(
         &mut self,
-        config: &At<Config>,
-        check: impl Fn(BTreeMap<String, String>) -> Result<T, SettingError>,
+        settings: &At<Config>,
+        parse: impl Fn(BTreeMap<String, String>) -> Result<T, SettingError>,
     ) -> Option<T> {
-        let mut remaining = config.value.clone();
+        let mut remaining = settings.value.clone();
+        // A full source records no more errors.
         while !self.source.is_full() {
-            let error = match check(without_positions(&remaining)) {
+            let SettingError { mut message, keys } = match parse(without_positions(&remaining)) {
                 Ok(value) => return Some(value),
                 Err(error) => error,
             };
 
-            let setting = error.keys.iter().find_map(|key| remaining.remove(key));
-            let byte = setting.as_ref().map_or(config.byte, |setting| setting.byte);
-            let is_first_report = self.reported.insert(byte);
-            if is_first_report {
-                let mut message = error.message;
-                // For a segment size below Kafka's minimum, the message adds the setting that allows that size.
-                if let (Some(key), Some(setting)) = (error.keys.first(), &setting)
-                    && is_small_segment(key, &setting.value)
-                {
-                    message = message!("file-small-segments", message, value = setting.value);
-                }
-                self.source.report_at(byte, message);
+            let rejected_value = remove_first_of(&keys, &mut remaining);
+            let Some(At { value, byte }) = rejected_value else {
+                // The file sets none of the keys, so the error belongs to the table. Parsing again would repeat it.
+                self.report_once(settings.byte, message);
+                return None;
+            };
+
+            // For a segment size below Kafka's minimum, the message adds the setting that allows that size.
+            if keys.first().is_some_and(|key| is_small_segment(key, &value)) {
+                message = message!("file-small-segments", message, value);
             }
-            // If no key was removed, the next check would find the same error.
-            if setting.is_none() {
-                break;
-            }
+            self.report_once(byte, message);
         }
         None
     }
+
+    fn report_once(&mut self, byte: usize, message: Message) {
+        let is_first_report = self.reported.insert(byte);
+        if is_first_report {
+            self.source.report_at(byte, message);
+        }
+    }
+}
+
+/// Removes the first of `keys` that `config` has, and returns its value.
+fn remove_first_of(keys: &[String], config: &mut Config) -> Option<At<String>> {
+    keys.iter().find_map(|key| config.remove(key))
 }
 
 fn check_node(experiment: &Experiment, node: &ServerNode) -> Result<ServerConfig, SettingError> {
@@ -132,6 +152,7 @@ fn check_client(experiment: &Experiment, client: &Client) -> Result<(), SettingE
     Err(SettingError { message, keys })
 }
 
+/// The keys that may have caused an error of a node or a topic.
 fn server_keys(error: config::ConfigError) -> Vec<String> {
     match error {
         config::ConfigError::Missing { key } => vec![key.to_string()],

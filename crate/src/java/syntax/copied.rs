@@ -18,12 +18,24 @@ const QUOTES: [(&str, &[&str]); 7] = [
     ("'", &["'"]),
 ];
 
+/// A string or character literal at the start of a text.
+struct Literal<'a> {
+    /// The plain quote, which takes the place of a typographic one or an entity.
+    quote: &'a str,
+    content: &'a str,
+    /// False if the literal ends with its line or with the text, and not with a quote.
+    is_closed: bool,
+    /// The text after the literal.
+    after: &'a str,
+}
+
 /// Replaces what our lexer ignores but javac rejects: `...` becomes a comment, and unusual spaces become plain ones.
 pub(in crate::java) fn for_javac(text: &str) -> String {
     let mut plain = text.to_owned();
     let mut ignored = Vec::new();
     // After a syntax error, what was ignored before it is still replaced.
-    split(text, 1, &mut ignored).ok();
+    let first_line = 1;
+    split(text, first_line, &mut ignored).ok();
     // The last range comes first, so that the offsets of the others stay valid.
     for Ignored { bytes, is_ellipsis, .. } in ignored.into_iter().rev() {
         let spaces = " ".repeat(text[bytes.clone()].chars().count());
@@ -35,16 +47,15 @@ pub(in crate::java) fn for_javac(text: &str) -> String {
 /// Removes line numbers, Markdown fences and the labels of copy buttons, and replaces HTML entities and lookalike
 /// characters. Returns `None` if the listing has none of these.
 pub(in crate::java) fn repaired(text: &str) -> Option<String> {
-    let mut lines: Vec<&str> = text.split('\n').collect();
-    let first = lines.iter().position(|line| !is_page_decoration(line))?;
-    let last = lines.iter().rposition(|line| !is_page_decoration(line))?;
-    lines.truncate(last + 1);
+    let mut all_lines: Vec<&str> = text.split('\n').collect();
+    let first = all_lines.iter().position(|line| !is_page_decoration(line))?;
+    let last = all_lines.iter().rposition(|line| !is_page_decoration(line))?;
 
-    let lines = &mut lines[first..];
+    let lines = &mut all_lines[first..=last];
     lines[0] = without_label(lines[0]).unwrap_or(lines[0]);
     let code = without_line_numbers(lines).unwrap_or_else(|| lines.join("\n"));
     let fixed = with_ascii(&code);
-    (fixed.trim() != text.trim()).then_some(fixed)
+    if fixed.trim() == text.trim() { None } else { Some(fixed) }
 }
 
 /// Whether a line before or after the code is a fence, a label, or from a column of line numbers.
@@ -66,41 +77,43 @@ fn without_label(code: &str) -> Option<&str> {
 /// The code without its line numbers, if each line that is not blank begins with a number and these increase.
 fn without_line_numbers(lines: &[&str]) -> Option<String> {
     let mut code = Vec::new();
-    let mut last = None;
+    let mut previous_number = None;
     for line in lines
         .iter()
         .map(|line| line.trim_start())
         .filter(|line| !line.is_empty())
     {
-        let rest = line.trim_start_matches(|c: char| c.is_ascii_digit());
-        let number = line[..line.len() - rest.len()].parse::<u16>().ok()?;
-        if last.is_some_and(|last| number <= last) {
+        let after_number = line.trim_start_matches(|c: char| c.is_ascii_digit());
+        let number = line[..line.len() - after_number.len()].parse::<u16>().ok()?;
+        if previous_number.is_some_and(|previous| number <= previous) {
             return None;
         }
-        last = Some(number);
+        previous_number = Some(number);
 
-        let rest = rest
+        // A separator may follow the number, and then one space. Any further spaces are the code's indentation.
+        let after_separator = after_number
             .strip_prefix(" |")
-            .or_else(|| rest.strip_prefix(['.', ':', '|', '、']))
-            .unwrap_or(rest);
-        code.push(rest.strip_prefix([' ', '\t']).unwrap_or(rest));
+            .or_else(|| after_number.strip_prefix(['.', ':', '|', '、']))
+            .unwrap_or(after_number);
+        code.push(after_separator.strip_prefix([' ', '\t']).unwrap_or(after_separator));
     }
     Some(code.join("\n"))
 }
 
-/// Replaces entities and lookalike characters by ASCII, outside comments and the contents of literals.
+/// Replaces entities and lookalike characters by ASCII, and removes [`JOINED_LABEL`]. Comments and the contents of
+/// literals stay as they are.
 fn with_ascii(mut rest: &str) -> String {
     let mut fixed = String::new();
     while let Some(first) = rest.chars().next() {
-        let comment = [("//", "\n"), ("/*", "*/")]
-            .into_iter()
-            .find(|(open, _)| rest.starts_with(open));
-        if let Some((_, close)) = comment {
-            let end = rest[2..].find(close).map_or(rest.len(), |at| 2 + at + close.len());
-            fixed.push_str(&rest[..end]);
-            rest = &rest[end..];
-        } else if let Some((parts, after)) = literal(rest) {
-            fixed.extend(parts);
+        if let Some(length) = comment_length(rest) {
+            fixed.push_str(&rest[..length]);
+            rest = &rest[length..];
+        } else if let Some(Literal { quote, content, is_closed, after }) = literal(rest) {
+            fixed.push_str(quote);
+            fixed.push_str(content);
+            if is_closed {
+                fixed.push_str(quote);
+            }
             rest = after;
         } else if let Some((entity, meaning)) = ENTITIES.into_iter().find(|(entity, _)| rest.starts_with(entity)) {
             fixed.push_str(meaning);
@@ -115,22 +128,32 @@ fn with_ascii(mut rest: &str) -> String {
     fixed
 }
 
-/// Splits off the string or character literal with which `text` begins, and returns it with the text after it.
-///
-/// The literal is returned as its opening quote, content and closing quote, with plain quotes in place of typographic
-/// ones and entities. An unclosed literal ends with its line, and has an empty closing quote.
-fn literal(text: &str) -> Option<([&str; 3], &str)> {
+/// The length of the comment with which `text` begins. An unclosed comment ends with the text.
+fn comment_length(text: &str) -> Option<usize> {
+    let (open, close) = [("//", "\n"), ("/*", "*/")]
+        .into_iter()
+        .find(|(open, _)| text.starts_with(open))?;
+    Some(match text[open.len()..].find(close) {
+        Some(content_length) => open.len() + content_length + close.len(),
+        None => text.len(),
+    })
+}
+
+/// The string or character literal with which `text` begins.
+fn literal(text: &str) -> Option<Literal<'_>> {
     let (open, closers) = QUOTES.into_iter().find(|(open, _)| text.starts_with(open))?;
-    let rest = &text[open.len()..];
-    let quote = if open.starts_with(['"', '\'']) { open } else { "\"" };
+    let is_plain = open.starts_with(['"', '\'']);
+    let quote = if is_plain { open } else { "\"" };
+
+    // Only a text block continues past the end of its line.
     let is_text_block = open == "\"\"\"";
     let ends = if is_text_block { closers.to_vec() } else { [closers, &["\n"]].concat() };
+    let after_open = &text[open.len()..];
+    let content_length = closing(after_open, &ends).unwrap_or(after_open.len());
+    let (content, after_content) = after_open.split_at(content_length);
 
-    let (content, rest) = rest.split_at(closing(rest, &ends).unwrap_or(rest.len()));
-    Some(match closers.iter().find_map(|close| rest.strip_prefix(close)) {
-        Some(after) => ([quote, content, quote], after),
-        None => ([quote, content, ""], rest),
-    })
+    let after_close = closers.iter().find_map(|close| after_content.strip_prefix(close));
+    Some(Literal { quote, content, is_closed: after_close.is_some(), after: after_close.unwrap_or(after_content) })
 }
 
 #[cfg(test)]

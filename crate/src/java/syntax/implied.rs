@@ -1,4 +1,7 @@
 //! Adds the members that Java implies to a class: a default constructor, and those of enums and records.
+//!
+//! The members are built as syntax trees, as if the source declared them. A record's *canonical* constructor is the one
+//! whose parameters are the record's components. Its *compact* form has no parameter list.
 
 use super::tree::*;
 use crate::java::bytecode::{Operator, Primitive, Value};
@@ -34,35 +37,40 @@ pub(super) fn add_members(class: &mut ClassDeclaration, components: &[Variable],
         }
     }
 
-    // A record's declared canonical constructor is variadic if the record is. A compact one cannot say so itself.
-    let is_record = class.kind == ClassKind::Record;
-    // The canonical constructor is the one whose parameters are the record's components.
-    let is_canonical = |method: &MethodDeclaration| have_same_types(&method.parameters, components);
-    for member in &mut class.members {
-        if let Member::Method(method) = member
-            && is_record
-            && method.result.is_none()
-            && is_canonical(method)
-        {
-            method.is_variadic = is_variadic;
-        }
-    }
-
-    // Any constructor replaces a class's default one (JLS 8.8.9), but a record keeps its canonical one (JLS 8.10.4).
-    let has_constructor = declared_methods(class, CONSTRUCTOR).any(|method| !is_record || is_canonical(method));
-    if !has_constructor {
-        let constructor = canonical_constructor(class.at, implied_modifiers(), components, Vec::new());
-        class
-            .members
-            .push(Member::Method(MethodDeclaration { is_variadic, ..constructor }));
-    }
-
+    add_constructor(class, components, is_variadic);
     for method in methods {
         let is_declared =
             declared_methods(class, &method.name).any(|other| have_same_types(&method.parameters, &other.parameters));
         if !is_declared {
             class.members.push(Member::Method(method));
         }
+    }
+}
+
+/// Adds a class's default constructor or a record's canonical one, unless a declared constructor takes its place.
+///
+/// A declared canonical constructor is made variadic if the record is, since a compact one cannot say so itself.
+fn add_constructor(class: &mut ClassDeclaration, components: &[Variable], is_variadic: bool) {
+    let is_record = class.kind == ClassKind::Record;
+    let takes_components = |method: &MethodDeclaration| have_same_types(&method.parameters, components);
+    if is_record {
+        for member in &mut class.members {
+            let Member::Method(method) = member else { continue };
+            let is_constructor = method.result.is_none();
+            if is_constructor && takes_components(method) {
+                method.is_variadic = is_variadic;
+            }
+        }
+    }
+
+    // Any constructor replaces a class's default one (JLS 8.8.9), but a record keeps its canonical one (JLS 8.10.4).
+    let is_replaced = declared_methods(class, CONSTRUCTOR).any(|method| !is_record || takes_components(method));
+    if !is_replaced {
+        let no_statements = Vec::new();
+        let constructor = canonical_constructor(class.at, implied_modifiers(), components, no_statements);
+        class
+            .members
+            .push(Member::Method(MethodDeclaration { is_variadic, ..constructor }));
     }
 }
 
@@ -143,6 +151,7 @@ struct Builder {
 impl Builder {
     /// The static methods `values` and `valueOf`.
     fn enum_methods(self, class: &ClassDeclaration, this_type: TypeName) -> Vec<MethodDeclaration> {
+        // An enum's constants are its only implied fields.
         let constants = class.members.iter().filter_map(|member| match member {
             Member::Field(field) if field.modifiers.is_implied => Some(self.name(&field.name)),
             _ => None,
@@ -167,45 +176,55 @@ impl Builder {
 
     /// An accessor for each component, and `toString`, `hashCode` and `equals`.
     fn record_methods(self, record_name: &str, components: &[Variable], this_type: TypeName) -> Vec<MethodDeclaration> {
-        let objects =
-            || Some(self.expression(ExpressionKind::Type(TypeName::simple(self.at, &["java", "util", "Objects"]))));
-        let add = |left: Expression, right: Expression| {
-            self.expression(ExpressionKind::Binary(Operator::Add, left.into(), right.into()))
-        };
-        let number =
-            |number| self.expression(ExpressionKind::Constant(Constant::Number(Primitive::Int, Value::Int(number))));
-
-        // The loop extends these expressions by each component. For `record R(int x)` they become:
-        //   toString: "R[" + ("x=" + x)
-        //   hashCode: 0 * 31 + Objects.hashCode(x)
-        //   equals:   $ instanceof R $other && Objects.equals(x, $other.x)
-        let mut text = self.text(&format!("{record_name}["));
-        let mut hash = number(0);
-        let mut is_equal =
-            self.expression(ExpressionKind::InstanceOf(self.name("$").into(), this_type, Some("$other".into())));
         let mut methods = Vec::new();
-        for (index, Variable { name, declared, .. }) in components.iter().enumerate() {
+        for Variable { name, declared, .. } in components {
             if let Some(declared) = declared {
                 methods.push(self.method(declared.clone(), name, None, self.name(name)));
             }
-
-            let separator = if index > 0 { ", " } else { "" };
-            text = add(text, add(self.text(&format!("{separator}{name}=")), self.name(name)));
-
-            // Java leaves a record's hash unspecified. This is OpenJDK's, on which the order of a `HashMap` depends.
-            let scaled = self.expression(ExpressionKind::Binary(Operator::Multiply, hash.into(), number(31).into()));
-            hash = add(scaled, self.call(objects(), "hashCode", vec![self.name(name)]));
-
-            let right = self
-                .call(objects(), "equals", vec![self.name(name), self.field(self.name("$other"), name)])
-                .into();
-            is_equal = self.expression(ExpressionKind::ShortCircuit { ends_with: false, left: is_equal.into(), right });
         }
 
-        methods.push(self.method(self.lang("String"), "toString", None, add(text, self.text("]"))));
-        methods.push(self.method(TypeName::simple(self.at, &["int"]), "hashCode", None, hash));
-        methods.push(self.method(TypeName::simple(self.at, &["boolean"]), "equals", Some("Object"), is_equal));
+        let int = TypeName::simple(self.at, &["int"]);
+        let boolean = TypeName::simple(self.at, &["boolean"]);
+        methods.push(self.method(self.lang("String"), "toString", None, self.record_text(record_name, components)));
+        methods.push(self.method(int, "hashCode", None, self.record_hash(components)));
+        methods.push(self.method(boolean, "equals", Some("Object"), self.record_equality(this_type, components)));
         methods
+    }
+
+    /// The result of `toString`. For `record R(int x)`, it is `"R[" + ("x=" + x) + "]"`.
+    fn record_text(self, record_name: &str, components: &[Variable]) -> Expression {
+        let mut text = self.text(&format!("{record_name}["));
+        for (index, Variable { name, .. }) in components.iter().enumerate() {
+            let separator = if index > 0 { ", " } else { "" };
+            let label = self.text(&format!("{separator}{name}="));
+            text = self.binary(Operator::Add, text, self.binary(Operator::Add, label, self.name(name)));
+        }
+        self.binary(Operator::Add, text, self.text("]"))
+    }
+
+    /// The result of `hashCode`. For `record R(int x)`, it is `0 * 31 + Objects.hashCode(x)`.
+    ///
+    /// Java leaves a record's hash unspecified. This is OpenJDK's, on which the order of a `HashMap` depends.
+    fn record_hash(self, components: &[Variable]) -> Expression {
+        let mut hash = self.int(0);
+        for Variable { name, .. } in components {
+            let scaled = self.binary(Operator::Multiply, hash, self.int(31));
+            hash = self.binary(Operator::Add, scaled, self.call_objects("hashCode", vec![self.name(name)]));
+        }
+        hash
+    }
+
+    /// The result of `equals(Object $)`. For `record R(int x)`, it is
+    /// `$ instanceof R $other && Objects.equals(x, $other.x)`.
+    fn record_equality(self, this_type: TypeName, components: &[Variable]) -> Expression {
+        let mut is_equal =
+            self.expression(ExpressionKind::InstanceOf(self.name("$").into(), this_type, Some("$other".into())));
+        for Variable { name, .. } in components {
+            let of_other = self.field(self.name("$other"), name);
+            let right = self.call_objects("equals", vec![self.name(name), of_other]).into();
+            is_equal = self.expression(ExpressionKind::ShortCircuit { ends_with: false, left: is_equal.into(), right });
+        }
+        is_equal
     }
 
     /// An instance method that returns `value`.
@@ -231,6 +250,7 @@ impl Builder {
         }
     }
 
+    /// The name of a class of `java.lang`.
     fn lang(self, class: &str) -> TypeName {
         TypeName::simple(self.at, &["java", "lang", class])
     }
@@ -245,6 +265,20 @@ impl Builder {
 
     fn text(self, text: &str) -> Expression {
         self.expression(ExpressionKind::Constant(Constant::Text(text.encode_utf16().collect())))
+    }
+
+    fn int(self, number: i32) -> Expression {
+        self.expression(ExpressionKind::Constant(Constant::Number(Primitive::Int, Value::Int(number))))
+    }
+
+    fn binary(self, operator: Operator, left: Expression, right: Expression) -> Expression {
+        self.expression(ExpressionKind::Binary(operator, left.into(), right.into()))
+    }
+
+    /// A call of a static method of `java.util.Objects`.
+    fn call_objects(self, name: &str, arguments: Vec<Expression>) -> Expression {
+        let objects = self.expression(ExpressionKind::Type(TypeName::simple(self.at, &["java", "util", "Objects"])));
+        self.call(Some(objects), name, arguments)
     }
 
     fn field(self, object: Expression, name: &str) -> Expression {

@@ -43,7 +43,7 @@ pub(super) const NAMES: [&str; 11] = [
 ];
 /// The names that connect a program to the experiment. Even a whole file with its imports gets these, because it
 /// cannot implement them itself.
-const EFFECTS: [&str; 4] = ["handle", "db", PROPERTIES_METHOD, TOPICS_METHOD];
+const EXPERIMENT_NAMES: [&str; 4] = ["handle", "db", PROPERTIES_METHOD, TOPICS_METHOD];
 /// The [`NAMES`] other than `props`, the clients and [`PROPERTIES_METHOD`], which each need special treatment.
 const REMAINING_NAMES: [&str; 7] = ["log", "logger", "running", "handle", "db", "args", TOPICS_METHOD];
 /// The index of the program among the listings. The others only have classes for it.
@@ -98,8 +98,9 @@ const SHUTDOWN_HOOK: &str = r#"static {
 /// What a listing needs to be supplied with, apart from the behaviour of its clients.
 #[derive(Clone, PartialEq, Eq)]
 struct Needs {
-    /// The listing gets a context. A whole file counts as a fragment too, if it lacks a name that can be supplied.
-    is_fragment: bool,
+    /// The listing gets a context. That is so for a fragment, and for a whole file that lacks a name which can be
+    /// supplied.
+    gets_context: bool,
     /// The customary names that get a plain declaration.
     names: Vec<&'static str>,
     /// The listing calls `get` with a timeout, so `TimeoutException` means the JDK's class, and not Kafka's.
@@ -109,17 +110,17 @@ struct Needs {
 impl Needs {
     /// What a listing seems to need, before it has been checked.
     fn assumed(outline: &Outline<'_>, all: &[Outline<'_>]) -> Needs {
-        // A listing that needs one of `EFFECTS` counts as a fragment. It then gets its missing imports too, without
-        // which a check might not reach the name.
+        // A listing that needs one of `EXPERIMENT_NAMES` gets a context at once. It then gets its missing imports too,
+        // without which a check might not reach the name.
         let is_declared_anywhere = |name| all.iter().any(|other| other.declares(name));
-        let needs_effect = EFFECTS
+        let needs_experiment = EXPERIMENT_NAMES
             .into_iter()
             .any(|name| outline.needs(name) && !is_declared_anywhere(name));
 
         let is_declared_at_top_level = |name| outline.top_level().any(|item| item.name == name);
         let may_need = |name: &&'static str| outline.has(&[name]) && !is_declared_at_top_level(*name);
         Needs {
-            is_fragment: outline.is_fragment() || needs_effect,
+            gets_context: outline.is_fragment() || needs_experiment,
             names: NAMES.into_iter().filter(may_need).collect(),
             has_timed_get: false,
         }
@@ -133,8 +134,8 @@ impl Needs {
             "org.apache.kafka.common.errors.TimeoutException"
         };
         let preferred = vec!["org.apache.kafka.clients.consumer.Consumer", timeout, "org.junit.jupiter.api.Test"];
-        let members = if self.is_fragment { members } else { Vec::new() };
-        Context { is_fragment: self.is_fragment, members, preferred, ..Context::default() }
+        let members = if self.gets_context { members } else { Vec::new() };
+        Context { is_fragment: self.gets_context, members, preferred, ..Context::default() }
     }
 
     /// The context for type checking, in which each name only needs its type.
@@ -229,14 +230,16 @@ impl Analysis {
         let mut needs = self.needs[source].clone();
         let is_program = source == PROGRAM_SOURCE;
 
-        // A program without imports may lack any customary name. Any other listing may lack only the `EFFECTS`.
-        let offered = if is_program && outline.lacks_imports() { &NAMES[..] } else { &EFFECTS };
+        // A program without imports may lack any customary name. Any other listing may lack only `EXPERIMENT_NAMES`.
+        let suppliable = if is_program && outline.lacks_imports() { &NAMES[..] } else { &EXPERIMENT_NAMES };
         let errors = self.errors.iter().filter(|error| error.source == source);
-        let lacks_offered_name = errors
+        let lacks_suppliable_name = errors
             .flat_map(|error| &error.unresolved)
-            .any(|lacked| offered.contains(&&*lacked.name));
-        if lacks_offered_name || (is_program && self.tests.is_some()) {
-            needs.is_fragment = true;
+            .any(|lacked| suppliable.contains(&&*lacked.name));
+        // The statements that run the tests are part of the context.
+        let runs_tests = is_program && self.tests.is_some();
+        if lacks_suppliable_name || runs_tests {
+            needs.gets_context = true;
         }
 
         for reference in self.references(source) {
@@ -284,12 +287,13 @@ impl Analysis {
             };
             let declare = |name| member(name, outline, config, topics, runtime);
 
+            // `props` and the clients come first. Both need the method with the default settings.
             let mut context = needs.context(if uses("props") { vec![declare("props")] } else { Vec::new() });
-            let has_main = is_program && self.can_run() && !outline.has_bare_main();
-            clients::Fragment { outline, references: &references, config, topics, has_main }
-                .add_clients(&mut context, &mut customs);
+            let has_generated_main = is_program && self.can_run() && !outline.has_bare_main();
+            let fragment =
+                clients::Fragment { outline, references: &references, config, topics, has_main: has_generated_main };
+            fragment.add_clients(&mut context, &mut customs);
 
-            // The members so far are `props` and the clients, which both need the method with the default settings.
             let has_props_or_clients = !context.members.is_empty();
             if has_props_or_clients || uses(PROPERTIES_METHOD) {
                 context.members.push(declare(PROPERTIES_METHOD));
@@ -297,36 +301,47 @@ impl Analysis {
             }
             customs.takes_topics |= uses(TOPICS_METHOD);
 
-            // The generated `main` stores its arguments in `args` if the fragment uses that name. It also does so to
-            // pass them on to the `main` of one of the listing's classes, if that reads them.
-            let passes_arguments_on = outline.main_class().is_some() && self.usage.reads_arguments;
-            context.has_arguments = uses("args") || passes_arguments_on;
-            if needs.is_fragment {
+            // The generated `main` stores its arguments in `args` if the fragment uses that name.
+            context.has_arguments = uses("args") || self.passes_arguments_on(outline);
+            if needs.gets_context {
                 for name in REMAINING_NAMES {
-                    if uses(name) || (name == "args" && context.has_arguments) {
+                    let is_needed = if name == "args" { context.has_arguments } else { uses(name) };
+                    if is_needed {
                         context.members.push(declare(name));
                     }
                 }
             }
-
-            if is_program && let Some(tests) = &self.tests {
-                // The tests run after all of the listing's own parts.
-                let after_last_part = usize::MAX;
-                context
-                    .inserted
-                    .push((after_last_part, Inserted::Statements(tests.clone())));
+            if is_program {
+                self.add_tests(&mut context);
             }
 
-            // The reader is shown the names that the listing uses, except for these two generated methods.
-            let shown = NAMES
-                .into_iter()
-                .filter(|name| ![PROPERTIES_METHOD, TOPICS_METHOD].contains(name));
-            customs.names.extend(shown.filter(|name| uses(name)));
+            customs.names.extend(shown_names().filter(|name| uses(name)));
             customs.contexts.push(context);
         }
 
         customs
     }
+
+    /// Whether the generated `main` needs its arguments for the `main` of one of the listing's classes.
+    fn passes_arguments_on(&self, outline: &Outline<'_>) -> bool {
+        outline.main_class().is_some() && self.usage.reads_arguments
+    }
+
+    /// Makes the program run its tests, if it has any, after all of its own statements.
+    fn add_tests(&self, context: &mut Context) {
+        let Some(tests) = &self.tests else { return };
+        let after_last_part = usize::MAX;
+        context
+            .inserted
+            .push((after_last_part, Inserted::Statements(tests.clone())));
+    }
+}
+
+/// The customary names that the reader is shown if a listing uses them: all but the two generated methods.
+fn shown_names() -> impl Iterator<Item = &'static str> {
+    NAMES
+        .into_iter()
+        .filter(|name| ![PROPERTIES_METHOD, TOPICS_METHOD].contains(name))
 }
 
 /// The declaration of a customary name. A client is declared without a value.

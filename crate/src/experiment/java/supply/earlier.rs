@@ -1,4 +1,17 @@
 //! Copies a declaration from an earlier listing, with the statements that only configure it.
+//!
+//! The *program* is the listing that lacks a name. If it lacks `config`, and an earlier listing has
+//! `Properties config = new Properties(); config.put("acks", "all");`, the copy is:
+//!
+//! ```java
+//! static Properties config = new Properties();
+//! static {
+//!     config.put("acks", "all");
+//! }
+//! ```
+//!
+//! An [`Item`] of a listing's outline is a declaration, an assignment or a call. The `code` of a variable's declaration
+//! is without its type.
 
 use super::{Candidate, NEAREST_LISTING, Origin};
 use crate::java::{Item, ItemKind, Outline, Role, Unresolved};
@@ -10,44 +23,51 @@ const TOP_LEVEL_DEPTH: usize = 1;
 
 /// Copies the declaration of `name` from the first listing at or after `search_start` that has one.
 ///
-/// `listings` are the earlier listings, the nearest first.
+/// `listings` are the earlier listings, the nearest first. Returns `None` if none of them declares the name, or if a
+/// copy of the variable would not have the variable's value.
 pub(super) fn declaration(listings: &[Outline<'_>], search_start: usize, name: &Unresolved) -> Option<Candidate> {
-    let mut all = listings.iter().enumerate().skip(search_start);
-    let (index, position) = all.find_map(|(index, listing)| {
-        let position = listing.items.iter().rposition(|item| declares(item, name))?;
-        Some((index, position))
+    let mut searched = listings.iter().enumerate().skip(search_start);
+    let (listing_index, item_index) = searched.find_map(|(listing_index, listing)| {
+        let item_index = listing.items.iter().rposition(|item| declares(item, name))?;
+        Some((listing_index, item_index))
     })?;
-    // `later` are the items that follow the declaration in its listing.
-    let (item, later) = listings[index].items[position..].split_first()?;
+    let (item, later_items) = listings[listing_index].items[item_index..].split_first()?;
 
-    let origin = Origin::Copied { search_start: index, is_variable: !name.is_method };
-    let candidate = |code| Some(Candidate { code, origin, is_certain: true });
-    let type_name = match item.kind {
-        ItemKind::Method => return candidate(format!("static {}", item.code)),
+    let code = match item.kind {
+        ItemKind::Method => format!("static {}", item.code),
         // The program assigns the variable, so the copy has no value.
-        ItemKind::Variable { of, .. } if name.role == Role::Assigned => {
-            return candidate(format!("static {of} {};", item.name));
+        ItemKind::Variable { of: type_name, .. } if name.role == Role::Assigned => {
+            format!("static {type_name} {};", item.name)
         }
-        ItemKind::Variable { of, has_value: true } => of,
+        ItemKind::Variable { of: type_name, has_value: true } => {
+            // The rest of that listing, and the listings between it and the program, may go on configuring the
+            // variable. Reversing the listings puts them in the order of the text.
+            let mut statements = configuring_statements(item.name, later_items, item.depth)?;
+            for listing in listings[search_start..listing_index].iter().rev() {
+                statements += &configuring_statements(item.name, &listing.items, TOP_LEVEL_DEPTH)?;
+            }
+            configured_variable(type_name, item, &statements)
+        }
         _ => return None,
     };
 
-    // The rest of that listing, and the listings between it and the program, may go on configuring the variable.
-    let mut statements = configuring_statements(item.name, later, item.depth)?;
-    for listing in listings[search_start..index].iter().rev() {
-        statements += &configuring_statements(item.name, &listing.items, TOP_LEVEL_DEPTH)?;
-    }
+    let origin = Origin::Copied { search_start: listing_index, is_variable: !name.is_method };
+    Some(Candidate { code, origin, is_certain: true })
+}
 
-    // The copy is a static field, so that it is also in scope in methods and classes. A field needs a type, so a
-    // variable that is declared with `var` stays local.
-    let code = if type_name == "var" {
-        format!("var {};{}", item.code, statements.replace("\n    ", "\n"))
+/// The copy of a variable's declaration, followed by the indented `statements` that configure the variable.
+///
+/// The copy is a static field, so that it is also in scope in methods and classes. A field needs a type, so a variable
+/// that is declared with `var` stays local.
+fn configured_variable(type_name: &str, variable: &Item<'_>, statements: &str) -> String {
+    if type_name == "var" {
+        let unindented = statements.replace("\n    ", "\n");
+        format!("var {};{unindented}", variable.code)
     } else if statements.is_empty() {
-        format!("static {type_name} {};", item.code)
+        format!("static {type_name} {};", variable.code)
     } else {
-        format!("static {type_name} {};\nstatic {{{statements}\n}}", item.code)
-    };
-    candidate(code)
+        format!("static {type_name} {};\nstatic {{{statements}\n}}", variable.code)
+    }
 }
 
 /// The code of the items that assign the variable or call a setter on it, each on a new line.

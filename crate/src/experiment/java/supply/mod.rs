@@ -99,7 +99,7 @@ enum Origin {
 struct Declaration {
     name: String,
     candidate: Candidate,
-    /// The error that the listing has without this declaration.
+    /// The error that the listing has without this declaration. `None` if [`Supplier::add`] made the declaration.
     error: Option<CompileError>,
 }
 
@@ -293,6 +293,9 @@ impl Supplier<'_> {
     }
 
     /// Tries each unresolved name once, and returns the last analysis.
+    ///
+    /// Before that, `producer` and `consumer` are declared if the listing's records are not of strings. When no name is
+    /// left, [`Self::widen_handle`] may fix one more error, after which the compiler may find further names.
     fn declare_all(&mut self) -> Option<Analysis> {
         for (name, code) in self.samples.retyped_clients() {
             self.add(name, code, Origin::Usual);
@@ -336,6 +339,7 @@ impl Supplier<'_> {
         if !uses_customary_handle || self.samples.has_tests {
             return None;
         }
+        // No error counts as known, so this is the first one that no declaration or correction can fix.
         let unfixable = new_error(analysis, &[])?;
 
         let no_receiver = "";
@@ -368,10 +372,11 @@ impl Supplier<'_> {
 
     /// Tries the candidates for the name in `error`, and returns the best result. `self.declarations` stays as it was.
     ///
-    /// A candidate that causes no new error is taken at once. Otherwise the one that gets the compiler furthest wins:
-    /// the one whose first new error is latest in the text.
+    /// A candidate that causes no new error is taken at once. Otherwise the plausible candidate that gets the compiler
+    /// furthest wins: the one whose first new error is latest in the text.
     fn best_trial(&mut self, error: &CompileError, insertion: Insertion<'_>) -> Option<Trial> {
         let name = error.unresolved.as_deref()?;
+        // The name is lacked either by the listing's own text, or by a declaration that was supplied for it.
         let is_in_listing = self.declaration_at(error.source, error.line).is_none();
         // The reader cannot see supplied code, so an error in it is shown at the start of the listing.
         let shown = if is_in_listing { error.clone() } else { CompileError { line: 1, column: 1, ..error.clone() } };
@@ -456,25 +461,26 @@ impl Supplier<'_> {
             .iter()
             .any(|reference| reference.source != MAIN_SOURCE && client_kind(&reference.owner).is_some());
 
-        // For each declaration, whether it uses a client.
-        let mut uses_client = vec![false; self.declarations.len()];
-        // The references are in the order of the text, and a declaration follows those that it uses.
+        // For each declaration, whether it uses a client. One pass is enough, because the references are in the order
+        // of the text, and a declaration follows those that it uses.
+        let mut is_client_user = vec![false; self.declarations.len()];
         for reference in references {
             let Some(user) = self.declaration_at(reference.source, reference.at.line) else { continue };
-            uses_client[user] |= match reference.declared_at {
+            let leads_to_client = match reference.declared_at {
                 // A customary name.
                 Some(_) if reference.is_to_context() => matches!(&*reference.name, "producer" | "consumer"),
-                // A name that another supplied declaration may declare.
+                // A name of the same source, which another supplied declaration may declare.
                 Some(at) => self
                     .declaration_at(MAIN_SOURCE, at.line)
-                    .is_some_and(|used| uses_client[used]),
-                // Which of another listing's methods use its clients is not known.
-                None if !reference.is_to_library => reference.kind == ReferenceKind::Call && has_other_clients,
+                    .is_some_and(|used| is_client_user[used]),
                 // A member of the library.
-                None => client_kind(&reference.owner).is_some(),
+                None if reference.is_to_library => client_kind(&reference.owner).is_some(),
+                // A member of another listing. Which of its methods use its clients is not known, so any call counts.
+                None => reference.kind == ReferenceKind::Call && has_other_clients,
             };
+            is_client_user[user] |= leads_to_client;
         }
-        uses_client[index]
+        is_client_user[index]
     }
 
     /// The known name that an unresolved one is probably a typo of: a name in the listing, a customary name, or one of

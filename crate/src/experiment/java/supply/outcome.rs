@@ -17,33 +17,53 @@ struct ReportedError {
     offered_code: Option<String>,
 }
 
+impl Declaration {
+    /// The error with which the declaration is offered, or `None` if the declaration stays.
+    fn offer(&self, decides_branch: bool) -> Option<ReportedError> {
+        let stays = match self.candidate.origin {
+            Origin::Copied { .. } | Origin::Usual => true,
+            Origin::Invented | Origin::InventedTopic => !decides_branch,
+            Origin::Placeholder => false,
+        };
+        if stays {
+            return None;
+        }
+
+        // The error is always there. Only `Supplier::add` makes a declaration without one, and those have returned
+        // above, because they are `Copied` or `Usual`.
+        let error = self.error.clone()?;
+        Some(ReportedError { error, offered_code: Some(self.candidate.code.clone()) })
+    }
+
+    fn supplied_name(&self) -> SuppliedName {
+        SuppliedName {
+            name: self.name.clone(),
+            is_from_earlier: matches!(self.candidate.origin, Origin::Copied { .. }),
+            invents_topic: self.candidate.origin == Origin::InventedTopic,
+            code: self.candidate.code.clone(),
+        }
+    }
+}
+
 impl Supplier<'_> {
     /// Divides the declarations into those that stay, and those that are only offered along with their errors.
+    ///
+    /// `analysis` is the check of the listing with all the declarations, so it has only the errors that they leave.
     pub(super) fn finish(self, analysis: Analysis) -> Supplied {
         let deciding = self.deciding_declarations(&analysis);
 
         let mut names = Vec::new();
         let mut reported = Vec::new();
-        for (index, Declaration { name, candidate, error }) in self.declarations.iter().enumerate() {
-            let is_only_offered = match candidate.origin {
-                Origin::Placeholder => true,
-                Origin::Invented | Origin::InventedTopic => deciding.contains(&index),
-                Origin::Copied { .. } | Origin::Usual => false,
-            };
-            if is_only_offered && let Some(error) = error {
-                reported.push(ReportedError { error: error.clone(), offered_code: Some(candidate.code.clone()) });
-            } else {
-                names.push(SuppliedName {
-                    name: name.clone(),
-                    is_from_earlier: matches!(candidate.origin, Origin::Copied { .. }),
-                    invents_topic: candidate.origin == Origin::InventedTopic,
-                    code: candidate.code.clone(),
-                });
+        for (index, declaration) in self.declarations.iter().enumerate() {
+            let decides_branch = deciding.contains(&index);
+            match declaration.offer(decides_branch) {
+                Some(offer) => reported.push(offer),
+                None => names.push(declaration.supplied_name()),
             }
         }
 
         // A declaration that is only offered may have the wrong type, and so cause errors of its own. Those would
-        // mislead the reader, so only the fixable errors are reported beside an offer.
+        // mislead the reader, so beside an offer an error is reported only if a declaration or a correction can fix it.
         let has_offer = !reported.is_empty();
         for error in analysis.errors {
             if !has_offer || is_fixable(&error) {
@@ -52,6 +72,7 @@ impl Supplier<'_> {
         }
         reported.shared_sort_by_key(|ReportedError { error, .. }| (error.source, error.at()));
 
+        // The sources have the offered declarations too. Each offer is an error, so such sources do not run.
         let sources = self.sources();
         Supplied { errors: offer_repair(&sources, self.with_advice(reported)), sources, names }
     }
@@ -70,7 +91,10 @@ impl Supplier<'_> {
             .collect()
     }
 
-    /// Adds advice to the errors about unresolved names, and to the last one a correction that declares them all.
+    /// Adds advice to each error about an unresolved variable or method. Any other error keeps its message.
+    ///
+    /// If the advice is to declare the name, only the first error about that name is kept. The last error with that
+    /// advice gets a correction that declares all such names.
     fn with_advice(&self, reported: Vec<ReportedError>) -> Vec<CompileError> {
         let mut errors = Vec::new();
         let mut offered_names = Vec::new();

@@ -51,6 +51,15 @@ struct RowMatch {
     is_certain: bool,
 }
 
+/// What the use of a name says about a row.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum UseFit {
+    Suggested,
+    /// The use neither suggests the row nor rules it out.
+    Neutral,
+    RuledOut,
+}
+
 /// A row's declaration, with its `$` variables still in it.
 struct Template {
     code: String,
@@ -69,27 +78,26 @@ impl Row {
         self.type_name == "String" && !self.value.contains("$N")
     }
 
-    /// Whether the row suits the way in which a name is used, or `None` if that use rules the row out.
+    /// How well the row suits the way in which a name is used.
     ///
     /// `setting` is the Kafka setting in a call such as `name.put(key, …)` or `props.put(key, name)`.
-    fn suits_use(&self, role: &Role, setting: Option<&str>) -> Option<bool> {
-        match (role, setting) {
+    fn fit_to_use(&self, role: &Role, setting: Option<&str>) -> UseFit {
+        let is_suggested = match (role, setting) {
             // `name.put("acks", …)`
-            (Role::Receiver { .. }, Some(_)) => Some(self.type_name == "Properties"),
+            (Role::Receiver { .. }, Some(_)) => self.type_name == "Properties",
             // `name.method(…)`. The row of `AdminClient` lists prefixes of its methods.
-            (Role::Receiver { method, .. }, None) => Some(
+            (Role::Receiver { method, .. }, None) => {
                 contains_word(self.methods, method)
-                    || (self.type_name == "AdminClient" && contains_prefix_of(self.methods, method)),
-            ),
-            // `props.put("group.id", name)`. Only a string that is named like the setting can be its value.
-            (Role::Argument(_), Some(key)) if self.type_name == "String" && is_named(self.words, key) => Some(true),
-            (Role::Argument(_), Some(_)) => None,
-            // `method(name)`, where the names of the method's parameters say what it expects.
-            (Role::Argument(parameters), None) => {
-                Some(parameters.iter().any(|parameter| is_named(self.words, parameter)))
+                    || (self.type_name == "AdminClient" && contains_prefix_of(self.methods, method))
             }
-            _ => Some(false),
-        }
+            // `props.put("group.id", name)`. Only a string that is named like the setting can be its value.
+            (Role::Argument(_), Some(key)) if self.type_name == "String" && is_named(self.words, key) => true,
+            (Role::Argument(_), Some(_)) => return UseFit::RuledOut,
+            // `method(name)`, where the names of the method's parameters say what it expects.
+            (Role::Argument(parameters), None) => parameters.iter().any(|parameter| is_named(self.words, parameter)),
+            _ => false,
+        };
+        if is_suggested { UseFit::Suggested } else { UseFit::Neutral }
     }
 
     /// Whether a value of the row's type can stand where this type is wanted.
@@ -120,13 +128,13 @@ fn contains_prefix_of(list: &str, text: &str) -> bool {
 /// The words of a name, in lower case and without digits: `inputTopic2` has `input` and `topic`.
 fn words(name: &str) -> Vec<String> {
     let mut spaced = String::new();
-    let mut last = ' ';
+    let mut previous = ' ';
     for c in name.chars() {
-        if c.is_ascii_uppercase() && !last.is_ascii_uppercase() {
+        if c.is_ascii_uppercase() && !previous.is_ascii_uppercase() {
             spaced.push(' ');
         }
         spaced.push(if c.is_ascii_alphabetic() { c.to_ascii_lowercase() } else { ' ' });
-        last = c;
+        previous = c;
     }
     spaced.split_whitespace().map(String::from).collect()
 }
@@ -137,11 +145,11 @@ fn words(name: &str) -> Vec<String> {
 /// matches a list with `topic`, but not a list with only `input`.
 fn is_named(list: &str, name: &str) -> bool {
     let words = words(name);
-    let last = words
+    let last_meaningful = words
         .iter()
         .rposition(|word| !contains_word(SUFFIXES, word))
         .unwrap_or(0);
-    contains_word(list, &words.concat()) || words[last..].iter().any(|word| contains_word(list, word))
+    contains_word(list, &words.concat()) || words[last_meaningful..].iter().any(|word| contains_word(list, word))
 }
 
 /// A Java method that prints its name and arguments. `receiver` is printed before the name, and may be empty.
@@ -188,7 +196,9 @@ fn empty_collection(name: &Unresolved, method: &str, arguments: &[String]) -> Op
 /// Kafka has no serializer are skipped. The default is [`STRINGS`].
 fn type_arguments(outline: &Outline<'_>, class: &str) -> String {
     for (index, pair) in outline.tokens.windows(2).enumerate() {
-        if !pair[0].starts_with(class) || pair[1] != "<" {
+        // A prefix is enough, so that `ConsumerRecords` counts as a use of `ConsumerRecord`.
+        let begins_generic_use = matches!(*pair, [type_name, "<"] if type_name.starts_with(class));
+        if !begins_generic_use {
             continue;
         }
 
@@ -202,6 +212,7 @@ fn type_arguments(outline: &Outline<'_>, class: &str) -> String {
     STRINGS.to_owned()
 }
 
+/// Makes the guesses for the names of one listing.
 pub(super) struct Samples<'a> {
     outline: &'a Outline<'a>,
     keys: ClientKeys,
@@ -293,6 +304,7 @@ impl<'a> Samples<'a> {
         }
 
         let mut all = Vec::from_iter(self.special_candidate(unresolved));
+        // The rows have values, which suit neither a call whose result is unused, nor a counter, nor a class.
         if matches!(unresolved.role, Role::Statement | Role::Updated | Role::Class) {
             return all;
         }
@@ -339,6 +351,7 @@ impl<'a> Samples<'a> {
             "invented" | "topic" if self.has_tests && !row.is_label() => return None,
             "topic" => Origin::InventedTopic,
             "invented" | "empty" => Origin::Invented,
+            // A `polled` row whose value cannot be polled here.
             _ => return None,
         };
         Some(Template { code: declaration(unresolved, type_name, value), origin })
@@ -349,13 +362,19 @@ impl<'a> Samples<'a> {
         let setting = key.as_deref().filter(|key| self.keys.is_known(key));
         let mut found = Vec::new();
         for row in rows() {
+            let use_fit = row.fit_to_use(role, setting);
+            if use_fit == UseFit::RuledOut {
+                continue;
+            }
+
+            let suits_use = use_fit == UseFit::Suggested;
             let suits_name = is_named(row.words, name);
             let fits_wanted_prefix = wanted.iter().any(|type_name| contains_prefix_of(row.fits, type_name));
-            let Some(suits_use) = row.suits_use(role, setting) else { continue };
             if !suits_name && !fits_wanted_prefix && !suits_use {
                 continue;
             }
 
+            // That the row has a wanted type improves its rank, but is not enough to select it.
             let suits_type = fits_wanted_prefix || wanted.iter().any(|type_name| row.has_type(type_name));
             let is_type_unconstrained = wanted.is_empty() || row.fits.is_empty();
             let is_certain = suits_name && (suits_type || is_type_unconstrained);

@@ -47,6 +47,23 @@ impl Step {
     }
 }
 
+/// How the body of a `try` is left early.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Departure {
+    Exit(Exit),
+    Return,
+}
+
+impl Departure {
+    /// Whether a value is on the stack. A `return` always has one, which is null in a `void` method.
+    fn has_value(self) -> bool {
+        match self {
+            Departure::Exit(exit) => exit.has_value,
+            Departure::Return => true,
+        }
+    }
+}
+
 /// A sequence of steps. Jumps are relative, so a piece of code can be moved and copied.
 #[derive(Debug, Clone, Default)]
 pub struct Code(Vec<Step>);
@@ -133,30 +150,28 @@ impl Code {
     /// ```
     pub fn guarded(mut self, on_exit: &Code, handler: Code, result_slot: u16) -> Code {
         let mut stubs = Code::default();
-        // For each distinct exit, the index in `stubs` at which its stub begins. `None` stands for `return`.
-        let mut stub_offsets = Vec::<(Option<Exit>, i32)>::new();
+        // For each distinct departure, the index in `stubs` at which its stub begins.
+        let mut stub_offsets = Vec::<(Departure, i32)>::new();
         // The stubs follow the body and `on_exit`, and two more instructions: `EndTry` and the jump to the end.
         let stubs_start = self.len() + on_exit.len() + 2;
 
         for (index, step) in self.0.iter_mut().enumerate() {
-            let exit = match step {
-                Step::Exit(exit) => Some(*exit),
-                Step::Op(Op::Return) => None,
+            let departure = match step {
+                Step::Exit(exit) => Departure::Exit(*exit),
+                Step::Op(Op::Return) => Departure::Return,
                 _ => continue,
             };
 
-            let stub_offset = if let Some((_, offset)) = stub_offsets.iter().find(|(known, _)| *known == exit) {
+            let stub_offset = if let Some((_, offset)) = stub_offsets.iter().find(|(known, _)| *known == departure) {
                 *offset
             } else {
                 let offset = stubs.len();
-                // A `return` always has a value, which is null in a `void` method.
-                let has_value = exit.is_none_or(|exit| exit.has_value);
                 // The result is saved while `on_exit` runs, because a `finally` block may itself leave with another
                 // result (JLS 14.20.2).
-                let save = has_value.then_some(Op::Store(result_slot));
-                let restore = has_value.then_some(Op::Load(result_slot));
+                let save = departure.has_value().then_some(Op::Store(result_slot));
+                let restore = departure.has_value().then_some(Op::Load(result_slot));
                 stubs.push(code![Op::EndTry, save, on_exit.clone(), restore, step.clone()]);
-                stub_offsets.push((exit, offset));
+                stub_offsets.push((departure, offset));
                 offset
             };
             *step = Step::Op(Op::Jump(stubs_start + stub_offset - index as i32 - 1));
@@ -178,7 +193,8 @@ impl Code {
 
     /// The first use of a variable that some path reaches without assigning the variable.
     ///
-    /// This search along the jumps replaces Java's rules for definite assignment (JLS 16).
+    /// This search along the jumps replaces Java's rules for definite assignment (JLS 16). It starts at each
+    /// [`Op::Unset`], which is the code of a variable that is declared without a value.
     pub fn unassigned_use(&self) -> Option<(Position, Name)> {
         let declarations = self.0.iter().enumerate().filter_map(|(index, step)| match step {
             Step::Op(Op::Unset(slot)) => Some((index, *slot)),
@@ -297,9 +313,12 @@ mod tests {
     #[test]
     fn definite_assignment_follows_a_short_circuit() {
         for is_or in [false, true] {
-            let condition = code![Op::Load(0), Op::ShortCircuit(is_or, 3), Op::Load(0), Op::Duplicate, Op::Store(1)];
-            let then = Step::Use { slot: 1, at: Position::default(), name: "x".into() }.into();
-            let code = code![Op::Unset(1), condition, Code::branch(then, Code::default())];
+            let a = 0;
+            let x = 1;
+            let assign_x = code![Op::Load(a), Op::Duplicate, Op::Store(x)];
+            let condition = code![Op::Load(a), Op::ShortCircuit(is_or, assign_x.len()), assign_x];
+            let then = Step::Use { slot: x, at: Position::default(), name: "x".into() }.into();
+            let code = code![Op::Unset(x), condition, Code::branch(then, Code::default())];
             assert_eq!(code.unassigned_use().is_some(), is_or);
         }
     }

@@ -114,6 +114,17 @@ pub fn enclosing(symbols: &Symbols<'_>, class: ClassId, has_instance: bool) -> V
     }
 }
 
+/// The local variables that a new instance of a class needs: those that the class or one of its ancestors captures.
+fn captured_by_class(symbols: &Symbols<'_>, class: ClassId) -> Vec<VariableId> {
+    let mut variables = Vec::new();
+    for ancestor in &symbols.class(class).ancestors {
+        for (_, variable) in &symbols.class(*ancestor).captures {
+            variables.push(*variable);
+        }
+    }
+    variables
+}
+
 /// Adds an [`Unresolved`] to the error for the class `name` before a dot, if the program should have declared it.
 ///
 /// That is the case for a plain "unknown class", which means that no library has this or a similar name. Any other
@@ -127,7 +138,7 @@ pub fn with_unresolved_class(error: Error, name: &str) -> Error {
     Error { unresolved: Some(unresolved.into()), ..error }
 }
 
-/// Whether a name is that of a constant by convention, such as `MAX_POLLS`.
+/// Whether a name is that of a constant by convention, such as `MAX_POLLS`, or is one of the [`CONSTANTS`].
 fn is_constant_name(name: &str) -> bool {
     !name.contains(char::is_lowercase) && (name.contains('_') || CONSTANTS.contains(&name))
 }
@@ -207,20 +218,13 @@ impl Resolver {
     /// editor's cursor is in the body, all variables are captured, so that completion can offer them.
     pub fn captured_locals(&self, symbols: &Symbols<'_>, mentioned: &[Name]) -> Vec<Local> {
         let has_cursor = mentioned.iter().any(|name| &**name == CURSOR);
-        let mut captured_by_classes: Vec<VariableId> = Vec::new();
+        let mut captured_by_classes = Vec::new();
+        // `place.types` has the local classes that are in scope.
         for (name, ty) in &self.place.types {
             if mentioned.contains(name)
                 && let Some(class) = ty.class()
             {
-                for ancestor in &symbols.class(class).ancestors {
-                    captured_by_classes.extend(
-                        symbols
-                            .class(*ancestor)
-                            .captures
-                            .iter()
-                            .map(|(_, variable)| *variable),
-                    );
-                }
+                captured_by_classes.extend(captured_by_class(symbols, class));
             }
         }
 
@@ -252,6 +256,8 @@ impl Resolver {
     }
 
     /// The type that the dotted `names` before a dot mean, or `None` if they are an expression.
+    ///
+    /// It is an error if they seem to name a class, but no such class exists.
     pub fn qualifying_type(&self, symbols: &Symbols<'_>, at: Position, names: &[Name]) -> Checked<Option<Type>> {
         // A variable obscures a type or a package of its name (JLS 6.4.2).
         if self.find_variable(symbols, at, &names[0])?.is_some() {
@@ -284,30 +290,32 @@ impl Resolver {
             .map_or_else(Vec::new, |class| enclosing(symbols, class, self.context.has_instance))
     }
 
-    /// The instance that `this` or `Outer.this` means.
-    pub fn this(&self, symbols: &Symbols<'_>, at: Position, class: Option<&TypeName>) -> Checked<Instance> {
-        let named = class.map(|class| self.resolve_type(symbols, class)).transpose()?;
+    /// The instance that `this` or `Outer.this` means. `qualifier` is the `Outer`.
+    pub fn this(&self, symbols: &Symbols<'_>, at: Position, qualifier: Option<&TypeName>) -> Checked<Instance> {
+        let named = qualifier.map(|name| self.resolve_type(symbols, name)).transpose()?;
+        // Without a qualifier, the innermost class is meant.
+        let is_meant = |class: ClassId| named.as_ref().is_none_or(|named| named.class() == Some(class));
         let mut enclosing = self.enclosing(symbols).into_iter();
-        let found = enclosing.find(|(class, _)| named.as_ref().is_none_or(|named| named.class() == Some(*class)));
-        found
+        enclosing
+            .find(|(class, _)| is_meant(*class))
             .and_then(|(_, instance)| instance)
             .ok_or_else(|| self.place.error(at, message!("java-needs-instance", name = "this")))
     }
 
-    /// The instance that `super` means, and the type whose members it selects.
+    /// The instance that `super` or `Qualifier.super` means, and the type whose members it selects.
     pub fn super_instance(
         &self,
         symbols: &Symbols<'_>,
         at: Position,
-        class: Option<&TypeName>,
+        qualifier: Option<&TypeName>,
     ) -> Checked<(Instance, Type)> {
         // `I.super` is `this` as the interface `I`, but `C.super` is `C.this` as its superclass (JLS 15.12.1).
-        let named = class.map(|class| self.resolve_type(symbols, class)).transpose()?;
+        let named = qualifier.map(|name| self.resolve_type(symbols, name)).transpose()?;
         let interface = named
             .and_then(|named| named.class())
             .filter(|class| symbols.class(*class).is_interface());
 
-        let outer_class = if interface.is_some() { None } else { class };
+        let outer_class = if interface.is_some() { None } else { qualifier };
         let this = self.this(symbols, at, outer_class)?;
         let supertype = interface.or_else(|| symbols.class(this.class).superclass());
         let ty = supertype.and_then(|class| symbols.as_ancestor(&symbols.own_type(this.class), class));
@@ -365,38 +373,59 @@ impl Resolver {
             .collect()
     }
 
+    /// The variable that a simple name means, or `None` if nothing declares it.
+    ///
+    /// It is an error if the name means an instance field, but the code can reach no instance of that class.
     fn find_variable(&self, symbols: &Symbols<'_>, at: Position, name: &Name) -> Checked<Option<Binding>> {
         if let Some(local) = self.local(name) {
             return Ok(Some(Binding::Local(local.clone())));
         }
 
-        // Without an instance, only a static field can be used.
-        let bind = |field, instance: Option<Instance>| match instance {
-            Some(instance) if !symbols.field(field).is_static() => Ok(Binding::Field(instance, field)),
-            _ => self.check_static(symbols, at, field).map(|()| Binding::Static(field)),
-        };
         for (class, instance) in self.enclosing(symbols) {
             // A local class's field, even an inherited one, shadows a variable of the code around it (JLS 6.4.1).
             let is_member = |access, owner| symbols.is_inherited(access, owner, class);
             if let Some(field) = symbols.find_field(&Type::raw(class), name, &is_member) {
-                return bind(field, instance).map(Some);
+                return self.bind_field(symbols, at, field, instance).map(Some);
             }
 
-            let captured = symbols
-                .class(class)
-                .captures
-                .iter()
-                .rfind(|(field, _)| symbols.field(*field).name == *name);
-            if let Some((instance, &(field, variable))) = instance.zip(captured) {
+            // The hidden field with the copy of a captured variable has that variable's name.
+            let captures = &symbols.class(class).captures;
+            if let Some(instance) = instance
+                && let Some(&(field, variable)) = captures
+                    .iter()
+                    .rfind(|(field, _)| symbols.field(*field).name == *name)
+            {
                 let ty = symbols.field(field).declared.clone();
                 return Ok(Some(Binding::Captured { path: instance.path_to(field), ty, variable }));
             }
         }
 
-        let mut imported = symbols.static_imports(name, &self.place).into_iter();
-        let accepts = |access, owner| symbols.is_accessible(access, owner, &self.place);
-        let field = imported.find_map(|class| symbols.find_field(&Type::raw(class), name, &accepts));
-        field.map(|field| bind(field, None)).transpose()
+        let is_accessible = |access, owner| symbols.is_accessible(access, owner, &self.place);
+        for class in symbols.static_imports(name, &self.place) {
+            if let Some(field) = symbols.find_field(&Type::raw(class), name, &is_accessible) {
+                let no_instance = None;
+                return self.bind_field(symbols, at, field, no_instance).map(Some);
+            }
+        }
+        Ok(None)
+    }
+
+    /// The binding for a field of `instance`. Without an instance, it is an error unless the field is static.
+    fn bind_field(
+        &self,
+        symbols: &Symbols<'_>,
+        at: Position,
+        field: FieldId,
+        instance: Option<Instance>,
+    ) -> Checked<Binding> {
+        if let Some(instance) = instance
+            && !symbols.field(field).is_static()
+        {
+            return Ok(Binding::Field(instance, field));
+        }
+
+        self.check_static(symbols, at, field)?;
+        Ok(Binding::Static(field))
     }
 
     pub fn field(&self, symbols: &Symbols<'_>, at: Position, ty: &Type, name: &Name) -> Checked<FieldId> {
@@ -498,14 +527,13 @@ mod tests {
     fn an_inherited_member_shadows_an_outer_one_unless_it_is_private() {
         with_members(CLASSES, |fixture| {
             let resolver = Resolver::new(fixture.inside("Outer.Inner"), CONTEXT);
+            // The distance is the number of enclosing instances to pass, from `Inner` to the object with the field.
             for (name, owner, distance) in [("inherited", "Base", 0), ("hidden", "Outer", 1)] {
                 let Ok(Binding::Field(instance, field)) = resolver.variable(fixture.symbols, AT, &name.into()) else {
                     panic!("{name}")
                 };
-                assert_eq!(
-                    (Type::raw(fixture.symbols.field(field).owner), instance.path.len()),
-                    (fixture.type_of(owner), distance)
-                );
+                assert_eq!(Type::raw(fixture.symbols.field(field).owner), fixture.type_of(owner));
+                assert_eq!(instance.path.len(), distance);
             }
             let receiver = resolver.implicit_receiver(fixture.symbols, AT, &"m".into());
             assert!(matches!(receiver, Ok(Receiver::Instance(instance)) if instance.path.is_empty()));

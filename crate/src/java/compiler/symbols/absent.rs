@@ -11,6 +11,9 @@
 //! java.awt|*
 //! java.io.DataInputStream|:DataInput readChar readFully(byte[],int,int)
 //! ```
+//!
+//! Two other lists are consulted too. [`foreign_name`] explains the names of other libraries, and [`newer_class`] those
+//! of Java releases after 17.
 
 use super::foreign::foreign_name;
 use super::newer::{newer, newer_class};
@@ -53,6 +56,7 @@ impl<'a> Row<'a> {
         self.entries.split(' ')
     }
 
+    /// Whether the row has an entry of this name, whatever its parameters.
     fn has(self, name: &str) -> bool {
         self.entries().any(|entry| entry.split('(').next() == Some(name))
     }
@@ -79,17 +83,14 @@ impl<'a> Symbols<'a> {
             let owner = fields.next().filter(|owner| is_wanted(owner))?;
             Some(Row { owner, entries: fields.next()?, release: fields.next(), successor: fields.next() })
         };
-        self.units
-            .iter()
-            .find_map(|unit| unit.absent.as_deref())
-            .unwrap_or_default()
-            .lines()
-            .filter_map(row)
-            .collect()
+        // The text of `absent.txt` is kept as one of the library's files.
+        let text = self.units.iter().find_map(|unit| unit.absent.as_deref());
+        text.unwrap_or_default().lines().filter_map(row).collect()
     }
 
     /// The rows that may list this member of a type.
     fn rows_for_member(&self, ty: &Type, member: &str) -> Vec<Row<'a>> {
+        // These are the classes whose members the type has: its own class, and then that class's ancestors.
         let mut owners = self.owners(ty);
         // While an `extends` clause is resolved, `owners` is still empty, so the class itself is added.
         owners.extend(ty.class());
@@ -158,19 +159,24 @@ impl<'a> Symbols<'a> {
     fn fitting_parameters(&self, entry: &'a str, name: &str, passed: &[Passed<'_>]) -> Option<Vec<&'a str>> {
         let list = entry.strip_prefix(name)?.strip_prefix('(')?.strip_suffix(')')?;
         let parameters: Vec<&str> = list.split_terminator(',').collect();
-        let varargs = parameters.last().and_then(|last| last.strip_suffix("..."));
-        let fixed = if varargs.is_some() { &parameters[..parameters.len() - 1] } else { &parameters[..] };
-
-        let fits = |(index, argument): (usize, &Passed<'_>)| match (fixed.get(index), varargs) {
-            (Some(parameter), _) => self.fits(argument, parameter),
-            (None, Some(element)) => self.fits(argument, element) || self.fits(argument, &format!("{element}[]")),
-            (None, None) => false,
-        };
-        if passed.len() < fixed.len() || !passed.iter().enumerate().all(fits) {
+        let variadic_element = parameters.last().and_then(|last| last.strip_suffix("..."));
+        let fixed = if variadic_element.is_some() { &parameters[..parameters.len() - 1] } else { &parameters[..] };
+        if passed.len() < fixed.len() {
             return None;
         }
 
-        // The result is for a message, so `Function/1` becomes `Function`.
+        let fits = |(index, argument): (usize, &Passed<'_>)| match (fixed.get(index), variadic_element) {
+            (Some(parameter), _) => self.fits(argument, parameter),
+            // A variadic parameter takes single elements, or an array of them.
+            (None, Some(element)) => self.fits(argument, element) || self.fits(argument, &format!("{element}[]")),
+            (None, None) => false,
+        };
+        if !passed.iter().enumerate().all(fits) {
+            return None;
+        }
+
+        // A functional interface is listed with its arity. The result is for a message, so `Function/1` becomes
+        // `Function`.
         Some(
             parameters
                 .iter()
@@ -282,15 +288,16 @@ impl<'a> Symbols<'a> {
         })
     }
 
-    /// The error for a wildcard import of a package of which we have no class, and no list of classes.
+    /// The error for a wildcard import of a package that belongs to another library, or that we lack as a whole.
     pub(super) fn absent_package(&self, package: &str) -> Option<Message> {
         let name = format!("{package}.*");
+        if let Some(message) = foreign_name(&name) {
+            return Some(message);
+        }
+
         let has_class = self.units.iter().any(|unit| unit.package == package);
         let is_absent = !has_class && self.rows(&|owner| owner == package).iter().any(|row| row.has("*"));
-        match foreign_name(&name) {
-            None if is_absent => Some(message!("java-absent", name)),
-            foreign => foreign,
-        }
+        if is_absent { Some(message!("java-absent", name)) } else { None }
     }
 
     /// The error for a simple class name that `absent.txt` lists, if the listing probably means that class.

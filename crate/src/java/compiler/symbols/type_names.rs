@@ -1,7 +1,7 @@
 //! Finds the type that a name means, and explains a name that means none.
 //!
 //! A [`Place`] is where the name stands: its file, the class around it, and the types that its method has declared. A
-//! `path` is a dotted name, split at its dots.
+//! `path` is a dotted name, split at its dots. A `unit` is a file.
 
 use super::foreign::foreign_name;
 use super::newer::newer_class;
@@ -37,45 +37,47 @@ impl Symbols<'_> {
 
     /// The type that a name means at `place`. A name with the diamond, `<>`, gives the raw type.
     pub fn resolve(&self, name: &TypeName, place: &Place) -> Checked<Type> {
-        let (at, path, arguments) = match name {
-            TypeName::Array(element) => return Ok(Type::Array(self.resolve(element, place)?.into())),
-            TypeName::Wildcard { bound: None, .. } => return Ok(self.unbounded_wildcard()),
+        match name {
+            TypeName::Array(element) => Ok(Type::Array(self.resolve(element, place)?.into())),
+            TypeName::Wildcard { bound: None, .. } => Ok(self.unbounded_wildcard()),
             TypeName::Wildcard { bound: Some(bound), is_lower } => {
-                return Ok(Type::Wildcard { bound: self.resolve(bound, place)?.into(), is_lower: *is_lower });
+                Ok(Type::Wildcard { bound: self.resolve(bound, place)?.into(), is_lower: *is_lower })
             }
-            TypeName::Named { at, path, arguments } => (*at, path, arguments.as_deref().unwrap_or_default()),
-        };
-
-        let found = self
-            .find_type(path, place)
-            .ok_or_else(|| self.unknown_class(at, path, place))?;
-        if arguments.is_empty() {
-            return Ok(found);
+            TypeName::Named { at, path, arguments } => {
+                let named = self
+                    .find_type(path, place)
+                    .ok_or_else(|| self.unknown_class(*at, path, place))?;
+                match arguments.as_deref() {
+                    None | Some([]) => Ok(named),
+                    Some(arguments) => self.parameterized(&named, arguments, *at, place),
+                }
+            }
         }
+    }
 
-        let expected_count = found
-            .class()
-            .map_or(0, |class| self.classes[class].type_parameters.len());
-        let arguments = self.resolve_all(arguments, place)?;
-        if let Some(primitive) = arguments
-            .iter()
-            .find(|argument| !argument.without_wildcard().is_reference())
-        {
+    /// The type `generic<argument_names>`. The arguments must be reference types that suit the class's type parameters.
+    fn parameterized(&self, generic: &Type, argument_names: &[TypeName], at: Position, place: &Place) -> Checked<Type> {
+        let arguments = self.resolve_all(argument_names, place)?;
+        let is_primitive = |argument: &&Type| !argument.without_wildcard().is_reference();
+        if let Some(primitive) = arguments.iter().find(is_primitive) {
             let found = self.text(primitive);
             let boxed = self.text(&self.boxed(primitive));
             return Err(place.error(at, message!("java-primitive-type-argument", found, boxed)));
         }
 
-        match found.class() {
-            Some(class) if expected_count == arguments.len() => {
-                let resolved = Type::Class(class, arguments.into());
-                self.check_bounds(&resolved, at, place).map(|()| resolved)
-            }
-            _ => {
-                Err(place
-                    .error(at, message!("java-type-argument-count", name = self.text(&found), count = expected_count)))
-            }
+        let expected_count = generic
+            .class()
+            .map_or(0, |class| self.classes[class].type_parameters.len());
+        if let Some(class) = generic.class()
+            && arguments.len() == expected_count
+        {
+            let resolved = Type::Class(class, arguments.into());
+            self.check_bounds(&resolved, at, place)?;
+            return Ok(resolved);
         }
+
+        let message = message!("java-type-argument-count", name = self.text(generic), count = expected_count);
+        Err(place.error(at, message))
     }
 
     /// Checks that the type arguments of `ty` are within their bounds. The library is not checked.
@@ -233,6 +235,7 @@ impl Symbols<'_> {
         }
 
         let unit = self.units[place.unit];
+        // `top_level` has the top-level classes of all packages, by their simple names.
         let namesakes = self.top_level.get(name).into_iter().flatten().copied();
         let candidates = namesakes.filter(|class| self.is_visible(*class, place));
         let wildcards = unit.imports.iter().filter(|import| import.is_wildcard);
@@ -289,27 +292,40 @@ impl Symbols<'_> {
     /// The error for an unresolved name, if the imports or the name itself show that it belongs to an API that we lack.
     pub fn missing_library(&self, name: &str, place: &Place) -> Option<Message> {
         let first = name.split('.').next()?;
-        let imports = &self.units[place.unit].imports;
-        let is_missing = |path: &[Name]| self.find_qualified(path, place).is_none();
         // The name is imported and has still not resolved, so the import itself is what is missing.
         if let Some(Import { path, .. }) = self.single_import(first, place) {
             return Some(self.unknown_qualified(path, place));
         }
 
-        // A class can come from an ordinary wildcard import, and a field or method from a static one.
-        let is_class = first.starts_with(char::is_uppercase) && first.contains(char::is_lowercase);
-        let could_provide = |import: &Import| if is_class { !import.is_static } else { import.is_static };
-        let mut wildcards = imports
-            .iter()
-            .filter(|import| import.is_wildcard && could_provide(import) && is_missing(&import.path));
+        // The name may be a member that our version of a statically imported class lacks.
+        for class in self.static_imports(&first.into(), place) {
+            if let Some(message) = self.absent_member(&Type::raw(class), first) {
+                return Some(message);
+            }
+        }
 
-        let mut statically_imported = self.static_imports(&first.into(), place).into_iter();
-        statically_imported
-            .find_map(|class| self.absent_member(&Type::raw(class), first))
-            .or_else(|| self.absent_class(first, imports))
+        // The name may be listed as a class that our library lacks, as one of a later Java, or as another library's.
+        self.absent_class(first, &self.units[place.unit].imports)
             .or_else(|| newer_class(first))
             .or_else(|| foreign_name(name))
-            .or_else(|| wildcards.find_map(|import| self.absent_package(&import.path.join("."))))
+            .or_else(|| self.missing_wildcard_import(first, place))
+    }
+
+    /// The error for the first wildcard import that could provide `name`, and is known to be of a package that we lack.
+    fn missing_wildcard_import(&self, name: &str, place: &Place) -> Option<Message> {
+        // A class can come from an ordinary wildcard import, and a field or method from a static one.
+        let is_class = name.starts_with(char::is_uppercase) && name.contains(char::is_lowercase);
+        for import in &self.units[place.unit].imports {
+            let could_provide = import.is_wildcard && if is_class { !import.is_static } else { import.is_static };
+            // An import of the members of a class that we have is not missing.
+            if could_provide
+                && self.find_qualified(&import.path, place).is_none()
+                && let Some(message) = self.absent_package(&import.path.join("."))
+            {
+                return Some(message);
+            }
+        }
+        None
     }
 
     /// A visible top-level class of this simple name, in any package.

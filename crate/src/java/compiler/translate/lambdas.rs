@@ -8,6 +8,9 @@
 //!
 //! A method reference is bound if an object stands before the `::`, as in `list::add`. That object is then the only
 //! field. In the unbound `String::length`, the first argument is the receiver.
+//!
+//! In the data flow, a function has one vertex for all of its inputs and one for its result. The data flow's *operands*
+//! are the vertices that were read by the code compiled since `first_operand` was noted.
 
 use super::calls::{Argument, Call, Construction};
 use super::expressions::{Qualifier, Typed};
@@ -23,6 +26,10 @@ use crate::java::compiler::symbols::{INT, MethodId, Signature, Type};
 use crate::java::compiler::typing::{CLASS_WORK, Shape};
 use crate::java::syntax::tree::{ExpressionKind as Kind, *};
 use crate::message::message;
+
+/// The slot of the lambda's object in the lambda's function.
+const OBJECT_SLOT: u16 = 0;
+const FIRST_ARGUMENT_SLOT: u16 = 1;
 
 /// A lambda or method reference whose interface is not known yet.
 pub struct Functional<'a> {
@@ -63,6 +70,7 @@ struct Captures {
 /// Whether the expression is a lambda or method reference, or a conditional with one in a branch.
 pub fn is_functional(expression: &Expression) -> bool {
     match &expression.kind {
+        // The first part is the condition, and the others are the branches.
         Kind::Conditional(parts) => parts[1..].iter().any(is_functional),
         kind => matches!(kind, Kind::Lambda(_) | Kind::Reference(..)),
     }
@@ -160,6 +168,7 @@ impl<'a> Functional<'a> {
         };
 
         cx.inference.add_work(CLASS_WORK);
+        // A type that is still unknown afterwards is resolved from its bounds.
         self.infer_parameter_types(cx, &interface);
         for parameter in &mut signature.parameters {
             let resolved = cx.inference.resolve(cx.symbols, parameter);
@@ -240,7 +249,7 @@ impl<'a> Functional<'a> {
         signature: &Signature,
     ) -> Checked<Code> {
         let mut code = Code::default();
-        for ((slot, parameter), ty) in (1..).zip(parameters).zip(&signature.parameters) {
+        for ((slot, parameter), ty) in (FIRST_ARGUMENT_SLOT..).zip(parameters).zip(&signature.parameters) {
             let declared = match &parameter.declared {
                 Some(name) => cx.resolver.resolve_type(cx.symbols, name)?,
                 None => ty.clone(),
@@ -259,7 +268,7 @@ impl<'a> Functional<'a> {
 /// The code that casts each argument of a lambda's function to check it, because the caller knows only erased types.
 fn check_arguments(cx: &mut Translator<'_, '_>, signature: &Signature) -> Code {
     let mut code = Code::default();
-    for (slot, ty) in (1..).zip(&signature.parameters) {
+    for (slot, ty) in (FIRST_ARGUMENT_SLOT..).zip(&signature.parameters) {
         if ty.is_reference() && cx.symbols.erasure(ty) != cx.symbols.object() {
             code.push(code![Op::Load(slot), Op::Cast(cx.emitter.class_number(cx.symbols, ty)), Op::Pop]);
         }
@@ -277,7 +286,7 @@ fn copy_captures(cx: &mut Translator<'_, '_>, captured: &[Local]) -> Code {
 
     let mut code = Code::default();
     for (field, slot) in (0..).zip(slots) {
-        code.push(code![Op::Load(0), Op::GetField(field), Op::Store(slot)]);
+        code.push(code![Op::Load(OBJECT_SLOT), Op::GetField(field), Op::Store(slot)]);
     }
     code
 }
@@ -369,13 +378,13 @@ fn referenced_call(
     signature: &Signature,
     inputs: VertexId,
 ) -> Checked<Typed> {
-    let values: Vec<Typed> = (1..)
+    let values: Vec<Typed> = (FIRST_ARGUMENT_SLOT..)
         .zip(&signature.parameters)
         .map(|(slot, ty)| Typed::new(at, Op::Load(slot), ty.clone()))
         .collect();
     let arguments = as_arguments(&values);
     // A bound receiver is in the first field of the function's object.
-    let bound = |object: &Typed| Typed::new(at, code![Op::Load(0), Op::GetField(0)], object.ty.clone());
+    let bound = |object: &Typed| Typed::new(at, code![Op::Load(OBJECT_SLOT), Op::GetField(0)], object.ty.clone());
 
     let call = match (qualifier, values.first()) {
         (Qualifier::Value(object), _) => {
@@ -384,11 +393,13 @@ fn referenced_call(
         (Qualifier::Super(object), _) => {
             Call::of_method(cx, at, Qualifier::Super(bound(object)), name, Vec::new(), arguments)?
         }
+        // `int[]::new` creates an array of the given length, and calls nothing.
         (Qualifier::Type(array @ Type::Array(_)), Some(length)) if &**name == CONSTRUCTOR => {
             let create = Op::NewArray { class: cx.emitter.class_number(cx.symbols, array), dimensions: 1 };
             return Ok(Typed::new(at, cx.coerce_to_code(length.clone(), &INT)?.then(create), array.clone()));
         }
         (Qualifier::Type(class), _) if &**name == CONSTRUCTOR => {
+            // `ArrayList::new`, without type arguments, infers them as `new ArrayList<>()` does.
             let is_diamond = class.parts().is_empty();
             Call::of_constructor(cx, at, class.clone(), is_diamond, Construction::default(), arguments)?
         }
@@ -396,8 +407,9 @@ fn referenced_call(
     };
 
     let first_operand = cx.findings.flow.next_operand();
-    // The receiver and each argument come from the function's inputs.
-    for _ in 0..=values.len() {
+    // A call expects one operand for its receiver, and one for each argument. All come from the function's inputs.
+    let operand_count = 1 + values.len();
+    for _ in 0..operand_count {
         cx.findings.flow.push(inputs);
     }
     call.record_flow(cx, first_operand);
@@ -434,9 +446,8 @@ fn unbound_call<'a>(
 
     cx.inference.roll_back(snapshot);
     let receiver = cx.boxed(first.clone())?;
-    let as_class = class
-        .class()
-        .and_then(|class| cx.symbols.as_ancestor(&receiver.ty, class));
+    // The receiver is viewed as a `C`, with the type arguments that its own type gives to `C`.
+    let as_class = class.class().and_then(|id| cx.symbols.as_ancestor(&receiver.ty, id));
     let receiver = Typed { ty: as_class.unwrap_or_else(|| class.clone()), ..receiver };
     Call::of_method(cx, at, Qualifier::Value(receiver), name, Vec::new(), as_arguments(others))
 }

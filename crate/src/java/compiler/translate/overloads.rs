@@ -1,4 +1,10 @@
 //! The part of overload resolution that needs code: where the types leave a tie, it tries to compile the lambdas.
+//!
+//! For example, `executor.submit(() -> work())` fits both `submit(Callable)` and `submit(Runnable)` by its shape. If
+//! `work` is `void`, the lambda compiles only as a `Runnable`.
+//!
+//! A *removed* method is one that only older releases have. The library declares it, so that a call of it gets a
+//! helpful error, which may name a replacement.
 
 use super::Translator;
 use super::calls::Argument;
@@ -88,46 +94,64 @@ fn types<'t>(arguments: &'t [Argument<'_>]) -> Vec<ArgumentType<'t>> {
     arguments.iter().map(Argument::argument_type).collect()
 }
 
-/// Selects among the candidates. If their types leave a tie, it takes the first method for which the lambdas compile.
+/// Selects among the candidates by the types of the arguments, or else by their lambdas.
 fn resolve<'a>(
     cx: &mut Translator<'_, 'a>,
     at: Position,
     candidates: &Candidates,
     arguments: &mut [Argument<'a>],
 ) -> Checked<Selected> {
-    let types = types(arguments);
-    let mut first_error = None;
-    let Tie { methods, phase, ambiguity } = match candidates.resolve(cx.symbols, cx.inference, &types) {
-        Ok(Resolution::Selected(selected)) => return Ok(selected),
-        Ok(Resolution::Tie(tie)) => tie,
-        Err(message) => return cx.error(at, message),
-    };
+    let resolution = candidates.resolve(cx.symbols, cx.inference, &types(arguments));
+    match resolution {
+        Ok(Resolution::Selected(selected)) => Ok(selected),
+        Ok(Resolution::Tie(tie)) => break_tie(cx, at, candidates, tie, arguments),
+        Err(message) => cx.error(at, message),
+    }
+}
 
-    for candidate in &methods {
-        // If the lambdas also compile for a later method of the same rank, Java would decide by their result types
-        // (JLS 15.12.2.5). That rule is not implemented, so the call is then reported as ambiguous.
-        let is_rival = |other: &&RankedMethod| other.rank == candidate.rank && other.method > candidate.method;
-        let has_rival = methods
+/// Takes the first of the tied methods for which the lambdas compile, and replaces the lambdas by their code.
+///
+/// The call is ambiguous if that method may not be the one that javac takes. If the lambdas compile for no method,
+/// their first error is reported.
+fn break_tie<'a>(
+    cx: &mut Translator<'_, 'a>,
+    at: Position,
+    candidates: &Candidates,
+    Tie { methods, phase, ambiguity }: Tie,
+    arguments: &mut [Argument<'a>],
+) -> Checked<Selected> {
+    let argument_types = types(arguments);
+    let mut first_error = None;
+    for tied in &methods {
+        // A rival is a method of the same rank that is declared later. If the lambdas also compile for a rival, Java
+        // would decide by their result types (JLS 15.12.2.5), and that rule is not implemented.
+        let is_rival = |other: &&RankedMethod| other.rank == tied.rank && other.method > tied.method;
+        let compiles_for_rival = methods
             .iter()
             .filter(is_rival)
             .any(|rival| compiles_with(cx, candidates, rival.method, phase, arguments));
 
         let snapshot = cx.inference.snapshot();
-        let Some(selected) = candidates.apply(cx.symbols, cx.inference, candidate.method, &types, phase) else {
+        let Some(selected) = candidates.apply(cx.symbols, cx.inference, tied.method, &argument_types, phase) else {
             continue;
         };
-        match try_functions(cx, &selected, arguments) {
-            // A method that applies only because a wildcard was leniently accepted may not be the one that javac takes.
-            Ok(_) if has_rival || selected.is_guess => return cx.error(at, ambiguity),
-            Ok(compiled) => {
-                for (index, typed) in compiled {
-                    arguments[index] = Argument::Typed(typed);
-                }
-                return Ok(selected);
+        let compiled = match try_functions(cx, &selected, arguments) {
+            Ok(compiled) => compiled,
+            Err(error) => {
+                first_error = first_error.or(Some(error));
+                cx.inference.roll_back(snapshot);
+                continue;
             }
-            Err(error) => first_error = first_error.or(Some(error)),
+        };
+
+        // A guess is a method that applies only because a wildcard was leniently accepted.
+        if compiles_for_rival || selected.is_guess {
+            return cx.error(at, ambiguity);
         }
-        cx.inference.roll_back(snapshot);
+        for (index, typed) in compiled {
+            arguments[index] = Argument::Typed(typed);
+        }
+        return Ok(selected);
     }
 
     match first_error {

@@ -1,8 +1,8 @@
 //! Records how an unresolved name is used, and which type it should have, so that a declaration can be supplied for it.
 //!
 //! For example, in `producer.send(record)` an unresolved `record` is an argument and should be a `ProducerRecord`. Each
-//! function here receives a subexpression, `name`, and its error. It adds to the error only if that subexpression is
-//! the unresolved name itself, and otherwise returns the error unchanged.
+//! `with_…` function receives the error of a subexpression, and that subexpression as `name`, or as one of `arguments`.
+//! It adds to the error only if the subexpression is the unresolved name itself, and otherwise returns it unchanged.
 
 use super::Translator;
 use super::calls::Argument;
@@ -12,7 +12,7 @@ use crate::java::compiler::typing::{ArgumentType, Candidates, Phase};
 use crate::java::compiler::{Error, Role, Unresolved};
 use crate::java::syntax::tree::{Expression, ExpressionKind as Kind, Variable};
 
-/// The unresolved name of `error`, if `expression` is that name itself.
+/// The unresolved variable or method of `error`, if `expression` is that name itself.
 fn unresolved_at<'e>(error: &'e mut Error, expression: &Expression) -> Option<&'e mut Unresolved> {
     let is_name = matches!(expression.kind, Kind::Name(_) | Kind::Call { receiver: None, .. });
     if !is_name || error.at != expression.at {
@@ -35,9 +35,9 @@ impl<'a> Translator<'_, 'a> {
         error
     }
 
-    /// Records that `name` should have the type of the other operand.
+    /// Records that `name` should have the type of the other operand, unless that is `null`.
     ///
-    /// If the other operand has an error too, both are taken to be `int`, except in a plain assignment.
+    /// If the other operand has an error too, `name` is taken to be an `int`, except in a plain assignment.
     pub(super) fn with_peer_type(
         &mut self,
         mut error: Error,
@@ -61,12 +61,15 @@ impl<'a> Translator<'_, 'a> {
     /// Records that `name` is what a for-each loop with this variable walks.
     pub(super) fn with_iterable_type(&self, error: Error, name: &Expression, variable: &Variable) -> Error {
         let element = self.symbols.declared_type(variable, self.resolver.place()).ok();
-        let parts = self.symbols.required("java.lang", "Iterable").ok().zip(element);
-        let wanted = parts.map(|(class, element)| Type::Class(class, [self.symbols.boxed(&element)].into()));
+        let iterable_class = self.symbols.required("java.lang", "Iterable").ok();
+        let wanted = match (iterable_class, element) {
+            (Some(class), Some(element)) => Some(Type::Class(class, [self.symbols.boxed(&element)].into())),
+            _ => None,
+        };
         self.with_role(error, name, Role::Value, wanted.as_ref())
     }
 
-    /// Records that `name` is the receiver of a call of `method`.
+    /// Records that `name` is the receiver of a call of `method`, along with the types of the call's arguments.
     pub(super) fn with_receiver_role(
         &mut self,
         mut error: Error,
@@ -74,34 +77,32 @@ impl<'a> Translator<'_, 'a> {
         method: &str,
         arguments: &'a [Expression],
     ) -> Error {
-        if let Some(unresolved) = unresolved_at(&mut error, name) {
-            let value_type = |argument: &Option<Argument<'_>>| match argument.as_ref()?.argument_type() {
-                ArgumentType::Value { ty, .. } => Some(ty.clone()),
-                _ => None,
-            };
-            // The types are recorded only if every argument is a value that compiles.
-            let types: Option<Vec<Type>> = self
-                .each_argument(arguments, unresolved)
-                .iter()
-                .map(value_type)
-                .collect();
-            let arguments = types
-                .unwrap_or_default()
-                .iter()
-                .map(|ty| self.symbols.text(&self.symbols.boxed(ty)))
-                .collect();
-            unresolved.role = Role::Receiver { method: method.into(), arguments };
-        }
+        let Some(unresolved) = unresolved_at(&mut error, name) else { return error };
+
+        let compiled = self.each_argument(arguments);
+        unresolved.key = first_constant(&compiled);
+        let type_names = self.boxed_type_names(&compiled).unwrap_or_default();
+        unresolved.role = Role::Receiver { method: method.into(), arguments: type_names };
         error
     }
 
+    /// The names of the arguments' boxed types. `None` unless every argument is a value that compiles.
+    fn boxed_type_names(&self, arguments: &[Option<Argument<'_>>]) -> Option<Vec<String>> {
+        let mut names = Vec::new();
+        for argument in arguments {
+            let ArgumentType::Value { ty, .. } = argument.as_ref()?.argument_type() else { return None };
+            names.push(self.symbols.text(&self.symbols.boxed(ty)));
+        }
+        Some(names)
+    }
+
     /// Records the types that an unresolved argument may have: that of its parameter in each overload that the other
-    /// arguments fit.
+    /// arguments fit. The names of those parameters are recorded too.
     pub(super) fn with_argument_role(
         &mut self,
         mut error: Error,
         receiver_type: &Type,
-        method: &str,
+        method_name: &str,
         arguments: &'a [Expression],
     ) -> Error {
         let index = arguments
@@ -110,7 +111,9 @@ impl<'a> Translator<'_, 'a> {
         let Some(index) = index else { return error };
         let Some(unresolved) = error.unresolved.as_deref_mut() else { return error };
 
-        let compiled = self.each_argument(arguments, unresolved);
+        let compiled = self.each_argument(arguments);
+        unresolved.key = first_constant(&compiled);
+        // An argument with an error, such as the unresolved one, fits any parameter.
         let types = Vec::from_iter(compiled.iter().map(|argument| {
             argument
                 .as_ref()
@@ -120,7 +123,10 @@ impl<'a> Translator<'_, 'a> {
         let candidates = Candidates::new(Vec::new(), receiver_type.clone(), Vec::new());
 
         let mut parameter_names = Vec::new();
-        for id in self.resolver.accessible_methods(self.symbols, receiver_type, method) {
+        for id in self
+            .resolver
+            .accessible_methods(self.symbols, receiver_type, method_name)
+        {
             let method = self.symbols.method(id);
             let snapshot = self.inference.snapshot();
             let phase = if method.declaration.is_variadic { Phase::Spread } else { Phase::Boxing };
@@ -142,12 +148,13 @@ impl<'a> Translator<'_, 'a> {
     }
 
     /// Compiles each argument separately, with `None` for one that has an error.
-    ///
-    /// If the first argument is a constant, it is also stored as [`Unresolved::key`].
-    fn each_argument(&mut self, arguments: &'a [Expression], unresolved: &mut Unresolved) -> Vec<Option<Argument<'a>>> {
+    fn each_argument(&mut self, arguments: &'a [Expression]) -> Vec<Option<Argument<'a>>> {
         let compile = |argument| Argument::all(self, std::slice::from_ref(argument)).ok()?.pop();
-        let compiled = Vec::from_iter(arguments.iter().map(compile));
-        unresolved.key = compiled.first().and_then(|first| constant(first.as_ref()?));
-        compiled
+        Vec::from_iter(arguments.iter().map(compile))
     }
+}
+
+/// The text of the first argument, if that is a constant, such as the key of `props.put("acks", acks)`.
+fn first_constant(arguments: &[Option<Argument<'_>>]) -> Option<String> {
+    constant(arguments.first()?.as_ref()?)
 }

@@ -3,7 +3,12 @@
 //! [`VariableAccess::new`] resolves an expression such as `a.b[i]` to a variable, and compiles the object and the index
 //! that lead to it. The variable is then read, or assigned, or both for a compound assignment.
 //!
-//! Each access is also recorded in the data flow, where a variable or field is called a [`Holder`].
+//! Each access is also recorded in the data flow, where a variable or field is called a [`Holder`]. The data flow has
+//! a stack of operands, onto which each expression pushes what it reads. `merge` turns the operands that were pushed
+//! since a given `next_operand` into one vertex, which stands for the value of the code that was compiled meanwhile.
+//!
+//! A value's `described` is its name in the message of a NullPointerException, such as `"this.name"`. `because_null`
+//! makes the step that records such a message for the instruction after it.
 
 use super::Translator;
 use super::expressions::{Qualifier, Typed};
@@ -36,10 +41,15 @@ enum Storage {
     Static(Code, FieldId),
     /// An object and its field.
     Field(Box<Typed>, FieldId),
-    /// An array and an index.
-    Element(Box<[Typed; 2]>),
+    Element(Box<Element>),
     /// The `length` of an array.
     Length(Box<Typed>),
+}
+
+/// An element of an array. Each part's code includes the cast or conversion that it needs.
+struct Element {
+    array: Typed,
+    index: Typed,
 }
 
 /// The value that an assignment leaves on the stack.
@@ -100,7 +110,7 @@ impl VariableAccess {
                 let index = cx.value(index, Some(&INT))?;
                 let index = Typed { code: cx.coerce_to_code(index.clone(), &INT)?, ..index };
                 let array = Typed { code: cx.object_code(array.clone()), ..array };
-                Self { at, storage: Storage::Element([array, index].into()), ty }
+                Self { at, storage: Storage::Element(Box::new(Element { array, index })), ty }
             }
             _ => return cx.error(at, message!("java-not-a-variable")),
         })
@@ -160,10 +170,7 @@ impl VariableAccess {
             }
             Storage::Static(before, id) => read_static(cx, at, before, id),
             Storage::Field(object, id) => read_field(cx, *object, id),
-            Storage::Element(parts) => {
-                let [array, index] = *parts;
-                read_element(cx, array, index)
-            }
+            Storage::Element(element) => read_element(cx, *element),
             Storage::Length(array) => {
                 let message = cx
                     .frame
@@ -180,6 +187,17 @@ impl VariableAccess {
     }
 
     /// Compiles `target = value`, or a compound assignment with `operator`.
+    ///
+    /// Storing consumes the value. So if the assignment yields a result, a copy of it waits in a slot. For `a[i]++`,
+    /// which yields the old value, the code is:
+    ///
+    /// ```text
+    /// prepare    save `a` and `i` in slots
+    /// address    push `a` and `i`
+    /// new value  read the element, keep a copy, add 1
+    /// store      store the element
+    ///            push the copy
+    /// ```
     pub fn assignment<'a>(
         cx: &mut Translator<'_, 'a>,
         operator: Option<Operator>,
@@ -201,8 +219,8 @@ impl VariableAccess {
 
         let is_compound = operator.is_some();
         let Store { prepare, address, store } = variable.store(cx, is_compound)?;
-        // Storing consumes the value, so the result of the assignment is kept in a slot and loaded at the end.
         let result_slot = if yields == Yields::Nothing { None } else { Some(cx.frame.new_slot()) };
+        // `on_stack` says which value is on top of the stack where this code runs.
         let keep_if_yielded = |on_stack: Yields| match result_slot {
             Some(slot) if on_stack == yields => code![Op::Duplicate, Op::Store(slot)],
             _ => Code::default(),
@@ -258,11 +276,12 @@ impl VariableAccess {
                 }
                 (Code::default(), Op::Store(*slot).into())
             }
-            Storage::Static(code, id) => {
+            Storage::Static(before, id) => {
                 assign_field(cx, at, *id)?;
                 let store =
                     code![cx.initialize(cx.symbols.field(*id).owner), Op::PutStatic(cx.emitter.static_field(*id))];
-                (std::mem::take(code), store)
+                // The code of the object before the dot is taken out, so that reading the old value does not repeat it.
+                (std::mem::take(before), store)
             }
             Storage::Field(object, id) => {
                 assign_field(cx, at, *id)?;
@@ -270,17 +289,14 @@ impl VariableAccess {
                 let message = cx
                     .frame
                     .because_null(&object.described, || format!("assign field \"{}\"", cx.symbols.field(*id).name));
-                (
-                    evaluate_once(&mut cx.frame, &mut object.code),
-                    code![message, Op::PutField(cx.symbols.field_slot(*id))],
-                )
+                let push_object = evaluate_once(&mut cx.frame, &mut object.code);
+                (push_object, code![message, Op::PutField(cx.symbols.field_slot(*id))])
             }
-            Storage::Element(parts) => {
-                let [array, index] = &mut **parts;
-                (
-                    code![evaluate_once(&mut cx.frame, &mut array.code), evaluate_once(&mut cx.frame, &mut index.code)],
-                    code![element_message(cx, array, "store to"), Op::PutElement],
-                )
+            Storage::Element(element) => {
+                let Element { array, index } = &mut **element;
+                let push_array = evaluate_once(&mut cx.frame, &mut array.code);
+                let push_index = evaluate_once(&mut cx.frame, &mut index.code);
+                (code![push_array, push_index], code![element_message(cx, array, "store to"), Op::PutElement])
             }
             Storage::Length(_) => return cx.error(at, message!("java-final", name = "length")),
         };
@@ -316,7 +332,8 @@ fn read_local(cx: &mut Translator<'_, '_>, at: Position, local: Local) -> Read {
 
 /// Reads a static field. `before` is the code of the object before the dot, if there is one.
 fn read_static(cx: &mut Translator<'_, '_>, at: Position, before: Code, id: FieldId) -> Read {
-    // Reading a constant does not initialize its class (JLS 12.4.1).
+    // Reading a constant does not initialize its class (JLS 12.4.1). With an object before the dot, the read is no
+    // constant expression, since that object must still be evaluated.
     let constant = cx.constant_of(id);
     if constant.is_some() && before.len() == 0 {
         return Read { constant, ..Read::default() };
@@ -348,7 +365,7 @@ fn read_field(cx: &mut Translator<'_, '_>, object: Typed, id: FieldId) -> Read {
     Read { code, described, constant, erased: Some(declared) }
 }
 
-fn read_element(cx: &Translator<'_, '_>, array: Typed, index: Typed) -> Read {
+fn read_element(cx: &Translator<'_, '_>, Element { array, index }: Element) -> Read {
     let message = element_message(cx, &array, "load from");
     let position = match index.constant {
         Some(Constant::Number(_, Value::Int(number))) => Some(number.to_string()),
@@ -358,6 +375,7 @@ fn read_element(cx: &Translator<'_, '_>, array: Typed, index: Typed) -> Read {
     Read { code: code![array.code, index.code, message, Op::GetElement], described, ..Read::default() }
 }
 
+/// Records that a field is assigned, and fails if it is `final` and may not be assigned here.
 fn assign_field(cx: &mut Translator<'_, '_>, at: Position, id: FieldId) -> Checked<()> {
     let is_allowed = cx.variables.assign_field(cx.symbols, id, cx.initializes);
     if !is_allowed {

@@ -1,4 +1,5 @@
-//! Checks a class's declarations, apart from their code.
+//! Checks a class's declarations, apart from their code: annotations, duplicate members, unimplemented methods and
+//! overrides.
 
 use crate::java::compiler::symbols::{ClassId, MethodId, Passed, Place, Symbols, Type};
 use crate::java::compiler::{Checked, Error};
@@ -16,22 +17,15 @@ pub fn check_class(symbols: &Symbols<'_>, id: ClassId) -> Vec<Error> {
         errors.extend(symbols.check_bounds(supertype, declaration.at, &place).err());
     }
 
-    // An enum must implement all abstract methods itself only if one of its constants has no class body.
-    let is_plain_constant = |member: &Member| {
-        let Member::Field(Variable { value: Some(value), .. }) = member else { return false };
-        matches!(&value.kind, ExpressionKind::New(new) if new.constant.is_some() && new.body.is_none())
-    };
-    let must_implement_all = if declaration.kind == ClassKind::Enum {
-        declaration.members.iter().any(is_plain_constant)
-    } else {
-        !class.is_abstract()
-    };
-    if must_implement_all && let Some(missing) = symbols.unimplemented(id).next() {
+    if must_implement_all(symbols, id)
+        && let Some(missing) = symbols.unimplemented(id).next()
+    {
         let method = symbols.method_text(missing, &symbols.own_type(id));
         let owner = symbols.text(&Type::raw(symbols.method(missing).owner));
         errors.push(place.error(declaration.at, message!("java-unimplemented", method, of = owner)));
     }
 
+    // The fields that the compiler has added have no declaration, and are left out.
     let fields: Vec<&Variable> = class
         .fields
         .iter()
@@ -44,13 +38,27 @@ pub fn check_class(symbols: &Symbols<'_>, id: ClassId) -> Vec<Error> {
         }
     }
 
-    errors.extend(
-        class
-            .methods
-            .iter()
-            .filter_map(|method| check_method(symbols, *method, &place).err()),
-    );
+    for method in &class.methods {
+        errors.extend(check_method(symbols, *method, &place).err());
+    }
     errors
+}
+
+/// Whether a class must have an implementation of each abstract method.
+///
+/// An enum may leave that to the class bodies of its constants, but only if each constant has one.
+fn must_implement_all(symbols: &Symbols<'_>, id: ClassId) -> bool {
+    let class = symbols.class(id);
+    if class.declaration.kind != ClassKind::Enum {
+        return !class.is_abstract();
+    }
+
+    // The parser has turned each constant into a field whose value is a `new` expression.
+    let is_constant_without_body = |member: &Member| {
+        let Member::Field(Variable { value: Some(value), .. }) = member else { return false };
+        matches!(&value.kind, ExpressionKind::New(new) if new.constant.is_some() && new.body.is_none())
+    };
+    class.declaration.members.iter().any(is_constant_without_body)
 }
 
 /// Refuses an annotation that our library lacks, such as Spring's or Lombok's, since it would change the program.
@@ -58,19 +66,17 @@ pub fn check_annotations(symbols: &Symbols<'_>, modifiers: &Modifiers, place: &P
     symbols.resolve_all(&modifiers.annotations, place).map(drop)
 }
 
+/// Fails with the first error in the declaration of a method or constructor.
 fn check_method(symbols: &Symbols<'_>, id: MethodId, place: &Place) -> Checked<()> {
     let method = symbols.method(id);
-    let MethodDeclaration { at, modifiers, name, result, .. } = method.declaration;
+    let MethodDeclaration { at, modifiers, result, .. } = method.declaration;
     let class = symbols.class(method.owner);
-    let own_type = symbols.own_type(method.owner);
-    let text = symbols.method_text(id, &own_type);
+    let text = symbols.method_text(id, &symbols.own_type(method.owner));
     check_annotations(symbols, modifiers, place)?;
 
     let is_constructor = result.is_none();
-    let is_same = |other: &MethodId| {
-        symbols.method(*other).declaration.name == *name && symbols.have_same_parameters(id, *other, &own_type)
-    };
-    if class.methods.iter().take_while(|other| **other != id).any(is_same) {
+    let mut earlier_methods = class.methods.iter().take_while(|other| **other != id);
+    if earlier_methods.any(|other| have_same_signature(symbols, id, *other)) {
         return Err(place.error(*at, message!("java-duplicate", name = text)));
     }
     if modifiers.is_native && !symbols.is_library(place.unit) {
@@ -80,55 +86,71 @@ fn check_method(symbols: &Symbols<'_>, id: MethodId, place: &Place) -> Checked<(
         return Err(place.error(*at, message!("java-misplaced", word = "static")));
     }
 
-    // The first ancestor is the class itself.
-    let inherited = class.ancestors[1..]
-        .iter()
-        .flat_map(|ancestor| &symbols.class(*ancestor).methods)
-        .copied();
-    let is_overridden = |other: &MethodId| {
-        let declared = symbols.method(*other);
-        !is_constructor
-            && !declared.is_static()
-            && symbols.is_inherited(declared.declaration.modifiers.access, declared.owner, method.owner)
-            && is_same(other)
-    };
-    let overridden: Vec<MethodId> = inherited.filter(is_overridden).collect();
-
-    // In a record, `@Override` may also mark an accessor (JLS 9.6.4.4).
-    let has_override = modifiers
+    let overridden = if is_constructor { Vec::new() } else { overridden_methods(symbols, id) };
+    let has_override_annotation = modifiers
         .annotations
         .iter()
         .any(|annotation| annotation.is("Override"));
-    if has_override && overridden.is_empty() && class.declaration.kind != ClassKind::Record {
+    // In a record, `@Override` may also mark an accessor (JLS 9.6.4.4).
+    if has_override_annotation && overridden.is_empty() && class.declaration.kind != ClassKind::Record {
         return Err(place.error(*at, overrides_nothing(symbols, id, text)));
     }
 
-    if let Some(other) = overridden
-        .into_iter()
-        .find(|other| !is_valid_override(symbols, id, *other))
-    {
-        let owner = symbols.text(&Type::raw(symbols.method(other).owner));
-        return Err(place.error(*at, message!("java-invalid-override", method = text, of = owner)));
+    for other in overridden {
+        if !is_valid_override(symbols, id, other) {
+            let owner = symbols.text(&Type::raw(symbols.method(other).owner));
+            return Err(place.error(*at, message!("java-invalid-override", method = text, of = owner)));
+        }
     }
     Ok(())
 }
 
-/// The error for a method with `@Override` that overrides nothing. The overridden method may be one that we lack.
+/// Whether `other` has the name and the parameters of the method `id`, as a member of that method's class.
+fn have_same_signature(symbols: &Symbols<'_>, id: MethodId, other: MethodId) -> bool {
+    let method = symbols.method(id);
+    symbols.method(other).declaration.name == method.declaration.name
+        && symbols.have_same_parameters(id, other, &symbols.own_type(method.owner))
+}
+
+/// The inherited instance methods that have the signature of the method `id`.
+fn overridden_methods(symbols: &Symbols<'_>, id: MethodId) -> Vec<MethodId> {
+    let class = symbols.method(id).owner;
+    let mut overridden = Vec::new();
+    // The first ancestor is the class itself.
+    for ancestor in &symbols.class(class).ancestors[1..] {
+        for &other in &symbols.class(*ancestor).methods {
+            let declared = symbols.method(other);
+            if !declared.is_static()
+                && symbols.is_inherited(declared.declaration.modifiers.access, declared.owner, class)
+                && have_same_signature(symbols, id, other)
+            {
+                overridden.push(other);
+            }
+        }
+    }
+    overridden
+}
+
+/// The error for a method with `@Override` that overrides nothing. `text` is how a message names the method.
+///
+/// The method may override one that the real supertype has and our library lacks. The error then says so.
 fn overrides_nothing(symbols: &Symbols<'_>, id: MethodId, text: String) -> Message {
     let method = symbols.method(id);
     let name = &method.declaration.name;
     let class = symbols.class(method.owner);
 
     let passed: Vec<_> = method.signature.parameters.iter().map(Passed::Value).collect();
-    let absent = class
-        .supertypes
-        .iter()
-        .find_map(|supertype| match symbols.all_methods(supertype, name)[..] {
-            [] => symbols.absent_member(supertype, name),
-            _ => symbols.absent_call(supertype, name, &passed, None),
-        });
-    if let Some(absent) = absent {
-        return absent;
+    for supertype in &class.supertypes {
+        // Our version of the supertype lacks either every method of this name, or only this overload.
+        let absent = if symbols.all_methods(supertype, name).is_empty() {
+            symbols.absent_member(supertype, name)
+        } else {
+            let available_overloads = None;
+            symbols.absent_call(supertype, name, &passed, available_overloads)
+        };
+        if let Some(absent) = absent {
+            return absent;
+        }
     }
 
     let names_no_supertype = class.declaration.superclass.is_none() && class.declaration.interfaces.is_empty();
@@ -177,6 +199,7 @@ mod tests {
             ("public Number m() { return null; } void n(List<Long> a) {} void n(List<Byte> a) {}", false),
             ("public Number m() { return null; } static C() {}", false),
         ] {
+            // The fixture puts these declarations into an interface called `Test`.
             with_members(&format!("Number m(); class C implements Test {{ {members} }}"), |fixture| {
                 assert_eq!(
                     check_class(fixture.symbols, fixture.type_of("C").class().unwrap()).is_empty(),

@@ -51,7 +51,7 @@ struct Bounds {
 }
 
 impl Inference {
-    /// A copy that cannot undo what has been inferred so far.
+    /// A copy with all that has been inferred so far. It cannot be rolled back to an earlier snapshot.
     pub fn fork(&self) -> Inference {
         Inference { unknowns: self.unknowns.clone(), work: self.work, ..Inference::default() }
     }
@@ -166,15 +166,21 @@ impl Inference {
 
         match (sub, sup) {
             (Type::Unknown(_), _) | (_, Type::Unknown(_)) => self.add_bound(symbols, sub, sup),
-            (Type::Array(sub), Type::Array(sup)) => {
-                sub.is_reference() && sup.is_reference() && self.require_subtype(symbols, sub, sup)
+            // An array of primitives is a subtype only of the same array type, and equal types have returned above.
+            (Type::Array(sub_element), Type::Array(sup_element)) => {
+                sub_element.is_reference()
+                    && sup_element.is_reference()
+                    && self.require_subtype(symbols, sub_element, sup_element)
             }
             (Type::Array(_), _) => sup.class().is_some() && symbols.is_erased_subtype(sub, sup),
             (_, Type::Class(class, formal_arguments)) => {
+                // `ArrayList<String>` is compared with `List<T>` as its ancestor `List<String>`. A raw type has no
+                // arguments, and so gives no pairs.
                 let Some(ancestor) = symbols.as_ancestor(sub, *class) else { return false };
                 let mut pairs = ancestor.parts().iter().zip(formal_arguments.iter());
                 pairs.all(|(actual, formal)| self.require_contained(symbols, actual, formal))
             }
+            // A declared type variable is compared by its first bound.
             (Type::Variable(variable), _) => {
                 self.require_subtype(symbols, &symbols.type_variable(*variable).bounds[0], sup)
             }
@@ -234,39 +240,50 @@ impl Inference {
     ///
     /// Each lower bound of an unknown must be a subtype of each upper one (JLS 18.3.1).
     fn add_bound(&mut self, symbols: &Symbols<'_>, sub: &Type, sup: &Type) -> bool {
-        // `sup` is a new upper bound of `sub`.
-        if let Type::Unknown(unknown) = *sub
-            && !self.unknowns[unknown].upper.contains(sup)
-        {
-            let upper_bounds = &self.unknowns[unknown].upper;
-            if upper_bounds
-                .iter()
-                .any(|other| symbols.exclude_each_other(sup, other))
-            {
-                return false;
-            }
-
-            self.change(unknown).upper.push(sup.clone());
-            let lower_bounds = self.unknowns[unknown].lower.clone();
-            if !lower_bounds
-                .iter()
-                .all(|lower| self.require_subtype(symbols, lower, sup))
-            {
+        if let Type::Unknown(unknown) = *sub {
+            let holds = self.add_upper_bound(symbols, unknown, sup);
+            if !holds {
                 return false;
             }
         }
 
-        // `sub` is a new lower bound of `sup`.
-        if let Type::Unknown(unknown) = *sup
-            && !self.unknowns[unknown].lower.contains(sub)
-        {
-            self.change(unknown).lower.push(sub.clone());
-            let upper_bounds = self.unknowns[unknown].upper.clone();
-            return upper_bounds
-                .iter()
-                .all(|upper| self.require_subtype(symbols, sub, upper));
+        match *sup {
+            Type::Unknown(unknown) => self.add_lower_bound(symbols, unknown, sub),
+            _ => true,
         }
-        true
+    }
+
+    /// Gives an unknown an upper bound, and returns whether that agrees with its other bounds.
+    fn add_upper_bound(&mut self, symbols: &Symbols<'_>, unknown: usize, bound: &Type) -> bool {
+        let upper_bounds = &self.unknowns[unknown].upper;
+        if upper_bounds.contains(bound) {
+            return true;
+        }
+        if upper_bounds
+            .iter()
+            .any(|other| symbols.exclude_each_other(bound, other))
+        {
+            return false;
+        }
+
+        self.change(unknown).upper.push(bound.clone());
+        let lower_bounds = self.unknowns[unknown].lower.clone();
+        lower_bounds
+            .iter()
+            .all(|lower| self.require_subtype(symbols, lower, bound))
+    }
+
+    /// Gives an unknown a lower bound, and returns whether that agrees with its upper bounds.
+    fn add_lower_bound(&mut self, symbols: &Symbols<'_>, unknown: usize, bound: &Type) -> bool {
+        if self.unknowns[unknown].lower.contains(bound) {
+            return true;
+        }
+
+        self.change(unknown).lower.push(bound.clone());
+        let upper_bounds = self.unknowns[unknown].upper.clone();
+        upper_bounds
+            .iter()
+            .all(|upper| self.require_subtype(symbols, bound, upper))
     }
 
     /// Whether `unknown` occurs in `ty`, directly or in the value of another unknown.
@@ -348,6 +365,7 @@ impl Inference {
             }
         }
 
+        // The unknown still has no value if `set` has refused the chosen type as primitive or as containing itself.
         let value = self.unknowns[unknown]
             .value
             .clone()
@@ -361,7 +379,8 @@ impl Inference {
     fn choose(&mut self, symbols: &Symbols<'_>, unknown: usize) -> Type {
         let Bounds { lower, upper, .. } = self.unknowns[unknown].clone();
 
-        // The lower bounds decide if there are any, and otherwise the upper ones (JLS 18.4).
+        // The common supertype of the lower bounds is chosen (JLS 18.4). If there is none, or if it is outside the
+        // upper bounds, the narrowest upper bound is chosen.
         let common = self
             .resolve_bounds(symbols, lower)
             .into_iter()

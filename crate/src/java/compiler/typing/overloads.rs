@@ -7,6 +7,9 @@
 //!
 //! An unknown is a type argument that is being inferred. Applying a generic method adds bounds to unknowns, so each
 //! attempt is rolled back unless its method is selected.
+//!
+//! An *absent* overload is one that real Java or Kafka has, but our library lacks. If a call fails and fits such an
+//! overload, its error says so.
 
 use super::Inference;
 use crate::java::compiler::symbols::{MethodId, Passed, Place, Signature, Symbols, Type};
@@ -128,27 +131,11 @@ impl ArgumentType<'_> {
         }
     }
 
+    /// Whether the argument can be passed for `parameter`. It may add bounds to unknowns, whatever the result.
     fn fits(&self, symbols: &Symbols<'_>, inference: &mut Inference, parameter: &Type, may_box: bool) -> bool {
         match *self {
             ArgumentType::Invalid => true,
-            ArgumentType::Value { ty, branches } => {
-                // The value is first tried as a whole, which is all that a value without branches needs. For a
-                // conditional that comes first too, because the type arguments of its branches were inferred without a
-                // target. Primitives must be converted branch by branch.
-                let may_convert_whole = branches
-                    .iter()
-                    .all(|branch| branch.is_reference() && parameter.is_reference());
-                let snapshot = inference.snapshot();
-                if may_convert_whole && inference.is_convertible(symbols, ty, parameter, may_box) {
-                    return true;
-                }
-
-                inference.roll_back(snapshot);
-                !branches.is_empty()
-                    && branches
-                        .iter()
-                        .all(|branch| inference.is_convertible(symbols, branch, parameter, may_box))
-            }
+            ArgumentType::Value { ty, branches } => value_fits(symbols, inference, ty, branches, parameter, may_box),
             ArgumentType::Function(shape) => match inference.function_type(symbols, parameter) {
                 Some(signature) => shape.fits(&signature),
                 // An unknown may still become a functional interface.
@@ -170,6 +157,33 @@ impl ArgumentType<'_> {
             }
         }
     }
+}
+
+/// Whether a value of type `ty` converts to `parameter`: as a whole, or else in each of its `branches`, if it has any.
+fn value_fits(
+    symbols: &Symbols<'_>,
+    inference: &mut Inference,
+    ty: &Type,
+    branches: &[Type],
+    parameter: &Type,
+    may_box: bool,
+) -> bool {
+    // A value with branches is tried as a whole first, because the type arguments of its branches were inferred without
+    // a target. But where a primitive type is involved, it must be converted branch by branch.
+    let has_branches = !branches.is_empty();
+    let has_only_references = parameter.is_reference() && branches.iter().all(Type::is_reference);
+    if !has_branches || has_only_references {
+        let snapshot = inference.snapshot();
+        if inference.is_convertible(symbols, ty, parameter, may_box) {
+            return true;
+        }
+        inference.roll_back(snapshot);
+    }
+
+    has_branches
+        && branches
+            .iter()
+            .all(|branch| inference.is_convertible(symbols, branch, parameter, may_box))
 }
 
 impl Candidates {
@@ -216,12 +230,13 @@ impl Candidates {
             }
         }
 
-        let found = arguments.iter().map(|argument| {
+        // No method is applicable in any phase.
+        let argument_texts = arguments.iter().map(|argument| {
             argument
                 .known()
                 .map_or_else(|| "lambda".into(), |ty| symbols.text(ty))
         });
-        let found = found.collect::<Vec<_>>().join(", ");
+        let found = argument_texts.collect::<Vec<_>>().join(", ");
         let methods = self.list(symbols, &self.methods);
         Err(self
             .absent(symbols, arguments)
@@ -355,6 +370,7 @@ impl Candidates {
         let is_function = |index: usize| matches!(arguments.get(index), Some(ArgumentType::Function(_)));
 
         let is_as_specific = |signature: &Signature, other: &Signature| {
+            // The counts differ only for variadic methods, whose last parameter is then repeated as needed.
             let count = arguments
                 .len()
                 .max(signature.parameters.len())
@@ -428,7 +444,7 @@ impl Candidates {
                 .iter()
                 .filter_map(ArgumentType::known)
                 .any(|ty| is_out_of_scope(symbols, place, ty));
-        is_unsure.then(|| self.ambiguity(symbols, &self.methods))
+        if is_unsure { Some(self.ambiguity(symbols, &self.methods)) } else { None }
     }
 }
 

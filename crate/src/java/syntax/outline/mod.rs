@@ -96,12 +96,12 @@ impl<'a> Outline<'a> {
             line += code.split('\n').count() as u32;
         }
 
-        let supplied_parts = outline.parts.len();
+        let supplied_part_count = outline.parts.len();
         outline.read(&source.setup, source.last_line() + 1)?;
         outline.read(&source.text, LISTING_LINE)?;
         // A longer listing is refused later anyway, and this step takes quadratic time.
         if outline.tokens.len() <= TOKENS_MAX {
-            outline.arrange_in_class(supplied_parts);
+            outline.arrange_in_class(supplied_part_count);
         }
         Ok(outline)
     }
@@ -127,31 +127,39 @@ impl<'a> Outline<'a> {
     }
 
     /// Decides how the classes and variables from the part `first` on are placed in the class around a fragment.
-    ///
-    /// A class is normally made static. If it uses a top-level variable or method that is not static, it stays an inner
-    /// class. Top-level variables are normally local. They become fields if a method, field or inner class follows them
-    /// before the first statement, because that member may use them.
-    ///
-    /// In `int n = 0; void count() { n++; } count(); int m = 1;`, `n` becomes a field and `m` stays local.
     fn arrange_in_class(&mut self, first: usize) {
+        let inner_classes = self.inner_classes(first);
+        for &index in &inner_classes {
+            if let PartKind::Class { lacks_static, .. } = &mut self.parts[index].kind {
+                *lacks_static = false;
+            }
+        }
+        self.make_fields(first, &inner_classes);
+    }
+
+    /// The indexes of the parts, from `first` on, that stay inner classes.
+    ///
+    /// A class is normally made static. It stays inner if it uses a top-level variable or method that is not static.
+    fn inner_classes(&self, first: usize) -> Vec<usize> {
         // A variable or method counts as static if its part has that keyword anywhere.
         let is_instance = |item: &&Item<'_>| !self.tokens_of(&self.parts[self.part_at(item.at)]).contains(&"static");
         let instance_names = Vec::from_iter(self.top_level().filter(is_instance).map(|item| item.name));
+        (first..self.parts.len())
+            .filter(|index| self.must_be_inner(&self.parts[*index], &instance_names))
+            .collect()
+    }
 
-        // The loop finds the last method, field or inner class before the first statement.
+    /// Turns top-level variables, which are normally local, into fields if a method, field or inner class follows them
+    /// before the first statement. That member may use them.
+    ///
+    /// In `int n = 0; void count() { n++; } count(); int m = 1;`, `n` becomes a field and `m` stays local.
+    fn make_fields(&mut self, first: usize, inner_classes: &[usize]) {
         let mut last_member = first;
-        let mut is_before_statements = true;
-        for index in first..self.parts.len() {
-            let is_inner_class = self.must_be_inner(&self.parts[index], &instance_names);
-            let kind = &mut self.parts[index].kind;
-            if is_inner_class && let PartKind::Class { lacks_static, .. } = kind {
-                *lacks_static = false;
+        for (index, part) in self.parts.iter().enumerate().skip(first) {
+            if part.kind == PartKind::Statement {
+                break;
             }
-
-            if *kind == PartKind::Statement {
-                is_before_statements = false;
-            }
-            if is_before_statements && (is_inner_class || *kind == PartKind::Member) {
+            if part.kind == PartKind::Member || inner_classes.contains(&index) {
                 last_member = index;
             }
         }
@@ -176,7 +184,7 @@ impl<'a> Outline<'a> {
             .any(|name| self.uses(part, name) && is_declared_once(name))
     }
 
-    /// The index of the part that contains a position.
+    /// The index of the part that contains a position, or 0 if the position is before all parts.
     pub fn part_at(&self, at: Position) -> usize {
         // The parts form up to three sorted runs: supplied, set-up and the listing's. Their lines might be
         // `[8, 9], [5, 7], [1, 2, 4]`. So the position is in the first run that begins at or before it.

@@ -1,14 +1,17 @@
 //! Compiles `throw`, `try` and `synchronized`.
 //!
-//! `try` and `synchronized` are built on [`Code::guarded`]. That wraps a body with the code to run on each normal exit,
-//! and with a handler, which starts with the exception on the stack.
+//! `try` and `synchronized` are built on `body.guarded(on_exit, handler, result_slot)`. That runs `on_exit` whenever
+//! the body ends without an exception, also by a jump or a `return`, whose value waits in `result_slot` meanwhile.
+//! After an exception it runs `handler` instead, which starts with the exception on the stack.
 //!
-//! Meanwhile `cx.thrown` lists the checked exceptions that the function's code can throw, in the order of that code.
+//! `cx.thrown` lists the checked exceptions that the function's code can throw, in the order of that code. So the
+//! exceptions of a block are those from the index that was next when the block began.
 
 use super::{CompiledStatement, Statements};
 use crate::java::bytecode::{Op, Value};
 use crate::java::compiler::Checked;
 use crate::java::compiler::emitter::{Code, Step, code};
+use crate::java::compiler::symbols::{Symbols, Type};
 use crate::java::compiler::translate::Translator;
 use crate::java::syntax::tree::*;
 use crate::message::message;
@@ -23,16 +26,13 @@ impl<'a> Statements<'_, '_, 'a> {
             .unwrap_or_else(|| vec![value.ty.clone()]);
         self.cx.thrown.add(self.cx.symbols, exception.at, &thrown);
 
-        let message = self
+        let null_message = self
             .cx
             .frame
             .because_null(&value.described, || "throw exception".into());
-        Ok(CompiledStatement::abrupt(code![
-            self.cx
-                .coerce_to_code(value, &self.cx.symbols.java_lang("Throwable")?)?,
-            message,
-            Op::Throw
-        ]))
+        let throwable = self.cx.symbols.java_lang("Throwable")?;
+        let value_code = self.cx.coerce_to_code(value, &throwable)?;
+        Ok(CompiledStatement::abrupt(code![value_code, null_message, Op::Throw]))
     }
 
     pub(super) fn try_statement(
@@ -87,22 +87,20 @@ impl<'a> Statements<'_, '_, 'a> {
                 .error(resource.at, symbols.newer_member(&local.ty, "close").unwrap_or(incompatible));
         }
 
-        // The type may inherit several `close()` methods. The one that declares the fewest exceptions counts.
-        let methods = symbols.all_methods(&local.ty, "close");
-        let signatures = methods.into_iter().map(|close| &symbols.method(close).signature);
-        let throws = signatures
-            .filter(|close| close.parameters.is_empty())
-            .map(|close| close.throws.clone())
-            .min_by_key(Vec::len);
-        self.cx.thrown.add(symbols, resource.at, &throws.unwrap_or_default());
+        self.cx
+            .thrown
+            .add(symbols, resource.at, &thrown_by_close(symbols, &local.ty));
 
-        let CompiledStatement { code, completes } = self.with_resources(others, body)?;
+        let inner = self.with_resources(others, body)?;
+        // The slot holds the exception or the result while the resource is closed.
         let slot = self.cx.frame.new_slot();
-        let call = self.cx.call_runtime("close")?;
         // The runtime's `close` takes the resource, and the exception of the body or null.
-        let close = |primary: Op| code![Op::Load(local.slot), primary, call.clone(), Op::Pop];
+        let call = self.cx.call_runtime("close")?;
+        let close = |push_exception: Op| code![Op::Load(local.slot), push_exception, call.clone(), Op::Pop];
         let handler = code![Op::Store(slot), close(Op::Load(slot)), Op::Load(slot), Op::Throw];
-        Ok(CompiledStatement { code: open.then(code.guarded(&close(Op::Push(Value::Null)), handler, slot)), completes })
+        let on_exit = close(Op::Push(Value::Null));
+        let code = open.then(inner.code.guarded(&on_exit, handler, slot));
+        Ok(CompiledStatement { code, completes: inner.completes })
     }
 
     /// Adds `catch` clauses to a compiled `try` block, whose checked exceptions begin at the index `first_thrown`.
@@ -118,15 +116,17 @@ impl<'a> Statements<'_, '_, 'a> {
         let end = self.cx.frame.new_label();
         let mut handler = code![Op::Store(exception_slot)];
         let mut completes = block.completes;
+        // The block's exceptions leave the list here. Each clause takes those that it catches, and `end_catches` puts
+        // the others back.
         let mut thrown_in_block = self.cx.thrown.begin_catches(first_thrown);
 
-        for Catch { at, types, name, body } in catches {
-            let types = self.cx.symbols.resolve_all(types, self.cx.resolver.place())?;
+        for catch in catches {
+            let types = self.cx.symbols.resolve_all(&catch.types, self.cx.resolver.place())?;
             let mut test = Code::default();
             // The checked exceptions that reach this clause.
             let mut caught = Vec::new();
             for (index, ty) in types.iter().enumerate() {
-                caught.extend(thrown_in_block.catch(self.cx.symbols, self.cx.resolver.place(), *at, ty)?);
+                caught.extend(thrown_in_block.catch(self.cx.symbols, self.cx.resolver.place(), catch.at, ty)?);
                 let class = self.cx.emitter.class_number(self.cx.symbols, ty);
                 let is_instance = code![Op::Load(exception_slot), Op::InstanceOf(class)];
                 // The types of `catch (A | B e)` are joined by `||`.
@@ -136,21 +136,10 @@ impl<'a> Statements<'_, '_, 'a> {
                 test.push(is_instance);
             }
 
-            let parameter_type = types
-                .iter()
-                .skip(1)
-                .fold(types[0].clone(), |common, ty| self.cx.symbols.common_type(&common, ty));
-            let clause = self.scoped(|this| {
-                let parameter = this.cx.declare(*at, name, parameter_type, &Modifiers::default())?;
-                this.cx.variables.set_caught(parameter.variable, caught);
-                let CompiledStatement { code, completes } = this.statement(body)?;
-                Ok(CompiledStatement {
-                    code: code![Op::Load(exception_slot), Op::Store(parameter.slot), code],
-                    completes,
-                })
-            })?;
+            let clause = self.catch_body(catch, &types, caught, exception_slot)?;
             completes |= clause.completes;
-            handler.push(code![test, Code::branch(clause.code.then(Step::exit(end)), Code::default())]);
+            let if_matched = clause.code.then(Step::exit(end));
+            handler.push(code![test, Code::branch(if_matched, Code::default())]);
         }
 
         self.cx.thrown.end_catches(thrown_in_block);
@@ -159,6 +148,44 @@ impl<'a> Statements<'_, '_, 'a> {
         // A result and an exception never occur together, so they share a slot.
         Ok(CompiledStatement { code: block.code.guarded(&Code::default(), handler, exception_slot), completes })
     }
+
+    /// Compiles the body of a `catch` clause for `types`, which first copies the exception to the clause's parameter.
+    ///
+    /// `caught` are the checked exceptions that reach the clause, and so those that rethrowing the parameter throws.
+    fn catch_body(
+        &mut self,
+        catch: &'a Catch,
+        types: &[Type],
+        caught: Vec<Type>,
+        exception_slot: u16,
+    ) -> Checked<CompiledStatement> {
+        let mut parameter_type = types[0].clone();
+        for alternative in &types[1..] {
+            parameter_type = self.cx.symbols.common_type(&parameter_type, alternative);
+        }
+
+        self.scoped(|this| {
+            let parameter = this
+                .cx
+                .declare(catch.at, &catch.name, parameter_type, &Modifiers::default())?;
+            this.cx.variables.set_caught(parameter.variable, caught);
+            let CompiledStatement { code, completes } = this.statement(&catch.body)?;
+            Ok(CompiledStatement { code: code![Op::Load(exception_slot), Op::Store(parameter.slot), code], completes })
+        })
+    }
+}
+
+/// The exceptions that `close()` of a resource declares.
+///
+/// The type may inherit several `close()` methods. The one that declares the fewest exceptions counts.
+fn thrown_by_close(symbols: &Symbols<'_>, resource: &Type) -> Vec<Type> {
+    let methods = symbols.all_methods(resource, "close");
+    let signatures = methods.into_iter().map(|close| &symbols.method(close).signature);
+    signatures
+        .filter(|close| close.parameters.is_empty())
+        .map(|close| close.throws.clone())
+        .min_by_key(Vec::len)
+        .unwrap_or_default()
 }
 
 /// Wraps `body` so that it holds the monitor of `lock`, and releases the monitor however it ends.

@@ -10,6 +10,9 @@
 //! ```
 //!
 //! A test that fails jumps to the end, as a `break` does. `names` are the labels that the source has before a loop.
+//!
+//! A loop also marks the *references* inside it, which are the recorded uses of fields and methods. From those marks,
+//! a later analysis guesses how often a call such as `poll` or `send` runs.
 
 use super::{CompiledStatement, Statements, Target};
 use crate::java::bytecode::{Op, Operator, Value};
@@ -58,6 +61,15 @@ struct CompiledLoop {
     reaches_test_after: bool,
 }
 
+/// The compiled condition of a `while`, `do` or `for` loop.
+#[derive(Default)]
+struct LoopCondition {
+    /// `None` if the loop has no condition, or the constant `true`. It then completes only by a `break` (JLS 14.22).
+    test: Option<Code>,
+    /// The variables of the condition's patterns that have a value when the condition is false.
+    bindings_when_false: Vec<Local>,
+}
+
 impl<'a> Statements<'_, '_, 'a> {
     /// Compiles a `while`, `do` or `for` loop.
     ///
@@ -71,20 +83,10 @@ impl<'a> Statements<'_, '_, 'a> {
         let start_code = self.sequence(start)?.code;
         let first_reference = self.cx.findings.references.len();
 
-        let mut test = None;
-        let mut bindings_after = Vec::new();
-        if let Some(condition) = condition {
-            let Typed { at, code, constant, bindings, .. } = self.cx.condition(condition)?;
-            bindings_after = bindings.when_false;
-            // A loop whose condition is the constant `true` has no test, and completes only by a `break` (JLS 14.22).
-            let is_always_true = matches!(constant, Some(Constant::Number(_, Value::Int(1))));
-            if !is_always_true {
-                test = Some(code![self.cx.statement_line(at), code]);
-                if tests_first {
-                    self.cx.resolver.add_locals(&bindings.when_true);
-                }
-            }
-        }
+        let LoopCondition { test, bindings_when_false } = match condition {
+            Some(condition) => self.loop_condition(condition, tests_first)?,
+            None => LoopCondition::default(),
+        };
         let may_skip_body = test.is_some() && tests_first;
 
         let steps_code = self.sequence(steps)?.code;
@@ -92,21 +94,36 @@ impl<'a> Statements<'_, '_, 'a> {
         let parts = LoopParts { test_before, enter: Code::default(), steps: steps_code, test_after };
         let CompiledLoop { code, has_break, reaches_test_after } = self.loop_body(names, body, parts)?;
 
-        // Each use of a field or method in the loop records what kind of loop this is. A loop such as
-        // `for (…; i < n; i++)` is taken to run a given number of times, and any other until something happens.
+        // A loop such as `for (…; i < n; i++)` is taken to run a given number of times. Any other loop is *open*: it
+        // runs until something happens. One such as `while (true)` or `while (running)` is even taken to be *endless*.
         let has_comparison = condition.is_some_and(|condition| matches!(condition.kind, ExpressionKind::Binary(..)));
         let is_counting = has_comparison && !steps.is_empty();
+        let is_open = !is_counting || has_break;
+        let is_endless = !has_comparison && !has_break;
         for reference in &mut self.cx.findings.references[first_reference..] {
-            reference.is_in_open_loop |= !is_counting || has_break;
-            reference.is_in_endless_loop |= !has_comparison && !has_break;
+            reference.is_in_open_loop |= is_open;
+            reference.is_in_endless_loop |= is_endless;
         }
 
         // A `break` leaves the loop without the condition being false.
-        if has_break {
-            bindings_after.clear();
-        }
+        let bindings_after = if has_break { Vec::new() } else { bindings_when_false };
         let completes = has_break || reaches_test_after || may_skip_body;
         Ok((CompiledStatement { code: start_code.then(code), completes }, bindings_after))
+    }
+
+    /// Compiles a loop's condition. If it is tested before the body, it brings its pattern variables into scope.
+    fn loop_condition(&mut self, condition: &'a Expression, tests_first: bool) -> Checked<LoopCondition> {
+        let Typed { at, code, constant, bindings, .. } = self.cx.condition(condition)?;
+        let is_always_true = matches!(constant, Some(Constant::Number(_, value)) if value == Value::from(true));
+        if is_always_true {
+            return Ok(LoopCondition { test: None, bindings_when_false: bindings.when_false });
+        }
+
+        let test = code![self.cx.statement_line(at), code];
+        if tests_first {
+            self.cx.resolver.add_locals(&bindings.when_true);
+        }
+        Ok(LoopCondition { test: Some(test), bindings_when_false: bindings.when_false })
     }
 
     pub(super) fn for_each(
@@ -131,14 +148,16 @@ impl<'a> Statements<'_, '_, 'a> {
             next.ty.clone()
         };
         let test = code![self.cx.statement_line(at), has_next];
-        let next = self.cx.coerce_to_code(next, &declared)?;
+        let next_code = self.cx.coerce_to_code(next, &declared)?;
         let local = self.cx.declare_variable(variable, declared)?;
+        // In the data flow, the variable's value comes from all that `iterable` has read since `first_operand`.
+        let no_line = None;
         self.cx
             .findings
             .flow
-            .define(Holder::Variable(local.variable), first_operand, None);
+            .define(Holder::Variable(local.variable), first_operand, no_line);
 
-        let enter = code![next, Op::Store(local.slot)];
+        let enter = code![next_code, Op::Store(local.slot)];
         let parts = LoopParts { test_before: Some(test), enter, steps: step, test_after: None };
         let compiled = self.loop_body(names, body, parts)?;
         Ok(CompiledStatement::normal(start.then(compiled.code)))
@@ -154,6 +173,7 @@ impl<'a> Statements<'_, '_, 'a> {
 
         let CompiledStatement { code: mut body, completes } =
             self.within(Target::Loop { names, on_break, on_continue }, |this| this.statement(body))?;
+        // `bind` puts a label at the current end of the code, and returns whether anything jumps to it.
         let has_continue = body.bind(on_continue);
         let reaches_end_of_body = completes || has_continue;
         let reaches_test_after = reaches_end_of_body && test_after.is_some();
@@ -211,7 +231,7 @@ fn by_iterator(
         Ok(code![Op::Load(slot), cx.invoke_virtual(method)?])
     };
     let has_next = call("hasNext")?;
-    let next = call("next")?;
+    let next_code = call("next")?;
 
     // A raw `Iterable` has no type argument.
     let element = match as_iterable.parts().first() {
@@ -219,6 +239,6 @@ fn by_iterator(
         None => cx.symbols.object(),
     };
     // At run time `next` may return any object, so a use of the element casts it.
-    let next = Typed { erased: Some(cx.symbols.object()), ..Typed::new(at, next, element) };
+    let next = Typed { erased: Some(cx.symbols.object()), ..Typed::new(at, next_code, element) };
     Ok(Iteration { start, has_next, next, step: Code::default() })
 }

@@ -3,7 +3,8 @@
 //! The code saves the selector, which is the value that is switched on, and compares it with each `case` label in turn.
 //! A match jumps to its case's body. The bodies follow in the order of the source, so one can fall through to the next.
 //!
-//! A [`Label`] is the target of a jump, and not a `case` label. Binding it puts it at the current end of the code.
+//! A [`Label`] is the target of a jump, and not a `case` label. `bind` puts it at the current end of the code, and
+//! returns whether anything jumps to it.
 
 use super::{CompiledStatement, Owner, Statements, Target};
 use crate::java::bytecode::{Native, Op, Operator, Primitive, Value};
@@ -24,6 +25,17 @@ struct CompiledCases {
     is_exhaustive: bool,
 }
 
+/// The value that is switched on, which is saved in a slot.
+struct Selector {
+    /// The code that evaluates and saves the value.
+    save: Code,
+    slot: u16,
+    /// The type of the labels: a primitive type, `String` or an enum.
+    ty: Type,
+    /// The class of `ty`, if that is an enum.
+    enumeration: Option<ClassId>,
+}
+
 impl<'a> Statements<'_, '_, 'a> {
     pub(super) fn switch_statement(&mut self, switch: &'a Switch) -> Checked<CompiledStatement> {
         let end = self.cx.frame.new_label();
@@ -34,6 +46,15 @@ impl<'a> Statements<'_, '_, 'a> {
         Ok(CompiledStatement { code, completes: completes || jumps_to_end })
     }
 
+    /// Compiles a `switch` expression. Its type may depend on all of its `yield`s, so their values are converted only
+    /// after the cases, each in a stub of its own:
+    ///
+    /// ```text
+    ///            the cases, in which each `yield` pushes its value and jumps to its stub
+    /// unmatched: throw
+    /// stub:      convert the value, jump to end
+    /// end:
+    /// ```
     pub fn switch_expression(
         cx: &mut Translator<'_, 'a>,
         at: Position,
@@ -49,9 +70,9 @@ impl<'a> Statements<'_, '_, 'a> {
 
         // Unlike a numeric conditional, a `switch` converts each result to its target separately (JLS 15.28.1).
         let values: Vec<_> = yields.iter().map(|(_, value)| value.operand()).collect();
-        let ty = wanted.cloned().or_else(|| typing::joined_type(cx.symbols, &values));
+        let result_type = wanted.cloned().or_else(|| typing::joined_type(cx.symbols, &values));
         let always_yields = is_exhaustive && !completes;
-        let ty = match ty {
+        let ty = match result_type {
             Some(ty) if always_yields => ty,
             _ => return cx.error(at, message!("java-switch-without-value")),
         };
@@ -61,9 +82,8 @@ impl<'a> Statements<'_, '_, 'a> {
         code.push(code![Op::Push(Value::Null), Op::Throw]);
         let branches = yields.iter().flat_map(|(_, value)| value.alternatives()).collect();
 
-        // Each `yield` jumps to a stub that converts its value to the type of the whole expression.
-        for (target, value) in yields {
-            code.bind(target);
+        for (stub, value) in yields {
+            code.bind(stub);
             code.push(code![cx.coerce_to_code(value, &ty)?, Step::exit(end)]);
         }
         code.bind(end);
@@ -77,13 +97,13 @@ impl<'a> Statements<'_, '_, 'a> {
             return self.cx.error(at, message!("java-misplaced", word = "yield"));
         };
         let mut value = self.cx.value(value, *wanted)?;
-        let target = self.cx.frame.new_label();
-        let code = code![std::mem::take(&mut value.code), Step::exit_with_value(target)];
+        let stub = self.cx.frame.new_label();
+        let code = code![std::mem::take(&mut value.code), Step::exit_with_value(stub)];
         // The constant is kept only for narrowing a number, as in `byte b = switch (x) { default -> 1; }`.
         if value.ty.primitive().is_none() {
             value.constant = None;
         }
-        yields.push((target, value));
+        yields.push((stub, value));
         Ok(CompiledStatement::abrupt(code))
     }
 
@@ -92,28 +112,8 @@ impl<'a> Statements<'_, '_, 'a> {
         // Binding the label of a case takes a pass over the code before it, so the compiler's work grows with the
         // square of their number.
         self.cx.inference.add_work(cases.len() * cases.len() / 8);
-        let selector = self.cx.deciding_value(selector, None)?;
-        let slot = self.cx.frame.new_slot();
-
-        let erased = self.cx.symbols.erasure(&selector.ty);
-        let enumeration = erased
-            .class()
-            .filter(|class| self.cx.symbols.class(*class).declaration.kind == ClassKind::Enum);
-        let ty = match self.cx.symbols.unboxed(&erased) {
-            Some(primitive @ (Primitive::Byte | Primitive::Short | Primitive::Char | Primitive::Int)) => {
-                Type::Primitive(primitive)
-            }
-            _ if enumeration.is_some() || erased == self.cx.symbols.string() => erased,
-            _ => {
-                let found = self.cx.symbols.text(&selector.ty);
-                return self.cx.error(selector.at, message!("java-switch-type", found));
-            }
-        };
-
-        // Null throws, even if there is a `default` (JLS 14.11.3).
-        let value =
-            if ty.is_reference() { self.cx.non_null(selector) } else { self.cx.coerce_to_code(selector, &ty)? };
-        let mut code = value.then(Op::Store(slot));
+        let Selector { save, slot, ty, enumeration } = self.selector(selector)?;
+        let mut code = save;
 
         let targets: Vec<Label> = cases.iter().map(|_| self.cx.frame.new_label()).collect();
         let mut constants = Vec::new();
@@ -130,12 +130,38 @@ impl<'a> Statements<'_, '_, 'a> {
             }
         }
 
+        // A case without labels is the `default`.
         let default = cases.iter().position(|case| case.labels.is_empty());
         code.push(Step::exit(default.map_or(end, |index| targets[index])));
 
         let compiled = self.case_bodies(code, cases, targets, end)?;
         let has_all_constants = enumeration.is_some_and(|class| self.constant_count(class) == constants.len());
         Ok(CompiledCases { compiled, is_exhaustive: default.is_some() || has_all_constants })
+    }
+
+    /// Compiles the selector, and fails if its type is not one that can be switched on.
+    fn selector(&mut self, expression: &'a Expression) -> Checked<Selector> {
+        let value = self.cx.deciding_value(expression, None)?;
+        let slot = self.cx.frame.new_slot();
+
+        let erased = self.cx.symbols.erasure(&value.ty);
+        let enumeration = erased
+            .class()
+            .filter(|class| self.cx.symbols.class(*class).declaration.kind == ClassKind::Enum);
+        let ty = match self.cx.symbols.unboxed(&erased) {
+            Some(primitive @ (Primitive::Byte | Primitive::Short | Primitive::Char | Primitive::Int)) => {
+                Type::Primitive(primitive)
+            }
+            _ if enumeration.is_some() || erased == self.cx.symbols.string() => erased,
+            _ => {
+                let found = self.cx.symbols.text(&value.ty);
+                return self.cx.error(value.at, message!("java-switch-type", found));
+            }
+        };
+
+        // Null throws, even if there is a `default` (JLS 14.11.3).
+        let evaluate = if ty.is_reference() { self.cx.non_null(value) } else { self.cx.coerce_to_code(value, &ty)? };
+        Ok(Selector { save: evaluate.then(Op::Store(slot)), slot, ty, enumeration })
     }
 
     /// Appends the body of each case to `code`, whose jumps to `targets` select one of them.
@@ -186,7 +212,8 @@ impl<'a> Statements<'_, '_, 'a> {
     /// The code runs with the selector on the stack, and leaves two values that are equal if the label matches.
     fn label_test(&mut self, label: &'a Expression, ty: &Type) -> Checked<(Code, Constant)> {
         // The label of an enum is the simple name of a constant.
-        if ty.is_reference() && *ty != self.cx.symbols.string() {
+        let is_enum = ty.is_reference() && *ty != self.cx.symbols.string();
+        if is_enum {
             let ExpressionKind::Name(name) = &label.kind else {
                 return self.cx.error(label.at, message!("java-enum-label"));
             };
