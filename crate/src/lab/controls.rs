@@ -3,6 +3,9 @@
 //! A control is first queued, with a wake-up in the simulator. In the event of that wake-up, it becomes faults, calls
 //! of clients, or new processes. Controls are numbered in the order of their execution. That number is called the
 //! `action`, and an error is recorded under it, even if it occurs much later.
+//!
+//! A control names a client, whereas the programs know it by its index. A consumer that the reader adds gets a
+//! *generated* program, which `added_clients.rs` writes.
 
 use std::collections::VecDeque;
 
@@ -118,37 +121,37 @@ impl Execution<'_> {
             }
             Control::Acknowledge { client, acknowledgement } => self.set_acknowledgement(&client, acknowledgement)?,
             Control::Client { name, command } => {
-                let client = self.scenario.client_named(&name)?;
+                let index = self.scenario.client_named(&name)?;
                 self.scenario
                     .programs
-                    .command_client(now, client, action, command, self.orders);
+                    .command_client(now, index, action, command, self.orders);
             }
             Control::Send { client, topic, key, value, partition } => {
                 self.focus_on(&topic);
                 let key = key.map(Bytes::from);
                 let value = value.map(Bytes::from);
                 let record = ProducerRecord { topic, partition, key, value, ..ProducerRecord::default() };
-                let client = self.scenario.client_named(&client)?;
-                self.scenario.programs.enqueue(client, action, Command::Send(record));
+                let index = self.scenario.client_named(&client)?;
+                self.scenario.programs.enqueue(index, action, Command::Send(record));
             }
             Control::Stream { client, topic, per_second, keys } => {
                 if per_second > 0 {
                     self.focus_on(&topic);
                 }
-                let client = self.scenario.client_named(&client)?;
+                let index = self.scenario.client_named(&client)?;
                 self.scenario
                     .programs
-                    .set_stream(now, client, action, Stream { topic, per_second, keys });
+                    .set_stream(now, index, action, Stream { topic, per_second, keys });
             }
             Control::ProcessingTime { client, ms } => {
-                let client = self.scenario.client_named(&client)?;
+                let index = self.scenario.client_named(&client)?;
                 self.scenario
                     .programs
-                    .set_processing_time(client, Duration::from_ms(ms.into()));
+                    .set_processing_time(index, Duration::from_ms(ms.into()));
             }
             Control::Transaction { client, command } => {
-                let client = self.scenario.client_named(&client)?;
-                self.scenario.programs.transact(client, action, command);
+                let index = self.scenario.client_named(&client)?;
+                self.scenario.programs.transact(index, action, command);
             }
             Control::Node { node, command } => {
                 self.scenario
@@ -209,11 +212,12 @@ impl Execution<'_> {
     /// Starts a Java program, as a new client or in place of the program of the client with this name.
     fn run_java(&mut self, name: String, files: Vec<Source>) -> Check {
         let old = self.scenario.experiment().java_program(&name).cloned();
-        let program = match old {
+        let java = match old {
+            // The replacement starts at once and has no timed stop, but keeps the old program's other options.
             Some(old) => JavaProgram { files: files.clone(), start_at: Duration::ZERO, stop_at: None, ..old },
             None => JavaProgram::new(files.clone()),
         };
-        let program = program.into_program(&name);
+        let program = java.into_program(&name);
 
         let Ok(index) = self.scenario.client_named(&name) else {
             // No client has this name yet.
@@ -309,31 +313,45 @@ impl Execution<'_> {
 
     fn configure_client(&mut self, setting: Setting) -> Check {
         let index = self.scenario.client_named(&setting.client)?;
+        // This is a copy, because the scenario changes below.
         let experiment = self.scenario.experiment().clone();
         let Some(client) = experiment.clients.get(index) else { return Ok(()) };
+
         let old_config = self.scenario.config_of(client);
         self.scenario
             .set(self.scenario.cluster.world.now(), &setting, Some(self.event));
 
-        // The generated consumer program calls `commit_sync` only if `enable.auto.commit` is false. If the setting has
-        // changed that, generate the program again.
         let position = experiment
             .programs
             .iter()
             .position(|program| program.client == client.name);
         let Some(program_index) = position else { return Ok(()) };
 
-        let program = &experiment.programs[program_index];
         let new_config = self.scenario.config_of(client);
-        let topics = program.topics();
-        if commits_manually(&old_config) != commits_manually(&new_config)
-            && is_unedited(program, &consumer_source(&topics, &old_config))
-        {
-            let source = consumer_source(&topics, &new_config);
-            self.scenario.programs.experiment_mut().programs[program_index] =
-                consumer_program(&client.name, ClientKind::Consumer, &topics, &source)?;
+        if let Some(program) = regenerated(&experiment.programs[program_index], &old_config, &new_config)? {
+            self.scenario.programs.experiment_mut().programs[program_index] = program;
             self.scenario.programs.program_replaced(index);
         }
         Ok(())
     }
+}
+
+/// The program that must replace a generated consumer program after a change of its client's settings. Such a program
+/// calls `commit_sync` only if `enable.auto.commit` is false. `None` if that is unchanged, or if it is another program.
+fn regenerated(
+    program: &Program,
+    old_config: &BTreeMap<String, String>,
+    new_config: &BTreeMap<String, String>,
+) -> Check<Option<Program>> {
+    if commits_manually(old_config) == commits_manually(new_config) {
+        return Ok(None);
+    }
+
+    let topics = program.topics();
+    if !is_unedited(program, &consumer_source(&topics, old_config)) {
+        return Ok(None);
+    }
+
+    let source = consumer_source(&topics, new_config);
+    Ok(Some(consumer_program(&program.client, ClientKind::Consumer, &topics, &source)?))
 }

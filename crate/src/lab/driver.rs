@@ -7,7 +7,8 @@
 //! programs, one of the experiment's faults, or one of the reader's controls, which `controls.rs` handles.
 //!
 //! Two things are called a fault. One of the experiment's faults, such as "kill node 2 for a second", is named by its
-//! index. It is carried out by one or more of the simulator's [`Fault`]s, here a kill and a start.
+//! index. It is carried out by one or more of the simulator's [`Fault`]s, here a kill and a start. If it affects a
+//! frame, it is carried out by a *trap*, which waits in the world for a matching frame.
 
 use std::collections::VecDeque;
 
@@ -41,8 +42,7 @@ enum Phase {
 
 #[derive(Clone)]
 pub(super) struct Driver {
-    /// The index of the experiment's fault that each of the world's traps carries out. A trap waits for a matching
-    /// frame and then applies a fault to it.
+    /// The index of the experiment's fault that each of the world's traps carries out.
     fault_of_trap: Vec<usize>,
     phase: Phase,
     /// The commands that wait for the event of their program line, oldest first. See [`Driver::submit`].
@@ -66,17 +66,17 @@ impl Driver {
     /// Sets a trap for each of the experiment's frame faults.
     pub fn new(Scenario { cluster, programs, .. }: &mut Scenario) -> Driver {
         let mut fault_of_trap = Vec::new();
-        for (index, fault) in programs.experiment().faults.iter().enumerate() {
-            let FaultKind::Frame(fault) = &fault.what else { continue };
-            let Some(client) = programs.process_of(&fault.client, cluster.process_ids()) else { continue };
-            let Some(&server) = cluster.servers().get(&fault.node) else { continue };
+        for (index, declared) in programs.experiment().faults.iter().enumerate() {
+            let FaultKind::Frame(frame_fault) = &declared.what else { continue };
+            let Some(client) = programs.process_of(&frame_fault.client, cluster.process_ids()) else { continue };
+            let Some(&server) = cluster.servers().get(&frame_fault.node) else { continue };
             cluster.world.set_trap(Trap {
                 client,
                 server,
-                api_key: fault.api_key,
-                response: fault.direction == Direction::Response,
-                nth: fault.nth,
-                action: fault.action,
+                api_key: frame_fault.api_key,
+                response: frame_fault.direction == Direction::Response,
+                nth: frame_fault.nth,
+                action: frame_fault.action,
             });
             fault_of_trap.push(index);
         }
@@ -139,6 +139,7 @@ impl Driver {
                 let index = (token - FIRST_FAULT_TOKEN) as usize;
                 self.schedule_faults(scenario, Some(event), |programs, ids| programs.start_fault(index, at, ids));
             }
+            // This is the event of a program line, for which the oldest order in `awaiting_line` has waited.
             Some(Change::Line { .. }) => {
                 if let Some(order) = self.awaiting_line.pop_front() {
                     self.deliver(scenario, order, event);
@@ -148,7 +149,8 @@ impl Driver {
         }
     }
 
-    /// Gives the world the faults that are due, and the programs' commands.
+    /// Begins the run if the warm-up has just ended. Then gives the world the faults that are due, and the programs'
+    /// commands.
     pub fn end_event(&mut self, scenario: &mut Scenario, stepped: &Stepped, mut orders: Vec<Order>) {
         let Stepped { event, at, change, .. } = *stepped;
         if self.phase == Phase::WarmUp && scenario.programs.is_warm() {
@@ -238,6 +240,7 @@ impl Driver {
         for FaultStep { index, at, kind } in steps(&mut scenario.programs, ids) {
             match kind {
                 FaultStepKind::Inject(fault) => scenario.cluster.world.fault(at, fault, cause.map(Causes::from)),
+                // The wake-up comes back to `on_event`, which asks the programs for the fault's next steps.
                 FaultStepKind::Start => scenario
                     .cluster
                     .world
@@ -267,22 +270,24 @@ impl Driver {
             scenario.programs.on_node_stopped(at, node);
         }
 
-        // Find the experiment's fault that this one carries out, if there is one.
-        let index = match fault {
-            Fault::Frame { write, .. } => scenario
-                .cluster
-                .world
-                .trap_of(write)
-                .and_then(|trap| self.fault_of_trap.get(trap))
-                .copied(),
-            _ => scenario.programs.pending_fault(fault, scenario.cluster.process_ids()),
-        };
-        if let Some(index) = index {
+        if let Some(index) = self.experiment_fault_of(scenario, fault) {
             scenario.programs.fault_began(at, index);
         }
     }
 
-    /// Gives the programs' commands to their clients, and schedules the programs' next wake-up.
+    /// The index of the experiment's fault that the simulator's `fault` carries out, if there is one.
+    fn experiment_fault_of(&self, scenario: &Scenario, fault: Fault) -> Option<usize> {
+        match fault {
+            Fault::Frame { write, .. } => {
+                let trap = scenario.cluster.world.trap_of(write)?;
+                self.fault_of_trap.get(trap).copied()
+            }
+            _ => scenario.programs.pending_fault(fault, scenario.cluster.process_ids()),
+        }
+    }
+
+    /// Adds the clients that the programs have created, gives the programs' commands to their clients, and schedules
+    /// the programs' next wake-up.
     ///
     /// A command from a program line is not delivered at once. The line first gets an event of its own, which the trace
     /// then shows as the command's cause.
@@ -345,9 +350,9 @@ impl Driver {
             return;
         }
 
-        let Some(client) = scenario.experiment().clients.get(index).cloned() else { return };
-        scenario.apply_deferred_settings(&client.name);
-        let client = Client { config: scenario.config_of(&client), ..client };
+        let Some(declared) = scenario.experiment().clients.get(index).cloned() else { return };
+        scenario.apply_deferred_settings(&declared.name);
+        let client = Client { config: scenario.config_of(&declared), ..declared };
 
         match Member::for_client(scenario.experiment(), &client) {
             Ok(member) => {

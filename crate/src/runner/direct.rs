@@ -53,8 +53,8 @@ pub(super) struct DirectControl {
     current_call: Option<CallId>,
     /// The action of each single send whose callback has not fired.
     sends: BTreeMap<CallId, usize>,
-    /// The stream of records that the reader has started, with its action.
-    stream: Option<(usize, Streaming)>,
+    /// The stream of records that the reader has started.
+    stream: Option<ReaderStream>,
     /// The processing time for each record that the program handles, in place of the program's own.
     processing_time: Option<Duration>,
     /// The action that closes the client once its program is between two calls.
@@ -64,6 +64,13 @@ pub(super) struct DirectControl {
     /// Whether the client had a `transactional.id` when it last started.
     is_transactional: bool,
     status: ClientStatus,
+}
+
+#[derive(Debug, Clone)]
+struct ReaderStream {
+    /// The action that has started the stream.
+    action: usize,
+    streaming: Streaming,
 }
 
 /// A call that the reader has requested.
@@ -212,17 +219,17 @@ impl DirectControl {
     }
 
     pub fn stream(&self) -> Option<&Stream> {
-        self.stream.as_ref().map(|(_, streaming)| streaming.stream())
+        self.stream.as_ref().map(|stream| stream.streaming.stream())
     }
 
     pub fn set_stream(&mut self, action: usize, streaming: Option<Streaming>) {
-        self.stream = streaming.map(|streaming| (action, streaming));
+        self.stream = streaming.map(|streaming| ReaderStream { action, streaming });
     }
 
     /// When the stream's next record is due. The stream of a transactional producer pauses while no transaction is
     /// open.
     pub fn stream_timeout(&self) -> Option<Instant> {
-        let (_, streaming) = self.stream.as_ref()?;
+        let ReaderStream { streaming, .. } = self.stream.as_ref()?;
         if self.is_transactional && !self.is_in_transaction() {
             return None;
         }
@@ -232,7 +239,7 @@ impl DirectControl {
     /// Queues the stream's next record, and returns whether it did. A record that is due while another call blocks is
     /// skipped.
     pub fn queue_record(&mut self, now: Instant) -> bool {
-        let Some((action, streaming)) = &mut self.stream else { return false };
+        let Some(ReaderStream { action, streaming }) = &mut self.stream else { return false };
         streaming.start_interval(now);
         if !self.queue.is_empty() {
             return false;
@@ -299,18 +306,23 @@ impl DirectControl {
         }
 
         // A send gets `Returned` first and its result later, so it keeps its action until then.
-        let send_action = if matches!(reply, Reply::Returned) { None } else { self.sends.remove(&call) };
-        let ended_call = self.end_call(call);
+        let mut send_action = None;
+        if !matches!(reply, Reply::Returned) {
+            send_action = self.sends.remove(&call);
+        }
 
-        // An error is reported only if it belongs to a call or a send that the reader has made.
-        match (ended_call, error) {
-            (Some(QueuedCall { action, command }), Some(exception)) => {
-                self.undo_transaction_status(command);
-                Some(Completion::Failed { action, exception })
-            }
-            (None, Some(exception)) => send_action.map(|action| Completion::Failed { action, exception }),
-            (Some(QueuedCall { command: Command::Admin(command), .. }), None) => Some(Completion::Admin(command)),
-            (_, None) => None,
+        let Some(QueuedCall { action, command }) = self.end_call(call) else {
+            // The reply is the late result of a send, or it is for the program. Only the reader's sends are reported.
+            return Some(Completion::Failed { action: send_action?, exception: error? });
+        };
+
+        if let Some(exception) = error {
+            self.undo_transaction_status(command);
+            return Some(Completion::Failed { action, exception });
+        }
+        match command {
+            Command::Admin(admin) => Some(Completion::Admin(admin)),
+            _ => None,
         }
     }
 

@@ -7,6 +7,8 @@
 //! For example, the sends 0 and 1 both have the value `x`, and are acknowledged at the offsets 5 and 6. The statement
 //! `drain` reads the topic back, and finds `x` at both offsets. The runner labels both of these drained records with
 //! the group's first send, 0. [`drained`] then corrects the second to 1.
+//!
+//! A send's *id* is its index in the measures' list of sends. The *writer* of a copy is the send that wrote it.
 
 use super::{Drained, Measures, Sent};
 use crate::ordered::BTreeMap;
@@ -100,15 +102,7 @@ pub(super) fn drained(sends: &[Sent], drained: &Drained) -> Result<DrainedIds, A
         return Ok(ids);
     }
 
-    // The positions of each repeated content among the drained records.
-    let mut positions_by_content: BTreeMap<Content<'_>, Vec<usize>> = BTreeMap::new();
-    for (position, id) in drained.ids.iter().enumerate() {
-        if let Some(sent) = send(sends, *id)
-            && groups.contains_key(&content(sent))
-        {
-            positions_by_content.entry(content(sent)).or_default().push(position);
-        }
-    }
+    let positions_by_content = positions_by_content(sends, drained, &groups);
 
     let mut copies_by_first_send = copies_by_first_send(drained, &groups);
     for (content, group) in &groups {
@@ -130,6 +124,23 @@ pub(super) fn drained(sends: &[Sent], drained: &Drained) -> Result<DrainedIds, A
         }
     }
     Ok(ids)
+}
+
+/// Where each content of `groups` is among the drained records, as indexes into `drained.ids`.
+fn positions_by_content<'a>(
+    sends: &'a [Sent],
+    drained: &Drained,
+    groups: &BTreeMap<Content<'a>, Vec<usize>>,
+) -> BTreeMap<Content<'a>, Vec<usize>> {
+    let mut positions: BTreeMap<Content<'a>, Vec<usize>> = BTreeMap::new();
+    for (position, id) in drained.ids.iter().enumerate() {
+        if let Some(sent) = send(sends, *id)
+            && groups.contains_key(&content(sent))
+        {
+            positions.entry(content(sent)).or_default().push(position);
+        }
+    }
+    positions
 }
 
 /// The earliest of the `writers` for each key among the `copies`. Both slices are in the same order.
@@ -156,6 +167,7 @@ fn copies_by_first_send(
         let Ok(bytes) = batch.decompressed_records(i32::MAX as usize) else { continue };
 
         for record in batch.records_in(&bytes).flatten() {
+            // A stored value has the interceptors' prefix already.
             let value = identifying_value("", record.key, record.value);
             let group = groups.get(&(fetched.partition.topic.as_str(), value.as_str()));
             let Some(first_send) = group.and_then(|group| group.first()) else { continue };
@@ -203,11 +215,25 @@ impl Acknowledgements {
         }
         Some(acks)
     }
+
+    /// The sends that have written, in turn, `copy_count` copies with this partition and timestamp, none of which is at
+    /// an acknowledged offset. `None` if the acknowledgements do not decide that.
+    fn writers_at(&self, partition_and_time: (i32, i64), copy_count: usize) -> Option<&[usize]> {
+        match self.by_time.get(&partition_and_time) {
+            // A partition keeps the order of sends, and a retry writes all of them again. So the sends a and b explain
+            // the copies a, b, a, b, unless an unacknowledged send could have written one of them.
+            Some(ids) if self.unacknowledged.is_empty() && copy_count.is_multiple_of(ids.len()) => Some(ids),
+            // No acknowledged send has this timestamp, so the only unacknowledged send wrote all these copies.
+            None if self.unacknowledged.len() == 1 => Some(&self.unacknowledged),
+            _ => None,
+        }
+    }
 }
 
 /// The send of `group` that wrote each copy. `None` if the acknowledgements do not decide that.
 fn writers(sends: &[Sent], group: &[usize], copies: &[RecordCopy]) -> Option<Vec<usize>> {
     let acks = Acknowledgements::of(sends, group)?;
+    // The two loops below overwrite every entry.
     let mut writers = vec![0; copies.len()];
 
     // A copy at an acknowledged offset belongs to that send. The other copies are collected by partition and timestamp.
@@ -223,15 +249,8 @@ fn writers(sends: &[Sent], group: &[usize], copies: &[RecordCopy]) -> Option<Vec
     }
 
     for (partition_and_time, copy_indexes) in unmatched {
-        let candidates = match acks.by_time.get(&partition_and_time) {
-            // The copies belong to the sends with this timestamp, in turn: a partition keeps the order of sends, and
-            // a retry writes all of them again. So the sends a and b explain the copies a, b, a, b.
-            Some(ids) if acks.unacknowledged.is_empty() && copy_indexes.len().is_multiple_of(ids.len()) => ids,
-            // No acknowledged send has this timestamp, so the only unacknowledged send wrote all these copies.
-            None if acks.unacknowledged.len() == 1 => &acks.unacknowledged,
-            _ => return None,
-        };
-        for (index, id) in copy_indexes.into_iter().zip(candidates.iter().cycle()) {
+        let writers_in_turn = acks.writers_at(partition_and_time, copy_indexes.len())?;
+        for (index, id) in copy_indexes.into_iter().zip(writers_in_turn.iter().cycle()) {
             writers[index] = *id;
         }
     }

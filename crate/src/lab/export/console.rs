@@ -1,5 +1,8 @@
 //! The part of the export that translates console commands into the controls with the same effect. For example,
 //! `kafka-topics.sh --create` becomes [`Control::CreateTopic`], and a console producer becomes a client of the file.
+//!
+//! "The file" is the experiment that the export writes. A command that it cannot repeat is *omitted*, which means that
+//! the file only mentions it in a comment.
 
 use super::{Export, free_name};
 use crate::console::{Arguments, ConsoleEvent, ConsoleEventKind};
@@ -82,20 +85,22 @@ impl Export<'_> {
                 .filter_map(|line| clients.get(terminal)?.send(line))
                 .collect(),
             ConsoleEventKind::Exited(_) => Vec::from_iter(clients.remove(terminal).map(ToolClient::close)),
+            // A command that was refused is neither repeated nor mentioned.
             ConsoleEventKind::Started { .. } if self.fails_at_once(*terminal) => Vec::new(),
             ConsoleEventKind::Started { kind: tool, args, source } => {
                 let arguments = Arguments::new(args);
-                if let Some((group, changes)) = group_config_changes(*tool, &arguments) {
+                if let Some(GroupConfigChanges { group, changes }) = group_config_changes(*tool, &arguments) {
                     for (key, value) in changes.split(',').filter_map(|change| change.split_once('=')) {
                         self.configure_group(*at, group, key, value);
                     }
                     return Vec::new();
                 }
 
-                self.translate_tool(*terminal, *tool, &arguments).unwrap_or_else(|| {
+                let Some(controls) = self.translate_tool(*terminal, *tool, &arguments) else {
                     self.omit(*at, &format!("$ {source}"));
-                    Vec::new()
-                })
+                    return Vec::new();
+                };
+                controls
             }
         }
     }
@@ -118,7 +123,8 @@ impl Export<'_> {
         false
     }
 
-    /// The controls that do what a tool does, or `None` if no controls can.
+    /// The controls that do what a tool does. `None` if no controls can, or if the tool names no topic that still
+    /// exists.
     fn translate_tool(&mut self, terminal: usize, kind: ToolKind, arguments: &Arguments) -> Option<Vec<Control>> {
         let topic = arguments
             .value("topic")
@@ -165,13 +171,8 @@ impl Export<'_> {
         let is_known = |key: &str| kind.client_keys().iter().any(|known| known.name == key);
         config.retain(|key, _| key != "bootstrap.servers" && is_known(key));
 
-        let mut input = None;
-        let (client, control) = match kind {
-            ToolKind::ConsoleProducer => {
-                input = Some(ProducerInput { topic, separator: key_separator(arguments) });
-                let client = Client { name: name.clone(), kind: ClientKind::Producer, config: config.clone() };
-                (client, Control::AddProducer { name: name.clone(), config })
-            }
+        let NewClient { client, control, input } = match kind {
+            ToolKind::ConsoleProducer => producer(name.clone(), topic, config, arguments),
             ToolKind::ConsoleConsumer if !arguments.has("partition") => {
                 consumer(name.clone(), topic, config, arguments)
             }
@@ -186,8 +187,14 @@ impl Export<'_> {
     }
 }
 
-/// The group and the value of `--add-config`, if the command sets keys of a group.
-fn group_config_changes(kind: ToolKind, arguments: &Arguments) -> Option<(&str, &str)> {
+struct GroupConfigChanges<'a> {
+    group: &'a str,
+    /// The value of `--add-config`, such as `a=1,b=2`.
+    changes: &'a str,
+}
+
+/// What the command changes, if it sets keys of a group.
+fn group_config_changes(kind: ToolKind, arguments: &Arguments) -> Option<GroupConfigChanges<'_>> {
     if kind != ToolKind::Configs {
         return None;
     }
@@ -196,7 +203,7 @@ fn group_config_changes(kind: ToolKind, arguments: &Arguments) -> Option<(&str, 
         Some(name) if arguments.value("entity-type") == Some("groups") => name,
         _ => arguments.value("group")?,
     };
-    Some((group, arguments.value("add-config")?))
+    Some(GroupConfigChanges { group, changes: arguments.value("add-config")? })
 }
 
 /// A control for each change in `--add-config`. A list in brackets is not supported.
@@ -232,13 +239,21 @@ fn take_group(config: &mut BTreeMap<String, String>, arguments: &Arguments) -> O
     }
 }
 
-/// A console consumer as a client, and the control that adds it.
-fn consumer(
-    name: String,
-    topic: String,
-    mut config: BTreeMap<String, String>,
-    arguments: &Arguments,
-) -> (Client, Control) {
+/// A console producer or consumer that is about to become a client of the file.
+struct NewClient {
+    /// The client as `control` will create it, so that its settings can be checked first.
+    client: Client,
+    control: Control,
+    input: Option<ProducerInput>,
+}
+
+fn producer(name: String, topic: String, config: BTreeMap<String, String>, arguments: &Arguments) -> NewClient {
+    let input = Some(ProducerInput { topic, separator: key_separator(arguments) });
+    let client = Client { name: name.clone(), kind: ClientKind::Producer, config: config.clone() };
+    NewClient { client, control: Control::AddProducer { name, config }, input }
+}
+
+fn consumer(name: String, topic: String, mut config: BTreeMap<String, String>, arguments: &Arguments) -> NewClient {
     let group = take_group(&mut config, arguments).unwrap_or_else(|| name.clone());
     if arguments.has("from-beginning") {
         config.insert("auto.offset.reset".to_owned(), "earliest".to_owned());
@@ -248,16 +263,15 @@ fn consumer(
     }
 
     let client = Client::group_member(&name, &group, &config);
-    (client, Control::AddConsumer { name, topics: vec![topic], group, config })
+    NewClient { client, control: Control::AddConsumer { name, topics: vec![topic], group, config }, input: None }
 }
 
-/// A console share consumer as a client, and the control that adds it.
 fn share_consumer(
     name: String,
     topic: String,
     mut config: BTreeMap<String, String>,
     arguments: &Arguments,
-) -> (Client, Control) {
+) -> NewClient {
     let group = take_group(&mut config, arguments).unwrap_or_else(|| "console-share-consumer".to_owned());
     let acknowledgement = [Acknowledgement::Release, Acknowledgement::Reject]
         .into_iter()
@@ -266,5 +280,6 @@ fn share_consumer(
 
     let (client, _) = Client::share_member(&name, &group, acknowledgement, &config);
     let topics = vec![topic];
-    (client, Control::AddShareConsumer { name, topics, group, acknowledgement, processing_ms: 0, config })
+    let control = Control::AddShareConsumer { name, topics, group, acknowledgement, processing_ms: 0, config };
+    NewClient { client, control, input: None }
 }

@@ -12,6 +12,9 @@
 //!
 //! Each action has a [`Moment`], which is its instant and the label that the file's `clock` client reaches then. In a
 //! loop of the script language, `{i}` is the number of the iteration.
+//!
+//! A span is written when the action at its end arrives. So each action first calls [`Script::continue_until`], and
+//! then adds its own statements or changes the activity.
 
 use super::Moment;
 use crate::experiment::writer::{duration, quoted, word};
@@ -106,6 +109,21 @@ fn stream_lines(stream: &Stream, prefix: &str, part: usize) -> Vec<String> {
     vec![send, "    on throw: print \"{class}\"".to_owned()]
 }
 
+/// A `repeat forever` whose body ends with the program's last step.
+struct FinalLoop {
+    /// The index of the line that has the `repeat`.
+    head_line: usize,
+    every: Duration,
+}
+
+fn final_endless_loop(program: &Program) -> Option<FinalLoop> {
+    program.steps.iter().find_map(|step| {
+        let StatementKind::RepeatUntil { every, end, .. } = step.what else { return None };
+        let is_final = end as usize + 1 == program.steps.len();
+        if step.what.is_endless() && is_final { Some(FinalLoop { head_line: step.line as usize, every }) } else { None }
+    })
+}
+
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Status {
     Open,
@@ -122,8 +140,8 @@ pub(super) struct Script {
     setup: Vec<String>,
     activity: Option<Activity>,
     status: Status,
-    /// The instant that the program has reached.
-    at: Duration,
+    /// The instant up to which the program has been written.
+    written_until: Duration,
     /// The settings that the reader has changed.
     overrides: BTreeMap<String, String>,
     /// The processing time that the reader has set, in place of the program's own.
@@ -140,7 +158,7 @@ impl Script {
             setup: Vec::new(),
             activity: None,
             status: Status::Open,
-            at: Duration::ZERO,
+            written_until: Duration::ZERO,
             overrides: BTreeMap::new(),
             processing_time: None,
             has_initialized_transactions: false,
@@ -183,26 +201,17 @@ impl Script {
 
     /// Appends a program's lines. A `repeat forever` at its end becomes the activity instead.
     fn load(&mut self, program: &Program) {
-        let Program { lines, steps, .. } = program;
-        // Look for an endless loop whose body ends with the program's last step.
-        let endless = steps.iter().find_map(|step| match step.what {
-            StatementKind::RepeatUntil { every, end, .. }
-                if step.what.is_endless() && end as usize + 1 == steps.len() =>
-            {
-                Some((step.line as usize, every))
-            }
-            _ => None,
-        });
-        let Some((loop_line, every)) = endless else {
+        let Program { lines, .. } = program;
+        let Some(FinalLoop { head_line, every }) = final_endless_loop(program) else {
             self.lines.extend_from_slice(lines);
             return;
         };
 
-        let body = (loop_line + 1..lines.len()).map(|index| BodyLine::of(program, index));
+        let body = (head_line + 1..lines.len()).map(|index| BodyLine::of(program, index));
         let interval = if every > INTERVAL_MIN { format!(" every {}", duration(every)) } else { String::new() };
         self.activity = Some(Activity::Loop { interval, body: body.collect(), parts: 0 });
 
-        self.setup = lines.iter().take(loop_line).cloned().collect();
+        self.setup = lines.iter().take(head_line).cloned().collect();
         self.lines.extend_from_slice(&self.setup);
     }
 
@@ -238,21 +247,21 @@ impl Script {
         Ok(())
     }
 
-    /// Writes what the client does from the script's current instant until `now`.
+    /// Writes what the client does between `written_until` and `now`.
     fn continue_until(&mut self, now: &Moment) {
-        // Nothing is written for a crashed client, because its `restart after …` statement includes the time since
-        // then.
-        if now.at <= self.at || matches!(self.status, Status::Crashed(_)) {
+        // A crashed client's `restart after …` statement includes the time since the crash.
+        let is_crashed = matches!(self.status, Status::Crashed(_));
+        if now.at <= self.written_until || is_crashed {
             return;
         }
 
-        let since = std::mem::replace(&mut self.at, now.at);
+        let span_start = std::mem::replace(&mut self.written_until, now.at);
         let wait = format!("wait until reached({})", now.label);
         if let Some(Activity::Stream { stream, began, .. }) = &self.activity {
             // A stream gets a counted loop. `repeat until` tests its condition before it pauses, so it would send one
             // record too many.
             let records_before = |at: Duration| at.0.saturating_sub(began.0).div_ceil(stream.interval().0);
-            let records = (records_before(now.at) - records_before(since)).min(RECORDS_MAX);
+            let records = (records_before(now.at) - records_before(span_start)).min(RECORDS_MAX);
             if records > 0 {
                 self.write_activity(|interval| format!("repeat {records}{interval}:"));
             }
@@ -360,22 +369,25 @@ impl Script {
     }
 
     fn restart(&mut self, now: &Moment) {
-        let overrides: Vec<String> = self
+        let settings: Vec<String> = self
             .overrides
             .iter()
             .map(|(key, value)| format!("{key}={}", word(value)))
             .collect();
-        let overrides = if overrides.is_empty() { String::new() } else { format!("({})", overrides.join(", ")) };
+        let arguments = if settings.is_empty() { String::new() } else { format!("({})", settings.join(", ")) };
 
         let after = match self.status {
-            Status::Crashed(at) if at < now.at => format!(" after {}", duration(Duration(now.at.0 - at.0))),
+            Status::Crashed(crashed_at) if crashed_at < now.at => {
+                let downtime = Duration(now.at.0 - crashed_at.0);
+                format!(" after {}", duration(downtime))
+            }
             _ => String::new(),
         };
-        self.push(&format!("restart{overrides}{after}"));
+        self.push(&format!("restart{arguments}{after}"));
 
         self.lines.extend_from_slice(&self.setup);
         self.status = Status::Open;
-        self.at = now.at;
+        self.written_until = now.at;
         self.has_initialized_transactions = false;
         self.is_in_transaction = false;
     }

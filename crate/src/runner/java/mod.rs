@@ -9,8 +9,12 @@
 //! New --> StartsAt --> Running --> Ended
 //! ```
 //!
-//! The experiment can schedule the program: it starts at `start_at`, and gets Ctrl-C at `stop_at`.
-//! `restart_after` lists the pauses after which it restarts automatically, one for each exit with an error.
+//! The experiment can schedule the program: it starts at `start_at`, and gets Ctrl-C at `stop_at`. Both count from the
+//! beginning of the run. `restart_after` lists the pauses after which it restarts automatically, one for each exit with
+//! an error.
+//!
+//! The runner calls the methods of [`Program`], at the end of this file. Every call into the interpreter that can end
+//! the process goes through [`Java::with_host`].
 
 mod activity;
 mod data;
@@ -187,20 +191,20 @@ impl Java {
         }
     }
 
-    /// Starts the process, or makes it wait for its `start_at`.
+    /// Starts the process, or makes it wait for its `start_at`. A program that does not compile ends at once.
     fn start(&mut self, cx: &mut Context<'_>) {
         self.rotate_output();
         self.activity = Activity::default();
 
-        let begun = cx.recorder.begun().unwrap_or(cx.now);
-        let start_at = begun + self.source.start_at;
-        let code = self.compiled.clone().and_then(|compiled| compiled.code());
+        let run_began_at = cx.recorder.begun().unwrap_or(cx.now);
+        let start_at = run_began_at + self.source.start_at;
+        let code_or_errors = self.compiled.clone().and_then(|compiled| compiled.code());
         if cx.now < start_at {
             self.state = State::StartsAt(start_at);
             return;
         }
 
-        let code = match code {
+        let code = match code_or_errors {
             Ok(code) => code,
             Err(errors) => {
                 let why = Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n");
@@ -214,12 +218,14 @@ impl Java {
 
         // Each start has its own random numbers.
         let mut seeds = Rng::new(self.setup.seed).fork(&format!("java {} {}", cx.client().name, cx.now.0));
+        // Only the experiment's own programs add to the measures, by which its facts are judged.
         let is_measured = !self.is_added && !self.setup.is_command;
+        let measured = if is_measured { Some(Default::default()) } else { None };
         // A `stop_at` that has passed before this start does not apply.
-        let stop_at = self.source.stop_at.map(|stop_at| begun + stop_at);
+        let stop_at = self.source.stop_at.map(|stop_at| run_began_at + stop_at);
         self.state = State::Running(Box::new(Jvm {
             machine: Machine::new(code, seeds.next_u64(), self.setup.stops_at_lines),
-            host: HostState { measured: is_measured.then(Default::default), ..HostState::default() },
+            host: HostState { measured, ..HostState::default() },
             shutdown: Shutdown::NotBegun { stop_at: stop_at.filter(|at| *at >= cx.now) },
             is_paused: false,
         }));
@@ -269,18 +275,18 @@ impl Java {
         let has_exited = matches!(ending, Ending::Exited { .. });
         self.state = State::Ended(ending);
         // `failure` reads the new state.
-        let failure = self.failure();
-        if has_exited && let Some(failure) = &failure {
+        let Some(failure) = self.failure() else { return cx.exit() };
+
+        // Only an exit with an error is followed by a restart. A program that was stopped, as at a limit, is not.
+        if has_exited {
             self.errors.push(failure.clone());
+            if !self.source.restart_after.is_empty() {
+                return self.restart_later(cx);
+            }
         }
 
-        let restarts_automatically = has_exited && !self.source.restart_after.is_empty();
-        match failure {
-            Some(_) if restarts_automatically => self.restart_later(cx),
-            // The failure of a program that the reader has added does not fail the experiment.
-            Some(failure) if !self.is_added => cx.fail(failure),
-            _ => cx.exit(),
-        }
+        // The failure of a program that the reader has added does not fail the experiment.
+        if self.is_added { cx.exit() } else { cx.fail(failure) }
     }
 
     /// Schedules the start that follows the latest error. The program ends instead if `restart_after` has no further
@@ -292,10 +298,10 @@ impl Java {
             return;
         };
 
-        let start = cx.now + *pause;
+        let restart_at = cx.now + *pause;
         match (cx.recorder.begun(), self.source.stop_at) {
-            (Some(begun), Some(stop_at)) if start >= begun + stop_at => cx.exit(),
-            _ => self.state = State::StartsAt(start),
+            (Some(run_began_at), Some(stop_at)) if restart_at >= run_began_at + stop_at => cx.exit(),
+            _ => self.state = State::StartsAt(restart_at),
         }
     }
 
@@ -307,6 +313,7 @@ impl Java {
         act: &dyn Fn(&mut Machine, &mut RunHost<'_, '_>) -> Option<Location>,
     ) {
         let State::Running(jvm) = &mut self.state else { return };
+        // The output of a command line's program goes to the caller, and is not kept here.
         let output = if self.setup.is_command { None } else { Some(&mut self.output) };
         let mut host = RunHost {
             cx,

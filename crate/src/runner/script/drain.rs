@@ -3,6 +3,9 @@
 //!
 //! A drain makes one consumer call at a time, in the order of [`Phase`]: it counts the partitions, assigns them, seeks
 //! to their beginnings, lists their end offsets, and then polls until each has reached its end offset.
+//!
+//! A partition is *finished* when either of two things shows that: a poll has returned the rest of the batch that
+//! reaches the end offset, or the consumer's position has reached that offset.
 
 use crate::message::{Message, message};
 use crate::node::{CallId, Command, ConsumerRecord, Duration, FetchedBatch, Instant, Reply, SeekTo, TopicPartition};
@@ -22,6 +25,7 @@ pub(super) struct Drain {
     name: String,
     /// The topic's name on the cluster.
     topic: String,
+    /// The call whose reply the drain waits for.
     call: CallId,
     phase: Phase,
     partitions: Vec<TopicPartition>,
@@ -33,7 +37,8 @@ pub(super) struct Drain {
     /// When a poll last returned a batch.
     last_batch_at: Instant,
     /// The ids and batches that are added to the measures at the end.
-    read: Drained,
+    measured: Drained,
+    /// The records that the statement returns to the script.
     records: Vec<ConsumerRecord>,
 }
 
@@ -65,6 +70,7 @@ impl Drain {
 
     /// Makes the next call, unless the drain is complete. Fails if it has made no progress for too long.
     pub fn advance(&mut self, reply: &Reply, cx: &mut Context<'_>) -> Result<(), Message> {
+        // Each arm enters the next phase, and gives that phase's command.
         let command = match (self.phase, reply) {
             (Phase::Partitions, Reply::Partitions(count)) => {
                 let partition = |partition| TopicPartition { topic: self.topic.clone(), partition };
@@ -72,39 +78,21 @@ impl Drain {
                 self.phase = Phase::Assign;
                 Command::Assign { partitions: self.partitions.clone() }
             }
-            (Phase::Assign, Reply::Done) => self.seek(0),
-            (Phase::Seek(done), Reply::Done) => self.seek(done + 1),
+            (Phase::Assign, Reply::Done) => self.enter_seek(0),
+            (Phase::Seek(index), Reply::Done) => self.enter_seek(index + 1),
             (Phase::EndOffsets, Reply::Offsets(ends)) => {
                 self.unfinished = ends.iter().filter(|(_, end)| *end > 0).cloned().collect();
                 self.last_batch_at = cx.now;
-                self.poll()
+                self.enter_poll()
             }
             (Phase::Poll, Reply::Polled { records, batches }) => {
                 self.add_polled(records, batches, cx);
                 self.note_last_batches(batches);
                 self.remove_finished(records);
-                if !self.is_complete() && cx.now.since(self.last_batch_at) >= IDLE_TIMEOUT {
-                    return Err(message!(
-                        "runner-drain-idle",
-                        topic = self.name,
-                        seconds = IDLE_TIMEOUT.as_ms() / 1000
-                    ));
-                }
-                if records.is_empty() { self.check_position() } else { self.poll() }
+                self.check_progress(cx.now)?;
+                if records.is_empty() { self.enter_position() } else { self.enter_poll() }
             }
-            (Phase::Position, Reply::Offset(position)) => {
-                // This is the position in the first unfinished partition.
-                let is_before_end = self
-                    .unfinished
-                    .first_key_value()
-                    .is_some_and(|(_, end)| position < end);
-                if is_before_end {
-                    self.poll()
-                } else {
-                    self.unfinished.pop_first();
-                    self.check_position()
-                }
-            }
+            (Phase::Position, Reply::Offset(position)) => self.on_position(*position),
             // Other replies do not advance the drain.
             _ => return Ok(()),
         };
@@ -115,18 +103,40 @@ impl Drain {
         Ok(())
     }
 
+    /// Fails if the drain is not complete, and no batch has arrived for [`IDLE_TIMEOUT`].
+    fn check_progress(&self, now: Instant) -> Result<(), Message> {
+        if !self.is_complete() && now.since(self.last_batch_at) >= IDLE_TIMEOUT {
+            return Err(message!("runner-drain-idle", topic = self.name, seconds = IDLE_TIMEOUT.as_ms() / 1000));
+        }
+        Ok(())
+    }
+
+    /// Handles the position in the first unfinished partition. If that partition is finished, the next one is checked.
+    fn on_position(&mut self, position: i64) -> Command {
+        let is_before_end = self
+            .unfinished
+            .first_key_value()
+            .is_some_and(|(_, end)| position < *end);
+        if is_before_end {
+            return self.enter_poll();
+        }
+
+        self.unfinished.pop_first();
+        self.enter_position()
+    }
+
     pub fn is_complete(&self) -> bool {
         matches!(self.phase, Phase::Poll | Phase::Position) && self.unfinished.is_empty()
     }
 
     /// Adds what the drain has read to the measures, and returns the records.
     pub fn finish(self, cx: &mut Context<'_>) -> Vec<ConsumerRecord> {
-        cx.recorder.add_drained(self.read);
+        cx.recorder.add_drained(self.measured);
         self.records
     }
 
     /// Seeks in the partition with this index, or requests the end offsets after the last.
-    fn seek(&mut self, index: usize) -> Command {
+    fn enter_seek(&mut self, index: usize) -> Command {
         match self.partitions.get(index) {
             Some(partition) => {
                 self.phase = Phase::Seek(index);
@@ -139,14 +149,15 @@ impl Drain {
         }
     }
 
-    fn poll(&mut self) -> Command {
+    fn enter_poll(&mut self) -> Command {
         self.phase = Phase::Poll;
         Command::Poll { timeout: POLL_TIMEOUT }
     }
 
-    /// Requests the position in the first unfinished partition.
-    fn check_position(&mut self) -> Command {
-        let Some((partition, _)) = self.unfinished.first_key_value() else { return self.poll() };
+    /// Requests the position in the first unfinished partition. If there is none, the drain is complete, and
+    /// [`Drain::advance`] drops the returned poll.
+    fn enter_position(&mut self) -> Command {
+        let Some((partition, _)) = self.unfinished.first_key_value() else { return self.enter_poll() };
         self.phase = Phase::Position;
         Command::Position { partition: partition.clone() }
     }
@@ -160,9 +171,9 @@ impl Drain {
             }
 
             match cx.recorder.id_of(record, cx.suffix) {
-                Some(id) => self.read.ids.push(id),
+                Some(id) => self.measured.ids.push(id),
                 // The programs of this run have not sent the record.
-                None => self.read.strangers += 1,
+                None => self.measured.strangers += 1,
             }
             cx.recorder.add_bytes_of(record);
             self.records.push(record.clone());
@@ -173,7 +184,7 @@ impl Drain {
                 continue;
             }
             let partition = TopicPartition { topic: self.name.clone(), ..batch.partition };
-            self.read
+            self.measured
                 .batches
                 .push(FetchedBatch { partition, bytes: batch.bytes.clone() });
         }

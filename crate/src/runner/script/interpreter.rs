@@ -11,6 +11,9 @@
 //! A statement can have `on` lines, such as `on error: print "{class}"`. An exception that no such line handles is
 //! *thrown*: the script continues in the innermost `catch`, or else fails. `words` are the values of an exception's
 //! placeholders, such as `{class}`.
+//!
+//! A script can make two kinds of query. `Ask`, such as `x = describe(t-0)`, runs in a [`ClusterQuery`], which has its
+//! own timeouts. `Query` runs as a statement of several calls, like the consumer's and the transaction's statements.
 
 use super::callbacks::{InFlight, exception_words, handles, run_actions, words_with_cause};
 use super::calls::{Calls, Interrupt};
@@ -251,17 +254,19 @@ impl<'s, 'a> Interpreter<'s, 'a> {
     /// Starts a consumer statement, and registers its `on` lines if they are a rebalance listener or a commit callback.
     fn start_consumer_call(&mut self, statement: &ConsumerCall) -> State {
         let state = self.run_calls(Vec::new());
-        // A share consumer's `commit_async` has no callback.
-        let has_commit_callback = self.cx.client().kind == ClientKind::Consumer;
-        let Script { scope, callbacks, .. } = &mut *self.script;
-        match (statement, &state) {
-            (ConsumerCall::Subscribe(_) | ConsumerCall::SubscribePattern(_), _) => {
-                callbacks.set_listener(scope.cursor.location());
-            }
-            (ConsumerCall::PollUntil(_), _) => scope.clear_records(),
-            (ConsumerCall::CommitAsync(_), State::InSequence { call, .. }) if has_commit_callback => {
-                callbacks.add_async_commit(*call, scope.cursor.location());
-                return State::CommittingAsync(*call);
+        let at = self.script.scope.cursor.location();
+
+        match statement {
+            ConsumerCall::Subscribe(_) | ConsumerCall::SubscribePattern(_) => self.script.callbacks.set_listener(at),
+            // The statement collects the records of all its polls, so it begins with none.
+            ConsumerCall::PollUntil(_) => self.script.scope.clear_records(),
+            ConsumerCall::CommitAsync(_) => {
+                // A share consumer's `commit_async` has no callback, and continues like any other call.
+                let has_callback = self.cx.client().kind == ClientKind::Consumer;
+                if has_callback && let State::InSequence { call, .. } = state {
+                    self.script.callbacks.add_async_commit(call, at);
+                    return State::CommittingAsync(call);
+                }
             }
             _ => {}
         }
@@ -272,20 +277,25 @@ impl<'s, 'a> Interpreter<'s, 'a> {
     fn run_calls(&mut self, mut replies: Vec<Reply>) -> State {
         // Only a statement's first call counts as a new line in the trace.
         let is_first_call = replies.is_empty();
-        let result = loop {
+        loop {
             match self.evaluate(&mut Calls::new(&replies)) {
+                // The statement begins again, as `poll until` does for each poll.
                 Err(Interrupt::Repeat) => replies.clear(),
+                // The statement has come to a call that has no reply yet.
                 Err(Interrupt::Call(command)) => {
                     let call = if is_first_call { self.cx.order(*command) } else { self.cx.follow_up(*command) };
                     return State::InSequence { call, replies };
                 }
-                Err(Interrupt::Throw(exception)) => break Err(exception),
-                Ok(result) => break Ok(result),
+                Err(Interrupt::Throw(exception)) => return self.finish_calls(Err(exception)),
+                Ok(result) => return self.finish_calls(Ok(result)),
             }
-        };
+        }
+    }
 
+    /// Stores the result of a statement of several calls, and completes the statement. A query with `until` is repeated
+    /// instead, even after an error, until its condition holds.
+    fn finish_calls(&mut self, result: Result<QueryResult, Exception>) -> State {
         let error = self.store_if_ok(result);
-        // A query with `until` repeats, even after an error, until its condition holds.
         if let Some(StatementKind::Query { until: Some(condition), .. }) = self.statement()
             && (error.is_some() || !self.script.scope.holds(condition, self.cx))
         {
@@ -296,7 +306,8 @@ impl<'s, 'a> Interpreter<'s, 'a> {
         self.complete_call(error.as_ref())
     }
 
-    /// Runs the current statement from its start, with the replies that it has received so far.
+    /// Runs the current statement from its start, with the replies that it has received so far. Only a query has a
+    /// result, so that of any other statement is empty.
     fn evaluate(&self, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
         let scope = &self.script.scope;
         match self.statement() {
@@ -326,15 +337,19 @@ impl<'s, 'a> Interpreter<'s, 'a> {
     }
 
     /// Continues a query of the cluster. `result` is that of the current question, if it has one yet.
-    fn continue_query(&mut self, mut query: ClusterQuery, result: Option<Result<QueryResult, Exception>>) -> State {
+    fn continue_query(&mut self, query: ClusterQuery, result: Option<Result<QueryResult, Exception>>) -> State {
         let Some(result) = result else { return State::Querying(query) };
-        // A query such as `x = describe(t-0)` stores its result, and is complete.
+        // An `Ask` stores its result, and is complete.
         if self.result_name().is_some() {
             let error = self.store_if_ok(result);
             return self.complete_call(error.as_ref());
         }
+        self.continue_wait_until(query, result)
+    }
 
-        // This is a `wait until`. It starts again after a backoff if a query fails, or if its condition does not hold.
+    /// Continues a `wait until` after one of its questions. It begins again, after a backoff, if the question has
+    /// failed, or if it was the last one and the condition does not hold.
+    fn continue_wait_until(&mut self, mut query: ClusterQuery, result: Result<QueryResult, Exception>) -> State {
         let has_succeeded = result.is_ok();
         self.cx.recorder.set_asked(query.question(), result.ok());
         if has_succeeded {

@@ -163,21 +163,39 @@ fn foreign_operator(cursor: &Cursor<'_>) -> Option<Message> {
     })
 }
 
-/// `[]` is read as a list of numbers, but can be compared with a list of strings too.
-fn adapt_empty_list(expr: &mut Expr, found: &mut Type, other: Type) {
-    if other == Type::Texts && *expr == Expr::Value(Value::List(Vec::new())) {
-        *expr = Expr::Value(Value::Texts(Vec::new()));
-        *found = Type::Texts;
+/// One side of a binary operator.
+struct Operand {
+    expr: Expr,
+    found: Type,
+    place: usize,
+}
+
+impl Operand {
+    /// `[]` is read as a list of numbers, but can be compared with a list of strings too.
+    fn adapt_empty_list(&mut self, other: Type) {
+        if other == Type::Texts && self.expr == Expr::Value(Value::List(Vec::new())) {
+            self.expr = Expr::Value(Value::Texts(Vec::new()));
+            self.found = Type::Texts;
+        }
     }
 }
 
-/// The type that both operands of an operator must have, and the type of its result.
-fn operator_types(operator: Operator, left: Type) -> (Type, Type) {
+/// The types around one use of a binary operator.
+struct OperatorTypes {
+    /// The type that both operands must have.
+    operands: Type,
+    result: Type,
+}
+
+fn operator_types(operator: Operator, left: Type) -> OperatorTypes {
     match operator {
-        Operator::And | Operator::Or => (Type::Truth, Type::Truth),
-        Operator::Equal | Operator::NotEqual => (left, Type::Truth),
-        Operator::Multiply | Operator::DivideDown | Operator::Add | Operator::Subtract => (Type::Number, Type::Number),
-        _ => (Type::Number, Type::Truth),
+        Operator::And | Operator::Or => OperatorTypes { operands: Type::Truth, result: Type::Truth },
+        Operator::Equal | Operator::NotEqual => OperatorTypes { operands: left, result: Type::Truth },
+        Operator::Multiply | Operator::DivideDown | Operator::Add | Operator::Subtract => {
+            OperatorTypes { operands: Type::Number, result: Type::Number }
+        }
+        // The remaining operators compare two numbers.
+        _ => OperatorTypes { operands: Type::Number, result: Type::Truth },
     }
 }
 
@@ -231,38 +249,18 @@ impl<'t, 'n> Parser<'t, 'n> {
             return self.not();
         }
 
-        let (mut left, mut left_type) = self.level(level + 1)?;
-        // Whether `left` already has an operator of this level, as in `1 < x < 3`.
-        let mut is_chained = false;
+        let (expr, found) = self.level(level + 1)?;
+        let mut left = Operand { expr, found, place: left_place };
+        let mut is_chained_comparison = false;
         while let Some((spelling, operator)) = self.operator(operators) {
             let right_place = self.cursor.place();
             self.count_operator()?;
-            let (mut right, mut right_type) = self.level(level + 1)?;
-            if matches!(operator, Operator::Equal | Operator::NotEqual) {
-                adapt_empty_list(&mut left, &mut left_type, right_type);
-                adapt_empty_list(&mut right, &mut right_type, left_type);
-            }
+            let (expr, found) = self.level(level + 1)?;
+            let right = Operand { expr, found, place: right_place };
 
-            let (wanted, result) = operator_types(operator, left_type);
-            // Two causes of a type mismatch get a clearer error: a misplaced `null`, and a chained comparison.
-            if left_type != wanted || right_type != wanted {
-                if left == Expr::Null || right == Expr::Null {
-                    return Err(self
-                        .cursor
-                        .parse_error_at(left_place, message!("expression-not-nullable")));
-                }
-                if level == COMPARISON && is_chained {
-                    return Err(self
-                        .cursor
-                        .parse_error_at(left_place, message!("expression-chained-comparison")));
-                }
-            }
-            self.expect(left_place, left_type, wanted, Subject::LeftOf(spelling))?;
-            self.expect(right_place, right_type, wanted, Subject::RightOf(spelling))?;
-
-            left = Expr::Binary(operator, Box::new(left), Box::new(right));
-            left_type = result;
-            is_chained = true;
+            left = self.binary(operator, spelling, left, right, is_chained_comparison)?;
+            // A further operator would make a chain such as `1 < x < 3`.
+            is_chained_comparison = level == COMPARISON;
         }
 
         if level == COMPARISON
@@ -270,7 +268,41 @@ impl<'t, 'n> Parser<'t, 'n> {
         {
             return Err(self.cursor.parse_error(message));
         }
-        Ok((left, left_type))
+        Ok((left.expr, left.found))
+    }
+
+    /// Checks the types of an operator's operands, and joins them. The result is the left operand of the next operator.
+    fn binary(
+        &self,
+        operator: Operator,
+        spelling: &'static str,
+        mut left: Operand,
+        mut right: Operand,
+        is_chained_comparison: bool,
+    ) -> Result<Operand, ParseError> {
+        if matches!(operator, Operator::Equal | Operator::NotEqual) {
+            left.adapt_empty_list(right.found);
+            right.adapt_empty_list(left.found);
+        }
+
+        // Two causes of a type mismatch get a clearer error: a misplaced `null`, and a chained comparison.
+        let OperatorTypes { operands: wanted, result } = operator_types(operator, left.found);
+        let has_mismatch = left.found != wanted || right.found != wanted;
+        if has_mismatch && (left.expr == Expr::Null || right.expr == Expr::Null) {
+            return Err(self
+                .cursor
+                .parse_error_at(left.place, message!("expression-not-nullable")));
+        }
+        if has_mismatch && is_chained_comparison {
+            return Err(self
+                .cursor
+                .parse_error_at(left.place, message!("expression-chained-comparison")));
+        }
+        self.expect(left.place, left.found, wanted, Subject::LeftOf(spelling))?;
+        self.expect(right.place, right.found, wanted, Subject::RightOf(spelling))?;
+
+        let expr = Expr::Binary(operator, Box::new(left.expr), Box::new(right.expr));
+        Ok(Operand { expr, found: result, place: left.place })
     }
 
     fn count_operator(&mut self) -> Result<(), ParseError> {
@@ -470,11 +502,13 @@ impl<'t, 'n> Parser<'t, 'n> {
             "dead_at" => (Expr::DeadAt(Box::new(self.node()?)), Type::Number),
             "serving_at" => (Expr::ServingAt(Box::new(self.node()?)), Type::Number),
             "fault_at" => (Expr::FaultAt(self.fault_index()?), Type::Number),
+            // The state of one send, such as `acked(Producer, 0)`.
             name if let Some((_, state)) = SendState::ALL.iter().find(|(spelt, _)| *spelt == name) => {
                 let client = self.client()?;
                 self.require(",")?;
                 (Expr::Fate(*state, client, self.send_number()?), Type::Truth)
             }
+            // A field of a query of the cluster, such as `leader(t-0)`.
             name if let Some((_, field, query, result)) = Field::ALL.iter().find(|(spelt, ..)| *spelt == name) => {
                 (self.cluster_field(place, name, *field, *query)?, *result)
             }
@@ -500,16 +534,17 @@ impl<'t, 'n> Parser<'t, 'n> {
         // The type of the first argument selects the overload.
         let place = self.cursor.place();
         let (argument, found) = self.level(LOOSEST)?;
-        let &(_, function, parameters, result) =
-            match overloads.clone().find(|(_, _, parameters, _)| parameters[0] == found) {
-                Some(overload) => overload,
-                // A function without overloads gets the ordinary type error below.
-                None if overloads.count() == 1 => first_overload,
-                None => {
-                    let message = message!("type-not-a-list", found, name);
-                    return Err(self.cursor.parse_error_at(place, message));
-                }
-            };
+        let overload = match overloads.clone().find(|(_, _, parameters, _)| parameters[0] == found) {
+            Some(overload) => overload,
+            // A function with only one form gets the ordinary type error below.
+            None if overloads.count() == 1 => first_overload,
+            None => {
+                return Err(self
+                    .cursor
+                    .parse_error_at(place, message!("type-not-a-list", found, name)));
+            }
+        };
+        let &(_, function, parameters, result) = overload;
         self.expect(place, found, parameters[0], Subject::Argument { number: 1, function: name })?;
 
         let mut arguments = vec![argument];

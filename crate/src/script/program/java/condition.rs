@@ -67,6 +67,7 @@ impl<'a> Writer<'a> {
         }
     }
 
+    /// A Java expression that asks the user whether the condition of the current line holds.
     pub fn question_for_user(&self) -> String {
         format!("askUser({})", string(self.condition_source()))
     }
@@ -85,9 +86,11 @@ impl<'a> Writer<'a> {
     /// Translates an expression. Returns `None` if a client cannot measure it.
     fn expression(&mut self, expr: &Expr) -> Option<Java> {
         if let Some(operand) = after_minus(expr) {
-            // `--x` would be a decrement. A precedence above all others forces parentheses: `-(-x)`.
-            let precedence = if after_minus(operand).is_some() { PRIMARY + 1 } else { PRIMARY };
-            return Some(Java::primitive(format!("-{}", self.expression(operand)?.operand(precedence))));
+            let java = self.expression(operand)?;
+            // `--x` would be a decrement, so a second minus needs parentheses: `-(-x)`.
+            let is_negative = after_minus(operand).is_some();
+            let text = if is_negative { format!("({})", java.text) } else { java.operand(PRIMARY) };
+            return Some(Java::primitive(format!("-{text}")));
         }
 
         Some(match expr {
@@ -100,23 +103,28 @@ impl<'a> Writer<'a> {
                 Java::object(format!("List.of({})", list(&mut items.iter().map(|item| number(*item)))))
             }
             Expr::Null => Java::object("null".to_string()),
+            // The scope's subject is the Java variable that has the current record.
             Expr::Record(field) => field_of_record(&self.scope().subject, field),
             Expr::Joined(parts) => concatenation(&self.scope().subject, parts)?,
             Expr::Reached(label) => {
-                Java::primitive(format!("reached({})", self.register_read(&signal_key(label), label)?))
+                let label_literal = self.register_read(&signal_key(label), label)?;
+                Java::primitive(format!("reached({label_literal})"))
             }
+            // The state of one send, such as `acked(Producer, 0)`.
             Expr::Fate(state, client, index) => {
                 let (state_name, _) = SendState::ALL.iter().find(|(_, known)| known == state)?;
-                let client = self.register_read(&sends_key(client), client)?;
-                Java::primitive(format!("sendWas(\"{state_name}\", {client}, {})", number(*index as i64)))
+                let client_literal = self.register_read(&sends_key(client), client)?;
+                Java::primitive(format!("sendWas(\"{state_name}\", {client_literal}, {})", number(*index as i64)))
             }
             Expr::Counter(name) => self.count(name)?,
-            // The number of records that `handle` has processed is a counter in Java.
+            // `Kept` is a field of a result that a statement has stored under a name. The number of records that
+            // `handle` has processed is such a field in the script, but a counter in Java.
             Expr::Kept(name, Field::Count) if self.is_handled(name) => self.count(name)?,
             Expr::Kept(name, field) => self.result_field(name, *field)?,
-            Expr::Asked(question, field) => {
-                let (_, call) = request(question)?;
-                field_of(&call, question.asks, *field)?
+            // `Asked` is a field of a query that `wait until` repeats.
+            Expr::Asked(query, field) => {
+                let (_, call) = request(query)?;
+                field_of(&call, query.asks, *field)?
             }
             Expr::Rows(table) => Java::primitive(format!("db.rows({}).size()", string(table))),
             Expr::Call(Function::Sum, arguments) => {
@@ -155,17 +163,19 @@ impl<'a> Writer<'a> {
 
         // The receiver of `equals` must not be null, so a nullable operand goes on the right: `"a".equals(key)`. A
         // comparison with the literal `null` needs no `equals`, and keeps its order: `key == null`.
-        let (a, b) = if a.is_nullable() && *b != Expr::Null { (b, a) } else { (a, b) };
+        let must_swap = a.is_nullable() && *b != Expr::Null;
+        let (left_expr, right_expr) = if must_swap { (b, a) } else { (a, b) };
+        let left = translate(self, left_expr)?;
+        let right = translate(self, right_expr)?;
+
         let has_null_literal = *a == Expr::Null || *b == Expr::Null;
-        let left = translate(self, a)?;
-        let right = translate(self, b)?;
+        let are_both_nullable = a.is_nullable() && b.is_nullable();
 
         // Only `==` and `!=` take objects, so only they reach the two forms with `equals`.
         let not = if operator == Operator::Equal { "" } else { "!" };
         let text = if operator == Operator::DivideDown {
             format!("Math.floorDiv({}, {})", left.text, right.text)
-        } else if a.is_nullable() && !has_null_literal {
-            // After the swap above, the left operand is nullable only if both are.
+        } else if are_both_nullable && !has_null_literal {
             format!("{not}Objects.equals({}, {})", left.text, right.text)
         } else if left.is_object && !has_null_literal {
             format!("{not}{}.equals({})", left.text, right.text)
@@ -178,7 +188,8 @@ impl<'a> Writer<'a> {
 
     /// The value of a counter that programs share.
     fn count(&mut self, name: &str) -> Option<Java> {
-        Some(Java::primitive(format!("count({})", self.register_read(name, name)?)))
+        let name_literal = self.register_read(name, name)?;
+        Some(Java::primitive(format!("count({name_literal})")))
     }
 
     /// A field of a query's result. `None` unless this program has stored the result by now.

@@ -1,6 +1,10 @@
 //! Writes the body of the Java `main` for a script: the creation of its clients, its blocks, crashes and restarts.
 //!
 //! [`Writer::show`] adds a line to both the listing and the complete program, and [`Writer::hide`] only to the latter.
+//!
+//! A script is a flat list of steps. A block begins with a *head* step, such as `repeat` or `if`, and ends with an
+//! `End` step. One statement can have several blocks, as `if` and `else` do. `self.step` is the index of the step that
+//! is being translated, and `self.line` the script's line for it, or `None` while the Java belongs to no line.
 
 use super::coordination::finished_label;
 use super::source::{comment, nested, string};
@@ -13,7 +17,15 @@ use crate::script::{Client, ClientKind};
 const NEW_USED_PRODUCER: &str = "producer = new KafkaProducer<>(outputProps);";
 
 impl Writer<'_> {
+    /// Writes the body of `main`. `plugin_settings` are Java statements that add to the client's `props`.
     pub fn main(&mut self, plugin_settings: &[String]) {
+        self.start_of_main(plugin_settings);
+        self.block(0, self.program.steps.len());
+        self.end_of_main();
+    }
+
+    /// Writes the settings of the script's client, and creates the client.
+    fn start_of_main(&mut self, plugin_settings: &[String]) {
         self.line = None;
         self.settings("props", self.client);
         for setting in plugin_settings {
@@ -32,10 +44,11 @@ impl Writer<'_> {
         } else {
             self.hide("");
         }
+    }
 
+    /// Finishes the work that the script has left pending, reports its results, and signals its end.
+    fn end_of_main(&mut self) {
         let steps = &self.program.steps;
-        self.block(0, steps.len());
-
         self.line = None;
         if self.has_workers() {
             self.hide("workers.close();");
@@ -94,8 +107,6 @@ impl Writer<'_> {
         while index < end
             && let Some(step) = steps.get(index)
         {
-            // The statement's last step: the `End` of its block, or the step itself.
-            let last = step.what.block_end().unwrap_or(index);
             if is_try_open && matches!(step.what, StatementKind::Restart { .. }) {
                 self.hide("} catch (Crash crash) {\n// Continues with the restart.\n}");
                 is_try_open = false;
@@ -107,11 +118,13 @@ impl Writer<'_> {
 
             self.comments_above(step.line);
             self.translate_step(index);
-            if last > index {
-                self.block(index + 1, last);
-                self.translate_step(last);
+            // If the step is a head, its block and the block's `End` follow.
+            let last_translated = step.what.block_end().unwrap_or(index);
+            if last_translated > index {
+                self.block(index + 1, last_translated);
+                self.translate_step(last_translated);
             }
-            index = last + 1;
+            index = last_translated + 1;
         }
 
         if is_try_open {
@@ -133,25 +146,25 @@ impl Writer<'_> {
     /// It must if the crash is followed by a `restart` later in this block. A crash without any restart ends the
     /// program, and is caught by the outermost block.
     fn must_catch_crash(&self, index: usize, start: usize, end: usize) -> bool {
-        let what = |step_index: usize| self.program.steps.get(step_index).map(|step| &step.what);
-        let last = self.program.statement_end(index);
-        let mut crashes = (index..=last).filter(|inner| matches!(what(*inner), Some(StatementKind::Crash)));
+        let statement_end = self.program.statement_end(index);
+        let is_crash = |step_index: &usize| {
+            matches!(self.program.steps.get(*step_index), Some(Step { what: StatementKind::Crash, .. }))
+        };
+        let is_outermost_block = start == 0;
+
+        let mut crashes = (index..=statement_end).filter(is_crash);
         crashes.any(|crash| match self.program.restart_after(crash) {
-            Some(restart) => last < restart && restart < end,
-            // The outermost block is the one that starts at step 0.
-            None => start == 0,
+            Some(restart) => statement_end < restart && restart < end,
+            None => is_outermost_block,
         })
     }
 
     /// Copies the script's comment lines that stand right above `line`.
     fn comments_above(&mut self, line: u32) {
-        let lines = self.program.lines.get(..line as usize).unwrap_or_default();
-        let count = lines
-            .iter()
-            .rev()
-            .take_while(|line| line.trim_start().starts_with('#'))
-            .count();
-        for (index, text) in lines.iter().enumerate().skip(lines.len() - count) {
+        let lines_above = self.program.lines.get(..line as usize).unwrap_or_default();
+        let is_comment = |text: &&String| text.trim_start().starts_with('#');
+        let comment_count = lines_above.iter().rev().take_while(is_comment).count();
+        for (index, text) in lines_above.iter().enumerate().skip(lines_above.len() - comment_count) {
             self.line = Some(index as u32);
             self.show(&comment(text.trim_start().trim_start_matches('#')));
         }

@@ -1,4 +1,7 @@
 //! Assembles the complete Java file for a script: its header comment, imports, fields, `main` and helper methods.
+//!
+//! The [`Writer`] has already translated the script into the body of `main`, and its plugins into nested classes. The
+//! identifiers in that code select the sections of [`SUPPORT`], and the identifiers of both select the imports.
 
 use super::Surroundings;
 use super::admin::new_topic;
@@ -59,23 +62,25 @@ pub(super) fn class_name(surroundings: &Surroundings<'_>, client: &str) -> Strin
 
 /// The text of the file `<class>.java`.
 pub(super) fn complete(writer: &Writer<'_>, class: &str) -> String {
-    let code = indented(&mut writer.classes.iter(), "    ") + &main_method(writer);
+    let classes_and_main = indented(&mut writer.classes.iter(), "    ") + &main_method(writer);
+    // Each named result of a query is a field.
     let mut fields = String::new();
     for (java_type, name) in &writer.results {
         fields += &format!("    static {java_type} {name};\n");
     }
     let mut used = Vec::new();
-    collect_identifiers(&format!("{fields}{code}"), &mut used);
+    collect_identifiers(&format!("{fields}{classes_and_main}"), &mut used);
 
     let directory = format!("{}-state", pascal_case(writer.surroundings.name));
-    let support = needed_support(writer, &directory, &mut used);
-    fields += &support.fields;
-    let body = format!("{}\npublic class {class} {{\n{fields}\n{code}{}}}\n", imports(&used), support.helpers);
+    let Support { fields: support_fields, helpers } = needed_support(writer, &directory, &mut used);
+    let import_lines = imports(&used);
+    let body =
+        format!("{import_lines}\npublic class {class} {{\n{fields}{support_fields}\n{classes_and_main}{helpers}}}\n");
 
     // `STATE` is the field of `SUPPORT` that names the directory.
     let keeps_state = used.iter().any(|word| word == "STATE");
-    let state = keeps_state.then_some(directory.as_str());
-    format!("{}\n{body}", header(writer, class, state, body.is_ascii()))
+    let state_directory = if keeps_state { Some(directory.as_str()) } else { None };
+    format!("{}\n{body}", header(writer, class, state_directory, body.is_ascii()))
 }
 
 /// Sections of [`SUPPORT`], indented as members of a class.
@@ -222,33 +227,31 @@ fn cluster_command(surroundings: &Surroundings<'_>) -> String {
 
 /// The comment that says how to run the program, and how it differs from the experiment.
 ///
-/// `state` is the directory in which the program keeps state, if it keeps any.
-fn header(writer: &Writer<'_>, class: &str, state: Option<&str>, is_ascii: bool) -> String {
+/// `state_directory` is `None` if the program keeps no state. `is_ascii` describes the rest of the file.
+fn header(writer: &Writer<'_>, class: &str, state_directory: Option<&str>, is_ascii: bool) -> String {
     let surroundings = writer.surroundings;
-    let mut text = [
-        format!("Client {} of the steplog experiment {}:", writer.client.name, surroundings.name),
-        surroundings.title.to_string(),
-        "It makes the script's calls, and is not for production: it does not survive every".to_string(),
-        "exception, such as that of a commit during a rebalance.".to_string(),
-        String::new(),
-        "Needs Java 17 and Kafka 4.3. Start Apache Kafka or, if you have installed steplog,".to_string(),
-    ]
-    .map(|line| comment(&line))
-    .to_vec();
-
-    let command = |text: &str| comment(text).replacen("// ", "//   ", 1);
+    let indented_comment = |text: &str| comment(text).replacen("// ", "//   ", 1);
     let encoding = if is_ascii { "" } else { " -Dfile.encoding=UTF-8" };
-    text.push(command(&cluster_command(surroundings)));
-    text.push("// and run this file with kafka-clients 4.3.0 and its dependencies:".to_string());
-    text.push(command(&format!("java{encoding} -cp \"$KAFKA_HOME/libs/*\" {class}.java localhost:9092")));
 
-    text.extend(notes(writer, state).iter().map(|note| comment(note)));
-    text.iter().map(|line| format!("{}\n", line.trim_end())).collect()
+    let mut lines = vec![
+        comment(&format!("Client {} of the steplog experiment {}:", writer.client.name, surroundings.name)),
+        comment(surroundings.title),
+        comment("It makes the script's calls, and is not for production: it does not survive every"),
+        comment("exception, such as that of a commit during a rebalance."),
+        comment(""),
+        comment("Needs Java 17 and Kafka 4.3. Start Apache Kafka or, if you have installed steplog,"),
+        indented_comment(&cluster_command(surroundings)),
+        comment("and run this file with kafka-clients 4.3.0 and its dependencies:"),
+        indented_comment(&format!("java{encoding} -cp \"$KAFKA_HOME/libs/*\" {class}.java localhost:9092")),
+    ];
+    lines.extend(notes(writer, state_directory).iter().map(|note| comment(note)));
+    lines.iter().map(|line| format!("{}\n", line.trim_end())).collect()
 }
 
 /// What else the header must say: the other programs to run, the directory with the state, and missing faults.
-fn notes(writer: &Writer<'_>, state: Option<&str>) -> Vec<String> {
+fn notes(writer: &Writer<'_>, state_directory: Option<&str>) -> Vec<String> {
     let surroundings = writer.surroundings;
+    // `peers` are the translated programs. A client without one is named as it is in the experiment.
     let file = |client: &str| {
         let has_java = writer.peers.iter().any(|peer| peer.client == client);
         if has_java { class_name(surroundings, client) + ".java" } else { client.to_string() }
@@ -267,7 +270,7 @@ fn notes(writer: &Writer<'_>, state: Option<&str>) -> Vec<String> {
         notes
             .push(format!("All programs, if you have installed steplog: steplog java {} --out DIR", surroundings.name));
     }
-    if let Some(directory) = state {
+    if let Some(directory) = state_directory {
         notes.push(format!("State is kept in ./{directory}. Delete it before you start over."));
     }
     if surroundings.has_faults {

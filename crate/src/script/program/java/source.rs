@@ -1,4 +1,7 @@
 //! Java source text: literals, comments, indentation and line wrapping.
+//!
+//! A script is translated into two texts: the complete program, and the shorter *listing* that the page shows. Both are
+//! made from one list of [`Line`]s.
 
 use crate::script::syntax::is_word;
 
@@ -73,16 +76,17 @@ pub(super) fn partition(topic: &str, partition: i32) -> String {
 /// search for punctuation finds only code, and byte positions stay valid for the original line.
 ///
 /// For example, `f("a, b"); // c` becomes `f(""""""); `.
-fn code(line: &str) -> String {
+fn masked_code(line: &str) -> String {
     let mut code = String::new();
-    let mut quoted = false;
-    let mut escaped = false;
+    let mut is_in_string = false;
+    // Whether the previous byte is a backslash that escapes this one.
+    let mut is_escaped = false;
     for byte in line.bytes() {
-        if byte == b'"' && !escaped {
-            quoted = !quoted;
+        if byte == b'"' && !is_escaped {
+            is_in_string = !is_in_string;
         }
-        escaped = quoted && byte == b'\\' && !escaped;
-        code.push(if quoted || !byte.is_ascii() { '"' } else { char::from(byte) });
+        is_escaped = is_in_string && byte == b'\\' && !is_escaped;
+        code.push(if is_in_string || !byte.is_ascii() { '"' } else { char::from(byte) });
     }
     code.truncate(code.find("//").unwrap_or(code.len()));
     code
@@ -91,7 +95,7 @@ fn code(line: &str) -> String {
 /// Adds the identifiers that `text` uses.
 pub(super) fn collect_identifiers(text: &str, found: &mut Vec<String>) {
     for line in text.lines() {
-        for word in code(line).split(|c| !is_word(c)) {
+        for word in masked_code(line).split(|c| !is_word(c)) {
             if !found.iter().any(|known| known == word) {
                 found.push(word.to_string());
             }
@@ -116,7 +120,7 @@ pub(super) fn layout(lines: &mut dyn Iterator<Item = &Line>) -> Vec<Line> {
         }
         laid_out.push(Line { text: text.trim_end().to_string(), ..*line });
 
-        if code(&line.text).ends_with('{') {
+        if masked_code(&line.text).ends_with('{') {
             depth += 1;
         }
     }
@@ -129,44 +133,44 @@ pub(super) fn layout(lines: &mut dyn Iterator<Item = &Line>) -> Vec<Line> {
 /// cheapest position within [`COLUMNS`] wins, and among equals the last. If there is none, the first position past that
 /// width is taken.
 fn break_position(line: &str) -> Option<usize> {
-    let code = code(line);
+    let code = masked_code(line);
     if code.len() <= COLUMNS {
         return None;
     }
 
     // The first line must keep at least one character after its indentation.
     let indent = code.len() - code.trim_start().len();
-    let start = BREAK_COLUMN_MIN.max(indent + 1);
-    let mut depth = 0;
+    let earliest_break = BREAK_COLUMN_MIN.max(indent + 1);
+    let mut open_parentheses = 0;
     let mut best_position = None;
     let mut least_cost = i32::MAX;
-    for at in 0..code.len() {
-        if at > COLUMNS && best_position.is_some() {
+    for position in 0..code.len() {
+        if position > COLUMNS && best_position.is_some() {
             break;
         }
 
-        let (before, after) = code.split_at_checked(at)?;
+        let (before, after) = code.split_at_checked(position)?;
         if before.ends_with('(') {
-            depth += 1;
+            open_parentheses += 1;
         } else if before.ends_with(')') {
-            depth -= 1;
+            open_parentheses -= 1;
         }
 
-        let Some(penalty) = break_penalty(before, after, depth) else { continue };
-        let cost = 2 * depth + penalty;
-        if at >= start && cost <= least_cost {
-            best_position = Some(at);
+        let Some(penalty) = break_penalty(before, after, open_parentheses) else { continue };
+        let cost = 2 * open_parentheses + penalty;
+        if position >= earliest_break && cost <= least_cost {
+            best_position = Some(position);
             least_cost = cost;
         }
     }
     best_position
 }
 
-/// How bad a line break between `before` and `after` looks, within `depth` parentheses. `None` if none is allowed.
-fn break_penalty(before: &str, after: &str, depth: i32) -> Option<i32> {
+/// How bad a line break between `before` and `after` looks, from 0 for the best. `None` if none is allowed there.
+fn break_penalty(before: &str, after: &str, open_parentheses: i32) -> Option<i32> {
     let follows_comma = before.ends_with(", ") && !UNBROKEN.iter().any(|start| before.ends_with(start));
     // As in `if (…) statement`.
-    let follows_head = depth == 0 && before.ends_with(") ") && after != "{";
+    let follows_head = open_parentheses == 0 && before.ends_with(") ") && after != "{";
 
     match after.as_bytes() {
         // Before `&&` or `||`.
