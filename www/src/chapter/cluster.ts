@@ -7,6 +7,9 @@
 // Without a reader, as in `steplog check`, it also decides how much virtual time each block gets. A job is quiet while
 // it prints, sends and receives nothing. It has settled once a reader would go on to the next block. limits.ts has the
 // times.
+//
+// `run` is the cluster's simulation. To skip is to let its virtual time pass as fast as it can, which `#skipUntil` does
+// in steps. The sections below follow the state and the clock, start jobs, and run them without a reader.
 
 import type { JavaCheck } from "../engine/index.js";
 import { LocalizedError, textsOf } from "../messages/error-message.js";
@@ -174,7 +177,7 @@ export class ChapterCluster {
       // steplog supplies the same group id to all listings that name none.
       const isSharedByChance = (other: Job): boolean =>
         check.hasSuppliedGroup && other instanceof ProgramJob && other.check.hasSuppliedGroup;
-      await this.#vacateGroups(block, (_, other) => check.changesGroups || isSharedByChance(other));
+      await this.#vacateGroups(block, (_group, member) => check.changesGroups || isSharedByChance(member));
       await this.#makeRoomForProgram();
 
       const withThreads = false;
@@ -189,21 +192,23 @@ export class ChapterCluster {
     return job;
   }
 
-  /** Stops the jobs that must not run beside this block, among them its own previous run. */
+  /** Stops the jobs that must not run beside this block, and forgets the block's own previous job. */
   async #prepareFor(block: Runnable): Promise<void> {
     // A skip of no time waits for the moves that the run has queued, so that the jobs are observed after those.
     await this.run.skipUnseen(0);
     this.observe();
     await this.#letIdleBlocksCatchUp();
 
+    // A block is identified by its `<pre>`, because reading the page again makes new objects for its blocks.
+    const isOfThisBlock = (job: Job): boolean => job.block.tags[0] === block.tags[0];
     for (const job of this.running) {
       job.rememberOutput();
-      if (job.block.tags[0] === block.tags[0]) await this.#endJob(job, { reason: "reader" });
+      if (isOfThisBlock(job)) await this.#endJob(job, { reason: "reader" });
       else if (job.stopsBeforeNext) await this.#endJob(job, { reason: "text" });
       else if (job.exceededLimit) await this.#endJob(job, job.exceededLimit);
     }
 
-    this.#jobs = this.#jobs.filter((job) => job.block.tags[0] !== block.tags[0]);
+    this.#jobs = this.#jobs.filter((job) => !isOfThisBlock(job));
     if (this.run.isClosed) throw new LocalizedError((language) => proseMessages[language].startedOver);
   }
 
@@ -234,7 +239,10 @@ export class ChapterCluster {
     return terminal;
   }
 
-  /** A terminal that no block or command is using. It prefers one in which the reader has typed nothing. */
+  /**
+   * A terminal that no block or command is using. It prefers one whose clearing removes nothing of the reader's, and
+   * otherwise takes the last.
+   */
   #freeTerminal(): { id: number; isEmpty: boolean } | undefined {
     const shellJobs = this.running.filter((job) => job instanceof ShellJob);
     const free = [];
@@ -261,7 +269,8 @@ export class ChapterCluster {
   async #makeRoomForProgram(): Promise<void> {
     const programs = this.running.filter((job) => job instanceof ProgramJob && !job.isScenario);
     for (const [index, oldest] of programs.entries()) {
-      if (programs.length - index < PROGRAMS_MAX && this.run.session.hasRoomForClient()) return;
+      const stillRunning = programs.length - index;
+      if (stillRunning < PROGRAMS_MAX && this.run.session.hasRoomForClient()) return;
       await this.#endJob(oldest, { reason: "room" });
     }
   }
@@ -287,14 +296,14 @@ export class ChapterCluster {
   /** Ends a job with Ctrl-C, and with a second one if the first does not end it. */
   async #endJob(job: Job, stop: Stop): Promise<void> {
     if (job.isRunning) job.rememberOutput();
+    const waitForEnd = (): Promise<void> => this.#skipUntil(() => !job.isRunning, ENDLESS_S);
 
-    // A job that is stopping has had its first Ctrl-C, and gets time to end before the second.
-    const interruptsLeft = job.isStopping ? 1 : 2;
-    for (let attempt = 0; attempt < interruptsLeft && job.isRunning; attempt++) {
-      if (job.isStopping) await this.#skipUntil(() => !job.isRunning, ENDLESS_S);
-      if (job.isRunning) await job.interrupt(stop);
-    }
-    await this.#skipUntil(() => !job.isRunning, ENDLESS_S);
+    // A job that is stopping has had its first Ctrl-C already.
+    if (job.isRunning && !job.isStopping) await job.interrupt(stop);
+    if (job.isRunning && job.isStopping) await waitForEnd();
+
+    if (job.isRunning) await job.interrupt(stop);
+    await waitForEnd();
   }
 
   // ---- running without a reader, as `steplog check` does ----

@@ -1,4 +1,8 @@
 // Compares what a block has printed with the block that is marked as its output.
+//
+// Each line of the marked output is a pattern, in which `...` is a wildcard. A wildcard can span lines, and lines of
+// standard error are optional, so a pattern may match in several ways. The matcher therefore keeps a list of all line
+// indexes at which the next pattern may begin. The output matches if the last list has the index after the last line.
 
 import type { PrintedLine } from "../engine/index.js";
 
@@ -26,6 +30,23 @@ export const beforeInterrupt = (expected: string): string | undefined =>
 const range = (first: number, last: number): number[] =>
   Array.from({ length: last + 1 - first }, (_, offset) => first + offset);
 
+/** A place in the printed lines, up to which a pattern has matched. */
+interface Position {
+  row: number;
+  /** The text of that line after the place. Undefined if the lines ended before a match was found. */
+  rest: string | undefined;
+}
+
+/** The position after the first occurrence of `text` at or after `from`. */
+function afterNext(text: string, from: Position, lines: string[]): Position {
+  let { row, rest } = from;
+  while (rest !== undefined && !rest.includes(text)) {
+    row++;
+    rest = lines[row];
+  }
+  return { row, rest: rest?.slice(rest.indexOf(text) + text.length) };
+}
+
 /**
  * Matches one pattern, which may begin at any of the line indexes in `starts`. Returns the indexes at which the next
  * pattern can then begin. Both lists are ascending. A wildcard stands for any text, even for several lines.
@@ -39,22 +60,15 @@ function endsOf(pattern: string, lines: string[], starts: number[]): number[] {
   const suffix = pieces.pop();
   if (suffix === undefined) return starts.filter((start) => lines[start] === pattern).map((start) => start + 1);
 
-  // Find the prefix, and then each piece. `rest` is the text of line `row` that is not matched yet.
-  // The earliest match of each piece leaves the most text for the pieces after it.
-  let row = starts.find((start) => lines[start]?.startsWith(prefix)) ?? lines.length;
-  let rest = lines[row]?.slice(prefix.length);
-  for (const piece of pieces) {
-    while (rest !== undefined && !rest.includes(piece)) {
-      row++;
-      rest = lines[row];
-    }
-    rest = rest?.slice(rest.indexOf(piece) + piece.length);
-  }
+  // The earliest match of the prefix, and of each piece, leaves the most text for the pieces after it.
+  const firstRow = starts.find((start) => lines[start]?.startsWith(prefix)) ?? lines.length;
+  let position: Position = { row: firstRow, rest: lines[firstRow]?.slice(prefix.length) };
+  for (const piece of pieces) position = afterNext(piece, position, lines);
 
   // The pattern can end at any remaining line that ends with the suffix.
   const ends = [];
-  for (const end of range(row, lines.length)) {
-    const text = end === row ? rest : lines[end];
+  for (const end of range(position.row, lines.length)) {
+    const text = end === position.row ? position.rest : lines[end];
     if (text?.endsWith(suffix)) ends.push(end + 1);
   }
   return ends;
@@ -74,42 +88,56 @@ function withErrorsSkipped(starts: number[], printed: PrintedLine[]): number[] {
 
 /** Whether `expected` matches all that was printed. It may leave out any line of standard error. */
 export function matches(printed: PrintedLine[], expected: string): boolean {
-  const shown = printed.filter(({ text }) => normalized(text) !== "");
-  const lines = shown.map(({ text }) => normalized(text));
+  const nonBlank = printed.filter(({ text }) => normalized(text) !== "");
+  const lines = nonBlank.map(({ text }) => normalized(text));
 
-  let starts = withErrorsSkipped([0], shown);
-  for (const pattern of patternsOf(expected)) starts = withErrorsSkipped(endsOf(pattern, lines, starts), shown);
+  let starts = withErrorsSkipped([0], nonBlank);
+  for (const pattern of patternsOf(expected)) starts = withErrorsSkipped(endsOf(pattern, lines, starts), nonBlank);
   return starts.includes(lines.length);
 }
 
 const areHeadings = (words: string[]): boolean => words.every((word) => HEADING.test(word));
 
 /**
+ * A line of labelled fields, with only those whose labels are in `expected`. Undefined if it is another kind of line,
+ * or if `expected` has fewer than two of its labels.
+ */
+function withQuotedFields(line: string, expected: string): string | undefined {
+  // The empty field before a leading tab has no label. It counts as quoted, so the line keeps its indent.
+  const isQuoted = (field: string): boolean => expected.includes(LABEL.exec(field)?.[0] ?? "");
+
+  const fields = line.trim().split("\t");
+  const hasLabels = fields.every((field) => LABEL.test(field));
+  if (!hasLabels || fields.filter(isQuoted).length < 2) return undefined;
+  return line.split("\t").filter(isQuoted).join("\t");
+}
+
+/** The indexes of the quoted columns in a table with these headings. Undefined if the author quotes no such table. */
+function quotedColumns(printedHeadings: string[], quotedTables: string[][]): number[] | undefined {
+  const quoted = quotedTables.find((headings) => headings.every((heading) => printedHeadings.includes(heading)));
+  return quoted?.map((heading) => printedHeadings.indexOf(heading));
+}
+
+/**
  * An author may quote only some columns of a tool's table. This removes the other columns from the printed lines.
  * It knows tables with headings such as `CURRENT-OFFSET`, and lines of labelled fields such as `Leader: 1`.
  */
 export function withQuotedColumns(printed: PrintedLine[], expected: string): PrintedLine[] {
-  const quotedHeadings = patternsOf(expected)
+  // The headings of each table in the marked output.
+  const quotedTables = patternsOf(expected)
     .map((line) => line.split(" "))
     .filter((words) => words.length > 1 && areHeadings(words));
-  // Whether the marked output has the label of a field such as `Leader: 1`. A field without a label counts as quoted.
-  const isQuoted = (field: string): boolean => expected.includes(LABEL.exec(field)?.[0] ?? "");
 
   /** The indexes of the columns to keep in the current table. */
   let columns: number[] | undefined;
   return printed.map(({ text, isError }) => {
-    const fields = text.trim().split("\t");
-    const hasLabels = fields.every((field) => LABEL.test(field));
-    if (hasLabels && fields.filter(isQuoted).length > 1)
-      return { text: text.split("\t").filter(isQuoted).join("\t"), isError };
+    const quotedFields = withQuotedFields(text, expected);
+    if (quotedFields !== undefined) return { text: quotedFields, isError };
 
     const cells = text.match(/\S+\s*/g) ?? [];
     const words = cells.map((cell) => cell.trim());
     // A line of headings begins a table. A blank line passes this test too, and so ends the table.
-    if (areHeadings(words)) {
-      const quoted = quotedHeadings.find((headings) => headings.every((heading) => words.includes(heading)));
-      columns = quoted?.map((heading) => words.indexOf(heading));
-    }
+    if (areHeadings(words)) columns = quotedColumns(words, quotedTables);
     if (!columns || isError) return { text, isError };
 
     const kept = cells.filter((_, index) => columns?.includes(index));

@@ -190,8 +190,10 @@ export class Runner<L extends Lab> {
     const isFirstOnCluster = [...this.#runs.values()].every((run) => run.cluster !== cluster || run.job === job);
     const prepared = isFirstOnCluster ? plan : { own: plan.own };
 
-    const isPreparedByMarkup = !clusterPlan.isPrepared && !this.#host.labOf(block);
-    const unprepared = isPreparedByMarkup ? await clusterPlan.assumedBy(block) : undefined;
+    // Without a lab, only a set-up or an expected result switches the preparation off. The result then says what the
+    // plan would have prepared.
+    const isPreparationSwitchedOff = !clusterPlan.isPrepared && !this.#host.labOf(block);
+    const unprepared = isPreparationSwitchedOff ? await clusterPlan.assumedBy(block) : undefined;
     return { block, job, beside, prepared, unprepared };
   }
 
@@ -236,7 +238,10 @@ export class Runner<L extends Lab> {
     this.discard((cluster) => !used.has(cluster) && (cluster.kind === "copy" || cluster.kind === "scenario"));
   }
 
-  /** Opens a block's cluster, and runs the plan's commands and the hidden set-ups that must precede the block. */
+  /**
+   * Opens a block's cluster, and runs the plan's commands and the hidden set-ups that must precede the block. It also
+   * adds the block to the cluster's history, and finds out whether the reader has kept to the order of the text.
+   */
   async #prepare(chapter: Chapter, block: Block, choices: Choices): Promise<Omit<BlockRun, "job">> {
     const clusterPlan = planOf(this.#host, chapter, block);
     const plan = await clusterPlan.of(block);
@@ -334,11 +339,13 @@ export class Runner<L extends Lab> {
  * stay: they ran before it, although they are recorded after it.
  */
 function removeFromHistory(history: Tag[], listing: Tag, discarded: Job[]): void {
-  const [, ...afterListing] = history.splice(history.lastIndexOf(listing));
-  for (const tag of afterListing) {
-    if (discarded.some(({ block }) => block.tags[0] === tag)) return;
-    history.push(tag);
-  }
+  const afterListing = history.splice(history.lastIndexOf(listing)).slice(1);
+
+  // The listing's set-ups are the entries between it and the next discarded job.
+  const isDiscarded = (pre: Tag): boolean => discarded.some(({ block }) => block.tags[0] === pre);
+  const nextDiscarded = afterListing.findIndex(isDiscarded);
+  const ownSetups = nextDiscarded < 0 ? afterListing : afterListing.slice(0, nextDiscarded);
+  history.push(...ownSetups);
 }
 
 /** Whether the `started` blocks are just the `due` ones, in their order. A block that starts nothing may be missing. */

@@ -3,6 +3,9 @@
 // The block's lines wait in a queue. The cluster calls `observe` and `proceed` in turn: `observe` reads the outcome of
 // the latest command, and `proceed` enters the next line. The terminal's state says what it reads: a command ("ready"),
 // the rest of an incomplete command ("continuing"), or a producer's records ("producing").
+//
+// A consumer is "finite" if it ends by itself, as with `--max-messages`, and otherwise "endless". Sample lines are the
+// records that the plan offers to a producer for which the block has none.
 
 import type { PrintedLine, TerminalLine, TerminalView } from "../engine/index.js";
 import { LineQueue } from "../run/line-queue.js";
@@ -35,10 +38,10 @@ export class ShellJob extends Job {
   /** The commands as the plan has completed them. Undefined if the reader has edited the block. */
   readonly #planned: Commands | undefined;
   readonly #queue = new LineQueue();
-  /** The outcome of each command that has been entered. `read` keeps the last one up to date. */
-  readonly #commands: CommandOutcome[] = [];
-  /** The part of each outcome that comes from the block's text. It is known as soon as the command is entered. */
+  /** What the block's text says about each command that has been entered. */
   readonly #enteredCommands: Pick<CommandOutcome, "line" | "text" | "isForKafka" | "records">[] = [];
+  /** The same commands with their results. `read` adds the latest command, and keeps its entry up to date. */
+  readonly #outcomes: CommandOutcome[] = [];
   /** How many characters of the block's text have been entered. */
   #enteredLength = 0;
   #view: TerminalView;
@@ -85,14 +88,15 @@ export class ShellJob extends Job {
   /** The console's corrections, each with the records of the command that it replaces. */
   get corrections(): Map<string, string> {
     const corrections = new Map<string, string>();
-    for (const { correction, records } of this.#commands) {
+    for (const { correction, records } of this.#outcomes) {
       if (correction) corrections.set(correction, [correction, ...records].join("\n"));
     }
     return corrections;
   }
 
+  /** The outcome of the latest command. */
   get #current(): CommandOutcome | undefined {
-    return this.#commands.at(-1);
+    return this.#outcomes.at(-1);
   }
 
   get consumer(): Job["consumer"] {
@@ -129,27 +133,29 @@ export class ShellJob extends Job {
 
   protected get ownOutcome(): Outcome {
     const { leftOut, addresses } = this.#planned ?? {};
-    return { commands: this.#commands, leftOut, addresses, hasSamples: this.#hasSentSamples };
+    return { commands: this.#outcomes, leftOut, addresses, hasSamples: this.#hasSentSamples };
   }
 
+  /** Updates the latest command's outcome. Returns the values whose change counts as progress. */
   protected read(): unknown[] {
-    const command = this.#enteredCommands.at(-1);
-    if (command !== undefined && this.isRunning) {
-      const outcome = this.run.session.lineOutcome(this.terminal);
-      this.#isViewStale = true;
-      this.#commands[this.#enteredCommands.length - 1] = {
-        ...outcome,
-        ...command,
-        ...this.#remarks(outcome.isBusy ? [] : this.view.lines),
-      };
-      if (outcome.consumer?.group) this.groups.add(outcome.consumer.group);
-    }
-
+    this.#updateCurrentOutcome();
     return [this.#enteredLength, this.#current?.sent, this.#current?.received];
   }
 
-  /** The hints and the last lines of the terminal's latest command. */
-  #remarks(lines: TerminalLine[]): Pick<CommandOutcome, "hints" | "lastLines"> {
+  #updateCurrentOutcome(): void {
+    const entered = this.#enteredCommands.at(-1);
+    if (entered === undefined || !this.isRunning) return;
+
+    const result = this.run.session.lineOutcome(this.terminal);
+    this.#isViewStale = true;
+    // A command has hints and last lines only once it is no longer busy.
+    const hintsAndLastLines = this.#hintsAndLastLines(result.isBusy ? [] : this.view.lines);
+    this.#outcomes[this.#enteredCommands.length - 1] = { ...result, ...entered, ...hintsAndLastLines };
+    if (result.consumer?.group) this.groups.add(result.consumer.group);
+  }
+
+  /** The hints of the terminal's latest command, and its last errors, or else the last lines of its output. */
+  #hintsAndLastLines(lines: TerminalLine[]): Pick<CommandOutcome, "hints" | "lastLines"> {
     const sinceCommand = lines.slice(lines.findLastIndex(({ kind }) => kind === "command") + 1);
     const printed = printedOf(sinceCommand).filter(({ text }) => text.trim() !== "");
     const errors = printed.filter(({ isError }) => isError);
@@ -195,11 +201,12 @@ export class ShellJob extends Job {
   }
 
   /**
-   * Finds a line in the block's text, after those that have been entered. Returns its number, from 1. A line that is
+   * Advances `#enteredLength` past a line of the block's text, and returns the line's number, from 1. A line that is
    * not in the text, such as one that the reader has typed, gets the number of the previous one.
    */
   #advanceTo(line: string): number {
     const text = textOf(this.block);
+    // The plan may have filled in an address, so the search is for the line as the author has written it.
     const written = this.#planned?.lines.find((planned) => planned.line === line)?.written ?? line;
     const offset = text.indexOf(written, this.#enteredLength);
     const lineNumber = text.slice(0, Math.max(offset, this.#enteredLength)).split("\n").length;
@@ -221,6 +228,7 @@ export class ShellJob extends Job {
         records: this.#queue.records(QUEUE_INDEX),
       });
 
+    // Each line restarts the times by which `Job` decides that a block is idle or endless.
     this.startUs = this.run.nowUs;
     this.progressUs = this.run.nowUs;
     this.workS = 0;
@@ -266,7 +274,8 @@ export class ShellJob extends Job {
     this.stop = stop;
     this.#isInterrupted = true;
 
-    // Ctrl-D lets a producer send the lines that it still has.
-    await this.#signal(this.view.state === "producing" && stop.reason !== "reader" ? "end-of-input" : "interrupt");
+    // Ctrl-D lets a producer send the lines that it still has. The reader's own stop is always Ctrl-C.
+    const letsProducerFinish = this.view.state === "producing" && stop.reason !== "reader";
+    await this.#signal(letsProducerFinish ? "end-of-input" : "interrupt");
   }
 }

@@ -7,6 +7,9 @@
 //
 // The author's markup changes these rules. Marked output is the code block that is marked as the expected output, and
 // an error that it shows is no problem. A block with `mustFail` needs a problem in order to pass.
+//
+// In an optional block (`isOptional`), a failure with a `limit` is no problem either. A limit is a message that says
+// what steplog lacks, and such a command counts as left out.
 
 import type { Checks, JavaCheck, Location, Source } from "../engine/index.js";
 import { positionText } from "../messages/java-position.js";
@@ -150,28 +153,39 @@ function repairProblems(
   return [{ line, repaired, text: repaired ? `${sentence} ${text.write}` : sentence }];
 }
 
-/**
- * The problems of a Java listing. If it runs in a lab with facts, the facts decide: when they hold, its failed sends
- * and exceptions are not problems.
- */
-function programProblems({ check, program, checks, stop }: Outcome, isShown: IsShown, language: Language): Problem[] {
-  const ofLab = checks ? labProblems(checks, language) : [];
-  if (ofLab.length > 0) return ofLab.map((text) => ({ text }));
-  if (!program || checks?.facts.some(({ holds }) => holds)) return [];
+/** The problem of a program that has reached a limit or has exited with an error. Undefined for any other. */
+function endingProblem({ check, program, checks, stop }: Outcome, language: Language): Problem | undefined {
+  if (!program) return undefined;
 
   const { state } = program;
-  const problems: Problem[] = [];
-  if (state.kind === "stopped")
-    problems.push({ text: state.why[language], line: lineInListing(state.at, check?.sources) });
+  if (state.kind === "stopped") return { text: state.why[language], line: lineInListing(state.at, check?.sources) };
+  if (state.kind !== "exited") return undefined;
   // In a lab, an unexpected exit is already among the lab's failures.
-  if (state.kind === "exited" && !checks) {
-    const isNormal = state.code === 0 || (stop !== undefined && state.code === CTRL_C_STATUS);
-    if (!isNormal)
-      problems.push({ text: quoting(javaMessages[language].exited(state.code), ...program.exceptions.slice(-1)) });
-  }
-  problems.push(...program.problems.map((problem) => ({ text: problem[language] })));
+  if (checks) return undefined;
+
+  const wasInterrupted = stop !== undefined && state.code === CTRL_C_STATUS;
+  if (state.code === 0 || wasInterrupted) return undefined;
+  return { text: quoting(javaMessages[language].exited(state.code), ...program.exceptions.slice(-1)) };
+}
+
+/** The problems of a Java listing. Of the three sources below, only the first that has any is reported. */
+function programProblems(outcome: Outcome, isShown: IsShown, language: Language): Problem[] {
+  const { program, checks } = outcome;
+
+  // 1. The lab, if the listing runs in one.
+  const ofLab = checks ? labProblems(checks, language) : [];
+  if (ofLab.length > 0) return ofLab.map((text) => ({ text }));
+  // No fact is false here. If any has been judged, the facts decide, whatever sends or calls have failed.
+  const hasTrueFact = checks?.facts.some(({ holds }) => holds);
+  if (!program || hasTrueFact) return [];
+
+  // 2. How the program has ended, and what the engine reports of it, such as failed sends.
+  const ending = endingProblem(outcome, language);
+  const reported = program.problems.map((problem) => ({ text: problem[language] }));
+  const problems = ending ? [ending, ...reported] : reported;
   if (problems.length > 0) return problems;
 
+  // 3. An exception that the marked output does not show.
   const exception = program.exceptions.find((error) => !isShown(error));
   return exception ? [{ text: quoting(verdictMessages[language].unexpectedError, exception) }] : [];
 }
@@ -179,6 +193,8 @@ function programProblems({ check, program, checks, stop }: Outcome, isShown: IsS
 function runProblems({ expected, mustFail }: Marked, outcome: Outcome, language: Language): Problem[] {
   const { check, commands = [], outputs = [], stall } = outcome;
   const text = verdictMessages[language];
+  // `outputs` has what the block had printed at several moments, and the last is the latest.
+  // In a block that must fail, an error counts even if it is shown, because the block needs a problem.
   const isShown: IsShown = (error) =>
     expected !== undefined && !mustFail && showsError(outputs.at(-1) ?? [], expected.text, error);
 
@@ -261,7 +277,7 @@ function skipped(...notes: string[]): Verdict {
 
 /**
  * Some things that steplog does not support show only when a block runs. This turns such failures into commands that
- * were left out. If nothing of interest remains, the whole block is unsupported.
+ * were left out. If no Kafka command and no other failure remains, the whole block is unsupported.
  */
 function withUnsupportedLeftOut(outcome: Outcome): Outcome {
   const { commands = [], leftOut = [], program } = outcome;

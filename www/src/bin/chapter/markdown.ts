@@ -3,6 +3,9 @@
 // `Source` reads the lines and expands the includes. `render` makes HTML of them, in which `data-line` has the index of
 // an element's line. This file parses that HTML, and wraps each element in a `MarkdownTag`. On the way it collects the
 // code blocks, and reports steplog's markup where that is mistyped or not closed.
+//
+// A line has two positions. Its index counts the lines of the `Source`, from 0 and after the includes are expanded.
+// Its place is where the author has written it, which may be in an included file.
 
 import { distance } from "fastest-levenshtein";
 import { type DefaultTreeAdapterTypes as Html, defaultTreeAdapter, parseFragment } from "parse5";
@@ -124,6 +127,21 @@ function isUnknownAttribute(name: string, element: string): boolean {
   return isMistyped(name, known);
 }
 
+/** HTML hides the content of a `<template>`, but Vue shows that of `<template #slot>` or `<template v-if>`. */
+function showVueTemplate(tag: MarkdownTag): void {
+  const { element } = tag;
+  if (!("content" in element) || !element.attrs.some(({ name }) => /^(#|v-)/.test(name))) return;
+
+  tag.rename("div");
+  for (const child of (element as Html.Template).content.childNodes) defaultTreeAdapter.appendChild(element, child);
+}
+
+/** The language in a class such as `language-java`, on a `<pre>` or on its `<code>`. */
+function languageLabel(pre: Html.Element): string | undefined {
+  const attributes = [...pre.childNodes, pre].flatMap((node) => ("attrs" in node ? node.attrs : []));
+  return /\blang(?:uage)?-([\w-]+)/.exec(attributes.map(({ value }) => value).join(" "))?.[1];
+}
+
 export class MarkdownFile {
   readonly path: string;
   readonly source: Source;
@@ -133,6 +151,7 @@ export class MarkdownFile {
   readonly tags: MarkdownTag[] = [];
   /** The code blocks and the beginnings of sections, for `readChapter`. */
   readonly parts: (Fence | Tag)[] = [];
+  /** For each code block that is written in Markdown, by its index: the places of its lines. */
   readonly #codePlaces: CodePlaces;
 
   /** `given` are the paths of the command line. A folder among them can be the project. */
@@ -145,11 +164,15 @@ export class MarkdownFile {
     this.#codePlaces = places;
     this.root = parseFragment(html, { sourceCodeLocationInfo: true });
     this.#visit(this.root, []);
+    this.#reportHiddenFence();
+  }
 
-    // Markdown has made a code block that the HTML parser has not found, because an unclosed tag or comment hides it.
+  /** Reports the first code block that Markdown has made, but that an unclosed tag or comment hides in the HTML. */
+  #reportHiddenFence(): void {
+    const { source } = this;
     const found = new Set(this.tags.filter(({ localName }) => localName === "pre").map(({ index }) => index));
-    const lost = [...places.keys()].find((index) => !found.has(index));
-    if (lost !== undefined) source.report(source.placeOf(lost), source.say.lostFence);
+    const hidden = [...this.#codePlaces.keys()].find((index) => !found.has(index));
+    if (hidden !== undefined) source.report(source.placeOf(hidden), source.say.lostFence);
   }
 
   /** Markup that cannot mean what its author wanted, each as `FILE:LINE: why`. */
@@ -187,11 +210,7 @@ export class MarkdownFile {
   #visit(parent: Html.ParentNode, ancestors: MarkdownTag[]): void {
     for (const element of parent.childNodes.filter((node) => "tagName" in node)) {
       const tag = new MarkdownTag(element, ancestors[0], this.source);
-      // HTML hides the content of a <template>, but Vue shows that of `<template #slot>` or `<template v-if>`.
-      if ("content" in element && element.attrs.some(({ name }) => /^(#|v-)/.test(name))) {
-        tag.rename("div");
-        for (const child of element.content.childNodes) defaultTreeAdapter.appendChild(element, child);
-      }
+      showVueTemplate(tag);
       this.tags.push(tag);
       if (tag.getAttribute(NEW_CLUSTER) !== null) this.parts.push(tag);
 
@@ -206,21 +225,21 @@ export class MarkdownFile {
 
   #addFence(pre: MarkdownTag, ancestors: MarkdownTag[]): void {
     const { element } = pre;
-    // The language is in a class such as `language-java`, on the <pre> or on its <code>.
-    const attributes = [...element.childNodes, element].flatMap((node) => ("attrs" in node ? node.attrs : []));
-    const label = /\blang(?:uage)?-([\w-]+)/.exec(attributes.map(({ value }) => value).join(" "))?.[1];
-    const { text, shownIndexes } = readCode(element, label);
+    const label = languageLabel(element);
+    // `text` may leave out lines of the block. `shownIndexes` has the number within the block of each line that it
+    // keeps.
+    const { text, shownIndexes: keptLines } = readCode(element, label);
 
-    const places = this.#codePlaces.get(pre.index);
-    if (places) {
-      pre.codePlaces = shownIndexes.flatMap((index) => places[index] ?? []);
+    const markdownPlaces = this.#codePlaces.get(pre.index);
+    if (markdownPlaces) {
+      pre.codePlaces = keptLines.flatMap((line) => markdownPlaces[line] ?? []);
     } else {
       // The author has written this <pre> in HTML. A line break right after the tag is dropped, so the text may begin
       // on the next line.
       const tagLine = element.sourceCodeLocation?.startLine ?? 0;
       const textLine = element.childNodes[0]?.sourceCodeLocation?.startLine ?? 0;
       const firstIndex = pre.index + textLine - tagLine;
-      pre.codePlaces = shownIndexes.map((index) => this.source.placeOf(firstIndex + index));
+      pre.codePlaces = keptLines.map((line) => this.source.placeOf(firstIndex + line));
     }
 
     this.parts.push({ text, language: label?.replace(/^diff-/, ""), tags: [pre, ...ancestors] });

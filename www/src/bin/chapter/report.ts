@@ -91,30 +91,44 @@ function notesOf(judged: JudgedBlock, origin: Place["origin"], language: Languag
   return notes;
 }
 
+/** The texts of a block's problems. One on another line than the first problem begins with its own place. */
+function withPlaces(problems: Problem[], file: string, block: Fence): string[] {
+  const firstLine = problems[0]?.line;
+  return problems.map(({ text, line }) =>
+    line && line !== firstLine ? `${file}:${placeIn(block, line).line}: ${text}` : text,
+  );
+}
+
+function expectedReport(expected: Fence, update: Update | undefined): NonNullable<BlockReport["expected"]> {
+  return {
+    line: lineOf(expected),
+    output: expected.text.trimEnd().split("\n"),
+    differs: update !== undefined,
+    diff: update ? diffLines(update.written, update.revised) : [],
+  };
+}
+
 export function blockReport(file: string, judged: JudgedBlock, language: Language): BlockReport {
   const { block, job, prepared = {}, verdict, update } = judged;
   const { status, caveats } = verdict;
   if (status === "skipped") return skippedReport(file, block, verdict.notes);
 
   const { check, program } = outcomeOf(judged);
-  const hasCompiled = !check?.errors.length;
+  const hasCompileErrors = Boolean(check?.errors.length);
   const problems = sortedProblems(verdict);
   // A problem's `line` counts within the block, and `placeIn` turns that into a line of the file.
-  const firstProblemLine = problems[0]?.line;
-  const { line: failedLine, origin } = placeIn(block, firstProblemLine ?? 1);
+  const failedLineInBlock = problems[0]?.line;
+  const { line: failedLine, origin } = placeIn(block, failedLineInBlock ?? 1);
 
   // The report begins with the place of the first problem, and a compile error states its own position.
-  const reasons = problems.map(({ text, line }) => {
-    const needsPlace = hasCompiled && line && line !== firstProblemLine;
-    return needsPlace ? `${file}:${placeIn(block, line).line}: ${text}` : text;
-  });
+  const reasons = hasCompileErrors ? problems.map(({ text }) => text) : withPlaces(problems, file, block);
   if (update) reasons.push(verdictMessages[language].otherOutput);
 
   const preparation = preparedLines(prepared, language);
   return {
     file,
-    line: !hasCompiled && firstProblemLine ? failedLine : lineOf(block),
-    ...(firstProblemLine !== undefined && { failedLine }),
+    line: hasCompileErrors && failedLineInBlock ? failedLine : lineOf(block),
+    ...(failedLineInBlock !== undefined && { failedLine }),
     language: block.language ?? "",
     status,
     reasons,
@@ -123,14 +137,7 @@ export function blockReport(file: string, judged: JudgedBlock, language: Languag
     caveats,
     output: job?.printed.map(({ text }) => text) ?? [],
     ...(block.language === "java" && { sent: program?.sent ?? 0 }),
-    ...(block.expected && {
-      expected: {
-        line: lineOf(block.expected),
-        output: block.expected.text.trimEnd().split("\n"),
-        differs: update !== undefined,
-        diff: update ? diffLines(update.written, update.revised) : [],
-      },
-    }),
+    ...(block.expected && { expected: expectedReport(block.expected, update) }),
   };
 }
 

@@ -1,9 +1,13 @@
 // Revises a block's marked output so that it matches what the block has printed, with as few changes as possible.
 // `check` shows the result as a diff, and `--update` writes it.
 //
-// The written lines that still match are kept as anchors, and only the gaps between them are replaced. Within a gap,
-// the author's `...` wildcards, blank lines and column widths are kept. A line with `...` in it, such as
-// `offset ... done`, is revised word by word in the same way.
+// "Written" is what the author has in the marked output, and "printed" what the block has printed. The written lines
+// that still match are kept as anchors, and only the gaps between them are replaced. Within a gap, the author's `...`
+// wildcards, blank lines and column widths are kept. An abridged line is one with `...` in it, such as
+// `offset ... done`. It is revised word by word in the same way, so an item below is a line or a word.
+//
+// `revisedOutput`, near the end, is the entry point. It calls `revise` for the lines, with `reviseLines` for each gap.
+// That calls `revise` again for the words of each abridged line.
 
 import { diffArrays } from "diff";
 import { closest, distance } from "fastest-levenshtein";
@@ -39,30 +43,34 @@ interface Anchor {
 
 /** Finds the longest sequence of written items that match printed items, in order. */
 function findAnchors(written: string[], printed: PrintedLine[]): Anchor[] {
+  // A wildcard or a blank item is never an anchor.
   const candidates = [...written.entries()]
     .filter(([, item]) => !isWildcard(item) && !isBlank(item))
     .map(([index]) => index);
   const comparator = (writtenIndex: number, printedIndex: number): boolean =>
     fits(written[writtenIndex] ?? "", printed[printedIndex]?.text ?? "");
 
+  // The diff is between two lists of indexes. Each of its parts is in the first list only (`removed`), in the second
+  // only (`added`), or in both. For a part in both, `value` has the items of the second list.
+  const parts = diffArrays(candidates, [...printed.keys()], { comparator });
+
   const anchors: Anchor[] = [];
-  // The diff is between two lists of indexes. `next` is the position in `candidates` that it has reached.
-  let next = 0;
-  for (const { added, removed, value } of diffArrays(candidates, [...printed.keys()], { comparator })) {
+  let candidatesPassed = 0;
+  for (const { added, removed, value } of parts) {
     if (added) continue;
 
-    // For a part that both lists have, `value` holds the items of the second list, which are printed indexes.
     if (!removed) {
       for (const [offset, printedIndex] of value.entries())
-        anchors.push({ writtenIndex: candidates[next + offset] ?? 0, printedIndex });
+        anchors.push({ writtenIndex: candidates[candidatesPassed + offset] ?? 0, printedIndex });
     }
-    next += value.length;
+    candidatesPassed += value.length;
   }
   return anchors;
 }
 
 /** Keeps the items that are printed as written, and lets `reviseGap` change those between them. */
 function revise(written: string[], printed: PrintedLine[], reviseGap: Revise): string[] {
+  // Two further anchors, outside both lists, enclose the first gap and the last.
   const end = { writtenIndex: written.length, printedIndex: printed.length };
   let previous = { writtenIndex: -1, printedIndex: -1 };
   let revised: string[] = [];
@@ -160,25 +168,29 @@ function withBlankLinesOf(gap: string[], lines: string[]): string[] {
   return result;
 }
 
+/** Gives the new lines of a gap the style of its written lines: their wildcards, `^C` and column widths. */
+function inStyleOf(written: string[], lines: string[]): string[] {
+  const abridged = written.filter((line) => line.includes(WILDCARD) && !isWildcard(line));
+  const correspondByPosition = lines.length === written.length;
+
+  return lines.map((line, index) => {
+    const model = correspondByPosition ? written[index] : abridged.find((other) => isSimilar(line, other));
+    if (model === undefined) return line;
+    return abridged.includes(model) ? reviseWords(model, line) : inLayoutOf(model, line);
+  });
+}
+
 /** Revises a gap between two anchor lines. */
-const reviseLines: Revise = (gap, printed) => {
+function reviseLines(gap: string[], printed: PrintedLine[]): string[] {
   const written = gap.filter((line) => !isBlank(line));
   // A line of standard error is kept only if the author had written a similar line.
-  const quoted = printed.filter(({ text, isError }) => !isError || written.some((line) => isSimilar(line, text)));
-  const lines = aroundWildcards(
-    written,
-    quoted.map(({ text }) => text.trimEnd()),
-  );
+  const quoted = printed
+    .filter(({ text, isError }) => !isError || written.some((line) => isSimilar(line, text)))
+    .map(({ text }) => text.trimEnd());
 
-  const abridged = written.filter((line) => line.includes(WILDCARD) && !isWildcard(line));
-  const styled = lines.map((line, index) => {
-    // The written line whose style this one gets: that in the same position, or else a similar line with `...`.
-    const pattern = lines.length === written.length ? written[index] : abridged.find((other) => isSimilar(line, other));
-    if (pattern === undefined) return line;
-    return abridged.includes(pattern) ? reviseWords(pattern, line) : inLayoutOf(pattern, line);
-  });
-  return withBlankLinesOf(gap, styled);
-};
+  const lines = aroundWildcards(written, quoted);
+  return withBlankLinesOf(gap, inStyleOf(written, lines));
+}
 
 export const linesOf = (expected: string): string[] =>
   expected.trim() === "" ? [] : expected.replace(/\n$/, "").split("\n");

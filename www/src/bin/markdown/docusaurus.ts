@@ -16,48 +16,65 @@ const ESCAPES: Partial<Record<string, string>> = { n: "\n", t: "\t", "\n": "" };
 /** Longer than any fence in the code. */
 const LONG_FENCE = "~".repeat(8);
 
+/** Follows the fences that are open, line by line. */
+class OpenFences {
+  /** The opening markers, such as three backticks, of the ordinary fence and of the `mdx-code-block`. */
+  #code: string | undefined;
+  #mdx: string | undefined;
+
+  /**
+   * Reads the next line. It is "code" within an ordinary fence, up to and including the closing marker.
+   * It is an "mdxMarker" if it opens or closes an `mdx-code-block`.
+   */
+  read(text: string): "code" | "mdxMarker" | "markdown" {
+    const { fence, info = "" } = FENCE.exec(text)?.groups ?? {};
+    const closes = (opening: string | undefined): boolean =>
+      opening !== undefined && fence?.startsWith(opening) === true && info.trim() === "";
+
+    if (this.#code) {
+      if (closes(this.#code)) this.#code = undefined;
+      return "code";
+    }
+    if (closes(this.#mdx)) {
+      this.#mdx = undefined;
+      return "mdxMarker";
+    }
+    if (info.trim() === "mdx-code-block") {
+      this.#mdx = fence;
+      return "mdxMarker";
+    }
+
+    // If this line opens an ordinary fence, the lines after it are code.
+    this.#code = fence;
+    return "markdown";
+  }
+}
+
 /** `readPartial` gives the lines of an imported Markdown file, for the line that shows it. */
 export function withPlainFences(lines: Line[], readPartial: (path: string, line: Line) => Line[]): Line[] {
   const result: Line[] = [];
-  const partials = new Map<string, string>();
-  /** The markers of the ordinary fence and of the `mdx-code-block` that are open at the current line. */
-  let codeFence: string | undefined;
-  let mdxFence: string | undefined;
+  const partialPaths = new Map<string, string>();
+  const fences = new OpenFences();
   /** The lines before this index belong to a `<CodeBlock>` that has been converted. */
   let nextIndex = 0;
 
   for (const [index, line] of lines.entries()) {
     if (index < nextIndex) continue;
 
-    const { fence, info = "" } = FENCE.exec(line.text)?.groups ?? {};
-    const closes = (opening: string | undefined): boolean =>
-      opening !== undefined && fence?.startsWith(opening) === true && info.trim() === "";
-
-    if (codeFence) {
-      if (closes(codeFence)) codeFence = undefined;
-      result.push(line);
+    const kind = fences.read(line.text);
+    if (kind !== "markdown") {
+      result.push(kind === "code" ? line : { ...line, text: "" });
       continue;
     }
 
-    // Docusaurus removes the markers of an `mdx-code-block`, and reads its content as MDX.
-    const closesMdx = closes(mdxFence);
-    if (closesMdx || info.trim() === "mdx-code-block") {
-      mdxFence = closesMdx ? undefined : fence;
-      result.push({ ...line, text: "" });
-      continue;
-    }
-
-    // If this line opens an ordinary fence, the lines after it are code.
-    codeFence = fence;
-
-    const imported = PARTIAL_IMPORT.exec(line.text)?.groups;
-    if (imported?.["name"] && imported["path"]) partials.set(imported["name"], imported["path"].replace(/^@site/, "@"));
+    const { name: importedName, path: importedPath } = PARTIAL_IMPORT.exec(line.text)?.groups ?? {};
+    if (importedName && importedPath) partialPaths.set(importedName, importedPath.replace(/^@site/, "@"));
 
     const { name = "", indent = "" } = EMPTY_COMPONENT.exec(line.text)?.groups ?? {};
-    const path = partials.get(name);
+    const partialPath = partialPaths.get(name);
     const codeBlock = codeBlockAt(lines, index);
-    if (path) {
-      result.push(...readPartial(path, line).map((included) => ({ ...included, text: indent + included.text })));
+    if (partialPath) {
+      result.push(...readPartial(partialPath, line).map((included) => ({ ...included, text: indent + included.text })));
     } else if (codeBlock) {
       result.push(...codeBlock.fenced);
       nextIndex = codeBlock.end;
@@ -78,17 +95,18 @@ function codeBlockAt(lines: Line[], index: number): { fenced: Line[]; end: numbe
   const parts = CODE_BLOCK.exec(blockLines.map(({ text }) => text).join("\n"))?.groups;
   if (!parts) return undefined;
 
-  const { start = "", indent = "", props = "", code = "" } = parts;
+  const { start: upToBacktick = "", indent = "", props = "", code = "" } = parts;
   const language = /\blanguage=["']([\w-]+)/.exec(props)?.[1] ?? "";
   const title = /\btitle="[^"]*"/.exec(props)?.[0] ?? "";
-  const texts = code.replace(/\\([^])/g, (_, escaped: string) => ESCAPES[escaped] ?? escaped).split("\n");
+  const codeTexts = code.replace(/\\([^])/g, (_, escaped: string) => ESCAPES[escaped] ?? escaped).split("\n");
 
+  // Each new line is a copy of an original line with another text, so that it keeps its position in the file. The code
+  // begins on the line of the backtick. An escaped line break adds a line, so the originals may run out.
+  const originals = blockLines.slice(upToBacktick.split("\n").length - 1);
   const last = blockLines.at(-1) ?? first;
-  // The code begins on the last line of `start`, which is the opening tag up to the backtick.
-  const places = blockLines.slice(start.split("\n").length - 1);
   const fenced = [
     { ...first, text: `${indent}${LONG_FENCE}${language} ${title}` },
-    ...texts.map((text, at) => ({ ...(places[at] ?? last), text: indent + text })),
+    ...codeTexts.map((text, offset) => ({ ...(originals[offset] ?? last), text: indent + text })),
     { ...last, text: indent + LONG_FENCE },
   ];
   return { fenced, end };

@@ -55,43 +55,58 @@ function warnOfUnreadHtml(text: string, line: number, source: Source): void {
   }
 }
 
-/** Returns the author's HTML as the page needs it, with a `data-line` on its tags. */
-function readHtml({ content, block }: Token, line: number, source: Source, isMdx: boolean): string {
+/**
+ * Reads a comment, a script or a style, which stays as it is. One without its end would hide the rest of the chapter.
+ */
+function readRawHtml({ content, block: isBlock }: Token, line: number, source: Source): string {
+  const isClosed = /-->|<\/(script|style)>/.test(content);
+  if (isBlock && !isClosed) {
+    const [opening = ""] = content.trim().split(/\s/, 1);
+    source.report(source.placeOf(line), source.say.hidesRest(opening));
+  }
+  // Only a script that loads a file gets a `data-line`.
+  return content.replace(/^\s*<script(?=[^>]* src=)/, `$& data-line="${line}"`);
+}
+
+/**
+ * Whether a tag is really a type or a placeholder, as in List<String>: it has no attributes, and no end tag anywhere.
+ */
+function isPlaceholder(tag: string, source: Source): boolean {
+  const [, name = ""] = /^<(\w+)>$/.exec(tag) ?? [];
+  return isComponent(name) && !source.lines.some(({ text }) => text.includes(`</${name}`));
+}
+
+/**
+ * Writes `<Tag />` as `<Tag></Tag>`. HTML ignores the slash, and would put the rest of the chapter into the element.
+ */
+function withEndTags(markup: string, isMdx: boolean): string {
+  return markup.replace(SELF_CLOSING, (tag, name: string, attributes: string) =>
+    isMdx || isComponent(name) || name === "iframe" ? `<${name}${attributes}></${name}>` : tag,
+  );
+}
+
+/** Returns the author's HTML as the page needs it, with a `data-line` on its tags. Warns of what it cannot read. */
+function readHtml(token: Token, line: number, source: Source, isMdx: boolean): string {
+  const { content } = token;
   const { say } = source;
   // Vue's `<script setup>` needs a build step, and is left out.
   if (/^\s*<script[^>]* setup\b[^]*<\/script>\s*$/.test(content)) {
     source.warn(source.placeOf(line), say.unknownOption("<script setup>"));
     return "";
   }
-
-  // A comment, a script or a style stays as it is. One without its end would hide the rest of the chapter.
-  if (/^\s*<(!--|script|style)/.test(content)) {
-    const isClosed = /-->|<\/(script|style)>/.test(content);
-    if (block && !isClosed) {
-      const [opening = ""] = content.trim().split(/\s/, 1);
-      source.report(source.placeOf(line), say.hidesRest(opening));
-    }
-    return content.replace(/^\s*<script(?=[^>]* src=)/, `$& data-line="${line}"`);
-  }
-
-  // A tag without an end tag anywhere is a type or a placeholder, as in List<String>, and is shown as text.
-  const [, bare = ""] = /^<(\w+)>$/.exec(content) ?? [];
-  if (isComponent(bare) && !source.lines.some(({ text }) => text.includes(`</${bare}`))) return escape(content);
+  if (/^\s*<(!--|script|style)/.test(content)) return readRawHtml(token, line, source);
+  if (isPlaceholder(content, source)) return escape(content);
 
   const markup = isMdx
     ? jsxAsHtml(content, (kind, text, lineInJsx) => source.warn(source.placeOf(line + lineInJsx), say[kind](text)))
     : content;
-  // Write `<Tag />` as `<Tag></Tag>`. HTML ignores the slash, and would put the rest of the chapter into the element.
-  const closed = markup.replace(SELF_CLOSING, (tag, name: string, attributes: string) =>
-    isMdx || isComponent(name) || name === "iframe" ? `<${name}${attributes}></${name}>` : tag,
-  );
+  const closed = withEndTags(markup, isMdx);
+  const lines = closed.split("\n");
 
-  const isCode = /<(pre|script|style)\b/.test(closed);
-  const lines = closed.split("\n").map((text, index) => {
-    if (!isCode) warnOfUnreadHtml(text, line + index, source);
-    return text.replace(NUMBERED, `$& data-line="${line + index}"`);
-  });
-  return lines.join("\n");
+  const hasCode = /<(pre|script|style)\b/.test(closed);
+  if (!hasCode) for (const [index, text] of lines.entries()) warnOfUnreadHtml(text, line + index, source);
+
+  return lines.map((text, index) => text.replace(NUMBERED, `$& data-line="${line + index}"`)).join("\n");
 }
 
 /** Records where each inline token is in its block's text, since markdown-it has lines only for blocks. */
@@ -141,6 +156,8 @@ export function prose(markdown: MarkdownIt, source: Source, isMdx: boolean): voi
   markdown.core.ruler.before("text_join", "prose", ({ tokens, inlineMode, env }) => {
     let line = inlineMode ? Number(env["line"]) : 0;
     for (const token of tokens) {
+      // `map` has a token's first line and the line after its last. A token without one keeps the previous token's
+      // line.
       if (token.map && !inlineMode) [line] = token.map;
       visit(token, line);
     }

@@ -10,6 +10,9 @@
 //     a step                              The command crashed: …
 //     a step                              The sweep started the command again.
 //     the first events after the start    A consumer resumed orders-0 at offset 0, and fetched offsets 0–4 again.
+//
+// An instance is one start of the command. The steps divide the events into periods. An event's subject is its
+// partition together with its group.
 
 import type { Finding, RecordEvent } from "../../../pkg/steplog.js";
 import { counted } from "../../messages/plural.js";
@@ -56,10 +59,11 @@ const overlaps = (a: RecordEvent, b: RecordEvent): boolean =>
 
 /** The first of `steps` must be the fault. A commit that moved back is included even if it is far from the fault. */
 export function historyOf(all: RecordEvent[], steps: Step[], findings: Finding[] = []): HistoryEntry[] {
-  if (!steps[0]) return [];
+  const [fault] = steps;
+  if (!fault) return [];
 
   const movedBack = findings.filter(({ kind }) => kind === "commit-moved-back").slice(0, PARTITIONS_MAX);
-  const history = [...aroundSteps(inNearestPartitions(all, steps[0].us), steps), ...movedBack.map(describeMoveBack)];
+  const history = [...aroundSteps(inNearestPartitions(all, fault.us), steps), ...movedBack.map(describeMoveBack)];
   return history.sort((a, b) => a.us - b.us);
 }
 
@@ -125,7 +129,7 @@ function aroundSteps(events: RecordEvent[], steps: Step[]): HistoryEntry[] {
 /** Finds where each group resumes each partition in `period`. */
 function resumptionsIn(period: RecordEvent[], earlierFetches: RecordEvent[]): Resumption[] {
   const fetches = period.filter(({ kind }) => kind === "fetched");
-  return firstOfEachKind(fetches, 1).flatMap((first) => {
+  return firstOfEachKind(fetches).flatMap((first) => {
     const hasSubject = (fetch: RecordEvent): boolean => haveSameKindAndSubject(fetch, first);
     return findResumption(fetches.filter(hasSubject), earlierFetches.filter(hasSubject), first) ?? [];
   });
@@ -134,6 +138,7 @@ function resumptionsIn(period: RecordEvent[], earlierFetches: RecordEvent[]): Re
 /**
  * The resumption of one partition by one group: the first of `fetches` that repeats records, or else `first`.
  * A repeating fetch is preferred because, in a rebalance, the previous owner can still fetch before the new one starts.
+ * Undefined if nothing is repeated and there are no earlier fetches, because the group then begins and does not resume.
  */
 function findResumption(
   fetches: RecordEvent[],
@@ -201,7 +206,7 @@ function merge(events: RecordEvent[]): RecordEvent[] {
 }
 
 /** The first event of each kind, for each partition and group. Of the appends, it keeps the first `writesMax`. */
-function firstOfEachKind(events: RecordEvent[], writesMax: number): RecordEvent[] {
+function firstOfEachKind(events: RecordEvent[], writesMax = 1): RecordEvent[] {
   const first: RecordEvent[] = [];
   for (const event of events) {
     const countMax = event.kind === "appended" ? writesMax : 1;
@@ -213,7 +218,7 @@ function firstOfEachKind(events: RecordEvent[], writesMax: number): RecordEvent[
 
 /** The last event of each kind. An append or an acknowledgement is left out if a later send follows it. */
 function lastOfEachKind(events: RecordEvent[]): RecordEvent[] {
-  const last = firstOfEachKind(events.toReversed(), 1);
+  const last = firstOfEachKind(events.toReversed());
   const isOutdatedResult = (event: RecordEvent): boolean =>
     ["appended", "acknowledged"].includes(event.kind) &&
     last.some((other) => isSend(other) && haveSameSubject(event, other) && other.us > event.us);
@@ -224,18 +229,22 @@ const offsets = (from: number, end: number): string =>
   end - from > 1 ? `offsets ${from}–${end - 1}` : `offset ${from}`;
 const readerOf = ({ group }: RecordEvent): string => (group ? `Group ${group}` : "A consumer");
 
+/**
+ * For example, after an earlier fetch of the offsets 0–9, a fetch of 5–12 gives: "… resumed orders-0 at offset 5, and
+ * fetched offsets 5–9 again. It does not get offsets 0–4 again."
+ */
 function describeResumption({ fetch, earlier }: Resumption, events: RecordEvent[]): string {
-  // The offsets that both fetches have. The range is empty if nothing is fetched again.
-  const from = Math.max(fetch.offset, earlier.offset);
-  const to = Math.min(endOf(fetch), endOf(earlier));
-  // The lowest offset of the earlier fetch that is ever fetched again.
-  const firstRepeated = events
-    .filter((later) => later.us >= fetch.us && haveSameKindAndSubject(later, fetch) && overlaps(later, earlier))
-    .reduce((lowest, { offset }) => Math.min(lowest, offset), from);
-
+  const overlapStart = Math.max(fetch.offset, earlier.offset);
+  const overlapEnd = Math.min(endOf(fetch), endOf(earlier));
   let text = `${readerOf(fetch)} resumed ${partitionNameOf(fetch)} at offset ${fetch.offset}`;
-  text += to > from ? `, and fetched ${offsets(from, to)} again.` : ".";
-  if (firstRepeated > earlier.offset) text += ` It does not get ${offsets(earlier.offset, firstRepeated)} again.`;
+  text += overlapEnd > overlapStart ? `, and fetched ${offsets(overlapStart, overlapEnd)} again.` : ".";
+
+  // A later fetch may go back further than this one. Only the offsets before all of them are never fetched again.
+  const repeatingFetches = events.filter(
+    (later) => later.us >= fetch.us && haveSameKindAndSubject(later, fetch) && overlaps(later, earlier),
+  );
+  const lowestRepeated = repeatingFetches.reduce((lowest, { offset }) => Math.min(lowest, offset), overlapStart);
+  if (lowestRepeated > earlier.offset) text += ` It does not get ${offsets(earlier.offset, lowestRepeated)} again.`;
   return text;
 }
 

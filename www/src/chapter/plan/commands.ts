@@ -1,8 +1,12 @@
 // Finds out which of a chapter's commands can run, and which tools they call. It enters them into a dry run: a console
 // that parses commands and keeps variables and files, but has no cluster.
 //
-// A limit, here and in the rest of the plan, is a message that says why steplog cannot run something. In a block that
-// the author has not marked (`isOptional`), a command with a limit is left out, and the other commands still run.
+// A limit, here and in the rest of the plan, is a message that says why steplog cannot run something. In an optional
+// block (`isOptional`), a command with a limit is left out, and the other commands still run. Any other block keeps all
+// of its commands.
+//
+// A command is one line of the shell with the lines that continue it. A call is one start of a program by a command, so
+// the command `seq 3 | kafka-console-producer.sh …` has two calls.
 
 import { hereDocument, shellQuoted } from "../../basics/shell-words.js";
 import type { DryLine, DryRun, ListedCall, Message } from "../../engine/index.js";
@@ -52,6 +56,14 @@ interface Entered extends DryLine {
   lines: PastedLine[];
 }
 
+/** What one command means for the question whether its block gets a Run. */
+interface CommandResult {
+  /** Whether it is kept, and either calls a tool that can run or shows a mistake. */
+  isWorthRunning: boolean;
+  /** Why it is left out, if it is a command for Kafka. */
+  kafkaLimit?: Message | undefined;
+}
+
 export interface Surroundings {
   /** All code blocks of the chapter. Some of them may print the content of a file that a command needs. */
   fences: Fence[];
@@ -79,6 +91,22 @@ function showsMistake({ hasMistake, isIncomplete }: Entered, first: PastedLine, 
   return (isForKafka || isAssignment) && (hasMistake || isIncomplete);
 }
 
+/** A block's lines, each classified as a command, a record or output. */
+function transcriptOf({ text, isOptional }: Fence & Partial<Block>): PastedLine[] {
+  // An optional block may be a transcript with root's prompt, `#`, which would otherwise begin a comment.
+  const asRoot = isOptional ? rootTranscript(text) : undefined;
+  return asRoot || readTranscript(text);
+}
+
+/** Why a block that has nothing worth running gets no Run: a Kafka command was left out, or all commands were. */
+function limitOfBlock({ lines, leftOut }: Commands, results: CommandResult[]): Message | undefined {
+  const firstKafkaLimit = results.find(({ kafkaLimit }) => kafkaLimit)?.kafkaLimit;
+  if (firstKafkaLimit) return firstKafkaLimit;
+
+  const hasNoCommandLeft = lines.every(({ kind }) => kind === "output");
+  return hasNoCommandLeft ? leftOut[0]?.why : undefined;
+}
+
 /** Whether an option gives the cluster's address. `-b` is kcat's. */
 export const isBootstrapOption = ([name]: [string, string]): boolean => name === "bootstrap-server" || name === "b";
 
@@ -96,50 +124,47 @@ export class CommandReader {
   /** Reads one block. The console keeps its state, so call this for each block and set-up in the chapter's order. */
   read(block: Fence & Partial<Block>): Commands {
     const commands: Commands = { lines: [], calls: [], leftOut: [], addresses: [], files: [] };
-    // An unmarked block may be a transcript with root's prompt, `#`, which would otherwise begin a comment.
-    const asRoot = block.isOptional ? rootTranscript(block.text) : undefined;
-    const unread = asRoot || readTranscript(block.text);
-    // The limit of the first Kafka command that is left out.
-    let firstKafkaLimit: Message | undefined;
-    // Whether any command calls a tool that can run, or shows a mistake.
-    let isWorthRunning = false;
+    const results: CommandResult[] = [];
 
+    const unread = transcriptOf(block);
     while (unread[0]) {
       const first = unread[0];
       if (!isCommand(first)) {
         commands.lines.push(first);
         unread.shift();
-        continue;
-      }
-      if (withoutShellPrompt(first.line).trim() === "") {
+      } else if (withoutShellPrompt(first.line).trim() === "") {
         unread.shift();
-        continue;
+      } else {
+        results.push(this.#takeCommand(first, unread, block, commands));
       }
-
-      const entered = this.#enterCompleted(unread, block, commands);
-      unread.splice(0, entered.lines.length);
-
-      const isForKafka = callsKafka(textOf(entered.lines));
-      const limit = block.isOptional ? this.#limitOfCommand(entered, isForKafka, commands) : undefined;
-      if (limit) {
-        leaveOut(commands, first, isForKafka, limit);
-        if (isForKafka) firstKafkaLimit ??= limit;
-        continue;
-      }
-
-      const hasRecords = unread.find(({ kind }) => kind !== "output")?.kind === "record";
-      const runnableCalls = entered.calls.filter((call) => !this.#limitOfCall(call));
-      commands.calls.push(...runnableCalls.map((call) => ({ ...call, hasRecords })));
-      commands.lines.push(...entered.lines);
-      if (runnableCalls.some(isKafkaTool) || showsMistake(entered, first, isForKafka)) isWorthRunning = true;
     }
 
-    // The whole block gets no Run if its Kafka commands were left out, or if all of its commands were.
-    if (!isWorthRunning) {
-      const hasNoCommandLeft = commands.lines.every(({ kind }) => kind === "output");
-      commands.limit = firstKafkaLimit ?? (hasNoCommandLeft ? commands.leftOut[0]?.why : undefined);
-    }
+    if (!results.some(({ isWorthRunning }) => isWorthRunning)) commands.limit = limitOfBlock(commands, results);
     return commands;
+  }
+
+  /** Removes the command that begins with `first` from the start of `unread`, and records it in `commands`. */
+  #takeCommand(
+    first: PastedLine,
+    unread: PastedLine[],
+    block: Fence & Partial<Block>,
+    commands: Commands,
+  ): CommandResult {
+    const entered = this.#enterCompleted(unread, block, commands);
+    unread.splice(0, entered.lines.length);
+
+    const isForKafka = callsKafka(textOf(entered.lines));
+    const limit = block.isOptional ? this.#limitOfCommand(entered, isForKafka, commands) : undefined;
+    if (limit) {
+      leaveOut(commands, first, isForKafka, limit);
+      return { isWorthRunning: false, kafkaLimit: isForKafka ? limit : undefined };
+    }
+
+    const hasRecords = unread.find(({ kind }) => kind !== "output")?.kind === "record";
+    const runnableCalls = entered.calls.filter((call) => !this.#limitOfCall(call));
+    commands.calls.push(...runnableCalls.map((call) => ({ ...call, hasRecords })));
+    commands.lines.push(...entered.lines);
+    return { isWorthRunning: runnableCalls.some(isKafkaTool) || showsMistake(entered, first, isForKafka) };
   }
 
   /** Enters the first line, and those that continue it. */
@@ -155,7 +180,10 @@ export class CommandReader {
     }
   }
 
-  /** Enters a command. If the text leaves its address or files to the reader, supplies those and enters it again. */
+  /**
+   * Enters a command. If the text leaves its address or files to the reader, supplies those, records them in
+   * `commands`, and enters the command again.
+   */
   #enterCompleted(lines: PastedLine[], block: Fence & Partial<Block>, commands: Commands): Entered {
     const entered = this.#enter(lines);
     const files = entered.calls.flatMap((call) => [
@@ -251,6 +279,7 @@ export class CommandReader {
     const followsCommand = earlier.calls.length > 0 || earlier.leftOut.length > 0;
     if (isOtherText && followsCommand) return inBoth((language) => planMessages[language].notCommand);
 
+    // No call can run, so each entry of `callLimits` is a limit.
     if (callLimits[0]) return callLimits[0];
     // With a lab, only an invalid command is left out, because the lab may provide what any other command lacks.
     if (this.#surroundings.hasLab && !entered.isInvalid) return undefined;

@@ -5,6 +5,13 @@
 // lists each block's uses of brokers, topics and groups (uses.ts). What those uses assume becomes steps, which are
 // commands that run before the blocks (preparation.ts). Each result is computed when it is first needed.
 // A limit is a message that says why steplog cannot run something.
+//
+// The author's markup switches off two separate parts of the plan:
+//
+// - Skipping, for one block. Only an optional block (`isOptional`) is skipped for a limit. A block is required instead
+//   if it is in a `<step-command>`, has expected output, or must fail.
+// - Preparing, for the whole cluster (`isPrepared`). The plan prepares nothing if the cluster has a lab, or if any of
+//   its blocks has a shell set-up, has expected output, or must fail.
 
 import type { Engine, JavaCheck, Message } from "../../engine/index.js";
 import { nextTask } from "../../engine/scheduler.js";
@@ -45,19 +52,23 @@ export interface BlockPlan extends Assumed {
 
 const NOTHING_PLANNED: BlockPlan = { brokers: [1], start: [], own: [], samples: [] };
 
+/** A fence's identity. Reading the page again makes new objects for its fences, but keeps their `<pre>` elements. */
+const preOf = ({ tags }: Fence): Tag => tags[0];
+
 /** The first producer that reads the terminal, but has no input lines in the text. */
 const waitingProducer = (commands: Commands | undefined): Call | undefined =>
   commands?.calls.find(({ readsTerminal, hasRecords }) => readsTerminal && !hasRecords);
 
 class Plan {
-  /** Whether the plan prepares the cluster. It does not if the author has given a lab, set-ups or expected results. */
+  /** Whether the plan's steps and sample lines are used on the cluster. */
   readonly isPrepared: boolean;
   readonly #host: PlanHost;
   readonly #chapter: Chapter;
   readonly #blocks: Block[];
   readonly #hasLab: boolean;
-  readonly #checks = new Map<Block, JavaCheck>();
-  #commands: Map<Tag, Commands> | undefined;
+  /** The result of compiling each listing, by its object in `#blocks`. */
+  readonly #compiled = new Map<Block, JavaCheck>();
+  #commandsByPre: Map<Tag, Commands> | undefined;
   #preparation: Preparation | undefined;
 
   constructor(host: PlanHost, chapter: Chapter, blocks: Block[], hasLab: boolean) {
@@ -66,27 +77,29 @@ class Plan {
     this.#blocks = blocks;
     this.#hasLab = hasLab;
 
-    const hasMarkup = blocks.some(
+    const hasSetupOrExpectation = blocks.some(
       ({ shellSetup, expected, mustFail }) => shellSetup.length > 0 || expected || mustFail,
     );
-    this.isPrepared = !hasLab && !hasMarkup;
+    this.isPrepared = !hasLab && !hasSetupOrExpectation;
   }
 
-  /** Whether it is still the plan of a page that has been read again. */
+  /** Whether the plan was made for these blocks, with the same text. They may have been read from the page again. */
   isFor(blocks: Block[]): boolean {
-    const isSame = ({ tags, text }: Block, index: number): boolean =>
-      tags[0] === blocks[index]?.tags[0] && text === blocks[index].text;
-    return blocks.length === this.#blocks.length && this.#blocks.every(isSame);
+    const isUnchanged = (planned: Block, index: number): boolean => {
+      const current = blocks[index];
+      return current !== undefined && preOf(planned) === preOf(current) && planned.text === current.text;
+    };
+    return blocks.length === this.#blocks.length && this.#blocks.every(isUnchanged);
   }
 
-  /** Why a block gets no Run. Undefined if it gets one, as a block that the author has marked always does. */
+  /** Why a block gets no Run. Undefined if it gets one, as a required block always does. */
   async limitOf(block: Block): Promise<Message | undefined> {
     if (!block.isOptional) return undefined;
     if (block.language !== "java") return (await this.#commandsOf(block))?.limit;
     return listingLimit(await this.#compile(block)) ?? (await this.#transactionLimit(block));
   }
 
-  /** Whether its Run starts anything. A listing may not compile, or only declare a class. */
+  /** Whether a block's Run starts anything. A listing may not compile, or only declare a class. */
   async starts(block: Block): Promise<boolean> {
     if (await this.limitOf(block)) return false;
     if (block.language !== "java") return true;
@@ -97,10 +110,15 @@ class Plan {
 
   /** The plan for one block. */
   async of(block: Block): Promise<BlockPlan> {
-    const hasPlannedCommands = block.language !== "java" && (block.isOptional || this.isPrepared);
-    const commands = hasPlannedCommands ? await this.#commandsOf(block) : undefined;
-    if (!this.isPrepared) return { ...NOTHING_PLANNED, commands };
+    const isShell = block.language !== "java";
+    if (!this.isPrepared) {
+      // Without preparation, all that the plan does is to leave out commands and fill in addresses. It does that only
+      // in an optional block, so a required one is entered as it is written.
+      const commands = isShell && block.isOptional ? await this.#commandsOf(block) : undefined;
+      return { ...NOTHING_PLANNED, commands };
+    }
 
+    const commands = isShell ? await this.#commandsOf(block) : undefined;
     const producer = waitingProducer(commands);
     return { ...(await this.assumedBy(block)), commands, samples: producer ? sampleLines(producer) : [] };
   }
@@ -114,47 +132,49 @@ class Plan {
     return { brokers, start, own: [...(before[this.#indexOf(block)] ?? []), ...files] };
   }
 
-  #indexOf({ tags }: Block): number {
-    return this.#blocks.findIndex((block) => block.tags[0] === tags[0]);
+  #indexOf(block: Block): number {
+    return this.#blocks.findIndex((planned) => preOf(planned) === preOf(block));
   }
 
   /** Compiles the author's text of a listing, once. */
   async #compile(block: Block): Promise<JavaCheck> {
-    // The page may have been read again, which makes new objects for the same blocks. The cache has the original ones.
-    const original = this.#blocks[this.#indexOf(block)] ?? block;
+    const planned = this.#blocks[this.#indexOf(block)] ?? block;
     const compiler = await this.#host.loadCompiler();
 
     // Compiling takes long, so the browser gets to run its other tasks first.
-    if (!this.#checks.has(original)) await nextTask();
+    if (!this.#compiled.has(planned)) await nextTask();
     const authorsText = ({ text }: Fence): string => text;
-    const check = this.#checks.get(original) ?? compileBlock(compiler, this.#chapter, original, [], authorsText);
-    this.#checks.set(original, check);
+    const check = this.#compiled.get(planned) ?? compileBlock(compiler, this.#chapter, planned, [], authorsText);
+    this.#compiled.set(planned, check);
     return check;
   }
 
+  /** The limit of a listing that has one half of a transaction, if another listing has the other half. */
   async #transactionLimit(block: Block): Promise<Message | undefined> {
-    const own = await this.#compile(block);
-    if (!transactionHalf(own)) return undefined;
+    const listing = await this.#compile(block);
+    if (!transactionHalf(listing)) return undefined;
 
     const listings = [];
     for (const other of this.#blocks) if (other.language === "java") listings.push(await this.#compile(other));
-    return splitTransactionLimit(own, listings);
+    return splitTransactionLimit(listing, listings);
   }
 
-  async #commandsOf({ tags }: Fence): Promise<Commands | undefined> {
+  /** The commands of a block or a set-up. Undefined for a listing. */
+  async #commandsOf(fence: Fence): Promise<Commands | undefined> {
     const engine = await this.#host.loadEngine();
-    this.#commands ??= this.#readCommands(engine);
-    return this.#commands.get(tags[0]);
+    this.#commandsByPre ??= this.#readCommands(engine);
+    return this.#commandsByPre.get(preOf(fence));
   }
 
   #readCommands(engine: Engine): Map<Tag, Commands> {
-    const console = new engine.DryRun(emptyCluster(engine, [1]));
+    const brokerIds = [1];
+    const console = new engine.DryRun(emptyCluster(engine, brokerIds));
     const reader = new CommandReader(console, { fences: this.#chapter.fences, hasLab: this.#hasLab });
 
     const fences = this.#blocks
       .flatMap((block) => [...block.shellSetup, block])
       .filter(({ language }) => language !== "java");
-    const commands = new Map(fences.map((fence) => [fence.tags[0], reader.read(fence)]));
+    const commands = new Map(fences.map((fence) => [preOf(fence), reader.read(fence)]));
     console.free();
     return commands;
   }
@@ -189,7 +209,7 @@ export function planOf(host: PlanHost, chapter: Chapter, block: Block): Plan {
   const ownerOf = (other: Block): Tag | undefined => host.labOf(other) ?? other.section;
   const blocks = blocksOn(ownerOf(block), chapter, ownerOf);
 
-  const [key] = (blocks[0] ?? block).tags;
+  const key = preOf(blocks[0] ?? block);
   const known = plans.get(key);
   const plan = known?.isFor(blocks) ? known : new Plan(host, chapter, blocks, host.labOf(block) !== undefined);
   plans.set(key, plan);

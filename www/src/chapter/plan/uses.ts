@@ -42,16 +42,20 @@ const PARTITIONER_CHOICES = 3;
 /** A use that needs a running cluster, but no particular broker. */
 const ANY_BROKER: Use = { kind: "brokers", ids: [] };
 
+// The next functions take any value and read its string form, because lists of numbers come from three sources: the
+// options of a command, a JSON file, and the arguments in a listing.
+
 /** The numbers in a list such as `1:2,2:3`. An array, even a nested one, counts as its items separated by commas. */
-const numbersIn = (text: unknown): number[] =>
-  String(text)
+const numbersIn = (list: unknown): number[] =>
+  String(list)
     .split(/[,:]/)
     .filter((word) => /^ *\d+ *$/.test(word))
     .map(Number);
-const largestNumberIn = (text: unknown, minimum: number): number => Math.max(minimum, ...numbersIn(text));
-const brokers = (text: unknown): Use => ({ kind: "brokers", ids: numbersIn(text) });
-/** How many partitions a topic needs to have all of those in this list. */
-const partitionsFor = (list: unknown): number => largestNumberIn(list, 0) + 1;
+const largestNumberIn = (list: unknown, minimum: number): number => Math.max(minimum, ...numbersIn(list));
+/** The use that needs the brokers with these ids. */
+const brokers = (ids: unknown): Use => ({ kind: "brokers", ids: numbersIn(ids) });
+/** How many partitions a topic needs to have the partitions with these indexes. */
+const partitionsFor = (indexes: unknown): number => largestNumberIn(indexes, 0) + 1;
 
 function topicUses(kind: TopicUse["kind"], names: string[] = [], partitions = 1, replicas = 1): Use[] {
   return names.filter((name) => TOPIC_NAME.test(name)).map((topic) => ({ kind, topic, partitions, replicas }));
@@ -98,12 +102,14 @@ function groupToolUses(call: Call): Use[] {
   const [topic = "", partitions] = valuesOf(call, "topic")[0]?.split(":") ?? [];
   const topics = topicUses("inspect", [topic], partitionsFor(partitions));
 
-  const needsGroup = hasOption(call, "describe", "delete", "delete-offsets", "all-topics", "shift-by", "to-current");
-  if (!needsGroup && !hasOption(call, "execute")) return topics;
+  const onTopic = topics.length > 0 ? topic : undefined;
+  const groups = valuesOf(call, "group");
 
-  // A reset with `--execute` creates the group if it is missing, as a consumer does that joins it.
-  const kind = needsGroup ? "inspectGroup" : "joinGroup";
-  return [...topics, ...groupUses(kind, valuesOf(call, "group"), topics.length > 0 ? topic : undefined)];
+  const needsGroup = hasOption(call, "describe", "delete", "delete-offsets", "all-topics", "shift-by", "to-current");
+  if (needsGroup) return [...topics, ...groupUses("inspectGroup", groups, onTopic)];
+  // Any other reset with `--execute` creates the group if it is missing, as a consumer does that joins it.
+  if (hasOption(call, "execute")) return [...topics, ...groupUses("joinGroup", groups, onTopic)];
+  return topics;
 }
 
 /** The uses of a command that starts or stops brokers, such as `docker stop kafka-2`. */
@@ -210,58 +216,77 @@ export function commandUses(call: Call, getsSamples: boolean): Use[] {
   return uses.map((use) => ({ ...use, isRefused: call.isRefused }));
 }
 
-/** What a listing does with the cluster, as far as the literal arguments of its calls show. */
-export function listingUses({ calls, canRun, sources }: JavaCheck): Use[] {
-  if (!canRun) return [];
+/** What is true of a whole listing, and decides what its single calls mean. */
+interface ListingTraits {
+  polls: boolean;
+  hasPartitioner: boolean;
+  /** How the listing uses a topic that it subscribes to, or whose partitions it names. */
+  readKind: "consume" | "inspect";
+}
 
+function traitsOf({ calls, sources }: JavaCheck): ListingTraits {
   const polls = calls.some(({ name }) => name === "poll");
   const needsRecords = polls || calls.some(({ name }) => name === "offsetsForTimes");
   const hasPartitioner = calls.some(({ arguments: [key] }) => key?.strings.includes("partitioner.class"));
   const readsText = needsRecords && !sources.some(({ text }) => OTHER_FORMAT.test(text));
-  const readKind = readsText ? "consume" : "inspect";
+  return { polls, hasPartitioner, readKind: readsText ? "consume" : "inspect" };
+}
 
-  return calls.flatMap(({ name, arguments: args }): Use[] => {
-    // The string literals in the call's first two arguments.
-    const [first, second] = args.map(({ strings }) => strings);
-    // The second argument is a count of partitions in `NewTopic`, and a partition's index in the other calls.
-    const [, secondNumbers = [], thirdNumbers = []] = args.map(({ numbers }) => numbers);
-    const partitionsForIndex = Math.max(0, ...secondNumbers) + 1;
+/** The uses of one call of a Java method or constructor. Each argument has the literals that it contains. */
+function javaCallUses({ name, arguments: args }: JavaCheck["calls"][number], listing: ListingTraits): Use[] {
+  const partitionsUpTo = (indexes: number[] = []): number => Math.max(0, ...indexes) + 1;
+  const largestCount = (counts: number[] = []): number => Math.max(1, ...counts);
 
-    switch (name) {
-      case "NewTopic":
-        // new NewTopic(name, partitions, replicationFactor)
-        return args.length > 2
-          ? topicUses("create", first, Math.max(1, ...secondNumbers), Math.max(1, ...thirdNumbers))
-          : topicUses("create", first);
-
-      case "ProducerRecord":
-        // With four arguments or more, the second is the partition.
-        if (args.length > 3) return topicUses("write", first, partitionsForIndex);
-        return topicUses("write", first, hasPartitioner ? PARTITIONER_CHOICES : 1);
-
-      case "TopicPartition":
-        return topicUses(readKind, first, partitionsForIndex);
-      case "subscribe":
-      case "partitionsFor":
-        return topicUses(readKind, first);
-
-      case "deleteTopics":
-        return topicUses("delete", first);
-      case "describeTopics":
-      case "createPartitions":
-        return topicUses("inspect", first);
-
-      case "ConfigResource":
-        // new ConfigResource(type, name), where a broker's name is its id.
-        return numbersIn(second).length > 0 ? [brokers(second)] : topicUses("inspect", second);
-
-      case "describeConsumerGroups":
-      case "listConsumerGroupOffsets":
-      case "deleteConsumerGroups":
-        return groupUses("inspectGroup", first);
-      default:
-        // A call such as props.put("group.id", "billing") names the consumer's group.
-        return polls && first?.includes("group.id") ? groupUses("joinGroup", second) : [ANY_BROKER];
+  switch (name) {
+    case "NewTopic": {
+      const [topic, partitions, replicas] = args;
+      if (!replicas) return topicUses("create", topic?.strings);
+      return topicUses("create", topic?.strings, largestCount(partitions?.numbers), largestCount(replicas.numbers));
     }
-  });
+    case "ProducerRecord": {
+      // Only with four arguments or more is the second a partition.
+      const [topic, partition] = args;
+      if (args.length > 3) return topicUses("write", topic?.strings, partitionsUpTo(partition?.numbers));
+      return topicUses("write", topic?.strings, listing.hasPartitioner ? PARTITIONER_CHOICES : 1);
+    }
+    case "TopicPartition": {
+      const [topic, partition] = args;
+      return topicUses(listing.readKind, topic?.strings, partitionsUpTo(partition?.numbers));
+    }
+    case "subscribe":
+    case "partitionsFor":
+      return topicUses(listing.readKind, args[0]?.strings);
+
+    case "deleteTopics":
+      return topicUses("delete", args[0]?.strings);
+    case "describeTopics":
+    case "createPartitions":
+      return topicUses("inspect", args[0]?.strings);
+
+    case "ConfigResource": {
+      // new ConfigResource(type, name), where a broker's name is its id.
+      const names = args[1]?.strings;
+      return numbersIn(names).length > 0 ? [brokers(names)] : topicUses("inspect", names);
+    }
+
+    case "describeConsumerGroups":
+    case "listConsumerGroupOffsets":
+    case "deleteConsumerGroups":
+      return groupUses("inspectGroup", args[0]?.strings);
+
+    default: {
+      // A call such as props.put("group.id", "billing") names the consumer's group.
+      const [key, value] = args;
+      const namesGroup = listing.polls && key?.strings.includes("group.id");
+      return namesGroup ? groupUses("joinGroup", value?.strings) : [ANY_BROKER];
+    }
+  }
+}
+
+/** What a listing does with the cluster, as far as the literal arguments of its calls show. */
+export function listingUses(check: JavaCheck): Use[] {
+  if (!check.canRun) return [];
+
+  const traits = traitsOf(check);
+  return check.calls.flatMap((call) => javaCallUses(call, traits));
 }
