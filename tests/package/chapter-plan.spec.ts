@@ -15,6 +15,7 @@ const ACLS = tool("acls", "--list");
 const MOVE = '{"version":1,"partitions":[{"topic":"t","partition":1,"replicas":[0,2]}]}';
 const REASSIGN = sh(tool("reassign-partitions", "--execute --reassignment-json-file move.json"));
 const USER = "--entity-type users --entity-name ann --entity-type clients";
+const SEGMENT = "/tmp/kafka-logs/t-0/00000000000000000000.log";
 const BEGIN = java(`producer.beginTransaction(); ${SEND}`);
 const PRINT_VALUES = "for (var r : consumer.poll(Duration.ofSeconds(9))) System.out.println(r.value());";
 
@@ -109,6 +110,8 @@ test("what steplog lacks is skipped, with the reason", () =>
     [sh("echo ${order-id} > orders.txt", `${PRODUCE} < orders.txt`), /variable `order-id`/],
     [sh(tool("topics", "--create --topic ${topic-name}")), /variable `topic-name`/],
     [sh(`docker exec -u $NAME kafka ${tool("topics", "--list")}`), /variable `NAME`/],
+    [CREATE + sh(`${PRODUCE} < ${SEGMENT}`), /segment are binary/],
+    [CREATE + sh(`cp ${SEGMENT} copy && ${PRODUCE} < copy`), /segment are binary/],
     [sh(`seq -f 'order-%03g' 3 | ${tool("console-producer", "--topic t")}`), /only `seq/],
     [sh("ID=$RANDOM") + sh(`echo "id-$ID" | ${tool("console-producer", "--topic t")}`), /variable `RANDOM`/],
     [sh(tool("configs", `--alter --add-config producer_byte_rate=1 ${USER} --entity-name van`)), /entity type users/],

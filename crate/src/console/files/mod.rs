@@ -184,9 +184,7 @@ impl Files {
     /// Reads the files into the outcome's `stdout`, as `cat` does. `program` is the name in an error.
     ///
     /// A path that is not a text file of the console is looked up on the disk of `node`, or else of any broker.
-    ///
-    /// A missing file gives `Err`, and a segment file gives `Ok` with a refusal that has no text. Both make `cat` fail.
-    /// They differ for `cp` and `<`, which stop at an `Err`, but after an `Ok` continue with the empty text.
+    /// Fails if a file is missing, or belongs to a segment and so is binary.
     pub fn read(
         &self,
         cluster: &dyn ClusterAccess,
@@ -201,7 +199,8 @@ impl Files {
             let is_segment_file = file_name(path).starts_with("0000");
             if text.is_none() && is_segment_file {
                 let dump = format!("kafka-dump-log.sh --print-data-log --files {}", quote(path));
-                return Ok(Outcome::refusal(message!("console-binary-file")).offer_statement(dump));
+                let refusal = Outcome::refusal(message!("console-binary-file")).offer_statement(dump);
+                return Err(refusal.into());
             }
 
             let Some(text) = text.or_else(|| self.on_nodes(cluster).read_from_node(node, path, &mut outcome)) else {
