@@ -13,7 +13,9 @@ const FOLDERS = readFileSync(new URL("ARCHITECTURE.md", import.meta.url), "utf8"
 /** tests/ci/readable-rust.yml has the same rules for Rust. */
 const UNREADABLE = [
   {
-    selector: "VariableDeclarator[id.type='ArrayPattern'][init.type='ArrayExpression']",
+    // `init.expression` is the array in `[x, y] as const`.
+    selector:
+      "VariableDeclarator[id.type='ArrayPattern']:matches([init.type='ArrayExpression'], [init.expression.type='ArrayExpression'])",
     message: "Give each name a declaration of its own.",
   },
   {
@@ -25,7 +27,7 @@ const UNREADABLE = [
     message: "Put the call and the `return` into two statements.",
   },
   {
-    selector: "CallExpression[callee.property.name='filter'] > ArrowFunctionExpression[params.length=0]",
+    selector: "CallExpression[callee.property.name=/^(filter|some|every)$/] > :function[params.length=0]",
     message: "Write this condition as an `if`.",
   },
 ];

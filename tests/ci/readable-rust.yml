@@ -6,8 +6,8 @@ message: Give each name a `let` of its own.
 rule:
   kind: let_declaration
   all:
-    - has: { field: pattern, kind: tuple_pattern }
-    - has: { field: value, kind: tuple_expression }
+    - has: { field: pattern, any: [{ kind: tuple_pattern }, { kind: slice_pattern }] }
+    - has: { field: value, any: [{ kind: tuple_expression }, { kind: array_expression }] }
     # With `else`, it matches several values at once.
     - not: { has: { field: alternative, kind: block } }
 ---
@@ -27,7 +27,14 @@ severity: error
 message: Write this condition as an `if`.
 rule:
   any:
-    - pattern: $VALUE.filter(|_| $CONDITION)
+    # A predicate that ignores its argument, as in `.filter(|_| condition)`.
+    - kind: closure_expression
+      has: { field: parameters, regex: '^\|&?_\w*(: [^,|]+)?\|$' }
+      inside:
+        kind: arguments
+        inside: { has: { field: function, regex: '\b(filter|take_if|is_some_and|is_ok_and)$' } }
+    - pattern: $CONDITION.then($VALUE);
+    - pattern: $CONDITION.then_some($VALUE).unwrap_or($DEFAULT)
     - pattern: $LIST.extend($CONDITION.then($VALUE))
     - pattern: $LIST.extend($CONDITION.then_some($VALUE))
     - pattern: $ITEMS.chain($CONDITION.then($VALUE))
