@@ -53,12 +53,14 @@ export class StagePlacement {
   async show(controls: Controls, block: Block, run: ShownRun, rerun: (knobs: Knobs) => void): Promise<void> {
     const lab = labBeside(controls.command);
 
-    // Removing another block's stage may move this block up. Scrolling by the same distance keeps it in its place.
+    // The page's stage is removed in one of two ways. The first is for any stage but this block's visible one. That
+    // removal may move this block up, so it is awaited, and scrolling by the same distance keeps the block in place.
     const topBefore = controls.getBoundingClientRect().top;
     if (!this.isOf(controls)) await this.remove();
     scrollBy({ top: controls.getBoundingClientRect().top - topBefore, behavior: "instant" });
 
-    // This block's own earlier stage is removed without waiting, since the new one replaces it in the same render.
+    // The second is for this block's visible stage, and has no effect after the first. It is not awaited, since the
+    // new stage replaces the old one in the same render.
     void this.remove();
     const isShownByPlayground = run.paced.cluster.kind === "shown" && lab !== undefined && lab === labOf(block);
     if (isShownByPlayground) return;
@@ -102,11 +104,12 @@ export class StagePlacement {
 function followReading(controls: Controls, code: Element, lab: Holder, stage: Stage, signal: AbortSignal): void {
   // The reader has left the block once its bottom is above this distance from the top of the window.
   const leftAtPx = Math.min(READING_LINE * innerHeight, controls.getBoundingClientRect().bottom - SCROLL_PX_MIN);
+  /** Whether the last scroll event found the reader away from the block, and so uncovered the lab. */
   let isAway = false;
   const follow = (): void => {
     const { top, bottom } = controls.getBoundingClientRect();
-    // If the stage is gone although the reader has not scrolled away, a link has brought the lesson back. The stage
-    // must then not cover the lesson again.
+    // If the stage is gone although this listener has not removed it, a link in the text has made the lab show its
+    // own content. The stage must then not cover the lab again.
     if (!isAway && lab.stage !== stage) return;
 
     const hasScrolledPast = bottom < leftAtPx;

@@ -334,8 +334,10 @@ impl<'a> Call<'a> {
     ///
     /// If `wanted` cannot be met it is ignored here, and the caller's conversion reports it.
     pub fn complete(mut self, cx: &mut Translator<'_, 'a>, wanted: Option<&Type>) -> Checked<Typed> {
-        // `wanted` matters only if the result type still has type arguments to infer.
+        // Nothing guides the inference of the result's type arguments. The last step below allows for that.
         let is_inferred_without_target = wanted.is_none() && self.result.has_unknowns();
+
+        // `wanted` matters only if the result type still has type arguments to infer.
         let wanted = if self.result.has_unknowns() { wanted } else { None };
         if let Some(wanted) = wanted.filter(|wanted| wanted.is_reference()) {
             cx.inference.try_subtype(cx.symbols, &self.result, wanted);
@@ -355,6 +357,9 @@ impl<'a> Call<'a> {
     /// The first pass compiles those whose parameter types are known, since their results may determine the parameter
     /// types of the others (JLS 18.5.2.2). The second pass compiles the rest, and guesses the types that are still
     /// undetermined.
+    ///
+    /// An argument that is itself a call gets both passes during this call's first pass. [`pass_arguments`] therefore
+    /// only has to finish it.
     fn compile_functions(&mut self, cx: &mut Translator<'_, 'a>) -> Checked<()> {
         for pass in [Pass::KnownTypes, Pass::Remaining] {
             for (index, argument) in self.arguments.iter_mut().enumerate() {
