@@ -110,6 +110,9 @@ test("what steplog lacks is skipped, with the reason", () =>
     [sh("echo ${order-id} > orders.txt", `${PRODUCE} < orders.txt`), /variable `order-id`/],
     [sh(tool("topics", "--create --topic ${topic-name}")), /variable `topic-name`/],
     [sh(`docker exec -u $NAME kafka ${tool("topics", "--list")}`), /variable `NAME`/],
+    [sh(`${tool("topics", "--list")} > $OUT`), /variable `OUT`/],
+    [sh(`${tool("topics", "--list")} | grep -v $U`), /variable `U`/],
+    [sh("A=x", tool("topics", "--create --topic ${A-b}")), /write `:-`/],
     [CREATE + sh(`${PRODUCE} < ${SEGMENT}`), /segment are binary/],
     [CREATE + sh(`cp ${SEGMENT} copy && ${PRODUCE} < copy`), /segment are binary/],
     [sh(`seq -f 'order-%03g' 3 | ${tool("console-producer", "--topic t")}`), /only `seq/],
@@ -154,6 +157,7 @@ test("a mistake is neither prepared for nor skipped", () =>
     [sh(`echo {"id":1,"n":2} | ${tool("console-producer", "--topic t")}`), /braces outside quotes/],
     [sh(ACLS, tool("topics", "--lsit")), /lsit/],
     [sh("NAME=a", `docker exec -u $NAEM kafka ${tool("topics", "--list")}`), /variable/],
+    [sh(`bash -c '${tool("topics", "--list")}' > $OUT`), /variable/],
     [sh("TOPIC=a", tool("topics", "--create --topic $TOPCI")), /variable/],
     [sh("kafka-topics.sh --zookeeper zk:2181 --list"), /--bootstrap-server \S+ --list$/],
     [java(SEND.replace(";", "") + SEND), /expected `;`/],
@@ -162,16 +166,33 @@ test("a mistake is neither prepared for nor skipped", () =>
     [`<step-command>\n\n${sh(ACLS)}</step-command>`, /no authorizer/],
   ]));
 
-test("a variable that does not reach the container fails, with that as its only note", async () => {
-  const scripts = [tool("topics", "--list --topic $T"), `echo $T | ${PRODUCE}`];
-  const blocks = await lastBlocks(scripts.map((script) => sh("T=x", `docker exec kafka bash -c '${script}'`)));
+test("a variable that does not reach its command fails, with that as its only note", async () => {
+  const list = tool("topics", "--list --topic $T");
+  const cases: [lines: string[], note: string][] = [
+    [["T=x", `docker exec kafka bash -c '${list}'`], "not in the container"],
+    [["T=x", `docker exec kafka bash -c 'echo $T | ${PRODUCE}'`], "not in the container"],
+    [["export T=x", `docker exec kafka bash -c '${list}'`], "not in the container"],
+    [["T=x", `bash -c '${list}'`], "export T"],
+    [["T=x", `docker exec -e T kafka bash -c '${list}'`], "export T"],
+    [["export T=x", `sudo bash -c '${list}'`], "`sudo` does not pass"],
+    [["export T=x", `sudo docker exec -e T kafka bash -c '${list}'`], "`sudo` does not pass"],
+    [[`docker exec -e T=x kafka ${list}`], "before it carries out the assignment"],
+    [[`docker exec -e T=x kafka bash -c "${list}"`], "before it carries out the assignment"],
+    [["(T=x)", list], "only in a subshell"],
+    [["T=x | cat", list], "only in a subshell"],
+    [["A=$(T=x; echo a)", list], "only in a subshell"],
+    [["for T in x; do echo $T; done | cat", list], "only in a subshell"],
+    [["docker exec kafka bash -c 'export T=x'", list], "only in a subshell"],
+  ];
+  const blocks = await lastBlocks(cases.map(([lines]) => sh(...lines)));
 
-  for (const block of blocks)
-    expect(block).toMatchObject({
+  expect(blocks).toMatchObject(
+    cases.map(([, note]) => ({
       status: "failed",
       reasons: [expect.stringContaining("not set where it is used")],
-      notes: [expect.stringContaining("not in the container")],
-    });
+      notes: [expect.stringContaining(note)],
+    })),
+  );
 });
 
 test("a container gets the input and the variables that its command passes", () =>
@@ -183,6 +204,12 @@ test("a container gets the input and the variables that its command passes", () 
     [sh("T=x", `docker exec kafka bash -c "${tool("topics", "--create --topic $T")}"`), /Created topic x/],
     [sh("T=x", `docker exec -e T="$T" kafka bash -c '${tool("topics", "--create --topic $T")}'`), /Created topic x/],
     [sh("T=x", `docker exec kafka bash -c 'T=y; ${tool("topics", "--create --topic $T")}'`), /Created topic y/],
+    [sh(`docker exec -e T=x kafka bash -c '${tool("topics", "--create --topic $T")}'`), /Created topic x/],
+    [sh("T=x", "export T", `docker exec -e T kafka bash -c '${tool("topics", "--create --topic $T")}'`), /topic x/],
+    [sh(`T=x bash -c '${tool("topics", "--create --topic $T")}'`), /Created topic x/],
+    [sh("T=x", "(T=y)", tool("topics", "--create --topic $T")), /Created topic x/],
+    [sh("for T in x; do echo $T; done > f", tool("topics", "--create --topic $T")), /Created topic x/],
+    [sh("C=kafka", "F=f", "echo a > $F", `docker exec -i $C bash -c '${PRODUCE}' < $F`), /^/],
   ]));
 
 test("a cluster with markup gets nothing, and passes with the markup that check prints", async () => {

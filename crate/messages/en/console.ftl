@@ -21,7 +21,10 @@ console-see-help = `help` lists the commands of this console
 console-variable-name = a variable's name has only letters, digits and `_`
 console-variable-limit = the console is limited to { $max } variables: remove one with `unset`
 console-variable-in-front = bash expands `${ $name }` before it carries out the assignment in front of the command: set `{ $name }` on a line of its own
-console-variable-outside-container = `{ $name }` is set here, but not in the container: put the script in double quotes, or pass the variable with `-e`
+console-variable-outside-container = `{ $name }` is set here, but not in the container: put the script in double quotes, or pass the variable with `-e { $name }="${ $name }"`
+console-variable-in-subshell = `{ $name }` is set only in a subshell, such as `( … )`, `$( … )`, `bash -c` or a stage of a pipeline: set it on a line of its own
+console-variable-not-exported = `{ $name }` is set, but only an exported variable reaches another program: add `export { $name }`
+console-variable-behind-sudo = `{ $name }` is set here, but `sudo` does not pass it on: put the script in double quotes
 console-variable-unset = `{ $name }` is not set, so it stays as written: set it with `export { $name }=VALUE`
 console-sleep-limit = `sleep` takes from 0 to { $max } seconds here
 console-line-limit = a line is limited to { $max } commands and { $mebibytes } MiB of text here

@@ -11,6 +11,7 @@ sh-use-words = write each word, or put text in quotes
 sh-use-variable = use a variable's plain value, or put text with `$` in single quotes
 sh-use-assignment = assign one whole value, as in `NAME="a b"`
 sh-use-substitution = use `$(…)`
+sh-use-default = write `:-` after `{ $name }` to give it a default
 sh-use-single-quotes = put the script in single quotes, or run its commands directly
 sh-use-path = write the path, or put text with `~` in quotes
 sh-use-space = if the number is text, put a space after it

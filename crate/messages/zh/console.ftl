@@ -21,7 +21,10 @@ console-see-help = 输入 `help` 可以查看终端支持的命令
 console-variable-name = 变量名只能包含字母、数字和 `_`
 console-variable-limit = 终端最多有 { $max } 个变量：请用 `unset` 删除一个
 console-variable-in-front = bash 先展开 `${ $name }`，再执行命令前面的赋值：请另起一行设置 `{ $name }`
-console-variable-outside-container = 变量 `{ $name }` 只在这里设置了，容器里没有：请给脚本改用双引号，或者用 `-e` 传入这个变量
+console-variable-outside-container = 变量 `{ $name }` 只在这里设置了，容器里没有：请给脚本改用双引号，或者用 `-e { $name }="${ $name }"` 传入
+console-variable-in-subshell = 变量 `{ $name }` 只在子 shell 中设置了（如 `( … )`、`$( … )`、`bash -c` 或管道中的命令）：请另起一行设置它
+console-variable-not-exported = 变量 `{ $name }` 已设置，但只有导出的变量才会传给其他程序：请加上 `export { $name }`
+console-variable-behind-sudo = 变量 `{ $name }` 只在这里设置了，`sudo` 不会传递它：请给脚本改用双引号
 console-variable-unset = 变量 `{ $name }` 没有设置，所以保持原样：可以用 `export { $name }=VALUE` 设置
 console-sleep-limit = 这里的 `sleep` 只接受 0 到 { $max } 秒
 console-line-limit = 一行命令最多执行 { $max } 条命令、处理 { $mebibytes } MiB 文本

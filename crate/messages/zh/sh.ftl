@@ -11,6 +11,7 @@ sh-use-words = 请逐个写出各个单词，或给文本加上引号
 sh-use-variable = 请直接使用变量的值，或把含有 `$` 的文本放在单引号中
 sh-use-assignment = 请一次赋予完整的值，例如 `NAME="a b"`
 sh-use-substitution = 请改用 `$(…)`
+sh-use-default = 要设置默认值，请在 `{ $name }` 后面写 `:-`
 sh-use-single-quotes = 请把脚本放在单引号中，或直接运行其中的命令
 sh-use-path = 请写出完整路径，或给含有 `~` 的文本加上引号
 sh-use-space = 如果这个数字是文本，请在它后面加一个空格

@@ -74,7 +74,7 @@ pub fn parse(line: &str) -> Result<CommandLine, String> {
     let mut stages = Vec::new();
     for operation in &script {
         match operation {
-            Operation::Statement(_) | Operation::Jump(_) => {}
+            Operation::Statement(_) | Operation::Jump(_) | Operation::BeginSubshell { .. } => {}
             Operation::Pipeline(commands) if stages.is_empty() => stages = commands.iter().map(plain_words).collect(),
             _ => return Err(ONE_COMMAND.to_owned()),
         }

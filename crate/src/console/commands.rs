@@ -9,7 +9,7 @@ use super::variables::UnsetVariable;
 use super::{Arguments, Check, EditedFile};
 use crate::message::message;
 use crate::node::{Duration, EventId};
-use crate::sh::{self, Field, quote};
+use crate::sh::{self, Field, Nesting, quote};
 use crate::tools::command_line::{ContainerInput, DUMP_LOG, help};
 use crate::tools::{AbsentTool, ToolKind};
 
@@ -34,6 +34,7 @@ pub(super) struct Call<'a> {
     pub node: Option<i32>,
     /// The command as it was written.
     pub source: &'a str,
+    pub nesting: &'a Nesting,
     pub name: &'a str,
     /// The words from the program's name on.
     pub program: &'a [Field],
@@ -41,7 +42,7 @@ pub(super) struct Call<'a> {
     /// All of standard input, unless that is the terminal.
     pub input: Option<&'a str>,
     pub container_input: ContainerInput,
-    /// A variable without a value that has reached the command's words or its input.
+    /// A variable without a value that has reached the command, or another one in its pipeline.
     pub unset_variable: Option<&'a UnsetVariable>,
     pub prints_to_terminal: bool,
     /// Whether the command ends the command line.
@@ -102,15 +103,19 @@ impl Shell<'_> {
             "printf" => Outcome::text(sh::printf(args)?),
             "seq" => Outcome::text(sh::seq(args)?),
             "hostname" => Outcome::text("localhost\n".to_owned()),
-            "export" | "set" => {
-                for (name, value) in args.iter().filter_map(|arg| arg.split_once('=')) {
-                    self.console.variables.set(name, value)?;
-                }
+            "export" => {
+                self.export(call.nesting, args)?;
+                Outcome::default()
+            }
+            // This is cmd's `set NAME=value`. The options of bash's `set` have no effect.
+            "set" => {
+                let assignments: Vec<String> = args.iter().filter(|arg| arg.contains('=')).cloned().collect();
+                self.export(call.nesting, &assignments)?;
                 Outcome::default()
             }
             "unset" => {
                 for name in args {
-                    self.console.variables.unset(name);
+                    self.variables_mut(call.nesting).unset(name);
                 }
                 Outcome::default()
             }

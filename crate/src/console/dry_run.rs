@@ -16,7 +16,7 @@ use super::no_cluster::NoCluster;
 use super::outcome::{CommandResult, Outcome};
 use super::placeholders::{is_placeholder, is_placeholder_of};
 use super::spelling::update_flags;
-use super::variables::{UnsetVariable, Variables};
+use super::variables::{Unexpanded, UnsetVariable};
 use super::{Arguments, Console};
 use crate::experiment::{Experiment, Signal};
 use crate::message::{Message, message};
@@ -191,7 +191,7 @@ fn is_left_to_reader(flag: &str, Field { value, source, .. }: &Field) -> bool {
 }
 
 /// The broker's address as it is written, if that is a placeholder such as `<broker>` or `host:port`.
-fn address_placeholder(kind: ToolKind, arguments: &Arguments, variables: &Variables) -> Option<String> {
+fn address_placeholder(kind: ToolKind, arguments: &Arguments, unexpanded: &Unexpanded) -> Option<String> {
     // In these tools, `--broker-list` has broker IDs. In older versions of the others, it has addresses.
     let takes_ids = matches!(kind, ToolKind::ReassignPartitions | ToolKind::LogDirs);
     let is_address = |flag: &Flag<'_>| match flag.name {
@@ -203,8 +203,8 @@ fn address_placeholder(kind: ToolKind, arguments: &Arguments, variables: &Variab
     let address = flag.value?;
 
     let is_left_to_reader = if address.contains('$') {
-        variables
-            .unexpanded_in(address)
+        unexpanded
+            .first_in(address)
             .is_some_and(|variable| variable.name_for_reader().is_some())
     } else {
         let has_named_port = address
@@ -262,7 +262,7 @@ impl Shell<'_> {
             reads_terminal: call.input.is_none() && kind.reads_input(call.args),
             input: call.input.unwrap_or_default().to_owned(),
             placeholders: placeholders(&given),
-            address_placeholder: address_placeholder(kind, &given, &self.console.variables),
+            address_placeholder: address_placeholder(kind, &given, &self.console.unexpanded),
             properties,
             files: environment.text_files.into_values().collect(),
             lacks_file,

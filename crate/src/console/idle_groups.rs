@@ -2,7 +2,7 @@
 //! which means that it has no members.
 
 use super::{Arguments, Console};
-use crate::sh::{self, Command, Operation, Scope};
+use crate::sh::{self, Command, Nesting, Operation, Scope};
 use crate::tools::ToolKind;
 use crate::tools::command_line::Launch;
 
@@ -22,11 +22,13 @@ struct BeforeRun<'a> {
     console: &'a Console,
     /// The variables that the line sets.
     assigned: Vec<&'a str>,
+    /// Whether the line has begun a `bash -c`, which can be given any variable.
+    has_inline_shell: bool,
 }
 
 impl Scope for BeforeRun<'_> {
-    fn variable(&self, name: &str) -> Option<String> {
-        if self.assigned.contains(&name) {
+    fn variable(&self, name: &str, _: &Nesting) -> Option<String> {
+        if self.has_inline_shell || self.assigned.contains(&name) {
             return Some(UNKNOWN.to_owned());
         }
 
@@ -38,7 +40,7 @@ impl Scope for BeforeRun<'_> {
         UNKNOWN
     }
 
-    fn note_unset(&mut self, _: &str, _: &str) {}
+    fn note_unset(&mut self, _: &str, _: &Nesting, _: &str) {}
 }
 
 impl<'a> BeforeRun<'a> {
@@ -70,9 +72,13 @@ impl Console {
         let text = self.continued_command(id).unwrap_or_default().to_owned() + line;
         let Ok(line) = sh::parse(&text) else { return false };
 
-        let mut scope = BeforeRun { console: self, assigned: Vec::new() };
+        let mut scope = BeforeRun { console: self, assigned: Vec::new(), has_inline_shell: false };
         line.script.iter().any(|operation| match operation {
             Operation::Pipeline(commands) => commands.iter().any(|command| scope.changes(command, group)),
+            Operation::BeginSubshell { inline: Some(_), .. } => {
+                scope.has_inline_shell = true;
+                false
+            }
             Operation::NextValue { variable, .. } => {
                 scope.assigned.push(variable);
                 false

@@ -14,12 +14,12 @@ use super::limits::as_limit;
 use super::line_outcome::{CommandFailure, LineOutcome};
 use super::outcome::Outcome;
 use super::pipeline::Pipeline;
-use super::variables::{Unset, UnsetVariable};
+use super::variables::Variables;
 use super::{Check, ClusterAccess, Console, TerminalLineKind};
 use crate::message::{Message, message};
 use crate::node::{ConsoleInput, EventId};
 use crate::ordered::{BTreeMap, BTreeSet};
-use crate::sh::{Field, Operation, Scope, Script, Statement, Word, unsupported};
+use crate::sh::{Field, Operation, Script, Statement, Word, unsupported};
 use crate::tools::INTERRUPTED;
 
 /// How many commands one line may run, with every iteration of its loops.
@@ -39,7 +39,9 @@ pub(super) struct Job {
     /// The output so far of each open command substitution, `$(…)`, innermost last.
     pub captures: Vec<String>,
     /// The output of each finished command substitution, by the number that the parser has given it.
-    outputs: BTreeMap<usize, String>,
+    pub outputs: BTreeMap<usize, String>,
+    /// The variables of each subshell, by the index of the operation that has begun it.
+    pub subshells: BTreeMap<usize, Variables>,
     /// The remaining values of each open loop, innermost last.
     loops: Vec<VecDeque<String>>,
     pub pipeline: Pipeline,
@@ -47,8 +49,10 @@ pub(super) struct Job {
     pub failure: Option<CommandFailure>,
     /// The first limit of the console that the current pipeline has met, such as an unsupported option (see `limits`).
     limit: Option<Message>,
-    /// The variables that count as unset while the current command is expanded. [`Unset`] has the possible reasons.
-    pub hidden_variables: BTreeMap<String, Unset>,
+    /// The variables that are assigned in front of the command that is being expanded, as in `NAME=value command`.
+    pub assigned_in_front: Vec<String>,
+    /// Whether the statement has started one of Kafka's tools.
+    pub has_started_tool: bool,
     /// Whether the job is waiting for a tool or a `sleep`.
     pub has_process: bool,
     /// Whether that process reads the lines that are typed into the terminal.
@@ -213,7 +217,10 @@ impl Shell<'_> {
     fn execute(&mut self, operation: &Operation) -> Check {
         let job = &mut self.job;
         match operation {
-            Operation::Statement(statement) => job.statement.clone_from(statement),
+            Operation::Statement(statement) => {
+                job.statement.clone_from(statement);
+                job.has_started_tool = false;
+            }
             Operation::Pipeline(commands) => {
                 self.report_failure();
                 self.begin_pipeline(commands)?;
@@ -229,6 +236,10 @@ impl Shell<'_> {
                 }
             }
             Operation::Jump(to) => job.next = *to,
+            Operation::BeginSubshell { outer, inline } => {
+                let start = job.next - 1;
+                self.begin_subshell(start, outer, inline.as_ref())?;
+            }
             Operation::Capture => job.captures.push(String::new()),
             Operation::EndCapture(capture) => {
                 job.outputs.insert(*capture, job.captures.pop().unwrap_or_default());
@@ -240,11 +251,12 @@ impl Shell<'_> {
                     .loops
                     .push(fields.into_iter().map(|field| field.value).collect());
             }
-            Operation::NextValue { variable, end } => match job.loops.last_mut().and_then(VecDeque::pop_front) {
+            Operation::NextValue { variable, nesting, end } => match job.loops.last_mut().and_then(VecDeque::pop_front)
+            {
                 Some(value) => {
                     // The extra byte makes an empty value count towards the limit too.
                     job.count_bytes(value.len() + 1)?;
-                    self.console.variables.set(variable, &value)?;
+                    self.assign(nesting, variable, &value)?;
                 }
                 None => {
                     job.loops.pop();
@@ -260,7 +272,7 @@ impl Shell<'_> {
         let mut fields = Vec::new();
         for word in words {
             // `IFS` would change where bash splits the word, which the console does not implement.
-            if word.is_split() && self.variable("IFS").is_some() {
+            if word.is_split() && self.has_ifs() {
                 return Err(unsupported("IFS", message!("sh-use-words")));
             }
 
@@ -272,6 +284,11 @@ impl Shell<'_> {
         Ok(fields)
     }
 
+    fn has_ifs(&self) -> bool {
+        let mut shells = self.job.subshells.values().chain([&self.console.variables]);
+        shells.any(|variables| variables.assigned("IFS").is_some())
+    }
+
     /// Refuses a pattern that bash would expand. If no file matches, bash leaves it as it is, and so does the console.
     pub fn refuse_file_patterns(&self, fields: &[Field]) -> Check {
         let would_expand = |field: &&Field| field.is_pattern && self.console.files.may_match(&field.value);
@@ -279,44 +296,5 @@ impl Shell<'_> {
             Some(pattern) => Err(unsupported(&pattern.value, message!("sh-use-file-names"))),
             None => Ok(()),
         }
-    }
-}
-
-impl Scope for Shell<'_> {
-    fn variable(&self, name: &str) -> Option<String> {
-        if name == "?" {
-            Some(self.job.status.to_string())
-        } else if self.job.hidden_variables.contains_key(name) {
-            None
-        } else {
-            self.console.variables.get(name, self.console.files.directory())
-        }
-    }
-
-    fn output(&self, capture: usize) -> &str {
-        self.job.outputs.get(&capture).map_or("", String::as_str)
-    }
-
-    /// Remembers why the variable has no value, and prints a hint. Its `spelling`, such as `${ID}`, stays in the text.
-    fn note_unset(&mut self, name: &str, spelling: &str) {
-        let reason = match self.job.hidden_variables.get(name) {
-            Some(reason) => *reason,
-            None if self.console.variables.has_similar(name) => Unset::Misspelt,
-            None => Unset::LeftToReader,
-        };
-        let variable = UnsetVariable { name: name.to_owned(), reason };
-        self.console.variables.note_unexpanded(spelling, variable);
-
-        if reason == Unset::LeftToReader
-            && let Some(line) = &mut self.console.dry_line
-        {
-            line.note_unset(name);
-        }
-
-        self.hint(&match reason {
-            Unset::LeftToReader | Unset::Misspelt => message!("console-variable-unset", name),
-            Unset::AssignedInFront => message!("console-variable-in-front", name),
-            Unset::OutsideContainer => message!("console-variable-outside-container", name),
-        });
     }
 }

@@ -37,6 +37,7 @@ mod reassignment;
 mod servers;
 mod spelling;
 mod stage;
+mod subshells;
 mod terminal;
 mod tools;
 mod trial;
@@ -66,7 +67,7 @@ use self::nodes::{NodeCommands, NodeStarts};
 use self::outcome::Outcome;
 use self::terminal::Terminal;
 use self::trial::Trial;
-use self::variables::Variables;
+use self::variables::{Unexpanded, Variables};
 use crate::experiment::Signal;
 use crate::message::{Message, message};
 use crate::node::{ConsoleInput, ConsoleOutput, EventId, Reply};
@@ -88,6 +89,7 @@ pub(crate) struct Console {
     terminals: [Terminal; TERMINALS],
     files: Files,
     variables: Variables,
+    unexpanded: Unexpanded,
     node_starts: NodeStarts,
     history: History,
     /// What the current line would have done. Only a [`DryRun`] has it.

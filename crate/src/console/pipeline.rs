@@ -28,7 +28,7 @@ use super::stage::{FilterCommand, PipeFilter, Sink, Stage};
 use super::{Check, ConsoleEventKind, Process, TerminalLineKind, pasted_characters};
 use crate::message::{Message, message};
 use crate::node::ConsoleOutput;
-use crate::sh::{Command, FILTERS, check_length};
+use crate::sh::{Command, FILTERS, Repair, check_length};
 use crate::tools::command_line::Launch;
 use crate::tools::{INTERRUPTED, Remark, ToolKind};
 
@@ -155,6 +155,10 @@ impl Shell<'_> {
             StageKind::Command
         };
         let has_own_filter = matches!(kind, StageKind::Filter { .. });
+        // The filter may pass on the output of a tool that has already run, as in `bash -c 'tool' > $FILE`.
+        if has_own_filter && self.job.has_started_tool && stage.unset_variable.is_some() {
+            self.line_outcome().add_repair(Repair::UnsetVariable);
+        }
         let round_stdout = self.take_following_filters(stage.stdout.clone(), &mut filters)?;
 
         let outcome = self.run_stage(kind, &call, &stage, &round_stdout);
@@ -207,7 +211,10 @@ impl Shell<'_> {
         // An unset variable is recognized by its spelling, but a filter may have removed that, as in
         // `echo $id | wc -c | …`. So the stage also inherits the previous stage's variable.
         let piped_variable = self.job.pipeline.current.unset_variable.take();
-        stage.unset_variable = self.unset_variable_in(stage).or(piped_variable);
+        // In `tool | grep $WORD`, the result is not the one that is meant either.
+        let mut later_stages = self.job.pipeline.stages.iter();
+        let later_variable = later_stages.find_map(|later| self.unset_variable_in(later));
+        stage.unset_variable = self.unset_variable_in(stage).or(piped_variable).or(later_variable);
     }
 
     /// Moves the next stages to `filters`, as long as they are filters that read the pipe. `stdout` is the sink of the

@@ -10,11 +10,10 @@ use super::files::OpenMode;
 use super::job::Shell;
 use super::outcome::Outcome;
 use super::pipeline::reads_pipe;
-use super::variables::{Unset, UnsetVariable};
+use super::variables::UnsetVariable;
 use crate::message::message;
-use crate::ordered::BTreeMap;
-use crate::sh::{Command, Field, Filter, Redirection, Stream, Word};
-use crate::tools::command_line::{ContainerInput, Launch};
+use crate::sh::{Command, Field, Filter, Nesting, Redirection, Scope, Stream, Word};
+use crate::tools::command_line::{ContainerInput, EnvironmentChange, Launch};
 
 /// A command such as `grep` or `tee`, which processes the previous stage's output as that arrives.
 #[derive(Debug, Clone)]
@@ -50,6 +49,7 @@ pub(super) struct Stage {
     pub source: String,
     /// Where the command is in the line.
     pub range: Option<Range<usize>>,
+    pub nesting: Nesting,
     pub fields: Vec<Field>,
     /// The values of `fields`.
     pub words: Vec<String>,
@@ -57,7 +57,7 @@ pub(super) struct Stage {
     pub input: Option<String>,
     /// Whether the command is in `bash -c SCRIPT`, and gets its standard input from that script.
     pub has_input_in_script: bool,
-    /// A variable without a value that has reached the words or the input. It is known once the stage has started.
+    /// A variable without a value that has reached the stage or its pipeline. It is known once the stage has started.
     pub unset_variable: Option<UnsetVariable>,
     pub stdout: Sink,
     pub stderr: Sink,
@@ -69,9 +69,9 @@ impl Shell<'_> {
     ///
     /// The outer error ends the whole line. The inner one, a missing input file, ends only the pipeline.
     pub fn stage(&mut self, command: &Command, stdout: Sink) -> Check<Result<Stage, Box<Outcome>>> {
-        self.job.hidden_variables = self.hidden_variables(command);
+        self.job.assigned_in_front = assigned_in_front(command);
         let stage = self.expand_command(command, stdout);
-        self.job.hidden_variables.clear();
+        self.job.assigned_in_front.clear();
         stage
     }
 
@@ -89,10 +89,11 @@ impl Shell<'_> {
             self.refuse_file_patterns(&fields)?;
         }
 
-        let Command { source, range, is_background, has_input_in_script, .. } = command.clone();
+        let Command { source, range, nesting, is_background, has_input_in_script, .. } = command.clone();
         let mut stage = Stage {
             source,
             range,
+            nesting,
             fields,
             words,
             input: None,
@@ -121,6 +122,7 @@ impl Shell<'_> {
                     let text = word.value(self)?;
                     stage.input = Some(if text.is_empty() || text.ends_with('\n') { text } else { text + "\n" });
                 }
+                Redirection::Captured(capture) => stage.input = Some(self.output(*capture).to_owned()),
                 Redirection::Output { stream, path, appends } => {
                     let mode = if *appends { OpenMode::Append } else { OpenMode::Truncate };
                     self.redirect_output(&mut stage, stream, path, mode)?;
@@ -148,7 +150,7 @@ impl Shell<'_> {
         for (name, word) in &command.assignments {
             let value = word.value(self)?;
             self.job.count_bytes(value.len())?;
-            self.console.variables.set(name, &value)?;
+            self.assign(&command.nesting, name, &value)?;
         }
         Ok(())
     }
@@ -171,42 +173,24 @@ impl Shell<'_> {
         Ok(())
     }
 
-    /// The variables that count as unset while the command is expanded: `NAME` in `NAME=value command $NAME`, and those
-    /// of this shell in a script that runs in a container.
-    fn hidden_variables(&self, command: &Command) -> BTreeMap<String, Unset> {
-        let variables = &self.console.variables;
-        let mut hidden = BTreeMap::new();
-
-        // Bash expands the words before it assigns, so `$NAME` is the variable's earlier value, if it has one.
-        // A command without words is an ordinary assignment.
-        let any_directory = ""; // `get` needs this for the value of `PWD`, but no value is used here.
-        for (name, _) in &command.assignments {
-            if !command.words.is_empty() && variables.get(name, any_directory).is_none() {
-                hidden.insert(name.clone(), Unset::AssignedInFront);
-            }
-        }
-
-        // `inherited_variables` are those that the script of a `bash -c` expects from the shell that starts it.
-        if !command.inherited_variables.is_empty() && runs_in_container(command) {
-            for name in &command.inherited_variables {
-                if variables.is_assigned(name) {
-                    hidden.insert(name.clone(), Unset::OutsideContainer);
-                }
-            }
-        }
-        hidden
-    }
-
-    /// The first unset variable in the stage's words or its input.
+    /// The first unset variable in the stage's words, its input, or the names of the files that it writes.
     pub fn unset_variable_in(&self, stage: &Stage) -> Option<UnsetVariable> {
         // The program's own path is skipped. Only its end matters, so `$KAFKA_DIR/bin/kafka-topics.sh` needs no value.
         let launch = Launch::of(&stage.words);
         let before_program = &stage.words[..launch.program_index];
+        let written_files = [&stage.stdout, &stage.stderr]
+            .into_iter()
+            .filter_map(|sink| match sink {
+                Sink::File(path) => Some(path),
+                _ => None,
+            });
 
-        let mut texts = before_program.iter().chain(launch.args).chain(&stage.input);
-        texts
-            .find_map(|text| self.console.variables.unexpanded_in(text))
-            .cloned()
+        let mut texts = before_program
+            .iter()
+            .chain(launch.args)
+            .chain(&stage.input)
+            .chain(written_files);
+        texts.find_map(|text| self.console.unexpanded.first_in(text)).cloned()
     }
 
     /// The file of a redirection.
@@ -263,6 +247,7 @@ impl Shell<'_> {
             container: launch.container,
             node: self.node_of(launch.container),
             source: &stage.source,
+            nesting: &stage.nesting,
             name: &launch.name,
             program: &stage.fields[launch.program_index..],
             args: launch.args,
@@ -300,7 +285,27 @@ fn program_start(stage: &Stage) -> Option<usize> {
     Some(start)
 }
 
-fn runs_in_container(command: &Command) -> bool {
-    let written: Vec<String> = command.words.iter().map(|word| word.source.clone()).collect();
-    Launch::of(&written).container.is_some()
+/// The variables that only the command's program gets, as in `NAME=value program` and `docker exec -e NAME=value …`.
+///
+/// Bash expands the command's words without them.
+fn assigned_in_front(command: &Command) -> Vec<String> {
+    // A command without words is an ordinary assignment.
+    if command.words.is_empty() {
+        return Vec::new();
+    }
+
+    let written: Vec<String> = command
+        .words
+        .iter()
+        .map(|word| word.unexpanded().unwrap_or_default())
+        .collect();
+    let launcher = &written[..Launch::of(&written).program_index];
+
+    let mut names: Vec<String> = command.assignments.iter().map(|(name, _)| name.clone()).collect();
+    for change in EnvironmentChange::all_in(launcher) {
+        if let EnvironmentChange::Set { name, .. } = change {
+            names.push(name.to_owned());
+        }
+    }
+    names
 }

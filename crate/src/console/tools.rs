@@ -27,6 +27,7 @@ impl Shell<'_> {
         }
 
         self.start_process(Process::tool(kind, call.args.to_vec(), environment));
+        self.job.has_started_tool = true;
         self.job.reads_terminal = call.input.is_none() && kind.reads_input(call.args);
         self.record(ConsoleEventKind::Started { kind, args: call.args.to_vec(), source: call.source.to_owned() });
 

@@ -66,6 +66,12 @@ pub enum Operation {
         to: usize,
     },
     Jump(usize),
+    /// Begins a subshell. It is the shell of everything whose [`Nesting`] has this operation's index.
+    BeginSubshell {
+        outer: Nesting,
+        /// How the shell is started, if it is that of `bash -c SCRIPT`.
+        inline: Option<InlineShell>,
+    },
     /// Collects standard output until the matching `EndCapture`.
     Capture,
     /// Ends the `Capture` at this index, and keeps its output for the words that refer to it.
@@ -75,8 +81,30 @@ pub enum Operation {
     /// Assigns the innermost loop's next value to `variable`. If there is none, it jumps to `end`.
     NextValue {
         variable: String,
+        nesting: Nesting,
         end: usize,
     },
+}
+
+/// The constructs around a word or a command that may be subshells, each by the index of its first operation.
+///
+/// Whether one is a subshell can depend on later text, such as a `|` after a loop. It is one if that operation is
+/// [`Operation::BeginSubshell`].
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct Nesting(Vec<usize>);
+
+impl Nesting {
+    pub fn innermost_first(&self) -> impl Iterator<Item = usize> {
+        self.0.iter().rev().copied()
+    }
+}
+
+/// What precedes `bash` in `NAME=value sudo docker exec kafka bash -c SCRIPT`.
+#[derive(Debug, Clone)]
+pub struct InlineShell {
+    pub assignments: Vec<(String, Word)>,
+    /// The command that starts the shell, such as `sudo docker exec kafka`.
+    pub launcher: Vec<Word>,
 }
 
 /// Marks the start of a top-level pipeline. It covers that pipeline, and those that `&&` or `||` join after it.
@@ -108,8 +136,7 @@ pub struct Command {
     pub redirections: Vec<Redirection>,
     /// Whether the command is in `bash -c SCRIPT`, and gets its standard input from that script.
     pub has_input_in_script: bool,
-    /// The variables that the script of `bash -c` uses but does not set. They come from its environment.
-    pub inherited_variables: Vec<String>,
+    pub nesting: Nesting,
     /// Whether `&` follows the command.
     pub is_background: bool,
 }
@@ -119,6 +146,8 @@ pub enum Redirection {
     Input(Word),
     /// A here-document or here-string.
     Text(Word),
+    /// The output of a loop, a group or an inline script, which the `Operation::Capture` at this index has collected.
+    Captured(usize),
     /// `2>&1` and `>&2` have the paths `/dev/stdout` and `/dev/stderr`.
     Output {
         stream: Stream,

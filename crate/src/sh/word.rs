@@ -4,7 +4,7 @@
 //! replaced by its value, and unquoted values are split at white space. If `B` is `1 2`, the arguments are `a1` and
 //! `2`.
 
-use super::check_length;
+use super::{Nesting, check_length};
 use crate::message::Message;
 use crate::pasted::is_dash;
 
@@ -28,7 +28,7 @@ pub(super) enum Part {
     /// Text of a variable's default, which is split as the variable's value would be.
     Unquoted(String),
     /// A variable. If it is not set and has no default, it expands to `written`, its spelling in the command.
-    Variable { name: String, written: String, default: Option<Word>, is_quoted: bool },
+    Variable { name: String, nesting: Nesting, written: String, default: Option<Word>, is_quoted: bool },
     /// What an `Operation::Capture` has collected.
     Output { capture: usize, is_quoted: bool },
 }
@@ -51,10 +51,10 @@ impl Field {
 
 /// Provides the values that words expand to.
 pub trait Scope {
-    fn variable(&self, name: &str) -> Option<String>;
+    fn variable(&self, name: &str, nesting: &Nesting) -> Option<String>;
     fn output(&self, capture: usize) -> &str;
     /// Notes that a variable has no value, and so stays in the argument with its `spelling`, such as `${NAME}`.
-    fn note_unset(&mut self, name: &str, spelling: &str);
+    fn note_unset(&mut self, name: &str, nesting: &Nesting, spelling: &str);
 }
 
 impl Word {
@@ -211,15 +211,17 @@ impl Expansion {
                 Part::Output { capture, is_quoted } => {
                     self.add_value(scope.output(*capture).trim_end_matches('\n'), *is_quoted)?;
                 }
-                Part::Variable { name, written, default, is_quoted } => match (scope.variable(name), default) {
-                    (Some(value), None) => self.add_value(&value, *is_quoted)?,
-                    (Some(value), Some(_)) if !value.is_empty() => self.add_value(&value, *is_quoted)?,
-                    (_, Some(default)) => self.add_word(default, scope)?,
-                    (None, None) => {
-                        scope.note_unset(name, written);
-                        self.add_unsplit(written)?;
+                Part::Variable { name, nesting, written, default, is_quoted } => {
+                    match (scope.variable(name, nesting), default) {
+                        (Some(value), None) => self.add_value(&value, *is_quoted)?,
+                        (Some(value), Some(_)) if !value.is_empty() => self.add_value(&value, *is_quoted)?,
+                        (_, Some(default)) => self.add_word(default, scope)?,
+                        (None, None) => {
+                            scope.note_unset(name, nesting, written);
+                            self.add_unsplit(written)?;
+                        }
                     }
-                },
+                }
             }
         }
         Ok(())

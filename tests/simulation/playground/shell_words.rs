@@ -184,3 +184,43 @@ fn a_number_is_printed_as_in_bash_or_refused() {
     }
     assert!(equal > 20, "only {equal} have run");
 }
+
+#[test]
+fn a_variable_reaches_the_same_shells_as_in_bash() {
+    const STATEMENTS: &[&str] = &[
+        "V=a",
+        "export V=b",
+        "export V",
+        "unset V",
+        "for V in c; do :; done",
+        r#"printf %s, "${V:-none}""#,
+        r#"printf %s, "${V:-none}""#,
+    ];
+    /// Each has `…` in place of its statements.
+    const CONSTRUCTS: &[&str] = &[
+        "…",
+        "( … )",
+        "{ …; }",
+        "{ …; } | /bin/cat",
+        r#"printf %s "$( … )""#,
+        "for i in 1 2; do ( … ); done",
+        "/bin/bash -c '…'",
+        "V=d /bin/bash -c '…'",
+        r#"/usr/bin/env V="${V:-e}f" /bin/bash -c '…'"#,
+    ];
+
+    fn pick(rng: &mut Rng, choices: &[&str]) -> String {
+        word(rng, choices, 1)
+    }
+
+    fn construct(rng: &mut Rng) -> String {
+        let statements = [pick(rng, STATEMENTS), pick(rng, STATEMENTS)];
+        pick(rng, CONSTRUCTS).replace('…', &statements.join("; "))
+    }
+
+    let percent = compare_with_bash(|rng| {
+        let constructs = [construct(rng), construct(rng), construct(rng)].join("; ");
+        format!(r#"unset V; {constructs}; printf %s, "${{V:-none}}""#)
+    });
+    assert!(percent > 90, "only {percent}% have run");
+}

@@ -34,7 +34,7 @@ impl Parser {
     /// Parses assignments, words and redirections, up to the next operator.
     pub(super) fn simple_command(&mut self) -> Parsed<Command> {
         let start = self.source.at;
-        let mut command = Command::default();
+        let mut command = Command { nesting: self.nesting.clone(), ..Command::default() };
         let mut end = start;
         loop {
             // `// text` is a comment after other commands, but an argument of `echo`, `printf` and `grep`.
@@ -69,9 +69,6 @@ impl Parser {
         // Within `docker exec NAME bash -c "…"`, each command gets the words before `bash`.
         if !command.words.is_empty() {
             command.words.splice(..0, self.inline_script.prefix.iter().cloned());
-            command
-                .inherited_variables
-                .clone_from(&self.inline_script.inherited_variables);
         }
         Ok(command)
     }

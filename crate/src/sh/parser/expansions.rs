@@ -22,8 +22,9 @@ impl Parser {
         } else if self.eat("$(") {
             // The commands compile to operations between the reserved start of the capture and its end.
             let capture = self.reserve();
-            self.nested_in_parentheses(|parser| parser.list(")"))?;
-            self.captured(capture, is_quoted)
+            self.parenthesized_list()?;
+            self.end_capture(capture);
+            Part::Output { capture, is_quoted }
         } else if self.eat("`") {
             self.backticks(is_quoted)?
         } else if !is_quoted && self.eat("$'") {
@@ -35,7 +36,8 @@ impl Parser {
         } else if let Some((name, length)) = variable(self.rest()) {
             let name = name.to_owned();
             self.source.at += length;
-            Part::Variable { name, written: self.read_since(start), default: None, is_quoted }
+            let nesting = self.nesting_of_variable(&name);
+            Part::Variable { name, nesting, written: self.read_since(start), default: None, is_quoted }
         } else if self.eat("${") {
             self.braced_parameter(start, is_quoted)?
         } else if self.eat("$") {
@@ -102,8 +104,9 @@ impl Parser {
         }
 
         let capture = self.reserve();
-        self.within(text, |parser| parser.list(""))?;
-        Ok(self.captured(capture, is_quoted))
+        self.in_subshell(None, |parser| parser.within(text, |parser| parser.list("")))?;
+        self.end_capture(capture);
+        Ok(Part::Output { capture, is_quoted })
     }
 
     /// Reads the rest of `$'…'`.
@@ -121,6 +124,7 @@ impl Parser {
         let name = split_name(self.rest()).0.to_owned();
         self.source.at += name.len();
         let has_default = is_name(&name) && self.eat(":-");
+        let lacks_colon = is_name(&name) && !has_default && self.rest().starts_with('-');
         let default = self.nested_plain(|parser| parser.default_value(is_quoted))?;
 
         // Within a default, bash has special rules for escapes, quotes, `~`, braces and command substitutions. The
@@ -130,9 +134,12 @@ impl Parser {
             && !written.contains("$(")
             && !written.contains("$\"");
         if !has_default || !is_plain {
-            self.refuse(&written, message!("sh-use-variable"));
+            let advice = if lacks_colon { message!("sh-use-default", name) } else { message!("sh-use-variable") };
+            self.refuse(&written, advice);
         }
-        Ok(Part::Variable { name, written, default: Some(default), is_quoted })
+
+        let nesting = self.nesting_of_variable(&name);
+        Ok(Part::Variable { name, nesting, written, default: Some(default), is_quoted })
     }
 
     /// Reads up to the closing brace.
@@ -179,8 +186,14 @@ impl Parser {
             _ => {
                 self.next();
                 let name = "HOME".to_owned();
-                word.parts
-                    .push(Part::Variable { name, written: "~".to_owned(), default: None, is_quoted: true });
+                let nesting = self.nesting.clone();
+                word.parts.push(Part::Variable {
+                    name,
+                    nesting,
+                    written: "~".to_owned(),
+                    default: None,
+                    is_quoted: true,
+                });
                 true
             }
         }

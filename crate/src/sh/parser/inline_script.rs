@@ -6,15 +6,15 @@
 use super::{Parsed, Parser};
 use crate::message::message;
 use crate::sh::word::{Part, Word, split_name};
-use crate::sh::{Command, base_name};
+use crate::sh::{Command, InlineShell, Nesting, base_name};
 
 /// What the commands within `docker exec NAME bash -c "…"` have in common.
 #[derive(Default)]
 pub(super) struct InlineScript {
     /// The words before `bash`.
     pub prefix: Vec<Word>,
-    /// The variables that the script uses but does not set.
-    pub inherited_variables: Vec<String>,
+    /// The variables that the outer shell expands before it starts the script, such as `A` in `bash -c "echo $A"`.
+    outer_variables: Vec<(String, Nesting)>,
 }
 
 impl Parser {
@@ -29,23 +29,41 @@ impl Parser {
         }
 
         let mut script = String::new();
+        let mut outer_variables = Vec::new();
         for part in &script_word.parts {
             // The text of a script that has a command substitution is not known yet, so it cannot be compiled.
             let Some(written) = part.written() else { return Ok(false) };
-            if let Part::Variable { name, .. } = part
-                && hides_variable(&script, name)
-            {
-                self.refuse(&format!("bash -c \"… {written} …\""), message!("sh-use-single-quotes"));
+            if let Part::Variable { name, nesting, .. } = part {
+                if hides_variable(&script, name) || passes_unexpanded(script_word, name) {
+                    self.refuse(&format!("bash -c \"… {written} …\""), message!("sh-use-single-quotes"));
+                }
+                outer_variables.push((name.clone(), nesting.clone()));
             }
             script += written;
         }
 
-        let inherited_variables = inherited_variables(&script, script_word, prefix);
-        let inner = InlineScript { prefix: prefix.to_vec(), inherited_variables };
+        // The prefix begins with that of the script around this one, whose shell has been started already.
+        let launcher = prefix
+            .get(self.inline_script.prefix.len()..)
+            .unwrap_or_default()
+            .to_vec();
+        let shell = InlineShell { assignments: std::mem::take(&mut command.assignments), launcher };
+
+        let inner = InlineScript { prefix: prefix.to_vec(), outer_variables };
         let outer = std::mem::replace(&mut self.inline_script, inner);
-        self.within(script, |parser| parser.list(""))?;
+        self.in_subshell(Some(shell), |parser| parser.within(script, |parser| parser.list("")))?;
         self.inline_script = outer;
         Ok(true)
+    }
+
+    /// The position of the shell that expands a variable which has just been read.
+    pub(super) fn nesting_of_variable(&self, name: &str) -> Nesting {
+        let outer = self
+            .inline_script
+            .outer_variables
+            .iter()
+            .find(|(outer_name, _)| outer_name == name);
+        outer.map_or(&self.nesting, |(_, nesting)| nesting).clone()
     }
 }
 
@@ -74,24 +92,13 @@ fn sets_variable(script: &str, name: &str) -> bool {
     })
 }
 
-/// The variables that the script of `bash -c` expects in its environment. `word` is the script as it is written, and
-/// `prefix` the words before `bash`.
-fn inherited_variables(script: &str, word: &Word, prefix: &[Word]) -> Vec<String> {
-    let mut names = Vec::new();
-    for part in &word.parts {
-        // The outer shell expands a `Part::Variable` itself.
-        let Part::Text(text) = part else { continue };
-
-        for after_dollar in text.split('$').skip(1) {
-            let (name, _) = split_name(after_dollar.trim_start_matches('{'));
-            // The words before `bash` may pass the variable, as in `docker exec -e NAME=…`.
-            let is_passed = prefix
-                .iter()
-                .any(|word| word.source.split(['=', '"', '\'']).any(|piece| piece == name));
-            if !is_passed && !sets_variable(script, name) {
-                names.push(name.to_owned());
-            }
-        }
-    }
-    names
+/// Whether the word leaves `$NAME` for the inner shell to expand, as `"\$NAME"` does.
+///
+/// The console tells the two shells' variables apart by name, so a script cannot have one name in both forms.
+fn passes_unexpanded(script_word: &Word, name: &str) -> bool {
+    let is_use = |after_dollar: &str| split_name(after_dollar.trim_start_matches('{')).0 == name;
+    script_word
+        .parts
+        .iter()
+        .any(|part| matches!(part, Part::Text(text) if text.split('$').skip(1).any(is_use)))
 }

@@ -24,8 +24,7 @@ use std::ops::Range;
 
 use self::inline_script::InlineScript;
 use super::repairs::{Repair, Repairs};
-use super::word::Part;
-use super::{Line, Operation, Script, without_prompt};
+use super::{InlineShell, Line, Nesting, Operation, Script, without_prompt};
 use crate::message::{Message, message};
 
 /// How deeply substitutions, loops and groups may be nested.
@@ -59,8 +58,9 @@ struct Source {
 struct Parser {
     source: Source,
     script: Script,
-    /// The current nesting, up to [`DEPTH_MAX`].
+    /// How deeply the current construct is nested, up to [`DEPTH_MAX`].
     depth: usize,
+    nesting: Nesting,
     /// Whether `)` ends a word.
     is_in_parentheses: bool,
     /// The `bash -c` whose script is being parsed. Outside such a script, it is empty.
@@ -210,17 +210,31 @@ impl Parser {
         parsed
     }
 
+    /// Calls `parse` for a construct that begins at the operation `start`, and that may be a subshell.
+    fn starting_at<T>(&mut self, start: usize, parse: impl FnOnce(&mut Parser) -> Parsed<T>) -> Parsed<T> {
+        self.nesting.0.push(start);
+        let parsed = parse(self);
+        self.nesting.0.pop();
+        parsed
+    }
+
+    /// Calls `parse` for the commands of a subshell.
+    fn in_subshell(&mut self, inline: Option<InlineShell>, parse: impl FnOnce(&mut Parser) -> Parsed) -> Parsed {
+        let start = self.script.len();
+        self.script
+            .push(Operation::BeginSubshell { outer: self.nesting.clone(), inline });
+        self.starting_at(start, parse)
+    }
+
     /// Appends a placeholder operation, which only jumps to the next one, and returns its index for later replacement.
     fn reserve(&mut self) -> usize {
         self.script.push(Operation::Jump(self.script.len() + 1));
         self.script.len() - 1
     }
 
-    /// Ends a capture of standard output, which begins at the reserved operation `capture`. Returns the part of a word
-    /// that expands to the captured text.
-    fn captured(&mut self, capture: usize, is_quoted: bool) -> Part {
+    /// Ends a capture of standard output, which begins at the reserved operation `capture`.
+    fn end_capture(&mut self, capture: usize) {
         self.script[capture] = Operation::Capture;
         self.script.push(Operation::EndCapture(capture));
-        Part::Output { capture, is_quoted }
     }
 }

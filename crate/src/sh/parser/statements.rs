@@ -133,10 +133,22 @@ impl Parser {
     /// Parses one stage of a pipeline, and adds it to `commands`, which holds the earlier stages.
     ///
     /// A simple command is added as it is. A loop, a group or the script of `bash -c` is compiled to operations
-    /// instead, and adds commands only if it is part of a pipeline or has redirections.
+    /// instead, and adds commands only if it is part of a pipeline or has redirections. As in bash, each stage of a
+    /// pipeline of several is a subshell.
     fn stage(&mut self, commands: &mut Vec<Command>) -> Parsed {
         // If the stage turns out to be compiled and its output is needed, the capture begins here.
         let first_operation = self.reserve();
+        let start = self.reserve();
+        let follows_pipe = !commands.is_empty();
+        self.starting_at(start, |parser| parser.stage_commands(first_operation, commands))?;
+
+        if follows_pipe || self.is_at_pipe() {
+            self.script[start] = Operation::BeginSubshell { outer: self.nesting.clone(), inline: None };
+        }
+        Ok(())
+    }
+
+    fn stage_commands(&mut self, first_operation: usize, commands: &mut Vec<Command>) -> Parsed {
         if self.compound()? {
             return self.end_compiled_stage(first_operation, Command::default(), commands);
         }
@@ -169,9 +181,8 @@ impl Parser {
             commands.extend(self.take_only_pipeline(first_operation, command.redirections));
         } else if !command.redirections.is_empty() || self.is_at_pipe() {
             // The output goes to a file or a pipe. It is captured, and an added `cat` passes it on.
-            let is_quoted = true;
-            let output = Word { parts: vec![self.captured(first_operation, is_quoted)], ..Word::default() };
-            command.redirections.push(Redirection::Text(output));
+            self.end_capture(first_operation);
+            command.redirections.push(Redirection::Captured(first_operation));
             commands.push(Command { words: vec![Word::text("cat")], ..command });
         }
         Ok(())
@@ -182,10 +193,10 @@ impl Parser {
     ///
     /// This serves a group that reads input. The console refuses such a group unless it is exactly one pipeline.
     fn take_only_pipeline(&mut self, first_operation: usize, redirections: Vec<Redirection>) -> Vec<Command> {
-        // Reserved operations that were not needed are jumps, and do not count.
+        // Reserved operations that were not needed are jumps, and do not count. A subshell can begin before the pipeline.
         let operation_count = self.script[first_operation..]
             .iter()
-            .filter(|operation| !matches!(operation, Operation::Jump(_)))
+            .filter(|operation| !matches!(operation, Operation::Jump(_) | Operation::BeginSubshell { .. }))
             .count();
         let mut commands = match self.script.pop() {
             Some(Operation::Pipeline(commands)) if operation_count == 1 => commands,
@@ -212,13 +223,18 @@ impl Parser {
         if self.keyword("for") {
             self.nested(self.is_in_parentheses, Parser::for_loop)?;
         } else if self.eat("(") {
-            self.nested_in_parentheses(|parser| parser.list(")"))?;
+            self.parenthesized_list()?;
         } else if begins_group(self.rest()) && self.eat("{") {
             self.nested(self.is_in_parentheses, |parser| parser.list("}"))?;
         } else {
             return Ok(false);
         }
         Ok(true)
+    }
+
+    /// Parses the rest of `( … )` or `$( … )`.
+    pub(super) fn parenthesized_list(&mut self) -> Parsed {
+        self.in_subshell(None, |parser| parser.nested_in_parentheses(|parser| parser.list(")")))
     }
 
     /// Parses the rest of `for NAME in WORDS; do …; done`.
@@ -246,7 +262,7 @@ impl Parser {
         let head = self.reserve();
         self.list("done")?;
         self.script.push(Operation::Jump(head));
-        self.script[head] = Operation::NextValue { variable, end: self.script.len() };
+        self.script[head] = Operation::NextValue { variable, nesting: self.nesting.clone(), end: self.script.len() };
         Ok(())
     }
 }

@@ -61,6 +61,47 @@ impl ContainerInput {
     }
 }
 
+/// What a word in front of a program does to the program's environment.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum EnvironmentChange<'a> {
+    /// `sudo` starts from an empty environment.
+    Sudo,
+    /// So does `docker exec`.
+    Container,
+    /// `docker exec -e NAME` passes on the value in its own environment.
+    Forward { name: &'a str },
+    /// `NAME=value`, as after `env`, `sudo` or `docker exec -e`.
+    Set { name: &'a str, value: &'a str },
+}
+
+impl EnvironmentChange<'_> {
+    /// The changes that the words before a program make, in order.
+    pub fn all_in(words: &[String]) -> Vec<EnvironmentChange<'_>> {
+        let mut changes = Vec::new();
+        let mut previous = "";
+        for word in words {
+            let env_option = match previous {
+                "-e" | "--env" => Some(word.as_str()),
+                _ => word.strip_prefix("--env="),
+            };
+
+            if let Some((name, value)) = env_option.unwrap_or(word).split_once('=')
+                && is_name(name)
+            {
+                changes.push(EnvironmentChange::Set { name, value });
+            } else if let Some(name) = env_option {
+                changes.push(EnvironmentChange::Forward { name });
+            } else if base_name(word) == "sudo" {
+                changes.push(EnvironmentChange::Sudo);
+            } else if CONTAINER_PROGRAMS.contains(&base_name(word)) {
+                changes.push(EnvironmentChange::Container);
+            }
+            previous = word;
+        }
+        changes
+    }
+}
+
 /// The program that a command runs. For `sudo docker exec kafka bin/kafka-topics.sh --list`, the container is `kafka`,
 /// the name is `kafka-topics`, and the only argument is `--list`.
 #[derive(Debug, Clone, PartialEq, Eq)]

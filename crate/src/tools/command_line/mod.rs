@@ -2,7 +2,7 @@
 
 mod launch;
 
-pub(crate) use self::launch::{ContainerInput, DUMP_LOG, Launch};
+pub(crate) use self::launch::{ContainerInput, DUMP_LOG, EnvironmentChange, Launch};
 #[doc(hidden)]
 pub use crate::compat::command_line::{CommandLine, Program, parse};
 pub(super) use crate::sh::base_name;
