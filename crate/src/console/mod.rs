@@ -114,6 +114,12 @@ impl Console {
         self.terminals.iter().filter_map(Terminal::process).collect()
     }
 
+    /// The process in which a terminal runs its tools, once it has started one.
+    #[cfg(target_arch = "wasm32")]
+    pub fn process(&self, id: usize) -> Option<ProcessId> {
+        self.terminals.get(id)?.process()
+    }
+
     pub fn view(&self, cluster: &dyn ClusterAccess, id: usize) -> TerminalView {
         self.terminals.get(id).unwrap_or(&Terminal::default()).view(cluster)
     }

@@ -15,6 +15,8 @@ mod application;
 mod branches;
 mod challenge;
 mod checks;
+#[cfg(target_arch = "wasm32")]
+mod consumers;
 mod controls;
 mod error;
 mod exercise;
@@ -39,6 +41,8 @@ pub use branches::BranchInfo;
 pub use challenge::{ChallengeState, ChallengeView};
 pub(crate) use checks::ViolationEvent;
 pub use checks::{Checks, FactUnit, FactValue, FactView, Violation};
+#[cfg(target_arch = "wasm32")]
+pub(crate) use consumers::{BlockConsumer, ConsumerOwner};
 pub use controls::{ClientControls, Controls, JournalEntry, NodeControls};
 pub use error::SessionError;
 #[doc(hidden)]

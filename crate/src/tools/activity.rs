@@ -22,6 +22,13 @@ pub(crate) struct RunningConsumer {
     pub group: Option<String>,
     /// Whether the tool runs until Ctrl-C.
     pub is_endless: bool,
+    /// Whether the tool ends by itself if no record arrives, as with `--timeout-ms` or kcat's `-e`.
+    pub has_time_limit: bool,
+    /// After how many more records the tool ends, if it has such a limit.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub records_left: Option<u64>,
+    /// Whether the tool can print any key and value, because it has no deserializer for another format than text.
+    pub reads_text: bool,
     /// What it would print on standard error if it ended now.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub closing_line: Option<String>,

@@ -1,13 +1,13 @@
 //! The JavaScript methods by which the page learns whether a chapter's code block has finished and succeeded.
-//! `session/outcomes.rs` describes each method.
+//! `session/outcomes.rs` and `session/consumers.rs` describe each method.
 
 use tsify::Ts;
 use wasm_bindgen::prelude::*;
 
-use super::{Result, Session, to_js};
+use super::{Result, Session, list_to_js, to_js};
 use crate::console::LineOutcome;
 use crate::scrollback::ScrolledLines;
-use crate::session::ProgramOutcome;
+use crate::session::{BlockConsumer, ConsumerOwner, ProgramOutcome};
 
 #[wasm_bindgen]
 impl Session {
@@ -19,6 +19,11 @@ impl Session {
     #[wasm_bindgen(js_name = programOutcome)]
     pub fn program_outcome(&self, name: &str) -> Result<Option<Ts<ProgramOutcome>>> {
         self.0.program_outcome(name)?.map(to_js).transpose()
+    }
+
+    #[wasm_bindgen(js_name = consumersOf)]
+    pub fn consumers_of(&self, owner: Ts<ConsumerOwner>) -> Result<Vec<Ts<BlockConsumer>>> {
+        list_to_js(self.0.consumers_of(&owner.to_rust()?)?)
     }
 
     #[wasm_bindgen(js_name = terminalScrollback)]

@@ -63,7 +63,7 @@ enum ReachedEnd {
 }
 
 impl Subscription {
-    fn of(ConsumerState { topics, pattern, positions, .. }: &ConsumerState) -> Subscription {
+    pub fn of(ConsumerState { topics, pattern, positions, .. }: &ConsumerState) -> Subscription {
         let assigned = |topic: &String| {
             let partitions = positions.iter().map(|(partition, _)| partition);
             partitions
@@ -111,7 +111,6 @@ impl Observer<'_> {
     /// two reasons are returned: that it has no partition, and that an open transaction blocks it.
     pub fn why_idle(&self, sender: Sender) -> Option<Idle> {
         let history = self.history_of(sender)?;
-        let client = self.running(sender)?;
         // Only the records since the consumer's last restart count.
         let has_received = history
             .records
@@ -119,15 +118,21 @@ impl Observer<'_> {
             .last()
             .is_some_and(|record| record.restarts == history.restarts);
 
-        let idle = match client.consumer_state() {
-            Some(consumer) => self.why_consumer_idle(sender, consumer)?,
-            None => self.why_share_consumer_idle(&client.share_consumer_state()?.group?)?,
-        };
+        let idle = self.why_without_records(sender)?;
         let is_unexpected = idle.why.has_any(ids!["idle-no-partition", "idle-open-transaction"]);
         if has_received && !is_unexpected {
             return None;
         }
         Some(idle)
+    }
+
+    /// Why no record is available to a running consumer now, whether or not it has received some before.
+    pub fn why_without_records(&self, sender: Sender) -> Option<Idle> {
+        let client = self.running(sender)?;
+        match client.consumer_state() {
+            Some(consumer) => self.why_consumer_idle(sender, consumer),
+            None => self.why_share_consumer_idle(&client.share_consumer_state()?.group?),
+        }
     }
 
     /// A topic that matches the consumer's pattern, and that it has not subscribed to yet.

@@ -64,6 +64,13 @@ impl Formatter {
         }
     }
 
+    /// Whether it prints a record whose key and value are text.
+    pub fn reads_text(&self) -> bool {
+        let Formatter::Default(formatter) = self else { return false };
+        let is_integer = |deserializer| matches!(deserializer, Deserializer::Integer { .. });
+        !is_integer(formatter.key) && !is_integer(formatter.value)
+    }
+
     pub fn write(&self, delivery: Delivery<'_>, out: &mut Vec<u8>) -> Result<(), Exception> {
         match self {
             Formatter::Default(formatter) => formatter.write(delivery, out),

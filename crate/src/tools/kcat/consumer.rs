@@ -471,8 +471,16 @@ impl Consumer {
     }
 
     pub fn running(&self) -> RunningConsumer {
-        let is_endless = !self.arguments.has('e') && !self.arguments.has('c');
-        RunningConsumer { group: self.group.clone(), is_endless, closing_line: None }
+        let has_time_limit = self.arguments.has('e');
+        let records_left = self.arguments.has('c').then_some(self.records_left);
+        RunningConsumer {
+            group: self.group.clone(),
+            is_endless: !has_time_limit && records_left.is_none(),
+            has_time_limit,
+            records_left,
+            reads_text: !self.arguments.has('s'),
+            closing_line: None,
+        }
     }
 
     pub fn next_timeout(&self) -> Option<Instant> {
