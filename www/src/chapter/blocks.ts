@@ -60,6 +60,8 @@ export interface Block extends Fence {
   mustFail: "compile" | "run" | undefined;
   /** The text tells the reader to stop it before the next block. */
   stops: boolean;
+  /** Its markup gives its consumer sample records, as a plan may do. */
+  getsSamples: boolean;
   /** The author has not marked the block. If it needs something that steplog lacks, it is skipped and does not fail. */
   isOptional: boolean;
 }
@@ -213,6 +215,7 @@ class ChapterBuilder {
       shellSetup: this.#shellSetup.splice(0),
       mustFail,
       stops: attribute(fence, "data-step-stops") !== undefined,
+      getsSamples: attribute(fence, "data-step-samples") !== undefined,
       isOptional: !command && mustFail === undefined,
     });
     chapter.blocks.push(block);

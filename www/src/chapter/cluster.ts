@@ -30,6 +30,7 @@ import {
 import type { Stop } from "./outcome.js";
 import { ProgramJob } from "./program-job.js";
 import { ShellJob } from "./shell-job.js";
+import { dueSupply, sendSupply } from "./supply.js";
 
 /** While time is skipped, each step is this share of the time that has passed, within the limits below. */
 const STEP_SHARE = 1 / 16;
@@ -51,6 +52,7 @@ export class ChapterCluster {
   readonly history: Tag[] = [];
   /** Whether a playground had actions before its first block, such as those of its saved work. */
   readonly hasEarlierActions: boolean;
+  readonly #loadJava: () => Promise<unknown>;
   /** The jobs, from the oldest to the latest. */
   #jobs: Job[] = [];
   /** The jobs for which a call of `proceed` is under way. An overlapping call leaves them alone. */
@@ -62,8 +64,9 @@ export class ChapterCluster {
   /** Where the run was when the reader rewound it. It is obsolete once the reader has taken another action. */
   #rewoundFrom: { us: number; actionCount: number } | undefined;
 
-  constructor(run: LiveRun, kind: ClusterKind) {
+  constructor(run: LiveRun, kind: ClusterKind, loadJava: () => Promise<unknown>) {
     this.run = run;
+    this.#loadJava = loadJava;
     this.kind = kind;
     this.hasEarlierActions = kind === "shown" && run.journal.length > 0;
   }
@@ -134,11 +137,10 @@ export class ChapterCluster {
     for (const job of this.running) {
       if (this.#acting.has(job) || this.isRewound) continue;
       job.observe();
-      if (!(job instanceof ShellJob)) continue;
 
       this.#acting.add(job);
       try {
-        while (job.isRunning && this.run.isReadable && (await job.proceed())) {
+        while (job.isRunning && this.run.isReadable && (await this.#takeAction(job))) {
           hasActed = true;
           job.observe();
         }
@@ -149,6 +151,18 @@ export class ChapterCluster {
       this.#acting.delete(job);
     }
     return hasActed;
+  }
+
+  /** Takes one action that is due for a job, and resolves to whether there was one. */
+  async #takeAction(job: Job): Promise<boolean> {
+    if (job instanceof ShellJob && (await job.proceed())) return true;
+    if (!job.block.plan?.getsSamples) return false;
+
+    // Another block that is still at work may be writing the records for this one.
+    const isOtherAtWork = this.running.some((other) => other !== job && other.isSending);
+    const due = isOtherAtWork ? undefined : dueSupply(job);
+    if (due) await sendSupply(job, due, this.#loadJava);
+    return due !== undefined;
   }
 
   // ---- starting ----

@@ -4,19 +4,24 @@
 // A job is quiet while it prints, sends and receives nothing, and a pause is a stretch of time in which it is quiet.
 // Marked output is the code block that the author has marked as the block's expected output. All times are virtual.
 
-import type { PrintedLine, ScrolledLines } from "../engine/index.js";
+import type { ConsumerOwner, PrintedLine, ScrolledLines } from "../engine/index.js";
 import { verdictMessages } from "../messages/verdict.js";
 import type { LiveRun } from "../run/live-run.js";
 import type { Block, Fence } from "./blocks.js";
 import { beforeInterrupt, isExpected } from "./expected-output.js";
-import { CONSUMER_QUIET_S, WAITS, type Waits } from "./limits.js";
+import { BACKGROUND_QUIET_S, CONSUMER_QUIET_S, WAITS, type Waits } from "./limits.js";
 import type { Outcome, Stop } from "./outcome.js";
+import type { BlockPlan } from "./plan/plan.js";
+import type { Supply } from "./supply.js";
 
-/** A block, or a hidden set-up. */
-export type Runnable = Fence & Partial<Block>;
+/** A block with its plan, or a hidden set-up. */
+export type Runnable = Fence & Partial<Block> & { plan?: BlockPlan };
 
-/** A run that may replace the default waits, as a run on native processes does. */
+/** A run on native processes has these methods too. */
 export interface ChapterRun extends LiveRun {
+  /** The same block's job in the simulator. */
+  simulated?(job: Job): Job | undefined;
+  /** Replaces the default waits. */
   waitsFor?(job: Job): Waits;
 }
 
@@ -45,6 +50,8 @@ export abstract class Job {
   progressUs: number;
   /** The groups of its consumers, also after those have ended. */
   readonly groups = new Set<string>();
+  /** The sample records that its consumers have got while they ran. */
+  readonly supplies: Supply[] = [];
   /** Its state when the runner stopped waiting for it, and went on to the next block. */
   settled: { longestPauseS: number; isEndless: boolean; hasReceived: boolean } | undefined;
   /** The longest pause after which it has resumed or ended by itself. */
@@ -66,6 +73,15 @@ export abstract class Job {
 
   /** If it is consuming: "endless" if it runs until Ctrl-C, as far as is known, and "finite" if it has a limit. */
   abstract get consumer(): "endless" | "finite" | undefined;
+
+  /** How the engine identifies what runs its consumers. */
+  abstract get consumerOwner(): ConsumerOwner;
+
+  /** Which of its commands is running, from 0. A listing counts as one command. */
+  abstract get commandIndex(): number;
+
+  /** How many more records its consumer asks for, if it ends after a number of them. */
+  abstract get recordsLeft(): number | undefined;
 
   /** Whether it only waits for time to pass, so that the page may skip the time in which nothing happens. */
   abstract get waitsForTime(): boolean;
@@ -112,6 +128,12 @@ export abstract class Job {
     return Boolean(received ?? commands?.at(-1)?.received);
   }
 
+  /** Whether it has sent records, and has not been quiet for long since. */
+  get isSending(): boolean {
+    const { program, commands } = this.ownOutcome;
+    return Boolean(program?.sends ?? commands?.at(-1)?.sent) && this.quietS < BACKGROUND_QUIET_S;
+  }
+
   get ageS(): number {
     return (this.run.nowUs - this.startUs) / 1e6;
   }
@@ -142,9 +164,16 @@ export abstract class Job {
 
   /** What has happened to it. This includes its outputs only once it has ended. */
   get outcome(): Outcome {
-    const { stop, stall, obstacle } = this;
+    const { stop, stall, obstacle, supplies } = this;
     const outputs = this.block.expected && !this.isRunning ? this.#outputs : [];
-    return { ...this.ownOutcome, stop, stall, obstacle, outputs };
+    return { ...this.ownOutcome, stop, stall, obstacle, outputs, supplies, lacksTransactions: this.#lacksTransactions };
+  }
+
+  /** Whether the block is about `read_committed`, but reads sample records, which no transaction has written. */
+  get #lacksTransactions(): boolean {
+    const { plan, text } = this.block;
+    const readsSamples = this.supplies.length > 0 || plan?.readsOnlySamples === true;
+    return readsSamples && text.includes("read_committed");
   }
 
   /** Updates the job from the engine. Call this after each move of the run. */

@@ -2,6 +2,7 @@
 
 import type { Checks, JavaCheck, LineOutcome, Message, PrintedLine, ProgramOutcome } from "../engine/index.js";
 import type { LeftOut } from "./plan/commands.js";
+import type { Supply } from "./supply.js";
 
 export interface CommandOutcome extends LineOutcome {
   /** Where the command begins in its block, from 1. */
@@ -40,6 +41,10 @@ export interface Outcome {
   addresses?: string[] | undefined;
   /** Its producer has got sample lines. */
   hasSamples?: boolean;
+  /** The sample records that its consumers have got while they ran. */
+  supplies?: Supply[];
+  /** It reads with `read_committed`, but its records are samples, which no transaction has written. */
+  lacksTransactions?: boolean;
   program?: ProgramOutcome | undefined;
   /** The checks of its lab, when a scenario with the listing has ended. */
   checks?: Checks | undefined;

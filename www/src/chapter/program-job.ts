@@ -1,7 +1,7 @@
 // A Java listing as a program of its cluster, or as a client in its lab's scenario.
 // It follows the run's position, since a reader can step back, or start the program again from the picture.
 
-import type { Checks, JavaCheck, Message, PrintedLine, ProgramOutcome } from "../engine/index.js";
+import type { Checks, ConsumerOwner, JavaCheck, Message, PrintedLine, ProgramOutcome } from "../engine/index.js";
 import type { LiveRun } from "../run/live-run.js";
 import { isAlive } from "../run/processes.js";
 import type { Block } from "./blocks.js";
@@ -16,6 +16,8 @@ export class ProgramJob extends Job {
   /** How many entries of the journal precede its start. */
   readonly earlierActions: number;
   readonly awaitsReader = false;
+  readonly commandIndex = 0;
+  readonly recordsLeft = undefined;
   /** The lab's facts and failures, as they were at the scenario's end. Later blocks may continue the run. */
   checks: Checks | undefined;
   /** When `checks` were taken. */
@@ -49,6 +51,10 @@ export class ProgramJob extends Job {
 
   get consumer(): Job["consumer"] {
     return this.#program?.hasConsumer && !this.isScenario ? "endless" : undefined;
+  }
+
+  get consumerOwner(): ConsumerOwner {
+    return { program: this.name };
   }
 
   /** A scenario mostly waits, for a session to expire or a broker to start. */

@@ -20,7 +20,7 @@ import type { Job } from "./job.js";
 import { blocksOn, type Lab } from "./labs.js";
 import { SCENARIO_S } from "./limits.js";
 import type { Listing } from "./listing-files.js";
-import { clientListings, compileBlock, programName } from "./listings.js";
+import { clientListings, programName } from "./listings.js";
 import type { Outcome } from "./outcome.js";
 import { commandsOf } from "./plan/description.js";
 import { planOf, type Assumed, type BlockPlan, type PlanHost } from "./plan/plan.js";
@@ -125,9 +125,10 @@ export class Runner<L extends Lab> {
     const { cluster, plan, wasInOrder } = await this.#prepare(chapter, block, choices);
     if (isStepped) cluster.run.pause();
 
+    const planned = Object.assign(block, { plan });
     const job = check
-      ? await cluster.startProgram(block, programName(chapter, block, javaMessages[language].listing), check)
-      : await cluster.startCommands(Object.assign(block, { plan }));
+      ? await cluster.startProgram(planned, programName(chapter, block, javaMessages[language].listing), check)
+      : await cluster.startCommands(planned);
 
     const run = { cluster, job, plan, wasInOrder };
     this.#runs.set(block.tags[0], run);
@@ -173,7 +174,7 @@ export class Runner<L extends Lab> {
     const unsupported = isEdited ? undefined : await clusterPlan.limitOf(block);
     if (unsupported) return { block, outcome: { unsupported } };
 
-    const check = block.language === "java" ? compileBlock(await this.#host.loadCompiler(), chapter, block) : undefined;
+    const check = block.language === "java" ? await clusterPlan.compileForRun(chapter, block) : undefined;
     if (check && (check.errors.length > 0 || !check.canRun)) {
       // The listing does not start, but its lab and its set-up must still be right. The exception is a scenario's
       // client with errors, because the scenario is opened with that listing as one of its programs.
@@ -188,7 +189,7 @@ export class Runner<L extends Lab> {
 
     // The brokers and the commands at the cluster's start are reported only with its first block.
     const isFirstOnCluster = [...this.#runs.values()].every((run) => run.cluster !== cluster || run.job === job);
-    const prepared = isFirstOnCluster ? plan : { own: plan.own };
+    const prepared = isFirstOnCluster ? plan : { own: plan.own, javaSetup: plan.javaSetup };
 
     // Without a lab, only a set-up or an expected result switches the preparation off. The result then says what the
     // plan would have prepared.
@@ -323,7 +324,7 @@ export class Runner<L extends Lab> {
       opened.kind === "shown"
         ? opened.run
         : ((await this.#host.startRun?.(opened.session)) ?? new LiveRun(opened.session));
-    const cluster = new ChapterCluster(run, opened.kind);
+    const cluster = new ChapterCluster(run, opened.kind, () => this.#host.loadCompiler());
     this.#clusters.set(cluster, owner);
 
     await goToStart(cluster.run, opened).catch((error: unknown) => {

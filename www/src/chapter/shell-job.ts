@@ -7,7 +7,7 @@
 // A consumer is "finite" if it ends by itself, as with `--max-messages`, and otherwise "endless". Sample lines are the
 // records that the plan offers to a producer for which the block has none.
 
-import type { PrintedLine, TerminalLine, TerminalView } from "../engine/index.js";
+import type { ConsumerOwner, PrintedLine, TerminalLine, TerminalView } from "../engine/index.js";
 import { LineQueue } from "../run/line-queue.js";
 import type { LiveRun } from "../run/live-run.js";
 import { callsKafka, endsInput } from "../run/transcript.js";
@@ -16,7 +16,6 @@ import { patternsOf } from "./expected-output.js";
 import { Job, withScrollback, type Runnable } from "./job.js";
 import type { CommandOutcome, Outcome, Stop } from "./outcome.js";
 import type { Commands } from "./plan/commands.js";
-import type { BlockPlan } from "./plan/plan.js";
 
 /** How much of its output the failure of a command quotes. */
 const QUOTED_LINES_MAX = 4;
@@ -52,12 +51,7 @@ export class ShellJob extends Job {
   #hasSentSamples = false;
 
   /** The terminal must be empty. `beforeLine` makes the cluster ready for a command. */
-  constructor(
-    run: LiveRun,
-    block: Runnable & { plan?: BlockPlan },
-    terminal: number,
-    beforeLine: (line: string) => Promise<void>,
-  ) {
+  constructor(run: LiveRun, block: Runnable, terminal: number, beforeLine: (line: string) => Promise<void>) {
     super(run, block);
     this.terminal = terminal;
     this.#beforeLine = beforeLine;
@@ -102,6 +96,18 @@ export class ShellJob extends Job {
   get consumer(): Job["consumer"] {
     const consumer = this.#current?.consumer;
     return consumer && (consumer.isEndless ? "endless" : "finite");
+  }
+
+  get consumerOwner(): ConsumerOwner {
+    return { terminal: this.terminal };
+  }
+
+  get commandIndex(): number {
+    return this.#outcomes.length - 1;
+  }
+
+  get recordsLeft(): number | undefined {
+    return this.#current?.consumer?.recordsLeft;
   }
 
   /** Whether the block's next command is waiting for an endless consumer to be stopped. */

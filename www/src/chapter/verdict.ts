@@ -230,6 +230,14 @@ export function changesOf({ leftOut = [], addresses = [] }: Outcome, language: L
   return changes;
 }
 
+/** Which sample records a block's consumers have got, and why. */
+export function supplyNotes({ supplies = [], lacksTransactions }: Outcome, language: Language): string[] {
+  const text = planMessages[language];
+  const notes = supplies.map(({ count, topics, whySkipped }) => text.supplied(count, topics, whySkipped?.[language]));
+  if (lacksTransactions) notes.push(text.noTransactions);
+  return notes;
+}
+
 /**
  * The compiler's notes, the settings that Kafka does not know, and the names for which steplog has supplied samples.
  */
@@ -256,6 +264,7 @@ function notesOf(outcome: Outcome, caveats: Caveat[], language: Language): strin
 
   const notes = changesOf(outcome, language);
   if (hasSamples) notes.push(planMessages[language].sentSamples);
+  notes.push(...supplyNotes(outcome, language));
   if (check) notes.push(...compileNotes(check, language));
   if (caveats.includes("onlyCompiled")) notes.push(text.onlyCompiled);
   if (caveats.includes("noData")) notes.push(text.receivedNothing);

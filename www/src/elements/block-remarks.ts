@@ -5,7 +5,7 @@ import { html, nothing, type TemplateResult } from "lit";
 import { textOf } from "../chapter/blocks.js";
 import { preparedLines } from "../chapter/plan/description.js";
 import type { BlockRun } from "../chapter/runner.js";
-import { changesOf, stopText, type Verdict } from "../chapter/verdict.js";
+import { changesOf, stopText, supplyNotes, type Verdict } from "../chapter/verdict.js";
 import { withInlineCode } from "../dom/inline-code.js";
 import type { Language } from "../messages/language.js";
 import { planMessages } from "../messages/plan.js";
@@ -23,12 +23,17 @@ function preparedView({ plan }: BlockRun, language: Language): unknown {
   </details>`;
 }
 
+const awaitsLaterBlock = ({ job, plan }: BlockRun): boolean =>
+  plan.awaitedTopics.length > 0 && job.isRunning && job.consumer !== undefined && !job.hasReceived;
+
 export function remarksView(run: BlockRun, { repairs }: Verdict, language: Language): TemplateResult {
   const { block, stall, stop } = run.job;
   const why = stall === "needsInput" ? verdictMessages[language].needsInput : stopText(stop, language);
   // The plan's changes apply to the author's text, so they are not listed after an edit.
   const isUnedited = textOf(block) === block.text;
   const remarks = isUnedited ? changesOf(run.plan.commands ?? {}, language) : [];
+  remarks.push(...supplyNotes(run.job.outcome, language));
+  if (awaitsLaterBlock(run)) remarks.push(planMessages[language].awaits(run.plan.awaitedTopics));
   if (why) remarks.push(why);
 
   return html`${repairs.map(({ text, repaired }) => html`<div class="remark repair">${text} ${code(repaired)}</div>`)}

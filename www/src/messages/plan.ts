@@ -1,5 +1,9 @@
 // Why a block or one of its commands does not run, and what has been prepared for it.
 
+import { counted } from "./plural.js";
+
+const quoted = (names: string[], separator: string): string => names.map((name) => `\`${name}\``).join(separator);
+
 const en = {
   template: (word: string): string => `it is a template, in which \`${word}\` stands for a value of the reader's`,
   unset: (name: string): string => `no block that runs sets the variable \`${name}\``,
@@ -20,8 +24,17 @@ const en = {
   preparedHeading: "Prepared, because the text assumes it:",
   runCorrections: (count: number): string => `Run all ${count} corrected commands`,
   brokers: (ids: number[]): string => `${ids.length === 1 ? "Broker" : "Brokers"} ${ids.join(", ")}`,
+  ownGroup: "The listing has a group of its own:",
   sendSamples: "Send sample lines",
   sentSamples: "The text gives its producer no lines, so it got samples.",
+  supplied: (count: number, topics: string[], whySkipped: string | undefined): string => {
+    const sent = `steplog sent ${counted(count, "sample record")} to ${quoted(topics, " and to ")}`;
+    if (!whySkipped) return `The consumer had nothing to read, so ${sent}.`;
+    return `At first the consumer received nothing, so ${sent}. It has not read the earlier records: ${whySkipped}`;
+  },
+  noTransactions: "No transaction wrote the sample records, so they do not show what `read_committed` leaves out.",
+  awaits: (topics: string[]): string =>
+    `A later block writes to ${quoted(topics, " and ")}. Leave this consumer running, and run that block.`,
   pasteSetup:
     "This cluster has markup, so nothing is prepared for it. To give it what the text assumes, paste this before the block:",
   pasteLab:
@@ -48,8 +61,16 @@ const zh: typeof en = {
   preparedHeading: "已按正文的假定预先准备：",
   runCorrections: (count) => `运行全部 ${count} 条修正后的命令`,
   brokers: (ids) => `broker ${ids.join("、")}`,
+  ownGroup: "这段代码使用单独的消费组：",
   sendSamples: "发送示例消息",
   sentSamples: "正文没有给出生产者的输入，已输入示例消息。",
+  supplied: (count, topics, whySkipped) => {
+    const sent = `steplog 向 ${quoted(topics, "、")} ${topics.length > 1 ? "各" : ""}发送了 ${count} 条示例消息`;
+    if (!whySkipped) return `消费者没有消息可读，因此 ${sent}。`;
+    return `消费者起初没有收到消息，因此 ${sent}。它没有读取之前的消息：${whySkipped}`;
+  },
+  noTransactions: "示例消息不是事务写入的，因此看不出 `read_committed` 会略去哪些消息。",
+  awaits: (topics) => `后面的代码块会写入 ${quoted(topics, "、")}。请让这个消费者继续运行，再运行那个代码块。`,
   pasteSetup: "这个集群带有标记，因此不会自动准备。要提供正文假定的内容，请把下面这段粘贴到代码块之前：",
   pasteLab: "正文假定还有其他 broker，而带有标记的集群只有 broker 1。请把下面这段粘贴到它的第一个代码块之前：",
 };

@@ -33,6 +33,7 @@ const en = {
   program: (client: string): string => `Run the program of ${client} in a terminal of its own.`,
   saveJava: "First save the following in Kafka's folder, in place of any file of the same name.",
   mustFail: "It is meant to fail.",
+  needsRecords: "If its consumer receives nothing, send some records with kafka-console-producer.sh while it runs.",
   stops: "Stop it with Ctrl-C before the next step.",
   adapted: "Its addresses and paths are adapted to this cluster.",
   managesBrokers:
@@ -78,6 +79,7 @@ const zh: typeof en = {
   program: (client) => `在单独的终端中运行 ${client} 的程序。`,
   saveJava: "先把下面的文件保存到 Kafka 目录，覆盖同名文件。",
   mustFail: "它本来就应当失败。",
+  needsRecords: "如果它的消费者没有收到消息，请在它运行期间用 kafka-console-producer.sh 发送几条。",
   stops: "进行下一步之前，按 Ctrl-C 停止它。",
   adapted: "其中的地址和路径已按这个集群调整。",
   managesBrokers:

@@ -1,4 +1,4 @@
-// Sample records for a Java consumer that has nothing to read: their topics, and the program that sends them.
+// Sample records for a consumer that has nothing to read: their topics, and the program that sends them.
 
 import type {
   Deserializers,
@@ -9,7 +9,12 @@ import type {
   WaitingConsumer,
 } from "../engine/index.js";
 
-const RECORDS_PER_TOPIC = 3;
+/** How many sample records a topic gets, unless its consumer asks for a number. */
+export const SAMPLE_COUNT = 3;
+export const SAMPLE_COUNT_MAX = 1_000;
+
+/** Java's flag inside a pattern, which JavaScript lacks. */
+const IGNORE_CASE = "(?i)";
 const SERIALIZATION = /^org\.apache\.kafka\.common\.serialization\.(\w+)Deserializer$/;
 
 /**
@@ -47,13 +52,23 @@ function sampleOfAtom(atom: string, quantifier: string): string {
   return atom.replace(/[\\^$?]/, "");
 }
 
+/** Whether a subscription's pattern matches a topic. */
+export function matchesPattern(topic: string, pattern: string): boolean {
+  try {
+    return new RegExp(`^(?:${pattern.replace(IGNORE_CASE, "")})$`).test(topic);
+  } catch {
+    // A pattern that is valid in Java may be invalid in JavaScript.
+    return false;
+  }
+}
+
 /**
  * Makes up a topic name that matches a subscription's pattern. For example, `(orders|bills)-.*` gives `orders-samples`.
  * Returns undefined if the pattern is too complex for that.
  */
-function matchingName(pattern: string): string | undefined {
-  const source = pattern.replace("(?i)", "");
-  const name = source
+export function matchingName(pattern: string): string | undefined {
+  const name = pattern
+    .replace(IGNORE_CASE, "")
     // Keeps only the first alternative of each group, and then of the whole pattern.
     .replace(/\((?:\?:)?([^|()]*)[^()]*\)/g, "$1")
     .replace(/\|.*/, "")
@@ -63,12 +78,7 @@ function matchingName(pattern: string): string | undefined {
     .replace(/(\\?.)([*+]?)/g, (_, atom: string, quantifier: string) => sampleOfAtom(atom, quantifier));
 
   // These replacements only approximate the pattern, so the result is tested: it must be a topic name that matches.
-  try {
-    return /^[\w.-]+$/.test(name) && new RegExp(`^(?:${source})$`).test(name) ? name : undefined;
-  } catch {
-    // A pattern that is valid in Java may be invalid in JavaScript.
-    return undefined;
-  }
+  return /^[\w.-]+$/.test(name) && matchesPattern(name, pattern) ? name : undefined;
 }
 
 /** The topics that get sample records, each with the partitions that the consumer has. */
@@ -81,6 +91,8 @@ function topicsOf({ topics, pattern }: Subscription): Subscription["topics"] {
   // Internal topics, such as `__consumer_offsets`, get no samples.
   return topics.filter(([topic]) => !topic.startsWith("__"));
 }
+
+export const sampledTopics = (subscription: Subscription): string[] => topicsOf(subscription).map(([topic]) => topic);
 
 export const takesSamples = ({ subscription, deserializers }: WaitingConsumer): boolean =>
   topicsOf(subscription).length > 0 && customDeserializer(deserializers) === undefined;
@@ -95,14 +107,20 @@ export function topicActions(subscription: Subscription, existing: TopicSummary[
   });
 }
 
-/** A Java program that sends sample records which this consumer can read, to the partitions that it has. */
-export function samplesProgram({ subscription, deserializers }: WaitingConsumer): Source {
+/**
+ * A Java program that sends sample records which this consumer can read, to the partitions that it has.
+ * Each topic gets `count` records, which are numbered from `first`.
+ */
+export function samplesProgram(
+  { subscription, deserializers }: WaitingConsumer,
+  { first, count } = { first: 1, count: SAMPLE_COUNT },
+): Source {
   const key = typeOf(deserializers.key);
   const value = typeOf(deserializers.value);
   const data = `${SAMPLES[key]?.('"key-" + i')}, ${SAMPLES[value]?.('"sample-" + i')}`;
   const sends = topicsOf(subscription).map(([topic, assigned]) => {
     // The records go to the assigned partitions in turn, or to partition 0 if none is assigned.
-    const targets = assigned.slice(0, RECORDS_PER_TOPIC);
+    const targets = assigned.slice(0, count);
     const partition =
       targets.length > 1 ? `List.of(${targets.join(", ")}).get(i % ${targets.length})` : (targets[0] ?? 0);
     return `        producer.send(new ProducerRecord<>(${JSON.stringify(topic)}, ${partition}, ${data}));`;
@@ -110,7 +128,7 @@ export function samplesProgram({ subscription, deserializers }: WaitingConsumer)
   const text = `props.put("key.serializer", ${key}Serializer.class);
 props.put("value.serializer", ${value}Serializer.class);
 try (var producer = new KafkaProducer<Object, Object>(props)) {
-    for (int i = 1; i <= ${RECORDS_PER_TOPIC}; i++) {
+    for (int i = ${first}; i <= ${first + count - 1}; i++) {
 ${sends.join("\n")}
     }
 }

@@ -28,7 +28,13 @@ import { OPAQUE } from "../markdown/prose.js";
 import { render } from "../markdown/render.js";
 
 /** The attributes of an element that wraps a code block. */
-const WRAPPER_ATTRIBUTES = ["data-step-setup", "data-step-output", "data-step-fails", "data-step-stops"];
+const WRAPPER_ATTRIBUTES = [
+  "data-step-setup",
+  "data-step-output",
+  "data-step-fails",
+  "data-step-stops",
+  "data-step-samples",
+];
 const ATTRIBUTES = [...WRAPPER_ATTRIBUTES, ALL_BLOCKS, NEW_CLUSTER, PREFETCH, DOWNLOAD];
 const GLOBAL_ATTRIBUTES = ["id", "class", "style", "lang", "title", "hidden", "slot", "dir", "role"];
 const ATTRIBUTES_BY_ELEMENT: Partial<Record<string, string[]>> = {

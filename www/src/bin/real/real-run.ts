@@ -66,8 +66,12 @@ export class RealRun extends LiveRun implements ChapterRun {
     if (this.#failure) throw this.#failure;
   }
 
+  simulated(job: Job): Job | undefined {
+    return this.#owner.simulated(job);
+  }
+
   waitsFor(job: Job): Waits {
-    return this.#waits.of(job, this.#owner.simulated(job));
+    return this.#waits.of(job, this.simulated(job));
   }
 
   override async seek(us: number): Promise<void> {

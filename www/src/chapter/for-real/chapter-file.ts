@@ -37,7 +37,7 @@ function supportingJava({ fence, setup }: Chapter["java"][number]): string {
   return element("div", attributes, fenced(textOf(fence), "java"));
 }
 
-function blockMarkup({ block, code }: PlannedBlock, labId: string | undefined): string {
+function blockMarkup({ block, code, plan }: PlannedBlock, labId: string | undefined): string {
   // The reader's edit may have fixed the failure.
   const mustFail = textOf(block) === block.text ? block.mustFail : undefined;
   const attributes = {
@@ -47,7 +47,13 @@ function blockMarkup({ block, code }: PlannedBlock, labId: string | undefined): 
   };
 
   const command = element("step-command", attributes, fenced(code, block.language));
-  return block.stops ? element("div", { "data-step-stops": "" }, command) : command;
+  if (!block.stops && !plan.getsSamples) return command;
+
+  const wrapper = {
+    "data-step-stops": block.stops ? "" : undefined,
+    "data-step-samples": plan.getsSamples ? "" : undefined,
+  };
+  return element("div", wrapper, command);
 }
 
 /** `lab` has the attributes of the blocks' lab. Marked output is left out, since an edit may change it. */
@@ -66,6 +72,8 @@ export function chapterFile({ java }: Chapter, blocks: PlannedBlock[], brokers: 
     }
 
     for (const setup of planned.setups) parts.push(element("div", { "data-step-setup": "" }, fenced(setup)));
+    const { javaSetup } = planned.plan;
+    if (javaSetup) parts.push(element("div", { "data-step-setup": "" }, fenced(javaSetup, "java")));
     parts.push(blockMarkup(planned, lab ? LAB_ID : undefined));
   }
   parts.push(...unwrittenJava.map(supportingJava));

@@ -115,14 +115,15 @@ export function blockSteps(
     return { sentences: [...sentences, ...remarks.map((remark) => text[remark])], commands };
   };
 
-  const stepOf = ({ block, code }: PlannedBlock): Step | undefined => {
+  const stepOf = ({ block, code, plan }: PlannedBlock): Step | undefined => {
     const isRequested = block === blocks.at(-1)?.block;
     const sentences = [isRequested ? text.own : text.earlier];
     if (block.mustFail && textOf(block) === block.text) sentences.push(text.mustFail);
+    if (plan.getsSamples) sentences.push(text.needsRecords);
     if (block.stops) sentences.push(text.stops);
     if (block.language !== "java") return shellStep(sentences, code);
 
-    const { sources, errors, canRun } = compileBlock(compiler, chapter, block);
+    const { sources, errors, canRun } = compileBlock(compiler, chapter, block, { javaSetup: plan.javaSetup });
     const [error] = errors;
     // An earlier listing that cannot run leaves nothing on the cluster.
     if (!isRequested && (error || !canRun)) return undefined;

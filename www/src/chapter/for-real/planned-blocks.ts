@@ -11,6 +11,7 @@ export interface PlannedBlock {
   setups: string[];
   /** The reader's edit, or else the author's text with sample lines and without what cannot run. */
   code: string;
+  plan: BlockPlan;
 }
 
 /** Plans each block, and leaves out those that are skipped. `corrections` replace the commands that Kafka 4 refuses. */
@@ -34,6 +35,7 @@ export async function plannedBlocks(
       block,
       setups: [prepared.join("\n"), ...block.shellSetup.map(textOf)].filter(Boolean),
       code: plannedCode(block, plan, corrections),
+      plan,
     });
   }
   return planned;

@@ -29,6 +29,8 @@ import { givenJson, givenProperties, takesJson } from "./given-files.js";
 export interface Call extends ListedCall {
   /** If the call is a producer: whether the block has input lines for it. */
   hasRecords: boolean;
+  /** Whether no further Kafka command follows in the block. */
+  isLast: boolean;
 }
 
 export interface LeftOut {
@@ -161,8 +163,9 @@ export class CommandReader {
     }
 
     const hasRecords = unread.find(({ kind }) => kind !== "output")?.kind === "record";
+    const isLast = !unread.some((line) => isCommand(line) && callsKafka(line.line));
     const runnableCalls = entered.calls.filter((call) => !this.#limitOfCall(call));
-    commands.calls.push(...runnableCalls.map((call) => ({ ...call, hasRecords })));
+    commands.calls.push(...runnableCalls.map((call) => ({ ...call, hasRecords, isLast })));
     commands.lines.push(...entered.lines);
     return { isWorthRunning: runnableCalls.some(isKafkaTool) || showsMistake(entered, first, isForKafka) };
   }

@@ -21,11 +21,12 @@ import { compileBlock, type Compiler } from "../listings.js";
 import { emptyCluster } from "./cluster-file.js";
 import { CommandReader, type Call, type Commands } from "./commands.js";
 import { listingLimit, splitTransactionLimit, transactionHalf } from "./listing-limit.js";
-import { preparationOf, type Preparation, type Step } from "./preparation.js";
+import { preparationOf, type Preparation, type RecordSource } from "./preparation.js";
+import type { Step } from "./steps.js";
 import { commandUses, listingUses, sampleLines, type Use } from "./uses.js";
 
 /** A listing without any of these words has none of the calls that uses.ts looks for, and need not be compiled. */
-const MAY_USE_CLUSTER = /Topic|Partition|ProducerRecord|subscribe|ConsumerGroup|ConfigResource|partitionsFor/;
+const MAY_USE_CLUSTER = /Topic|Partition|ProducerRecord|subscribe|poll|ConsumerGroup|ConfigResource|partitionsFor/;
 
 export interface PlanHost {
   loadEngine(): Promise<Engine>;
@@ -41,16 +42,26 @@ export interface Assumed {
   start: Step[];
   /** The steps that run just before this block. */
   own: Step[];
+  /** A statement that is added to the hidden set-up of a listing. */
+  javaSetup?: string | undefined;
 }
 
-export interface BlockPlan extends Assumed {
+export interface BlockPlan extends Assumed, RecordSource {
   /** Undefined for a listing. */
   commands?: Commands | undefined;
   /** Sample lines for the first producer to which the text gives none. */
   samples: string[];
 }
 
-const NOTHING_PLANNED: BlockPlan = { brokers: [1], start: [], own: [], samples: [] };
+const NOTHING_PLANNED: BlockPlan = {
+  brokers: [1],
+  start: [],
+  own: [],
+  samples: [],
+  getsSamples: false,
+  awaitedTopics: [],
+  readsOnlySamples: false,
+};
 
 /** A fence's identity. Reading the page again makes new objects for its fences, but keeps their `<pre>` elements. */
 const preOf = ({ tags }: Fence): Tag => tags[0];
@@ -115,21 +126,32 @@ class Plan {
       // Without preparation, all that the plan does is to leave out commands and fill in addresses. It does that only
       // in an optional block, so a required one is entered as it is written.
       const commands = isShell && block.isOptional ? await this.#commandsOf(block) : undefined;
-      return { ...NOTHING_PLANNED, commands };
+      return { ...NOTHING_PLANNED, commands, getsSamples: block.getsSamples };
     }
 
     const commands = isShell ? await this.#commandsOf(block) : undefined;
     const producer = waitingProducer(commands);
-    return { ...(await this.assumedBy(block)), commands, samples: producer ? sampleLines(producer) : [] };
+    const assumed = await this.assumedBy(block);
+    const getsSamples = assumed.getsSamples || block.getsSamples;
+    return { ...assumed, getsSamples, commands, samples: producer ? sampleLines(producer) : [] };
+  }
+
+  /** Compiles the reader's text of a listing as it runs, which is with the set-up that the plan adds. */
+  async compileForRun(chapter: Chapter, block: Block, args: string[] = []): Promise<JavaCheck> {
+    const compiler = await this.#host.loadCompiler();
+    const { javaSetup } = await this.of(block);
+    return compileBlock(compiler, chapter, block, { args, javaSetup });
   }
 
   /** What a block assumes of its cluster, whether or not the plan prepares that. */
-  async assumedBy(block: Block): Promise<Assumed> {
+  async assumedBy(block: Block): Promise<Assumed & RecordSource> {
     this.#preparation ??= await this.#derivePreparation();
-    const { brokers, start, before } = this.#preparation;
+    const { brokers, start, blocks } = this.#preparation;
+    const { steps, ...ofBlock } = blocks[this.#indexOf(block)] ?? { ...NOTHING_PLANNED, steps: [] };
+
     // The block's files are written before each Run, because another block may have given them other content.
     const files = (await this.#commandsOf(block))?.files.map((command) => ({ command, repeats: true })) ?? [];
-    return { brokers, start, own: [...(before[this.#indexOf(block)] ?? []), ...files] };
+    return { ...ofBlock, brokers, start, own: [...steps, ...files] };
   }
 
   #indexOf(block: Block): number {
@@ -144,7 +166,7 @@ class Plan {
     // Compiling takes long, so the browser gets to run its other tasks first.
     if (!this.#compiled.has(planned)) await nextTask();
     const authorsText = ({ text }: Fence): string => text;
-    const check = this.#compiled.get(planned) ?? compileBlock(compiler, this.#chapter, planned, [], authorsText);
+    const check = this.#compiled.get(planned) ?? compileBlock(compiler, this.#chapter, planned, { read: authorsText });
     this.#compiled.set(planned, check);
     return check;
   }

@@ -1,264 +1,281 @@
-// Works out what a chapter assumes of its cluster, and writes the commands that prepare it. For example, if the blocks
-// consume from a topic that none of them creates or writes, the topic is created and gets sample records.
+// Works out what a chapter assumes of its cluster, and which steps prepare it. For example, if the blocks consume from a
+// topic that none of them creates or writes, the topic is created and gets sample records.
 //
 // The input is the list of each block's uses: what the block does with brokers, topics and groups (uses.ts). A use is
 // refused if its command fails as it is written, as a command for an older Kafka does.
 
-import { shellQuoted } from "../../basics/shell-words.js";
-import { ADDRESS } from "./cluster-file.js";
-import { sampleLines, type TopicUse, type Use } from "./uses.js";
+import { matchesPattern, matchingName } from "../../run/sample-records.js";
+import { BROKERS_MAX, brokersFor } from "./brokers.js";
+import { createGroup, createTopic, deleteTopic, startCluster, writeSamples, type Step } from "./steps.js";
+import { ANY_TOPIC, type TopicUse, type Use } from "./uses.js";
 
-/** The engine's limit. */
-const BROKERS_MAX = 9;
-const BROKER_ID_MAX = 9_999;
 /** Half of the engine's limit, so that the blocks can create topics too. */
 const PARTITIONS_MAX = 100;
-/** The topic of a group for which the text names none. A group exists only with members or offsets. */
-const SAMPLE_TOPIC = "samples";
 /** The part of a name that numbers it in a series, such as the end of `topic-2`, `topic-a` or `topicA`. */
 const SERIES_MARK = /[-_.]?\d+|[-_.][a-zA-Z]$|(?<=[a-z])[A-Z]$/g;
 
-/** A command for a cluster. It runs once there, unless it `repeats` before each Run of its block. */
-export interface Step {
-  command: string;
-  repeats?: boolean;
+/** Where the records for a block's consumers come from. */
+export interface RecordSource {
+  /** Whether a consumer gets sample records if it waits without having received any. supply.ts sends them. */
+  getsSamples: boolean;
+  /** The topics of its consumers that a later block writes while they run. */
+  awaitedTopics: string[];
+  /** Whether it reads a topic that has only sample records. */
+  readsOnlySamples: boolean;
+}
+
+export interface BlockPreparation extends RecordSource {
+  /** The steps that run just before the block. They depend on what earlier blocks have done. */
+  steps: Step[];
+  /** A statement that is added to the hidden set-up of a listing. */
+  javaSetup?: string;
 }
 
 export interface Preparation {
   brokers: number[];
   start: Step[];
-  /** The steps that run just before a block, by the block's index. They depend on what earlier blocks have done. */
-  before: Step[][];
+  /** By the block's index. */
+  blocks: BlockPreparation[];
 }
 
 type IsTypo = (name: string, known: string) => boolean;
 /** A use, with the index of its block. */
 type Placed<U = Use> = U & Use & { block: number };
 
-const tool = (name: string, options: string): string => `kafka-${name}.sh --bootstrap-server ${ADDRESS} ${options}`;
-
 /** Whether the cluster has room for a topic of this size. */
 const fits = ({ partitions, replicas = 1 }: TopicUse): boolean =>
   partitions <= PARTITIONS_MAX && replicas <= BROKERS_MAX;
 
-const partitionsNeeded = (uses: TopicUse[]): number => Math.max(1, ...uses.map(({ partitions }) => partitions));
+const isWrite = ({ kind, isRefused }: Use): boolean => kind === "write" && !isRefused;
 
-function creation({ topic, partitions, replicas = 1 }: Omit<TopicUse, "kind">): Step {
-  let options = `--create --if-not-exists --topic ${topic}`;
-  if (partitions > 1) options += ` --partitions ${partitions}`;
-  if (replicas > 1) options += ` --replication-factor ${replicas}`;
-  return { command: tool("topics", options) };
+/** Whether these uses of one name show that the chapter means it: they make the topic or group, or span blocks. */
+function isOwnName(uses: Placed[]): boolean {
+  const makesIt = uses.some(({ kind }) => kind === "create" || kind === "write" || kind === "joinGroup");
+  return makesIt || new Set(uses.map(({ block }) => block)).size > 1;
 }
 
-/** The step that writes sample records to a topic. */
-function samples(topic: string, partitions: number): Step {
-  const producer = tool("console-producer", `--topic ${topic}`);
-  if (partitions <= 1) return { command: `printf '${sampleLines().join("\\n")}\\n' | ${producer}` };
-
-  // Each partition gets some, since a consumer may read only one partition.
-  const lines = `for i in $(seq ${sampleLines().length * partitions}); do echo sample-$i; done`;
-  const roundRobin = "--command-property partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner";
-  return { command: `${lines} | ${producer} ${roundRobin}` };
+/** The uses of each name, in the order of the text. */
+function byName<U>(uses: U[], nameOf: (use: U) => string): Map<string, U[]> {
+  const usesByName = new Map<string, U[]>();
+  for (const use of uses) usesByName.set(nameOf(use), [...(usesByName.get(nameOf(use)) ?? []), use]);
+  return usesByName;
 }
 
-/** The ids of the brokers that the text names, and of enough others for its largest replication factor. */
-function brokersFor(uses: Use[]): number[] {
-  const named: number[] = [];
-  let countMin = 1;
-  for (const use of uses) {
-    if (use.kind === "brokers") named.push(...use.ids.filter((id) => id <= BROKER_ID_MAX));
-    if (use.kind === "create" && use.replicas && use.replicas <= BROKERS_MAX)
-      countMin = Math.max(countMin, use.replicas);
-  }
-
-  // A text that names broker 3 has brokers 1 and 2 as well. If it names only broker 0, or only large ids such as 101,
-  // the ids start at the lowest that it names.
-  const highestSmallId = Math.max(0, ...named.filter((id) => id < BROKERS_MAX));
-  const startsAtOne = named.length === 0 || highestSmallId > 0;
-  const firstId = startsAtOne ? 1 : Math.min(...named);
-  const ids = new Set(named);
-  for (let id = firstId; id <= highestSmallId; id++) ids.add(id);
-
-  // The lowest free ids are added until there are enough brokers for the replication factor.
-  for (let id = firstId; ids.size < countMin; id++) ids.add(id);
-
-  return [...ids].sort((a, b) => a - b).slice(0, BROKERS_MAX);
+/** The names that are one typo away from an own name. Those of a series, such as `topic-a` and `topic-b`, are not. */
+function misspeltNames(usesByName: Map<string, Placed[]>, isTypo: IsTypo): string[] {
+  const stem = (name: string): string => name.replace(SERIES_MARK, "");
+  const names = [...usesByName.keys()];
+  const ownNames = names.filter((name) => isOwnName(usesByName.get(name) ?? []));
+  return names.filter((name) => !ownNames.includes(name) && ownNames.some((own) => isTypo(stem(name), stem(own))));
 }
 
 class Builder {
   readonly preparation: Preparation;
   readonly #uses: Placed[];
-  readonly #topicUses: Placed<TopicUse>[];
-  readonly #isTypo: IsTypo;
-  /** The topics that exist from the start, and the sum of their partitions. */
-  readonly #topics: string[] = [];
+  /** The uses of each topic, except for the misspelt ones. They include the uses that the text only implies. */
+  readonly #topics: Map<string, Placed<TopicUse>[]>;
+  /** The sum of the partitions of the topics that exist from the start. */
   #partitions = 0;
 
   constructor(blocks: Use[][], isTypo: IsTypo) {
     this.#uses = blocks.flatMap((uses, block) => uses.map((use) => ({ ...use, block })));
-    this.#topicUses = this.#uses.filter((use) => "topic" in use);
-    this.#isTypo = isTypo;
-    this.preparation = { brokers: brokersFor(this.#uses), start: [], before: blocks.map(() => []) };
+    this.preparation = {
+      brokers: brokersFor(this.#uses),
+      start: [],
+      blocks: blocks.map(() => ({ steps: [], getsSamples: false, awaitedTopics: [], readsOnlySamples: false })),
+    };
 
+    const topicUses = this.#uses.filter((use) => "topic" in use);
+    this.#topics = byName(topicUses, ({ topic }) => topic);
+    for (const name of misspeltNames(this.#topics, isTypo)) this.#topics.delete(name);
+
+    // Patterns and groups add uses of topics, so they are resolved first. A group's step needs its topic's steps.
     this.#provideRestarts();
-    this.#provideTopics();
-    this.#provideGroups();
+    this.#resolvePatterns();
+    const groups = this.#assumedGroups(isTypo);
+    for (const [topic, uses] of this.#topics) this.#provideTopic(topic, uses);
+    for (const { dependents, step } of groups) this.#addBefore(dependents, step);
+
+    this.#separateSuppliedGroups();
+    for (const [index, block] of this.preparation.blocks.entries()) Object.assign(block, this.#recordSourceOf(index));
   }
 
-  /** A misspelt name gets nothing prepared. Names of a series, such as `topic-a` and `topic-b`, are not misspelt. */
-  #isMisspelt(name: string, known: string[]): boolean {
-    const stem = (text: string): string => text.replace(SERIES_MARK, "");
-    return !known.includes(name) && known.some((other) => this.#isTypo(stem(name), stem(other)));
-  }
-
-  /** Adds a step before each block that has one of these uses. */
+  /** Adds a step before each block that has one of these uses. It runs before the one that the reader starts first. */
   #addBefore(uses: Placed[], step: Step): void {
-    for (const block of new Set(uses.map(({ block }) => block))) this.preparation.before[block]?.push(step);
+    for (const block of new Set(uses.map(({ block }) => block))) this.preparation.blocks[block]?.steps.push(step);
   }
 
-  /** Returns false if the cluster has no room for the topic. */
-  #createAtStart(topic: string, partitions: number): boolean {
-    if (this.#partitions + partitions > PARTITIONS_MAX) return false;
+  #addTopicUse(use: Placed<TopicUse>): void {
+    const uses = [...(this.#topics.get(use.topic) ?? []), use].sort((a, b) => a.block - b.block);
+    this.#topics.set(use.topic, uses);
+  }
+
+  // ---- topics ----
+
+  /**
+   * The topic that a block means if it names none, or only a pattern. That is the matching topic which the text has
+   * used last, or else the one that it uses next, or else one with a made-up name.
+   */
+  #topicMeantBy(pattern: string, block: number): string | undefined {
+    const isDeleted = (uses: Placed[]): boolean => uses.findLast((use) => use.block < block)?.kind === "delete";
+    const candidates = [...this.#topics]
+      .filter(([topic, uses]) => matchesPattern(topic, pattern) && !isDeleted(uses))
+      .flatMap(([, uses]) => uses)
+      .sort((a, b) => a.block - b.block);
+
+    const nearest = candidates.findLast((use) => use.block <= block) ?? candidates[0];
+    return nearest?.topic ?? matchingName(pattern);
+  }
+
+  /** Makes each consumer of a pattern a consumer of one topic that matches it. */
+  #resolvePatterns(): void {
+    for (const use of this.#uses) {
+      if (use.kind !== "consumeMatching") continue;
+
+      const topic = this.#topicMeantBy(use.pattern, use.block);
+      if (topic) this.#addTopicUse({ ...use, kind: "consume", topic, partitions: 1 });
+    }
+  }
+
+  /** Creates a topic for the blocks that would not find it, and gives it the records that they lack. */
+  #provideTopic(topic: string, uses: Placed<TopicUse>[]): void {
+    const creations = uses.filter(({ kind }) => kind === "create");
+    const creation = creations.find(({ isRefused }) => !isRefused) ?? creations[0];
+    if (!creation) return this.#provideUncreatedTopic(topic, uses);
+    if (!fits(creation)) return;
+
+    const others = uses.filter(({ kind }) => kind !== "create");
+    if (creation.isRefused) {
+      // The block fails, and offers today's command. The other blocks do not depend on the reader's running that.
+      const inOtherBlocks = others.filter(({ block }) => block !== creation.block);
+      this.#addBefore(inOtherBlocks, createTopic(creation));
+      return this.#provideRecords(creation, inOtherBlocks, uses);
+    }
+
+    // A list of commands may show `--create` below other uses. The topic then exists for those, and is deleted again.
+    const earlier = others.filter(({ block }) => block < creation.block);
+    if (earlier.length > 0) {
+      this.#provideUncreatedTopic(topic, earlier);
+      this.#addBefore([creation], deleteTopic(topic));
+    }
+
+    // A step cannot run between the commands of one block.
+    const later = others.filter(({ block }) => block > creation.block);
+    const sinceCreation = others.filter(({ block }) => block >= creation.block);
+    this.#provideRecords(creation, later, sinceCreation);
+  }
+
+  #provideUncreatedTopic(topic: string, uses: Placed<TopicUse>[]): void {
+    // A topic that is only written, and needs one partition, is created by the broker for its first producer.
+    const partitions = Math.max(1, ...uses.map((use) => use.partitions));
+    if (partitions === 1 && uses.every(({ kind }) => kind === "write")) return;
+    if (this.#partitions + partitions > PARTITIONS_MAX) return;
 
     this.#partitions += partitions;
-    this.#topics.push(topic);
-    this.preparation.start.push(creation({ topic, partitions }));
-    return true;
+    this.preparation.start.push(createTopic({ topic, partitions }));
+    this.#provideRecords({ topic, partitions }, uses, uses);
   }
 
-  #provideTopics(): void {
-    const createdOrWritten = this.#topicUses
-      .filter(({ kind }) => kind === "create" || kind === "write")
-      .map(({ topic }) => topic);
-
-    for (const name of new Set(this.#topicUses.map(({ topic }) => topic))) {
-      if (this.#isMisspelt(name, [...createdOrWritten, ...this.#topics])) continue;
-
-      const uses = this.#topicUses.filter(({ topic }) => topic === name);
-      this.#provideTopic(name, uses);
-    }
-  }
-
-  /** Creates a topic unless the text does, and gives it sample records if the text only reads it. */
-  #provideTopic(topic: string, uses: Placed<TopicUse>[]): void {
-    const isWritten = uses.some(({ kind, isRefused }) => kind === "write" && !isRefused);
-    const readsWithoutRecords = isWritten ? [] : uses.filter(({ kind }) => kind === "consume");
-
-    const firstCreation = uses.find(({ kind }) => kind === "create");
-    if (!firstCreation) this.#provideUncreatedTopic(topic, uses, readsWithoutRecords);
-    else if (fits(firstCreation)) this.#completeCreatedTopic(firstCreation, uses, readsWithoutRecords);
-  }
-
-  /** Prepares a topic that no block creates, at the cluster's start. */
-  #provideUncreatedTopic(topic: string, uses: TopicUse[], readsWithoutRecords: TopicUse[]): void {
-    // A topic that is only written, and needs one partition, is created by the broker for its first producer.
-    const partitions = partitionsNeeded(uses);
-    if (partitions === 1 && uses.every(({ kind }) => kind === "write")) return;
-
-    const exists = this.#createAtStart(topic, partitions);
-    if (exists && readsWithoutRecords.length > 0) this.preparation.start.push(samples(topic, partitions));
-  }
-
-  /** Adds the steps that a topic still needs after the block that creates it. */
-  #completeCreatedTopic(
-    created: Placed<TopicUse>,
-    uses: Placed<TopicUse>[],
-    readsWithoutRecords: Placed<TopicUse>[],
+  /** Writes sample records before those of the `served` uses for which none of `all` uses writes any. */
+  #provideRecords(
+    { topic, partitions }: Omit<TopicUse, "kind">,
+    served: Placed<TopicUse>[],
+    all: Placed<TopicUse>[],
   ): void {
-    // If the text's command is refused, as one for an older Kafka is, the topic is created for the later blocks.
-    const working = uses.find(({ kind, isRefused }) => kind === "create" && !isRefused);
-    if (!working) {
-      const later = uses.filter(({ kind, block }) => block > created.block && kind !== "create");
-      this.#addBefore(later, creation(created));
-    }
+    const firstWrite = all.find(isWrite)?.block ?? Infinity;
+    // A consumer can wait for a later block's records, but any other reader cannot.
+    const lacksRecords = ({ kind, block }: Placed): boolean =>
+      kind === "consume" ? firstWrite === Infinity : kind === "read" && block < firstWrite;
+    const readers = served.filter(lacksRecords);
 
-    // The samples can only be written once the topic exists, so they precede each later consumer.
-    const consumers = readsWithoutRecords.filter(({ block }) => block > (working ?? created).block);
-    // If a consumer reads a partition other than the first, every partition gets samples.
-    const partitions = partitionsNeeded(readsWithoutRecords) > 1 ? created.partitions : 1;
-    this.#addBefore(consumers, samples(created.topic, partitions));
+    // The consumers may be of one group, in which each continues where the previous one has stopped.
+    const wanted = readers.reduce((sum, { count = 0 }) => sum + count, 0);
+    this.#addBefore(readers, writeSamples(topic, partitions, wanted));
   }
 
-  /** Creates each group that the text inspects before any consumer has joined it. */
-  #provideGroups(): void {
+  /** Decides whether the consumers of a block get sample records while they run. */
+  #recordSourceOf(block: number): RecordSource {
+    const awaitedTopics = [];
+    let mayGetSamples = true;
+    let readsOnlySamples = false;
+
+    for (const [topic, uses] of this.#topics) {
+      const consumers = uses.filter((use) => use.block === block && use.kind === "consume");
+      if (consumers.length === 0) continue;
+
+      const writingBlocks = uses.filter(isWrite).map((write) => write.block);
+      const isWrittenLater = writingBlocks.some((writer) => writer > block);
+      const isWrittenAlready = writingBlocks.some((writer) => writer <= block);
+      if (writingBlocks.length === 0) readsOnlySamples = true;
+
+      if (isWrittenLater && consumers.some(({ ends }) => ends === undefined)) awaitedTopics.push(topic);
+      // Such a consumer shows which of the text's records it gets, or misses.
+      if (isWrittenAlready && consumers.some(({ ends }) => ends === "soon")) mayGetSamples = false;
+    }
+
+    const uses = this.#uses.filter((use) => use.block === block);
+    const hasConsumer = uses.some(({ kind }) => kind === "poll");
+    const hasMisspeltTopic = uses.some((use) => "topic" in use && !this.#topics.has(use.topic));
+    const getsSamples = hasConsumer && mayGetSamples && awaitedTopics.length === 0 && !hasMisspeltTopic;
+    return { getsSamples, awaitedTopics, readsOnlySamples };
+  }
+
+  // ---- groups ----
+
+  /** The groups that the text inspects before any consumer has joined them. Each needs records in its topics. */
+  #assumedGroups(isTypo: IsTypo): { dependents: Placed[]; step: Step }[] {
     const groupUses = this.#uses.filter((use) => "group" in use);
-    const known = groupUses.filter(({ kind }) => kind === "joinGroup").map(({ group }) => group);
-    // A consumer whose command is refused joins no group.
-    const effective = groupUses.filter(({ kind, isRefused }) => !(isRefused && kind === "joinGroup"));
+    const groups = byName(groupUses, ({ group }) => group);
+    for (const name of misspeltNames(groups, isTypo)) groups.delete(name);
 
-    for (const name of new Set(groupUses.map(({ group }) => group))) {
-      const uses = effective.filter(({ group }) => group === name);
-      const [first] = uses;
-      if (first?.kind !== "inspectGroup" || this.#isMisspelt(name, known)) continue;
+    const assumed = [];
+    for (const [group, uses] of groups) {
+      // A consumer whose command is refused joins no group.
+      const firstJoin = uses.findIndex(({ kind, isRefused }) => kind === "joinGroup" && !isRefused);
+      const beforeJoin = firstJoin < 0 ? uses : uses.slice(0, firstJoin);
+      const dependents = beforeJoin.filter(({ kind }) => kind === "inspectGroup");
+      const [first] = dependents;
+      if (!first) continue;
 
-      known.push(name);
-      this.#provideGroup(name, uses, first.block);
+      const named = new Set(uses.flatMap(({ onTopic }) => (onTopic && this.#topics.has(onTopic) ? onTopic : [])));
+      const topics = named.size > 0 ? [...named] : [this.#topicMeantBy(ANY_TOPIC, first.block) ?? ""];
+      for (const topic of topics) this.#needRecords(topic, dependents);
+      assumed.push({ dependents, step: createGroup(group, topics) });
+    }
+    return assumed;
+  }
+
+  #needRecords(topic: string, dependents: Placed[]): void {
+    for (const dependent of dependents) {
+      const { block } = dependent;
+      this.#addTopicUse({ kind: "read", topic, partitions: 1, block });
+
+      // A reader may not have run the block that creates the topic.
+      const creation = this.#topics.get(topic)?.find((use) => use.kind === "create" && use.block < block && fits(use));
+      if (creation) this.#addBefore([dependent], createTopic(creation));
     }
   }
 
-  /** Creates a group by giving it offsets on a topic. `firstBlock` is the first block that inspects the group. */
-  #provideGroup(name: string, uses: Placed[], firstBlock: number): void {
-    // If consumers join the group later, offsets on one of the text's topics would change where they start.
-    // So the sample topic is used instead.
-    const isJoinedLater = uses.some(({ kind }) => kind === "joinGroup");
-    const existing = isJoinedLater ? [] : this.#topicsBefore(firstBlock);
-    if (existing.length === 0) {
-      const hasSampleTopic = this.#provideSampleTopic();
-      if (!hasSampleTopic) return;
+  /** Gives each further fragment without a `group.id` a group of its own, so that it starts with its own offsets. */
+  #separateSuppliedGroups(): void {
+    const fragments = this.#uses.filter(({ kind }) => kind === "joinSuppliedGroup");
+    for (const [index, { block }] of fragments.entries()) {
+      const preparation = this.preparation.blocks[block];
+      if (index > 0 && preparation) preparation.javaSetup = `props.put("group.id", "my-group-${index + 1}");`;
     }
-
-    // Prefer the topics that the text names together with the group, and else the latest one.
-    const named = existing.filter((topic) => uses.some((use) => "onTopic" in use && use.onTopic === topic));
-    const topics = named.length > 0 ? named : [existing.at(-1) ?? SAMPLE_TOPIC];
-    // Each of these blocks gets the steps, and they run only once: before whichever block the reader starts first.
-    const dependent = isJoinedLater ? uses.filter(({ block }) => block === firstBlock) : uses;
-    for (const step of this.#groupCreation(name, topics)) this.#addBefore(dependent, step);
   }
 
-  /** Returns false if the cluster has no room for the topic. */
-  #provideSampleTopic(): boolean {
-    return this.#topics.includes(SAMPLE_TOPIC) || this.#createAtStart(SAMPLE_TOPIC, 1);
-  }
-
-  /** The steps that create a group, by giving it offsets on these topics. */
-  #groupCreation(group: string, topics: string[]): Step[] {
-    // A reader may not have run the blocks that create the topics.
-    const missing = topics.filter((topic) => !this.#topics.includes(topic));
-    const creations = missing.map((topic) => creation(this.#creationOf(topic) ?? { topic, partitions: 1 }));
-
-    const options = `--group ${shellQuoted(group)} --topic ${topics.join(" --topic ")} --reset-offsets --to-earliest --execute`;
-    return [...creations, { command: tool("consumer-groups", options) }];
-  }
-
-  #creationOf(topic: string): TopicUse | undefined {
-    return this.#topicUses.find((use) => use.kind === "create" && use.topic === topic && fits(use));
-  }
-
-  /** The topics that exist when this block starts. The one that the text has filled or created last comes last. */
-  #topicsBefore(block: number): string[] {
-    const topics = new Set(this.#topics);
-    for (const use of this.#topicUses) {
-      if (use.block >= block || use.kind === "inspect" || use.kind === "consume") continue;
-
-      topics.delete(use.topic);
-      if (use.kind !== "delete") topics.add(use.topic);
-    }
-    return [...topics];
-  }
+  // ---- the cluster ----
 
   /** Starts the cluster again where a text shows how to stop Kafka, and then goes on using it. */
   #provideRestarts(): void {
-    const { brokers } = this.preparation;
-    const command =
-      brokers.length > 1 ? "docker compose up -d" : "kafka-server-start.sh -daemon config/server.properties";
-
     const changes = this.#uses.filter(({ kind }) => kind === "stopCluster" || kind === "startCluster");
     for (const [index, { kind, block }] of changes.entries()) {
       if (kind !== "stopCluster") continue;
 
       const nextChange = changes[index + 1]?.block ?? Infinity;
       const nextUse = this.#uses.find((use) => use.block > block && use.block < nextChange);
-      if (nextUse) this.#addBefore([nextUse], { command, repeats: true });
+      if (nextUse) this.#addBefore([nextUse], startCluster(this.preparation.brokers));
     }
   }
 }

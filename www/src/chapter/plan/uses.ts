@@ -6,17 +6,36 @@ import type { JavaCheck } from "../../engine/index.js";
 import { type Call, isBootstrapOption } from "./commands.js";
 import { entriesOf } from "./given-files.js";
 
-export interface TopicUse {
-  /** `consume` reads its records as text, and `inspect` is any other use that needs it. */
-  kind: "create" | "write" | "consume" | "inspect" | "delete";
+export interface TopicUse extends Ending {
+  /**
+   * `consume` reads its records as text, and can wait for them. `read` needs records that exist already, as a dump of
+   * its segment does. `inspect` is any other use that needs the topic.
+   */
+  kind: "create" | "write" | "consume" | "read" | "inspect" | "delete";
   topic: string;
   /** How many partitions it creates, or needs. */
   partitions: number;
   replicas?: number;
 }
 
+/** When a consumer ends. */
+interface Ending {
+  /**
+   * "soon" if it has a timeout, or is part of a listing that writes the topic too. "withBlock" if a further command of
+   * its block stops it. Undefined if it may run beside later blocks.
+   */
+  ends?: "soon" | "withBlock" | undefined;
+  /** After how many records. */
+  count?: number | undefined;
+}
+
 export type Use = (
   | TopicUse
+  | ({ kind: "consumeMatching"; pattern: string } & Ending)
+  /** The block has a consumer, whose topics may be unknown until it runs. */
+  | { kind: "poll" }
+  /** The block is a listing whose consumer has the group that steplog supplies. */
+  | { kind: "joinSuppliedGroup" }
   | { kind: "joinGroup" | "inspectGroup"; group: string; onTopic?: string | undefined }
   | { kind: "brokers"; ids: number[] }
   | { kind: "stopCluster" | "startCluster" }
@@ -25,8 +44,13 @@ export type Use = (
   isRefused?: boolean;
 };
 
+/** The pattern of a consumer or a group for which the text names no topic. */
+export const ANY_TOPIC = ".*";
+
 /** A valid name of a topic that is not internal. */
 const TOPIC_NAME = /^(?!__|\.\.?$|-)[\w.-]{1,249}$/;
+/** A character that makes a name a regular expression. */
+const PATTERN_SYNTAX = /[*+?|[]/;
 /** A deserializer that could not read the sample records, which are text. */
 const OTHER_FORMAT = /\b(?!String|ByteArray)[A-Z]\w*Deserializer\b/;
 /** A container's name, such as `kafka-2` or `app_broker2_1`. It captures the node's id. */
@@ -136,7 +160,22 @@ function consumerUses(call: Call): Use[] {
   // `-s` is kcat's option for a deserializer.
   const readsOtherFormat = OTHER_FORMAT.test(call.options.join()) || hasOption(call, "s");
   const groups = [...valuesOf(call, "group", "G"), ...settingOf(call, "group.id")];
-  return [...namedTopicUses(call, readsOtherFormat ? "inspect" : "consume"), ...groupUses("joinGroup", groups)];
+  const joins = groupUses("joinGroup", groups, valuesOf(call, "topic")[0]);
+  if (readsOtherFormat) return [...namedTopicUses(call, "inspect"), ...joins];
+
+  const patterns = valuesOf(call, "include").map((pattern): Use => ({ kind: "consumeMatching", pattern }));
+  const ending = endingOf(call);
+  const reads = [...namedTopicUses(call, "consume"), ...patterns].map((use) => ({ ...use, ...ending }));
+  return [{ kind: "poll" }, ...reads, ...joins];
+}
+
+function endingOf(consumer: Call): Ending {
+  // `-c` is kcat's number of records, and with `-e` it ends at the end of the log.
+  const [count] = numbersIn(valuesOf(consumer, "max-messages", "c"));
+  if (hasOption(consumer, "timeout-ms", "e")) return { ends: "soon", count };
+
+  const isStoppedByBlock = !consumer.isLast && count === undefined;
+  return { ends: isStoppedByBlock ? "withBlock" : undefined, count };
 }
 
 function topicToolUses(call: Call): Use[] {
@@ -190,7 +229,7 @@ function toolUses(call: Call, getsSamples: boolean): Use[] {
       return configToolUses(call);
     case "kafka-dump-log": {
       const [, topic = "", partition] = FIRST_SEGMENT.exec(valuesOf(call, "files").join()) ?? [];
-      return topicUses("consume", [topic], partitionsFor(partition));
+      return topicUses("read", [topic], partitionsFor(partition));
     }
     case "docker":
     case "kafka-server-start":
@@ -210,7 +249,7 @@ export function commandUses(call: Call, getsSamples: boolean): Use[] {
   // The topics and brokers in the call's JSON files. An entry with an offset needs records, as for
   // kafka-delete-records.
   for (const { topic, partition, replicas, offset } of call.files.flatMap(entriesOf)) {
-    const kind = offset === undefined ? "inspect" : "consume";
+    const kind = offset === undefined ? "inspect" : "read";
     uses.push(brokers(replicas), ...topicUses(kind, [topic], partitionsFor(partition)));
   }
   return uses.map((use) => ({ ...use, isRefused: call.isRefused }));
@@ -221,15 +260,19 @@ interface ListingTraits {
   polls: boolean;
   hasPartitioner: boolean;
   /** How the listing uses a topic that it subscribes to, or whose partitions it names. */
-  readKind: "consume" | "inspect";
+  readKind: "consume" | "read" | "inspect";
 }
 
 function traitsOf({ calls, sources }: JavaCheck): ListingTraits {
   const polls = calls.some(({ name }) => name === "poll");
-  const needsRecords = polls || calls.some(({ name }) => name === "offsetsForTimes");
+  const searchesRecords = calls.some(({ name }) => name === "offsetsForTimes");
   const hasPartitioner = calls.some(({ arguments: [key] }) => key?.strings.includes("partitioner.class"));
-  const readsText = needsRecords && !sources.some(({ text }) => OTHER_FORMAT.test(text));
-  return { polls, hasPartitioner, readKind: readsText ? "consume" : "inspect" };
+  const readsText = !sources.some(({ text }) => OTHER_FORMAT.test(text));
+
+  let readKind: ListingTraits["readKind"] = "inspect";
+  if (readsText && searchesRecords) readKind = "read";
+  else if (readsText && polls) readKind = "consume";
+  return { polls, hasPartitioner, readKind };
 }
 
 /** The uses of one call of a Java method or constructor. Each argument has the literals that it contains. */
@@ -253,7 +296,12 @@ function javaCallUses({ name, arguments: args }: JavaCheck["calls"][number], lis
       const [topic, partition] = args;
       return topicUses(listing.readKind, topic?.strings, partitionsUpTo(partition?.numbers));
     }
-    case "subscribe":
+    case "subscribe": {
+      const names = args[0]?.strings ?? [];
+      const patterns = listing.readKind === "consume" ? names.filter((name) => PATTERN_SYNTAX.test(name)) : [];
+      const matching = patterns.map((pattern): Use => ({ kind: "consumeMatching", pattern }));
+      return [...topicUses(listing.readKind, names), ...matching];
+    }
     case "partitionsFor":
       return topicUses(listing.readKind, args[0]?.strings);
 
@@ -288,5 +336,16 @@ export function listingUses(check: JavaCheck): Use[] {
   if (!check.canRun) return [];
 
   const traits = traitsOf(check);
-  return check.calls.flatMap((call) => javaCallUses(call, traits));
+  const uses = check.calls.flatMap((call) => javaCallUses(call, traits));
+  if (!traits.polls) return uses;
+
+  uses.push({ kind: "poll" });
+  if (check.hasSuppliedGroup && check.customary.includes("props")) uses.push({ kind: "joinSuppliedGroup" });
+  // A supplied consumer reads every topic, unless the listing chooses.
+  const choosesTopics = check.calls.some(({ name }) => name === "subscribe" || name === "assign");
+  if (!choosesTopics && check.customary.includes("consumer"))
+    uses.push({ kind: "consumeMatching", pattern: ANY_TOPIC });
+
+  const written = uses.flatMap((use) => (use.kind === "write" ? use.topic : []));
+  return uses.map((use) => (use.kind === "consume" && written.includes(use.topic) ? { ...use, ends: "soon" } : use));
 }

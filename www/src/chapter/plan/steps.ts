@@ -1,0 +1,49 @@
+// The commands with which a plan prepares a cluster. preparation.ts decides which of them a chapter needs.
+
+import { shellQuoted } from "../../basics/shell-words.js";
+import { SAMPLE_COUNT, SAMPLE_COUNT_MAX } from "../../run/sample-records.js";
+import { ADDRESS } from "./cluster-file.js";
+import type { TopicUse } from "./uses.js";
+
+/** A command for a cluster. It runs once there, unless it `repeats` before each Run of its block. */
+export interface Step {
+  command: string;
+  repeats?: boolean;
+}
+
+const tool = (name: string, options: string): string => `kafka-${name}.sh --bootstrap-server ${ADDRESS} ${options}`;
+
+export function createTopic({ topic, partitions, replicas = 1 }: Omit<TopicUse, "kind">): Step {
+  let options = `--create --if-not-exists --topic ${topic}`;
+  if (partitions > 1) options += ` --partitions ${partitions}`;
+  if (replicas > 1) options += ` --replication-factor ${replicas}`;
+  return { command: tool("topics", options) };
+}
+
+export function deleteTopic(topic: string): Step {
+  return { command: tool("topics", `--delete --if-exists --topic ${topic}`) };
+}
+
+/** Each partition gets a few records, and at least `wanted`, since a consumer may read only one partition. */
+export function writeSamples(topic: string, partitions: number, wanted: number): Step {
+  const count = Math.min(Math.max(SAMPLE_COUNT, wanted) * partitions, SAMPLE_COUNT_MAX);
+  const lines = `for i in $(seq ${count}); do echo key-$i:sample-$i; done`;
+
+  let options = `--topic ${topic} --reader-property parse.key=true --reader-property key.separator=:`;
+  if (partitions > 1)
+    options += " --command-property partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner";
+  return { command: `${lines} | ${tool("console-producer", options)}` };
+}
+
+/** Creates a group that has read the first record of each partition. Both its lag and a reset then show something. */
+export function createGroup(group: string, topics: string[]): Step {
+  const topicOptions = topics.map((topic) => `--topic ${topic}`).join(" ");
+  const options = `--group ${shellQuoted(group)} ${topicOptions} --reset-offsets --to-offset 1 --execute`;
+  return { command: tool("consumer-groups", options) };
+}
+
+export function startCluster(brokers: number[]): Step {
+  const command =
+    brokers.length > 1 ? "docker compose up -d" : "kafka-server-start.sh -daemon config/server.properties";
+  return { command, repeats: true };
+}
