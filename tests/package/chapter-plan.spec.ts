@@ -18,14 +18,22 @@ const USER = "--entity-type users --entity-name ann --entity-type clients";
 const SEGMENT = "/tmp/kafka-logs/t-0/00000000000000000000.log";
 const BEGIN = java(`producer.beginTransaction(); ${SEND}`);
 const PRINT_VALUES = "for (var r : consumer.poll(Duration.ofSeconds(9))) System.out.println(r.value());";
+const POLL_LOOP = java(`consumer.subscribe(List.of("t")); while (true) { ${PRINT_VALUES} consumer.commitSync(); }`);
+/** A consumer that starts at the end of the log. */
+const TAIL = tool("console-consumer", "--topic t");
+const describeGroup = (group: string) => tool("consumer-groups", `--describe --group ${group}`);
 
 /** The last block of each chapter. */
 async function lastBlocks(chapters: string[]): Promise<(BlockReport | undefined)[]> {
+  return (await allBlocks(chapters)).map((blocks) => blocks.at(-1));
+}
+
+async function allBlocks(chapters: string[]): Promise<BlockReport[][]> {
   const directory = newDirectory();
   for (const [index, text] of chapters.entries()) writeFileSync(join(directory, `${index}.md`), text);
   const { stdout } = await steplog(directory, "check", ".", "--json");
   const { blocks } = JSON.parse(stdout) as { blocks: BlockReport[] };
-  return chapters.map((_, index) => blocks.findLast(({ file }) => file === `${index}.md`));
+  return chapters.map((_, index) => blocks.filter(({ file }) => file === `${index}.md`));
 }
 
 /** The pattern is for the output of a block that passes, and otherwise for its reasons. */
@@ -43,8 +51,19 @@ test("the cluster has what the text assumes", () =>
     [REPLICATED + DESCRIBE, /ReplicationFactor: 3/],
     [java('admin.createTopics(List.of(new NewTopic("t", 1, (short) 2))).all().get();') + DESCRIBE, /Factor: 2/],
     [DESCRIBE, /PartitionCount: 1/],
-    [sh(tool("consumer-groups", "--describe --group billing")), /^billing +samples/m],
-    [produce("a", "b") + sh(tool("consumer-groups", "--describe --group billing")), /^billing +t +0 +0 +2 +2 /m],
+    [sh(tool("consumer-groups", "--describe --group billing")), /^billing +samples +0 +1 +3 +2 /m],
+    [produce("a", "b") + sh(tool("consumer-groups", "--describe --group billing")), /^billing +t +0 +1 +2 +1 /m],
+    [CREATE + sh(describeGroup("billing")), /^billing +t +0 +1 +3 +2 /m],
+    [CREATE + sh(describeGroup("g")) + sh(`${CONSUME} --group g`), /^sample-2\nsample-3\n/],
+    [sh(describeGroup("depot.van")) + sh(describeGroup("depot.fan")), /^depot.fan /m],
+    [DESCRIBE + sh(tool("topics", "--create --topic t --partitions 2")) + DESCRIBE, /PartitionCount: 2/],
+    [CREATE + sh(tool("topics", "--create --topic t --partitions 2")) + DESCRIBE, /PartitionCount: 2/],
+    [sh(`${CONSUME} --max-messages 5`), /^sample-5$/m],
+    [sh(tool("console-consumer", "--include 'bills-.*' --from-beginning")), /^sample-3$/m],
+    [sh("kcat -b localhost:9092 -G g t"), /^sample-/m],
+    [java(PRINT_VALUES), /^sample-1/],
+    [POLL_LOOP + POLL_LOOP.replace("commitSync", "commitAsync"), /^sample-1\nsample-2\nsample-3$/],
+    [sh("docker stop kafka-1", "docker start kafka-1").repeat(2), /^kafka-1\nkafka-1$/],
     [
       fence("properties", "# c.properties\nauto.offset.reset=earliest") +
         sh(tool("console-consumer", "--topic t --command-config conf/c.properties")),
@@ -72,6 +91,43 @@ test("the cluster has what the text assumes", () =>
     [CREATE.replace("kafka", "~]# kafka"), /Created topic t/],
     [CREATE.replace("kafka", `${ACLS}\nkafka`), /^Created topic t.$/],
   ]));
+
+test("a consumer that waits gets sample records, and a note says why", async () => {
+  const latest = 'props.put("auto.offset.reset", "latest"); consumer.subscribe(List.of("t"));';
+  const cases: [chapter: string, output: RegExp, note: RegExp][] = [
+    [sh(TAIL), /^sample-1\nsample-2\nsample-3\n/, /had nothing to read.* 3 sample records to `t`/],
+    [sh(`${TAIL} --max-messages 5`), /sample-5\nProcessed a total of 5 /, /5 sample records/],
+    [sh(`${TAIL} --timeout-ms 9000`), /^sample-1/, /had nothing to read/],
+    [produce("a", "b") + sh(TAIL), /^sample-3\nsample-4\nsample-5\n/, /--from-beginning/],
+    [produce("a") + java(`${latest} while (true) ${PRINT_VALUES}`), /^sample-2\n/, /auto\.offset\.reset/],
+    [sh(`${TAIL} --isolation-level read_committed`), /^sample-1/, /No transaction wrote/],
+    [sh(`${CONSUME} --isolation-level read_committed`), /^sample-1/, /No transaction wrote/],
+    [`<div data-step-samples>\n\n${sh(TAIL)}</div>\n\n${prints("sample-1\n...")}`, /^sample-1/, /3 sample records/],
+  ];
+  const blocks = await lastBlocks(cases.map(([chapter]) => chapter));
+
+  for (const [index, [chapter, output, note]] of cases.entries()) {
+    expect.soft(blocks[index], chapter).toMatchObject({ status: "passed", caveats: [] });
+    expect.soft(blocks[index]?.output.join("\n"), chapter).toMatch(output);
+    expect.soft(blocks[index]?.notes.join("\n"), chapter).toMatch(note);
+  }
+});
+
+test("a consumer gets no sample records if its wait is the point, or if its cluster has markup", async () => {
+  const endlessProducer = java(`while (true) { ${SEND} Thread.sleep(1000); }`);
+  const chapters = [
+    sh(TAIL) + produce("a"),
+    produce("a") + sh(`${TAIL} --timeout-ms 9000`),
+    endlessProducer + sh(TAIL),
+    sh(tool("topics", "--create --topic orders")) + sh(tool("console-consumer", "--topic ordres")),
+    CREATE + prints("Created topic t.") + sh(TAIL),
+  ];
+
+  for (const [index, blocks] of (await allBlocks(chapters)).entries()) {
+    expect.soft(blocks, chapters[index]).toHaveLength(2);
+    expect.soft(JSON.stringify(blocks), chapters[index]).not.toContain("sample");
+  }
+});
 
 test("only a listing's strings become names", () => {
   const list = sh(tool("topics", "--list --exclude-internal"));
@@ -126,6 +182,10 @@ test("what steplog lacks is skipped, with the reason", () =>
     [java("[2024-01-01 10:00:00] WARN Producer clientId=a: timed out"), /not Java/],
     [java("Math.abs(groupId.hashCode()) % partitionCount;"), /formula/],
     [java("record.key().hashCode() % (last + 1)"), /formula/],
+    [java("targetPartition = Utils.toPositive(Utils.murmur2(keyBytes)) % numPartitions"), /formula/],
+    [fence("", "kafka-console-consumer.sh\n\n--topic\twhat to read\n\n--group\twho reads it"), /usage/],
+    [fence("", SEND), /not marked as `java`/],
+    [sh("kcat -b localhost:9092 -C -t t -o e@1582124859672"), /does not support/],
     [java("class Sender { RecordAccumulator accumulator; }"), /RecordAccumulator/],
     [java(`Thread.startVirtualThread(() -> { ${SEND} });`), /Java 21/],
   ]));

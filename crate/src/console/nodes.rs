@@ -54,6 +54,15 @@ pub(super) struct NodeCommands<'a> {
 impl NodeCommands<'_> {
     /// Gives a node a command. A start of a node that is still shutting down waits until it has exited.
     pub fn command(&mut self, call: &Call<'_>, node: i32, command: NodeCommand, delay: Duration) -> Check {
+        // A JVM that is still booting has no shutdown hook yet, so SIGTERM ends it at once.
+        let is_booting = self
+            .cluster
+            .node(node)
+            .is_some_and(|process| process.state == ProcessState::Booting);
+        if command == NodeCommand::ShutDown && is_booting {
+            return self.command(call, node, NodeCommand::Kill, Duration::ZERO);
+        }
+
         match self.cluster.command_node(node, command, delay, call.event) {
             Ok(()) => self.record(call.terminal, ConsoleEventKind::Node { node, command, delay }),
             Err(_) if command == NodeCommand::Start && self.cluster.is_stopped(node) => {

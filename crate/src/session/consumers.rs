@@ -16,7 +16,7 @@ const STRING_DESERIALIZER: &str = "org.apache.kafka.common.serialization.StringD
 #[derive(Debug, Clone, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub(crate) enum ConsumerOwner {
+pub enum ConsumerOwner {
     Terminal(usize),
     Program(String),
 }
@@ -24,10 +24,9 @@ pub(crate) enum ConsumerOwner {
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct BlockConsumer {
+pub struct BlockConsumer {
     subscription: Subscription,
     deserializers: Deserializers,
-    is_read_committed: bool,
     /// Why it has nothing to read, if it would receive a new record. Native brokers' logs are unknown, so with those it
     /// is always `None`.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -88,11 +87,5 @@ fn block_consumer(observer: &Observer<'_>, sender: Sender, deserializers: Deseri
         .filter(|(partition, _)| state.topics.contains(&partition.topic))
         .map(|(_, log)| log.reference().high_watermark)
         .sum();
-    Some(BlockConsumer {
-        subscription,
-        deserializers,
-        is_read_committed: state.is_read_committed,
-        why_waiting,
-        earlier_records,
-    })
+    Some(BlockConsumer { subscription, deserializers, why_waiting, earlier_records })
 }

@@ -22,8 +22,6 @@ pub(crate) struct RunningConsumer {
     pub group: Option<String>,
     /// Whether the tool runs until Ctrl-C.
     pub is_endless: bool,
-    /// Whether the tool ends by itself if no record arrives, as with `--timeout-ms` or kcat's `-e`.
-    pub has_time_limit: bool,
     /// After how many more records the tool ends, if it has such a limit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub records_left: Option<u64>,

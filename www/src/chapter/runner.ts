@@ -22,8 +22,9 @@ import { SCENARIO_S } from "./limits.js";
 import type { Listing } from "./listing-files.js";
 import { clientListings, programName } from "./listings.js";
 import type { Outcome } from "./outcome.js";
-import { commandsOf } from "./plan/description.js";
+import { commandsOf, dueSteps } from "./plan/description.js";
 import { planOf, type Assumed, type BlockPlan, type PlanHost } from "./plan/plan.js";
+import type { Step } from "./plan/steps.js";
 import { ProgramJob } from "./program-job.js";
 import { verdictOf } from "./verdict.js";
 
@@ -90,8 +91,8 @@ export class Runner<L extends Lab> {
   readonly #clusters = new Map<ChapterCluster, Tag | undefined>();
   /** The latest run of each block, by the block's `<pre>`. */
   readonly #runs = new Map<Tag, BlockRun>();
-  /** The plan's commands that have run on each cluster, each with its time in microseconds. */
-  readonly #plannedCommandsRun = new WeakMap<ChapterCluster, Map<string, number>>();
+  /** The plan's steps that have run on each cluster, each with its time in microseconds. */
+  readonly #stepsRun = new WeakMap<ChapterCluster, Map<Step, number>>();
   /** Resolves when the latest call of `start` has finished. The next call waits for it. */
   #starting: Promise<unknown> = Promise.resolve();
 
@@ -149,9 +150,9 @@ export class Runner<L extends Lab> {
 
     removeFromHistory(cluster.history, pre, discarded);
 
-    // The plan's commands that the rewind has undone must run again.
-    const done = this.#plannedCommandsRun.get(cluster);
-    for (const [command, us] of done ?? []) if (us > job.beginUs) done?.delete(command);
+    // The plan's steps that the rewind has undone must run again.
+    const done = this.#stepsRun.get(cluster);
+    for (const [step, us] of done ?? []) if (us > job.beginUs) done?.delete(step);
   }
 
   /** Runs blocks in order, without a reader and as fast as it can. Consumers are left running. */
@@ -248,7 +249,7 @@ export class Runner<L extends Lab> {
     const plan = await clusterPlan.of(block);
     const cluster = await this.#clusterFor(chapter, block, plan.brokers, choices);
     await cluster.returnToPresent();
-    await this.#runPlannedCommands(cluster, plan);
+    await this.#runSteps(cluster, plan);
 
     const dueBlocks = this.#blocksDueOn(cluster, chapter, block);
 
@@ -285,14 +286,14 @@ export class Runner<L extends Lab> {
     return verdictOf({}, previous.job.outcome, "en").problems.length > 0;
   }
 
-  /** Runs those commands of the plan that are still due on this cluster. */
-  async #runPlannedCommands(cluster: ChapterCluster, assumed: Assumed): Promise<void> {
-    const done = this.#plannedCommandsRun.get(cluster) ?? new Map<string, number>();
-    this.#plannedCommandsRun.set(cluster, done);
+  /** Runs those steps of the plan that are still due on this cluster. */
+  async #runSteps(cluster: ChapterCluster, assumed: Assumed): Promise<void> {
+    const done = this.#stepsRun.get(cluster) ?? new Map<Step, number>();
+    this.#stepsRun.set(cluster, done);
 
-    const due = commandsOf(assumed, done);
-    if (due.length > 0) await runSetup(cluster, { text: due.join("\n"), language: "sh", tags: [NO_TAG] });
-    for (const command of due) done.set(command, cluster.run.nowUs);
+    const due = dueSteps(assumed, done);
+    if (due.length > 0) await runSetup(cluster, { text: commandsOf(due).join("\n"), language: "sh", tags: [NO_TAG] });
+    for (const step of due) done.set(step, cluster.run.nowUs);
   }
 
   /** Opens a new scenario for a client's listing. Any other block gets its owner's latest cluster, or a new one. */

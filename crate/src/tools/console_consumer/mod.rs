@@ -153,7 +153,6 @@ impl ConsoleConsumer {
         RunningConsumer {
             group: self.group.clone(),
             is_endless: self.max_messages.is_none() && self.timeout.is_none(),
-            has_time_limit: self.timeout.is_some(),
             records_left: self.max_messages.map(|max| max.saturating_sub(self.processed)),
             reads_text: self.formatter.reads_text(),
             closing_line: Some(self.closing_line()),

@@ -17,6 +17,7 @@ use super::arguments::{Arguments, Mode};
 use super::config::set_default;
 use super::{error, format, metadata};
 use crate::client::ConsumerSettings;
+use crate::message::message;
 use crate::node::{
     At, CallId, Command, ConnId, ConsoleInput, ConsumerRecord, Duration, Effect, EffectKind, FetchedBatch, Input,
     Instant, Outbox, RebalanceEvent, Reply, SeekTo, SubscribeTo, TopicPartition,
@@ -54,6 +55,7 @@ impl Start {
             "beginning" => Some(Start::Beginning),
             "end" => Some(Start::BeforeEnd(0)),
             _ if let Some(time) = text.strip_prefix("s@") => time.parse().ok().map(Start::Time),
+            _ if text.starts_with("e@") => return Err(message!("tool-unsupported-subcommand", name = "-o e@").into()),
             _ => match text.parse::<i64>() {
                 Ok(count @ ..0) => Some(Start::BeforeEnd(count.saturating_neg())),
                 Ok(offset) => Some(Start::Offset(offset)),
@@ -471,12 +473,10 @@ impl Consumer {
     }
 
     pub fn running(&self) -> RunningConsumer {
-        let has_time_limit = self.arguments.has('e');
         let records_left = self.arguments.has('c').then_some(self.records_left);
         RunningConsumer {
             group: self.group.clone(),
-            is_endless: !has_time_limit && records_left.is_none(),
-            has_time_limit,
+            is_endless: !self.arguments.has('e') && records_left.is_none(),
             records_left,
             reads_text: !self.arguments.has('s'),
             closing_line: None,

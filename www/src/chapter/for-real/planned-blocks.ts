@@ -2,8 +2,9 @@
 // What the plan would prepare or complete in the page becomes explicit set-up scripts and code.
 
 import { textOf, type Block, type Chapter } from "../blocks.js";
-import { commandsOf } from "../plan/description.js";
+import { commandsOf, dueSteps } from "../plan/description.js";
 import { planOf, type BlockPlan, type PlanHost } from "../plan/plan.js";
+import type { Step } from "../plan/steps.js";
 
 export interface PlannedBlock {
   block: Block;
@@ -22,18 +23,18 @@ export async function plannedBlocks(
   corrections?: Map<string, string>,
 ): Promise<PlannedBlock[]> {
   const planned: PlannedBlock[] = [];
-  const done = new Set<string>();
+  const done = new Set<Step>();
   for (const block of blocks) {
     const clusterPlan = planOf(host, chapter, block);
     if (block.edited === undefined && (await clusterPlan.limitOf(block))) continue;
 
     const plan = await clusterPlan.of(block);
-    const prepared = commandsOf(plan, done);
-    for (const command of prepared) done.add(command);
+    const steps = dueSteps(plan, done);
+    for (const step of steps) done.add(step);
 
     planned.push({
       block,
-      setups: [prepared.join("\n"), ...block.shellSetup.map(textOf)].filter(Boolean),
+      setups: [commandsOf(steps).join("\n"), ...block.shellSetup.map(textOf)].filter(Boolean),
       code: plannedCode(block, plan, corrections),
       plan,
     });

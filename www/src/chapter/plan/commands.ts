@@ -280,7 +280,10 @@ export class CommandReader {
     const isLoop = /^\s*for \w+ in /.test(withoutShellPrompt(textOf(entered.lines)));
     const isOtherText = entered.isInvalid && !entered.limit && !isForKafka && !isLoop;
     const followsCommand = earlier.calls.length > 0 || earlier.leftOut.length > 0;
-    if (isOtherText && followsCommand) return inBoth((language) => planMessages[language].notCommand);
+    // A tool's bare name may head a list that explains its options.
+    const explainsOption = /^\s*-/.test(textOf(entered.lines)) && earlier.calls.at(-1)?.options.length === 0;
+    if ((isOtherText && followsCommand) || explainsOption)
+      return inBoth((language) => planMessages[language].notCommand);
 
     // No call can run, so each entry of `callLimits` is a limit.
     if (callLimits[0]) return callLimits[0];

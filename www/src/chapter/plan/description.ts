@@ -4,21 +4,23 @@ import type { Language } from "../../messages/language.js";
 import { planMessages } from "../../messages/plan.js";
 import { clusterFile } from "./cluster-file.js";
 import type { Assumed, BlockPlan } from "./plan.js";
+import type { Step } from "./steps.js";
 
 const isDefault = (brokers: number[]): boolean => brokers.join() === "1";
 
 /** Whether a command fails on any cluster, as one for an older Kafka does. */
 export const isRefused = ({ commands }: BlockPlan): boolean => commands?.calls.some((call) => call.isRefused) ?? false;
 
-/** The commands of a block's preparation. One that is already `done` is left out, unless it repeats for each Run. */
-export function commandsOf({ start = [], own = [] }: Partial<Assumed>, done?: Pick<Set<string>, "has">): string[] {
-  const due = [...start, ...own].filter(({ command, repeats }) => repeats || !done?.has(command));
-  return due.map(({ command }) => command);
+/** The steps of a block's preparation. One that is already `done` is left out, unless it repeats for each Run. */
+export function dueSteps({ start = [], own = [] }: Partial<Assumed>, done?: Pick<Set<Step>, "has">): Step[] {
+  return [...start, ...own].filter((step) => step.repeats || !done?.has(step));
 }
+
+export const commandsOf = (steps: Step[]): string[] => steps.map(({ command }) => command);
 
 /** The preparation as the lines of a script. Empty if the block gets one empty broker. */
 export function preparedLines({ brokers = [1], javaSetup, ...steps }: Partial<Assumed>, language: Language): string[] {
-  const commands = commandsOf(steps);
+  const commands = commandsOf(dueSteps(steps));
   if (javaSetup) commands.push(`# ${planMessages[language].ownGroup} ${javaSetup}`);
   if (isDefault(brokers)) return commands;
   return [`# ${planMessages[language].brokers(brokers)}`, ...commands];
@@ -40,7 +42,7 @@ export function markupToPaste(assumed: Assumed, language: Language): string[] {
   const lab = labMarkup(assumed.brokers);
   if (lab) pieces.push(`${text.pasteLab}\n${lab}`);
 
-  const commands = commandsOf(assumed);
+  const commands = commandsOf(dueSteps(assumed));
   if (commands.length > 0) {
     const setup = ["<div data-step-setup hidden>", "", "```sh", ...commands, "```", "", "</div>"];
     pieces.push([text.pasteSetup, ...setup].join("\n"));

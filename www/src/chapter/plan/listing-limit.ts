@@ -27,6 +27,8 @@ const PROSE = /^[ \t]*\p{Script=Han}/u;
 const BEGINS_WITHIN = /^\s*([.})]|(case|catch|else|finally)\b)/;
 /** An expression whose value goes nowhere, as in `hash % count`. */
 const CALCULATION = /^(?=[^;=(){}]*;?\s*$).*?\w\s*[%*/+-]\s*\w/s;
+/** The left side of a formula such as `partition = hash % count`, which has neither a type nor a semicolon. */
+const FORMULA_NAME = /^\s*\w+ ?=(?=[^;]*$)/;
 /** A block that is empty, or ends with a comment or dots, which stand for the statements that would return a value. */
 const OMITTED_BODY = /(\/\/.*|\*\/|\.{3}|…|\{)\s*\}/;
 /** How many lines, up to that of the error, are searched for an omitted body. */
@@ -34,7 +36,7 @@ const OMITTED_BODY_LINES = 3;
 
 /** Whether the code is only a calculation. What is in parentheses counts as one operand. */
 function isFormula(code: string): boolean {
-  const flatter = code.replace(/\([^()]*\)/g, "_");
+  const flatter = code.replace(FORMULA_NAME, "").replace(/\([^()]*\)/g, "_");
   return flatter === code ? CALCULATION.test(code) : isFormula(flatter);
 }
 
@@ -93,6 +95,8 @@ export function listingLimit({ errors, causes, sources }: JavaCheck): Message | 
   let kind: Kind | undefined;
   if (causes[0] === "syntax") kind = kindOfSyntaxError(codeOf(text), first);
   else if (causes[0] === "result" && isPartOfMethod(text, first)) kind = "excerpt";
+  // The types of a formula's names are only guessed, so an error about them is not the author's.
+  else if (isFormula(codeOf(text))) kind = "formula";
   return kind && inBoth((language) => planMessages[language].notProgram[kind]);
 }
 

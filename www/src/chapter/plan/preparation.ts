@@ -7,7 +7,8 @@
 import { matchesPattern, matchingName } from "../../run/sample-records.js";
 import { BROKERS_MAX, brokersFor } from "./brokers.js";
 import { createGroup, createTopic, deleteTopic, startCluster, writeSamples, type Step } from "./steps.js";
-import { ANY_TOPIC, type TopicUse, type Use } from "./uses.js";
+import { isWrite, lifetimesOf, usesWithoutRecords } from "./topic-lifetimes.js";
+import { ANY_TOPIC, type Placed, type TopicUse, type Use } from "./uses.js";
 
 /** Half of the engine's limit, so that the blocks can create topics too. */
 const PARTITIONS_MAX = 100;
@@ -39,14 +40,10 @@ export interface Preparation {
 }
 
 type IsTypo = (name: string, known: string) => boolean;
-/** A use, with the index of its block. */
-type Placed<U = Use> = U & Use & { block: number };
 
 /** Whether the cluster has room for a topic of this size. */
 const fits = ({ partitions, replicas = 1 }: TopicUse): boolean =>
   partitions <= PARTITIONS_MAX && replicas <= BROKERS_MAX;
-
-const isWrite = ({ kind, isRefused }: Use): boolean => kind === "write" && !isRefused;
 
 /** Whether these uses of one name show that the chapter means it: they make the topic or group, or span blocks. */
 function isOwnName(uses: Placed[]): boolean {
@@ -139,30 +136,13 @@ class Builder {
 
   /** Creates a topic for the blocks that would not find it, and gives it the records that they lack. */
   #provideTopic(topic: string, uses: Placed<TopicUse>[]): void {
-    const creations = uses.filter(({ kind }) => kind === "create");
-    const creation = creations.find(({ isRefused }) => !isRefused) ?? creations[0];
-    if (!creation) return this.#provideUncreatedTopic(topic, uses);
-    if (!fits(creation)) return;
+    for (const { creation, needsDeletion, others } of lifetimesOf(uses)) {
+      if (creation && !fits(creation)) return;
+      if (creation && needsDeletion) this.#addBefore([creation], deleteTopic(topic));
 
-    const others = uses.filter(({ kind }) => kind !== "create");
-    if (creation.isRefused) {
-      // The block fails, and offers today's command. The other blocks do not depend on the reader's running that.
-      const inOtherBlocks = others.filter(({ block }) => block !== creation.block);
-      this.#addBefore(inOtherBlocks, createTopic(creation));
-      return this.#provideRecords(creation, inOtherBlocks, uses);
+      if (!creation) this.#provideUncreatedTopic(topic, others);
+      else this.#completeCreatedTopic(creation, others);
     }
-
-    // A list of commands may show `--create` below other uses. The topic then exists for those, and is deleted again.
-    const earlier = others.filter(({ block }) => block < creation.block);
-    if (earlier.length > 0) {
-      this.#provideUncreatedTopic(topic, earlier);
-      this.#addBefore([creation], deleteTopic(topic));
-    }
-
-    // A step cannot run between the commands of one block.
-    const later = others.filter(({ block }) => block > creation.block);
-    const sinceCreation = others.filter(({ block }) => block >= creation.block);
-    this.#provideRecords(creation, later, sinceCreation);
   }
 
   #provideUncreatedTopic(topic: string, uses: Placed<TopicUse>[]): void {
@@ -173,22 +153,22 @@ class Builder {
 
     this.#partitions += partitions;
     this.preparation.start.push(createTopic({ topic, partitions }));
-    this.#provideRecords({ topic, partitions }, uses, uses);
+    this.#provideRecords({ topic, partitions }, usesWithoutRecords(uses));
   }
 
-  /** Writes sample records before those of the `served` uses for which none of `all` uses writes any. */
-  #provideRecords(
-    { topic, partitions }: Omit<TopicUse, "kind">,
-    served: Placed<TopicUse>[],
-    all: Placed<TopicUse>[],
-  ): void {
-    const firstWrite = all.find(isWrite)?.block ?? Infinity;
-    // A consumer can wait for a later block's records, but any other reader cannot.
-    const lacksRecords = ({ kind, block }: Placed): boolean =>
-      kind === "consume" ? firstWrite === Infinity : kind === "read" && block < firstWrite;
-    const readers = served.filter(lacksRecords);
+  #completeCreatedTopic(creation: Placed<TopicUse>, uses: Placed<TopicUse>[]): void {
+    // A step cannot run between the commands of one block.
+    const isInOtherBlock = ({ block }: Placed): boolean => block !== creation.block;
 
-    // The consumers may be of one group, in which each continues where the previous one has stopped.
+    // A refused command fails, and offers today's. The other blocks do not depend on the reader's running that.
+    // Nor does a group depend on the reader's having run the block that creates its topic.
+    const needTopic = uses.filter((use) => isInOtherBlock(use) && (creation.isRefused || use.kind === "read"));
+    this.#addBefore(needTopic, createTopic(creation));
+    this.#provideRecords(creation, usesWithoutRecords(uses).filter(isInOtherBlock));
+  }
+
+  #provideRecords({ topic, partitions }: Omit<TopicUse, "kind">, readers: Placed<TopicUse>[]): void {
+    // Consumers may be of one group, in which each continues where the previous one has stopped.
     const wanted = readers.reduce((sum, { count = 0 }) => sum + count, 0);
     this.#addBefore(readers, writeSamples(topic, partitions, wanted));
   }
@@ -239,21 +219,11 @@ class Builder {
 
       const named = new Set(uses.flatMap(({ onTopic }) => (onTopic && this.#topics.has(onTopic) ? onTopic : [])));
       const topics = named.size > 0 ? [...named] : [this.#topicMeantBy(ANY_TOPIC, first.block) ?? ""];
-      for (const topic of topics) this.#needRecords(topic, dependents);
+      for (const topic of topics)
+        for (const { block } of dependents) this.#addTopicUse({ kind: "read", topic, partitions: 1, block });
       assumed.push({ dependents, step: createGroup(group, topics) });
     }
     return assumed;
-  }
-
-  #needRecords(topic: string, dependents: Placed[]): void {
-    for (const dependent of dependents) {
-      const { block } = dependent;
-      this.#addTopicUse({ kind: "read", topic, partitions: 1, block });
-
-      // A reader may not have run the block that creates the topic.
-      const creation = this.#topics.get(topic)?.find((use) => use.kind === "create" && use.block < block && fits(use));
-      if (creation) this.#addBefore([dependent], createTopic(creation));
-    }
   }
 
   /** Gives each further fragment without a `group.id` a group of its own, so that it starts with its own offsets. */

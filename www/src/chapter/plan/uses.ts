@@ -6,7 +6,7 @@ import type { JavaCheck } from "../../engine/index.js";
 import { type Call, isBootstrapOption } from "./commands.js";
 import { entriesOf } from "./given-files.js";
 
-export interface TopicUse extends Ending {
+export interface TopicUse extends Reading {
   /**
    * `consume` reads its records as text, and can wait for them. `read` needs records that exist already, as a dump of
    * its segment does. `inspect` is any other use that needs the topic.
@@ -16,22 +16,26 @@ export interface TopicUse extends Ending {
   /** How many partitions it creates, or needs. */
   partitions: number;
   replicas?: number;
+  /** If it is a creation: whether it accepts a topic that exists already. */
+  mayExist?: boolean;
 }
 
-/** When a consumer ends. */
-interface Ending {
+/** Which records a consumer reads, and when it ends. */
+interface Reading {
   /**
    * "soon" if it has a timeout, or is part of a listing that writes the topic too. "withBlock" if a further command of
    * its block stops it. Undefined if it may run beside later blocks.
    */
   ends?: "soon" | "withBlock" | undefined;
-  /** After how many records. */
+  /** How many records it asks for. */
   count?: number | undefined;
+  /** Whether it reads only the records that are written while it runs. */
+  startsAtEnd?: boolean;
 }
 
 export type Use = (
   | TopicUse
-  | ({ kind: "consumeMatching"; pattern: string } & Ending)
+  | ({ kind: "consumeMatching"; pattern: string } & Reading)
   /** The block has a consumer, whose topics may be unknown until it runs. */
   | { kind: "poll" }
   /** The block is a listing whose consumer has the group that steplog supplies. */
@@ -44,6 +48,9 @@ export type Use = (
   isRefused?: boolean;
 };
 
+/** A use, with the index of its block. */
+export type Placed<U = Use> = U & Use & { block: number };
+
 /** The pattern of a consumer or a group for which the text names no topic. */
 export const ANY_TOPIC = ".*";
 
@@ -53,6 +60,8 @@ const TOPIC_NAME = /^(?!__|\.\.?$|-)[\w.-]{1,249}$/;
 const PATTERN_SYNTAX = /[*+?|[]/;
 /** A deserializer that could not read the sample records, which are text. */
 const OTHER_FORMAT = /\b(?!String|ByteArray)[A-Z]\w*Deserializer\b/;
+/** Java with which a consumer reads records that were written before its start. */
+const REWINDS = /earliest|\.seek/i;
 /** A container's name, such as `kafka-2` or `app_broker2_1`. It captures the node's id. */
 const NODE_CONTAINER = /(?:kafka|broker|\bk|node)[-_]?(\d)([-_]1)?$/;
 /** The path of a partition's first segment. It captures the topic and the partition. */
@@ -160,22 +169,28 @@ function consumerUses(call: Call): Use[] {
   // `-s` is kcat's option for a deserializer.
   const readsOtherFormat = OTHER_FORMAT.test(call.options.join()) || hasOption(call, "s");
   const groups = [...valuesOf(call, "group", "G"), ...settingOf(call, "group.id")];
-  const joins = groupUses("joinGroup", groups, valuesOf(call, "topic")[0]);
-  if (readsOtherFormat) return [...namedTopicUses(call, "inspect"), ...joins];
+  // With `-G`, kcat's topics are its operands.
+  const topics = [...valuesOf(call, "topic", "t"), ...(hasOption(call, "G") ? call.operands : [])];
+  const joins = groupUses("joinGroup", groups, topics[0]);
+  if (readsOtherFormat) return [...namedTopicUses(call, "inspect", topics), ...joins];
 
   const patterns = valuesOf(call, "include").map((pattern): Use => ({ kind: "consumeMatching", pattern }));
-  const ending = endingOf(call);
-  const reads = [...namedTopicUses(call, "consume"), ...patterns].map((use) => ({ ...use, ...ending }));
+  const reading = readingOf(call);
+  const reads = [...namedTopicUses(call, "consume", topics), ...patterns].map((use) => ({ ...use, ...reading }));
   return [{ kind: "poll" }, ...reads, ...joins];
 }
 
-function endingOf(consumer: Call): Ending {
+function readingOf(consumer: Call): Reading {
+  // Unlike Kafka's tools, kcat starts at the beginning by default.
+  const isEarliest = settingOf(consumer, "auto.offset.reset").includes("earliest");
+  const startsAtEnd = consumer.program !== "kcat" && !isEarliest && !hasOption(consumer, "from-beginning", "offset");
+
   // `-c` is kcat's number of records, and with `-e` it ends at the end of the log.
   const [count] = numbersIn(valuesOf(consumer, "max-messages", "c"));
-  if (hasOption(consumer, "timeout-ms", "e")) return { ends: "soon", count };
+  if (hasOption(consumer, "timeout-ms", "e")) return { ends: "soon", count, startsAtEnd };
 
   const isStoppedByBlock = !consumer.isLast && count === undefined;
-  return { ends: isStoppedByBlock ? "withBlock" : undefined, count };
+  return { ends: isStoppedByBlock ? "withBlock" : undefined, count, startsAtEnd };
 }
 
 function topicToolUses(call: Call): Use[] {
@@ -186,7 +201,9 @@ function topicToolUses(call: Call): Use[] {
     const assigned = assignment.split(",").map((partition) => partition.split(":"));
     const partitions = largestNumberIn(valuesOf(call, "partitions"), assigned.length);
     const replicas = largestNumberIn(valuesOf(call, "replication-factor"), assigned[0]?.length ?? 1);
-    return [brokers(assignment), ...topicUses("create", valuesOf(call, "topic"), partitions, replicas)];
+    const creations = topicUses("create", valuesOf(call, "topic"), partitions, replicas);
+    const mayExist = hasOption(call, "if-not-exists");
+    return [brokers(assignment), ...creations.map((creation) => ({ ...creation, mayExist }))];
   }
 
   if (hasOption(call, "if-exists", "list")) return [];
@@ -250,7 +267,11 @@ export function commandUses(call: Call, getsSamples: boolean): Use[] {
   // kafka-delete-records.
   for (const { topic, partition, replicas, offset } of call.files.flatMap(entriesOf)) {
     const kind = offset === undefined ? "inspect" : "read";
-    uses.push(brokers(replicas), ...topicUses(kind, [topic], partitionsFor(partition)));
+    const [count] = numbersIn(offset);
+    uses.push(
+      brokers(replicas),
+      ...topicUses(kind, [topic], partitionsFor(partition)).map((use) => ({ ...use, count })),
+    );
   }
   return uses.map((use) => ({ ...use, isRefused: call.isRefused }));
 }
@@ -347,5 +368,10 @@ export function listingUses(check: JavaCheck): Use[] {
     uses.push({ kind: "consumeMatching", pattern: ANY_TOPIC });
 
   const written = uses.flatMap((use) => (use.kind === "write" ? use.topic : []));
-  return uses.map((use) => (use.kind === "consume" && written.includes(use.topic) ? { ...use, ends: "soon" } : use));
+  // The supplied `props` start at the beginning.
+  const startsAtEnd = !check.customary.includes("props") && !check.sources.some(({ text }) => REWINDS.test(text));
+  return uses.map((use) => {
+    if (use.kind !== "consume") return use;
+    return { ...use, startsAtEnd, ends: written.includes(use.topic) ? "soon" : undefined };
+  });
 }
