@@ -65,6 +65,8 @@ export interface BlockRun {
   cluster: ChapterCluster;
   job: Job;
   plan: BlockPlan;
+  /** Those steps of the plan that have run for this block, since no earlier one had needed them. */
+  steps: Step[];
   /** Whether the cluster had run just the blocks before it, in their order. */
   wasInOrder: boolean;
 }
@@ -123,7 +125,8 @@ export class Runner<L extends Lab> {
   async #startNow(chapter: Chapter, block: Block, language: Language, choices: Choices): Promise<BlockRun> {
     const { check, isStepped } = choices;
     if (isStepped) await this.#rewindBefore(block);
-    const { cluster, plan, wasInOrder } = await this.#prepare(chapter, block, choices);
+    const prepared = await this.#prepare(chapter, block, choices);
+    const { cluster, plan } = prepared;
     if (isStepped) cluster.run.pause();
 
     const planned = Object.assign(block, { plan });
@@ -131,7 +134,7 @@ export class Runner<L extends Lab> {
       ? await cluster.startProgram(planned, programName(chapter, block, javaMessages[language].listing), check)
       : await cluster.startCommands(planned);
 
-    const run = { cluster, job, plan, wasInOrder };
+    const run = { ...prepared, job };
     this.#runs.set(block.tags[0], run);
     return run;
   }
@@ -184,13 +187,13 @@ export class Runner<L extends Lab> {
       return { block, outcome: { check } };
     }
 
-    const { cluster, job, plan } = await this.start(chapter, block, language, check && { check });
+    const { cluster, job, plan, steps } = await this.start(chapter, block, language, check && { check });
     const beside = cluster.running.filter((other) => other !== job).map((other) => other.block);
     await cluster.settle(job);
 
-    // The brokers and the commands at the cluster's start are reported only with its first block.
+    // The brokers are reported only with a cluster's first block.
     const isFirstOnCluster = [...this.#runs.values()].every((run) => run.cluster !== cluster || run.job === job);
-    const prepared = isFirstOnCluster ? plan : { own: plan.own, javaSetup: plan.javaSetup };
+    const prepared = { own: steps, javaSetup: plan.javaSetup, ...(isFirstOnCluster && { brokers: plan.brokers }) };
 
     // Without a lab, only a set-up or an expected result switches the preparation off. The result then says what the
     // plan would have prepared.
@@ -249,7 +252,7 @@ export class Runner<L extends Lab> {
     const plan = await clusterPlan.of(block);
     const cluster = await this.#clusterFor(chapter, block, plan.brokers, choices);
     await cluster.returnToPresent();
-    await this.#runSteps(cluster, plan);
+    const steps = await this.#runSteps(cluster, plan);
 
     const dueBlocks = this.#blocksDueOn(cluster, chapter, block);
 
@@ -265,7 +268,7 @@ export class Runner<L extends Lab> {
     }
 
     const wasInOrder = await isInOrder(startedBlocks, dueBlocks, (other) => clusterPlan.starts(other));
-    return { cluster, plan, wasInOrder };
+    return { cluster, plan, steps, wasInOrder };
   }
 
   /** The blocks that a reader who follows the text runs on this cluster, up to and including `block`. */
@@ -286,14 +289,15 @@ export class Runner<L extends Lab> {
     return verdictOf({}, previous.job.outcome, "en").problems.length > 0;
   }
 
-  /** Runs those steps of the plan that are still due on this cluster. */
-  async #runSteps(cluster: ChapterCluster, assumed: Assumed): Promise<void> {
+  /** Runs those steps of the plan that are still due on this cluster, and resolves to them. */
+  async #runSteps(cluster: ChapterCluster, assumed: Assumed): Promise<Step[]> {
     const done = this.#stepsRun.get(cluster) ?? new Map<Step, number>();
     this.#stepsRun.set(cluster, done);
 
     const due = dueSteps(assumed, done);
     if (due.length > 0) await runSetup(cluster, { text: commandsOf(due).join("\n"), language: "sh", tags: [NO_TAG] });
     for (const step of due) done.set(step, cluster.run.nowUs);
+    return due;
   }
 
   /** Opens a new scenario for a client's listing. Any other block gets its owner's latest cluster, or a new one. */

@@ -111,12 +111,16 @@ class Builder {
 
   /**
    * The topic that a block means if it names none, or only a pattern. That is the matching topic which the text has
-   * used last, or else the one that it uses next, or else one with a made-up name.
+   * used last, or else the one that it uses next, or else one with a made-up name. A topic that the text has yet to fill
+   * is not taken in advance, because sample records would change what its blocks show.
    */
   #topicMeantBy(pattern: string, block: number): string | undefined {
-    const isDeleted = (uses: Placed[]): boolean => uses.findLast((use) => use.block < block)?.kind === "delete";
+    const isAvailable = (uses: Placed[]): boolean => {
+      const latest = uses.findLast((use) => use.block <= block);
+      return latest ? latest.kind !== "delete" : !uses.some(isWrite);
+    };
     const candidates = [...this.#topics]
-      .filter(([topic, uses]) => matchesPattern(topic, pattern) && !isDeleted(uses))
+      .filter(([topic, uses]) => matchesPattern(topic, pattern) && isAvailable(uses))
       .flatMap(([, uses]) => uses)
       .sort((a, b) => a.block - b.block);
 

@@ -361,15 +361,16 @@ export function listingUses(check: JavaCheck): Use[] {
   if (!traits.polls) return uses;
 
   uses.push({ kind: "poll" });
-  if (check.hasSuppliedGroup && check.customary.includes("props")) uses.push({ kind: "joinSuppliedGroup" });
+  const hasSuppliedSettings = check.customary.includes("props") || check.customary.includes("consumer");
+  if (check.hasSuppliedGroup && hasSuppliedSettings) uses.push({ kind: "joinSuppliedGroup" });
   // A supplied consumer reads every topic, unless the listing chooses.
   const choosesTopics = check.calls.some(({ name }) => name === "subscribe" || name === "assign");
   if (!choosesTopics && check.customary.includes("consumer"))
     uses.push({ kind: "consumeMatching", pattern: ANY_TOPIC });
 
   const written = uses.flatMap((use) => (use.kind === "write" ? use.topic : []));
-  // The supplied `props` start at the beginning.
-  const startsAtEnd = !check.customary.includes("props") && !check.sources.some(({ text }) => REWINDS.test(text));
+  // With the supplied settings, a consumer starts at the beginning.
+  const startsAtEnd = !hasSuppliedSettings && !check.sources.some(({ text }) => REWINDS.test(text));
   return uses.map((use) => {
     if (use.kind !== "consume") return use;
     return { ...use, startsAtEnd, ends: written.includes(use.topic) ? "soon" : undefined };
