@@ -63,6 +63,7 @@ test("the cluster has what the text assumes", () =>
     [sh("kcat -b localhost:9092 -G g t"), /^sample-/m],
     [java(PRINT_VALUES), /^sample-1/],
     [POLL_LOOP + POLL_LOOP.replace("commitSync", "commitAsync"), /^sample-1\nsample-2\nsample-3$/],
+    [java(`if (args.length > 0) ${PRINT_VALUES}`) + POLL_LOOP, /^sample-1/],
     [sh("docker stop kafka-1", "docker start kafka-1").repeat(2), /^kafka-1\nkafka-1$/],
     [
       fence("properties", "# c.properties\nauto.offset.reset=earliest") +

@@ -36,6 +36,12 @@ test("the plan's brokers are processes, and a wrong block fails", () => {
   expect(checkForReal(create + create)).toMatchObject({ status: 1, passed: 1, failed: 1, real: { processes: 3 } });
 });
 
+test("a waiting consumer gets the sample records that it gets in the simulator", () => {
+  const chapter = java(SEND) + sh(tool("console-consumer", "--topic t --max-messages 2"));
+  const output = expect.arrayContaining(["sample-2", "sample-3"]);
+  expect(checkForReal(chapter)).toMatchObject({ status: 0, blocks: [{}, { output }] });
+});
+
 test("a block on a lesson is named, and is no pass", () => {
   const chapter = `<step-lab experiment="hello"></step-lab>\n\n<step-command for="hello">\n\n${CREATE}</step-command>`;
   const blocks = [{ status: "skipped", reasons: [expect.stringContaining("copy of a lesson")] }];

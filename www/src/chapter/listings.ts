@@ -12,9 +12,6 @@ import { standaloneFiles, type Listing } from "./listing-files.js";
 /** The start of a declaration such as `public final class Billing`. It captures the name. */
 const TYPE_NAME = /^[ \t]*(?:\w+ +){0,3}(?:class|interface|enum|record)\s+([\p{L}\p{N}_$]+)/mu;
 
-/** A declaration such as `Properties props =`, or that of a `main`, outside of which no statement may stand. */
-const DECLARES_PROPS = /[\w>] props ?=|\bvoid\s+main\b/;
-
 /** The class that a fragment is put in. */
 const FRAGMENT = "Listing";
 const PROGRAM_NAME_LENGTH_MAX = 50;
@@ -43,32 +40,20 @@ export function programName({ java }: Chapter, block: Block, word: string): stri
   return isFirstOfItsName ? name : `${name ?? word} ${index + 1}`;
 }
 
-interface CompileOptions {
-  args?: string[] | undefined;
-  /** Chooses the reader's text or the author's. */
-  read?: typeof textOf;
-  /** What the chapter's plan adds to the listing's hidden set-up. */
-  javaSetup?: string | undefined;
-}
-
-/** Compiles a listing together with the chapter's other Java. */
+/** Compiles a listing together with the chapter's other Java. `read` chooses the reader's text or the author's. */
 export function compileBlock(
   compiler: Compiler,
   { java }: Chapter,
   block: Block,
-  options: CompileOptions = {},
+  args: string[] = [],
+  read = textOf,
 ): JavaCheck {
-  const { args = [], read = textOf } = options;
-  // The plan knows only the author's text. After an edit, its set-up is still used as long as `props` is not redeclared.
-  const planned = options.javaSetup && !DECLARES_PROPS.test(read(block)) ? [options.javaSetup] : [];
-
   const index = java.findIndex(({ fence }) => fence === block);
   const sources = java.map(({ fence, setup = [] }): Source => {
     const text = read(fence);
     const isMain = fence === block;
     const name = `${(isMain ? mainClass(text) : className(text)) ?? FRAGMENT}.java`;
-    const setups = [...setup.map(read), ...(isMain ? planned : [])];
-    return { name, text, setup: setups.join("\n"), arguments: isMain ? args : [] };
+    return { name, text, setup: setup.map(read).join("\n"), arguments: isMain ? args : [] };
   });
 
   // The listing comes first, then the earlier ones from the nearest back, and then the later ones. A chapter may
@@ -89,7 +74,7 @@ export function clientListings(compiler: Compiler, chapter: Chapter, blocks: Blo
     if (language !== "java" || shellSetup.length > 0)
       throw new LocalizedError((language) => proseMessages[language].clientNeedsJava(client));
 
-    const check = compileBlock(compiler, chapter, block, { args: index === 0 ? args : [] });
+    const check = compileBlock(compiler, chapter, block, index === 0 ? args : []);
     const [error] = check.errors;
     if (!error) return { client, files: check.sources, standalone: standaloneFiles(client, check) };
     throw new LocalizedError(

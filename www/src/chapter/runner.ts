@@ -20,7 +20,7 @@ import type { Job } from "./job.js";
 import { blocksOn, type Lab } from "./labs.js";
 import { SCENARIO_S } from "./limits.js";
 import type { Listing } from "./listing-files.js";
-import { clientListings, programName } from "./listings.js";
+import { clientListings, compileBlock, programName } from "./listings.js";
 import type { Outcome } from "./outcome.js";
 import { commandsOf, dueSteps } from "./plan/description.js";
 import { planOf, type Assumed, type BlockPlan, type PlanHost } from "./plan/plan.js";
@@ -178,7 +178,7 @@ export class Runner<L extends Lab> {
     const unsupported = isEdited ? undefined : await clusterPlan.limitOf(block);
     if (unsupported) return { block, outcome: { unsupported } };
 
-    const check = block.language === "java" ? await clusterPlan.compileForRun(chapter, block) : undefined;
+    const check = block.language === "java" ? compileBlock(await this.#host.loadCompiler(), chapter, block) : undefined;
     if (check && (check.errors.length > 0 || !check.canRun)) {
       // The listing does not start, but its lab and its set-up must still be right. The exception is a scenario's
       // client with errors, because the scenario is opened with that listing as one of its programs.
@@ -193,7 +193,7 @@ export class Runner<L extends Lab> {
 
     // The brokers are reported only with a cluster's first block.
     const isFirstOnCluster = [...this.#runs.values()].every((run) => run.cluster !== cluster || run.job === job);
-    const prepared = { own: steps, javaSetup: plan.javaSetup, ...(isFirstOnCluster && { brokers: plan.brokers }) };
+    const prepared = { own: steps, ...(isFirstOnCluster && { brokers: plan.brokers }) };
 
     // Without a lab, only a set-up or an expected result switches the preparation off. The result then says what the
     // plan would have prepared.

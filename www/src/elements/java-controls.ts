@@ -10,6 +10,7 @@
 import { css, html, nothing, type TemplateResult } from "lit";
 import { state } from "lit/decorators.js";
 
+import { compileBlock } from "../chapter/listings.js";
 import type { ProgramJob } from "../chapter/program-job.js";
 import { customElement } from "../dom/custom-element.js";
 import { withInlineCode } from "../dom/inline-code.js";
@@ -24,7 +25,6 @@ import "../views/java/process-view.js";
 import type { StepJava } from "../views/java/process-view.js";
 import { completeFiles, javaOutput, resultStyles } from "../views/java/results.js";
 import { BlockControls } from "./block-controls.js";
-import { compileForRun } from "./block-plan.js";
 
 @customElement("step-java-controls")
 export class JavaControls extends BlockControls {
@@ -93,9 +93,9 @@ export class JavaControls extends BlockControls {
   /** Compiles the listing. Resolves to undefined if it is skipped or has errors. */
   async #compile(): Promise<JavaCheck | undefined> {
     if (await this.isSkipped()) return undefined;
-    await this.waitFor(loadJava());
+    const compiler = await this.waitFor(loadJava());
     const { chapter, block } = this.locate();
-    this.check = await compileForRun(chapter, block, this.#args);
+    this.check = compileBlock(compiler, chapter, block, this.#args);
     return this.check.errors.length > 0 ? undefined : this.check;
   }
 

@@ -6,10 +6,11 @@ import { adoptStyles, render } from "lit";
 import type { Block, Chapter } from "../chapter/blocks.js";
 import type { ChapterCluster } from "../chapter/cluster.js";
 import type { Job } from "../chapter/job.js";
+import { compileBlock } from "../chapter/listings.js";
 import { Runner, type Opened } from "../chapter/runner.js";
+import { loadJava } from "../engine/index.js";
 import { nextTask } from "../engine/scheduler.js";
 import type { Language } from "../messages/language.js";
-import { compileForRun } from "./block-plan.js";
 import { PacedCluster } from "./paced-cluster.js";
 import { PageLabs, isUnseen, openUnseen } from "./page-labs.js";
 import { Stage } from "./stage.js";
@@ -50,7 +51,7 @@ function drawOffPage(cluster: ChapterCluster, job: Job, language: Language): voi
 
 /** Runs a block up to its first output. The caller can ignore an error, because the reader's Run will show it. */
 export async function rehearse(chapter: Chapter, block: Block, language: Language, cancel: AbortSignal): Promise<void> {
-  const check = block.language === "java" ? await compileForRun(chapter, block) : undefined;
+  const check = block.language === "java" ? compileBlock(await loadJava(), chapter, block) : undefined;
   await nextTask();
   const cannotRun = check !== undefined && (check.errors.length > 0 || !check.canRun);
   if (cancel.aborted || cannotRun) return;

@@ -24,7 +24,6 @@ const en = {
   preparedHeading: "Prepared, because the text assumes it:",
   runCorrections: (count: number): string => `Run all ${count} corrected commands`,
   brokers: (ids: number[]): string => `${ids.length === 1 ? "Broker" : "Brokers"} ${ids.join(", ")}`,
-  ownGroup: "The listing has a group of its own:",
   sendSamples: "Send sample lines",
   sentSamples: "The text gives its producer no lines, so it got samples.",
   supplied: (count: number, topics: string[], whySkipped: string | undefined): string => {
@@ -61,7 +60,6 @@ const zh: typeof en = {
   preparedHeading: "已按正文的假定预先准备：",
   runCorrections: (count) => `运行全部 ${count} 条修正后的命令`,
   brokers: (ids) => `broker ${ids.join("、")}`,
-  ownGroup: "这段代码使用单独的消费组：",
   sendSamples: "发送示例消息",
   sentSamples: "正文没有给出生产者的输入，已输入示例消息。",
   supplied: (count, topics, whySkipped) => {

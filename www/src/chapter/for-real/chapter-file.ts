@@ -72,8 +72,6 @@ export function chapterFile({ java }: Chapter, blocks: PlannedBlock[], brokers: 
     }
 
     for (const setup of planned.setups) parts.push(element("div", { "data-step-setup": "" }, fenced(setup)));
-    const { javaSetup } = planned.plan;
-    if (javaSetup) parts.push(element("div", { "data-step-setup": "" }, fenced(javaSetup, "java")));
     parts.push(blockMarkup(planned, lab ? LAB_ID : undefined));
   }
   parts.push(...unwrittenJava.map(supportingJava));

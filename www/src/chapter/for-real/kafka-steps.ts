@@ -123,7 +123,7 @@ export function blockSteps(
     if (block.stops) sentences.push(text.stops);
     if (block.language !== "java") return shellStep(sentences, code);
 
-    const { sources, errors, canRun } = compileBlock(compiler, chapter, block, { javaSetup: plan.javaSetup });
+    const { sources, errors, canRun } = compileBlock(compiler, chapter, block);
     const [error] = errors;
     // An earlier listing that cannot run leaves nothing on the cluster.
     if (!isRequested && (error || !canRun)) return undefined;

@@ -19,9 +19,8 @@ export function dueSteps({ start = [], own = [] }: Partial<Assumed>, done?: Pick
 export const commandsOf = (steps: Step[]): string[] => steps.map(({ command }) => command);
 
 /** The preparation as the lines of a script. Empty if the block gets one empty broker. */
-export function preparedLines({ brokers = [1], javaSetup, ...steps }: Partial<Assumed>, language: Language): string[] {
+export function preparedLines({ brokers = [1], ...steps }: Partial<Assumed>, language: Language): string[] {
   const commands = commandsOf(dueSteps(steps));
-  if (javaSetup) commands.push(`# ${planMessages[language].ownGroup} ${javaSetup}`);
   if (isDefault(brokers)) return commands;
   return [`# ${planMessages[language].brokers(brokers)}`, ...commands];
 }

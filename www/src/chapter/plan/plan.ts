@@ -42,8 +42,6 @@ export interface Assumed {
   start: Step[];
   /** The steps that run just before this block. */
   own: Step[];
-  /** A statement that is added to the hidden set-up of a listing. */
-  javaSetup?: string | undefined;
 }
 
 export interface BlockPlan extends Assumed, RecordSource {
@@ -136,13 +134,6 @@ class Plan {
     return { ...assumed, getsSamples, commands, samples: producer ? sampleLines(producer) : [] };
   }
 
-  /** Compiles the reader's text of a listing as it runs, which is with the set-up that the plan adds. */
-  async compileForRun(chapter: Chapter, block: Block, args: string[] = []): Promise<JavaCheck> {
-    const compiler = await this.#host.loadCompiler();
-    const { javaSetup } = await this.of(block);
-    return compileBlock(compiler, chapter, block, { args, javaSetup });
-  }
-
   /** What a block assumes of its cluster, whether or not the plan prepares that. */
   async assumedBy(block: Block): Promise<Assumed & RecordSource> {
     this.#preparation ??= await this.#derivePreparation();
@@ -166,7 +157,7 @@ class Plan {
     // Compiling takes long, so the browser gets to run its other tasks first.
     if (!this.#compiled.has(planned)) await nextTask();
     const authorsText = ({ text }: Fence): string => text;
-    const check = this.#compiled.get(planned) ?? compileBlock(compiler, this.#chapter, planned, { read: authorsText });
+    const check = this.#compiled.get(planned) ?? compileBlock(compiler, this.#chapter, planned, [], authorsText);
     this.#compiled.set(planned, check);
     return check;
   }

@@ -6,7 +6,15 @@
 
 import { matchesPattern, matchingName } from "../../run/sample-records.js";
 import { BROKERS_MAX, brokersFor } from "./brokers.js";
-import { createGroup, createTopic, deleteTopic, startCluster, writeSamples, type Step } from "./steps.js";
+import {
+  createGroup,
+  createTopic,
+  deleteSuppliedGroup,
+  deleteTopic,
+  startCluster,
+  writeSamples,
+  type Step,
+} from "./steps.js";
 import { isWrite, lifetimesOf, usesWithoutRecords } from "./topic-lifetimes.js";
 import { ANY_TOPIC, type Placed, type TopicUse, type Use } from "./uses.js";
 
@@ -28,8 +36,6 @@ export interface RecordSource {
 export interface BlockPreparation extends RecordSource {
   /** The steps that run just before the block. They depend on what earlier blocks have done. */
   steps: Step[];
-  /** A statement that is added to the hidden set-up of a listing. */
-  javaSetup?: string;
 }
 
 export interface Preparation {
@@ -230,13 +236,10 @@ class Builder {
     return assumed;
   }
 
-  /** Gives each further fragment without a `group.id` a group of its own, so that it starts with its own offsets. */
+  /** Deletes the supplied group before each further fragment that joins it, which must not resume where another was. */
   #separateSuppliedGroups(): void {
     const fragments = this.#uses.filter(({ kind }) => kind === "joinSuppliedGroup");
-    for (const [index, { block }] of fragments.entries()) {
-      const preparation = this.preparation.blocks[block];
-      if (index > 0 && preparation) preparation.javaSetup = `props.put("group.id", "my-group-${index + 1}");`;
-    }
+    for (const fragment of fragments.slice(1)) this.#addBefore([fragment], deleteSuppliedGroup());
   }
 
   // ---- the cluster ----

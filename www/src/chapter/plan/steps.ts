@@ -42,6 +42,11 @@ export function createGroup(group: string, topics: string[]): Step {
   return { command: tool("consumer-groups", options) };
 }
 
+/** The group does not exist if the reader has skipped the earlier listings. */
+export function deleteSuppliedGroup(): Step {
+  return { command: `${tool("consumer-groups", "--delete --group my-group")} || true` };
+}
+
 export function startCluster(brokers: number[]): Step {
   const command =
     brokers.length > 1 ? "docker compose up -d" : "kafka-server-start.sh -daemon config/server.properties";
