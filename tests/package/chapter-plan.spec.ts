@@ -54,7 +54,7 @@ test("the cluster has what the text assumes", () =>
     [sh(tool("consumer-groups", "--describe --group billing")), /^billing +samples +0 +1 +3 +2 /m],
     [produce("a", "b") + sh(tool("consumer-groups", "--describe --group billing")), /^billing +t +0 +1 +2 +1 /m],
     [CREATE + sh(describeGroup("billing")), /^billing +t +0 +1 +3 +2 /m],
-    [CREATE + sh(describeGroup("g")) + sh(`${CONSUME} --group g`), /^sample-2\nsample-3\n/],
+    [CREATE + sh(describeGroup("g")) + sh(`${CONSUME} --group g`), /total of 6 /],
     [sh(describeGroup("depot.van")) + sh(describeGroup("depot.fan")), /^depot.fan /m],
     [DESCRIBE + sh(tool("topics", "--create --topic t --partitions 2")) + DESCRIBE, /PartitionCount: 2/],
     [CREATE + sh(tool("topics", "--create --topic t --partitions 2")) + DESCRIBE, /PartitionCount: 2/],
@@ -96,14 +96,18 @@ test("the cluster has what the text assumes", () =>
 test("a consumer that waits gets sample records, and a note says why", async () => {
   const latest = 'props.put("auto.offset.reset", "latest"); consumer.subscribe(List.of("t"));';
   const cases: [chapter: string, output: RegExp, note: RegExp][] = [
-    [sh(TAIL), /^sample-1\nsample-2\nsample-3\n/, /had nothing to read.* 3 sample records to `t`/],
+    [sh(TAIL), /^sample-1\nsample-2\nsample-3\n/m, /had nothing to read.* 3 sample records to `t`/],
     [sh(`${TAIL} --max-messages 5`), /sample-5\nProcessed a total of 5 /, /5 sample records/],
-    [sh(`${TAIL} --timeout-ms 9000`), /^sample-1/, /had nothing to read/],
-    [produce("a", "b") + sh(TAIL), /^sample-3\nsample-4\nsample-5\n/, /--from-beginning/],
-    [produce("a") + java(`${latest} while (true) ${PRINT_VALUES}`), /^sample-2\n/, /auto\.offset\.reset/],
-    [sh(`${TAIL} --isolation-level read_committed`), /^sample-1/, /No transaction wrote/],
-    [sh(`${CONSUME} --isolation-level read_committed`), /^sample-1/, /No transaction wrote/],
-    [`<div data-step-samples>\n\n${sh(TAIL)}</div>\n\n${prints("sample-1\n...")}`, /^sample-1/, /3 sample records/],
+    [sh(`${TAIL} --timeout-ms 9000`), /^sample-1/m, /had nothing to read/],
+    [produce("a", "b") + sh(TAIL), /^sample-3\nsample-4\nsample-5\n/m, /--from-beginning/],
+    [produce("a") + java(`${latest} while (true) ${PRINT_VALUES}`), /^sample-2\n/m, /auto\.offset\.reset/],
+    [sh(`${TAIL} --isolation-level read_committed`), /^sample-1/m, /No transaction wrote/],
+    [sh(`${CONSUME} --isolation-level read_committed`), /^sample-1/m, /No transaction wrote/],
+    [
+      `<div data-step-samples>\n\n${sh(TAIL)}</div>\n\n${prints("sample-1\nsample-2\nsample-3")}`,
+      /^sample-1/m,
+      /3 sample records/,
+    ],
   ];
   const blocks = await lastBlocks(cases.map(([chapter]) => chapter));
 

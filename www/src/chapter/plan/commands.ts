@@ -93,6 +93,12 @@ function showsMistake({ hasMistake, isIncomplete }: Entered, first: PastedLine, 
   return (isForKafka || isAssignment) && (hasMistake || isIncomplete);
 }
 
+/** Whether a line is part of a list that explains a tool's options, below the tool's bare name. */
+function explainsOption({ lines }: Entered, earlier: Commands): boolean {
+  const previous = earlier.lines.findLast(isCommand)?.line ?? "";
+  return /^\s*-/.test(textOf(lines)) && callsKafka(previous) && !/\s-/.test(previous);
+}
+
 /** A block's lines, each classified as a command, a record or output. */
 function transcriptOf({ text, isOptional }: Fence & Partial<Block>): PastedLine[] {
   // An optional block may be a transcript with root's prompt, `#`, which would otherwise begin a comment.
@@ -280,9 +286,7 @@ export class CommandReader {
     const isLoop = /^\s*for \w+ in /.test(withoutShellPrompt(textOf(entered.lines)));
     const isOtherText = entered.isInvalid && !entered.limit && !isForKafka && !isLoop;
     const followsCommand = earlier.calls.length > 0 || earlier.leftOut.length > 0;
-    // A tool's bare name may head a list that explains its options.
-    const explainsOption = /^\s*-/.test(textOf(entered.lines)) && earlier.calls.at(-1)?.options.length === 0;
-    if ((isOtherText && followsCommand) || explainsOption)
+    if ((isOtherText && followsCommand) || explainsOption(entered, earlier))
       return inBoth((language) => planMessages[language].notCommand);
 
     // No call can run, so each entry of `callLimits` is a limit.

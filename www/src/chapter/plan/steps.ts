@@ -44,7 +44,8 @@ export function createGroup(group: string, topics: string[]): Step {
 
 /** The group does not exist if the reader has skipped the earlier listings. */
 export function deleteSuppliedGroup(): Step {
-  return { command: `${tool("consumer-groups", "--delete --group my-group")} || true` };
+  const findGroup = `${tool("consumer-groups", "--list")} | grep '^my-group$'`;
+  return { command: `${findGroup} && ${tool("consumer-groups", "--delete --group my-group")} || true` };
 }
 
 export function startCluster(brokers: number[]): Step {
