@@ -80,7 +80,10 @@ export const EXAMPLES: Example[] = [
       `${tool("topics", "--list")} | grep t | wc -l`,
     ),
   ],
-  [CREATE + sh(`echo '${CUT}' > cut.json`, tool("delete-records", "--offset-json-file cut.json")), /OffsetOutOfRange/],
+  [
+    CREATE + produce("a") + sh(`echo '${CUT}' > cut.json`, tool("delete-records", "--offset-json-file cut.json")),
+    /OffsetOutOfRange/,
+  ],
   [CREATE + sh(tool("delete-records", `--offset-json-file '${CUT.replace("70", "0")}'`)), /JSON in place/],
   [java('props.put("enable.idempotence", "true");\nprops.put("acks", "1");'), /ConfigException/],
   [PRINT + prints("total=10\n...\ntotal=20\n  tot...0")],

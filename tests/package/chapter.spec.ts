@@ -68,7 +68,7 @@ test("check names the line of an error and of what it skips, and refuses markup 
     [java(`Thread.sleep(200_000); ${SEND} Thread.sleep(9_000); throw new Error();`), 1, /status 1/],
     [CREATE + prints("Created topic u."), 1, /- Created topic u.\n +\+ Created topic t./],
     [
-      sh(tool("console-consumer", "--topic t")) +
+      sh(tool("console-consumer", "--topic __consumer_offsets")) +
         java("class Topic {}") +
         sh(tool("producer-perf-test", "--topic u --num-records 1000000 --record-size 1 --throughput 1")),
       0,

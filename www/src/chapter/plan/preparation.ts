@@ -51,6 +51,9 @@ type IsTypo = (name: string, known: string) => boolean;
 const fits = ({ partitions, replicas = 1 }: TopicUse): boolean =>
   partitions <= PARTITIONS_MAX && replicas <= BROKERS_MAX;
 
+/** The sum counts, because consumers may be of one group, in which each continues where the previous one has stopped. */
+const recordsWanted = (readers: TopicUse[]): number => readers.reduce((sum, { count = 0 }) => sum + count, 0);
+
 /** Whether these uses of one name show that the chapter means it: they make the topic or group, or span blocks. */
 function isOwnName(uses: Placed[]): boolean {
   const makesIt = uses.some(({ kind }) => kind === "create" || kind === "write" || kind === "joinGroup");
@@ -163,7 +166,9 @@ class Builder {
 
     this.#partitions += partitions;
     this.preparation.start.push(createTopic({ topic, partitions }));
-    this.#provideRecords({ topic, partitions }, usesWithoutRecords(uses));
+
+    const readers = usesWithoutRecords(uses);
+    if (readers.length > 0) this.preparation.start.push(writeSamples(topic, partitions, recordsWanted(readers)));
   }
 
   #completeCreatedTopic(creation: Placed<TopicUse>, uses: Placed<TopicUse>[]): void {
@@ -174,13 +179,9 @@ class Builder {
     // Nor does a group depend on the reader's having run the block that creates its topic.
     const needTopic = uses.filter((use) => isInOtherBlock(use) && (creation.isRefused || use.kind === "read"));
     this.#addBefore(needTopic, createTopic(creation));
-    this.#provideRecords(creation, usesWithoutRecords(uses).filter(isInOtherBlock));
-  }
 
-  #provideRecords({ topic, partitions }: Omit<TopicUse, "kind">, readers: Placed<TopicUse>[]): void {
-    // Consumers may be of one group, in which each continues where the previous one has stopped.
-    const wanted = readers.reduce((sum, { count = 0 }) => sum + count, 0);
-    this.#addBefore(readers, writeSamples(topic, partitions, wanted));
+    const readers = usesWithoutRecords(uses).filter(isInOtherBlock);
+    this.#addBefore(readers, writeSamples(creation.topic, creation.partitions, recordsWanted(readers)));
   }
 
   /** Decides whether the consumers of a block get sample records while they run. */
