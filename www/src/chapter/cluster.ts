@@ -72,6 +72,11 @@ export class ChapterCluster {
     return this.#jobs.filter(({ isRunning }) => isRunning);
   }
 
+  /** Whether this job is still its block's latest, and has not been discarded by a rewind. */
+  has(job: Job): boolean {
+    return this.#jobs.includes(job);
+  }
+
   /** The latest time that the run has reached, even if the reader has rewound it since. */
   get presentUs(): number {
     const { actionCount, nowUs } = this.run;

@@ -34,9 +34,10 @@ import { proseMessages, type ProseMessages } from "../messages/prose.js";
 import { ChangingButtons } from "../playground/changing-buttons.js";
 import { outputBoxStyles, terminalStyles } from "../playground/terminal-lines.js";
 import type { RealRun } from "../views/checks/real-steps.js";
+import { sentenceStyles } from "../views/sentences.js";
 import { blockStyles } from "./block-controls.css.js";
 import { BlockEdit } from "./block-edit.js";
-import { remarksView, skippedView } from "./block-remarks.js";
+import { closingView, remarksView, skippedView } from "./block-remarks.js";
 import { pageChapter, preOf } from "./page-chapter.js";
 import type { PageRunner, ShownRun } from "./page-runner.js";
 import type { StepCommand } from "./step-command.js";
@@ -92,7 +93,7 @@ export abstract class BlockControls extends LitElement {
   readonly #engineStatus = new EngineStatus(this);
   readonly #buttons = new ChangingButtons(this, ".buttons button");
 
-  static override styles: CSSResultGroup = [shared, terminalStyles, outputBoxStyles, blockStyles];
+  static override styles: CSSResultGroup = [shared, terminalStyles, outputBoxStyles, sentenceStyles, blockStyles];
 
   // ---- what a subclass provides ----
 
@@ -342,7 +343,8 @@ export abstract class BlockControls extends LitElement {
 
   #remarks(run: ShownRun, verdict: Verdict): TemplateResult {
     const cause = this.#orderRemark(run, verdict);
-    return html`${remarksView(run, verdict, languageOf(this))}
+    const goTo = (us: number): void => void this.attempt(() => this.#showMoment(run, us));
+    return html`${closingView(run, languageOf(this), goTo)} ${remarksView(run, verdict, languageOf(this))}
     ${cause ? html`<p class="remark">${cause} ${this.button(this.text.runEarlier, this.#runEarlier)}</p>` : nothing}`;
   }
 
@@ -495,6 +497,16 @@ export abstract class BlockControls extends LitElement {
       if (stage === this.stage && !this.stepped()) this.#revealResult();
     });
     resizes.observe(stage);
+  }
+
+  /** Moves the block's picture to an instant. Another block may have taken the stage since this one ran. */
+  async #showMoment({ cluster, paced }: ShownRun, us: number): Promise<void> {
+    if (!runner?.stage.isOf(this)) await this.#showStage();
+
+    cluster.rememberPresent();
+    cluster.run.pause();
+    await cluster.run.seek(us);
+    if (!cluster.isRewound && !paced.java.isHeld) paced.java.resume();
   }
 
   /** Starts the cluster over, runs the blocks before this one in the page's order, and then runs this block. */

@@ -1,4 +1,5 @@
-// The remarks below a code block's output: how the commands that ran differ from its text, and why it has stopped.
+// The remarks below a code block's output: what has mattered in its run, how the commands that ran differ from its
+// text, and why it has stopped.
 
 import { html, nothing, type TemplateResult } from "lit";
 
@@ -10,6 +11,8 @@ import { withInlineCode } from "../dom/inline-code.js";
 import type { Language } from "../messages/language.js";
 import { planMessages } from "../messages/plan.js";
 import { verdictMessages } from "../messages/verdict.js";
+import { sentencesView } from "../views/sentences.js";
+import type { ShownRun } from "./page-runner.js";
 
 const code = (text: string | undefined): unknown => text && html`<pre tabindex="0">${text}</pre>`;
 
@@ -21,6 +24,13 @@ function preparedView({ plan }: BlockRun, language: Language): unknown {
     <summary>${planMessages[language].prepared}</summary>
     ${code(lines.join("\n"))}
   </details>`;
+}
+
+/** The closing sentences, once the block has ended or settled. `goTo` moves its picture to a sentence's moment. */
+export function closingView({ closing }: ShownRun, language: Language, goTo: (us: number) => void): unknown {
+  const sentences = closing?.sentences(language) ?? [];
+  if (sentences.length === 0) return nothing;
+  return html`<p class="remark closing">${sentencesView(sentences, language, goTo)}</p>`;
 }
 
 export function remarksView(run: BlockRun, { repairs }: Verdict, language: Language): TemplateResult {

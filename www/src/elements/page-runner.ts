@@ -10,7 +10,9 @@
 // This module loads with the engine.
 
 import { textOf, type Block, type Chapter, type Tag } from "../chapter/blocks.js";
+import { JobClosing } from "../chapter/closing.js";
 import type { ChapterCluster } from "../chapter/cluster.js";
+import type { Job } from "../chapter/job.js";
 import { isRefused } from "../chapter/plan/description.js";
 import { planOf } from "../chapter/plan/plan.js";
 import { Runner, outcomeOf, type BlockRun, type Choices } from "../chapter/runner.js";
@@ -27,6 +29,8 @@ import { StepLab } from "./step-lab.js";
 
 export interface ShownRun extends BlockRun {
   paced: PacedCluster;
+  /** Undefined if the block has run only because the reader has asked for the blocks before a later one. */
+  closing: JobClosing | undefined;
 }
 
 /** Keeps the link that the reader has clicked in its place, while the output above it is cleared. */
@@ -42,6 +46,7 @@ export class PageRunner {
   readonly #labs = new PageLabs();
   readonly #runner = new Runner(this.#labs);
   readonly #paced = new WeakMap<ChapterCluster, PacedCluster>();
+  readonly #closings = new WeakMap<Job, JobClosing>();
   /** How often each lab's lesson has moved. `start` compares the counts to notice a move while it waits. */
   readonly #moves = new WeakMap<Tag, number>();
   readonly #draw: (cluster?: ChapterCluster) => void;
@@ -60,7 +65,11 @@ export class PageRunner {
   /** The latest run of the block whose element is `pre`. */
   runOf(pre: Tag): ShownRun | undefined {
     const run = this.#runner.runOf(pre);
-    return run && { ...run, paced: this.#pace(run.cluster) };
+    return run && this.#shown(run);
+  }
+
+  #shown(run: BlockRun): ShownRun {
+    return { ...run, paced: this.#pace(run.cluster), closing: this.#closings.get(run.job) };
   }
 
   /** Returns the cluster's pacing, and creates it on first use. */
@@ -124,8 +133,11 @@ export class PageRunner {
     });
     if (!run || hasMoved()) return this.start(chapter, block, language, choices);
 
+    // The pacing is created first, because its watcher updates the job that the closing's watcher reads.
+    this.#pace(run.cluster);
+    this.#closings.set(run.job, new JobClosing(run.cluster, run.job));
     this.#draw();
-    return { ...run, paced: this.#pace(run.cluster) };
+    return this.#shown(run);
   }
 
   /** Discards the copies of a lesson that has moved, since their results no longer match it. */

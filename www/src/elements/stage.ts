@@ -29,9 +29,9 @@ import { messageOf } from "../messages/error-message.js";
 import { javaMessages } from "../messages/java.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
-import { caption } from "../messages/mark-captions.js";
 import { proseMessages } from "../messages/prose.js";
 import { timeSlider } from "../playground/bars.js";
+import { Caption } from "../playground/caption.js";
 import { cardMenu } from "../playground/menus.js";
 import { PANEL_MODULES, panelBody } from "../playground/panels.js";
 import { Viewer, type Parts, type ShownPart } from "../playground/viewer.js";
@@ -87,6 +87,8 @@ export class Stage extends Viewer<LiveRun> {
   #endedPrograms: string[] = [];
   protected override readonly ownsRun = false;
   readonly #cachedPart = new Memo<ShownPart>();
+  /** Describes the reader's actions in the picture. The block's own run has its sentences below its output. */
+  readonly #caption = new Caption(this);
   /** After an action in the picture, time keeps running until this instant, even if the block has ended. */
   #runsUntilUs = -1;
   /** Keeps time running until `#runsUntilUs`, redraws after each move, and closes the stage when its run is closed. */
@@ -120,7 +122,7 @@ export class Stage extends Viewer<LiveRun> {
         margin: 0;
       }
       :host(:not([covers])) :is(.heading, .legend),
-      :host(:not([covers], [acted])) .activity,
+      :host(:not([acted])) .activity,
       .card .quick-send,
       .knobs > .link {
         display: none;
@@ -366,10 +368,10 @@ export class Stage extends Viewer<LiveRun> {
   }
 
   protected override parts(run: LiveRun, scene: Scene): Parts {
-    const { state, marks, controls } = run;
+    const { state, controls } = run;
     const { view: panel, fold } = this;
     const { language, listener } = this;
-    const { lesson, timeline } = state;
+    const { lesson } = state;
     const text = proseMessages[language];
     const isScenario = this.#isScenario;
     // A knob is not offered if it changes a program that a listing has replaced.
@@ -380,8 +382,8 @@ export class Stage extends Viewer<LiveRun> {
         <button class="link" @click=${() => listener.close()}>${text.backToLab}</button>`,
       bars: html`${isScenario && offered.length > 0 ? knobs({ ...state, lesson: { ...lesson, knobs: offered } }, language) : nothing}`,
       counters: isScenario ? scene.counters : [],
-      activity: caption(marks, timeline, language),
-      picture: panel === "cluster" ? undefined : panelBody({ panel, fold, scope: undefined }, run, language),
+      activity: this.#caption.render(run, scene, language),
+      picture: panel === "cluster" ? undefined : panelBody({ panel, fold, scope: undefined, scene, sinceUs: this.job.beginUs }, run, language),
       reason: this.#failure(),
       excerpt: this.#excerpt(scene),
       clock: this.#clock(run),

@@ -5,6 +5,7 @@ import { html, type TemplateResult } from "lit";
 
 import type { TextFile } from "../chapter/listing-files.js";
 import type { FilePart, Scene, Why } from "../engine/index.js";
+import { withToolLabels } from "../messages/client-labels.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { recordMessages } from "../messages/record.js";
@@ -48,7 +49,8 @@ export class DetailsView {
 
   render(scene: Scene, language: Language): TemplateResult {
     const { details } = this;
-    const { session, state } = this.#run;
+    const { session } = this.#run;
+    const state = { ...this.#run.state, timeline: withToolLabels(this.#run.state.timeline, scene.clients) };
     const { lesson, timeline, position } = state;
 
     if (details.show === "history") return history(state, language);

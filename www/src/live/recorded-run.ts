@@ -7,7 +7,8 @@
 // `state.position` can lag behind `us`. Independently of the clock, `poll` keeps appending the host's new bytes.
 
 import type { MarkView, RecordingInfo, Session, UserAction } from "../engine/index.js";
-import { CAPTION_US, LiveRun, type Listener, type TimeRange } from "../run/live-run.js";
+import { LiveRun, type Listener, type TimeRange } from "../run/live-run.js";
+import { isNotable, isOver, withIsolations } from "../run/notable.js";
 import { HostError, PART_BYTES, type Host, type HostAction } from "./host.js";
 
 /** The pause between two downloads. While following, it is the delay with which a request appears. */
@@ -19,6 +20,8 @@ const FOLLOW_WORK_MS = 70;
 /** The time between renders when there is nothing new to draw, and while catching up, which needs the processor. */
 const SLOW_REFRESH_MS = 500;
 const SLIDER_STEPS_MIN = 100;
+/** How long the caption shows an event. */
+const CAPTION_US = 5_000_000;
 
 interface RecordingListener extends Listener {
   /** The recording has grown, or the connection has changed, while time does not run. */
@@ -37,6 +40,10 @@ export class RecordedRun extends LiveRun {
   #follows = false;
   /** For each action that the replay has yet to reach, the time by which the host had applied it. */
   #pendingUs: number[] = [];
+  /** The marks of the latest notable event, from which the caption is written. */
+  #marks: MarkView[] = [];
+  /** The instant up to which the marks have been read. */
+  #markedUs = 0;
 
   constructor(session: Session, host: Host | undefined, listener: RecordingListener) {
     super(session, listener);
@@ -64,7 +71,7 @@ export class RecordedRun extends LiveRun {
    */
   get recentMarks(): MarkView[] {
     const fromUs = this.state.position.us - (this.isAtEnd ? 0 : CAPTION_US);
-    return this.marks.filter(({ us }) => us >= fromUs);
+    return this.#marks.filter(({ us }) => us >= fromUs);
   }
 
   /** Whether the replay is at the end of a recording that no longer grows. */
@@ -99,6 +106,27 @@ export class RecordedRun extends LiveRun {
     if (!this.#follows) return super.refreshMs;
     const hasNewState = this.status === "live" && this.us !== this.state.position.us;
     return hasNewState ? 0 : SLOW_REFRESH_MS;
+  }
+
+  /**
+   * Also takes the latest notable event for the caption. If there is none, the previous caption stays, unless it
+   * describes a wait that has ended, or a rewind has undone its event.
+   */
+  protected override readState(): void {
+    super.readState();
+    const { timeline, position } = this.state;
+    const isRewound = position.us < this.#markedUs;
+    const fromUs = Math.max(isRewound ? 0 : this.#markedUs, position.us - CAPTION_US);
+    this.#markedUs = position.us;
+    if (isRewound) this.#marks = [];
+
+    const hidesBackgroundTraffic = true;
+    const { marks } = withIsolations(this.session.sequence(fromUs, hidesBackgroundTraffic), timeline, this.controls);
+    const notable = marks.filter((mark) => isNotable(mark, timeline));
+
+    const latest = notable.at(-1);
+    if (latest) this.#marks = notable.filter(({ event }) => event === latest.event);
+    this.#marks = this.#marks.filter((mark) => !isOver(mark, marks));
   }
 
   /** Goes to the present, and stays there. */

@@ -1,6 +1,6 @@
 // What the page calls a client: its label if the experiment gives it one, and otherwise its name.
 
-import type { LessonInfo } from "../../pkg/steplog.js";
+import type { LessonInfo, TimelineInfo } from "../../pkg/steplog.js";
 import type { Language } from "./language.js";
 
 /** Anything that has a client's name and label: a lesson's client, or a lane of the timeline. */
@@ -16,6 +16,14 @@ const TOOLS = {
   en: { consumer: "Console consumer", producer: "Console producer" },
   zh: { consumer: "控制台消费者", producer: "控制台生产者" },
 };
+
+const TERMINAL = { en: "Terminal", zh: "终端" };
+
+/** The client ids of the console consumers, by which a group's coordinator names them. */
+const TOOL_MEMBERS = ["console-consumer", "console-share-consumer"];
+
+/** The name of the card of a terminal's producer. The card of its consumer has the terminal's own name. */
+export const toolCardOf = (terminal: string): string => `${terminal}/producer`;
 
 /** The role of a console tool's client. The engine reserves these names. */
 function toolRole(name: string): "producer" | "consumer" | undefined {
@@ -39,8 +47,28 @@ export function clientLabels(clients: Named[], language: Language, cards: { name
   return (name) => {
     if (name === SAMPLES_PROGRAM) return SAMPLES[language];
     const client = clients.find((client) => client.name === name);
-    return (client ? client.label?.[language] : toolLabel(name, cards, language)) ?? name;
+    if (!client && TOOL_MEMBERS.includes(name)) return TOOLS[language].consumer;
+    return toolLabel(name, cards, language) ?? client?.label?.[language] ?? name;
   };
+}
+
+/**
+ * Gives the lane of each terminal the labels of its tools' `cards`, so that every view has one name for a client.
+ * A terminal whose tool has no card, such as kafka-topics.sh, is named as its tab in the console is.
+ */
+export function withToolLabels(timeline: TimelineInfo, cards: { name: string }[]): TimelineInfo {
+  if (!timeline.lanes.some(({ isTerminal }) => isTerminal)) return timeline;
+
+  const labelOf = (terminal: string, language: Language): string => {
+    const own = cards.filter(({ name }) => name === terminal || name === toolCardOf(terminal));
+    const labels = own.map(({ name }) => toolLabel(name, cards, language));
+    return labels.join(" / ") || `${TERMINAL[language]} ${Number(terminal.replace("terminal-", "")) + 1}`;
+  };
+
+  const lanes = timeline.lanes.map((lane) =>
+    lane.isTerminal ? { ...lane, label: { en: labelOf(lane.name, "en"), zh: labelOf(lane.name, "zh") } } : lane,
+  );
+  return { ...timeline, lanes };
 }
 
 /** A label with the name, such as `Billing 1 (c1)`. It is shown near programs and tools, which use the name. */

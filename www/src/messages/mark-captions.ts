@@ -71,7 +71,8 @@ export function laneName(timeline: TimelineInfo, lane: number, language: Languag
   const text = captionMessages[language];
   const found = timeline.lanes[lane];
   if (!found) return text.unknownLane;
-  return found.kind === "client" ? (found.label?.[language] ?? found.name) : text[found.kind](found.name);
+  if (found.kind !== "client") return text[found.kind](found.name);
+  return found.label?.[language] ?? clientLabels([found], language)(found.name);
 }
 
 /** A record's value in quotes, so that a numeric value cannot be mistaken for an offset. */

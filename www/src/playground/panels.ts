@@ -4,9 +4,10 @@
 import { html, nothing, type TemplateResult } from "lit";
 import { guard } from "lit/directives/guard.js";
 
-import { loadJava, type Controls, type JournalEntry, type LessonInfo, type Scope } from "../engine/index.js";
+import { loadJava, type Controls, type JournalEntry, type LessonInfo, type Scene, type Scope } from "../engine/index.js";
 import { loadChunk } from "../engine/load.js";
 import { tabs } from "../lab/controls.js";
+import { withToolLabels } from "../messages/client-labels.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
@@ -62,10 +63,14 @@ interface PaneState {
   isBusy: boolean;
   /** What the sequence diagram is limited to. */
   scope: Scope | undefined;
+  /** The scene of the cluster view. The sequence diagram names console tools as their cards are named. */
+  scene: Scene;
+  /** The instant at which the sequence diagram begins. */
+  sinceUs?: number;
 }
 
 export function panelPane(
-  { panel, size, fold, isBusy, scope }: PaneState,
+  { panel, size, fold, isBusy, scope, scene }: PaneState,
   { labels, own }: Panels,
   run: LiveRun,
   language: Language,
@@ -76,7 +81,7 @@ export function panelPane(
   const instant = isBusy ? Math.floor(performance.now() / BUSY_REFRESH_MS) : run.state;
   const inputs = [run, run.playing, instant, panel, fold, JSON.stringify(scope), language];
   const sharedBody =
-    size.mode === "folded" ? nothing : guard(inputs, () => panelBody({ panel, fold, scope }, run, language));
+    size.mode === "folded" ? nothing : guard(inputs, () => panelBody({ panel, fold, scope, scene }, run, language));
 
   // The console stays in the page, so that its history and a half-typed line survive a look at another tab.
   return html`${size.separator(language)}
@@ -92,7 +97,7 @@ export function panelPane(
 }
 
 export function panelBody(
-  { panel, fold, scope }: Pick<PaneState, "panel" | "fold" | "scope">,
+  { panel, fold, scope, scene, sinceUs = 0 }: Omit<PaneState, "size" | "isBusy">,
   run: LiveRun,
   language: Language,
 ): TemplateResult | undefined {
@@ -111,7 +116,8 @@ export function panelBody(
       return html`<step-sequence
         .language=${language}
         .session=${session}
-        .timeline=${state.timeline}
+        .timeline=${withToolLabels(state.timeline, scene.clients)}
+        .sinceUs=${sinceUs}
         .position=${state.position}
         .fold=${fold}
         .scope=${scope}

@@ -34,7 +34,6 @@ import { messageOf } from "../messages/error-message.js";
 import { javaMessages } from "../messages/java.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
-import { caption } from "../messages/mark-captions.js";
 import { playgroundMessages } from "../messages/playground.js";
 import { LiveRun } from "../run/live-run.js";
 import { parseLink, type Link } from "../run/parse-link.js";
@@ -42,6 +41,7 @@ import { prefersReducedMotion } from "../views/cluster/motion.js";
 import { raises, type Command } from "../views/commands.js";
 import type { PlaygroundCommand } from "../views/playground-commands.js";
 import { clockBar, toolbar } from "./bars.js";
+import { Caption } from "./caption.js";
 import { CHALLENGE_PREFIX, ChallengeBanner, challengeStyles } from "./challenge.js";
 import { controllerWait } from "./controller-wait.js";
 import { removeStaticOpening, repeatClicks } from "./early-clicks.js";
@@ -87,6 +87,7 @@ export class StepPlayground extends Viewer<LiveRun> {
   @state() private catalog: Catalog | undefined;
   /** Slows time while replicas are reassigned, so that the reader can follow that. */
   readonly #slowMotion = new SlowMotion();
+  readonly #caption = new Caption(this);
   readonly #engineStatus = new EngineStatus(this);
   /** The buttons that the reader has clicked in the opening picture. They are clicked again once the run is live. */
   readonly #earlyClicks: Element[] = [];
@@ -589,7 +590,7 @@ export class StepPlayground extends Viewer<LiveRun> {
       // Only a challenge shows the experiment's own counters. A lesson's counters describe its script, and would leave
       // out what the reader sends.
       counters: scene.counters.length > 0 && run.session.challenge() ? scene.counters : [],
-      activity: this.#activity(run),
+      activity: this.#activity(run, scene),
       panels: this.#panels(run),
       clock: html`${this.#undone?.render(run, language)} ${controllerWait(run, scene, language)}
       ${clockBar(run, language)}`,
@@ -597,11 +598,12 @@ export class StepPlayground extends Viewer<LiveRun> {
     };
   }
 
-  /** The sentence below the picture. Call this after the challenge's banner has been rendered. */
-  #activity(run: LiveRun): string {
+  /** The text below the picture. Call this after the challenge's banner has been rendered. */
+  #activity(run: LiveRun, scene: Scene): Parts["activity"] {
     const text = playgroundMessages[this.language];
+    const caption = this.#caption.render(run, scene, this.language);
     if (this.#challenge.isSolved) return text.challenge.solved;
-    if (run.journal.length > 0) return caption(run.marks, run.state.timeline, this.language);
+    if (run.journal.length > 0) return caption;
 
     const hasBanner = this.open?.exercise || run.session.challenge();
     return hasBanner ? "" : text.hint;

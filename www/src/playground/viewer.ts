@@ -36,6 +36,7 @@ import { Motion } from "../views/cluster/motion.js";
 import { shape, shapesIn } from "../views/cluster/shapes.js";
 import { COMMAND, type Command, type Details } from "../views/commands.js";
 import { PLAYGROUND_COMMAND, requests, type Panel, type PlaygroundCommand } from "../views/playground-commands.js";
+import { sentenceStyles } from "../views/sentences.js";
 import type { StepConsole } from "./console.js";
 import { noQuorumSentence } from "./controller-wait.js";
 import { actionText } from "./history.js";
@@ -60,8 +61,8 @@ export interface Parts {
   picture?: TemplateResult | undefined;
   /** Counters that replace the totals, if there are any. */
   counters?: Scene["counters"];
-  /** The sentence below the picture, unless the cluster's state needs one. */
-  activity: string;
+  /** The text below the picture, unless the cluster's state needs one. */
+  activity: string | TemplateResult;
   /** A reason for waiting that replaces those of the scene. */
   reason?: Reason | undefined;
   panels?: Panels;
@@ -120,6 +121,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     playgroundStyles,
     stageStyles,
     reasonStyles,
+    sentenceStyles,
   ];
 
   protected abstract get run(): Run | undefined;
@@ -392,7 +394,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const isCrowded = layout.followerTiles && layout.density === "dense";
     const activity = noQuorumSentence(scene, language) ?? reassignmentSentence(scene, language) ?? parts.activity;
 
-    const panelState = { panel, size, fold, isBusy, scope: shownPart.scope };
+    const panelState = { panel, size, fold, isBusy, scope: shownPart.scope, scene };
     const popover = this.dialog.render(labMessages[language], (content) =>
       popoverContent(content, parts.popover, { run, scene, language }),
     );

@@ -9,8 +9,7 @@
 //
 // Both end in `#refresh`, which copies the session's state into this object, and tells the listener to draw it.
 //
-// The "journal" lists the actions of the current branch. The "caption" is the sentence below the picture.
-// A "mark" is one thing that happened at an event, such as an election. The caption is written from marks.
+// The "journal" lists the actions of the current branch.
 // A Java program is "stepped" while the reader steps through its lines, and a "stop" is an instant at which it is about
 // to execute a line. Times that end in `Us` are simulated microseconds, and those in `Ms` are real time.
 
@@ -19,14 +18,12 @@ import type {
   FoundStop,
   JournalEntry,
   Location,
-  MarkView,
   Message,
   Session,
   UserAction,
 } from "../engine/index.js";
 import { freeAfterRender, nextTask } from "../engine/scheduler.js";
 import { textsOf } from "../messages/error-message.js";
-import { asIsolation, isNotable, isOver } from "./notable.js";
 import type { OpenRun, RunState } from "./run-state.js";
 
 export const SPEEDS = [0.002, 0.01, 0.1, 1, 10, 60];
@@ -42,16 +39,9 @@ const FRAME_WORK_MS_MAX = 40;
 const SLICE_MS = 20;
 /** Time moves on by this much after an action, so that its first effect shows even while paused. */
 const SETTLE_US = 1000;
-/** How far back the caption looks for an event after a rewind. */
-export const CAPTION_US = 5_000_000;
-/** How far back the caption looks for an event after skipping ahead. */
-const SKIPPED_US_MAX = 60_000_000;
 const SLIDER_STEP_US = 100_000;
 /** How far one step waits for a blocked Java program: as long as a record may take to be delivered. */
 const STEP_US_MAX = 130_000_000;
-
-/** The caption never describes background traffic, such as heartbeats, so the engine leaves its marks out. */
-const WITHOUT_BACKGROUND_TRAFFIC = true;
 
 /** How the position has changed: by time passing, which is animated, or by a jump, which is not. */
 export type Transition = "continuous" | "jump";
@@ -93,8 +83,6 @@ export class LiveRun implements OpenRun {
   controls!: Controls;
   /** The actions of the current branch. */
   journal: JournalEntry[] = [];
-  /** The marks of the latest notable event, from which the caption is written. */
-  marks: MarkView[] = [];
   /** Actions of a link that have no counterpart in this run. */
   unapplied: string[] = [];
   /** While a long move is being computed: how far it is, from 0 to 1. The session cannot be read meanwhile. */
@@ -482,29 +470,15 @@ export class LiveRun implements OpenRun {
 
   /** Reads the state at the session's position, and tells the listener and the watchers to draw it. */
   #refresh(transition: Transition): void {
-    const { session } = this;
-    const position = session.position();
-    const previousUs = this.#drawnUs;
-    // A rewind makes the time earlier, and an undo makes the journal shorter. After either, the caption may describe
-    // an event that has not happened, so its marks are found anew.
-    const isForward =
-      previousUs !== undefined && previousUs <= position.us && this.journal.length <= session.journal().length;
-
-    this.#readState(position);
-    if (isForward) {
-      this.#updateMarks(Math.max(previousUs, position.us - SKIPPED_US_MAX));
-    } else {
-      this.marks = [];
-      this.#updateMarks(Math.max(0, position.us - CAPTION_US));
-    }
-
+    this.readState();
     this.#listener?.moved(transition);
     this.#notifyWatchers();
   }
 
-  /** Copies what is drawn from the session, which is at `position`. */
-  #readState(position: RunState["position"]): void {
+  /** Copies what is drawn from the session. */
+  protected readState(): void {
     const { session } = this;
+    const position = session.position();
     this.us = position.us;
     this.#drawnUs = position.us;
 
@@ -514,24 +488,6 @@ export class LiveRun implements OpenRun {
     this.state = { lesson, timeline, branches, position, step: undefined, opening: false };
     this.controls = session.controls();
     this.journal = session.journal();
-  }
-
-  /**
-   * Takes the latest notable event since `fromUs` for the caption. If there is none, the previous caption stays, unless
-   * it describes a wait that has ended.
-   */
-  #updateMarks(fromUs: number): void {
-    const { timeline } = this.state;
-    const { marks } = this.session.sequence(fromUs, WITHOUT_BACKGROUND_TRAFFIC);
-    const recent = marks.filter((mark) => mark.us >= fromUs);
-    // Isolating a node cuts its links one by one. `asIsolation` makes the caption name the node instead of one link.
-    const notable = recent
-      .filter((mark) => isNotable(mark, timeline))
-      .map((mark) => asIsolation(mark, timeline, this.controls));
-
-    const latest = notable.at(-1);
-    if (latest) this.marks = notable.filter(({ event }) => event === latest.event);
-    this.marks = this.marks.filter((mark) => !isOver(mark, recent));
   }
 }
 

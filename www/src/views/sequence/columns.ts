@@ -10,6 +10,8 @@ export interface Column {
 }
 
 interface LaneFilter {
+  /** The instant at which the diagram begins, or 0 if it has the whole run. */
+  sinceUs: number;
   nowUs: number;
   /** Whether background traffic is hidden. */
   fold: boolean;
@@ -54,7 +56,7 @@ function shareColumns(clients: ActiveClient[]): number[][] {
 /** Places the columns from left to right: the first client, the nodes, then the other clients. */
 export function placeColumns(
   lanes: TimelineInfo["lanes"],
-  { nowUs, fold, clients: selected }: LaneFilter,
+  { sinceUs, nowUs, fold, clients: selected }: LaneFilter,
   left: number,
   right: number,
 ): Column[] {
@@ -68,7 +70,8 @@ export function placeColumns(
     // A span is the time from the lane's first activity to its last.
     const [spanWithBackground, spanWithoutBackground] = spans;
     const span = fold ? spanWithoutBackground : spanWithBackground;
-    const isSelected = selected?.includes(lane) ?? true;
+    const hasEndedEarlier = sinceUs > 0 && span !== undefined && span[1] < sinceUs;
+    const isSelected = !hasEndedEarlier && (selected?.includes(lane) ?? true);
     if (kind !== "client") nodes.push([lane]);
     else if (span && isSelected) clients.push({ lane, fromUs: span[0], toUs: span[1] });
   }

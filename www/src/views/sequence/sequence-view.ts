@@ -70,6 +70,8 @@ export class StepSequence extends LitElement {
   @property({ attribute: false }) fold = true;
   /** What the diagram is limited to. Without a scope, everything is drawn. */
   @property({ attribute: false }) scope: Scope | undefined;
+  /** The instant at which the diagram begins. A code block's picture leaves out what earlier blocks have done. */
+  @property({ attribute: false }) sinceUs = 0;
   /** The id of the frame whose details are open. */
   @property({ attribute: false }) selected: number | undefined;
   @property({ attribute: false }) playing = false;
@@ -193,15 +195,15 @@ export class StepSequence extends LitElement {
 
   /** Reads the loaded pages from the session, and computes `#columns` and `#layout` for them. */
   #layOut(): void {
-    const { timeline, language, fold, scope } = this;
+    const { timeline, language, fold, scope, sinceUs } = this;
     const family = (): string => (IS_BUILD_TIME ? "" : getComputedStyle(this).fontFamily);
     this.#fonts ??= {
       label: new Font(`${LABEL_FONT_PX}px ${family()}`),
       name: new Font(`600 ${NAME_FONT_PX}px ${family()}`),
     };
 
-    const fromUs = pagesStartUs(this.#beats, this.position.us, this.pages);
-    this.#hasEarlier = fromUs > 0;
+    const fromUs = Math.max(sinceUs, pagesStartUs(this.#beats, this.position.us, this.pages));
+    this.#hasEarlier = fromUs > sinceUs;
     const view = this.session?.sequence(fromUs, fold, scope) ?? this.stored;
     if (!view) return;
 
@@ -209,7 +211,7 @@ export class StepSequence extends LitElement {
 
     this.#columns = placeColumns(
       timeline.lanes,
-      { nowUs: view.us, fold, clients: scope?.lanes },
+      { sinceUs, nowUs: view.us, fold, clients: scope?.lanes },
       this.#axisWidth,
       this.width,
     );

@@ -1,0 +1,160 @@
+// The closing sentences of a run, which run/closing selects. Those that describe one mark are in captions.ts.
+
+import type { Language } from "./language.js";
+import { counted } from "./plural.js";
+
+/** A number of records. It is a lower bound if the run's oldest events have been discarded. */
+export interface Amount {
+  count: number;
+  isAtLeast?: boolean;
+}
+
+/** A list names at most this many partitions or topics. Any more are counted instead. */
+const NAMES_MAX = 3;
+
+function listEn(items: string[]): string {
+  return items.length > 1 ? `${items.slice(0, -1).join(", ")} and ${items.at(-1)}` : items.join("");
+}
+
+const namesEn = (names: string[], noun: string): string =>
+  names.length > NAMES_MAX ? counted(names.length, noun) : listEn(names);
+
+const recordsEn = ({ count, isAtLeast }: Amount): string => (isAtLeast ? "at least " : "") + counted(count, "record");
+
+const were = (count: number): string => (count === 1 ? "was" : "were");
+
+const en = {
+  list: listEn,
+
+  // ---- a fault, and what came of it ----
+  responseLost: (api: string, client: string): string => `The ${api} response to ${client} was lost.`,
+  requestLost: (api: string, client: string): string => `A ${api} request from ${client} was lost.`,
+  retried: (who: string, times: number, error: string): string =>
+    `${who} ${times === 1 ? "sent the batch again" : `retried ${times} times`}${error && ` after ${error}`}.`,
+  discarded: (who: string, batches: number): string =>
+    `${who} discarded ${batches === 1 ? "the duplicate" : `${batches} duplicate batches`}.`,
+  duplicates: (count: number): string => `The log now has ${counted(count, "duplicate record")}.`,
+  lost: (count: number): string => `${counted(count, "record")} ${were(count)} reported as sent, but ${were(count)} lost.`,
+  skipped: (count: number): string => `${counted(count, "record")} ${were(count)} never processed.`,
+  repeated: (count: number): string => `${counted(count, "record")} ${were(count)} processed again.`,
+  harmless: "No record was lost or duplicated.",
+  restarted: (who: string): string => `${who} started again.`,
+  elected: (brokers: string[], partitions: string[]): string =>
+    `${listEn(brokers)} became the ${brokers.length > 1 ? "leaders" : "leader"} of ${namesEn(partitions, "partition")}.`,
+  leaderless: (partitions: string[]): string => `No running broker leads ${namesEn(partitions, "partition")}.`,
+
+  // ---- why something did not happen ----
+  down: (brokers: string[]): string => `${listEn(brokers)} ${brokers.length > 1 ? "are" : "is"} down.`,
+  failed: (who: string, amount: Amount, exception: string): string =>
+    `${who} failed to send ${recordsEn(amount)}${exception && `, with ${exception}`}.`,
+  receivedNothing: (who: string, hasEnded: boolean): string =>
+    hasEnded ? `${who} received no records.` : `${who} has received no records yet.`,
+  reason: (subject: string, why: string): string => `${subject}: ${why}`,
+  notCommitted: (who: string): string => `${who} committed no offset.`,
+  transactionOpen: (id: string): string => `Transaction ${id} is still open.`,
+
+  // ---- the effect ----
+  wrote: (who: string, amount: Amount, topics: string[], partitions: string[]): string =>
+    `${who} wrote ${recordsEn(amount)} to ${partitions.length > 1 && topics.length === 1 ? `${partitions.length} partitions of ` : ""}${namesEn(topics, "topic")}.`,
+  received: (who: string, amount: Amount, topics: string[]): string =>
+    `${who} received ${recordsEn(amount)}${topics.length > 0 ? ` from ${namesEn(topics, "topic")}` : ""}.`,
+  eachReceived: (counts: number[]): string =>
+    `The block's ${counts.length} consumers received ${listEn(counts.map(String))} records.`,
+  committed: (group: string, offsets: [partition: string, offset: number][], lag: number): string => {
+    const each = offsets.map(([partition, offset]) => `${offset} for ${partition}`);
+    const what = offsets.length > NAMES_MAX ? `offsets for ${offsets.length} partitions` : `offset ${listEn(each)}`;
+    return `Group ${group} has now committed ${what}${lag > 0 ? `, and its lag is ${lag}` : ""}.`;
+  },
+  offsetsDeleted: (partitions: string[]): string =>
+    `The group's offsets for ${namesEn(partitions, "partition")} were deleted.`,
+  assigned: (group: string, members: [who: string, partitions: string[]][]): string => {
+    if (members.length > NAMES_MAX) return `Group ${group} divided its partitions among ${members.length} members.`;
+    const each = members.map(([who, partitions]) => `${namesEn(partitions, "partition") || "nothing"} to ${who}`);
+    return `Group ${group} assigned ${each.join(", and ")}.`;
+  },
+  acknowledged: (who: string, counts: [how: "accepted" | "released" | "rejected", count: number][]): string =>
+    `${who} ${listEn(counts.map(([how, count]) => `${how} ${counted(count, "record")}`))}.`,
+  archived: (count: number): string => `${counted(count, "record")} reached the delivery limit, and ${were(count)} archived.`,
+  transactions: (id: string, commits: number, aborts: number): string => {
+    if (commits + aborts === 1) return `Transaction ${id} was ${commits > 0 ? "committed" : "aborted"}.`;
+    const results = [commits > 0 && `${commits} ${were(commits)} committed`, aborts > 0 && `${aborts} ${were(aborts)} aborted`];
+    return `Of the transactions of ${id}, ${results.filter(Boolean).join(" and ")}.`;
+  },
+  topicCreated: (topic: string, partitions: number, replicas: number): string =>
+    `Topic ${topic} was created with ${counted(partitions, "partition")} and replication factor ${replicas}.`,
+  topicsCreated: (topics: string[]): string => `The topics ${listEn(topics)} were created.`,
+  topicGrown: (topic: string, before: number, now: number): string =>
+    `Topic ${topic} now has ${now} partitions instead of ${before}.`,
+  topicDeleted: (topic: string): string => `Topic ${topic} was deleted.`,
+  requested: (node: string, apis: string[]): string => `${node} responded to ${listEn(apis)}.`,
+  onlyRead: (node: string, apis: string[]): string => `${node} responded to ${listEn(apis)}, which changed nothing.`,
+};
+
+const namesZh = (names: string[], noun: string): string =>
+  names.length > NAMES_MAX ? `${names.length} 个${noun}` : names.join("、");
+
+const recordsZh = ({ count, isAtLeast }: Amount): string => `${isAtLeast ? "至少" : ""} ${count} 条消息`;
+
+const ACKNOWLEDGED_ZH = { accepted: "接受", released: "释放", rejected: "拒绝" };
+
+const zh: typeof en = {
+  list: (items) => items.join("、"),
+
+  responseLost: (api, client) => `发给 ${client} 的 ${api} 响应丢失。`,
+  requestLost: (api, client) => `${client} 的一个 ${api} 请求丢失。`,
+  retried: (who, times, error) =>
+    `${who} ${error && `遇到 ${error}，`}${times === 1 ? "重发了这个批次" : `重试了 ${times} 次`}。`,
+  discarded: (who, batches) => `${who} 丢弃了${batches === 1 ? "" : ` ${batches} 个`}重复的批次。`,
+  duplicates: (count) => `日志中多了 ${count} 条重复消息。`,
+  lost: (count) => `${count} 条消息已报告发送成功，却丢失了。`,
+  skipped: (count) => `${count} 条消息从未被处理。`,
+  repeated: (count) => `${count} 条消息被重复处理。`,
+  harmless: "没有消息丢失或重复。",
+  restarted: (who) => `${who} 已重新启动。`,
+  elected: (brokers, partitions) => `${brokers.join("、")} 成为 ${namesZh(partitions, "分区")} 的 leader。`,
+  leaderless: (partitions) => `${namesZh(partitions, "分区")} 没有可用的 leader。`,
+
+  down: (brokers) => `${brokers.join("、")} 没有在运行。`,
+  failed: (who, amount, exception) => `${who} 有${recordsZh(amount)}发送失败${exception && `，异常为 ${exception}`}。`,
+  receivedNothing: (who, hasEnded) => `${who} ${hasEnded ? "" : "还"}没有收到消息。`,
+  reason: (subject, why) => `${subject}：${why}`,
+  notCommitted: (who) => `${who} 没有提交位移。`,
+  transactionOpen: (id) => `事务 ${id} 尚未结束。`,
+
+  wrote: (who, amount, topics, partitions) =>
+    `${who} 向 ${namesZh(topics, " topic")} ${partitions.length > 1 && topics.length === 1 ? `的 ${partitions.length} 个分区` : ""}写入了${recordsZh(amount)}。`,
+  received: (who, amount, topics) =>
+    `${who} ${topics.length > 0 ? `从 ${namesZh(topics, " topic")} ` : ""}收到${recordsZh(amount)}。`,
+  eachReceived: (counts) => `这段命令的 ${counts.length} 个消费者分别收到 ${counts.join("、")} 条消息。`,
+  committed: (group, offsets, lag) => {
+    const each = offsets.map(([partition, offset]) => `${partition} 的位移 ${offset}`);
+    const what = offsets.length > NAMES_MAX ? `${offsets.length} 个分区的位移` : each.join("、");
+    return `消费组 ${group} 现已提交 ${what}${lag > 0 ? `，积压 ${lag} 条` : ""}。`;
+  },
+  offsetsDeleted: (partitions) => `消费组在 ${namesZh(partitions, "分区")} 上的位移已删除。`,
+  assigned: (group, members) => {
+    if (members.length > NAMES_MAX) return `消费组 ${group} 把分区分配给了 ${members.length} 个成员。`;
+    const each = members.map(([who, partitions]) =>
+      partitions.length > 0 ? `${who} 分配到 ${namesZh(partitions, "分区")}` : `${who} 没有分配到分区`,
+    );
+    return `消费组 ${group} 中，${each.join("，")}。`;
+  },
+  acknowledged: (who, counts) =>
+    `${who} ${counts.map(([how, count]) => `${ACKNOWLEDGED_ZH[how]}了 ${count} 条消息`).join("，")}。`,
+  archived: (count) => `${count} 条消息达到投递次数上限，已被归档。`,
+  transactions: (id, commits, aborts) => {
+    if (commits + aborts === 1) return `事务 ${id} 已${commits > 0 ? "提交" : "中止"}。`;
+    const results = [commits > 0 && `${commits} 个已提交`, aborts > 0 && `${aborts} 个已中止`];
+    return `${id} 的事务中，${results.filter(Boolean).join("，")}。`;
+  },
+  topicCreated: (topic, partitions, replicas) => `已创建 topic ${topic}，有 ${partitions} 个分区，副本数为 ${replicas}。`,
+  topicsCreated: (topics) => `已创建 topic ${topics.join("、")}。`,
+  topicGrown: (topic, before, now) => `topic ${topic} 的分区从 ${before} 个增加到 ${now} 个。`,
+  topicDeleted: (topic) => `已删除 topic ${topic}。`,
+  requested: (node, apis) => `${node} 响应了 ${apis.join("、")} 请求。`,
+  onlyRead: (node, apis) => `${node} 响应了 ${apis.join("、")} 请求，集群没有因此改变。`,
+};
+
+export type ClosingMessages = typeof en;
+
+export const closingMessages: Record<Language, ClosingMessages> = { en, zh };

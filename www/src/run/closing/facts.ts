@@ -1,0 +1,138 @@
+// What the closing sentences are written from, and the queries that their three ranks share.
+
+import type {
+  ClientView,
+  FrameView,
+  MarkEvent,
+  Scene,
+  TimelineInfo,
+  TopicSummary,
+} from "../../engine/index.js";
+import { clientLabels, toolCardOf } from "../../messages/client-labels.js";
+import { closingMessages, type Amount, type ClosingMessages } from "../../messages/closing.js";
+import type { Language } from "../../messages/language.js";
+import { laneName, markSentence } from "../../messages/mark-captions.js";
+import type { RunEvent } from "./events.js";
+
+export interface Sentence {
+  /** The text, with code between backticks. */
+  text: string;
+  /** The moment that it describes. */
+  us: number;
+}
+
+/** The cluster at one instant. */
+export interface ClusterState {
+  scene: Pick<Scene, "nodes" | "partitions" | "clients" | "groups" | "transactions" | "totals" | "reasons">;
+  topics: TopicSummary[];
+}
+
+/** A stretch of a run: a block's run, or the time since the reader's last action in a playground. */
+export interface RunFacts {
+  events: RunEvent[];
+  /** The latest response of each API to each lane. */
+  responses: FrameView[];
+  /** Whether the stretch has earlier events than `events`. */
+  isIncomplete: boolean;
+  timeline: TimelineInfo;
+  /** The state at the start. Without it, nothing is said about what has changed. */
+  before: ClusterState | undefined;
+  now: ClusterState;
+  nowUs: number;
+  /** Undefined in a playground, where every client is described, and the reasons for waiting have their own box. */
+  block?: {
+    /** The lanes of the block's own clients. */
+    lanes: number[];
+    hasEnded: boolean;
+    /** How many records each of its console consumers has received. Only the last of them still has a card. */
+    receivedByTools: number[];
+  };
+}
+
+/** An event with the fields of its last mark, and that mark's time. */
+export type EventOf<Type extends MarkEvent["type"]> = RunEvent & { what: MarkEvent & { type: Type }; us: number };
+
+export const unique = <Item>(items: Item[]): Item[] => [...new Set(items)];
+
+export const latestUs = (moments: { us: number }[]): number => Math.max(...moments.map(({ us }) => us));
+
+export const totalOf = (events: RunEvent[]): number => events.reduce((total, { count }) => total + count, 0);
+
+export const partitionName = ({ topic, partition }: { topic: string; partition: number }): string =>
+  `${topic}-${partition}`;
+
+export class Account {
+  readonly facts: RunFacts;
+  readonly language: Language;
+  readonly text: ClosingMessages;
+
+  constructor(facts: RunFacts, language: Language) {
+    this.facts = facts;
+    this.language = language;
+    this.text = closingMessages[language];
+  }
+
+  get scene(): ClusterState["scene"] {
+    return this.facts.now.scene;
+  }
+
+  /** The cards of the clients that are described. */
+  get cards(): ClientView[] {
+    return this.scene.clients.filter((card) => this.isOwn(this.laneOf(card)));
+  }
+
+  isClient(lane: number): boolean {
+    return this.facts.timeline.lanes[lane]?.kind === "client";
+  }
+
+  /** Whether a lane is that of a client that is described. */
+  isOwn(lane: number): boolean {
+    return this.isClient(lane) && (this.facts.block?.lanes.includes(lane) ?? true);
+  }
+
+  laneOf({ name }: ClientView): number {
+    return this.facts.timeline.lanes.findIndex(
+      (lane) => lane.kind === "client" && (lane.name === name || (lane.isTerminal && toolCardOf(lane.name) === name)),
+    );
+  }
+
+  /** The events of these types, whoever has caused them. */
+  all<Type extends MarkEvent["type"]>(...types: Type[]): EventOf<Type>[] {
+    const found = this.facts.events.filter(({ last }) => types.includes(last.what.type as Type));
+    return found.map((event) => ({ ...event, what: event.last.what as EventOf<Type>["what"], us: event.last.us }));
+  }
+
+  /** The events of these types that the described clients have caused. */
+  own<Type extends MarkEvent["type"]>(...types: Type[]): EventOf<Type>[] {
+    return this.all(...types).filter(({ origin }) => this.isOwn(origin));
+  }
+
+  /** The latest responses to the described clients. */
+  get responses(): FrameView[] {
+    return this.facts.responses.filter(({ to }) => this.isOwn(to));
+  }
+
+  amount(events: RunEvent[]): Amount {
+    return { count: totalOf(events), isAtLeast: this.facts.isIncomplete };
+  }
+
+  /** The name of a card, as the cluster view has it. */
+  cardName(name: string): string {
+    return clientLabels(this.facts.timeline.lanes, this.language, this.scene.clients)(name);
+  }
+
+  laneName(lane: number): string {
+    return laneName(this.facts.timeline, lane, this.language);
+  }
+
+  /** The name of the producer in a lane. A terminal's lane can have a consumer too. */
+  producerName(lane: number): string {
+    const card = this.cards.find((card) => card.role === "producer" && this.laneOf(card) === lane);
+    return card ? this.cardName(card.name) : this.laneName(lane);
+  }
+
+  /** The sentence that a lesson's caption has for the event's last mark. */
+  caption({ last }: RunEvent): Sentence {
+    return { text: markSentence({ first: last, last, count: 1 }, this.facts.timeline, this.language), us: last.us };
+  }
+}

@@ -1,0 +1,136 @@
+// The first rank of closing sentences: a fault, and what came of it.
+
+import type { Totals, Verb } from "../../engine/index.js";
+import { latestUs, partitionName, totalOf, unique, type Account, type EventOf, type Sentence } from "./facts.js";
+
+type Fault = EventOf<"fault">;
+
+/** The actions that end a fault. */
+const RECOVERIES: Verb[] = ["restart", "resume", "heal"];
+
+const isRecovery = ({ what }: Fault): boolean => RECOVERIES.includes(what.fault.verb);
+
+/** Whether a fault affects a node, or a client that is described. A lost response affects the client that awaits it. */
+function isRelevant(account: Account, { origin, frame }: Fault): boolean {
+  const clients = [origin, frame?.to ?? origin].filter((lane) => account.isClient(lane));
+  return clients.every((lane) => account.isOwn(lane));
+}
+
+/** The last of these events on each lane, with the latest first. */
+function lastOfEachLane(events: Fault[]): Fault[] {
+  const latestFirst = events.toSorted((a, b) => b.last.event - a.last.event);
+  return latestFirst.filter((event) => latestFirst.find(({ origin }) => origin === event.origin) === event);
+}
+
+function faultSentence(account: Account, fault: Fault): Sentence {
+  const { frame, what, us } = fault;
+  if (!frame) return account.caption(fault);
+
+  const { text } = account;
+  const isRequest = frame.kind === "request";
+  const client = account.producerName(isRequest ? frame.from : frame.to);
+  const isDelivered = what.fault.verb === "cut-after";
+  // A cut after a response has arrived loses nothing.
+  if (isDelivered && !isRequest) return account.caption(fault);
+
+  const losesRequest = isRequest && !isDelivered;
+  return { text: (losesRequest ? text.requestLost : text.responseLost)(frame.api, client), us };
+}
+
+function recoverySentence(account: Account, recovery: Fault): Sentence {
+  const { origin, what, us } = recovery;
+  if (what.fault.verb !== "restart") return account.caption(recovery);
+  if (account.isClient(origin)) return { text: account.text.restarted(account.laneName(origin)), us };
+
+  const serving = account.all("serving").find((event) => event.origin === origin && event.us >= us);
+  return account.caption(serving ?? recovery);
+}
+
+/** The records that were lost, stored twice, skipped or processed twice. `faultUs` is the moment of the last fault. */
+function harm(account: Account, faultUs: number): Sentence[] {
+  const { before, now } = account.facts;
+  if (!before) return [];
+
+  const afterFault = (events: { us: number }[]): number => latestUs([{ us: faultUs }, ...events]);
+  const processedUs = afterFault(account.own("processed"));
+  const moments: Partial<Record<keyof Totals, number>> = {
+    lost: afterFault(account.all("became-leader", "truncated", "log-loaded")),
+    duplicates: afterFault(account.own("appended")),
+    skipped: processedUs,
+    repeated: processedUs,
+  };
+
+  return (["lost", "duplicates", "skipped", "repeated"] as const).flatMap((kind) => {
+    const count = now.scene.totals[kind] - before.scene.totals[kind];
+    return count > 0 ? { text: account.text[kind](count), us: moments[kind] ?? faultUs } : [];
+  });
+}
+
+/** The retries of producers, and the duplicates that brokers have discarded. */
+function retries(account: Account): Sentence[] {
+  const { text } = account;
+  const discarded = account.own("duplicate-batch").slice(0, 1).map(({ last, us }) => {
+    const ofBroker = account.own("duplicate-batch").filter((event) => event.last.lane === last.lane);
+    return { text: text.discarded(account.laneName(last.lane), totalOf(ofBroker)), us };
+  });
+
+  const retried = account.own("batch-retried");
+  const [first] = retried;
+  if (!first) return discarded;
+
+  const ofProducer = retried.filter(({ origin }) => origin === first.origin);
+  // The sentence about the fault has said already that the connection was cut.
+  const namesError = ofProducer.length === 1 && !account.all("fault").some(({ frame }) => frame);
+  const retry = text.retried(account.producerName(first.origin), totalOf(ofProducer), namesError ? first.what.error : "");
+  return [...discarded, { text: retry, us: first.first.us }];
+}
+
+/** The partitions that have got another leader. The first leader of a new partition is not news. */
+export function elections(account: Account): Sentence[] {
+  const elected = account.all("became-leader").filter(({ what }) => what.leaderEpoch > 0);
+  const latest = elected.filter(
+    ({ last }) => !elected.some((other) => other.last.partition === last.partition && other.last.event > last.event),
+  );
+  if (latest.length === 0) return [];
+
+  const brokers = unique(latest.map(({ origin }) => account.laneName(origin))).sort();
+  const partitions = latest.flatMap(({ last }) => last.partition ?? []).sort();
+  return [{ text: account.text.elected(brokers, partitions), us: latestUs(latest) }];
+}
+
+function leaderless({ scene, text, facts }: Account): Sentence[] {
+  const running = scene.nodes.filter(({ status }) => status === "running").map(({ id }) => id);
+  const partitions = scene.partitions.filter(({ leader }) => leader === undefined || !running.includes(leader));
+  return partitions.length > 0 ? [{ text: text.leaderless(partitions.map(partitionName)), us: facts.nowUs }] : [];
+}
+
+export interface FaultSentences {
+  /** The latest fault and its consequences, the most important first. */
+  first: Sentence[];
+  /** What is said only if there is room after the other ranks. */
+  spare: Sentence[];
+}
+
+export function faultSentences(account: Account): FaultSentences {
+  const { before, block, nowUs } = account.facts;
+  const relevant = account.all("fault").filter((fault) => isRelevant(account, fault));
+  const [fault, ...earlier] = lastOfEachLane(relevant.filter((event) => !isRecovery(event)));
+  const recoveries = lastOfEachLane(relevant.filter(isRecovery)).map((event) => recoverySentence(account, event));
+  if (!fault) return { first: [...recoveries.slice(0, 1), ...retries(account)], spare: recoveries.slice(1) };
+
+  const harmed = harm(account, fault.us);
+  const hitsNode = [fault, ...earlier].some(({ origin, frame }) => !frame && !account.isClient(origin));
+  const first = [
+    faultSentence(account, fault),
+    ...harmed,
+    ...retries(account),
+    ...earlier.slice(0, 1).map((event) => faultSentence(account, event)),
+    ...(hitsNode ? [...elections(account), ...leaderless(account)] : []),
+  ];
+
+  // That nothing came of a fault is a claim, which needs records that were at risk, and the end of the run.
+  const hasHadRecords = account.own("appended", "processed").length > 0;
+  const isHarmless = before !== undefined && harmed.length === 0 && account.own("failed").length === 0;
+  const verdict = block?.hasEnded && hasHadRecords && isHarmless ? [{ text: account.text.harmless, us: nowUs }] : [];
+  return { first: [...first, ...verdict], spare: recoveries };
+}
