@@ -154,3 +154,56 @@ test("the clients of other topics are left out, and a program that has thrown sa
   await run(page, 2, "failed");
   await expect(page.locator(".reasons")).toContainText("NumberFormatException");
 });
+
+test("a Run ends with a lost response and what came of it, and each sentence leads to its moment", async ({
+  host,
+  page,
+}) => {
+  await host.open(chapter(sh(create()), sh(PRODUCE), sh(`${CONSUME} --from-beginning --max-messages 3`)));
+  const first = await run(page, 0);
+  await button(first, "Actions for Broker 1").click();
+  await page.getByRole("button", { name: /^Lose the next response/ }).click();
+
+  const second = await run(page, 1);
+  const sentences = second.locator(".closing").getByRole("button");
+  const told = [
+    "The Produce response to Console producer was lost.",
+    "Console producer sent the batch again.",
+    "Broker 1 discarded the duplicate.",
+  ];
+  await expect(sentences).toHaveText(told);
+  await page.getByRole("tab", { name: "Sequence" }).click();
+  await expect(page.locator("step-sequence")).toContainText("Console producer");
+  await expect(page.locator("step-sequence")).not.toContainText(/terminal-|CreateTopics/);
+
+  // Each block tells only its own run, although all three have used one terminal.
+  const third = await run(page, 2);
+  await expect(third.locator(".closing")).toHaveText(
+    "Console consumer received 3 records from t. Group g has now committed offset 3 for t-0.",
+  );
+  await expect(first.locator(".closing")).toHaveText("Topic t was created with 1 partition and replication factor 1.");
+
+  await sentences.first().click();
+  await expect(second.locator(".card.producer .chip")).toHaveText(["a", "b", "c"]);
+  await expect(second.locator(".card.producer .acknowledged .chip")).toHaveCount(0);
+  await expect(sentences).toHaveText(told);
+});
+
+test("a listing is credited neither with its hidden set-up, nor with a crash when it exits", async ({ host, page }) => {
+  const send = (topic: string): string => pre(`producer.send(new ProducerRecord<>("${topic}", "v")).get();`, "java");
+  const leavesOpen = pre(
+    'new KafkaProducer<String, String>(props).send(new ProducerRecord<>("u", "v")).get();',
+    "java",
+  );
+  await host.open(
+    chapter(
+      sh(create(), tool("topics", "--create --topic u")),
+      `<div data-step-setup hidden>${send("t")}</div>`,
+      leavesOpen,
+    ),
+  );
+  await run(page, 0);
+
+  const listing = await run(page, 1);
+  await expect(listing.locator(".closing")).toHaveText(/^\s*Listing \d\S* wrote 1 record to u\.\s*$/);
+});

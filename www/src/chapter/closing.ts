@@ -6,9 +6,9 @@ import { SAMPLES_PROGRAM, withToolLabels } from "../messages/client-labels.js";
 import type { Language } from "../messages/language.js";
 import { RunEvents } from "../run/closing/events.js";
 import type { ClusterState, RunFacts, Sentence } from "../run/closing/facts.js";
+import { readSince } from "../run/closing/read.js";
 import { closingSentences } from "../run/closing/sentences.js";
 import type { Watcher } from "../run/live-run.js";
-import { withIsolations } from "../run/notable.js";
 import { textOf } from "./blocks.js";
 import type { ChapterCluster } from "./cluster.js";
 import type { Job } from "./job.js";
@@ -26,9 +26,12 @@ export class JobClosing implements Watcher {
   readonly #cluster: ChapterCluster;
   readonly #job: Job;
   readonly #before: ClusterState;
+  /** The latest event once the job had started. */
+  readonly #startEvent: number;
   /** How many entries the journal had once the job had started. */
   readonly #earlierActions: number;
-  #events: RunEvents;
+  /** Undefined while a listing's hidden set-up runs. */
+  #events: RunEvents | undefined;
   #isIncomplete = false;
   /** The topics as they were before anything but the job could change them. */
   #topics: TopicSummary[];
@@ -40,7 +43,7 @@ export class JobClosing implements Watcher {
     const { session, controls, journal } = cluster.run;
     this.#cluster = cluster;
     this.#job = job;
-    this.#events = new RunEvents(job.beginUs);
+    this.#startEvent = session.position().event;
     this.#topics = controls.topics;
     this.#earlierActions = journal.length;
     this.#before = { scene: session.scene({ columns: 1, chips: 1, withoutCells: true }), topics: controls.topics };
@@ -60,12 +63,13 @@ export class JobClosing implements Watcher {
     const isFinal = this.#facts?.block?.hasEnded && !job.isRunning;
     if (isFinal || isRewound || !run.isReadable) return;
 
-    this.#follow();
+    const events = this.#follow();
+    if (!events) return;
 
     const facts = this.#facts;
     const hasSettled = job.quietS >= SETTLED.quietS || job.ageS >= SETTLED.ageS;
     const isDue = facts ? Math.abs(run.nowUs - facts.nowUs) >= REFRESH_US || facts.block?.hasEnded : hasSettled;
-    if (isDue || !job.isRunning) this.#facts = this.#readFacts();
+    if (isDue || !job.isRunning) this.#facts = this.#readFacts(events);
   }
 
   /** The sentences, once the job has ended or settled. They stay the same while the reader looks at the past. */
@@ -75,19 +79,40 @@ export class JobClosing implements Watcher {
     return this.#facts ? closingSentences(this.#facts, language) : [];
   }
 
-  #follow(): void {
-    const { session, nowUs, state, controls, journal } = this.#cluster.run;
-    // The reader has gone back, and has given the run another future.
-    if (nowUs < this.#events.toUs) this.#events = new RunEvents(this.#job.beginUs);
-
-    const events = this.#events;
-    this.#isIncomplete ||= events.toUs < state.timeline.rewindFromUs;
-    // The requests of an admin client count as background traffic.
-    const hidesBackgroundTraffic = false;
-    events.add(withIsolations(session.sequence(events.toUs, hidesBackgroundTraffic), state.timeline, controls));
-
+  /** Brings the events to the run's position, and returns them. */
+  #follow(): RunEvents | undefined {
+    const { run } = this.#cluster;
+    const { controls, journal, state } = run;
     const isAlone = !journal.slice(this.#earlierActions).some((entry) => this.#mayChangeTopics(entry));
     if (isAlone) this.#topics = controls.topics;
+
+    // The events are read anew if the reader has gone back, and has given the run another future.
+    if (!this.#events || run.nowUs < this.#events.toUs) this.#events = this.#startEvents();
+    const events = this.#events;
+    if (!events) return undefined;
+
+    this.#isIncomplete ||= events.toUs < state.timeline.rewindFromUs;
+    // The requests of an admin client count as background traffic.
+    events.add(readSince(run, events.toUs, { withBackground: true }));
+    return events;
+  }
+
+  /** What a listing's hidden set-up does is no part of its run, which therefore begins at its first visible line. */
+  #startEvents(): RunEvents | undefined {
+    const job = this.#job;
+    const hasSetup = job instanceof ProgramJob && !job.isScenario && job.check.sources.some(({ setup }) => setup);
+    if (!hasSetup) return new RunEvents(job.beginUs);
+
+    const { session, nowUs } = this.#cluster.run;
+    const program = job.name;
+    const lineAtStart = session.findStop({ program, event: this.#startEvent + 1, isBackward: true });
+    if (lineAtStart?.us === job.beginUs) return new RunEvents(job.beginUs);
+
+    const firstLine = session.findStop({ program, event: this.#startEvent, isBackward: false });
+    if (!firstLine || firstLine.us > nowUs) return undefined;
+
+    this.#before.topics = this.#topics;
+    return new RunEvents(firstLine.us);
   }
 
   /** Whether an action that is not the job's own can create a topic, as another block or a supply of samples can. */
@@ -111,7 +136,7 @@ export class JobClosing implements Watcher {
     return this.#isOwn(name) || assignment.length === 0 || assignment.some(({ topic }) => text.includes(topic));
   }
 
-  #readFacts(): RunFacts {
+  #readFacts({ events, responses }: RunEvents): RunFacts {
     const job = this.#job;
     const { session, state, nowUs } = this.#cluster.run;
     const whole = session.scene({ columns: 1, chips: CHIPS, withoutCells: true, toolsSinceUs: job.beginUs });
@@ -119,8 +144,8 @@ export class JobClosing implements Watcher {
     const timeline = withToolLabels(state.timeline, scene.clients);
 
     return {
-      events: this.#events.events,
-      responses: this.#events.responses,
+      events,
+      responses,
       isIncomplete: this.#isIncomplete,
       timeline,
       before: this.#before,
@@ -129,7 +154,7 @@ export class JobClosing implements Watcher {
       block: {
         lanes: timeline.lanes.flatMap(({ name }, lane) => (this.#isOwn(name) ? lane : [])),
         hasEnded: !job.isRunning,
-        receivedByTools: job.outcome.commands?.flatMap(({ received }) => received ?? []) ?? [],
+        hasSucceeded: job.outcome.commands?.every(({ failures }) => failures.length === 0) ?? false,
       },
     };
   }

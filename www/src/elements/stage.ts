@@ -383,7 +383,10 @@ export class Stage extends Viewer<LiveRun> {
       bars: html`${isScenario && offered.length > 0 ? knobs({ ...state, lesson: { ...lesson, knobs: offered } }, language) : nothing}`,
       counters: isScenario ? scene.counters : [],
       activity: this.#caption.render(run, scene, language),
-      picture: panel === "cluster" ? undefined : panelBody({ panel, fold, scope: undefined, scene, sinceUs: this.job.beginUs }, run, language),
+      picture:
+        panel === "cluster"
+          ? undefined
+          : panelBody({ panel, fold, scope: undefined, scene, sinceUs: this.job.beginUs }, run, language),
       reason: this.#failure(),
       excerpt: this.#excerpt(scene),
       clock: this.#clock(run),

@@ -8,7 +8,7 @@
 
 import type { MarkView, RecordingInfo, Session, UserAction } from "../engine/index.js";
 import { LiveRun, type Listener, type TimeRange } from "../run/live-run.js";
-import { isNotable, isOver, withIsolations } from "../run/notable.js";
+import { asIsolation, isNotable, isOver } from "../run/notable.js";
 import { HostError, PART_BYTES, type Host, type HostAction } from "./host.js";
 
 /** The pause between two downloads. While following, it is the delay with which a request appears. */
@@ -121,8 +121,10 @@ export class RecordedRun extends LiveRun {
     if (isRewound) this.#marks = [];
 
     const hidesBackgroundTraffic = true;
-    const { marks } = withIsolations(this.session.sequence(fromUs, hidesBackgroundTraffic), timeline, this.controls);
-    const notable = marks.filter((mark) => isNotable(mark, timeline));
+    const { marks } = this.session.sequence(fromUs, hidesBackgroundTraffic);
+    const notable = marks
+      .filter((mark) => isNotable(mark, timeline))
+      .map((mark) => asIsolation(mark, timeline, this.controls));
 
     const latest = notable.at(-1);
     if (latest) this.#marks = notable.filter(({ event }) => event === latest.event);

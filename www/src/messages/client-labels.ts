@@ -22,8 +22,9 @@ const TERMINAL = { en: "Terminal", zh: "终端" };
 /** The client ids of the console consumers, by which a group's coordinator names them. */
 const TOOL_MEMBERS = ["console-consumer", "console-share-consumer"];
 
-/** The name of the card of a terminal's producer. The card of its consumer has the terminal's own name. */
-export const toolCardOf = (terminal: string): string => `${terminal}/producer`;
+/** Whether a card is that of a tool in this terminal. Such a card is named `TERMINAL` or `TERMINAL/…`. */
+export const isToolOf = (terminal: string, card: string): boolean =>
+  card === terminal || card.startsWith(`${terminal}/`);
 
 /** The role of a console tool's client. The engine reserves these names. */
 function toolRole(name: string): "producer" | "consumer" | undefined {
@@ -60,7 +61,7 @@ export function withToolLabels(timeline: TimelineInfo, cards: { name: string }[]
   if (!timeline.lanes.some(({ isTerminal }) => isTerminal)) return timeline;
 
   const labelOf = (terminal: string, language: Language): string => {
-    const own = cards.filter(({ name }) => name === terminal || name === toolCardOf(terminal));
+    const own = cards.filter(({ name }) => isToolOf(terminal, name));
     const labels = own.map(({ name }) => toolLabel(name, cards, language));
     return labels.join(" / ") || `${TERMINAL[language]} ${Number(terminal.replace("terminal-", "")) + 1}`;
   };

@@ -1,7 +1,7 @@
 // The closing sentences of a run, which run/closing selects. Those that describe one mark are in captions.ts.
 
 import type { Language } from "./language.js";
-import { counted } from "./plural.js";
+import { counted, nounFor } from "./plural.js";
 
 /** A number of records. It is a lower bound if the run's oldest events have been discarded. */
 export interface Amount {
@@ -25,6 +25,7 @@ const were = (count: number): string => (count === 1 ? "was" : "were");
 
 const en = {
   list: listEn,
+  separator: " ",
 
   // ---- a fault, and what came of it ----
   responseLost: (api: string, client: string): string => `The ${api} response to ${client} was lost.`,
@@ -34,9 +35,11 @@ const en = {
   discarded: (who: string, batches: number): string =>
     `${who} discarded ${batches === 1 ? "the duplicate" : `${batches} duplicate batches`}.`,
   duplicates: (count: number): string => `The log now has ${counted(count, "duplicate record")}.`,
-  lost: (count: number): string => `${counted(count, "record")} ${were(count)} reported as sent, but ${were(count)} lost.`,
+  lost: (count: number): string =>
+    `${counted(count, "record")} ${were(count)} reported as sent, but ${were(count)} lost.`,
   skipped: (count: number): string => `${counted(count, "record")} ${were(count)} never processed.`,
   repeated: (count: number): string => `${counted(count, "record")} ${were(count)} processed again.`,
+  notYetCommitted: (who: string): string => `${who} had not committed any offset.`,
   harmless: "No record was lost or duplicated.",
   restarted: (who: string): string => `${who} started again.`,
   elected: (brokers: string[], partitions: string[]): string =>
@@ -49,6 +52,8 @@ const en = {
     `${who} failed to send ${recordsEn(amount)}${exception && `, with ${exception}`}.`,
   receivedNothing: (who: string, hasEnded: boolean): string =>
     hasEnded ? `${who} received no records.` : `${who} has received no records yet.`,
+  unacknowledged: (who: string, count: number): string =>
+    `${who} has no acknowledgement for ${counted(count, "record")}.`,
   reason: (subject: string, why: string): string => `${subject}: ${why}`,
   notCommitted: (who: string): string => `${who} committed no offset.`,
   transactionOpen: (id: string): string => `Transaction ${id} is still open.`,
@@ -58,8 +63,9 @@ const en = {
     `${who} wrote ${recordsEn(amount)} to ${partitions.length > 1 && topics.length === 1 ? `${partitions.length} partitions of ` : ""}${namesEn(topics, "topic")}.`,
   received: (who: string, amount: Amount, topics: string[]): string =>
     `${who} received ${recordsEn(amount)}${topics.length > 0 ? ` from ${namesEn(topics, "topic")}` : ""}.`,
-  eachReceived: (counts: number[]): string =>
-    `The block's ${counts.length} consumers received ${listEn(counts.map(String))} records.`,
+  theConsumers: "The consumers",
+  receivedInAll: (consumers: number, amount: Amount): string =>
+    `${consumers} consumers received ${recordsEn(amount)} in all.`,
   committed: (group: string, offsets: [partition: string, offset: number][], lag: number): string => {
     const each = offsets.map(([partition, offset]) => `${offset} for ${partition}`);
     const what = offsets.length > NAMES_MAX ? `offsets for ${offsets.length} partitions` : `offset ${listEn(each)}`;
@@ -74,10 +80,14 @@ const en = {
   },
   acknowledged: (who: string, counts: [how: "accepted" | "released" | "rejected", count: number][]): string =>
     `${who} ${listEn(counts.map(([how, count]) => `${how} ${counted(count, "record")}`))}.`,
-  archived: (count: number): string => `${counted(count, "record")} reached the delivery limit, and ${were(count)} archived.`,
+  archived: (count: number): string =>
+    `${counted(count, "record")} reached the delivery limit, and ${were(count)} archived.`,
   transactions: (id: string, commits: number, aborts: number): string => {
     if (commits + aborts === 1) return `Transaction ${id} was ${commits > 0 ? "committed" : "aborted"}.`;
-    const results = [commits > 0 && `${commits} ${were(commits)} committed`, aborts > 0 && `${aborts} ${were(aborts)} aborted`];
+    const results = [
+      commits > 0 && `${commits} ${were(commits)} committed`,
+      aborts > 0 && `${aborts} ${were(aborts)} aborted`,
+    ];
     return `Of the transactions of ${id}, ${results.filter(Boolean).join(" and ")}.`;
   },
   topicCreated: (topic: string, partitions: number, replicas: number): string =>
@@ -86,7 +96,15 @@ const en = {
   topicGrown: (topic: string, before: number, now: number): string =>
     `Topic ${topic} now has ${now} partitions instead of ${before}.`,
   topicDeleted: (topic: string): string => `Topic ${topic} was deleted.`,
-  requested: (node: string, apis: string[]): string => `${node} responded to ${listEn(apis)}.`,
+  topicAutoCreated: (topic: string, partitions: number): string =>
+    `Topic ${topic} did not exist, so it was created automatically, with ${counted(partitions, "partition")}.`,
+  groupDeleted: (group: string): string => `Group ${group} was deleted, with its offsets.`,
+  logStart: (partition: string, offset: number): string => `The log of ${partition} now starts at offset ${offset}.`,
+  reassigned: (partition: string, brokers: number[]): string =>
+    `${partition} was reassigned to ${nounFor(brokers.length, "broker")} ${listEn(brokers.map(String))}.`,
+  accepted: (node: string, apis: string[]): string =>
+    `${node} accepted the ${listEn(apis)} ${nounFor(apis.length, "request")}.`,
+  responded: (node: string, apis: string[]): string => `${node} responded to ${listEn(apis)}.`,
   onlyRead: (node: string, apis: string[]): string => `${node} responded to ${listEn(apis)}, which changed nothing.`,
 };
 
@@ -99,6 +117,7 @@ const ACKNOWLEDGED_ZH = { accepted: "接受", released: "释放", rejected: "拒
 
 const zh: typeof en = {
   list: (items) => items.join("、"),
+  separator: "",
 
   responseLost: (api, client) => `发给 ${client} 的 ${api} 响应丢失。`,
   requestLost: (api, client) => `${client} 的一个 ${api} 请求丢失。`,
@@ -109,6 +128,7 @@ const zh: typeof en = {
   lost: (count) => `${count} 条消息已报告发送成功，却丢失了。`,
   skipped: (count) => `${count} 条消息从未被处理。`,
   repeated: (count) => `${count} 条消息被重复处理。`,
+  notYetCommitted: (who) => `${who} 此前没有提交过位移。`,
   harmless: "没有消息丢失或重复。",
   restarted: (who) => `${who} 已重新启动。`,
   elected: (brokers, partitions) => `${brokers.join("、")} 成为 ${namesZh(partitions, "分区")} 的 leader。`,
@@ -117,6 +137,7 @@ const zh: typeof en = {
   down: (brokers) => `${brokers.join("、")} 没有在运行。`,
   failed: (who, amount, exception) => `${who} 有${recordsZh(amount)}发送失败${exception && `，异常为 ${exception}`}。`,
   receivedNothing: (who, hasEnded) => `${who} ${hasEnded ? "" : "还"}没有收到消息。`,
+  unacknowledged: (who, count) => `${who} 有 ${count} 条消息没有得到确认。`,
   reason: (subject, why) => `${subject}：${why}`,
   notCommitted: (who) => `${who} 没有提交位移。`,
   transactionOpen: (id) => `事务 ${id} 尚未结束。`,
@@ -125,7 +146,8 @@ const zh: typeof en = {
     `${who} 向 ${namesZh(topics, " topic")} ${partitions.length > 1 && topics.length === 1 ? `的 ${partitions.length} 个分区` : ""}写入了${recordsZh(amount)}。`,
   received: (who, amount, topics) =>
     `${who} ${topics.length > 0 ? `从 ${namesZh(topics, " topic")} ` : ""}收到${recordsZh(amount)}。`,
-  eachReceived: (counts) => `这段命令的 ${counts.length} 个消费者分别收到 ${counts.join("、")} 条消息。`,
+  theConsumers: "这些消费者",
+  receivedInAll: (consumers, amount) => `${consumers} 个消费者共收到${recordsZh(amount)}。`,
   committed: (group, offsets, lag) => {
     const each = offsets.map(([partition, offset]) => `${partition} 的位移 ${offset}`);
     const what = offsets.length > NAMES_MAX ? `${offsets.length} 个分区的位移` : each.join("、");
@@ -147,11 +169,17 @@ const zh: typeof en = {
     const results = [commits > 0 && `${commits} 个已提交`, aborts > 0 && `${aborts} 个已中止`];
     return `${id} 的事务中，${results.filter(Boolean).join("，")}。`;
   },
-  topicCreated: (topic, partitions, replicas) => `已创建 topic ${topic}，有 ${partitions} 个分区，副本数为 ${replicas}。`,
+  topicCreated: (topic, partitions, replicas) =>
+    `已创建 topic ${topic}，有 ${partitions} 个分区，副本数为 ${replicas}。`,
   topicsCreated: (topics) => `已创建 topic ${topics.join("、")}。`,
   topicGrown: (topic, before, now) => `topic ${topic} 的分区从 ${before} 个增加到 ${now} 个。`,
   topicDeleted: (topic) => `已删除 topic ${topic}。`,
-  requested: (node, apis) => `${node} 响应了 ${apis.join("、")} 请求。`,
+  topicAutoCreated: (topic, partitions) => `topic ${topic} 原本不存在，已自动创建，有 ${partitions} 个分区。`,
+  groupDeleted: (group) => `消费组 ${group} 及其位移已删除。`,
+  logStart: (partition, offset) => `${partition} 的日志起始位移变为 ${offset}。`,
+  reassigned: (partition, brokers) => `${partition} 被重新分配到 broker ${brokers.join("、")}。`,
+  accepted: (node, apis) => `${node} 接受了 ${apis.join("、")} 请求。`,
+  responded: (node, apis) => `${node} 响应了 ${apis.join("、")} 请求。`,
   onlyRead: (node, apis) => `${node} 响应了 ${apis.join("、")} 请求，集群没有因此改变。`,
 };
 

@@ -7,9 +7,9 @@ import { withToolLabels } from "../messages/client-labels.js";
 import type { Language } from "../messages/language.js";
 import { RunEvents } from "../run/closing/events.js";
 import type { ClusterState, Sentence } from "../run/closing/facts.js";
+import { readSince } from "../run/closing/read.js";
 import { closingSentences } from "../run/closing/sentences.js";
 import type { LiveRun } from "../run/live-run.js";
-import { withIsolations } from "../run/notable.js";
 import { command } from "../views/commands.js";
 import { sentencesView } from "../views/sentences.js";
 
@@ -60,7 +60,10 @@ export class Caption {
       follow(stretch, run);
       const { events, responses } = stretch.events;
       const labeled = withToolLabels(timeline, scene.clients);
-      sentences = closingSentences({ ...stretch, events, responses, timeline: labeled, now, nowUs: position.us }, language);
+      sentences = closingSentences(
+        { ...stretch, events, responses, timeline: labeled, now, nowUs: position.us },
+        language,
+      );
     }
 
     this.#previous = { run, actionCount: run.actionCount, state: now, sentences };
@@ -80,7 +83,8 @@ export class Caption {
 }
 
 /** Brings the stretch's events to the run's position. */
-function follow(stretch: Stretch, { session, nowUs, state, controls }: LiveRun): void {
+function follow(stretch: Stretch, run: LiveRun): void {
+  const { nowUs, state } = run;
   const isRewound = nowUs < stretch.events.toUs;
   if (isRewound) {
     stretch.events = new RunEvents(stretch.events.fromUs);
@@ -90,7 +94,5 @@ function follow(stretch: Stretch, { session, nowUs, state, controls }: LiveRun):
   const { events } = stretch;
   const fromUs = Math.max(events.toUs, nowUs - READ_US_MAX[isRewound ? "rewound" : "skipped"]);
   stretch.isIncomplete ||= events.toUs < Math.max(fromUs, state.timeline.rewindFromUs);
-
-  const hidesBackgroundTraffic = true;
-  events.add(withIsolations(session.sequence(fromUs, hidesBackgroundTraffic), state.timeline, controls));
+  events.add(readSince(run, fromUs, { withBackground: false }));
 }

@@ -4,7 +4,14 @@
 import { html, nothing, type TemplateResult } from "lit";
 import { guard } from "lit/directives/guard.js";
 
-import { loadJava, type Controls, type JournalEntry, type LessonInfo, type Scene, type Scope } from "../engine/index.js";
+import {
+  loadJava,
+  type Controls,
+  type JournalEntry,
+  type LessonInfo,
+  type Scene,
+  type Scope,
+} from "../engine/index.js";
 import { loadChunk } from "../engine/load.js";
 import { tabs } from "../lab/controls.js";
 import { withToolLabels } from "../messages/client-labels.js";

@@ -13,15 +13,7 @@
 // A Java program is "stepped" while the reader steps through its lines, and a "stop" is an instant at which it is about
 // to execute a line. Times that end in `Us` are simulated microseconds, and those in `Ms` are real time.
 
-import type {
-  Controls,
-  FoundStop,
-  JournalEntry,
-  Location,
-  Message,
-  Session,
-  UserAction,
-} from "../engine/index.js";
+import type { Controls, FoundStop, JournalEntry, Location, Message, Session, UserAction } from "../engine/index.js";
 import { freeAfterRender, nextTask } from "../engine/scheduler.js";
 import { textsOf } from "../messages/error-message.js";
 import type { OpenRun, RunState } from "./run-state.js";

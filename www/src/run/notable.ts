@@ -1,6 +1,6 @@
 // Which events the caption of a recording shows, and the steps of an export that has no narration.
 
-import type { Controls, MarkView, SequenceView, TimelineInfo } from "../engine/index.js";
+import type { Controls, MarkView, TimelineInfo } from "../engine/index.js";
 
 /** Routine events would replace the caption faster than anyone can read. */
 const ROUTINE: ReadonlySet<MarkView["kind"]> = new Set([
@@ -43,18 +43,12 @@ export function isOver({ kind, lane, event }: MarkView, marks: MarkView[]): bool
  * If a mark is a cut link of an isolated node, relabels it as that node's isolation. Isolating a node cuts its links
  * one by one, so the caption would otherwise name only the last link.
  */
-function asIsolation(mark: MarkView, { lanes }: TimelineInfo, { nodes }: Controls): MarkView {
+export function asIsolation(mark: MarkView, { lanes }: TimelineInfo, { nodes }: Controls): MarkView {
   const { what, lane } = mark;
-  if (what.type !== "fault" || mark.kind !== "link-cut") return mark;
-
   // Only an isolated node accepts the command "reconnect".
   const isIsolated = nodes.some(
     ({ id, commands }) => String(id) === lanes[lane]?.name && commands.includes("reconnect"),
   );
-  if (!isIsolated) return mark;
+  if (what.type !== "fault" || mark.kind !== "link-cut" || !isIsolated) return mark;
   return { ...mark, what: { ...what, fault: { ...what.fault, verb: "isolate" } } };
-}
-
-export function withIsolations(view: SequenceView, timeline: TimelineInfo, controls: Controls): SequenceView {
-  return { ...view, marks: view.marks.map((mark) => asIsolation(mark, timeline, controls)) };
 }

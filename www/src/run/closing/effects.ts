@@ -1,18 +1,17 @@
-// The third rank of closing sentences: what was written, read, committed, created or changed.
+// The third rank of closing sentences: what producers and consumers have written, read and committed.
 
+import { sum } from "../../basics/sum.js";
 import type { ClientView, GroupView, MarkView } from "../../engine/index.js";
 import type { Amount } from "../../messages/closing.js";
 import { latestUs, partitionName, totalOf, unique, type Account, type Sentence } from "./facts.js";
 
-/** The APIs with which every client finds its way, whatever it is asked to do. */
-const ROUTINE_APIS = /^(ApiVersions|FindCoordinator|InitProducerId|Produce|.*Heartbeat|(Share)?Fetch|.*Group)$/;
-const READING_APIS = /^(Describe|List|Metadata$|OffsetFetch$|.*Describe$)/;
-const APIS_MAX = 3;
+/** More consumers than this share one sentence. */
+const READERS_MAX = 2;
 
 export const isConsumer = ({ role }: ClientView): boolean => role === "consumer" || role === "share-consumer";
 
 /** The topic of a mark about a log, whose partition is named as in `orders-0`. */
-const topicOf = ({ partition = "", partitionNumber }: MarkView): string =>
+export const topicOf = ({ partition = "", partitionNumber }: MarkView): string =>
   partition.slice(0, -`-${partitionNumber}`.length);
 
 function writes(account: Account): Sentence[] {
@@ -21,16 +20,16 @@ function writes(account: Account): Sentence[] {
     const events = appended.filter(({ origin }) => origin === lane);
     const topics = unique(events.map(({ last }) => topicOf(last)));
     const partitions = unique(events.flatMap(({ last }) => last.partition ?? []));
-    const text = account.text.wrote(account.producerName(lane), account.amount(events), topics, partitions);
+    const text = account.text.wrote(account.clientName(lane, "producer"), account.amount(events), topics, partitions);
     return { text, us: latestUs(events) };
   });
 }
 
 /** How many records a consumer has received, and when it got the last. */
 export function receivedBy(account: Account, card: ClientView): Amount & { us: number } {
-  const { timeline, before, nowUs } = account.facts;
+  const { before, nowUs } = account.facts;
   const lane = account.laneOf(card);
-  if (!timeline.lanes[lane]?.isTerminal) {
+  if (!account.isTool(card)) {
     const polls = account.own("polled").filter(({ origin }) => origin === lane);
     return { ...account.amount(polls), us: latestUs(polls) };
   }
@@ -58,56 +57,64 @@ function topicsReceived({ received, assignment }: ClientView, count: number): st
 }
 
 function reads(account: Account): Sentence[] {
-  const { block, nowUs } = account.facts;
-  if (block && block.receivedByTools.length > 1)
-    return [{ text: account.text.eachReceived(block.receivedByTools), us: nowUs }];
+  const { text } = account;
+  const consumers = account.cards.filter(isConsumer).map((card) => ({ card, ...receivedBy(account, card) }));
+  const readers = consumers.filter(({ count }) => count > 0);
+  if (readers.length > READERS_MAX) {
+    const total = { count: sum(readers.map(({ count }) => count)), isAtLeast: account.facts.isIncomplete };
+    return [{ text: text.receivedInAll(readers.length, total), us: latestUs(readers) }];
+  }
 
-  return account.cards.filter(isConsumer).flatMap((card) => {
-    const { us, ...amount } = receivedBy(account, card);
-    if (amount.count <= 0) return [];
-    return { text: account.text.received(account.cardName(card.name), amount, topicsReceived(card, amount.count)), us };
-  });
+  return readers.map(({ card, us, ...amount }) => ({
+    text: text.received(account.cardName(card.name), amount, topicsReceived(card, amount.count)),
+    us,
+  }));
 }
 
 /** The offsets that the described clients have committed, and that their groups still have. */
 function commits(account: Account): Sentence[] {
   const { scene, cards } = account;
+  const { before } = account.facts;
   const events = account.own("offset-committed", "offset-pending");
-  const heldBy = ({ offsets }: GroupView): typeof events =>
-    events.filter(({ what }) =>
-      offsets.some(
-        ({ partition, committed }) => partitionName(partition) === what.partition && committed === what.committedOffset,
-      ),
+  const mayCommitFor = (lane: number, group: string): boolean => {
+    const groups = cards.filter((card) => account.laneOf(card) === lane).flatMap((card) => card.group ?? []);
+    return groups.length === 0 || groups.includes(group);
+  };
+  const heldBy = ({ id, offsets }: GroupView): typeof events =>
+    events.filter(
+      ({ what, origin }) =>
+        mayCommitFor(origin, id) &&
+        offsets.some(
+          ({ partition, committed }) =>
+            partitionName(partition) === what.partition && committed === what.committedOffset,
+        ),
     );
 
   // A mark does not name its group. A tool that resets offsets has no card, so its group is found by the offsets.
   const ownGroups = cards.flatMap(({ group }) => group ?? []);
-  const isOwn = (group: GroupView): boolean => ownGroups.includes(group.id);
-  const hasChanged = (group: GroupView): boolean => {
-    const earlier = account.facts.before?.scene.groups.find(({ id }) => id === group.id);
-    const offsetsOf = (known?: GroupView): string => String(known?.offsets.flatMap(({ committed }) => committed ?? []));
-    return account.facts.before ? offsetsOf(earlier) !== offsetsOf(group) : isOwn(group);
-  };
-  const groups = scene.groups.filter((group) => hasChanged(group) && (ownGroups.length === 0 || isOwn(group)));
+  const offsetsOf = (group?: GroupView): string => String(group?.offsets.flatMap(({ committed }) => committed ?? []));
+  const hasChanged = (group: GroupView): boolean =>
+    before !== undefined && offsetsOf(before.scene.groups.find(({ id }) => id === group.id)) !== offsetsOf(group);
+  const groups = scene.groups.filter((group) => ownGroups.includes(group.id) || hasChanged(group));
 
   return groups.flatMap((group) => {
     const held = heldBy(group);
     if (held.length === 0) return [];
 
     const offsets = new Map(held.map(({ what }) => [what.partition, what.committedOffset]));
-    const lag = group.offsets.reduce((total, offset) => total + (offset.lag ?? 0), 0);
+    const lag = sum(group.offsets.map((offset) => offset.lag ?? 0));
     return { text: account.text.committed(group.id, [...offsets].sort(), lag), us: latestUs(held) };
   });
 }
 
 /** The consumers of a program that has read records, and has ended without a commit. */
 function missingCommits(account: Account): Sentence[] {
-  const { block, timeline, nowUs } = account.facts;
+  const { block, nowUs } = account.facts;
   const hasCommitted = account.responses.some(({ api }) => api.endsWith("OffsetCommit"));
   if (!block?.hasEnded || hasCommitted) return [];
 
   const inGroups = account.cards.filter((card) => card.role === "consumer" && card.group);
-  const ofProgram = inGroups.filter((card) => !timeline.lanes[account.laneOf(card)]?.isTerminal);
+  const ofProgram = inGroups.filter((card) => !account.isTool(card));
   const readers = ofProgram.filter((card) => receivedBy(account, card).count > 0);
   return readers.map(({ name }) => ({ text: account.text.notCommitted(account.cardName(name)), us: nowUs }));
 }
@@ -115,14 +122,21 @@ function missingCommits(account: Account): Sentence[] {
 /** How the members of share groups have acknowledged their records. */
 function acknowledgements(account: Account): Sentence[] {
   const events = account.own("accepted", "released", "rejected");
-  const ofMembers = unique(events.map(({ origin }) => origin)).map((lane) => {
-    const own = events.filter(({ origin }) => origin === lane);
+  const sentenceOf = (who: string, own: typeof events): Sentence => {
     const counts = unique(own.map(({ what }) => what.type)).map((type): [typeof type, number] => [
       type,
       totalOf(own.filter(({ what }) => what.type === type)),
     ]);
-    return { text: account.text.acknowledged(account.laneName(lane), counts), us: latestUs(own) };
-  });
+    return { text: account.text.acknowledged(who, counts), us: latestUs(own) };
+  };
+
+  const lanes = unique(events.map(({ origin }) => origin));
+  const ofMember = (lane: number): Sentence =>
+    sentenceOf(
+      account.clientName(lane, "share-consumer"),
+      events.filter(({ origin }) => origin === lane),
+    );
+  const ofMembers = lanes.length > READERS_MAX ? [sentenceOf(account.text.theConsumers, events)] : lanes.map(ofMember);
 
   const archived = events.length > 0 ? account.all("archived") : [];
   if (archived.length === 0) return ofMembers;
@@ -167,61 +181,8 @@ function assignments(account: Account): Sentence[] {
   });
 }
 
-function deletedOffsets(account: Account): Sentence[] {
-  const events = account.own("offset-deleted");
-  if (events.length === 0) return [];
-  return [{ text: account.text.offsetsDeleted(unique(events.map(({ what }) => what.partition))), us: latestUs(events) }];
-}
-
-function topicChanges(account: Account): Sentence[] {
-  const { text, facts } = account;
-  const { before, now, nowUs } = facts;
-  if (!before) return [];
-
-  // A topic that a client creates by using it has been created before its first append.
-  const firstAppendUs = Math.min(nowUs, ...account.own("appended").map(({ first }) => first.us));
-  const momentOf = (api: string): number =>
-    Math.min(firstAppendUs, account.responses.find((response) => response.api === api)?.endUs ?? Infinity);
-  const isOfUser = ({ name }: { name: string }): boolean => !name.startsWith("__");
-  const partitionsIn = ({ topics }: typeof now, name: string): number | undefined =>
-    topics.find((topic) => topic.name === name)?.partitions;
-
-  const sentences: Sentence[] = [];
-  const created = now.topics.filter((topic) => isOfUser(topic) && !partitionsIn(before, topic.name));
-  const [only] = created;
-  if (only) {
-    const one = text.topicCreated(only.name, only.partitions, only.replicationFactor);
-    const several = text.topicsCreated(created.map(({ name }) => name));
-    sentences.push({ text: created.length > 1 ? several : one, us: momentOf("CreateTopics") });
-  }
-
-  for (const { name, partitions } of before.topics.filter(isOfUser)) {
-    const current = partitionsIn(now, name);
-    if (current === undefined) sentences.push({ text: text.topicDeleted(name), us: momentOf("DeleteTopics") });
-    else if (current > partitions)
-      sentences.push({ text: text.topicGrown(name, partitions, current), us: momentOf("CreatePartitions") });
-  }
-  return sentences;
-}
-
-/** The requests of an admin client or tool. They are all that is known of a run without any other effect. */
-export function requestSentences(account: Account): Sentence[] {
-  const responses = account.responses.filter(({ api }) => !ROUTINE_APIS.test(api)).sort((a, b) => a.endUs - b.endUs);
-  const changing = responses.filter(({ api }) => !READING_APIS.test(api));
-  const specific = responses.filter(({ api }) => api !== "Metadata");
-  const named = [changing, specific, responses].find(({ length }) => length > 0)?.slice(-APIS_MAX) ?? [];
-
-  const last = named.at(-1);
-  if (!last) return [];
-
-  const nodes = account.text.list(unique(named.map(({ from }) => account.laneName(from))).sort());
-  const apis = unique(named.map(({ api }) => api));
-  const text = changing.length > 0 ? account.text.requested(nodes, apis) : account.text.onlyRead(nodes, apis);
-  return [{ text, us: Math.min(last.endUs, account.facts.nowUs) }];
-}
-
-/** The effects, with the most important first. */
+/** The effects of producers and consumers, with the most important first. */
 export function effectSentences(account: Account): Sentence[] {
-  const kinds = [writes, reads, transactions, acknowledgements, topicChanges, assignments, commits];
-  return [...kinds, missingCommits, deletedOffsets].flatMap((sentencesOf) => sentencesOf(account));
+  const kinds = [writes, reads, transactions, acknowledgements, assignments, commits, missingCommits];
+  return kinds.flatMap((sentencesOf) => sentencesOf(account));
 }

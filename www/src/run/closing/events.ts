@@ -62,6 +62,7 @@ export class RunEvents {
   /** The instant up to which the events have been added. */
   toUs: number;
   #lastEvent = -1;
+  #faultCount = 0;
   readonly #events = new Map<string, RunEvent>();
   /** The latest response of each API to each lane. */
   readonly #responses = new Map<string, FrameView>();
@@ -120,7 +121,10 @@ export class RunEvents {
   #addMark(mark: MarkView, frames: FrameView[]): void {
     const origin = this.#originOf(mark);
     const count = recordsOf(mark.what);
-    const key = [mark.what.type, mark.lane, origin, ...subjectOf(mark)].join("\n");
+    if (mark.what.type === "fault") this.#faultCount++;
+    // The last commit before a fault explains what is read after it, so a later commit must not replace it.
+    const period = mark.what.type === "offset-committed" ? this.#faultCount : 0;
+    const key = [mark.what.type, mark.lane, origin, period, ...subjectOf(mark)].join("\n");
 
     const event = this.#events.get(key) ?? { first: mark, last: mark, count: 0, origin };
     event.last = mark;

@@ -1,14 +1,8 @@
 // What the closing sentences are written from, and the queries that their three ranks share.
 
-import type {
-  ClientView,
-  FrameView,
-  MarkEvent,
-  Scene,
-  TimelineInfo,
-  TopicSummary,
-} from "../../engine/index.js";
-import { clientLabels, toolCardOf } from "../../messages/client-labels.js";
+import { sum } from "../../basics/sum.js";
+import type { ClientView, FrameView, MarkEvent, Scene, TimelineInfo, TopicSummary } from "../../engine/index.js";
+import { clientLabels, isToolOf } from "../../messages/client-labels.js";
 import { closingMessages, type Amount, type ClosingMessages } from "../../messages/closing.js";
 import type { Language } from "../../messages/language.js";
 import { laneName, markSentence } from "../../messages/mark-captions.js";
@@ -44,8 +38,8 @@ export interface RunFacts {
     /** The lanes of the block's own clients. */
     lanes: number[];
     hasEnded: boolean;
-    /** How many records each of its console consumers has received. Only the last of them still has a card. */
-    receivedByTools: number[];
+    /** Whether it is a block of commands, none of which has failed. */
+    hasSucceeded: boolean;
   };
 }
 
@@ -56,7 +50,7 @@ export const unique = <Item>(items: Item[]): Item[] => [...new Set(items)];
 
 export const latestUs = (moments: { us: number }[]): number => Math.max(...moments.map(({ us }) => us));
 
-export const totalOf = (events: RunEvent[]): number => events.reduce((total, { count }) => total + count, 0);
+export const totalOf = (events: RunEvent[]): number => sum(events.map(({ count }) => count));
 
 export const partitionName = ({ topic, partition }: { topic: string; partition: number }): string =>
   `${topic}-${partition}`;
@@ -92,7 +86,7 @@ export class Account {
 
   laneOf({ name }: ClientView): number {
     return this.facts.timeline.lanes.findIndex(
-      (lane) => lane.kind === "client" && (lane.name === name || (lane.isTerminal && toolCardOf(lane.name) === name)),
+      (lane) => lane.kind === "client" && (lane.name === name || (lane.isTerminal && isToolOf(lane.name, name))),
     );
   }
 
@@ -125,10 +119,19 @@ export class Account {
     return laneName(this.facts.timeline, lane, this.language);
   }
 
-  /** The name of the producer in a lane. A terminal's lane can have a consumer too. */
-  producerName(lane: number): string {
-    const card = this.cards.find((card) => card.role === "producer" && this.laneOf(card) === lane);
+  /** The name of a lane's client. A terminal's lane can have several tools, so the role selects one. */
+  clientName(lane: number, role: ClientView["role"]): string {
+    const card = this.cards.findLast((card) => card.role === role && this.laneOf(card) === lane);
     return card ? this.cardName(card.name) : this.laneName(lane);
+  }
+
+  isTool(card: ClientView): boolean {
+    return this.facts.timeline.lanes[this.laneOf(card)]?.isTerminal ?? false;
+  }
+
+  /** The latest response of this API to a client that is described. */
+  responseOf(api: string): FrameView | undefined {
+    return this.responses.find((response) => response.api === api);
   }
 
   /** The sentence that a lesson's caption has for the event's last mark. */

@@ -1,7 +1,17 @@
 // The first rank of closing sentences: a fault, and what came of it.
 
 import type { Totals, Verb } from "../../engine/index.js";
-import { latestUs, partitionName, totalOf, unique, type Account, type EventOf, type Sentence } from "./facts.js";
+import {
+  latestUs,
+  partitionName,
+  totalOf,
+  unique,
+  type Account,
+  type ClusterState,
+  type EventOf,
+  type Sentence,
+} from "./facts.js";
+import { failedSends } from "./reasons.js";
 
 type Fault = EventOf<"fault">;
 
@@ -24,11 +34,15 @@ function lastOfEachLane(events: Fault[]): Fault[] {
 
 function faultSentence(account: Account, fault: Fault): Sentence {
   const { frame, what, us } = fault;
-  if (!frame) return account.caption(fault);
+  const isOfClient = frame && account.isClient(frame.kind === "request" ? frame.from : frame.to);
+  if (!isOfClient) return account.caption(fault);
 
   const { text } = account;
   const isRequest = frame.kind === "request";
-  const client = account.producerName(isRequest ? frame.from : frame.to);
+  const client = account.clientName(
+    isRequest ? frame.from : frame.to,
+    frame.api === "Produce" ? "producer" : "consumer",
+  );
   const isDelivered = what.fault.verb === "cut-after";
   // A cut after a response has arrived loses nothing.
   if (isDelivered && !isRequest) return account.caption(fault);
@@ -66,13 +80,30 @@ function harm(account: Account, faultUs: number): Sentence[] {
   });
 }
 
+/** What the group had committed at a fault. It explains why a consumer then skips records, or processes them again. */
+function commitBefore(account: Account, fault: Fault): Sentence[] {
+  const { before, now, block } = account.facts;
+  const progress = ({ scene: { totals } }: ClusterState): number => totals.skipped + totals.repeated;
+  if (!before || progress(now) <= progress(before)) return [];
+
+  const commits = account.own("offset-committed").filter(({ last }) => last.event < fault.last.event);
+  const [latest] = commits.sort((a, b) => b.last.event - a.last.event);
+  if (latest) return [account.caption(latest)];
+
+  const hasNoEarlierCommit =
+    block && before.scene.groups.every(({ offsets }) => offsets.every(({ committed }) => committed === undefined));
+  const isConsumer = account.own("polled").some(({ origin }) => origin === fault.origin);
+  if (!hasNoEarlierCommit || !isConsumer) return [];
+  return [{ text: account.text.notYetCommitted(account.laneName(fault.origin)), us: fault.us }];
+}
+
 /** The retries of producers, and the duplicates that brokers have discarded. */
-function retries(account: Account): Sentence[] {
+export function retries(account: Account): Sentence[] {
   const { text } = account;
-  const discarded = account.own("duplicate-batch").slice(0, 1).map(({ last, us }) => {
-    const ofBroker = account.own("duplicate-batch").filter((event) => event.last.lane === last.lane);
-    return { text: text.discarded(account.laneName(last.lane), totalOf(ofBroker)), us };
-  });
+  const duplicates = account.own("duplicate-batch");
+  const brokers = text.list(unique(duplicates.map(({ last }) => account.laneName(last.lane))));
+  const discarded =
+    duplicates.length > 0 ? [{ text: text.discarded(brokers, totalOf(duplicates)), us: latestUs(duplicates) }] : [];
 
   const retried = account.own("batch-retried");
   const [first] = retried;
@@ -81,7 +112,11 @@ function retries(account: Account): Sentence[] {
   const ofProducer = retried.filter(({ origin }) => origin === first.origin);
   // The sentence about the fault has said already that the connection was cut.
   const namesError = ofProducer.length === 1 && !account.all("fault").some(({ frame }) => frame);
-  const retry = text.retried(account.producerName(first.origin), totalOf(ofProducer), namesError ? first.what.error : "");
+  const retry = text.retried(
+    account.clientName(first.origin, "producer"),
+    totalOf(ofProducer),
+    namesError ? first.what.error : "",
+  );
   return [...discarded, { text: retry, us: first.first.us }];
 }
 
@@ -115,14 +150,20 @@ export function faultSentences(account: Account): FaultSentences {
   const { before, block, nowUs } = account.facts;
   const relevant = account.all("fault").filter((fault) => isRelevant(account, fault));
   const [fault, ...earlier] = lastOfEachLane(relevant.filter((event) => !isRecovery(event)));
-  const recoveries = lastOfEachLane(relevant.filter(isRecovery)).map((event) => recoverySentence(account, event));
-  if (!fault) return { first: [...recoveries.slice(0, 1), ...retries(account)], spare: recoveries.slice(1) };
+  // A client also starts when a program that has run before creates it again, which is no news.
+  const isNews = ({ origin, what, us }: Fault): boolean =>
+    what.fault.verb !== "restart" || !account.isClient(origin) || (fault?.origin === origin && fault.us <= us);
+  const recovered = lastOfEachLane(relevant.filter(isRecovery)).filter(isNews);
+  const recoveries = recovered.map((event) => recoverySentence(account, event));
+  if (!fault) return { first: recoveries.slice(0, 2), spare: [] };
 
   const harmed = harm(account, fault.us);
   const hitsNode = [fault, ...earlier].some(({ origin, frame }) => !frame && !account.isClient(origin));
   const first = [
     faultSentence(account, fault),
     ...harmed,
+    ...commitBefore(account, fault),
+    ...failedSends(account),
     ...retries(account),
     ...earlier.slice(0, 1).map((event) => faultSentence(account, event)),
     ...(hitsNode ? [...elections(account), ...leaderless(account)] : []),
@@ -130,7 +171,7 @@ export function faultSentences(account: Account): FaultSentences {
 
   // That nothing came of a fault is a claim, which needs records that were at risk, and the end of the run.
   const hasHadRecords = account.own("appended", "processed").length > 0;
-  const isHarmless = before !== undefined && harmed.length === 0 && account.own("failed").length === 0;
+  const isHarmless = before !== undefined && harmed.length === 0 && failedSends(account).length === 0;
   const verdict = block?.hasEnded && hasHadRecords && isHarmless ? [{ text: account.text.harmless, us: nowUs }] : [];
   return { first: [...first, ...verdict], spare: recoveries };
 }

@@ -1,29 +1,37 @@
 // The second rank of closing sentences: why something that the reader expected did not happen.
 
-import type { ClientView } from "../../engine/index.js";
+import type { ClientView, NodeView, Status } from "../../engine/index.js";
 import { captionMessages } from "../../messages/captions.js";
-import { isConsumer, receivedBy } from "./effects.js";
-import { latestUs, type Account, type Sentence } from "./facts.js";
+import { isConsumer, receivedBy, topicOf } from "./effects.js";
+import type { Account, Sentence } from "./facts.js";
 
 /** A consumer gets this exception when its program asks it to stop, which is no failure. */
 const WAKEUP = "WakeupException";
+const UP: Status[] = ["running", "starting", "paused"];
 
-/** The sends that have failed or were rejected, and the calls that have thrown. */
-function failures(account: Account): Sentence[] {
-  const { text } = account;
+/** The sends that have failed, and the first write that a broker has rejected. */
+export function failedSends(account: Account): Sentence[] {
   const sends = account.own("failed").map((event) => ({
-    text: text.failed(account.producerName(event.origin), account.amount([event]), event.what.exception),
+    text: account.text.failed(
+      account.clientName(event.origin, "producer"),
+      account.amount([event]),
+      event.what.exception,
+    ),
     us: event.us,
   }));
+  const rejections = account.own("refused").map((event) => ({ ...account.caption(event), us: event.first.us }));
+  return [...sends, ...toolFailures(account), ...rejections.slice(0, 1)];
+}
+
+function failedCalls(account: Account): Sentence[] {
   const calls = account.own("call-failed").filter(({ what }) => !what.exception.endsWith(WAKEUP));
-  const captioned = [...account.own("refused").slice(-1), ...calls];
-  return [...sends, ...toolFailures(account), ...captioned.map((event) => account.caption(event))];
+  return calls.map((event) => account.caption(event));
 }
 
 /** The failed sends of console producers. They have no marks, and are counted on the tool's card. */
 function toolFailures(account: Account): Sentence[] {
-  const { timeline, nowUs, block } = account.facts;
-  const tools = account.cards.filter((card) => timeline.lanes[account.laneOf(card)]?.isTerminal);
+  const { nowUs, block } = account.facts;
+  const tools = account.cards.filter((card) => account.isTool(card));
   // In a playground, the card also counts the sends before the reader's last action.
   const failing = tools.filter(({ failed }) => block && failed.total > 0);
   return failing.map(({ name, failed }) => ({
@@ -44,38 +52,51 @@ function timeouts(account: Account): Sentence[] {
   return own.map((event) => account.caption(event));
 }
 
-/** The engine's reason why a client waits. For a consumer without records, it follows a sentence that says so. */
-function waitOf(account: Account, card: ClientView): Sentence[] {
-  const { text, language, scene } = account;
-  const { block, nowUs: us } = account.facts;
-  const who = account.cardName(card.name);
-  const why = scene.reasons?.find(({ subject, isTopic }) => !isTopic && subject === card.name)?.why[language];
-
-  const hasContactedBroker = account.responses.some(({ to }) => to === account.laneOf(card));
-  const hasNothing = isConsumer(card) && receivedBy(account, card).count === 0 && (hasContactedBroker || why);
-  if (!hasNothing) return why ? [{ text: text.reason(who, why), us }] : [];
-
-  const sentences = [text.receivedNothing(who, block?.hasEnded ?? false), why];
-  return [{ text: sentences.filter(Boolean).join(captionMessages[language].sentenceSeparator), us }];
+/** The engine's reason why a client or a log waits. */
+function reasonOf({ scene, language }: Account, name: string, isOfTopic = false): string | undefined {
+  return scene.reasons?.find(({ subject, isTopic }) => isTopic === isOfTopic && subject === name)?.why[language];
 }
 
-/** The brokers that were down before the run began. */
-function outages(account: Account): Sentence[] {
-  const { before, nowUs } = account.facts;
-  const isDown = (id: number, nodes = account.scene.nodes): boolean =>
-    nodes.some((node) => node.id === id && node.broker && node.status !== "running");
-  const down = account.scene.nodes.filter(({ id }) => isDown(id) && isDown(id, before?.scene.nodes ?? []));
-  const names = down.map(({ id }) => captionMessages[account.language].broker(String(id)));
-  return names.length > 0 ? [{ text: account.text.down(names), us: nowUs }] : [];
+const pendingOf = ({ buffered, inFlight }: ClientView): number => buffered.total + inFlight.total;
+
+/** Why a consumer gets no records, or no more, and why the records of a producer are not acknowledged. */
+function waitOf(account: Account, card: ClientView): string[] {
+  const { text } = account;
+  const hasEnded = account.facts.block?.hasEnded ?? false;
+  const who = account.cardName(card.name);
+  const why = reasonOf(account, card.name);
+  const withReason = (fact: string): string[] => [[fact, why].filter(Boolean).join(text.separator)];
+
+  if (!isConsumer(card)) {
+    const pending = pendingOf(card);
+    // A producer that sends without a pause always has some records on their way.
+    return pending > 0 && (hasEnded || why) ? withReason(text.unacknowledged(who, pending)) : [];
+  }
+
+  const hasContactedBroker = account.responses.some(({ to }) => to === account.laneOf(card));
+  const hasNothing = receivedBy(account, card).count === 0 && (hasContactedBroker || why);
+  if (hasNothing) return withReason(text.receivedNothing(who, hasEnded));
+  return why ? [text.reason(who, why)] : [];
+}
+
+/** The brokers that have been down since before the run began. */
+function outages({ facts, scene, text, language }: Account, us: number): Sentence[] {
+  const downIn = (nodes: NodeView[] = []): number[] =>
+    nodes.filter(({ broker, status }) => broker && !UP.includes(status)).map(({ id }) => id);
+  const down = downIn(scene.nodes).filter((id) => downIn(facts.before?.scene.nodes).includes(id));
+  const names = down.map((id) => captionMessages[language].broker(String(id)));
+  return names.length > 0 ? [{ text: text.down(names), us }] : [];
 }
 
 export function reasonSentences(account: Account): Sentence[] {
-  const failed = [...failures(account), ...timeouts(account)];
-  if (!account.facts.block) return failed;
+  const { block, nowUs } = account.facts;
+  const sends = failedSends(account);
+  const failed = [...sends, ...failedCalls(account), ...timeouts(account)];
+  if (!block) return failed;
 
-  const waits = account.cards.flatMap((card) => waitOf(account, card));
-  const brokersDown = failed.length > 0 ? outages(account).map(({ text }) => ({ text, us: latestUs(failed) })) : [];
-  return [...failed, ...waits, ...brokersDown];
+  const waits = account.cards.flatMap((card) => waitOf(account, card)).map((text) => ({ text, us: nowUs }));
+  const brokersDown = sends.length > 0 ? outages(account, Math.min(...sends.map(({ us }) => us))) : [];
+  return [...brokersDown, ...failed, ...waits];
 }
 
 /** What explains the result of a block that has worked all the same. It is said only if there is room. */
@@ -83,10 +104,14 @@ export function spareReasons(account: Account): Sentence[] {
   const { block, nowUs: us } = account.facts;
   if (!block) return [];
 
-  const written = account.own("appended").map(({ last }) => last.partition);
-  const topics = account.scene.partitions.filter(({ topic, partition }) => written.includes(`${topic}-${partition}`));
-  const ofLogs = (account.scene.reasons ?? [])
-    .filter(({ subject, isTopic }) => isTopic && topics.some(({ topic }) => topic === subject))
-    .map(({ subject, why }) => ({ text: account.text.reason(subject, why[account.language]), us }));
-  return [...ofLogs, ...(account.responses.length > 0 ? outages(account) : [])];
+  const appended = account.own("appended");
+  const writers = account.cards.filter(
+    (card) =>
+      !isConsumer(card) && pendingOf(card) === 0 && appended.some(({ origin }) => origin === account.laneOf(card)),
+  );
+  const reasons = [
+    ...writers.flatMap(({ name }) => reasonOf(account, name) ?? []),
+    ...appended.flatMap(({ last }) => reasonOf(account, topicOf(last), true) ?? []),
+  ];
+  return [...reasons.map((text) => ({ text, us })), ...(account.responses.length > 0 ? outages(account, us) : [])];
 }

@@ -3,26 +3,35 @@
 //
 // 1. A fault, and what came of it (faults.ts).
 // 2. Why something that the reader expected did not happen (reasons.ts).
-// 3. The effect (effects.ts).
+// 3. The effect (effects.ts and changes.ts).
 
 import { fixSpacing } from "../../messages/client-labels.js";
 import type { Language } from "../../messages/language.js";
-import { effectSentences, requestSentences } from "./effects.js";
+import { automaticTopics, changeSentences, requestSentences } from "./changes.js";
+import { effectSentences } from "./effects.js";
 import { Account, type RunFacts, type Sentence } from "./facts.js";
-import { elections, faultSentences } from "./faults.js";
+import { elections, faultSentences, retries } from "./faults.js";
 import { reasonSentences, spareReasons } from "./reasons.js";
 
 const SENTENCES_MAX = 3;
 
-/** The sentences of the highest ranks, in the order of their moments. */
+/** The sentences of the highest ranks. Those of one rank are in the order of their moments. */
 export function closingSentences(facts: RunFacts, language: Language): Sentence[] {
   const account = new Account(facts, language);
   const faults = faultSentences(account);
-  const ranked = [...faults.first, ...reasonSentences(account), ...effectSentences(account), ...elections(account)];
-  if (ranked.length === 0) ranked.push(...requestSentences(account));
-  ranked.push(...faults.spare, ...spareReasons(account));
+  const ranks = [
+    faults.first,
+    [...reasonSentences(account), ...retries(account)],
+    [...changeSentences(account), ...effectSentences(account), ...elections(account)],
+  ];
+  if (ranks.flat().length === 0) ranks.push(requestSentences(account));
+  ranks.push(faults.spare, automaticTopics(account), spareReasons(account));
 
-  const distinct = ranked.filter((sentence) => ranked.find(({ text }) => text === sentence.text) === sentence);
-  const chosen = distinct.slice(0, SENTENCES_MAX).sort((a, b) => a.us - b.us);
-  return chosen.map(({ text, us }) => ({ text: fixSpacing(text), us }));
+  const all = ranks.flat();
+  const distinct = all.filter((sentence) => all.find(({ text }) => text === sentence.text) === sentence);
+  const chosen = distinct.slice(0, SENTENCES_MAX);
+  const ordered = ranks.flatMap((rank) =>
+    chosen.filter((sentence) => rank.includes(sentence)).sort((a, b) => a.us - b.us),
+  );
+  return ordered.map(({ text, us }) => ({ text: fixSpacing(text), us }));
 }
