@@ -127,7 +127,7 @@ test("Sequence leaves out an idle quorum, and a log says why it exceeds retentio
   await host.open(
     chapter(
       sh(create("--replication-factor 3 --config retention.bytes=10"), PRODUCE),
-      sh("sleep 2", tool("topics", "--list")),
+      sh(tool("topics", "--list"), "sleep 2", tool("topics", "--list")),
     ),
   );
   await run(page, 0);

@@ -247,7 +247,7 @@ test("a new topic without a quorum says that it waits for a controller, and then
   await expect(waiting).toBeHidden();
 });
 
-test("the caption says that a Java producer waits for metadata only until its record is sent", async ({ lab }) => {
+test("the caption says what has come of the last action, and leads to its moments", async ({ lab }) => {
   await lab.open("playground-single", PLAYGROUND);
   await type(lab, "kafka-topics.sh --bootstrap-server localhost:9092 --create --topic orders");
   await expect(output(lab)).toContainText("Created topic orders.");
@@ -255,7 +255,17 @@ test("the caption says that a Java producer waits for metadata only until its re
   await replaceText(lab.element.locator(".cm-content"), 'producer.send(new ProducerRecord<>("orders", "fig")).get();');
   await lab.element.locator("step-java-panel").getByRole("button", { name: "Run", exact: true }).click();
   await expect(lab.element.locator("step-java-panel").getByRole("status")).toHaveText("Finished.");
-  await expect(lab.element.locator(".activity")).not.toContainText("metadata");
+  const sentences = lab.element.locator(".activity").getByRole("button");
+  await expect(sentences).toHaveText([/ wrote 1 record to orders\.$/]);
+
+  await choose(lab, "Broker 1", "Kill");
+  await choose(lab, "Broker 1", "Start");
+  await lab.button("+60 s").click();
+  await expect(sentences.first()).toHaveText("Broker 1 is ready to serve requests.");
+  const slider = lab.element.getByRole("slider");
+  const presentUs = Number(await slider.inputValue());
+  await sentences.first().click();
+  await expect.poll(async () => Number(await slider.inputValue())).toBeLessThan(presentUs);
 });
 
 test("an isolated broker is the only card that is marked", async ({ lab }) => {

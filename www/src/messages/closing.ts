@@ -34,7 +34,8 @@ const en = {
     `${who} ${times === 1 ? "sent the batch again" : `retried ${times} times`}${error && ` after ${error}`}.`,
   discarded: (who: string, batches: number): string =>
     `${who} discarded ${batches === 1 ? "the duplicate" : `${batches} duplicate batches`}.`,
-  duplicates: (count: number): string => `The log now has ${counted(count, "duplicate record")}.`,
+  duplicates: (count: number): string =>
+    `${counted(count, "record")} ${were(count)} stored again, as ${count === 1 ? "a duplicate" : "duplicates"}.`,
   lost: (count: number): string =>
     `${counted(count, "record")} ${were(count)} reported as sent, but ${were(count)} lost.`,
   skipped: (count: number): string => `${counted(count, "record")} ${were(count)} never processed.`,

@@ -1,6 +1,7 @@
 // The first rank of closing sentences: a fault, and what came of it.
 
 import type { Totals, Verb } from "../../engine/index.js";
+import type { RunEvent } from "./events.js";
 import {
   latestUs,
   partitionName,
@@ -128,8 +129,11 @@ export function elections(account: Account): Sentence[] {
   );
   if (latest.length === 0) return [];
 
-  const brokers = unique(latest.map(({ origin }) => account.laneName(origin))).sort();
-  const partitions = latest.flatMap(({ last }) => last.partition ?? []).sort();
+  // A reader pairs the two lists, so the brokers are in the order of their partitions.
+  const partitionOf = ({ last }: RunEvent): string => last.partition ?? "";
+  latest.sort((a, b) => partitionOf(a).localeCompare(partitionOf(b)));
+  const brokers = unique(latest.map(({ origin }) => account.laneName(origin)));
+  const partitions = latest.map(partitionOf);
   return [{ text: account.text.elected(brokers, partitions), us: latestUs(latest) }];
 }
 

@@ -1,0 +1,200 @@
+// Which sentences a run ends with, given its marks, its frames and the cluster's state.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import type { ClientView, FrameView, MarkEvent, MarkView, TimelineInfo, Verb } from "../../www/src/engine/index.js";
+import { withToolLabels } from "../../www/src/messages/client-labels.js";
+import type { Language } from "../../www/src/messages/language.js";
+import { laneName } from "../../www/src/messages/mark-captions.js";
+import { RunEvents } from "../../www/src/run/closing/events.js";
+import type { ClusterState, RunFacts } from "../../www/src/run/closing/facts.js";
+import { closingSentences } from "../../www/src/run/closing/sentences.js";
+
+const BROKER = 0;
+const LISTING = 1;
+const SAMPLES = 2;
+const TERMINAL = 3;
+const END_US = 100;
+
+const TIMELINE = {
+  lanes: [
+    { name: "1", kind: "broker" },
+    { name: "Listing", kind: "client" },
+    { name: "Sample records", kind: "client" },
+    { name: "terminal-1", kind: "client", isTerminal: true },
+  ],
+} as TimelineInfo;
+
+/** Each instant has one event, so the time serves as the event's number too. */
+const mark = (us: number, lane: number, what: MarkEvent, kind: string = what.type): MarkView =>
+  ({ event: us, us, lane, kind, what, partition: "t-0", partitionNumber: 0, background: false }) as MarkView;
+
+const fault = (us: number, lane: number, verb: Verb, kind: MarkView["kind"]): MarkView =>
+  mark(us, lane, { type: "fault", fault: { verb } } as MarkEvent, kind);
+
+const request = (us: number, from: number, api: string): FrameView =>
+  ({ kind: "request", from, to: BROKER, api, sentUs: us - 1, endUs: us, outcome: "delivered" }) as FrameView;
+
+const response = (us: number, to: number, api: string, outcome = "delivered"): FrameView =>
+  ({ kind: "response", from: BROKER, to, api, sentUs: us, endUs: us + 1, outcome }) as FrameView;
+
+const write = (us: number, lane: number, offset: number, count: number): (MarkView | FrameView)[] => [
+  request(us, lane, "Produce"),
+  mark(us, BROKER, { type: "appended", offset, lastOffset: offset + count - 1 }),
+];
+
+const commit = (us: number, committedOffset: number): (MarkView | FrameView)[] => [
+  mark(us, BROKER, { type: "offset-committed", partition: "t-0", committedOffset }),
+  response(us, LISTING, "OffsetCommit"),
+];
+
+function card(name: string, role: ClientView["role"], received = 0): ClientView {
+  const none = { total: 0, items: [] };
+  const items = Array.from({ length: received }, () => ({ record: { partition: { topic: "t", partition: 0 } } }));
+  const lists = { buffered: none, inFlight: none, failed: none, received: { total: received, items } };
+  return { name, role, assignment: [], ...lists, ...(role === "consumer" && { group: "g" }) } as unknown as ClientView;
+}
+
+function state(scene: object = {}, totals: object = {}, topics: string[] = []): ClusterState {
+  const empty = { nodes: [], partitions: [], clients: [], groups: [], transactions: [] };
+  return {
+    scene: { ...empty, totals: { lost: 0, duplicates: 0, skipped: 0, repeated: 0, ...totals }, ...scene },
+    topics: topics.map((name) => ({ name, partitions: 1, replicationFactor: 1 })),
+  } as unknown as ClusterState;
+}
+
+const group = (committed: number, lag = 0): object => ({
+  id: "g",
+  offsets: [{ partition: { topic: "t", partition: 0 }, committed, lag }],
+});
+
+/** The facts of a block that has ended. The rows are added in two overlapping parts, as a page adds them. */
+function factsOf(rows: (MarkView | FrameView)[], now: ClusterState, changes: Partial<RunFacts> = {}): RunFacts {
+  const collected = new RunEvents(0);
+  for (const us of [10, END_US]) {
+    const marks = rows.filter((row) => "what" in row).filter((row) => row.us >= collected.toUs && row.us <= us);
+    const frames = rows.filter((row) => "api" in row).filter((row) => row.endUs >= collected.toUs && row.sentUs <= us);
+    collected.add({ marks, frames, us, event: us });
+  }
+
+  return {
+    events: collected.events,
+    responses: collected.responses,
+    isIncomplete: false,
+    timeline: withToolLabels(TIMELINE, now.scene.clients),
+    before: state(),
+    now,
+    nowUs: END_US,
+    block: { lanes: [LISTING, TERMINAL], hasEnded: true, hasSucceeded: true },
+    ...changes,
+  };
+}
+
+/** Each sentence, after its moment. */
+const told = (facts: RunFacts, language: Language = "en"): string[] =>
+  closingSentences(facts, language).map(({ text, us }) => `${us} ${text}`);
+
+const PRODUCER = { clients: [card("terminal-1/producer", "producer")] };
+const LOST_RESPONSE = [
+  ...write(10, TERMINAL, 0, 2),
+  response(11, TERMINAL, "Produce", "lost"),
+  fault(11, BROKER, "cut-before", "cut-before"),
+  mark(20, TERMINAL, { type: "batch-retried", attempt: 1, error: "NETWORK_EXCEPTION" }),
+];
+
+test("a lost response is followed by the retry, and by the duplicate that is discarded", () => {
+  const discard = [request(30, TERMINAL, "Produce"), mark(30, BROKER, { type: "duplicate-batch", offset: 0 })];
+  const facts = factsOf([...LOST_RESPONSE, ...discard], state(PRODUCER));
+  assert.deepEqual(told(facts), [
+    "11 The Produce response to Console producer was lost.",
+    "20 Console producer sent the batch again.",
+    "30 Broker 1 discarded the duplicate.",
+  ]);
+  assert.deepEqual(told(facts, "zh"), [
+    "11 发给控制台生产者的 Produce 响应丢失。",
+    "20 控制台生产者重发了这个批次。",
+    "30 Broker 1 丢弃了重复的批次。",
+  ]);
+});
+
+test("only the duplicates that this run has stored are counted", () => {
+  const rows = [...LOST_RESPONSE, ...write(30, TERMINAL, 2, 2)];
+  const facts = factsOf(rows, state(PRODUCER, { duplicates: 7 }), { before: state({}, { duplicates: 5 }) });
+  assert.equal(told(facts).at(-1), "30 2 records were stored again, as duplicates.");
+});
+
+test("a fault is called harmless only once the run has ended with records written", () => {
+  const pause = fault(5, BROKER, "pause", "dying");
+  const isHarmless = (facts: RunFacts): boolean => told(facts).includes("100 No record was lost or duplicated.");
+  const rows = [pause, ...write(10, LISTING, 0, 1)];
+  const running = { lanes: [LISTING], hasEnded: false, hasSucceeded: false };
+
+  assert.ok(isHarmless(factsOf(rows, state())));
+  assert.ok(!isHarmless(factsOf([pause], state())));
+  assert.ok(!isHarmless(factsOf(rows, state(), { block: running })));
+  assert.ok(!isHarmless(factsOf(rows, state({}, { lost: 1 }))));
+});
+
+test("skipped records are explained by the last commit before the crash, and not by a later one", () => {
+  const rows = [...commit(5, 5), fault(20, LISTING, "kill", "killed"), ...commit(40, 9)];
+  assert.deepEqual(told(factsOf(rows, state({}, { skipped: 2 }))), [
+    "5 The group committed offset 5 for t-0.",
+    "20 Listing crashed.",
+    "20 2 records were never processed.",
+  ]);
+});
+
+test("a consumer without records gets the engine's reason, ahead of its commit", () => {
+  const reasons = [{ subject: "Listing", isTopic: false, why: { en: "It started at the end." } }];
+  const now = state({ clients: [card("Listing", "consumer")], groups: [group(3)], reasons });
+  assert.deepEqual(told(factsOf(commit(40, 3), now)), [
+    "100 Listing received no records. It started at the end.",
+    "40 Group g has now committed offset 3 for t-0.",
+  ]);
+});
+
+test("a block is not credited with the sample producer's records, nor with its topic", () => {
+  const polls = [2, 1].map((records, index) => mark(20 + index, LISTING, { type: "polled", records, offset: 0 }));
+  const clients = [card("Listing", "consumer", 3), card("Sample records", "producer")];
+  const rows = [...write(10, SAMPLES, 0, 3), ...polls];
+
+  assert.deepEqual(told(factsOf([...rows, ...commit(40, 2)], state({ clients, groups: [group(2, 1)] }, {}, ["t"]))), [
+    "21 Listing received 3 records from t.",
+    "40 Group g has now committed offset 2 for t-0, and its lag is 1.",
+  ]);
+  assert.equal(told(factsOf(rows, state({ clients }))).at(-1), "100 Listing committed no offset.");
+});
+
+test("each append is counted once, for the producer whose request has caused it", () => {
+  const rows = [...write(10, LISTING, 0, 2), ...write(15, SAMPLES, 2, 4), ...write(20, LISTING, 6, 1)];
+  assert.deepEqual(told(factsOf(rows, state())), ["20 Listing wrote 3 records to t."]);
+  assert.deepEqual(told(factsOf(rows, state(), { isIncomplete: true })), ["20 Listing wrote at least 3 records to t."]);
+});
+
+test("a request is called accepted only if its command has succeeded", () => {
+  const rows = [response(5, TERMINAL, "Metadata"), response(7, TERMINAL, "CreateTopics")];
+  const failed = { lanes: [TERMINAL], hasEnded: true, hasSucceeded: false };
+
+  assert.deepEqual(told(factsOf(rows, state({}, {}, ["t"]))), [
+    "8 Topic t was created with 1 partition and replication factor 1.",
+  ]);
+  assert.deepEqual(told(factsOf(rows, state())), ["8 Broker 1 accepted the CreateTopics request."]);
+  assert.deepEqual(told(factsOf(rows, state(), { block: failed })), ["8 Broker 1 responded to CreateTopics."]);
+});
+
+test("a terminal's lane has the name of its tool's card, and without a card that of its tab", () => {
+  const nameWith = (...names: string[]): string =>
+    laneName(
+      withToolLabels(
+        TIMELINE,
+        names.map((name) => ({ name })),
+      ),
+      TERMINAL,
+      "en",
+    );
+
+  assert.equal(nameWith("terminal-1/producer"), "Console producer");
+  assert.equal(nameWith("terminal-2", "terminal-1"), "Console consumer 2");
+  assert.equal(nameWith(), "Terminal 2");
+  assert.equal(laneName(TIMELINE, SAMPLES, "zh"), "示例消息");
+});
