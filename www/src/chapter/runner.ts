@@ -22,8 +22,9 @@ import { SCENARIO_S } from "./limits.js";
 import type { Listing } from "./listing-files.js";
 import { clientListings, compileBlock, programName } from "./listings.js";
 import type { Outcome } from "./outcome.js";
-import { commandsOf } from "./plan/description.js";
+import { commandsOf, dueSteps } from "./plan/description.js";
 import { planOf, type Assumed, type BlockPlan, type PlanHost } from "./plan/plan.js";
+import type { Step } from "./plan/steps.js";
 import { ProgramJob } from "./program-job.js";
 import { verdictOf } from "./verdict.js";
 
@@ -64,6 +65,8 @@ export interface BlockRun {
   cluster: ChapterCluster;
   job: Job;
   plan: BlockPlan;
+  /** Those steps of the plan that have run for this block, since no earlier one had needed them. */
+  steps: Step[];
   /** Whether the cluster had run just the blocks before it, in their order. */
   wasInOrder: boolean;
 }
@@ -90,8 +93,8 @@ export class Runner<L extends Lab> {
   readonly #clusters = new Map<ChapterCluster, Tag | undefined>();
   /** The latest run of each block, by the block's `<pre>`. */
   readonly #runs = new Map<Tag, BlockRun>();
-  /** The plan's commands that have run on each cluster, each with its time in microseconds. */
-  readonly #plannedCommandsRun = new WeakMap<ChapterCluster, Map<string, number>>();
+  /** The plan's steps that have run on each cluster, each with its time in microseconds. */
+  readonly #stepsRun = new WeakMap<ChapterCluster, Map<Step, number>>();
   /** Resolves when the latest call of `start` has finished. The next call waits for it. */
   #starting: Promise<unknown> = Promise.resolve();
 
@@ -122,14 +125,16 @@ export class Runner<L extends Lab> {
   async #startNow(chapter: Chapter, block: Block, language: Language, choices: Choices): Promise<BlockRun> {
     const { check, isStepped } = choices;
     if (isStepped) await this.#rewindBefore(block);
-    const { cluster, plan, wasInOrder } = await this.#prepare(chapter, block, choices);
+    const prepared = await this.#prepare(chapter, block, choices);
+    const { cluster, plan } = prepared;
     if (isStepped) cluster.run.pause();
 
+    const planned = Object.assign(block, { plan });
     const job = check
-      ? await cluster.startProgram(block, programName(chapter, block, javaMessages[language].listing), check)
-      : await cluster.startCommands(Object.assign(block, { plan }));
+      ? await cluster.startProgram(planned, programName(chapter, block, javaMessages[language].listing), check)
+      : await cluster.startCommands(planned);
 
-    const run = { cluster, job, plan, wasInOrder };
+    const run = { ...prepared, job };
     this.#runs.set(block.tags[0], run);
     return run;
   }
@@ -148,9 +153,9 @@ export class Runner<L extends Lab> {
 
     removeFromHistory(cluster.history, pre, discarded);
 
-    // The plan's commands that the rewind has undone must run again.
-    const done = this.#plannedCommandsRun.get(cluster);
-    for (const [command, us] of done ?? []) if (us > job.beginUs) done?.delete(command);
+    // The plan's steps that the rewind has undone must run again.
+    const done = this.#stepsRun.get(cluster);
+    for (const [step, us] of done ?? []) if (us > job.beginUs) done?.delete(step);
   }
 
   /** Runs blocks in order, without a reader and as fast as it can. Consumers are left running. */
@@ -182,13 +187,13 @@ export class Runner<L extends Lab> {
       return { block, outcome: { check } };
     }
 
-    const { cluster, job, plan } = await this.start(chapter, block, language, check && { check });
+    const { cluster, job, plan, steps } = await this.start(chapter, block, language, check && { check });
     const beside = cluster.running.filter((other) => other !== job).map((other) => other.block);
     await cluster.settle(job);
 
-    // The brokers and the commands at the cluster's start are reported only with its first block.
+    // The brokers are reported only with a cluster's first block.
     const isFirstOnCluster = [...this.#runs.values()].every((run) => run.cluster !== cluster || run.job === job);
-    const prepared = isFirstOnCluster ? plan : { own: plan.own };
+    const prepared = { own: steps, ...(isFirstOnCluster && { brokers: plan.brokers }) };
 
     // Without a lab, only a set-up or an expected result switches the preparation off. The result then says what the
     // plan would have prepared.
@@ -247,7 +252,7 @@ export class Runner<L extends Lab> {
     const plan = await clusterPlan.of(block);
     const cluster = await this.#clusterFor(chapter, block, plan.brokers, choices);
     await cluster.returnToPresent();
-    await this.#runPlannedCommands(cluster, plan);
+    const steps = await this.#runSteps(cluster, plan);
 
     const dueBlocks = this.#blocksDueOn(cluster, chapter, block);
 
@@ -263,7 +268,7 @@ export class Runner<L extends Lab> {
     }
 
     const wasInOrder = await isInOrder(startedBlocks, dueBlocks, (other) => clusterPlan.starts(other));
-    return { cluster, plan, wasInOrder };
+    return { cluster, plan, steps, wasInOrder };
   }
 
   /** The blocks that a reader who follows the text runs on this cluster, up to and including `block`. */
@@ -284,14 +289,15 @@ export class Runner<L extends Lab> {
     return verdictOf({}, previous.job.outcome, "en").problems.length > 0;
   }
 
-  /** Runs those commands of the plan that are still due on this cluster. */
-  async #runPlannedCommands(cluster: ChapterCluster, assumed: Assumed): Promise<void> {
-    const done = this.#plannedCommandsRun.get(cluster) ?? new Map<string, number>();
-    this.#plannedCommandsRun.set(cluster, done);
+  /** Runs those steps of the plan that are still due on this cluster, and resolves to them. */
+  async #runSteps(cluster: ChapterCluster, assumed: Assumed): Promise<Step[]> {
+    const done = this.#stepsRun.get(cluster) ?? new Map<Step, number>();
+    this.#stepsRun.set(cluster, done);
 
-    const due = commandsOf(assumed, done);
-    if (due.length > 0) await runSetup(cluster, { text: due.join("\n"), language: "sh", tags: [NO_TAG] });
-    for (const command of due) done.set(command, cluster.run.nowUs);
+    const due = dueSteps(assumed, done);
+    if (due.length > 0) await runSetup(cluster, { text: commandsOf(due).join("\n"), language: "sh", tags: [NO_TAG] });
+    for (const step of due) done.set(step, cluster.run.nowUs);
+    return due;
   }
 
   /** Opens a new scenario for a client's listing. Any other block gets its owner's latest cluster, or a new one. */
@@ -323,7 +329,7 @@ export class Runner<L extends Lab> {
       opened.kind === "shown"
         ? opened.run
         : ((await this.#host.startRun?.(opened.session)) ?? new LiveRun(opened.session));
-    const cluster = new ChapterCluster(run, opened.kind);
+    const cluster = new ChapterCluster(run, opened.kind, () => this.#host.loadCompiler());
     this.#clusters.set(cluster, owner);
 
     await goToStart(cluster.run, opened).catch((error: unknown) => {

@@ -115,10 +115,11 @@ export function blockSteps(
     return { sentences: [...sentences, ...remarks.map((remark) => text[remark])], commands };
   };
 
-  const stepOf = ({ block, code }: PlannedBlock): Step | undefined => {
+  const stepOf = ({ block, code, plan }: PlannedBlock): Step | undefined => {
     const isRequested = block === blocks.at(-1)?.block;
     const sentences = [isRequested ? text.own : text.earlier];
     if (block.mustFail && textOf(block) === block.text) sentences.push(text.mustFail);
+    if (plan.getsSamples) sentences.push(text.needsRecords);
     if (block.stops) sentences.push(text.stops);
     if (block.language !== "java") return shellStep(sentences, code);
 

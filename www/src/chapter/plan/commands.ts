@@ -29,6 +29,8 @@ import { givenJson, givenProperties, takesJson } from "./given-files.js";
 export interface Call extends ListedCall {
   /** If the call is a producer: whether the block has input lines for it. */
   hasRecords: boolean;
+  /** Whether no further Kafka command follows in the block. */
+  isLast: boolean;
 }
 
 export interface LeftOut {
@@ -161,8 +163,9 @@ export class CommandReader {
     }
 
     const hasRecords = unread.find(({ kind }) => kind !== "output")?.kind === "record";
+    const isLast = !unread.some((line) => isCommand(line) && callsKafka(line.line));
     const runnableCalls = entered.calls.filter((call) => !this.#limitOfCall(call));
-    commands.calls.push(...runnableCalls.map((call) => ({ ...call, hasRecords })));
+    commands.calls.push(...runnableCalls.map((call) => ({ ...call, hasRecords, isLast })));
     commands.lines.push(...entered.lines);
     return { isWorthRunning: runnableCalls.some(isKafkaTool) || showsMistake(entered, first, isForKafka) };
   }
@@ -277,7 +280,10 @@ export class CommandReader {
     const isLoop = /^\s*for \w+ in /.test(withoutShellPrompt(textOf(entered.lines)));
     const isOtherText = entered.isInvalid && !entered.limit && !isForKafka && !isLoop;
     const followsCommand = earlier.calls.length > 0 || earlier.leftOut.length > 0;
-    if (isOtherText && followsCommand) return inBoth((language) => planMessages[language].notCommand);
+    // A tool's bare name may head a list that explains its options.
+    const explainsOption = /^\s*-/.test(textOf(entered.lines)) && earlier.calls.at(-1)?.options.length === 0;
+    if ((isOtherText && followsCommand) || explainsOption)
+      return inBoth((language) => planMessages[language].notCommand);
 
     // No call can run, so each entry of `callLimits` is a limit.
     if (callLimits[0]) return callLimits[0];

@@ -6,17 +6,40 @@ import type { JavaCheck } from "../../engine/index.js";
 import { type Call, isBootstrapOption } from "./commands.js";
 import { entriesOf } from "./given-files.js";
 
-export interface TopicUse {
-  /** `consume` reads its records as text, and `inspect` is any other use that needs it. */
-  kind: "create" | "write" | "consume" | "inspect" | "delete";
+export interface TopicUse extends Reading {
+  /**
+   * `consume` reads its records as text, and can wait for them. `read` needs records that exist already, as a dump of
+   * its segment does. `inspect` is any other use that needs the topic.
+   */
+  kind: "create" | "write" | "consume" | "read" | "inspect" | "delete";
   topic: string;
   /** How many partitions it creates, or needs. */
   partitions: number;
   replicas?: number;
+  /** If it is a creation: whether it accepts a topic that exists already. */
+  mayExist?: boolean;
+}
+
+/** Which records a consumer reads, and when it ends. */
+interface Reading {
+  /**
+   * "soon" if it has a timeout, or is part of a listing that writes the topic too. "withBlock" if a further command of
+   * its block stops it. Undefined if it may run beside later blocks.
+   */
+  ends?: "soon" | "withBlock" | undefined;
+  /** How many records it asks for. */
+  count?: number | undefined;
+  /** Whether it reads only the records that are written while it runs. */
+  startsAtEnd?: boolean;
 }
 
 export type Use = (
   | TopicUse
+  | ({ kind: "consumeMatching"; pattern: string } & Reading)
+  /** The block has a consumer, whose topics may be unknown until it runs. */
+  | { kind: "poll" }
+  /** The block is a listing whose consumer has the group that steplog supplies. */
+  | { kind: "joinSuppliedGroup" }
   | { kind: "joinGroup" | "inspectGroup"; group: string; onTopic?: string | undefined }
   | { kind: "brokers"; ids: number[] }
   | { kind: "stopCluster" | "startCluster" }
@@ -25,10 +48,20 @@ export type Use = (
   isRefused?: boolean;
 };
 
+/** A use, with the index of its block. */
+export type Placed<U = Use> = U & Use & { block: number };
+
+/** The pattern of a consumer or a group for which the text names no topic. */
+export const ANY_TOPIC = ".*";
+
 /** A valid name of a topic that is not internal. */
 const TOPIC_NAME = /^(?!__|\.\.?$|-)[\w.-]{1,249}$/;
+/** A character that makes a name a regular expression. */
+const PATTERN_SYNTAX = /[*+?|[]/;
 /** A deserializer that could not read the sample records, which are text. */
 const OTHER_FORMAT = /\b(?!String|ByteArray)[A-Z]\w*Deserializer\b/;
+/** Java with which a consumer reads records that were written before its start. */
+const REWINDS = /earliest|\.seek/i;
 /** A container's name, such as `kafka-2` or `app_broker2_1`. It captures the node's id. */
 const NODE_CONTAINER = /(?:kafka|broker|\bk|node)[-_]?(\d)([-_]1)?$/;
 /** The path of a partition's first segment. It captures the topic and the partition. */
@@ -136,7 +169,28 @@ function consumerUses(call: Call): Use[] {
   // `-s` is kcat's option for a deserializer.
   const readsOtherFormat = OTHER_FORMAT.test(call.options.join()) || hasOption(call, "s");
   const groups = [...valuesOf(call, "group", "G"), ...settingOf(call, "group.id")];
-  return [...namedTopicUses(call, readsOtherFormat ? "inspect" : "consume"), ...groupUses("joinGroup", groups)];
+  // With `-G`, kcat's topics are its operands.
+  const topics = [...valuesOf(call, "topic", "t"), ...(hasOption(call, "G") ? call.operands : [])];
+  const joins = groupUses("joinGroup", groups, topics[0]);
+  if (readsOtherFormat) return [...namedTopicUses(call, "inspect", topics), ...joins];
+
+  const patterns = valuesOf(call, "include").map((pattern): Use => ({ kind: "consumeMatching", pattern }));
+  const reading = readingOf(call);
+  const reads = [...namedTopicUses(call, "consume", topics), ...patterns].map((use) => ({ ...use, ...reading }));
+  return [{ kind: "poll" }, ...reads, ...joins];
+}
+
+function readingOf(consumer: Call): Reading {
+  // Unlike Kafka's tools, kcat starts at the beginning by default.
+  const isEarliest = settingOf(consumer, "auto.offset.reset").includes("earliest");
+  const startsAtEnd = consumer.program !== "kcat" && !isEarliest && !hasOption(consumer, "from-beginning", "offset");
+
+  // `-c` is kcat's number of records, and with `-e` it ends at the end of the log.
+  const [count] = numbersIn(valuesOf(consumer, "max-messages", "c"));
+  if (hasOption(consumer, "timeout-ms", "e")) return { ends: "soon", count, startsAtEnd };
+
+  const isStoppedByBlock = !consumer.isLast && count === undefined;
+  return { ends: isStoppedByBlock ? "withBlock" : undefined, count, startsAtEnd };
 }
 
 function topicToolUses(call: Call): Use[] {
@@ -147,7 +201,9 @@ function topicToolUses(call: Call): Use[] {
     const assigned = assignment.split(",").map((partition) => partition.split(":"));
     const partitions = largestNumberIn(valuesOf(call, "partitions"), assigned.length);
     const replicas = largestNumberIn(valuesOf(call, "replication-factor"), assigned[0]?.length ?? 1);
-    return [brokers(assignment), ...topicUses("create", valuesOf(call, "topic"), partitions, replicas)];
+    const creations = topicUses("create", valuesOf(call, "topic"), partitions, replicas);
+    const mayExist = hasOption(call, "if-not-exists");
+    return [brokers(assignment), ...creations.map((creation) => ({ ...creation, mayExist }))];
   }
 
   if (hasOption(call, "if-exists", "list")) return [];
@@ -190,7 +246,7 @@ function toolUses(call: Call, getsSamples: boolean): Use[] {
       return configToolUses(call);
     case "kafka-dump-log": {
       const [, topic = "", partition] = FIRST_SEGMENT.exec(valuesOf(call, "files").join()) ?? [];
-      return topicUses("consume", [topic], partitionsFor(partition));
+      return topicUses("read", [topic], partitionsFor(partition));
     }
     case "docker":
     case "kafka-server-start":
@@ -210,8 +266,12 @@ export function commandUses(call: Call, getsSamples: boolean): Use[] {
   // The topics and brokers in the call's JSON files. An entry with an offset needs records, as for
   // kafka-delete-records.
   for (const { topic, partition, replicas, offset } of call.files.flatMap(entriesOf)) {
-    const kind = offset === undefined ? "inspect" : "consume";
-    uses.push(brokers(replicas), ...topicUses(kind, [topic], partitionsFor(partition)));
+    const kind = offset === undefined ? "inspect" : "read";
+    const [count] = numbersIn(offset);
+    uses.push(
+      brokers(replicas),
+      ...topicUses(kind, [topic], partitionsFor(partition)).map((use) => ({ ...use, count })),
+    );
   }
   return uses.map((use) => ({ ...use, isRefused: call.isRefused }));
 }
@@ -221,15 +281,19 @@ interface ListingTraits {
   polls: boolean;
   hasPartitioner: boolean;
   /** How the listing uses a topic that it subscribes to, or whose partitions it names. */
-  readKind: "consume" | "inspect";
+  readKind: "consume" | "read" | "inspect";
 }
 
 function traitsOf({ calls, sources }: JavaCheck): ListingTraits {
   const polls = calls.some(({ name }) => name === "poll");
-  const needsRecords = polls || calls.some(({ name }) => name === "offsetsForTimes");
+  const searchesRecords = calls.some(({ name }) => name === "offsetsForTimes");
   const hasPartitioner = calls.some(({ arguments: [key] }) => key?.strings.includes("partitioner.class"));
-  const readsText = needsRecords && !sources.some(({ text }) => OTHER_FORMAT.test(text));
-  return { polls, hasPartitioner, readKind: readsText ? "consume" : "inspect" };
+  const readsText = !sources.some(({ text }) => OTHER_FORMAT.test(text));
+
+  let readKind: ListingTraits["readKind"] = "inspect";
+  if (readsText && searchesRecords) readKind = "read";
+  else if (readsText && polls) readKind = "consume";
+  return { polls, hasPartitioner, readKind };
 }
 
 /** The uses of one call of a Java method or constructor. Each argument has the literals that it contains. */
@@ -253,7 +317,12 @@ function javaCallUses({ name, arguments: args }: JavaCheck["calls"][number], lis
       const [topic, partition] = args;
       return topicUses(listing.readKind, topic?.strings, partitionsUpTo(partition?.numbers));
     }
-    case "subscribe":
+    case "subscribe": {
+      const names = args[0]?.strings ?? [];
+      const patterns = listing.readKind === "consume" ? names.filter((name) => PATTERN_SYNTAX.test(name)) : [];
+      const matching = patterns.map((pattern): Use => ({ kind: "consumeMatching", pattern }));
+      return [...topicUses(listing.readKind, names), ...matching];
+    }
     case "partitionsFor":
       return topicUses(listing.readKind, args[0]?.strings);
 
@@ -288,5 +357,22 @@ export function listingUses(check: JavaCheck): Use[] {
   if (!check.canRun) return [];
 
   const traits = traitsOf(check);
-  return check.calls.flatMap((call) => javaCallUses(call, traits));
+  const uses = check.calls.flatMap((call) => javaCallUses(call, traits));
+  if (!traits.polls) return uses;
+
+  uses.push({ kind: "poll" });
+  const hasSuppliedSettings = check.customary.includes("props") || check.customary.includes("consumer");
+  if (check.hasSuppliedGroup && hasSuppliedSettings) uses.push({ kind: "joinSuppliedGroup" });
+  // A supplied consumer reads every topic, unless the listing chooses.
+  const choosesTopics = check.calls.some(({ name }) => name === "subscribe" || name === "assign");
+  if (!choosesTopics && check.customary.includes("consumer"))
+    uses.push({ kind: "consumeMatching", pattern: ANY_TOPIC });
+
+  const written = uses.flatMap((use) => (use.kind === "write" ? use.topic : []));
+  // With the supplied settings, a consumer starts at the beginning.
+  const startsAtEnd = !hasSuppliedSettings && !check.sources.some(({ text }) => REWINDS.test(text));
+  return uses.map((use) => {
+    if (use.kind !== "consume") return use;
+    return { ...use, startsAtEnd, ends: written.includes(use.topic) ? "soon" : undefined };
+  });
 }
