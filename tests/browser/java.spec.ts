@@ -29,7 +29,8 @@ test("a consumer says why it waits, and then reads what a producer and a shell b
   const producer = nth(page, 1);
   await expect(button(page, "Run")).toHaveCount(3);
   await button(consumer, "Run").click();
-  await expect(consumer.locator(".hint")).toContainText("There are no records in news yet");
+  await expect(consumer.locator(".closing")).toContainText("There are no records in news yet");
+  await expect(consumer.locator(".hint")).toHaveCount(0);
   await button(producer, "Run").click();
   await expect(producer.locator(".stdout")).toHaveText(["sent news-0@0", "sent news-0@1"]);
   await expect(producer.getByRole("status")).toHaveText("Finished.");
@@ -75,7 +76,7 @@ test("a blocked send says why and is skipped, and Share warns of a password", as
   const secured = nth(page, 1);
   const share = page.locator("step-share");
   await button(blocked, "Run").click();
-  await expect(blocked.locator(".hint")).toContainText("t has no partition 1");
+  await expect(blocked.locator(".closing")).toContainText("t has no partition 1");
   await button(blocked, "Skip 60 s").click();
   await expect(blocked.locator(".hint")).toContainText("Failed to send 1 record to t: TimeoutException");
   await button(page, "Share").click();
@@ -156,7 +157,7 @@ public class App { public static void main(String[] args) { System.out.println(T
 test("a paused program says what its call waits for", async ({ host, page }) => {
   await host.open(chapter(pre(`props.put("auto.offset.reset", "latest");\n${CONSUMER.replace("100", "60_000")}`)));
   await button(page, "Run").click();
-  await expect(page.locator(".hint")).toBeVisible();
+  await expect(page.locator(".closing")).toBeVisible();
   await button(page, "Step through").click();
   await expect(page.locator("step-java")).toContainText("main waits for records in poll");
   await expect(currentLine(nth(page, 0))).toContainText("consumer.poll");

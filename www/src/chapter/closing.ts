@@ -1,6 +1,7 @@
 // Follows a block's run, and keeps what its closing sentences are written from. The cluster goes on to run other
 // blocks, so the facts are kept as they were when this one ended. A "job" is one run of a block.
 
+import { Memo } from "../basics/memo.js";
 import type { ClientView, JournalEntry, TopicSummary } from "../engine/index.js";
 import { SAMPLES_PROGRAM, withToolLabels } from "../messages/client-labels.js";
 import type { Language } from "../messages/language.js";
@@ -37,6 +38,7 @@ export class JobClosing implements Watcher {
   #topics: TopicSummary[];
   /** Undefined until the job has ended or settled. */
   #facts: RunFacts | undefined;
+  readonly #sentences = new Memo<Sentence[]>();
 
   /** Create it as soon as the job has started. */
   constructor(cluster: ChapterCluster, job: Job) {
@@ -76,7 +78,9 @@ export class JobClosing implements Watcher {
   sentences(language: Language): Sentence[] {
     // A block of commands ends between two moves of the run, of which no watcher is told.
     if (!this.#job.isRunning) this.changed();
-    return this.#facts ? closingSentences(this.#facts, language) : [];
+
+    const facts = this.#facts;
+    return facts ? this.#sentences.of([facts, language], () => closingSentences(facts, language)) : [];
   }
 
   /** Brings the events to the run's position, and returns them. */

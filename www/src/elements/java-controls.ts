@@ -201,10 +201,17 @@ export class JavaControls extends BlockControls {
     if (this.check?.errors.length && !isAlive(process)) return nothing;
 
     const language = languageOf(this);
-    const shownProcess = this.#awaitsScenarioRecords(process) ? { ...process, idle: [] } : process;
+    const shownProcess = { ...process, idle: this.#awaitsScenarioRecords(process) ? [] : this.#untold(process.idle) };
     return html`${javaOutput(shownProcess, language, { isPlaying: programs.isPlaying })}
       ${this.command.as ? this.#scenarioResult(process) : nothing}
       <p class="interpreter">${javaMessages[language].interpreter} ${this.isOnCopy ? this.text.onCopy : nothing}</p>`;
+  }
+
+  /** The reasons for waiting that no closing sentence below the output has. A stepped listing has no such sentences. */
+  #untold(reasons: JavaProcess["idle"]): JavaProcess["idle"] {
+    const language = languageOf(this);
+    const sentences = this.#isStepped ? [] : (this.run?.closing?.sentences(language) ?? []);
+    return reasons.filter((why) => sentences.every(({ reason }) => reason !== why[language]));
   }
 
   /**

@@ -13,6 +13,8 @@ export interface Sentence {
   text: string;
   /** The moment that it describes. */
   us: number;
+  /** The engine's reason that the text quotes, which a page need not show a second time. */
+  reason?: string | undefined;
 }
 
 /** The cluster at one instant. */

@@ -60,23 +60,30 @@ function reasonOf({ scene, language }: Account, name: string, isOfTopic = false)
 const pendingOf = ({ buffered, inFlight }: ClientView): number => buffered.total + inFlight.total;
 
 /** Why a consumer gets no records, or no more, and why the records of a producer are not acknowledged. */
-function waitOf(account: Account, card: ClientView): string[] {
-  const { text } = account;
-  const hasEnded = account.facts.block?.hasEnded ?? false;
+function waitOf(account: Account, card: ClientView): Sentence[] {
+  const { text, facts } = account;
+  const hasEnded = facts.block?.hasEnded ?? false;
   const who = account.cardName(card.name);
-  const why = reasonOf(account, card.name);
-  const withReason = (fact: string): string[] => [[fact, why].filter(Boolean).join(text.separator)];
+  const lane = account.laneOf(card);
+  const reason = reasonOf(account, card.name);
 
-  if (!isConsumer(card)) {
-    const pending = pendingOf(card);
-    // A producer that sends without a pause always has some records on their way.
-    return pending > 0 && (hasEnded || why) ? withReason(text.unacknowledged(who, pending)) : [];
+  const withReason = (fact: string): Sentence[] => [
+    { text: [fact, reason].filter(Boolean).join(text.separator), us: facts.nowUs, reason },
+  ];
+  const reasonAlone = reason ? [{ text: text.reason(who, reason), us: facts.nowUs, reason }] : [];
+
+  if (isConsumer(card)) {
+    const hasTried = reason !== undefined || account.responses.some(({ to }) => to === lane);
+    const hasNothing = hasTried && receivedBy(account, card).count === 0;
+    return hasNothing ? withReason(text.receivedNothing(who, hasEnded)) : reasonAlone;
   }
 
-  const hasContactedBroker = account.responses.some(({ to }) => to === account.laneOf(card));
-  const hasNothing = receivedBy(account, card).count === 0 && (hasContactedBroker || why);
-  if (hasNothing) return withReason(text.receivedNothing(who, hasEnded));
-  return why ? [text.reason(who, why)] : [];
+  // A producer that sends without a pause always has some records on their way.
+  const pending = pendingOf(card);
+  if (pending > 0 && (hasEnded || reason)) return withReason(text.unacknowledged(who, pending));
+
+  const hasWritten = account.own("appended").some(({ origin }) => origin === lane);
+  return hasWritten ? [] : reasonAlone;
 }
 
 /** The brokers that have been down since before the run began. */
@@ -89,12 +96,11 @@ function outages({ facts, scene, text, language }: Account, us: number): Sentenc
 }
 
 export function reasonSentences(account: Account): Sentence[] {
-  const { block, nowUs } = account.facts;
   const sends = failedSends(account);
   const failed = [...sends, ...failedCalls(account), ...timeouts(account)];
-  if (!block) return failed;
+  if (!account.facts.block) return failed;
 
-  const waits = account.cards.flatMap((card) => waitOf(account, card)).map((text) => ({ text, us: nowUs }));
+  const waits = account.cards.flatMap((card) => waitOf(account, card));
   const brokersDown = sends.length > 0 ? outages(account, Math.min(...sends.map(({ us }) => us))) : [];
   return [...brokersDown, ...failed, ...waits];
 }

@@ -33,5 +33,5 @@ export function closingSentences(facts: RunFacts, language: Language): Sentence[
   const ordered = ranks.flatMap((rank) =>
     chosen.filter((sentence) => rank.includes(sentence)).sort((a, b) => a.us - b.us),
   );
-  return ordered.map(({ text, us }) => ({ text: fixSpacing(text), us }));
+  return ordered.map((sentence) => ({ ...sentence, text: fixSpacing(sentence.text) }));
 }
