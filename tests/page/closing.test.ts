@@ -153,6 +153,13 @@ test("a consumer without records gets the engine's reason, ahead of its commit",
   ]);
 });
 
+test("a consumer that gets no further is described once, with its reason", () => {
+  const reasons = [{ subject: "Listing", isTopic: false, why: { en: "A transaction is open." } }];
+  const poll = mark(20, LISTING, { type: "polled", records: 2, offset: 0 });
+  const now = state({ clients: [{ ...card("Listing", "consumer", 2), group: undefined }], reasons });
+  assert.deepEqual(told(factsOf([poll], now)), ["100 Listing received 2 records from t. A transaction is open."]);
+});
+
 test("a block is not credited with the sample producer's records, nor with its topic", () => {
   const polls = [2, 1].map((records, index) => mark(20 + index, LISTING, { type: "polled", records, offset: 0 }));
   const clients = [card("Listing", "consumer", 3), card("Sample records", "producer")];

@@ -367,6 +367,13 @@ export class Stage extends Viewer<LiveRun> {
     return lines && process?.crashLine ? { program: lines, crashLine: process.crashLine - 1 } : undefined;
   }
 
+  #activity(run: LiveRun, scene: Scene): Parts["activity"] {
+    if (this.hasAttribute("acted")) return this.#caption.render(run, scene, this.language);
+
+    this.#caption.skip(run, scene);
+    return "";
+  }
+
   protected override parts(run: LiveRun, scene: Scene): Parts {
     const { state, controls } = run;
     const { view: panel, fold } = this;
@@ -382,7 +389,7 @@ export class Stage extends Viewer<LiveRun> {
         <button class="link" @click=${() => listener.close()}>${text.backToLab}</button>`,
       bars: html`${isScenario && offered.length > 0 ? knobs({ ...state, lesson: { ...lesson, knobs: offered } }, language) : nothing}`,
       counters: isScenario ? scene.counters : [],
-      activity: this.#caption.render(run, scene, language),
+      activity: this.#activity(run, scene),
       picture:
         panel === "cluster"
           ? undefined

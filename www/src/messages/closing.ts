@@ -55,7 +55,8 @@ const en = {
     hasEnded ? `${who} received no records.` : `${who} has received no records yet.`,
   unacknowledged: (who: string, count: number): string =>
     `${who} has no acknowledgement for ${counted(count, "record")}.`,
-  reason: (subject: string, why: string): string => `${subject}: ${why}`,
+  wroteNothing: (who: string, hasEnded: boolean): string =>
+    hasEnded ? `${who} wrote no records.` : `${who} has written no records yet.`,
   notCommitted: (who: string): string => `${who} committed no offset.`,
   transactionOpen: (id: string): string => `Transaction ${id} is still open.`,
 
@@ -139,7 +140,7 @@ const zh: typeof en = {
   failed: (who, amount, exception) => `${who} 有${recordsZh(amount)}发送失败${exception && `，异常为 ${exception}`}。`,
   receivedNothing: (who, hasEnded) => `${who} ${hasEnded ? "" : "还"}没有收到消息。`,
   unacknowledged: (who, count) => `${who} 有 ${count} 条消息没有得到确认。`,
-  reason: (subject, why) => `${subject}：${why}`,
+  wroteNothing: (who, hasEnded) => `${who} ${hasEnded ? "" : "还"}没有写入消息。`,
   notCommitted: (who) => `${who} 没有提交位移。`,
   transactionOpen: (id) => `事务 ${id} 尚未结束。`,
 

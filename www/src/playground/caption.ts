@@ -36,7 +36,18 @@ export class Caption {
     this.#viewer = viewer;
   }
 
-  /** Call this for each picture that is drawn, with its scene. */
+  /** Call this for each picture that is drawn without the caption. Its state may be that before the next action. */
+  skip(run: LiveRun, scene: Scene): void {
+    this.#stretch = undefined;
+    this.#previous = {
+      run,
+      actionCount: run.actionCount,
+      state: { scene, topics: run.controls.topics },
+      sentences: [],
+    };
+  }
+
+  /** Call this for each picture that is drawn with the caption. */
   render(run: LiveRun, scene: Scene, language: Language): TemplateResult {
     const goTo = (us: number): void => command(this.#viewer, { do: "seek", us });
     return sentencesView(this.#sentences(run, scene, language), language, goTo);

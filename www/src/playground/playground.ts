@@ -601,9 +601,11 @@ export class StepPlayground extends Viewer<LiveRun> {
   /** The text below the picture. Call this after the challenge's banner has been rendered. */
   #activity(run: LiveRun, scene: Scene): Parts["activity"] {
     const text = playgroundMessages[this.language];
-    const caption = this.#caption.render(run, scene, this.language);
-    if (this.#challenge.isSolved) return text.challenge.solved;
-    if (run.journal.length > 0) return caption;
+    const { isSolved } = this.#challenge;
+    if (run.journal.length > 0 && !isSolved) return this.#caption.render(run, scene, this.language);
+
+    this.#caption.skip(run, scene);
+    if (isSolved) return text.challenge.solved;
 
     const hasBanner = this.open?.exercise || run.session.challenge();
     return hasBanner ? "" : text.hint;

@@ -111,7 +111,9 @@ export function requestSentences(account: Account): Sentence[] {
   const nodes = text.list(unique(named.map(({ from }) => account.laneName(from))).sort());
   const apis = unique(named.map(({ api }) => api));
   const us = Math.min(last.endUs, facts.nowUs);
-  if (changing.length === 0) return [{ text: text.onlyRead(nodes, apis), us }];
+  // A Metadata request can create its topic.
+  const hasOnlyRead = changing.length === 0 && newTopics(account).length === 0;
+  if (hasOnlyRead) return [{ text: text.onlyRead(nodes, apis), us }];
 
   // A frame does not say whether its response has an error. Only the exit status of a tool does.
   const isAccepted = facts.block?.hasEnded && facts.block.hasSucceeded;

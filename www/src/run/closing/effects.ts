@@ -36,7 +36,9 @@ export function receivedBy(account: Account, card: ClientView): Amount & { us: n
 
   // The polls of a console tool have no marks.
   const earlier = before?.scene.clients.find(({ name }) => name === card.name)?.received.total ?? 0;
-  const fetch = account.responses.find(({ to, api }) => to === lane && (api === "Fetch" || api === "ShareFetch"));
+  const fetches = account.responses.filter(({ to, api }) => to === lane && (api === "Fetch" || api === "ShareFetch"));
+  const isLastOfTerminal = card === account.cards.findLast((tool) => isConsumer(tool) && account.laneOf(tool) === lane);
+  const fetch = isLastOfTerminal ? fetches.at(-1) : fetches[0];
   return { count: card.received.total - earlier, us: Math.min(fetch?.endUs ?? nowUs, nowUs) };
 }
 
@@ -56,19 +58,22 @@ function topicsReceived({ received, assignment }: ClientView, count: number): st
   return hasGap && mayHaveOthers ? [] : [...topics].sort();
 }
 
+export function readSentence(account: Account, card: ClientView): Sentence {
+  const { us, ...amount } = receivedBy(account, card);
+  return { text: account.text.received(account.cardName(card.name), amount, topicsReceived(card, amount.count)), us };
+}
+
 function reads(account: Account): Sentence[] {
-  const { text } = account;
-  const consumers = account.cards.filter(isConsumer).map((card) => ({ card, ...receivedBy(account, card) }));
-  const readers = consumers.filter(({ count }) => count > 0);
+  const readers = account.cards.filter((card) => isConsumer(card) && receivedBy(account, card).count > 0);
   if (readers.length > READERS_MAX) {
-    const total = { count: sum(readers.map(({ count }) => count)), isAtLeast: account.facts.isIncomplete };
-    return [{ text: text.receivedInAll(readers.length, total), us: latestUs(readers) }];
+    const each = readers.map((card) => receivedBy(account, card));
+    const total = { count: sum(each.map(({ count }) => count)), isAtLeast: account.facts.isIncomplete };
+    return [{ text: account.text.receivedInAll(readers.length, total), us: latestUs(each) }];
   }
 
-  return readers.map(({ card, us, ...amount }) => ({
-    text: text.received(account.cardName(card.name), amount, topicsReceived(card, amount.count)),
-    us,
-  }));
+  // A consumer that has a reason for getting no more records is described together with that reason.
+  const withoutReason = readers.filter(({ name }) => !account.reasonOf(name));
+  return withoutReason.map((card) => readSentence(account, card));
 }
 
 /** The offsets that the described clients have committed, and that their groups still have. */

@@ -64,7 +64,7 @@ export class RunEvents {
   #lastEvent = -1;
   #faultCount = 0;
   readonly #events = new Map<string, RunEvent>();
-  /** The latest response of each API to each lane. */
+  /** The latest response of each API to each lane, and the first that has brought it records. */
   readonly #responses = new Map<string, FrameView>();
   /** The latest frame of each API that each broker has worked on. */
   readonly #handled = new Map<string, FrameView>();
@@ -114,8 +114,12 @@ export class RunEvents {
     if (!latest || handledUs(latest) <= handledUs(frame)) this.#handled.set(key, frame);
 
     // A fetch that returns nothing must not replace the one that has returned records.
-    const isIdleFetch = frame.background && frame.api.endsWith("Fetch");
-    if (isResponse && !isIdleFetch) this.#responses.set(`${frame.to} ${frame.api}`, frame);
+    const isFetch = frame.api === "Fetch" || frame.api === "ShareFetch";
+    if (!isResponse || (isFetch && frame.background)) return;
+
+    const firstFetch = `${frame.to} first fetch`;
+    if (isFetch && !this.#responses.has(firstFetch)) this.#responses.set(firstFetch, frame);
+    this.#responses.set(`${frame.to} ${frame.api}`, frame);
   }
 
   #addMark(mark: MarkView, frames: FrameView[]): void {

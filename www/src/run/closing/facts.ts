@@ -26,7 +26,7 @@ export interface ClusterState {
 /** A stretch of a run: a block's run, or the time since the reader's last action in a playground. */
 export interface RunFacts {
   events: RunEvent[];
-  /** The latest response of each API to each lane. */
+  /** The latest response of each API to each lane, and the first that has brought it records. */
   responses: FrameView[];
   /** Whether the stretch has earlier events than `events`. */
   isIncomplete: boolean;
@@ -129,6 +129,13 @@ export class Account {
 
   isTool(card: ClientView): boolean {
     return this.facts.timeline.lanes[this.laneOf(card)]?.isTerminal ?? false;
+  }
+
+  /** The engine's reason why a client or a log waits. A playground has a box for those, so it gets none here. */
+  reasonOf(name: string, of: "client" | "topic" = "client"): string | undefined {
+    const reasons = this.facts.block ? this.scene.reasons : [];
+    const reason = reasons?.find(({ subject, isTopic }) => subject === name && isTopic === (of === "topic"));
+    return reason?.why[this.language];
   }
 
   /** The latest response of this API to a client that is described. */

@@ -2,7 +2,7 @@
 
 import type { ClientView, NodeView, Status } from "../../engine/index.js";
 import { captionMessages } from "../../messages/captions.js";
-import { isConsumer, receivedBy, topicOf } from "./effects.js";
+import { isConsumer, readSentence, receivedBy, topicOf } from "./effects.js";
 import type { Account, Sentence } from "./facts.js";
 
 /** A consumer gets this exception when its program asks it to stop, which is no failure. */
@@ -52,11 +52,6 @@ function timeouts(account: Account): Sentence[] {
   return own.map((event) => account.caption(event));
 }
 
-/** The engine's reason why a client or a log waits. */
-function reasonOf({ scene, language }: Account, name: string, isOfTopic = false): string | undefined {
-  return scene.reasons?.find(({ subject, isTopic }) => isTopic === isOfTopic && subject === name)?.why[language];
-}
-
 const pendingOf = ({ buffered, inFlight }: ClientView): number => buffered.total + inFlight.total;
 
 /** Why a consumer gets no records, or no more, and why the records of a producer are not acknowledged. */
@@ -65,17 +60,17 @@ function waitOf(account: Account, card: ClientView): Sentence[] {
   const hasEnded = facts.block?.hasEnded ?? false;
   const who = account.cardName(card.name);
   const lane = account.laneOf(card);
-  const reason = reasonOf(account, card.name);
+  const reason = account.reasonOf(card.name);
 
   const withReason = (fact: string): Sentence[] => [
     { text: [fact, reason].filter(Boolean).join(text.separator), us: facts.nowUs, reason },
   ];
-  const reasonAlone = reason ? [{ text: text.reason(who, reason), us: facts.nowUs, reason }] : [];
 
   if (isConsumer(card)) {
+    if (receivedBy(account, card).count > 0) return reason ? withReason(readSentence(account, card).text) : [];
+
     const hasTried = reason !== undefined || account.responses.some(({ to }) => to === lane);
-    const hasNothing = hasTried && receivedBy(account, card).count === 0;
-    return hasNothing ? withReason(text.receivedNothing(who, hasEnded)) : reasonAlone;
+    return hasTried ? withReason(text.receivedNothing(who, hasEnded)) : [];
   }
 
   // A producer that sends without a pause always has some records on their way.
@@ -83,7 +78,7 @@ function waitOf(account: Account, card: ClientView): Sentence[] {
   if (pending > 0 && (hasEnded || reason)) return withReason(text.unacknowledged(who, pending));
 
   const hasWritten = account.own("appended").some(({ origin }) => origin === lane);
-  return hasWritten ? [] : reasonAlone;
+  return reason && !hasWritten ? withReason(text.wroteNothing(who, hasEnded)) : [];
 }
 
 /** The brokers that have been down since before the run began. */
@@ -116,8 +111,8 @@ export function spareReasons(account: Account): Sentence[] {
       !isConsumer(card) && pendingOf(card) === 0 && appended.some(({ origin }) => origin === account.laneOf(card)),
   );
   const reasons = [
-    ...writers.flatMap(({ name }) => reasonOf(account, name) ?? []),
-    ...appended.flatMap(({ last }) => reasonOf(account, topicOf(last), true) ?? []),
+    ...writers.flatMap(({ name }) => account.reasonOf(name) ?? []),
+    ...appended.flatMap(({ last }) => account.reasonOf(topicOf(last), "topic") ?? []),
   ];
   return [...reasons.map((text) => ({ text, us })), ...(account.responses.length > 0 ? outages(account, us) : [])];
 }
