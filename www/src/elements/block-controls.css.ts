@@ -43,6 +43,7 @@ export const blockStyles = css`
   .scene:has(step-java):not(:has(step-stage)) {
     min-height: min(100svh - 72px, 660px);
   }
+  .closing,
   .remark {
     margin: 6px 0 0;
     font-size: 13px;

@@ -30,7 +30,7 @@ function preparedView({ plan }: BlockRun, language: Language): unknown {
 export function closingView({ closing }: ShownRun, language: Language, goTo: (us: number) => void): unknown {
   const sentences = closing?.sentences(language) ?? [];
   if (sentences.length === 0) return nothing;
-  return html`<p class="remark closing">${sentencesView(sentences, language, goTo)}</p>`;
+  return html`<p class="closing">${sentencesView(sentences, language, goTo)}</p>`;
 }
 
 const awaitsLaterBlock = ({ job, plan }: BlockRun): boolean =>
