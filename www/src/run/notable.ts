@@ -1,4 +1,4 @@
-// Which events of a live run its caption shows.
+// Which events the caption of a recording shows, and the steps of an export that has no narration.
 
 import type { Controls, MarkView, TimelineInfo } from "../engine/index.js";
 

@@ -1,0 +1,193 @@
+// The third rank of closing sentences: what producers and consumers have written, read and committed.
+
+import { sum } from "../../basics/sum.js";
+import type { ClientView, GroupView, MarkView } from "../../engine/index.js";
+import type { Amount } from "../../messages/closing.js";
+import { latestUs, partitionName, totalOf, unique, type Account, type Sentence } from "./facts.js";
+
+/** More consumers than this share one sentence. */
+const READERS_MAX = 2;
+
+export const isConsumer = ({ role }: ClientView): boolean => role === "consumer" || role === "share-consumer";
+
+/** The topic of a mark about a log, whose partition is named as in `orders-0`. */
+export const topicOf = ({ partition = "", partitionNumber }: MarkView): string =>
+  partition.slice(0, -`-${partitionNumber}`.length);
+
+function writes(account: Account): Sentence[] {
+  const appended = account.own("appended");
+  return unique(appended.map(({ origin }) => origin)).map((lane) => {
+    const events = appended.filter(({ origin }) => origin === lane);
+    const topics = unique(events.map(({ last }) => topicOf(last)));
+    const partitions = unique(events.flatMap(({ last }) => last.partition ?? []));
+    const text = account.text.wrote(account.clientName(lane, "producer"), account.amount(events), topics, partitions);
+    return { text, us: latestUs(events) };
+  });
+}
+
+/** How many records a consumer has received, and when it got the last. */
+export function receivedBy(account: Account, card: ClientView): Amount & { us: number } {
+  const { before, nowUs } = account.facts;
+  const lane = account.laneOf(card);
+  if (!account.isTool(card)) {
+    const polls = account.own("polled").filter(({ origin }) => origin === lane);
+    return { ...account.amount(polls), us: latestUs(polls) };
+  }
+
+  // The polls of a console tool have no marks.
+  const earlier = before?.scene.clients.find(({ name }) => name === card.name)?.received.total ?? 0;
+  const fetches = account.responses.filter(({ to, api }) => to === lane && (api === "Fetch" || api === "ShareFetch"));
+  const isLastOfTerminal = card === account.cards.findLast((tool) => isConsumer(tool) && account.laneOf(tool) === lane);
+  const fetch = isLastOfTerminal ? fetches.at(-1) : fetches[0];
+  return { count: card.received.total - earlier, us: Math.min(fetch?.endUs ?? nowUs, nowUs) };
+}
+
+/** The topics of a consumer's last `count` records. The list is empty if its card leaves out too many to tell. */
+function topicsReceived({ received, assignment }: ClientView, count: number): string[] {
+  const topics = new Set<string>();
+  let remaining = count;
+  let hasGap = false;
+  for (const item of received.items.toReversed()) {
+    if (remaining <= 0) break;
+    remaining -= "gap" in item ? item.gap : 1;
+    if ("gap" in item) hasGap = true;
+    else if (item.record.partition) topics.add(item.record.partition.topic);
+  }
+
+  const mayHaveOthers = topics.size > 1 || assignment.some(({ topic }) => !topics.has(topic));
+  return hasGap && mayHaveOthers ? [] : [...topics].sort();
+}
+
+export function readSentence(account: Account, card: ClientView): Sentence {
+  const { us, ...amount } = receivedBy(account, card);
+  return { text: account.text.received(account.cardName(card.name), amount, topicsReceived(card, amount.count)), us };
+}
+
+function reads(account: Account): Sentence[] {
+  const readers = account.cards.filter((card) => isConsumer(card) && receivedBy(account, card).count > 0);
+  if (readers.length > READERS_MAX) {
+    const each = readers.map((card) => receivedBy(account, card));
+    const total = { count: sum(each.map(({ count }) => count)), isAtLeast: account.facts.isIncomplete };
+    return [{ text: account.text.receivedInAll(readers.length, total), us: latestUs(each) }];
+  }
+
+  // A consumer that has a reason for getting no more records is described together with that reason.
+  const withoutReason = readers.filter(({ name }) => !account.reasonOf(name));
+  return withoutReason.map((card) => readSentence(account, card));
+}
+
+/** The offsets that the described clients have committed, and that their groups still have. */
+function commits(account: Account): Sentence[] {
+  const { scene, cards } = account;
+  const { before } = account.facts;
+  const events = account.own("offset-committed", "offset-pending");
+  const mayCommitFor = (lane: number, group: string): boolean => {
+    const groups = cards.filter((card) => account.laneOf(card) === lane).flatMap((card) => card.group ?? []);
+    return groups.length === 0 || groups.includes(group);
+  };
+  const heldBy = ({ id, offsets }: GroupView): typeof events =>
+    events.filter(
+      ({ what, origin }) =>
+        mayCommitFor(origin, id) &&
+        offsets.some(
+          ({ partition, committed }) =>
+            partitionName(partition) === what.partition && committed === what.committedOffset,
+        ),
+    );
+
+  // A mark does not name its group. A tool that resets offsets has no card, so its group is found by the offsets.
+  const ownGroups = cards.flatMap(({ group }) => group ?? []);
+  const offsetsOf = (group?: GroupView): string => String(group?.offsets.flatMap(({ committed }) => committed ?? []));
+  const hasChanged = (group: GroupView): boolean =>
+    before !== undefined && offsetsOf(before.scene.groups.find(({ id }) => id === group.id)) !== offsetsOf(group);
+  const groups = scene.groups.filter((group) => ownGroups.includes(group.id) || hasChanged(group));
+
+  return groups.flatMap((group) => {
+    const held = heldBy(group);
+    if (held.length === 0) return [];
+
+    const offsets = new Map(held.map(({ what }) => [what.partition, what.committedOffset]));
+    const lag = sum(group.offsets.map((offset) => offset.lag ?? 0));
+    return { text: account.text.committed(group.id, [...offsets].sort(), lag), us: latestUs(held) };
+  });
+}
+
+/** The consumers of a program that has read records, and has ended without a commit. */
+function missingCommits(account: Account): Sentence[] {
+  const { block, nowUs } = account.facts;
+  const hasCommitted = account.responses.some(({ api }) => api.endsWith("OffsetCommit"));
+  if (!block?.hasEnded || hasCommitted) return [];
+
+  const inGroups = account.cards.filter((card) => card.role === "consumer" && card.group);
+  const ofProgram = inGroups.filter((card) => !account.isTool(card));
+  const readers = ofProgram.filter((card) => receivedBy(account, card).count > 0);
+  return readers.map(({ name }) => ({ text: account.text.notCommitted(account.cardName(name)), us: nowUs }));
+}
+
+/** How the members of share groups have acknowledged their records. */
+function acknowledgements(account: Account): Sentence[] {
+  const events = account.own("accepted", "released", "rejected");
+  const sentenceOf = (who: string, own: typeof events): Sentence => {
+    const counts = unique(own.map(({ what }) => what.type)).map((type): [typeof type, number] => [
+      type,
+      totalOf(own.filter(({ what }) => what.type === type)),
+    ]);
+    return { text: account.text.acknowledged(who, counts), us: latestUs(own) };
+  };
+
+  const lanes = unique(events.map(({ origin }) => origin));
+  const ofMember = (lane: number): Sentence =>
+    sentenceOf(
+      account.clientName(lane, "share-consumer"),
+      events.filter(({ origin }) => origin === lane),
+    );
+  const ofMembers = lanes.length > READERS_MAX ? [sentenceOf(account.text.theConsumers, events)] : lanes.map(ofMember);
+
+  const archived = events.length > 0 ? account.all("archived") : [];
+  if (archived.length === 0) return ofMembers;
+  return [{ text: account.text.archived(totalOf(archived)), us: latestUs(archived) }, ...ofMembers];
+}
+
+function transactions(account: Account): Sentence[] {
+  const { text, scene, facts } = account;
+  return unique(account.cards.flatMap(({ transactionalId }) => transactionalId ?? [])).flatMap((id) => {
+    const changes = account.all("transaction-state").filter(({ what }) => what.transactionalId === id);
+    const inState = (state: string): typeof changes => changes.filter(({ what }) => what.state === state);
+    const committed = inState("PrepareCommit");
+    const aborted = inState("PrepareAbort");
+
+    const sentences: Sentence[] = [];
+    if (committed.length + aborted.length > 0) {
+      const us = latestUs(changes.filter(({ what }) => what.state !== "Ongoing"));
+      sentences.push({ text: text.transactions(id, totalOf(committed), totalOf(aborted)), us });
+    }
+    const isOpen = scene.transactions.some((transaction) => transaction.id === id && transaction.state === "Ongoing");
+    if (isOpen && changes.length > 0) sentences.push({ text: text.transactionOpen(id), us: facts.nowUs });
+    return sentences;
+  });
+}
+
+/** The assignments of the groups that have rebalanced. A member that has always been alone has all partitions. */
+function assignments(account: Account): Sentence[] {
+  const { scene, cards } = account;
+  const hasLostMember = account.all("member-left", "session-timed-out", "rebalance-timed-out").length > 0;
+  const settled = account.all("group-state").filter(({ what }) => what.state === "Stable");
+
+  return settled.flatMap(({ what: { group }, us }) => {
+    const members = scene.clients.filter((card) => card.group === group && card.isMember);
+    const isNews = members.length > 1 || hasLostMember || !account.facts.block;
+    if (!isNews || !cards.some((card) => members.includes(card))) return [];
+
+    const assigned = members.map(({ name, assignment }): [string, string[]] => [
+      account.cardName(name),
+      assignment.map(partitionName),
+    ]);
+    return { text: account.text.assigned(group, assigned), us };
+  });
+}
+
+/** The effects of producers and consumers, with the most important first. */
+export function effectSentences(account: Account): Sentence[] {
+  const kinds = [writes, reads, transactions, acknowledgements, assignments, commits, missingCommits];
+  return kinds.flatMap((sentencesOf) => sentencesOf(account));
+}
