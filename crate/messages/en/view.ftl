@@ -87,32 +87,59 @@ replay-diverged = the replay of branch { $branch } differs from its first run be
 stall-blocked = { $why } The call blocks for up to { $ms } ms (`max.block.ms`), and then fails.
 stall-topic = The topic `{ $topic }` does not exist, and the broker has not created it. Create it, or check its name.
 stall-partition = The topic `{ $topic }` has no partition { $partition }: its last is { $last }. Add partitions, or send to another one.
-stall-metadata = No broker has returned the metadata of `{ $topic }`. Check that one is running.
+stall-metadata = The producer has not received the metadata of `{ $topic }`.
+stall-no-broker = The producer cannot fetch the metadata of `{ $topic }`: { $why }.
 stall-buffer = The producer's `buffer.memory` is full of unacknowledged records.
 stall-callback = A callback is blocking the producer's only I/O thread, which sends nothing and fetches no metadata until it returns. Do that work in another thread.
 stall-linger = The producer waits up to { $ms } ms (`linger.ms`) for its batch to fill. `flush()` sends it at once.
 stall-unacknowledged = Records for `{ $partition }` are not acknowledged: { $why }. The producer tries for up to { $ms } ms (`delivery.timeout.ms`).
-stall-no-response = no leader has responded yet (with `acks=all`, a leader first waits for every replica in the ISR, even one that has just crashed)
+stall-no-response = the producer has had no response yet
+stall-unsent = the producer has not sent them yet
+stall-no-producer-id = the producer has no producer id yet
+stall-stale-leader = the producer does not know yet that broker { $node } is the leader
 stall-partitioner = the partitioner chose it, but the topic's last partition is { $last }
 stall-error = the last error was { $error }
-stall-min-isr = with `acks=all`, the leader returns NOT_ENOUGH_REPLICAS while the ISR is smaller than `min.insync.replicas`
+stall-min-isr = with `acks=all`, the leader needs { $needed } replicas in the ISR (`min.insync.replicas`), but has { $count }
+stall-follower = with `acks=all`, the leader waits for broker { $node }, which is in the ISR but is { $state }
+
+outage-down = down
+outage-starting = still starting
+outage-paused = paused
+outage-unreachable = unreachable
+outage-broker = broker { $node } is { $state }
+outage-no-broker = no broker is running
+outage-leader = the leader, broker { $node }, is { $state }
+outage-no-leader = the partition has no leader
+outage-no-replica = the partition has no leader, because every broker that stores it is down
+outage-coordinator = its coordinator, broker { $node }, is { $state }
+outage-no-coordinator = the group has no coordinator
 
 idle-no-topic = No topic matches its subscription yet. Run a producer.
 idle-no-records = There are no records in { $topics } yet. Run a producer, or check the topic's name.
-idle-joining = It is waiting for the group `{ $group }` to assign partitions. If a member has ended without `close()`, that takes until its session times out.
+idle-deleted = The records in { $topics } have been deleted. Run a producer.
+idle-unreplicated = The records of `{ $partition }` are above the high watermark, so no consumer can read them yet.
+idle-unavailable = It cannot read `{ $partition }`: { $why }.
+idle-joining = It is waiting for the group `{ $group }` to assign partitions.
+idle-cannot-join = It cannot join the group `{ $group }`: { $why }.
+idle-departed-member = A member of the group `{ $group }` has gone without leaving it. The group waits for that member until its session times out.
 idle-no-partition = The group `{ $group }` has given it no partition. Each partition has one reader in a group, so add partitions or use another `group.id`.
 idle-paused = All its partitions are paused. Call `resume`.
 idle-open-transaction = A transaction is still open, and with `isolation.level=read_committed` it reads no further until that ends.
 idle-empty-partitions = Its partitions have no records. The topic's records are in other partitions.
 idle-latest = It started after the existing records, because `auto.offset.reset` is `latest`. Send new records, or set that to `earliest` and use a new `group.id`.
-idle-committed = The group `{ $group }` has already committed the end of each partition. Send new records, or read them again with a new `group.id` and `auto.offset.reset=earliest`.
+idle-committed = The group `{ $group }` has already committed offsets past the existing records. Send new records, or read them again with a new `group.id` and `auto.offset.reset=earliest`.
+idle-out-of-range = Its offset was out of range, so `auto.offset.reset=latest` has moved it to the end of the log.
+idle-aborted = The existing records belong to aborted transactions, and with `isolation.level=read_committed` it skips those.
+idle-reached-end = It has reached the end of each partition.
 idle-at-end = Its position is at the end of each partition. Send new records, or call `seekToBeginning`.
-idle-share-start = The share group `{ $group }` starts after the existing records: it has acknowledged them, or its `share.auto.offset.reset` is `latest`. Send new records.
-idle-undiscovered = `{ $topic }` matches its pattern, but it finds a topic only when it refreshes its metadata.
-idle-no-broker = No broker is running. It keeps trying to connect.
+idle-share-start = The share group `{ $group }` has started after the existing records. Send new records, or use a new group with `share.auto.offset.reset=earliest`.
+idle-share-finished = The share group `{ $group }` has already finished the existing records. Send new records.
+idle-undiscovered = It has not found the topic `{ $topic }` yet. It looks for new topics only when it refreshes its metadata.
+idle-no-broker = It cannot reach the cluster: { $why }. It keeps trying to connect.
 idle-tool-latest = A new group starts at the end of the log, so it gets only new records. For the earlier ones, use `--from-beginning` with a new group.
-idle-tool-committed = The group `{ $group }` has already committed the end of each partition. To read the records again, use `--from-beginning` with a new group.
+idle-tool-committed = The group `{ $group }` has already committed offsets past the existing records. To read them again, use `--from-beginning` with a new group.
 idle-tool-at-end = It started at the end of the log, so it gets only new records.
+reason-ended = Before it ended: { $why }
 reason-unassigned = No member reads `{ $partitions }` yet. The group finds a new partition only when the member that assigns them refreshes its metadata.
 reason-fetch-wait = The broker holds its fetch until there are `fetch.min.bytes`, or `fetch.max.wait.ms` has passed.
 reason-stale-producer = `{ $topic }` has { $count } partitions now, but it uses only { $known } until it refreshes its metadata.

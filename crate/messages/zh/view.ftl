@@ -84,32 +84,59 @@ replay-diverged = 分支 { $branch } 的重放在事件 { $event } 之前与首�
 stall-blocked = { $why }这次调用最多阻塞 { $ms } ms（`max.block.ms`），然后失败。
 stall-topic = topic `{ $topic }` 不存在，broker 也没有自动创建它。请创建它，或检查名称。
 stall-partition = topic `{ $topic }` 没有分区 { $partition }，最大的分区号是 { $last }。请增加分区，或发送到其他分区。
-stall-metadata = 没有 broker 返回 `{ $topic }` 的元数据。请确认有 broker 在运行。
+stall-metadata = 生产者还没有收到 `{ $topic }` 的元数据。
+stall-no-broker = 生产者无法获取 `{ $topic }` 的元数据：{ $why }。
 stall-buffer = 生产者的 `buffer.memory` 已被未确认的消息占满。
 stall-callback = 回调阻塞了生产者唯一的 I/O 线程。回调返回之前，生产者无法发送消息，也无法获取元数据。请把这些工作交给其他线程。
 stall-linger = 生产者最多等待 { $ms } ms（`linger.ms`）来填满批次。调用 `flush()` 会立即发送。
 stall-unacknowledged = 发往 `{ $partition }` 的消息还没有得到确认：{ $why }。生产者最多尝试 { $ms } ms（`delivery.timeout.ms`）。
-stall-no-response = 还没有收到 leader 的响应（`acks=all` 时，leader 要先等待 ISR 中的所有副本，包括刚刚宕机的副本）
+stall-no-response = 生产者还没有收到响应
+stall-unsent = 生产者还没有发出这些消息
+stall-no-producer-id = 生产者还没有获得 producer id
+stall-stale-leader = 生产者还不知道 leader 是 broker { $node }
 stall-partitioner = 分区器选择了它，但这个 topic 最大的分区号是 { $last }
 stall-error = 最近的错误是 { $error }
-stall-min-isr = `acks=all` 时，只要 ISR 中的副本数少于 `min.insync.replicas`，leader 就返回 NOT_ENOUGH_REPLICAS
+stall-min-isr = `acks=all` 要求 ISR 中至少有 { $needed } 个副本（`min.insync.replicas`），现在只有 { $count } 个
+stall-follower = `acks=all` 时 leader 要等待 ISR 中的 broker { $node }，但它{ $state }
+
+outage-down = 已停止运行
+outage-starting = 仍在启动
+outage-paused = 已暂停
+outage-unreachable = 网络不通
+outage-broker = broker { $node } { $state }
+outage-no-broker = 没有正在运行的 broker
+outage-leader = leader（broker { $node }）{ $state }
+outage-no-leader = 该分区没有 leader
+outage-no-replica = 该分区的副本所在的 broker 都已停止运行，所以没有 leader
+outage-coordinator = 协调者（broker { $node }）{ $state }
+outage-no-coordinator = 该消费组没有协调者
 
 idle-no-topic = 还没有 topic 与它的订阅匹配。请先运行生产者。
 idle-no-records = { $topics } 中还没有消息。请先运行生产者，或检查 topic 名称。
-idle-joining = 正在等待消费组 `{ $group }` 分配分区。如果有成员没有调用 `close()` 就结束了，要等到它的会话超时。
+idle-deleted = { $topics } 中的消息已被删除。请先运行生产者。
+idle-unreplicated = `{ $partition }` 的消息还在高水位之上，消费者暂时读不到。
+idle-unavailable = 它无法读取 `{ $partition }`：{ $why }。
+idle-joining = 正在等待消费组 `{ $group }` 分配分区。
+idle-cannot-join = 它无法加入消费组 `{ $group }`：{ $why }。
+idle-departed-member = 消费组 `{ $group }` 有一个成员已经消失，但没有退出消费组。消费组要等到它的会话超时。
 idle-no-partition = 消费组 `{ $group }` 没有给它分配分区。组内每个分区只有一个消费者，请增加分区，或换一个 `group.id`。
 idle-paused = 它的分区都已暂停。请调用 `resume`。
 idle-open-transaction = 有事务尚未结束。`isolation.level=read_committed` 时，要等事务结束才能继续读取。
 idle-empty-partitions = 分配给它的分区中没有消息。这个 topic 的消息在其他分区中。
 idle-latest = `auto.offset.reset` 是 `latest`，所以它从已有消息之后开始读取。请发送新消息，或把它改为 `earliest` 并换一个 `group.id`。
-idle-committed = 消费组 `{ $group }` 提交的位移已在各分区末尾。请发送新消息，或换一个 `group.id` 并设置 `auto.offset.reset=earliest` 重新读取。
+idle-committed = 消费组 `{ $group }` 提交的位移已在现有消息之后。请发送新消息，或换一个 `group.id` 并设置 `auto.offset.reset=earliest` 重新读取。
+idle-out-of-range = 它的位移已越界，`auto.offset.reset=latest` 把消费位置重置到了日志末尾。
+idle-aborted = 现有消息都属于已中止的事务，`isolation.level=read_committed` 时会跳过它们。
+idle-reached-end = 它已读到各分区的末尾。
 idle-at-end = 它的消费位置已在各分区末尾。请发送新消息，或调用 `seekToBeginning`。
-idle-share-start = 共享组 `{ $group }` 从已有消息之后开始：这些消息已被确认，或 `share.auto.offset.reset` 是 `latest`。请发送新消息。
-idle-undiscovered = `{ $topic }` 与它订阅的正则表达式匹配，但它要在刷新元数据时才能发现。
-idle-no-broker = 没有正在运行的 broker，它会不断重试连接。
+idle-share-start = 共享组 `{ $group }` 从已有消息之后开始读取。请发送新消息，或换一个共享组并设置 `share.auto.offset.reset=earliest`。
+idle-share-finished = 共享组 `{ $group }` 已经处理完现有的消息。请发送新消息。
+idle-undiscovered = 它还没有发现 topic `{ $topic }`。只有刷新元数据时，它才会查找新的 topic。
+idle-no-broker = 它连不上集群：{ $why }。它会不断重试连接。
 idle-tool-latest = 新的消费组从日志末尾开始，所以只能收到新消息。要读取之前的消息，请换一个消费组并加上 `--from-beginning`。
-idle-tool-committed = 消费组 `{ $group }` 提交的位移已在各分区末尾。要重新读取，请换一个消费组并加上 `--from-beginning`。
+idle-tool-committed = 消费组 `{ $group }` 提交的位移已在现有消息之后。要重新读取，请换一个消费组并加上 `--from-beginning`。
 idle-tool-at-end = 它从日志末尾开始读取，所以只能收到新消息。
+reason-ended = 结束前的状态：{ $why }
 reason-unassigned = 还没有成员读取 `{ $partitions }`。负责分配分区的成员刷新元数据后，才会发现新分区。
 reason-fetch-wait = broker 会挂起它的拉取请求，直到攒够 `fetch.min.bytes` 或等满 `fetch.max.wait.ms`。
 reason-stale-producer = `{ $topic }` 现在有 { $count } 个分区，但在刷新元数据之前，它只使用其中 { $known } 个。

@@ -35,12 +35,12 @@ use crate::node::Reply;
 use crate::node::{At, CallId, Command, Effect, ExtendedCommand, Input, Instant, Node, Rng};
 use crate::ordered::BTreeMap;
 
-pub(crate) use self::consumer::{ConsumerState, decode_assignment};
+pub(crate) use self::consumer::{ConsumerState, StartCause, decode_assignment};
 pub(crate) use self::metadata::Timer;
 pub use self::plugins::{
     Console, ConsumerInterceptor, ConsumerPlugins, Partitioner, Partitions, ProducerInterceptor, ProducerPlugins,
 };
-pub(crate) use self::producer::{ProducerState, Stall, key_hash};
+pub(crate) use self::producer::{BatchStage, ProducerState, Stall, UnacknowledgedBatch, key_hash};
 pub use self::producer::{RoundRobinPartitioner, murmur2, partition_for_key};
 pub use config::{
     AdminConfig, ConfigError, ConsumerConfig, ConsumerSettings, ProducerConfig, ProducerSettings, ShareConsumerSettings,

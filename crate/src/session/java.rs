@@ -44,7 +44,8 @@ pub struct JavaProcess {
     threads: Vec<ThreadState>,
     /// The position in simulated time including the warm-up, which is the clock that the threads' timeouts use.
     pub clock_us: u64,
-    /// Why the program's consumers have nothing to read or its producers cannot send, or that it is only computing.
+    /// Why the program's consumers have nothing to read or its producers cannot send, or that it is only computing. A
+    /// client that has ended keeps the reason that it had.
     pub idle: Vec<Message>,
     waiting_consumers: Vec<WaitingConsumer>,
     /// The newest lines that the program's clients have logged.
@@ -256,13 +257,18 @@ struct Idleness {
     waiting_consumers: Vec<WaitingConsumer>,
 }
 
-/// Collects the reasons in this order: stalled clients, a program that is only computing, and consumers with nothing to
-/// read.
+/// Collects the reasons in this order: clients that have ended or are stalled, a program that is only computing, and
+/// consumers with nothing to read.
 fn idleness(run: &Run, observer: &Observer<'_>, program: usize, activity: &Activity, now: Instant) -> Idleness {
     let programs = run.lab().programs();
     let mut reasons = Vec::new();
     for client in programs.clients_of(program) {
-        reasons.extend(observer.why_stalled(Sender::Client(client), now));
+        let sender = Sender::Client(client);
+        reasons.extend(
+            observer
+                .why_before_end(sender)
+                .or_else(|| observer.why_stalled(sender, now)),
+        );
     }
     reasons.extend(programs.lifecycle(program).busy_notice);
 

@@ -20,8 +20,10 @@ pub struct EmbeddedClient {
     creation: Option<ToolNote>,
     /// How many records have been acknowledged.
     pub sent: u64,
-    /// How many records have been polled.
+    /// How many records have been polled, up to `received_max`.
     pub received: u64,
+    /// How many records the tool uses in all. A poll may return more, which are neither counted nor noted.
+    pub received_max: u64,
     next_call: u64,
     commands: VecDeque<(CallId, Command)>,
     replies: VecDeque<(CallId, Reply)>,
@@ -39,11 +41,9 @@ impl EmbeddedClient {
     pub fn new(client: Client) -> EmbeddedClient {
         let consumer = client.consumer_state().or_else(|| client.share_consumer_state());
         let creation = match consumer {
-            Some(ConsumerState { group, is_read_committed, .. }) => Some(ToolNote::ConsumerCreated {
-                group,
-                is_share: client.consumer_state().is_none(),
-                is_read_committed,
-            }),
+            Some(ConsumerState { group, is_share, is_read_committed, .. }) => {
+                Some(ToolNote::ConsumerCreated { group, is_share, is_read_committed })
+            }
             None => client
                 .producer_config()
                 .map(|config| ToolNote::ProducerCreated { acks: config.acks }),
@@ -53,6 +53,7 @@ impl EmbeddedClient {
             creation,
             sent: 0,
             received: 0,
+            received_max: u64::MAX,
             next_call: 0,
             commands: VecDeque::new(),
             replies: VecDeque::new(),
@@ -91,8 +92,12 @@ impl EmbeddedClient {
             let EffectKind::Reply(call, reply) = effect.kind else { continue };
             match &reply {
                 Reply::Polled { records, .. } | Reply::Acquired { records, .. } if !records.is_empty() => {
-                    polled += records.len() as u32;
-                    let newest = &records[records.len().saturating_sub(NOTED_RECORDS_MAX)..];
+                    let used_count = (self.received_max - self.received).min(records.len() as u64);
+                    self.received += used_count;
+                    polled += used_count as u32;
+
+                    let used = &records[..used_count as usize];
+                    let newest = &used[used.len().saturating_sub(NOTED_RECORDS_MAX)..];
                     notes.push(ToolNote::Polled(newest.to_vec()));
                 }
                 Reply::Failed(_) | Reply::Threw(_) if self.client.producer_config().is_some() => {
@@ -105,7 +110,6 @@ impl EmbeddedClient {
         }
 
         if polled > 0 {
-            self.received += u64::from(polled);
             Outbox::new(at, out).emit(EffectKind::Note(Note::RecordsPolled { records: polled }));
         }
         for note in notes {

@@ -193,6 +193,38 @@ fn a_consumer_with_nothing_to_read_says_why() {
 }
 
 #[test]
+fn a_restarted_listing_waits_for_its_old_member_and_not_for_a_pattern() {
+    let mut playground = Playground::open(SINGLE);
+    playground.act(java("p", PRODUCER)).wait(2_000);
+    playground
+        .act(java("c", "while (true) consumer.poll(Duration.ofSeconds(1));"))
+        .wait(6_000);
+    playground.act(client("c", Crash)).wait(100).act(client("c", Restart));
+
+    for _ in 0..100 {
+        let idle = playground.wait(1).idle("c");
+        assert!(idle.is_empty() || idle.contains("the group `my-group`"), "{idle}");
+    }
+    assert!(
+        playground
+            .wait(2_000)
+            .idle("c")
+            .contains("until its session times out")
+    );
+}
+
+#[test]
+fn a_listing_that_has_ended_keeps_the_reason_of_a_consumer_that_has_polled() {
+    let mut playground = Playground::open(SINGLE);
+    playground.act(java("p", PRODUCER)).wait(2_000);
+    let mut idle_after = |text: &str| playground.act(java("c", text)).wait(9_000).idle("c");
+
+    assert_eq!(idle_after(r#"consumer.subscribe(List.of("t"));"#), "");
+    let latest = r#"props.remove("auto.offset.reset"); consumer.poll(Duration.ofSeconds(5));"#;
+    assert!(idle_after(latest).contains("`auto.offset.reset` is `latest`"));
+}
+
+#[test]
 fn a_send_that_makes_no_progress_says_why() {
     let send = r#"producer.send(new ProducerRecord<>("t", "v"))"#;
     let after_crash = format!("{send}.get(); Thread.sleep(3_000);");
@@ -203,8 +235,8 @@ fn a_send_that_makes_no_progress_says_why() {
             r#"producer.send(new ProducerRecord<>("t", "v"), (m, e) -> producer.partitionsFor("u")).get();"#.into(),
             "callback",
         ),
-        (format!("Thread.sleep(3_000); {send};"), "No broker has returned the metadata of `t`"),
-        (format!("{after_crash} {send}.get();"), "`t-0` are not acknowledged: no leader"),
+        (format!("Thread.sleep(3_000); {send};"), "the metadata of `t`: broker 1 is paused"),
+        (format!("{after_crash} {send}.get();"), "`t-0` are not acknowledged: the leader, broker 1, is paused"),
         (
             format!(r#"props.put("buffer.memory", "16384"); {after_crash} while (true) {send};"#),
             "`buffer.memory` is full",

@@ -10,6 +10,7 @@ mod journal;
 mod offers;
 mod own_file;
 mod random;
+mod reasons;
 mod shares;
 mod shell;
 #[cfg(target_os = "linux")]

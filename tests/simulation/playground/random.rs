@@ -24,7 +24,7 @@ const LINES: [&str; 14] = [
     "一行 \"text",
 ];
 
-fn pick<T: Clone>(rng: &mut Rng, items: &[T]) -> T {
+pub(super) fn pick<T: Clone>(rng: &mut Rng, items: &[T]) -> T {
     items[(rng.next_u64() % items.len() as u64) as usize].clone()
 }
 
@@ -69,7 +69,7 @@ fn random_control(rng: &mut Rng) -> Control {
 }
 
 #[allow(clippy::disallowed_methods, reason = "a longer run is chosen from outside")]
-fn setting(name: &str, default: u64) -> u64 {
+pub(super) fn setting(name: &str, default: u64) -> u64 {
     std::env::var(name).map_or(default, |value| value.parse().unwrap())
 }
 

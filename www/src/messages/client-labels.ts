@@ -19,7 +19,7 @@ const TOOLS = {
 
 /** The role of a console tool's client. The engine reserves these names. */
 function toolRole(name: string): "producer" | "consumer" | undefined {
-  if (/^terminal-\d+$/.test(name)) return "consumer";
+  if (/^terminal-\d+(\/consumer-\d+)?$/.test(name)) return "consumer";
   if (/^terminal-\d+\/producer$/.test(name)) return "producer";
   return undefined;
 }

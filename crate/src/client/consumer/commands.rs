@@ -3,7 +3,7 @@
 use super::group::{CommitKind, CommittedCall, Group, LeaveKind};
 use super::offsets::OffsetsCall;
 use super::positions::PositionCall;
-use super::subscription::{EARLIEST_TIMESTAMP, FetchState, LATEST_TIMESTAMP, Position};
+use super::subscription::{EARLIEST_TIMESTAMP, FetchState, LATEST_TIMESTAMP, Position, StartCause};
 use super::{Consumer, PartitionsFor, Poll};
 use crate::client::exceptions::{check_offsets, illegal_argument, illegal_state};
 use crate::client::group_offsets::Offsets;
@@ -103,6 +103,7 @@ impl Consumer {
 
         let deadline_ms = outbox.now_ms().saturating_add(millis(timeout));
         self.poll = Some(Poll { call, deadline_ms, called_by: outbox.event() });
+        self.has_polled = true;
         Ok(None)
     }
 
@@ -227,7 +228,10 @@ impl Consumer {
         state: FetchState,
         outbox: &mut Outbox<'_>,
     ) -> Started {
-        if !self.subscription.set(partition, state, outbox.event()) {
+        if !self
+            .subscription
+            .start(partition, state, StartCause::Seek, outbox.event())
+        {
             return Err(no_assignment(partition));
         }
         if let FetchState::Fetching(Position { offset, .. }) = state {

@@ -10,7 +10,7 @@ use bytes::Bytes;
 use super::completed_fetch::CompletedFetch;
 use super::fetch_errors::{STALE_METADATA_ERRORS, fetch_exception};
 use super::session::PartitionRequest;
-use super::subscription::{FetchState, Position};
+use super::subscription::{FetchState, LATEST_TIMESTAMP, Position, StartCause};
 use super::{Consumer, Request};
 use crate::client::config::IsolationLevel;
 use crate::client::logger::Logger;
@@ -396,8 +396,9 @@ impl Consumer {
         };
 
         Logger::FETCH_COLLECTOR.info(outbox, format_args!("{message}, resetting offset"));
+        let cause = StartCause::OutOfRange { is_latest: timestamp == LATEST_TIMESTAMP };
         self.subscription
-            .set(partition, FetchState::reset_to(timestamp), outbox.event());
+            .start(partition, FetchState::reset_to(timestamp), cause, outbox.event());
         Ok(())
     }
 }

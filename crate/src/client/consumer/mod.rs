@@ -33,6 +33,7 @@ use self::positions::PositionCall;
 use self::session::FetchSession;
 pub(super) use self::share::ShareConsumer;
 pub(crate) use self::state::ConsumerState;
+pub(crate) use self::subscription::StartCause;
 use self::subscription::Subscription;
 use self::topic_metadata::MetadataCall;
 use super::config::{ConsumerConfig, ConsumerSettings, GroupConfig, GroupProtocol};
@@ -90,6 +91,7 @@ pub(super) struct Consumer {
     /// The fetched data that `poll()` has not returned yet, in the order of arrival.
     buffer: VecDeque<CompletedFetch>,
     poll: Option<Poll>,
+    has_polled: bool,
     offsets_calls: Vec<OffsetsCall>,
     position_calls: Vec<PositionCall>,
     partitions_for: Vec<PartitionsFor>,
@@ -188,6 +190,7 @@ impl Consumer {
             fetching: BTreeSet::new(),
             buffer: VecDeque::new(),
             poll: None,
+            has_polled: false,
             offsets_calls: Vec::new(),
             position_calls: Vec::new(),
             partitions_for: Vec::new(),

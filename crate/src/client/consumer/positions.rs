@@ -2,7 +2,7 @@
 //! selects.
 
 use super::Consumer;
-use super::subscription::{EARLIEST_TIMESTAMP, FetchState, LATEST_TIMESTAMP};
+use super::subscription::{EARLIEST_TIMESTAMP, FetchState, LATEST_TIMESTAMP, StartCause};
 use crate::client::config::OffsetReset;
 use crate::client::exceptions::{illegal_state, timeout};
 use crate::client::outbox::Outbox;
@@ -36,12 +36,13 @@ impl Consumer {
             // There is no reset policy, so this call throws below. The next call checks the partitions again.
             None => FetchState::Initializing,
         };
+        let cause = StartCause::NoOffset { is_latest: timestamp == Some(LATEST_TIMESTAMP) };
         for partition in &missing {
             let set_by = self
                 .subscription
                 .get(partition)
                 .map_or(outbox.event(), |assigned| assigned.set_by);
-            self.subscription.set(partition, next_state, set_by);
+            self.subscription.start(partition, next_state, cause, set_by);
         }
 
         if timestamp.is_none() && !missing.is_empty() {

@@ -71,9 +71,27 @@ impl FetchState {
     }
 }
 
+/// What has chosen the offset from which a partition is read.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum StartCause {
+    Commit,
+    Seek,
+    /// There was no committed offset, so `auto.offset.reset` has chosen.
+    NoOffset {
+        is_latest: bool,
+    },
+    /// The position was outside the log, so `auto.offset.reset` has chosen.
+    OutOfRange {
+        is_latest: bool,
+    },
+}
+
 #[derive(Debug, Clone)]
 pub(super) struct Assigned {
     pub state: FetchState,
+    pub start_cause: Option<StartCause>,
+    /// The first position since `start_cause` was set.
+    pub start_offset: Option<i64>,
     /// The event that set the state: assign, seek or a response.
     pub set_by: EventId,
     /// The last known high watermark, or with `read_committed` the last stable offset.
@@ -105,7 +123,13 @@ impl Subscription {
 
         for partition in partitions {
             let kept = old.remove(&partition);
-            let fresh = Assigned { state: FetchState::Initializing, set_by: event, end_offset: None };
+            let fresh = Assigned {
+                state: FetchState::Initializing,
+                start_cause: None,
+                start_offset: None,
+                set_by: event,
+                end_offset: None,
+            };
             let is_first_mention = self
                 .assigned
                 .insert(partition.clone(), kept.unwrap_or(fresh))
@@ -192,7 +216,19 @@ impl Subscription {
         let Some(assigned) = self.assigned.get_mut(partition) else { return false };
         assigned.state = state;
         assigned.set_by = event;
+        if let FetchState::Fetching(position) = state {
+            assigned.start_offset.get_or_insert(position.offset);
+        }
         true
+    }
+
+    /// Sets a state from which the partition is read anew. Returns false if the partition is not assigned.
+    pub fn start(&mut self, partition: &TopicPartition, state: FetchState, cause: StartCause, event: EventId) -> bool {
+        if let Some(assigned) = self.assigned.get_mut(partition) {
+            assigned.start_cause = Some(cause);
+            assigned.start_offset = None;
+        }
+        self.set(partition, state, event)
     }
 
     /// Records a partition's end offset. A negative offset means that it is unknown, and is ignored.

@@ -31,7 +31,7 @@ pub(crate) use self::partitioner::key_hash;
 pub use self::partitioner::{murmur2, partition_for_key};
 pub use self::round_robin::RoundRobinPartitioner;
 use self::send::{BlockedCall, CallKind, Waiting};
-pub(crate) use self::stall::Stall;
+pub(crate) use self::stall::{BatchStage, Stall, UnacknowledgedBatch};
 pub(crate) use self::state::ProducerState;
 use self::transaction::Transactions;
 use super::config::{ProducerConfig, ProducerSettings};

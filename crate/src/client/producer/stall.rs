@@ -32,11 +32,29 @@ pub(crate) enum Stall<'a> {
         limit_ms: i64,
     },
     Unacknowledged {
-        partition: &'a TopicPartition,
-        /// The topic's last partition, if a partitioner has chosen one that does not exist.
-        last_partition: Option<i32>,
+        batch: UnacknowledgedBatch<'a>,
         limit_ms: i64,
     },
+}
+
+/// What the producer knows about its oldest incomplete batch.
+pub(crate) struct UnacknowledgedBatch<'a> {
+    pub partition: &'a TopicPartition,
+    /// The topic's last partition, if a partitioner has chosen one that does not exist.
+    pub last_partition: Option<i32>,
+    /// The partition's leader in the producer's metadata.
+    pub known_leader: Option<i32>,
+    pub is_acks_all: bool,
+    pub stage: BatchStage,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum BatchStage {
+    /// An idempotent producer sends nothing until it has a producer id.
+    AwaitsProducerId,
+    Unsent,
+    InFlight,
+    AwaitsRetry,
 }
 
 impl Producer {
@@ -86,10 +104,23 @@ impl Producer {
         let last_partition = count
             .map(|count| count - 1)
             .filter(|last| *last < batch.partition.partition);
-        Some(Stall::Unacknowledged {
+        let stage = if batch.in_flight {
+            BatchStage::InFlight
+        } else if self.idempotence.is_some() && self.id_and_epoch().is_none() {
+            BatchStage::AwaitsProducerId
+        } else if batch.in_retry() {
+            BatchStage::AwaitsRetry
+        } else {
+            BatchStage::Unsent
+        };
+
+        let batch = UnacknowledgedBatch {
             partition: &batch.partition,
             last_partition,
-            limit_ms: self.config.delivery_timeout_ms,
-        })
+            known_leader: self.network.metadata.leader(&batch.partition),
+            is_acks_all: self.config.acks == -1,
+            stage,
+        };
+        Some(Stall::Unacknowledged { batch, limit_ms: self.config.delivery_timeout_ms })
     }
 }

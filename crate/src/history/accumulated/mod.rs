@@ -72,8 +72,6 @@ pub(crate) struct History {
     pub undeclared: BTreeMap<Sender, ClientHistory>,
     /// The clients of console tools, in the order in which they have started.
     pub tools: Vec<ToolClient>,
-    /// The groups for which a console tool has received records.
-    pub groups_read_by_tools: BTreeSet<String>,
     /// How many records leaders have appended to user topics, without transaction markers.
     pub produced: u64,
     /// How many records polls have returned.

@@ -95,6 +95,8 @@ pub(crate) enum Sender {
     EarlierTool,
     /// The latest consumer of one terminal.
     ToolConsumer(ProcessId),
+    /// A consumer that ran in a terminal before the latest one, by its tool's number.
+    EarlierConsumer(u64),
 }
 
 /// Where a leader appended a record. Earlier ones compare as less.

@@ -76,6 +76,11 @@ impl SharePartitionHistory {
         states
     }
 
+    /// Whether the group has acknowledged or archived any record.
+    pub fn has_finished_records(&self) -> bool {
+        self.ranges.iter().any(|(_, state)| state.is_finished())
+    }
+
     /// The offsets from the start offset on that are neither acknowledged nor archived (KIP-1226).
     pub fn lag(&self, high_watermark: i64) -> i64 {
         let unfinished = self

@@ -1,7 +1,7 @@
 //! The producers and consumers of console tools.
 //!
-//! A *terminal* is a console's process, in which one tool runs after another. The history keeps only the last producer
-//! and the last consumer of each terminal. A tool reports what it does in [`ToolNote`]s.
+//! A *terminal* is a console's process, in which one tool runs after another. The history keeps each terminal's last
+//! producer, and its last few consumers. A tool reports what it does in [`ToolNote`]s.
 
 use super::sends::SendOptions;
 use super::{ClientHistory, History, SendState, Sender};
@@ -10,13 +10,20 @@ use crate::node::{Input, Instant, Note, ProducerRecord, ToolNote};
 use crate::sim::{Event, EventKind, ProcessId};
 use crate::wire::ErrorCode;
 
+/// How many consumers of a terminal are kept before its latest. A loop over groups would otherwise fill the scene.
+const EARLIER_CONSUMERS_MAX: usize = 3;
+
 #[derive(Debug, Clone)]
 pub(crate) struct ToolClient {
+    /// The tools' clients are numbered from 1, in the order in which they have started.
+    pub number: u64,
     pub terminal: ProcessId,
     pub kind: ClientKind,
     pub started: Instant,
     /// Whether this client belongs to the tool that its terminal started last.
     pub is_latest: bool,
+    /// Whether this is a consumer after which its terminal has had another one.
+    pub is_replaced: bool,
     pub acks: Option<i16>,
     pub group: Option<String>,
     pub is_read_committed: bool,
@@ -24,6 +31,9 @@ pub(crate) struct ToolClient {
 
 impl ToolClient {
     pub fn sender(&self) -> Sender {
+        if self.is_replaced {
+            return Sender::EarlierConsumer(self.number);
+        }
         if self.kind.is_consumer() { Sender::ToolConsumer(self.terminal) } else { Sender::ToolProducer(self.terminal) }
     }
 }
@@ -57,9 +67,8 @@ impl History {
         }
     }
 
-    /// Adds a tool's client in place of its terminal's previous producer or consumer. The sends of a previous producer
-    /// stay, as those of [`Sender::EarlierTool`].
-    fn add_tool(&mut self, tool: ToolClient) {
+    /// Adds a producer in place of its terminal's previous one, whose sends stay as those of [`Sender::EarlierTool`].
+    fn add_producer(&mut self, tool: ToolClient) {
         let sender = tool.sender();
         self.tools.retain(|earlier| earlier.sender() != sender);
         self.tools.push(tool);
@@ -67,13 +76,35 @@ impl History {
         self.undeclared.insert(sender, ClientHistory::default());
     }
 
+    /// Adds a consumer. Its terminal's previous one keeps its records, as a [`Sender::EarlierConsumer`].
+    fn add_consumer(&mut self, tool: ToolClient) {
+        let sender = tool.sender();
+        let previous_history = self.undeclared.insert(sender, ClientHistory::default());
+        let previous = self.tools.iter_mut().find(|earlier| earlier.sender() == sender);
+        if let Some((previous, history)) = previous.zip(previous_history) {
+            previous.is_replaced = true;
+            self.undeclared.insert(previous.sender(), history);
+        }
+
+        let is_earlier = |other: &ToolClient| other.is_replaced && other.terminal == tool.terminal;
+        if self.tools.iter().filter(|other| is_earlier(other)).count() > EARLIER_CONSUMERS_MAX
+            && let Some(oldest) = self.tools.iter().position(is_earlier)
+        {
+            self.undeclared.remove(&self.tools.remove(oldest).sender());
+        }
+        self.tools.push(tool);
+    }
+
     /// Applies a note of the tool in a terminal. `polled` is the number of records of its last poll.
     fn tool_note(&mut self, terminal: ProcessId, note: &ToolNote, at: Instant, polled: usize) {
+        let number = self.tools.last().map_or(1, |newest| newest.number + 1);
         let new_tool = |kind| ToolClient {
+            number,
             terminal,
             kind,
             started: at,
             is_latest: true,
+            is_replaced: false,
             acks: None,
             group: None,
             is_read_committed: false,
@@ -81,11 +112,11 @@ impl History {
         let sends_by_call = &mut self.terminals.entry(terminal).or_default().sends;
         match note.clone() {
             ToolNote::ProducerCreated { acks } => {
-                self.add_tool(ToolClient { acks: Some(acks), ..new_tool(ClientKind::Producer) });
+                self.add_producer(ToolClient { acks: Some(acks), ..new_tool(ClientKind::Producer) });
             }
             ToolNote::ConsumerCreated { group, is_share, is_read_committed } => {
                 let kind = if is_share { ClientKind::ShareConsumer } else { ClientKind::Consumer };
-                self.add_tool(ToolClient { group, is_read_committed, ..new_tool(kind) });
+                self.add_consumer(ToolClient { group, is_read_committed, ..new_tool(kind) });
             }
             ToolNote::Sent { call, topic, key, value, partition } => {
                 let record = ProducerRecord { topic, key, value, partition, ..ProducerRecord::default() };
@@ -101,11 +132,6 @@ impl History {
             }
             ToolNote::Polled(newest) => {
                 let sender = Sender::ToolConsumer(terminal);
-                let tool = self.tools.iter().find(|tool| tool.sender() == sender);
-                if let Some(group) = tool.and_then(|tool| tool.group.clone()) {
-                    self.groups_read_by_tools.insert(group);
-                }
-
                 let Some((consumer, first)) = self.undeclared.get_mut(&sender).zip(newest.first()) else { return };
                 consumer.receive_newest(&first.partition.topic, polled, &newest);
             }

@@ -1,4 +1,4 @@
-//! Why a consumer has nothing to read (it is *idle*), or why a producer cannot send (it is *stalled*).
+//! Why a consumer has nothing to read (it is *idle*).
 //!
 //! A [`Sender`] identifies any client, including a consumer. A *tool* is a console tool, such as the console consumer,
 //! whose hints name its options.
@@ -6,14 +6,13 @@
 use serde::Serialize;
 
 use super::Observer;
-use crate::client::{ConsumerState, Stall, topics};
+use crate::client::{ConsumerState, StartCause, topics};
 use crate::history::accumulated::Sender;
-use crate::history::state;
+use crate::history::state::{self, GroupView};
 use crate::message::{Message, ids, message};
 use crate::node::pattern::whole_name_regex;
-use crate::node::{GroupState, Instant, TopicPartition, re2};
+use crate::node::{GroupState, TopicPartition, re2};
 use crate::ordered::BTreeSet;
-use crate::wire::ErrorCode;
 
 pub(crate) struct Idle {
     pub why: Message,
@@ -45,6 +44,7 @@ struct ReadableOffsets {
     log_start: i64,
     last_stable: i64,
     high_watermark: i64,
+    log_end: i64,
 }
 
 impl ReadableOffsets {
@@ -80,122 +80,158 @@ impl Subscription {
 }
 
 impl Observer<'_> {
-    /// Why the sends of a running producer make no progress, if they make none.
-    pub fn why_stalled(&self, sender: Sender, now: Instant) -> Option<Message> {
-        let history = self.history_of(sender)?;
-        let blocked = |why: Message, limit_ms: i64| message!("stall-blocked", why, ms = limit_ms);
-        Some(match self.running(sender)?.stall(now)? {
-            Stall::Callback => message!("stall-callback"),
-            Stall::UnknownTopic { topic, limit_ms } => blocked(message!("stall-topic", topic), limit_ms),
-            Stall::UnknownPartition { topic, partition, count, limit_ms } => {
-                blocked(message!("stall-partition", topic, partition, last = count - 1), limit_ms)
-            }
-            Stall::NoMetadata { topic, limit_ms } => blocked(message!("stall-metadata", topic), limit_ms),
-            Stall::FullBuffer { limit_ms } => blocked(message!("stall-buffer"), limit_ms),
-            Stall::Linger { limit_ms } => message!("stall-linger", ms = limit_ms),
-            Stall::Unacknowledged { partition, last_partition, limit_ms } => {
-                let why = match (last_partition, history.error) {
-                    (Some(last), _) => message!("stall-partitioner", last),
-                    (_, Some(error)) if error == ErrorCode::NOT_ENOUGH_REPLICAS.name() => message!("stall-min-isr"),
-                    (_, Some(error)) => message!("stall-error", error),
-                    _ => message!("stall-no-response"),
-                };
-                message!("stall-unacknowledged", partition = topics::display(partition), why, ms = limit_ms)
-            }
-        })
-    }
-
     /// Why a running consumer gets no records. Returns `None` if records are available to it.
     ///
     /// A consumer that has already received records is expected to reach the end of the log. For such a consumer, only
     /// two reasons are returned: that it has no partition, and that an open transaction blocks it.
     pub fn why_idle(&self, sender: Sender) -> Option<Idle> {
-        let history = self.history_of(sender)?;
-        // Only the records since the consumer's last restart count.
-        let has_received = history
-            .records
-            .received
-            .last()
-            .is_some_and(|record| record.restarts == history.restarts);
+        if !self.has_received(sender) {
+            return self.why_without_records(sender);
+        }
+
+        // This runs after each event of a consumer, so the common case, which has neither reason, ends early.
+        let consumer = self.running(sender)?.consumer_state()?;
+        if !consumer.positions.is_empty() && !consumer.is_read_committed {
+            return None;
+        }
 
         let idle = self.why_without_records(sender)?;
         let is_unexpected = idle.why.has_any(ids!["idle-no-partition", "idle-open-transaction"]);
-        if has_received && !is_unexpected {
-            return None;
-        }
-        Some(idle)
+        is_unexpected.then_some(idle)
     }
 
     /// Why no record is available to a running consumer now, whether or not it has received some before.
     pub fn why_without_records(&self, sender: Sender) -> Option<Idle> {
         let client = self.running(sender)?;
-        match client.consumer_state() {
-            Some(consumer) => self.why_consumer_idle(sender, consumer),
-            None => self.why_share_consumer_idle(&client.share_consumer_state()?.group?),
-        }
-    }
-
-    /// A topic that matches the consumer's pattern, and that it has not subscribed to yet.
-    pub fn undiscovered_topic(&self, consumer: &ConsumerState) -> Option<&String> {
-        let is_unknown = |name: &&TopicPartition| !consumer.topics.contains(&name.topic);
-        let unknown: Vec<_> = self.history.partitions.keys().filter(is_unknown).collect();
-        if unknown.is_empty() {
+        let consumer = client.consumer_state().or_else(|| client.share_consumer_state())?;
+        if !consumer.is_subscribed() || consumer.is_leaving {
             return None;
         }
 
-        let source = consumer.pattern.as_ref()?;
-        // The state does not say whether the client (Java syntax) or the coordinator (RE2) evaluates the pattern, so
-        // both syntaxes are tried.
-        let pattern = whole_name_regex(source).or_else(|_| re2::compile(source)).ok()?;
-        let found = unknown
+        // The logs of native brokers are unknown.
+        state::servers(self.snapshot.lab).next()?;
+        if let Some(why) = self.why_no_broker(sender) {
+            return Some(message!("idle-no-broker", why).into());
+        }
+
+        if consumer.is_share {
+            self.why_share_consumer_idle(sender, consumer.group.as_ref()?)
+        } else {
+            self.why_consumer_idle(sender, &consumer)
+        }
+    }
+
+    /// Whether a consumer has received a record since its last restart.
+    fn has_received(&self, sender: Sender) -> bool {
+        let Some(history) = self.history_of(sender) else { return false };
+        let last = history.records.received.last();
+        last.is_some_and(|record| record.restarts == history.restarts)
+    }
+
+    /// A topic that matches the consumer's pattern, and that was not in the metadata which it has matched.
+    pub fn undiscovered_topic(&self, consumer: &ConsumerState) -> Option<String> {
+        if !consumer.has_matched_pattern {
+            return None;
+        }
+        self.other_matching_topics(consumer).into_iter().next()
+    }
+
+    /// The topics that match the consumer's pattern, and that it has not subscribed to yet.
+    fn other_matching_topics(&self, consumer: &ConsumerState) -> BTreeSet<String> {
+        let Some(source) = &consumer.pattern else { return BTreeSet::new() };
+        let is_other = |name: &&TopicPartition| !consumer.topics.contains(&name.topic);
+        let others: Vec<_> = self.history.partitions.keys().filter(is_other).collect();
+        if others.is_empty() {
+            return BTreeSet::new();
+        }
+
+        // The client evaluates a pattern in Java's syntax, and the coordinator in that of RE2.
+        let Ok(pattern) = whole_name_regex(source).or_else(|_| re2::compile(source)) else { return BTreeSet::new() };
+        let is_match = |name: &&TopicPartition| pattern.is_match(&name.topic) && self.metadata(name).is_some();
+        others
             .into_iter()
-            .find(|name| pattern.is_match(&name.topic) && self.readable_offsets(name).is_some())?;
-        Some(&found.topic)
+            .filter(is_match)
+            .map(|name| name.topic.clone())
+            .collect()
     }
 
     /// Why a consumer that is not a share consumer is idle. The reasons are tried from the most basic one on.
-    fn why_consumer_idle(&self, sender: Sender, consumer: ConsumerState) -> Option<Idle> {
-        let reads = Some(Subscription::of(&consumer));
-        if let Some(topic) = self.undiscovered_topic(&consumer) {
+    fn why_consumer_idle(&self, sender: Sender, consumer: &ConsumerState) -> Option<Idle> {
+        let reads = Some(Subscription::of(consumer));
+        if let Some(topic) = self.undiscovered_topic(consumer) {
             return Some(Idle { why: message!("idle-undiscovered", topic), reads });
         }
-        if !state::servers(self.snapshot.lab).any(|(node, _)| self.is_up(node)) {
-            return Some(message!("idle-no-broker").into());
-        }
 
-        if !self.has_records(&consumer.topics) {
-            let is_subscribed = !consumer.topics.is_empty() || consumer.member_id.is_some();
-            if !is_subscribed {
-                return None;
+        let mut topics = self.other_matching_topics(consumer);
+        topics.extend(consumer.topics.iter().cloned());
+        let is_subscribed = |partition: &&TopicPartition| topics.contains(&partition.topic);
+        let subscribed: Vec<_> = self.history.partitions.keys().filter(is_subscribed).collect();
+        let assigned: Vec<_> = consumer.positions.iter().map(|(partition, _)| partition).collect();
+
+        if assigned.is_empty() {
+            if let Some(why) = self.why_empty(&topics, &subscribed) {
+                return Some(Idle { why, reads });
             }
-            return Some(Idle { why: no_records(consumer.topics.iter()), reads });
+            return Some(self.why_unassigned(sender, consumer, &subscribed)?.into());
         }
-        if consumer.positions.is_empty() {
-            let group = consumer.group.as_deref().unwrap_or("");
-            return Some(self.why_unassigned(group, consumer.member_id.as_ref()).into());
-        }
-        if consumer.paused == consumer.positions.len() {
+        if consumer.paused == assigned.len() {
             return Some(message!("idle-paused").into());
         }
+        if let Some(why) = self.why_unreadable(sender, &assigned) {
+            return Some(why.into());
+        }
+        if let Some(why) = self.why_empty(&topics, &subscribed) {
+            return Some(Idle { why, reads });
+        }
 
-        Some(match self.reached_end(&consumer)? {
+        Some(match self.reached_end(consumer)? {
             ReachedEnd::BeforeOpenTransaction => message!("idle-open-transaction").into(),
             ReachedEnd::OfEmptyPartitions => Idle { why: message!("idle-empty-partitions"), reads },
-            ReachedEnd::AfterRecords => Idle { why: self.why_past_records(sender, &consumer), reads },
+            ReachedEnd::AfterRecords => Idle { why: self.why_past_records(sender, consumer), reads },
         })
     }
 
-    /// Whether any partition of these topics has records.
-    fn has_records(&self, topics: &BTreeSet<String>) -> bool {
-        let mut partitions = self
-            .history
-            .partitions
-            .keys()
-            .filter(|partition| topics.contains(&partition.topic));
-        partitions.any(|partition| {
-            self.readable_offsets(partition)
-                .is_some_and(|ends| ends.has_records())
+    /// Why one of a consumer's partitions cannot be read: it is unavailable, or none of its records is replicated.
+    fn why_unreadable(&self, sender: Sender, partitions: &[&TopicPartition]) -> Option<Message> {
+        partitions.iter().find_map(|name| {
+            if let Some(why) = self.why_unavailable(sender, name) {
+                return Some(message!("idle-unavailable", partition = topics::display(name), why));
+            }
+
+            let ends = self.readable_offsets(name)?;
+            let is_unreplicated = !ends.has_records() && ends.high_watermark < ends.log_end;
+            is_unreplicated.then(|| message!("idle-unreplicated", partition = topics::display(name)))
         })
+    }
+
+    /// Says that the topics have no records, if the leaders of all their `partitions` prove it. There are no topics for a
+    /// pattern that matches nothing.
+    fn why_empty(&self, topics: &BTreeSet<String>, partitions: &[&TopicPartition]) -> Option<Message> {
+        let mut has_deleted_records = false;
+        for partition in partitions {
+            let Some(ends) = self.readable_offsets(partition) else {
+                // The history still lists the partitions of a deleted topic.
+                if self.metadata(partition).is_none() {
+                    continue;
+                }
+                return None;
+            };
+            if ends.log_start < ends.log_end {
+                return None;
+            }
+            has_deleted_records |= ends.log_start > 0;
+        }
+
+        if topics.is_empty() {
+            return Some(message!("idle-no-topic"));
+        }
+        let topics = Message::list(
+            topics
+                .iter()
+                .map(|topic| Message::verbatim(format!("`{topic}`")))
+                .collect(),
+        );
+        Some(if has_deleted_records { message!("idle-deleted", topics) } else { message!("idle-no-records", topics) })
     }
 
     /// Where the consumer has stopped. Returns `None` unless it has reached the readable end of every partition.
@@ -224,88 +260,141 @@ impl Observer<'_> {
 
     /// Why a consumer's positions are past the records of its partitions.
     fn why_past_records(&self, sender: Sender, consumer: &ConsumerState) -> Message {
+        if self.has_received(sender) {
+            return message!("idle-reached-end");
+        }
+
+        let mut starts = consumer.starts.iter();
+        let after_records = starts.find(|start| {
+            let ends = self.readable_offsets(&start.partition);
+            ends.is_some_and(|ends| ends.log_start < start.offset)
+        });
         let group = consumer.group.as_deref().unwrap_or("");
         let is_tool = matches!(sender, Sender::ToolConsumer(_));
-        if consumer.starts_at_end && !self.has_group_received(group) {
-            // `auto.offset.reset=latest` has skipped the existing records.
-            if is_tool { message!("idle-tool-latest") } else { message!("idle-latest") }
-        } else if consumer.member_id.is_some() {
-            // The group's committed offsets are at the end.
-            if is_tool { message!("idle-tool-committed", group) } else { message!("idle-committed", group) }
-        } else if is_tool {
-            message!("idle-tool-at-end")
-        } else {
-            message!("idle-at-end")
+        match after_records.map(|start| start.cause) {
+            Some(StartCause::NoOffset { is_latest: true }) if is_tool => message!("idle-tool-latest"),
+            Some(StartCause::NoOffset { is_latest: true }) => message!("idle-latest"),
+            Some(StartCause::OutOfRange { is_latest: true }) => message!("idle-out-of-range"),
+            Some(StartCause::Commit) if is_tool => message!("idle-tool-committed", group),
+            Some(StartCause::Commit) => message!("idle-committed", group),
+            Some(_) if is_tool => message!("idle-tool-at-end"),
+            Some(_) => message!("idle-at-end"),
+            // It has fetched its partitions from their starts, and yet no poll has returned a record.
+            None if consumer.is_read_committed => message!("idle-aborted"),
+            None => message!("idle-reached-end"),
         }
     }
 
-    /// Why a consumer has no partitions: its stable group has given it none, or it is still joining.
-    fn why_unassigned(&self, group: &str, member_id: Option<&String>) -> Message {
-        let stable = self.group(group).filter(|view| view.state == GroupState::Stable);
-        let member = stable.and_then(|view| view.members.iter().find(|member| member_id == Some(&member.id)));
-        if member.is_some_and(|member| member.target_assignment.is_empty()) {
-            message!("idle-no-partition", group)
-        } else {
-            message!("idle-joining", group)
-        }
-    }
-
-    /// Why a share consumer is idle. Returns `None` unless its group's start offset is at the end of every partition.
-    fn why_share_consumer_idle(&self, group: &str) -> Option<Idle> {
-        let group = self.group(group)?;
-        if group.offsets.is_empty() {
+    /// Why a consumer has none of its `subscribed` partitions. Before its first poll, it has not asked for any.
+    fn why_unassigned(
+        &self,
+        sender: Sender,
+        consumer: &ConsumerState,
+        subscribed: &[&TopicPartition],
+    ) -> Option<Message> {
+        if !consumer.has_polled {
             return None;
         }
 
-        let mut are_logs_empty = true;
-        for offset in &group.offsets {
-            let start_offset = offset.committed?;
-            let ends = self.readable_offsets(&offset.partition)?;
-            if start_offset < ends.high_watermark {
-                return None;
-            }
-            are_logs_empty &= ends.log_start == ends.high_watermark;
+        let group = consumer.group.as_deref()?;
+        if let Some(why) = self.why_no_coordinator(sender, group) {
+            return Some(message!("idle-cannot-join", group, why));
         }
 
-        let why = if are_logs_empty {
-            no_records(group.offsets.iter().take(1).map(|offset| &offset.partition.topic))
+        Some(match self.group(group) {
+            Some(view) if self.has_departed_member(view) => message!("idle-departed-member", group),
+            Some(view) if is_left_out(view, consumer, subscribed) => message!("idle-no-partition", group),
+            _ => message!("idle-joining", group),
+        })
+    }
+
+    /// Whether a group has more members than running consumers. That cannot be told if a real client may be a member.
+    fn has_departed_member(&self, group: &GroupView) -> bool {
+        let lab = self.snapshot.lab;
+        let mut lanes = self.snapshot.story.lanes.iter();
+        if lanes.any(|lane| lab.frame_observer(lane.process).is_some()) {
+            return false;
+        }
+
+        let declared = (0..self.history.clients.len()).map(Sender::Client);
+        let tools = self.history.tools.iter().map(|tool| tool.sender());
+        let consumers = declared
+            .chain(tools)
+            .filter_map(|sender| self.running(sender)?.consumer_state());
+        let subscribers =
+            consumers.filter(|consumer| consumer.member_id.is_some() && consumer.group.as_ref() == Some(&group.id));
+        group.members.len() > subscribers.count()
+    }
+
+    /// Why a share consumer is idle. Returns `None` unless its group's start offset is at the end of every partition.
+    fn why_share_consumer_idle(&self, sender: Sender, group: &str) -> Option<Idle> {
+        let offsets = &self.group(group)?.offsets;
+        let partitions: Vec<_> = offsets.iter().map(|offset| &offset.partition).collect();
+        if partitions.is_empty() {
+            return None;
+        }
+        if let Some(why) = self.why_unreadable(sender, &partitions) {
+            return Some(why.into());
+        }
+
+        for offset in offsets {
+            if offset.committed? < self.readable_offsets(&offset.partition)?.high_watermark {
+                return None;
+            }
+        }
+
+        let topics = partitions.iter().map(|partition| partition.topic.clone()).collect();
+        let mut progress = self.history.shares.partitions.iter();
+        let why = if let Some(why) = self.why_empty(&topics, &partitions) {
+            why
+        } else if progress.any(|share| share.group == group && share.has_finished_records()) {
+            message!("idle-share-finished", group)
         } else {
-            message!("idle-share-start", group = group.id)
+            message!("idle-share-start", group)
         };
 
-        let topics =
-            topics::indexes_by_topic(group.offsets.iter().map(|offset| &offset.partition), |name, all| (name, all));
+        let topics = topics::indexes_by_topic(partitions, |name, all| (name, all));
         Some(Idle { why, reads: Some(Subscription { topics, pattern: None, has_positions: true }) })
     }
 
-    fn readable_offsets(&self, TopicPartition { topic, partition }: &TopicPartition) -> Option<ReadableOffsets> {
+    /// The offsets of a partition on its current leader, if that has loaded its log.
+    fn readable_offsets(&self, name: &TopicPartition) -> Option<ReadableOffsets> {
+        let TopicPartition { topic, partition } = name;
         let lab = self.snapshot.lab;
         let (node, ends) = state::latest_leader(lab, topic, *partition)?;
+
+        // A broker that is starting replays old metadata, in which it may lead a log that it has not loaded.
+        let newest = self
+            .history
+            .partitions
+            .get(name)
+            .and_then(|known| known.leadership.as_ref());
+        let is_former_leader = newest.is_some_and(|newest| newest.leader_epoch > ends.registration.leader_epoch);
+        if is_former_leader || ends.active_segment.is_none() {
+            return None;
+        }
+
         let (_, server) = state::servers(lab).find(|(id, _)| *id == node)?;
         let transactions = server.partition_transactions(topic, *partition);
         Some(ReadableOffsets {
             log_start: ends.log_start_offset,
             last_stable: transactions.map_or(ends.high_watermark, |known| known.last_stable_offset),
             high_watermark: ends.high_watermark,
+            log_end: ends.log_end_offset,
         })
-    }
-
-    fn has_group_received(&self, group: &str) -> bool {
-        let mut clients = self.history.clients.iter().enumerate();
-        self.history.groups_read_by_tools.contains(group)
-            || clients.any(|(client, history)| {
-                !history.records.received.is_empty()
-                    && self.config(client).get("group.id").is_some_and(|id| id == group)
-            })
     }
 }
 
-/// Says that the topics have no records. The list is empty for a pattern that matches nothing.
-fn no_records<'a>(topics: impl Iterator<Item = &'a String>) -> Message {
-    let topics: Vec<Message> = topics.map(|topic| Message::verbatim(format!("`{topic}`"))).collect();
-    if topics.is_empty() {
-        message!("idle-no-topic")
-    } else {
-        message!("idle-no-records", topics = Message::list(topics))
-    }
+/// Whether a stable group has given all the `subscribed` partitions to other members than this consumer.
+fn is_left_out(group: &GroupView, consumer: &ConsumerState, subscribed: &[&TopicPartition]) -> bool {
+    let (own, others): (Vec<_>, Vec<_>) = group
+        .members
+        .iter()
+        .partition(|member| Some(&member.id) == consumer.member_id.as_ref());
+    let is_taken = |partition: &&TopicPartition| {
+        others
+            .iter()
+            .any(|member| member.target_assignment.contains(partition))
+    };
+    group.state == GroupState::Stable && !own.is_empty() && subscribed.iter().all(is_taken)
 }

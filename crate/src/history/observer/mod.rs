@@ -5,10 +5,17 @@
 //! | `logs` | the replicas' logs, and which records are lost, duplicated, reordered or aborted |
 //! | `consumption` | which records are processed, repeated or skipped |
 //! | `idle` | why a consumer has nothing to read |
+//! | `stalled` | why a producer cannot send |
+//! | `outage` | which fault keeps a client from a broker |
+//!
+//! A reason names one cause, which the state proves. Where the state proves none, it says only what the client waits
+//! for.
 
 pub(crate) mod consumption;
 pub(crate) mod idle;
 pub(crate) mod logs;
+mod outage;
+mod stalled;
 
 use std::cell::OnceCell;
 
@@ -18,8 +25,10 @@ use super::run::Snapshot;
 use super::state::GroupView;
 use super::status::Status;
 use crate::client::Client;
+use crate::message::{Message, ids, message};
 use crate::node::{FetchedBatch, TopicPartition};
 use crate::ordered::BTreeMap;
+use crate::runner::Ending;
 use crate::sim::ProcessState;
 
 /// Answers questions about a snapshot. It reads the logs and groups on first use, and caches them.
@@ -111,6 +120,33 @@ impl<'a> Observer<'a> {
             .iter()
             .find(|tool| tool.is_latest && tool.sender() == sender)?;
         lab.world().machine(tool.terminal)?.as_tool()?.client()
+    }
+
+    /// Whether a client is running, and is not a consumer that has yet to poll, or that is leaving or has left.
+    pub fn is_at_work(&self, sender: Sender) -> bool {
+        let Some(client) = self.running(sender) else { return false };
+        let consumer = client.consumer_state().or_else(|| client.share_consumer_state());
+        consumer.is_none_or(|consumer| consumer.has_polled && consumer.is_subscribed() && !consumer.is_leaving)
+    }
+
+    /// The reason that a client had when it was last at work. One that a fault has crashed keeps none.
+    pub fn why_before_end(&self, sender: Sender) -> Option<Message> {
+        let why = self.snapshot.last_reason(sender)?;
+        if self.is_at_work(sender) || self.is_killed(sender) {
+            return None;
+        }
+
+        // These reasons are about the client's start, so they stay true.
+        let is_lasting = why.has_any(ids!["idle-latest", "idle-tool-latest", "idle-tool-at-end", "idle-share-start"]);
+        Some(if is_lasting { why.clone() } else { message!("reason-ended", why) })
+    }
+
+    /// Whether a client has crashed, other than by the exit of a Java program that has not closed it.
+    fn is_killed(&self, sender: Sender) -> bool {
+        let Sender::Client(client) = sender else { return false };
+        let programs = self.snapshot.lab.programs();
+        let ending = programs.lifecycle(programs.owner_of(client)).ending;
+        self.client_status(client) == Status::Crashed && !matches!(ending, Some(Ending::Exited { code: Some(_), .. }))
     }
 
     pub fn node_status(&self, node: i32) -> Option<Status> {

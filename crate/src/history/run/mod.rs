@@ -14,6 +14,7 @@ mod actions;
 mod checkpoints;
 mod details;
 mod frame_names;
+mod last_reasons;
 mod samples;
 mod snapshot;
 
@@ -27,6 +28,7 @@ use std::sync::Arc;
 use self::actions::Taken;
 use self::checkpoints::Checkpoint;
 use self::frame_names::FrameNames;
+use self::last_reasons::LastReasons;
 use self::samples::Samples;
 use super::accumulated::History;
 use super::action::TimePosition;
@@ -110,6 +112,7 @@ impl WarmUp {
             scripted_bytes: 0,
             names: RefCell::default(),
             samples: Samples::default(),
+            last_reasons: LastReasons::default(),
             taken: Vec::new(),
             horizon: None,
             is_computed: false,
@@ -137,6 +140,7 @@ pub(crate) struct Run {
     /// The names of frames, updated on demand.
     names: RefCell<FrameNames>,
     samples: Samples,
+    last_reasons: LastReasons,
     /// The reader's actions, oldest first.
     taken: Vec<Taken>,
     /// How far a live run is computed. Any other run has none.
@@ -151,7 +155,8 @@ impl Run {
     /// Adds one event to the story, and simulates it first if it is new. False at the end or the horizon.
     pub fn advance(&mut self) -> bool {
         let ordinal = self.story().next_ordinal();
-        if self.is_story_current() && !self.compute() {
+        let is_new = self.is_story_current();
+        if is_new && !self.compute() {
             return false;
         }
 
@@ -165,6 +170,12 @@ impl Run {
         self.history.add(event, lab, &self.recording);
         if let Some(taken) = self.taken.last_mut() {
             taken.observe(event);
+        }
+        if is_new
+            && self.is_live()
+            && let Some(change) = self.reason_change(event)
+        {
+            self.last_reasons.add(change);
         }
 
         self.update_checkpoints();
@@ -370,6 +381,7 @@ impl Run {
     fn discard_future(&mut self) {
         self.recording.discard_future();
         self.samples.truncate(self.ordinal());
+        self.last_reasons.truncate(self.ordinal());
         if self.story().next_ordinal() > self.ordinal() {
             self.restore_checkpoint();
         }

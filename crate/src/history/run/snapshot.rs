@@ -3,9 +3,10 @@
 use bytes::Bytes;
 
 use super::Run;
-use crate::history::accumulated::History;
+use crate::history::accumulated::{History, Sender};
 use crate::history::story::{FrameRow, Story};
 use crate::lab::Lab;
+use crate::message::Message;
 use crate::sim::Event;
 
 #[derive(Clone, Copy)]
@@ -41,6 +42,11 @@ impl<'a> Snapshot<'a> {
 
     pub(crate) fn peak_lag(&self, group: &str) -> Option<i64> {
         self.run.peak_lag(group, self.ordinal)
+    }
+
+    /// The last reason that a client of a live run has had while it was at work.
+    pub(crate) fn last_reason(&self, sender: Sender) -> Option<&'a Message> {
+        self.run.last_reason(self.history, sender)
     }
 
     /// An event that has happened, unless a live run has discarded it.

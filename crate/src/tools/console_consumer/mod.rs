@@ -108,7 +108,7 @@ impl ConsoleConsumer {
     }
 
     fn with_client(
-        client: EmbeddedClient,
+        mut client: EmbeddedClient,
         group: Option<String>,
         acknowledge_type: Option<AcknowledgeType>,
         invocation: &Invocation,
@@ -124,6 +124,7 @@ impl ConsoleConsumer {
                 .map(|limit| limit.and_then(|limit| u64::try_from(limit).ok()))
         };
         let max_messages = limit("max-messages")?;
+        client.received_max = max_messages.unwrap_or(u64::MAX);
         let timeout_ms = limit("timeout-ms")?;
         let warnings = console
             .output

@@ -141,7 +141,9 @@ impl Consumer {
         // An invalid format is an error even if there are no records.
         format::text(&arguments, &blank_record())?;
         let settings = ConsumerSettings::parse(&config).map_err(error)?;
-        let client = EmbeddedClient::consumer("kcat", settings, environment.seed);
+        let records_left = arguments.count()?;
+        let mut client = EmbeddedClient::consumer("kcat", settings, environment.seed);
+        client.received_max = records_left;
 
         Ok(Consumer {
             lookup: Some(metadata::script(metadata::fetch, args, lookup_config(&config), environment)?),
@@ -150,7 +152,7 @@ impl Consumer {
             group: if is_member { group } else { None },
             topics,
             start,
-            records_left: arguments.count()?,
+            records_left,
             arguments,
             assigned: Vec::new(),
             planned: Vec::new(),

@@ -13,6 +13,7 @@ use crate::experiment::Detail;
 use crate::history::accumulated::{Send, Sender};
 use crate::history::observer::Observer;
 use crate::history::state::{latest_leader, servers};
+use crate::history::status::Status;
 use crate::message::{Message, message};
 use crate::node::{GroupState, Instant, TopicPartition};
 
@@ -57,7 +58,10 @@ pub(super) fn all(observer: &Observer<'_>, cards: &[(&String, Sender)], is_drawn
     let finder = Finder { observer, is_drawn, now: observer.snapshot.lab.world().now() };
     let mut reasons = Vec::new();
     for (name, sender) in cards {
-        let reason = finder.of_consumer(*sender).or_else(|| finder.of_producer(*sender));
+        let reason = match observer.why_before_end(*sender) {
+            Some(why) => Some(Reason::timed(why, None)),
+            None => finder.of_consumer(*sender).or_else(|| finder.of_producer(*sender)),
+        };
         reasons.extend(reason.map(|reason| Reason { subject: name.to_string(), ..reason }));
     }
 
@@ -106,6 +110,9 @@ impl Finder<'_, '_> {
         let observer = self.observer;
         // A share consumer has no `consumer_state`, and only the reasons of `idle` apply to it.
         let Some(consumer) = observer.running(sender)?.consumer_state() else { return self.idle(sender) };
+        if consumer.is_leaving {
+            return None;
+        }
         if let Some(topic) = observer.undiscovered_topic(&consumer) {
             return self.until_refresh(message!("idle-undiscovered", topic), consumer.metadata_refresh);
         }
@@ -154,10 +161,12 @@ impl Finder<'_, '_> {
     fn held_fetch(&self, sender: Sender, consumer: &ConsumerState) -> Option<Reason> {
         let is_behind = |(partition, position): &(TopicPartition, Option<i64>)| {
             let log = self.observer.logs().partitions.get(partition);
-            log.zip(*position)
-                .is_some_and(|(log, position)| position < log.reference().high_watermark)
+            let has_unread = log
+                .zip(*position)
+                .is_some_and(|(log, position)| position < log.reference().high_watermark);
+            has_unread && self.observer.why_unavailable(sender, partition).is_none()
         };
-        let is_held = consumer.fetch_min_bytes > 1 && consumer.positions.iter().any(is_behind);
+        let is_held = consumer.fetch_min_bytes > 1 && consumer.is_fetching && consumer.positions.iter().any(is_behind);
         if !is_held {
             return None;
         }
@@ -220,6 +229,10 @@ impl Finder<'_, '_> {
     fn of_log(&self, TopicPartition { topic, partition }: &TopicPartition) -> Option<Reason> {
         let lab = self.observer.snapshot.lab;
         let (leader, _) = latest_leader(lab, topic, *partition)?;
+        if self.observer.node_status(leader)? != Status::Running {
+            return None;
+        }
+
         let (_, server) = servers(lab).find(|(node, _)| *node == leader)?;
         let clock = lab.world().clock(*lab.servers().get(&leader)?);
 

@@ -27,11 +27,22 @@ pub(super) fn drawn<'a>(observer: &Observer<'a>, options: &SceneOptions) -> Vec<
         let started_us = since(lab.begun()?, tool.started);
         let is_recent = options.tools_since_us.is_some_and(|us| started_us >= us);
         let lane = lanes.iter().position(|lane| lane.process == tool.terminal)?;
-        let name = format!("{}{}", lanes[lane].name, if tool.kind.is_consumer() { "" } else { "/producer" });
+        let name = card_name(tool, &lanes[lane].name);
         let consumer = client.and_then(|client| client.consumer_state().or_else(|| client.share_consumer_state()));
         (client.is_some() || is_recent).then_some(DrawnTool { name, tool, consumer, lane })
     };
     observer.history.tools.iter().filter_map(draw).collect()
+}
+
+/// The latest consumer has the name of its terminal, which is also the name of its lane in other views.
+fn card_name(tool: &ToolClient, terminal: &str) -> String {
+    if !tool.kind.is_consumer() {
+        format!("{terminal}/producer")
+    } else if tool.is_replaced {
+        format!("{terminal}/consumer-{}", tool.number)
+    } else {
+        terminal.to_owned()
+    }
 }
 
 impl DrawnTool<'_> {

@@ -4,7 +4,7 @@
 
 use super::{Context, GroupRequest};
 use crate::client::config::GroupProtocol;
-use crate::client::consumer::subscription::{FetchState, Position};
+use crate::client::consumer::subscription::{FetchState, Position, StartCause};
 use crate::client::exceptions::{exception, timeout};
 use crate::client::group_offsets::{self, LAST_VERSION_BY_NAME, Offsets};
 use crate::client::logger::Logger;
@@ -146,7 +146,8 @@ fn set_positions(partitions: Vec<TopicPartition>, committed: &Offsets, sent_by: 
 
         let position = committed.get(&partition).map(Position::from);
         let state = position.map_or(FetchState::NoCommittedOffset, FetchState::Fetching);
-        cx.subscription.set(&partition, state, cx.outbox.event());
+        cx.subscription
+            .start(&partition, state, StartCause::Commit, cx.outbox.event());
         let name = topics::display(&partition);
         if let Some(position) = position {
             let described = position.describe(&partition, &cx.network.metadata);

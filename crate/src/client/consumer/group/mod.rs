@@ -165,6 +165,10 @@ impl Group {
         self.subscribed.as_ref()?.pattern.clone()
     }
 
+    pub fn has_matched_pattern(&self) -> bool {
+        self.subscribed.as_ref().is_some_and(Subscribed::has_matched_pattern)
+    }
+
     pub fn enforce_rebalance(&mut self, reason: &str, cx: &mut Context<'_, '_>) {
         self.changed_by = cx.outbox.event();
         self.member.enforce_rebalance(reason, cx);

@@ -69,6 +69,11 @@ impl Subscribed {
         }
     }
 
+    /// Whether `topics` are those that the consumer itself has matched against its pattern.
+    pub fn has_matched_pattern(&self) -> bool {
+        self.matched_version.is_some()
+    }
+
     pub fn pattern_for_coordinator(&self) -> Option<String> {
         if self.regex.is_some() { None } else { self.pattern.clone() }
     }

@@ -117,7 +117,7 @@ impl ShareConsumer {
     }
 
     pub fn state(&self) -> super::ConsumerState {
-        self.consumer.state()
+        super::ConsumerState { is_share: true, ..self.consumer.state() }
     }
 
     /// Applies new settings. The group id and the acknowledgement mode stay as they are.

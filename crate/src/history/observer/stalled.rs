@@ -1,0 +1,99 @@
+//! Why a producer cannot send (it is *stalled*). The producer knows what it waits for, and the cluster's state says why.
+
+use super::Observer;
+use super::logs::Metadata;
+use crate::client::{BatchStage, Stall, UnacknowledgedBatch, topics};
+use crate::history::accumulated::Sender;
+use crate::history::state::latest_leader;
+use crate::message::{Message, message};
+use crate::node::{Instant, TopicPartition};
+
+impl Observer<'_> {
+    /// Why the sends of a running producer make no progress, if they make none.
+    pub fn why_stalled(&self, sender: Sender, now: Instant) -> Option<Message> {
+        let blocked = |why: Message, limit_ms: i64| message!("stall-blocked", why, ms = limit_ms);
+        let exists = |topic: &str, partition| {
+            self.metadata(&TopicPartition { topic: topic.to_owned(), partition })
+                .is_some()
+        };
+
+        Some(match self.running(sender)?.stall(now)? {
+            Stall::Callback => message!("stall-callback"),
+            Stall::UnknownTopic { topic, limit_ms } if !exists(topic, 0) => {
+                blocked(message!("stall-topic", topic), limit_ms)
+            }
+            Stall::UnknownPartition { topic, partition, count, limit_ms } if !exists(topic, count) => {
+                blocked(message!("stall-partition", topic, partition, last = count - 1), limit_ms)
+            }
+            // In the first two cases, the producer's metadata is out of date.
+            Stall::UnknownTopic { topic, limit_ms }
+            | Stall::UnknownPartition { topic, limit_ms, .. }
+            | Stall::NoMetadata { topic, limit_ms } => blocked(self.why_no_metadata(sender, topic), limit_ms),
+            Stall::FullBuffer { limit_ms } => blocked(message!("stall-buffer"), limit_ms),
+            Stall::Linger { limit_ms } => message!("stall-linger", ms = limit_ms),
+            Stall::Unacknowledged { batch, limit_ms } => {
+                let why = self.why_unacknowledged(sender, &batch);
+                message!("stall-unacknowledged", partition = topics::display(batch.partition), why, ms = limit_ms)
+            }
+        })
+    }
+
+    fn why_no_metadata(&self, sender: Sender, topic: &str) -> Message {
+        match self.why_no_broker(sender) {
+            Some(why) => message!("stall-no-broker", topic, why),
+            None => message!("stall-metadata", topic),
+        }
+    }
+
+    /// The first obstacle on a batch's way. If the cluster's state shows none, this says only how far the batch has got.
+    fn why_unacknowledged(&self, sender: Sender, batch: &UnacknowledgedBatch<'_>) -> Message {
+        if let Some(last) = batch.last_partition {
+            return message!("stall-partitioner", last);
+        }
+        if let Some(why) = self.why_unavailable(sender, batch.partition) {
+            return why;
+        }
+        if batch.stage == BatchStage::AwaitsProducerId {
+            return message!("stall-no-producer-id");
+        }
+        if let Some(why) = self.why_leader_does_not_acknowledge(batch) {
+            return why;
+        }
+
+        match (batch.stage, self.history_of(sender).and_then(|history| history.error)) {
+            (BatchStage::InFlight, _) => message!("stall-no-response"),
+            (BatchStage::AwaitsRetry, Some(error)) => message!("stall-error", error),
+            _ => message!("stall-unsent"),
+        }
+    }
+
+    /// Why a leader that the producer could reach does not acknowledge a batch.
+    fn why_leader_does_not_acknowledge(&self, batch: &UnacknowledgedBatch<'_>) -> Option<Message> {
+        let Metadata { leadership, replicas, min_isr, .. } = self.metadata(batch.partition)?;
+        let leader = leadership.leader?;
+        if batch.known_leader != Some(leader) {
+            return Some(message!("stall-stale-leader", node = leader));
+        }
+        if !batch.is_acks_all {
+            return None;
+        }
+
+        // As in Kafka, a partition never needs more replicas than it has.
+        let needed = min_isr.min(replicas.len());
+        if leadership.isr.len() < needed {
+            return Some(message!("stall-min-isr", needed, count = leadership.isr.len()));
+        }
+
+        let lab = self.snapshot.lab;
+        let (_, ends) = latest_leader(lab, &batch.partition.topic, batch.partition.partition)?;
+        if ends.high_watermark >= ends.log_end_offset {
+            return None;
+        }
+
+        let leader_process = *lab.servers().get(&leader)?;
+        leadership.isr.iter().find_map(|node| {
+            let outage = self.outage(*node, leader_process)?;
+            Some(message!("stall-follower", node, state = outage.message()))
+        })
+    }
+}
