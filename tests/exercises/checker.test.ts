@@ -121,6 +121,27 @@ describe("a verdict", () => {
     assert.match(historyOf(failureOf("lose-no-order", () => program)).join(), /line 2: committed .* itself/);
   });
 
+  test("shows a transaction's offset that is one too low", () => {
+    const program = `producer.initTransactions();
+      while (running) for (var r : consumer.poll(Duration.ofMillis(200))) {
+        producer.beginTransaction();
+        producer.send(invoiceFor(r));
+        var offsets = Map.of(new TopicPartition(r.topic(), r.partition()), new OffsetAndMetadata(r.offset()));
+        producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata());
+        producer.commitTransaction();
+      }`;
+    const failure = failureOf("copy-exactly-once", () => `consumer.subscribe(List.of("orders")); ${program}`);
+    assert.match(
+      historyOf(failure).join(),
+      /added to the transaction offset \d+ of orders-\d, which is order-\d+ itself/,
+    );
+  });
+
+  test("says that auto.offset.reset has chosen the end for a new group", () => {
+    const failure = failureOf("lose-no-order", (it) => `props.remove("auto.offset.reset"); ${solutionOf(it)}`);
+    assert.match(historyOf(failure).join(), /no offset was committed, so `auto.offset.reset=latest` chose offset/);
+  });
+
   test("names the setting that turns idempotence off", () => {
     const program = `props.put("acks", "1");
       for (Order order : orders) producer.send(new ProducerRecord<>("orders", order.customer(), order.id()));`;

@@ -103,6 +103,8 @@ history-polled = polled { $what }
 history-poll-threw = `poll` threw at { $what }, { $place }
 history-seek = moved the position to { $place }
 history-position = the consumer resumed at { $place }
+history-no-offset = no offset was committed, so `{ $setting }` chose { $place }
+history-out-of-range = the position was out of range, so `{ $setting }` chose { $place }
 history-commit = committed { $place }
 history-auto-commit = the consumer automatically committed { $place } (`enable.auto.commit`)
 history-commit-short = committed { $place }, which is { $what } itself. A commit names the next offset to read
@@ -112,6 +114,7 @@ history-acks-1 = the producer has `acks=1`, so it waits only for the leader, and
 history-no-retries = the producer has `retries=0`, so it sends a batch only once, and idempotence is off
 history-no-idempotence = the producer has `enable.idempotence=false`, so a retry can repeat or reorder records
 history-send-offsets = added to the transaction { $place }
+history-send-offsets-short = added to the transaction { $place }, which is { $what } itself. A commit names the next offset to read
 history-commit-failed = the commit of offsets failed with { $class }
 history-handled = handled { $what }
 history-threw = `{ $call }` threw for { $what }

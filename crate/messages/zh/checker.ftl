@@ -101,6 +101,8 @@ history-polled = 拉取到 { $what }
 history-poll-threw = `poll` 在 { $what }（{ $place }）处抛出异常
 history-seek = 把消费位置移到 { $place }
 history-position = 消费者的起始位置是 { $place }
+history-no-offset = 没有已提交的位移，`{ $setting }` 把起始位置定在 { $place }
+history-out-of-range = 消费位置越界，`{ $setting }` 把它重置到 { $place }
 history-commit = 提交 { $place }
 history-auto-commit = 消费者自动提交 { $place }（`enable.auto.commit`）
 history-commit-short = 提交 { $place }，即 { $what } 自身的位移。应当提交下一条要读的位移
@@ -110,6 +112,7 @@ history-acks-1 = 生产者使用 `acks=1`：只等待 leader，幂等也随之�
 history-no-retries = 生产者使用 `retries=0`：每个批次只发送一次，幂等也随之关闭
 history-no-idempotence = 生产者使用 `enable.idempotence=false`：重试可能造成重复或乱序
 history-send-offsets = 在事务中加入 { $place }
+history-send-offsets-short = 在事务中加入 { $place }，即 { $what } 自身的位移。应当提交下一条要读的位移
 history-commit-failed = 提交位移失败：{ $class }
 history-handled = 处理完 { $what }
 history-threw = `{ $call }` 处理 { $what } 时抛出异常

@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use super::step::{Step, StepKind, text_of};
+use crate::client::StartCause;
 use crate::node::{ConsumerRecord, TopicPartition};
 
 /// How many entries a run keeps. The history of a longer run says that it is incomplete.
@@ -44,7 +45,11 @@ pub(super) enum Incident {
         returned: usize,
     },
     /// The consumer's position was set. If the entry has a line, a seek has set it.
-    Positioned(TopicPartition, i64),
+    Positioned {
+        partition: TopicPartition,
+        offset: i64,
+        cause: Option<StartCause>,
+    },
     /// The committed offset of a partition has moved.
     Committed {
         partition: TopicPartition,

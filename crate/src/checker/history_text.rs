@@ -11,6 +11,7 @@ use std::sync::Arc;
 
 use super::history::{Entry, History, Incident, Record};
 use super::step::{Step, StepKind};
+use crate::client::StartCause;
 use crate::message::{Message, message};
 use crate::node::TopicPartition;
 use crate::spelling::excerpt;
@@ -135,7 +136,7 @@ impl Subject<'_> {
             // Only a restart is of interest, and not the first start.
             Incident::Started => !earlier.is_empty(),
             // Likewise, a position of 0 matters only as a rewind.
-            Incident::Positioned(_, 0) => !is_first_sentence,
+            Incident::Positioned { offset: 0, .. } => !is_first_sentence,
             // A row matters only if it is the subject, or if the process has looked it up after polling the subject.
             Incident::FoundRow { key, .. } => holds_subject || self.items.contains(key),
             // Every later transaction also commits past the subject. Show only the one that processes the subject, and
@@ -172,10 +173,19 @@ impl Subject<'_> {
                     .filter(|record| self.sources.contains(record));
                 message!("history-polled", what = list_values(&mut sources.map(|record| &record.value))?)
             }
-            Incident::Positioned(partition, offset) => {
+            Incident::Positioned { partition, offset, cause } => {
                 let place = self.position_relative_to_sources(partition, *offset)?;
                 let is_seek = line.is_some();
-                if is_seek { message!("history-seek", place) } else { message!("history-position", place) }
+                match *cause {
+                    _ if is_seek => message!("history-seek", place),
+                    Some(StartCause::NoOffset { is_latest }) => {
+                        message!("history-no-offset", setting = reset_setting(is_latest), place)
+                    }
+                    Some(StartCause::OutOfRange { is_latest }) => {
+                        message!("history-out-of-range", setting = reset_setting(is_latest), place)
+                    }
+                    _ => message!("history-position", place),
+                }
             }
             Incident::Committed { partition, from, to, is_in_transaction } => {
                 let place = self.commit_relative_to_sources(partition, *from, *to)?;
@@ -254,13 +264,22 @@ impl Subject<'_> {
 
         match incident {
             // For example, the program has handled offset 7 and commits 7 instead of 8.
-            Incident::Committed { partition, to, is_in_transaction: false, .. } => {
+            Incident::Committed { partition, to, is_in_transaction, .. } => {
                 let what = self.list_sources_in(partition, *to..to.saturating_add(1))?;
                 let is_work =
                     |incident: &&Incident| matches!(incident, Incident::Step(step) if !step.kind.commits_offsets());
                 let last_work = latest_first.find(is_work)?;
                 let was_on_subject = self.describe_incident(last_work, None).is_some();
-                was_on_subject.then(|| message!("history-commit-short", place = name_offset(partition, *to), what))
+                if !was_on_subject {
+                    return None;
+                }
+
+                let place = name_offset(partition, *to);
+                Some(if *is_in_transaction {
+                    message!("history-send-offsets-short", place, what)
+                } else {
+                    message!("history-commit-short", place, what)
+                })
             }
             // For example, `poll` could not deserialize the subject, and the program sends something else in its place.
             Incident::Step(Step { kind: StepKind::Send, .. }) => {
@@ -317,6 +336,11 @@ impl Subject<'_> {
             .filter(|source| source.partition == *partition && offsets.contains(&source.offset));
         list_values(&mut within.map(|record| &record.value))
     }
+}
+
+/// The setting that has reset a position. Only `latest` is spelt out, because it is the default, which no program shows.
+fn reset_setting(is_latest: bool) -> &'static str {
+    if is_latest { "auto.offset.reset=latest" } else { "auto.offset.reset" }
 }
 
 /// Names an offset of a partition.

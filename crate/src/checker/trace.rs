@@ -14,9 +14,10 @@
 use super::history::{History, Incident, Record};
 use super::process::Process;
 use super::step::{Call, Request, Step, StepKind, text_of};
+use crate::client::StartCause;
 use crate::history::state::client_of;
 use crate::lab::Lab;
-use crate::node::{CallId, ConsumerRecord, Duration, EffectKind, Input, Instant, Note};
+use crate::node::{CallId, ConsumerRecord, Duration, EffectKind, Input, Instant, Note, TopicPartition};
 use crate::runner::{ClientCall, Effect, Lifecycle, Operation, ProgramNote};
 use crate::sim::{Event, EventKind, WriteId, peer_of};
 use crate::wire::{RequestFrame, without_size};
@@ -153,7 +154,7 @@ impl ProgramTrace {
                     .any(|(operation, _)| matches!(operation, Operation::Polled(_)));
                 // A poll moves the positions too, and is recorded as an operation below.
                 if !has_polled {
-                    self.add_positions(process, event);
+                    self.add_positions(process, event, lab);
                 }
             }
             for (operation, line) in operations {
@@ -356,7 +357,7 @@ impl ProgramTrace {
     }
 
     /// Records the positions that a seek, a committed offset or a reset has set.
-    fn add_positions(&mut self, process: &mut Process, event: &Event) {
+    fn add_positions(&mut self, process: &mut Process, event: &Event, lab: &Lab) {
         let is_call = matches!(event.what, EventKind::Handled { input: Input::Command { .. }, .. });
         for note in event.notes() {
             let Note::PositionSet { partition, offset } = note else { continue };
@@ -365,8 +366,12 @@ impl ProgramTrace {
             // which arrives outside a call; and a poll that reads on. Only the first two are incidents.
             if line.is_some() || !is_call {
                 process.rewind(partition, *offset);
-                self.history
-                    .add(process.owner, line, Incident::Positioned(partition.clone(), *offset));
+                let cause = start_cause(event, lab, partition);
+                self.history.add(
+                    process.owner,
+                    line,
+                    Incident::Positioned { partition: partition.clone(), offset: *offset, cause },
+                );
             }
         }
     }
@@ -427,4 +432,11 @@ impl ProgramTrace {
             self.steps.push(step);
         }
     }
+}
+
+/// What has chosen the position in a partition, for the consumer that has handled this event.
+fn start_cause(event: &Event, lab: &Lab, partition: &TopicPartition) -> Option<StartCause> {
+    let consumer = lab.consumer_state(client_of(lab, event.process()?)?)?;
+    let start = consumer.starts.iter().find(|start| start.partition == *partition)?;
+    Some(start.cause)
 }
