@@ -138,7 +138,7 @@ describe("a verdict", () => {
   });
 
   test("says that auto.offset.reset has chosen the end for a new group", () => {
-    const failure = failureOf("lose-no-order", (it) => `props.remove("auto.offset.reset"); ${solutionOf(it)}`);
+    const failure = failureOf("lose-no-order", (it) => solutionOf(it).replace('"earliest"', '"latest"'));
     assert.match(historyOf(failure).join(), /no offset was committed, so `auto.offset.reset=latest` chose offset/);
   });
 

@@ -92,6 +92,11 @@ pub(super) enum Incident {
 }
 
 impl Incident {
+    /// Whether a process has no open Kafka transaction after this incident.
+    pub fn ends_transaction(&self) -> bool {
+        matches!(self, Incident::Started | Incident::Step(Step { kind: StepKind::EndTransaction { .. }, .. }))
+    }
+
     pub fn is_fault(&self) -> bool {
         matches!(self, Incident::Crashed | Incident::Interrupted | Incident::Paused | Incident::BrokerCrashed(_))
     }

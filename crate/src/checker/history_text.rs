@@ -69,7 +69,7 @@ pub(super) fn describe(
         let earlier = &entries[..index];
         let description = subject
             .describe_incident(incident, *line)
-            .or_else(|| subject.near_miss(incident, *owner, earlier));
+            .or_else(|| subject.near_miss(incident, *owner, earlier, history));
         if let Incident::Polled { .. } = incident {
             holders.retain(|holder| holder != owner);
             let has_fetched_subject = description.is_some();
@@ -255,7 +255,13 @@ impl Subject<'_> {
 
     /// Describes a step that narrowly misses the subject, right after the process has dealt with it: a commit that
     /// stops one offset short, or a send of other bytes after `poll` has thrown.
-    fn near_miss(&self, incident: &Incident, owner: usize, earlier: &[Arc<Entry>]) -> Option<Message> {
+    fn near_miss(
+        &self,
+        incident: &Incident,
+        owner: usize,
+        earlier: &[Arc<Entry>],
+        history: &History,
+    ) -> Option<Message> {
         let mut latest_first = earlier
             .iter()
             .rev()
@@ -264,22 +270,20 @@ impl Subject<'_> {
 
         match incident {
             // For example, the program has handled offset 7 and commits 7 instead of 8.
-            Incident::Committed { partition, to, is_in_transaction, .. } => {
+            Incident::Committed { partition, to, is_in_transaction: false, .. } => {
                 let what = self.list_sources_in(partition, *to..to.saturating_add(1))?;
                 let is_work =
                     |incident: &&Incident| matches!(incident, Incident::Step(step) if !step.kind.commits_offsets());
                 let last_work = latest_first.find(is_work)?;
                 let was_on_subject = self.describe_incident(last_work, None).is_some();
-                if !was_on_subject {
-                    return None;
-                }
-
-                let place = name_offset(partition, *to);
-                Some(if *is_in_transaction {
-                    message!("history-send-offsets-short", place, what)
-                } else {
-                    message!("history-commit-short", place, what)
-                })
+                was_on_subject.then(|| message!("history-commit-short", place = name_offset(partition, *to), what))
+            }
+            // For example, the program has sent the output of offset 7, and adds 7 instead of 8 to that transaction.
+            Incident::Committed { partition, to, is_in_transaction: true, .. } => {
+                let what = self.list_sources_in(partition, *to..to.saturating_add(1))?;
+                let mut in_transaction = latest_first.take_while(|incident| !incident.ends_transaction());
+                let has_output = in_transaction.any(|incident| self.is_sent_in(incident, history));
+                has_output.then(|| message!("history-send-offsets-short", place = name_offset(partition, *to), what))
             }
             // For example, `poll` could not deserialize the subject, and the program sends something else in its place.
             Incident::Step(Step { kind: StepKind::Send, .. }) => {
@@ -290,6 +294,15 @@ impl Subject<'_> {
             }
             _ => None,
         }
+    }
+
+    /// Whether an incident is the send of a value that the program has derived from the subject's records alone.
+    fn is_sent_in(&self, incident: &Incident, history: &History) -> bool {
+        let Incident::Step(Step { kind: StepKind::Send, items, .. }) = incident else { return false };
+        items.iter().any(|item| {
+            let sources = history.sources_of(item);
+            !sources.is_empty() && sources.iter().all(|source| self.sources.contains(source))
+        })
     }
 
     /// Whether the last transaction that has ended among these entries had the subject, and was aborted.
