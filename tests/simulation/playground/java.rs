@@ -211,6 +211,9 @@ fn a_restarted_listing_waits_for_its_old_member_and_not_for_a_pattern() {
             .idle("c")
             .contains("until its session times out")
     );
+
+    let marks = serde_json::to_string(&playground.0.sequence(0, false).unwrap().marks).unwrap();
+    assert!(marks.contains("subscribe()") && !marks.contains(".*"));
 }
 
 #[test]

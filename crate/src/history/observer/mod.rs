@@ -129,10 +129,12 @@ impl<'a> Observer<'a> {
         consumer.is_none_or(|consumer| consumer.has_polled && consumer.is_subscribed() && !consumer.is_leaving)
     }
 
-    /// The reason that a client had when it was last at work. One that a fault has crashed keeps none.
+    /// The reason that a client had before it ended or began to close. One that a fault has crashed keeps none.
     pub fn why_before_end(&self, sender: Sender) -> Option<Message> {
         let why = self.snapshot.last_reason(sender)?;
-        if self.is_at_work(sender) || self.is_killed(sender) {
+        let is_leaving = |client: &Client| client.consumer_state().is_some_and(|consumer| consumer.is_leaving);
+        let has_ended = self.running(sender).is_none_or(is_leaving);
+        if !has_ended || self.is_killed(sender) {
             return None;
         }
 

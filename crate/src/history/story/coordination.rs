@@ -176,7 +176,8 @@ fn java_call(command: &Command) -> Option<String> {
     Some(match command {
         Command::Subscribe { to: SubscribeTo::Topics(topics), .. } => format!("subscribe({})", topics.join(", ")),
         Command::Subscribe { to: SubscribeTo::Pattern(pattern) | SubscribeTo::ClientPattern(pattern), .. } => {
-            format!("subscribe({pattern})")
+            // steplog supplies this pattern to a listing that does not subscribe, whose reader has never seen it.
+            if pattern == ".*" { "subscribe()".into() } else { format!("subscribe({pattern})") }
         }
         Command::Unsubscribe => "unsubscribe()".into(),
         Command::CommitSync { .. } => "commitSync()".into(),
