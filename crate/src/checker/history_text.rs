@@ -11,6 +11,7 @@ use std::sync::Arc;
 
 use super::history::{Entry, History, Incident, Record};
 use super::step::{Step, StepKind};
+use crate::client::StartCause;
 use crate::message::{Message, message};
 use crate::node::TopicPartition;
 use crate::spelling::excerpt;
@@ -68,7 +69,7 @@ pub(super) fn describe(
         let earlier = &entries[..index];
         let description = subject
             .describe_incident(incident, *line)
-            .or_else(|| subject.near_miss(incident, *owner, earlier));
+            .or_else(|| subject.near_miss(incident, *owner, earlier, history));
         if let Incident::Polled { .. } = incident {
             holders.retain(|holder| holder != owner);
             let has_fetched_subject = description.is_some();
@@ -135,7 +136,7 @@ impl Subject<'_> {
             // Only a restart is of interest, and not the first start.
             Incident::Started => !earlier.is_empty(),
             // Likewise, a position of 0 matters only as a rewind.
-            Incident::Positioned(_, 0) => !is_first_sentence,
+            Incident::Positioned { offset: 0, .. } => !is_first_sentence,
             // A row matters only if it is the subject, or if the process has looked it up after polling the subject.
             Incident::FoundRow { key, .. } => holds_subject || self.items.contains(key),
             // Every later transaction also commits past the subject. Show only the one that processes the subject, and
@@ -172,10 +173,19 @@ impl Subject<'_> {
                     .filter(|record| self.sources.contains(record));
                 message!("history-polled", what = list_values(&mut sources.map(|record| &record.value))?)
             }
-            Incident::Positioned(partition, offset) => {
+            Incident::Positioned { partition, offset, cause } => {
                 let place = self.position_relative_to_sources(partition, *offset)?;
                 let is_seek = line.is_some();
-                if is_seek { message!("history-seek", place) } else { message!("history-position", place) }
+                match *cause {
+                    _ if is_seek => message!("history-seek", place),
+                    Some(StartCause::NoOffset { is_latest }) => {
+                        message!("history-no-offset", setting = reset_setting(is_latest), place)
+                    }
+                    Some(StartCause::OutOfRange { is_latest }) => {
+                        message!("history-out-of-range", setting = reset_setting(is_latest), place)
+                    }
+                    _ => message!("history-position", place),
+                }
             }
             Incident::Committed { partition, from, to, is_in_transaction } => {
                 let place = self.commit_relative_to_sources(partition, *from, *to)?;
@@ -245,7 +255,13 @@ impl Subject<'_> {
 
     /// Describes a step that narrowly misses the subject, right after the process has dealt with it: a commit that
     /// stops one offset short, or a send of other bytes after `poll` has thrown.
-    fn near_miss(&self, incident: &Incident, owner: usize, earlier: &[Arc<Entry>]) -> Option<Message> {
+    fn near_miss(
+        &self,
+        incident: &Incident,
+        owner: usize,
+        earlier: &[Arc<Entry>],
+        history: &History,
+    ) -> Option<Message> {
         let mut latest_first = earlier
             .iter()
             .rev()
@@ -262,6 +278,13 @@ impl Subject<'_> {
                 let was_on_subject = self.describe_incident(last_work, None).is_some();
                 was_on_subject.then(|| message!("history-commit-short", place = name_offset(partition, *to), what))
             }
+            // For example, the program has sent the output of offset 7, and adds 7 instead of 8 to that transaction.
+            Incident::Committed { partition, to, is_in_transaction: true, .. } => {
+                let what = self.list_sources_in(partition, *to..to.saturating_add(1))?;
+                let mut in_transaction = latest_first.take_while(|incident| !incident.ends_transaction());
+                let has_output = in_transaction.any(|incident| self.is_sent_in(incident, history));
+                has_output.then(|| message!("history-send-offsets-short", place = name_offset(partition, *to), what))
+            }
             // For example, `poll` could not deserialize the subject, and the program sends something else in its place.
             Incident::Step(Step { kind: StepKind::Send, .. }) => {
                 let poll = latest_first.find(|incident| matches!(incident, Incident::Polled { .. }))?;
@@ -271,6 +294,15 @@ impl Subject<'_> {
             }
             _ => None,
         }
+    }
+
+    /// Whether an incident is the send of a value that the program has derived from the subject's records alone.
+    fn is_sent_in(&self, incident: &Incident, history: &History) -> bool {
+        let Incident::Step(Step { kind: StepKind::Send, items, .. }) = incident else { return false };
+        items.iter().any(|item| {
+            let sources = history.sources_of(item);
+            !sources.is_empty() && sources.iter().all(|source| self.sources.contains(source))
+        })
     }
 
     /// Whether the last transaction that has ended among these entries had the subject, and was aborted.
@@ -317,6 +349,11 @@ impl Subject<'_> {
             .filter(|source| source.partition == *partition && offsets.contains(&source.offset));
         list_values(&mut within.map(|record| &record.value))
     }
+}
+
+/// The setting that has reset a position. Only `latest` is spelt out, because it is the default, which no program shows.
+fn reset_setting(is_latest: bool) -> &'static str {
+    if is_latest { "auto.offset.reset=latest" } else { "auto.offset.reset" }
 }
 
 /// Names an offset of a partition.

@@ -28,7 +28,7 @@ export const isToolOf = (terminal: string, card: string): boolean =>
 
 /** The role of a console tool's client. The engine reserves these names. */
 function toolRole(name: string): "producer" | "consumer" | undefined {
-  if (/^terminal-\d+$/.test(name)) return "consumer";
+  if (/^terminal-\d+(\/consumer-\d+)?$/.test(name)) return "consumer";
   if (/^terminal-\d+\/producer$/.test(name)) return "producer";
   return undefined;
 }
