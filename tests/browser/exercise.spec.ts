@@ -49,6 +49,17 @@ test("a check names the crash, and one click opens its run at that line", async 
   await expect(lab.element.locator(".counters")).toContainText("never processed");
 });
 
+test("a verdict scrolls the editor to the line that it names", async ({ lab, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await open(lab);
+  const padding = "// …\n".repeat(20);
+  const loop = "while (running) {\nvar all = consumer.poll(Duration.ofSeconds(1));\nconsumer.commitSync();\n";
+  await replaceText(editor(lab), `${padding}${loop}for (var r : all) handle(r);\n}\n${padding}`);
+  await lab.button("Check").click();
+  await expect(lab.button("Show this run at line 24")).toBeVisible();
+  await expect(editor(lab).locator(".cm-line", { hasText: "handle(r)" })).toBeInViewport({ ratio: 0.9 });
+});
+
 /** Its crash comes before the first poll has returned, and does no harm. */
 function linkWithCrash(program: string, more = ""): string {
   const actions = [
@@ -101,6 +112,7 @@ test("the reader's code survives a reload, passes, and is in its link", async ({
   await lab.button("Check").click();
   await expect(verdict(lab)).toContainText(/Solved\. Passed \d+ runs: 3 without faults, \d+ with a crash.*no proof/);
   await expect(lab.element.locator(".faults")).toContainText("✓ crash");
+  await expect(lab.element.locator(".stdout").first()).toHaveText("orders-0@0 order-2");
   await expect(lab.element.getByRole("link", { name: "Next exercise" })).toHaveAttribute("href", /=bill-once$/);
   await replaceText(editor(lab), "int x = 1;");
   await expect(verdict(lab)).toContainText("before you edited it");

@@ -149,6 +149,17 @@ export class CodeEditor {
     this.#view.focus();
   }
 
+  /** Scrolls a line, counted from 1, to the middle of the editor. The cursor, the focus and the page stay as they are. */
+  revealLine(line: number): void {
+    this.#view.requestMeasure({
+      read: (view) => {
+        const { top, height } = view.lineBlockAt(this.doc.line(Math.min(line, this.doc.lines)).from);
+        return view.documentPadding.top + top - Math.max(0, view.scrollDOM.clientHeight - height) / 2;
+      },
+      write: (top, view) => view.scrollDOM.scrollTo({ top }),
+    });
+  }
+
   destroy(): void {
     this.#view.destroy();
   }

@@ -138,7 +138,7 @@ export class Exercise {
     return this.#claimedFailure?.journalKey === this.#journalKey ? this.#claimedFailure.faults : undefined;
   }
 
-  /** Checks the reader's code, and then opens the result's run. Rejects if the code does not compile. */
+  /** Checks the reader's code, opens the result's run, and plays it after a pass. Rejects if the code does not compile. */
   async check(code: string): Promise<void> {
     const openRun = async ({ failure }: Verdict): Promise<string> => {
       await this.#programs.load(this.view.program, code, failure?.actions, failure?.us);
@@ -146,7 +146,11 @@ export class Exercise {
     };
 
     const verdict = await this.#runChecker({ code, firstFaults: [], openRun });
-    if (verdict) this.#listener.checked(verdict);
+    if (!verdict) return;
+
+    // A run without a failure opens at its start, where the code has done nothing yet.
+    if (!verdict.failure) this.#programs.resume();
+    this.#listener.checked(verdict);
   }
 
   /**

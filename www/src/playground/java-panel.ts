@@ -78,6 +78,8 @@ export class StepJavaPanel extends LitElement {
   #args: string[] = [];
   /** The program whose text is in the editor. */
   #editedProgram: { programs: JavaPrograms; name: string } | undefined;
+  /** The exercise's result to whose line the editor has scrolled. */
+  #revealedResult: Exercise["result"];
 
   static override styles = [
     shared,
@@ -101,8 +103,24 @@ export class StepJavaPanel extends LitElement {
     await super.scheduleUpdate();
   }
 
-  /** Creates the editor, and creates it again when the panel shows another program or another run. */
   protected override updated(): void {
+    this.#createEditor();
+    this.#revealFailingLine();
+  }
+
+  /** Scrolls the editor to the line that a new verdict names. */
+  #revealFailingLine(): void {
+    const result = this.exercise?.result;
+    // Until the progress is gone, the verdict is not drawn, and so the editor does not have its final height.
+    if (!result || result === this.#revealedResult || this.exercise?.progress) return;
+    this.#revealedResult = result;
+
+    const line = result.verdict.failure?.line;
+    if (line !== undefined && result.code === this.#editor?.text) this.#editor.revealLine(line);
+  }
+
+  /** Creates the editor, and creates it again when the panel shows another program or another run. */
+  #createEditor(): void {
     const { programs, name, shadowRoot: root } = this;
     const parent = root?.querySelector(".text");
     const hasEditorForProgram = this.#editedProgram?.programs === programs && this.#editedProgram.name === name;
