@@ -132,7 +132,7 @@ test("Sequence leaves out an idle quorum, and a log says why it exceeds retentio
   );
   await run(page, 0);
   await expect(page.locator(".reasons")).toContainText("only whole segments");
-  await run(page, 1);
+  await button(await run(page, 1), "Show the cluster").click();
   await page.getByRole("tab", { name: "Sequence" }).click();
   await expect(page.locator("step-sequence")).toContainText(/2\.?\d* s later/);
   await expect(page.getByRole("tab", { name: "Cluster" })).toBeInViewport();

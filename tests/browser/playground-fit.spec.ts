@@ -152,6 +152,21 @@ for (const screen of ["laptop", "phone"] as const)
     await expect(lab.element.locator(".card.broker .pill.warn")).toHaveText(["shutting down"]);
   });
 
+test("the reasons below a crowded picture take the height that it leaves blank", async ({ lab, page }) => {
+  await page.goto("/?lang=en&experiment=playground");
+  await lab.button("+10 s").click();
+  await lab.button("+ Topic").click();
+  await lab.popover.locator(".primary").click();
+  await lab.button("+ Partitions").click();
+  await lab.popover.locator(".primary").click();
+  await lab.button("+10 s").click();
+
+  const reasons = lab.element.locator(".readout .reasons");
+  await expect(reasons).toContainText("metadata.max.age.ms");
+  for (const part of [reasons, lab.element.locator(".cluster")])
+    await expect.poll(() => part.evaluate((of) => of.scrollHeight - of.clientHeight)).toBe(0);
+});
+
 test("on a phone, the settings of each card show their button", async ({ lab, page }) => {
   await page.setViewportSize(SCREENS.phone);
   await page.goto("/?lang=en&experiment=challenge-7-exactly-once");

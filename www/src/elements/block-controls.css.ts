@@ -36,8 +36,51 @@ export const blockStyles = css`
     fill: currentColor;
   }
   .scene,
-  .result {
+  step-stage {
     scroll-margin-block: var(--header) 4px;
+  }
+  .result {
+    display: grid;
+    grid-template-columns: minmax(0, 1fr);
+  }
+  .output {
+    display: flex;
+    flex-direction: column;
+    grid-column: 1;
+    align-self: start;
+  }
+  [data-status] > .output {
+    padding-bottom: 6px;
+  }
+  /* The note on the interpreter would separate the closing sentences from the output. */
+  .output > .interpreter {
+    order: 1;
+  }
+  .output.from-start [role="log"] {
+    flex-direction: column;
+  }
+  /* A card's menu may extend over the text around the picture. */
+  .picture:focus-within {
+    z-index: 2;
+  }
+  /* While the reader steps, the picture changes more often than the output, so it is nearer to the listing. */
+  :host(:not([beside])) step-java ~ .result .picture {
+    grid-row: 2;
+    margin-top: 6px;
+  }
+  /* The picture's column has no width, so the host's layout stays as it is. block-layout.ts sets the properties. */
+  :host([beside]) .result {
+    grid-template: auto 1fr / minmax(0, 1fr) 0;
+  }
+  :host([beside]) .picture {
+    --_beside-around: 80px;
+    grid-area: 1 / 2 / 3;
+    width: var(--_picture-width);
+    margin: calc(-1 * var(--_code-height)) 0 0 var(--_picture-gap);
+  }
+  :host([beside]) step-stage {
+    position: sticky;
+    top: var(--_picture-top);
   }
   /* A sticky lab ends with the text beside it. */
   .scene:has(step-java):not(:has(step-stage)) {
@@ -83,7 +126,7 @@ export const blockStyles = css`
     .buttons,
     .skipped,
     .entry,
-    step-stage {
+    .picture {
       display: none;
     }
   }

@@ -36,6 +36,7 @@ import { outputBoxStyles, terminalStyles } from "../playground/terminal-lines.js
 import type { RealRun } from "../views/checks/real-steps.js";
 import { blockStyles } from "./block-controls.css.js";
 import { BlockEdit } from "./block-edit.js";
+import { BlockLayout } from "./block-layout.js";
 import { remarksView, skippedView } from "./block-remarks.js";
 import { pageChapter, preOf } from "./page-chapter.js";
 import type { PageRunner, ShownRun } from "./page-runner.js";
@@ -43,8 +44,6 @@ import type { StepCommand } from "./step-command.js";
 
 /** The styles that hide a host's block. They leave `display` alone, with which the host's tabs select a block. */
 const HIDDEN = { position: "fixed", visibility: "hidden" };
-/** The room that is left for the host's header when scrolling, including the host's own scroll padding. */
-const HEADER_PX = 68;
 
 /** The controls of all blocks in the page. */
 const allControls = new Set<BlockControls>();
@@ -61,7 +60,7 @@ export abstract class BlockControls extends LitElement {
   /** The <step-command> element that wraps the block. */
   @property({ attribute: false }) command!: StepCommand;
   /** The picture of the block's cluster. It is undefined if the lab beside the block shows that picture. */
-  @state() stage: HTMLElement | undefined;
+  @state() stage: LitElement | undefined;
   @state() protected failure = "";
   /** The result of a listing's last compilation. */
   @state() protected check: JavaCheck | undefined;
@@ -72,6 +71,10 @@ export abstract class BlockControls extends LitElement {
   @state() private realRun: RealRun | undefined;
   /** Why the author's text cannot run, if it cannot. The block is then shown as skipped, without a Run button. */
   @state() private skipReason: string | undefined;
+  /** Whether the picture is left out, because the block's job has done nothing that a picture would show. */
+  @state() private isStageOmitted = false;
+  /** Whether this block has started last. Only that block may take the stage or scroll without being asked to. */
+  #isLatest = false;
   #isSkipReasonKnown = false;
   /** Whether the reader has pressed Run. If the block then turns out to be skipped, the reason is shown unfolded. */
   #wasTried = false;
@@ -89,6 +92,7 @@ export abstract class BlockControls extends LitElement {
   #wasRunning = false;
   #cancelPrefetch: (() => void) | undefined;
   readonly #blockChanges = new MutationObserver(() => this.#attachEdit());
+  readonly #layout = new BlockLayout(this, () => (this.#hiddenFrame ? undefined : this.#edit?.block.frame));
   readonly #engineStatus = new EngineStatus(this);
   readonly #buttons = new ChangingButtons(this, ".buttons button");
 
@@ -102,7 +106,7 @@ export abstract class BlockControls extends LitElement {
   /** Draws the buttons that start and stop the block. */
   protected abstract buttons(): TemplateResult;
 
-  /** What is drawn below the buttons and the picture, such as the output. */
+  /** What is drawn below the buttons, such as the output. */
   protected abstract below(): unknown;
 
   /** The listing with its current line, while it is stepped. It takes the place of the block and of its editor. */
@@ -254,6 +258,8 @@ export abstract class BlockControls extends LitElement {
     const canReset = (isEditing || run) && !stepped;
     const verdict = this.#currentVerdict();
     const failure = this.failure || run?.job.obstacle?.[languageOf(this)];
+    // The output shows its newest lines, unless the block has run to its end without an error.
+    const isReadFromStart = this.#status(verdict) === "passed" && !run?.job.stop && !stepped;
 
     return html`<div class="scene">
       ${stepped ?? this.#editor()}
@@ -261,12 +267,16 @@ export abstract class BlockControls extends LitElement {
         <div class="buttons" lang=${languageOf(this)}>
           ${this.buttons()} ${canEdit ? editButton : nothing}
           ${canReset ? this.button(text.reset, this.#resetPage, "link") : nothing}
+          ${run && this.isStageOmitted ? this.button(text.showStage, () => this.#openStage(), "link") : nothing}
           ${stepped ? nothing : this.#editStatus()} ${this.#engineStatus.render(languageOf(this), () => undefined)}
           ${stepped ? nothing : this.#forRealButton()}
         </div>
-        ${this.realRun ? html`<step-real-steps .run=${this.realRun} .language=${languageOf(this)} @keydown=${stopPropagation}></step-real-steps>` : nothing}
-        ${this.stage} ${this.below()} ${failure ? html`<p role="alert">${failure}</p>` : nothing}
-        ${run && verdict && !stepped ? this.#remarks(run, verdict) : nothing}
+        <div class="output ${isReadFromStart ? "from-start" : ""}">
+          ${this.realRun ? html`<step-real-steps .run=${this.realRun} .language=${languageOf(this)} @keydown=${stopPropagation}></step-real-steps>` : nothing}
+          ${this.below()} ${failure ? html`<p role="alert">${failure}</p>` : nothing}
+          ${run && verdict && !stepped ? this.#remarks(run, verdict) : nothing}
+        </div>
+        ${this.stage ? html`<div class="picture">${this.stage}</div>` : nothing}
       </div>
     </div>`;
   }
@@ -352,7 +362,11 @@ export abstract class BlockControls extends LitElement {
 
     const hasJustEnded = this.#wasRunning && !this.isRunning;
     this.#wasRunning = this.isRunning;
-    if (hasJustEnded && runner?.stage.isOf(this) && !this.stepped()) this.#revealResult();
+    if (!this.#isLatest) return;
+
+    const { run } = this;
+    if (this.isStageOmitted && run && hasPicture(run)) void this.attempt(() => this.#showStage());
+    if (hasJustEnded && !this.stepped()) this.#layout.reveal();
   }
 
   /** Hides `frame`, and shows the frame that was hidden before. */
@@ -361,13 +375,6 @@ export abstract class BlockControls extends LitElement {
     for (const name of Object.keys(HIDDEN)) this.#hiddenFrame?.style.removeProperty(name);
     for (const [name, value] of Object.entries(HIDDEN)) frame?.style.setProperty(name, value, "important");
     this.#hiddenFrame = frame;
-  }
-
-  /** Scrolls the result into view, unless the reader has scrolled away from the block. */
-  #revealResult(): void {
-    const buttons = this.renderRoot.querySelector(".buttons")?.getBoundingClientRect();
-    if (buttons && buttons.bottom > 0 && buttons.top < innerHeight)
-      this.renderRoot.querySelector(".result")?.scrollIntoView({ block: "nearest" });
   }
 
   #editor(): unknown {
@@ -444,27 +451,30 @@ export abstract class BlockControls extends LitElement {
     this.realRun = undefined;
     // The chosen knobs belong to the block's previous run. After a Reset, that run is gone.
     if (!this.run) this.#knobs = undefined;
-    this.#leaveRoomForHeader();
 
     // The engine's download takes longest, so it starts first. The runner reports a failure.
     loadEngine().catch(() => undefined);
     const run = await this.waitFor(this.#startAndShowStage({ chapter, block }, choices));
 
-    // The block may have ended already, so that `updated` never sees it running.
-    if (!choices.isStepped) void this.updateComplete.then(() => this.#revealResult());
+    if (!choices.isStepped) void this.updateComplete.then(() => this.#layout.follow());
     return run;
-  }
-
-  /** Sets the scroll margin that keeps a result below the host's header. */
-  #leaveRoomForHeader(): void {
-    const hostPaddingPx = parseFloat(getComputedStyle(document.documentElement).scrollPaddingTop) || 0;
-    this.style.setProperty("--header", `${HEADER_PX - hostPaddingPx}px`);
   }
 
   async #startAndShowStage({ chapter, block }: LocatedBlock, choices: Choices): Promise<ShownRun> {
     const loadedRunner = await BlockControls.#loadRunner();
     const run = await loadedRunner.start(chapter, block, languageOf(this), { ...choices, knobs: this.#knobs });
-    await this.#showStage();
+    for (const controls of allControls) controls.#isLatest = controls === this;
+    this.#layout.start();
+
+    // A picture that is open stays open, since the reader may have opened it to inject a fault for this Run.
+    const { stage } = loadedRunner;
+    const isWanted = stage.isOf(this) || stage.isShownByPlayground(this, block, run);
+    if (isWanted || choices.isStepped || hasPicture(run)) {
+      await this.#showStage();
+    } else {
+      await stage.removeOther(this);
+      this.isStageOmitted = true;
+    }
     return run;
   }
 
@@ -485,16 +495,16 @@ export abstract class BlockControls extends LitElement {
       this.#knobs = knobs;
       void this.attempt(() => this.start());
     };
+    this.isStageOmitted = false;
     if (this.run) await runner?.stage.show(this, this.locate().block, this.run, rerun);
+  }
 
-    const { stage } = this;
-    if (!stage) return;
-
-    // A picture that grows would push the output out of view.
-    const resizes = new ResizeObserver(() => {
-      if (stage === this.stage && !this.stepped()) this.#revealResult();
-    });
-    resizes.observe(stage);
+  /** Shows the picture at the reader's request, and scrolls to it. */
+  async #openStage(): Promise<void> {
+    if (!runner?.stage.isOf(this)) await this.#showStage();
+    await this.updateComplete;
+    await this.stage?.updateComplete;
+    this.stage?.scrollIntoView({ block: "nearest" });
   }
 
   /** Starts the cluster over, runs the blocks before this one in the page's order, and then runs this block. */
@@ -541,6 +551,11 @@ export abstract class BlockControls extends LitElement {
     this.failure = "";
     this.requestUpdate();
   }
+}
+
+/** Whether a run has something to show in a picture. A scenario block always has: its lab's clients and knobs. */
+function hasPicture({ job, paced }: ShownRun): boolean {
+  return Boolean(job.block.client) || paced.activity.isVisible(job);
 }
 
 /** Keeps a key event from the host page. A host such as mdBook would turn the page on a plain key. */

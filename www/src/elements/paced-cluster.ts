@@ -6,6 +6,7 @@ import type { Job } from "../chapter/job.js";
 import { ProgramJob } from "../chapter/program-job.js";
 import { JavaPrograms } from "../playground/java-programs.js";
 import type { Watcher } from "../run/live-run.js";
+import { ClusterActivity } from "./cluster-activity.js";
 import type { ScenarioOffers } from "./page-labs.js";
 
 /** A job that only waits for time to pass is fast-forwarded once it has been quiet for this many seconds. */
@@ -26,6 +27,7 @@ const isOnlyWaiting = ({ waitsForTime, quietS }: Job): boolean =>
 export class PacedCluster implements Watcher {
   readonly cluster: ChapterCluster;
   readonly java: JavaPrograms;
+  readonly activity: ClusterActivity;
   readonly offers: ScenarioOffers | undefined;
   readonly #draw: () => void;
   /** The reader's own speed, which is restored after fast-forwarding. Undefined at other times. */
@@ -38,6 +40,7 @@ export class PacedCluster implements Watcher {
     this.java = new JavaPrograms(cluster.run, () => cluster.run.redraw(), {
       rerunsDeclared: cluster.kind === "scenario",
     });
+    this.activity = new ClusterActivity(cluster);
     cluster.run.watchers.add(this);
   }
 
@@ -47,6 +50,7 @@ export class PacedCluster implements Watcher {
 
   changed(): void {
     this.cluster.observe();
+    this.activity.update();
     this.#draw();
     // This is called from inside a move of the run. The jobs may apply actions, so they wait until it has returned.
     queueMicrotask(() => void this.#proceed());

@@ -43,6 +43,7 @@ class UnseenLabs extends PageLabs {
 function drawOffPage(cluster: ChapterCluster, job: Job, language: Language): void {
   const ignore = (): void => undefined;
   const paced = new PacedCluster(cluster, undefined, ignore);
+  paced.activity.update();
   const stage = Object.assign(new Stage(), { paced, job, language, listener: { close: ignore, rerun: undefined } });
   const root = document.createElement("div").attachShadow({ mode: "closed" });
   adoptStyles(root, Stage.elementStyles);

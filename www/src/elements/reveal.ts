@@ -13,7 +13,7 @@ const GAP_PX = 8;
 const STILL_FRAMES = 4;
 /** Ends the wait on a page that never comes to rest. */
 const FRAMES_MAX = 120;
-const READER_INPUTS = ["wheel", "touchstart", "pointerdown", "keydown"];
+export const READER_INPUTS = ["wheel", "touchstart", "pointerdown", "keydown"];
 
 /** The lab that was last asked to be revealed. */
 let latest: Element | undefined;

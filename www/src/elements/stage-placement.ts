@@ -1,5 +1,6 @@
 // Places the "stage", which is the picture of the cluster on which a code block runs. A page has one stage at a time.
-// It is below the block that ran last, or in a page with two columns it covers the lab beside that block.
+// It belongs to the block that ran last, whose controls render it. In a page with two columns it covers the lab beside
+// that block instead. A block has no stage until there is something to see on it, or until the reader asks for it.
 
 import type { ReactiveElement } from "lit";
 
@@ -46,25 +47,32 @@ export class StagePlacement {
     return this.#shown?.controls === controls && this.#shown.holder.stage !== undefined;
   }
 
+  /** Removes the page's stage, unless it is this block's visible one. */
+  async removeOther(controls: Controls): Promise<void> {
+    // The removal may move this block up. Scrolling by the same distance keeps the block in place.
+    const topBefore = controls.getBoundingClientRect().top;
+    if (!this.isOf(controls)) await this.remove();
+    scrollBy({ top: controls.getBoundingClientRect().top - topBefore, behavior: "instant" });
+  }
+
+  /** Whether the playground beside a block shows the block's run, which then needs no stage. */
+  isShownByPlayground(controls: Controls, block: Block, run: ShownRun): boolean {
+    if (run.cluster.kind !== "shown") return false;
+    const lab = labBeside(controls.command);
+    return lab !== undefined && lab === labOf(block);
+  }
+
   /**
    * Replaces the page's stage with that of a block's run. If the playground beside the block shows that run already,
    * the page gets no stage. `rerun` is called when the reader changes a knob of a lab's scenario.
    */
   async show(controls: Controls, block: Block, run: ShownRun, rerun: (knobs: Knobs) => void): Promise<void> {
-    const lab = labBeside(controls.command);
-
-    // The page's stage is removed in one of two ways. The first is for any stage but this block's visible one. That
-    // removal may move this block up, so it is awaited, and scrolling by the same distance keeps the block in place.
-    const topBefore = controls.getBoundingClientRect().top;
-    if (!this.isOf(controls)) await this.remove();
-    scrollBy({ top: controls.getBoundingClientRect().top - topBefore, behavior: "instant" });
-
-    // The second is for this block's visible stage, and has no effect after the first. It is not awaited, since the
-    // new stage replaces the old one in the same render.
+    await this.removeOther(controls);
+    // This removes the block's own stage. It is not awaited, since the new stage replaces it in the same render.
     void this.remove();
-    const isShownByPlayground = run.paced.cluster.kind === "shown" && lab !== undefined && lab === labOf(block);
-    if (isShownByPlayground) return;
+    if (this.isShownByPlayground(controls, block, run)) return;
 
+    const lab = labBeside(controls.command);
     const holder = lab ?? controls;
     // Only a listing that runs as a client of a lab has knobs.
     const stage = this.#createStage(controls, holder, run, block.client ? rerun : undefined);

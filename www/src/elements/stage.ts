@@ -23,6 +23,7 @@ import { ProgramJob } from "../chapter/program-job.js";
 import { customElement } from "../dom/custom-element.js";
 import type { ClientView, Scene } from "../engine/index.js";
 import { knobs, tabs } from "../lab/controls.js";
+import { blankHeight, growthOf } from "../lab/room.js";
 import { knobsOf, type Knobs } from "../lab/storyboards.js";
 import { clientLabels } from "../messages/client-labels.js";
 import { messageOf } from "../messages/error-message.js";
@@ -41,6 +42,7 @@ import { application } from "../views/cluster/excerpt.js";
 import { LIST_NAMES } from "../views/cluster/labels.js";
 import type { Command } from "../views/commands.js";
 import type { PlaygroundCommand } from "../views/playground-commands.js";
+import { withoutIdleTime } from "./idle-time.js";
 import type { PacedCluster } from "./paced-cluster.js";
 
 /** How long time runs after an action in the picture: enough for a broker to be fenced, and for a failover. */
@@ -49,6 +51,8 @@ const AFTER_ACTION_US = 20e6;
 /** How many records to read from each list on a client's card. They show which topics the client uses. */
 const RECORDS_FOR_TOPICS = 8;
 const SLIDER_STEPS = 200;
+/** The space between the lowest card and the counters. */
+const BLANK_PX = 10;
 const VIEWS = ["cluster", "sequence", "files"] as const;
 
 type View = (typeof VIEWS)[number];
@@ -89,6 +93,8 @@ export class Stage extends Viewer<LiveRun> {
   readonly #cachedPart = new Memo<ShownPart>();
   /** After an action in the picture, time keeps running until this instant, even if the block has ended. */
   #runsUntilUs = -1;
+  /** The stage's width when its height was last fitted. */
+  #fittedWidthPx = 0;
   /** Keeps time running until `#runsUntilUs`, redraws after each move, and closes the stage when its run is closed. */
   readonly #watcher: Watcher = {
     isRunning: () => (this.run?.state.position.us ?? 0) < this.#runsUntilUs,
@@ -102,22 +108,39 @@ export class Stage extends Viewer<LiveRun> {
   static override styles = [
     Viewer.styles,
     css`
+      /* The cards are laid out for the height \`--_limit\`. \`#fitHeight\` then cuts off the blank rest. */
       :host {
-        --_height-min: 300px;
+        --_limit-min: 300px;
         /* The height that the picture leaves for a host's header, and for the block's buttons and output. */
-        --_around: 260px;
-        --step-height: clamp(var(--_height-min), var(--_needed, 0px), min(100svh - var(--_around), 560px));
-        margin-top: 6px;
+        --_around: var(--_beside-around, 260px);
+        --_limit: clamp(var(--_limit-min), var(--_needed, 0px), min(100svh - var(--_around), 560px));
+        --step-height: var(--_limit);
       }
       /* A stepped block also needs room for its listing. */
       :host([stepped]) {
-        --_around: 386px;
+        --_around: var(--_beside-around, 386px);
       }
       :host([covers]) {
-        --step-height: min(max(400px, var(--_needed, 0px)), 100%);
+        --_limit: min(max(400px, var(--_needed, 0px)), 100cqh);
         position: absolute;
         inset: 0;
-        margin: 0;
+      }
+      /* The room reads the limit in pixels, which the browser does not compute for a percentage. */
+      :host([covers]:not([full-screen])) {
+        container-type: size;
+      }
+      .lab:not(.full-screen) {
+        max-height: var(--_limit);
+      }
+      .lab.full-screen {
+        height: auto !important;
+      }
+      /* The cards are not centred, so the spacer with their estimated height would only cause a scrollbar. */
+      .cluster {
+        --top: 0px;
+      }
+      .cluster .space {
+        display: none;
       }
       :host(:not([covers])) :is(.heading, .legend),
       :host(:not([covers], [acted])) .activity,
@@ -155,7 +178,7 @@ export class Stage extends Viewer<LiveRun> {
       /* The cards are stacked. */
       @media (max-width: 560px) {
         :host {
-          --_height-min: 376px;
+          --_limit-min: 376px;
         }
       }
     `,
@@ -231,8 +254,10 @@ export class Stage extends Viewer<LiveRun> {
   async #showView(view: View): Promise<void> {
     if (view !== "cluster") await PANEL_MODULES[view]?.();
     this.view = view;
-    // The height that `#growToFit` has found applies only to the previous view.
+    // The heights that `#fitHeight` has found apply only to the previous view.
     this.style.removeProperty("--_needed");
+    this.renderRoot.querySelector<HTMLElement>(".lab")?.style.removeProperty("height");
+    this.#fittedWidthPx = 0;
 
     // After a render, the stage measures itself and may render again. `updateComplete` is false in that case.
     let isSettled = false;
@@ -312,22 +337,34 @@ export class Stage extends Viewer<LiveRun> {
     super.updated();
 
     // `super.updated` measures the picture. The picture has its final size once that asks for no further update.
-    if (!this.isUpdatePending) this.#growToFit();
+    if (!this.isUpdatePending) this.#fitHeight();
   }
 
-  /**
-   * Raises `--_needed`, the height that the stage asks for, until no card is cut off and no label is left out.
-   * The stage does not shrink with its cards, because that would move the output below it.
-   */
-  #growToFit(): void {
-    // Another view than the cluster, or a cluster that had to be compacted, takes all the height that it can get.
-    const cluster = this.renderRoot.querySelector(".cluster");
+  /** Raises the limit until no card is cut off and no label is left out, and makes the stage as tall as its cards. */
+  #fitHeight(): void {
+    const lab = this.renderRoot.querySelector<HTMLElement>(".lab:not(.full-screen)");
+    if (!lab?.offsetWidth) return;
+
+    // Another view than the cluster, or a cluster that had to be compacted, may take all the height that it can get.
+    const cluster = lab.querySelector(".cluster");
     const needsFullHeight = !cluster || cluster.matches(".compact, .dense");
-    if (needsFullHeight) this.style.setProperty("--_needed", "100svh");
+    if (needsFullHeight) this.#raiseLimit(innerHeight);
     if (!cluster) return;
 
-    const overflowPx = cluster.scrollHeight - cluster.clientHeight;
-    if (overflowPx > 0) this.style.setProperty("--_needed", `${this.offsetHeight + overflowPx}px`);
+    const contentPx = lab.offsetHeight - blankHeight(cluster) + BLANK_PX;
+    if (contentPx > lab.offsetHeight + growthOf(lab)) this.#raiseLimit(contentPx);
+
+    // The slider is below the cards. It must not jump up and down while they change, or while the reader drags it.
+    const isChanging = this.job.isRunning || this.paced.cluster.isRewound || lab.matches(":has(.clock:hover)");
+    const keepsHeight = isChanging && lab.offsetWidth === this.#fittedWidthPx && contentPx < lab.offsetHeight;
+    // A custom property would make the browser compute the styles of the whole picture again.
+    if (!keepsHeight) lab.style.height = `${contentPx}px`;
+    this.#fittedWidthPx = lab.offsetWidth;
+  }
+
+  #raiseLimit(heightPx: number): void {
+    const neededPx = parseFloat(this.style.getPropertyValue("--_needed")) || 0;
+    if (heightPx > neededPx) this.style.setProperty("--_needed", `${heightPx}px`);
   }
 
   /** The view tabs and the time slider. The slider covers only the time since this block started. */
@@ -339,12 +376,14 @@ export class Stage extends Viewer<LiveRun> {
     const presentUs = isAtPresent ? us : this.paced.cluster.presentUs;
     // The slider needs a range that is not empty.
     const toUs = Math.max(fromUs + 1, presentUs);
+    const scale = withoutIdleTime(this.paced.activity.instantsUs, fromUs, toUs);
+    const stepUs = Math.ceil(scale.positionOf(toUs) / SLIDER_STEPS);
 
     const show = (view: View) => (): void =>
       void this.#showView(view).catch((error: unknown) => this.showError(messageOf(error, language)));
     return html`<div class="transport clock">
       ${tabs([...VIEWS], this.view, labMessages[language], show, "picture")}
-      ${timeSlider({ fromUs, toUs, stepUs: Math.ceil((toUs - fromUs) / SLIDER_STEPS) }, us, journal, language)}
+      ${timeSlider({ fromUs, toUs, stepUs }, us, journal, language, scale)}
       <time>${playing && speed > 1 ? `${speed}× ` : nothing}${seconds(us)}</time>
     </div>`;
   }

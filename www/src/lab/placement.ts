@@ -4,6 +4,8 @@ import { computePosition, flip, offset, shift, size } from "@floating-ui/dom";
 
 const MARGIN = 8;
 const ANCHOR_GAP = 6;
+/** A popover may extend above or below a lab that is lower than this, such as the picture of a code block. */
+const HEIGHT_WANTED = 400;
 
 /** Lays an element over a pane of the lab. */
 export function dock(element: HTMLElement, pane: Element, lab: Element): void {
@@ -27,7 +29,9 @@ export async function place(element: HTMLElement, anchor: DOMRect, lab: Element)
 
   const origin = lab.getBoundingClientRect();
   const bounds = new DOMRect(anchor.x + origin.x, anchor.y + origin.y, anchor.width, anchor.height);
-  const inside = { boundary: lab, padding: MARGIN } as const;
+  const overhang = Math.max(0, HEIGHT_WANTED - origin.height);
+  const extended = { x: origin.x, y: origin.y - overhang, width: origin.width, height: origin.height + 2 * overhang };
+  const inside = { boundary: overhang > 0 ? extended : lab, padding: MARGIN } as const;
 
   const position = await computePosition({ getBoundingClientRect: () => bounds }, element, {
     middleware: [

@@ -40,6 +40,18 @@ const MEASURING_SLICE_MS = 25;
 
 const heightOf = (element: Element | null | undefined): number => element?.getBoundingClientRect().height ?? 0;
 
+/** How much taller a lab may become, if it is only as tall as its content. Zero for a lab without a `max-height`. */
+export function growthOf(lab: HTMLElement | null): number {
+  if (!lab) return 0;
+  return Math.round(parseFloat(getComputedStyle(lab).maxHeight) - heightOf(lab)) || 0;
+}
+
+/** The height that the cluster view leaves blank around its cards. It is negative if the cards are cut off. */
+export function blankHeight(cluster: Element): number {
+  const padding = parseFloat(getComputedStyle(cluster).paddingTop);
+  return Math.floor(cluster.clientHeight - padding - heightOf(cluster.querySelector(".drawing")));
+}
+
 /** Whether the clients are above and below the brokers. */
 const isStacked = (brokers: Element): boolean =>
   getComputedStyle(brokers.parentElement ?? brokers).flexDirection === "column";
@@ -155,7 +167,7 @@ export class Room implements ReactiveController {
     this.#keptHeights.keep(cluster, isStacked(brokers) ? ".producer" : ".client", heightKeys);
     cluster.style.removeProperty("--top");
 
-    const height = cluster.clientHeight - PADDING - LEGEND_HEIGHT;
+    const height = cluster.clientHeight + growthOf(cluster.closest(".lab")) - PADDING - LEGEND_HEIGHT;
     this.#updateSpace(contentKey, picture, { height, tightSides: [] });
   }
 

@@ -65,24 +65,35 @@ export function toolbar(
   </div>`;
 }
 
-/** The slider of the position. `marked` are the instants that have a dot. */
+/** Converts between instants and positions along a slider. Both are in microseconds. */
+export interface TimeScale {
+  positionOf(us: number): number;
+  instantAt(position: number): number;
+}
+
+const LINEAR: TimeScale = { positionOf: (us) => us, instantAt: (position) => position };
+
+/** The slider of the position. `marked` are the instants that have a dot. `stepUs` is a distance on the `scale`. */
 export function timeSlider(
   { fromUs, toUs, stepUs }: TimeRange,
   nowUs: number,
   marked: { us: number }[],
   language: Language,
+  scale = LINEAR,
 ): TemplateResult {
-  const min = Math.floor(fromUs / stepUs);
-  const max = Math.ceil(toUs / stepUs);
-  const value = nowUs >= toUs ? max : Math.round(nowUs / stepUs);
+  const start = scale.positionOf(fromUs);
+  const end = scale.positionOf(toUs);
+  const min = Math.floor(start / stepUs);
+  const max = Math.ceil(end / stepUs);
+  const value = nowUs >= toUs ? max : Math.round(scale.positionOf(nowUs) / stepUs);
   const seek = ({ currentTarget: slider }: Event): void => {
     if (!(slider instanceof HTMLInputElement)) return;
-    const us = Math.max(fromUs, Math.min(toUs, slider.valueAsNumber * stepUs));
+    const us = Math.max(fromUs, Math.min(toUs, scale.instantAt(slider.valueAsNumber * stepUs)));
     command(slider, { do: "seek", us });
   };
 
   const markers = marked.filter(({ us }) => us >= fromUs && us <= toUs).slice(-MARKERS_MAX);
-  const percentOf = (us: number): number => (100 * (us - fromUs)) / (toUs - fromUs);
+  const percentOf = (us: number): number => (100 * (scale.positionOf(us) - start)) / (end - start);
 
   return html`<div class="slider">
     <svg aria-hidden="true">${markers.map(({ us }) => svg`<circle cx="${percentOf(us)}%" cy="3" r="2.5" />`)}</svg>

@@ -4,6 +4,7 @@ import { css, html, nothing, type TemplateResult } from "lit";
 
 import { withInlineCode } from "../dom/inline-code.js";
 import type { Reason, Scene } from "../engine/index.js";
+import { blankHeight } from "../lab/room.js";
 import type { LabelOf } from "../messages/client-labels.js";
 import { PUNCTUATION, type Language } from "../messages/language.js";
 import { level } from "../views/cluster/gauge.js";
@@ -50,6 +51,13 @@ export function reasonsView(reasons: Reason[], labelOf: LabelOf, language: Langu
   return html`<div class="reasons" tabindex="0">${distinct.map(row)}</div>`;
 }
 
+/** Lets the reasons beside a crowded picture's counters grow by the height that the picture leaves blank. */
+export function fitReasons(root: ParentNode): void {
+  const reasons = root.querySelector<HTMLElement>(".readout .reasons");
+  const cluster = root.querySelector(".cluster");
+  if (reasons && cluster) reasons.style.setProperty("--_room", `${reasons.offsetHeight + blankHeight(cluster)}px`);
+}
+
 export const reasonStyles = css`
   .reasons {
     flex: none;
@@ -62,10 +70,10 @@ export const reasonStyles = css`
     line-height: 16px;
     overflow-wrap: anywhere;
   }
-  /* A crowded picture keeps its height. */
+  /* A crowded picture keeps the height that its cards need. */
   .readout .reasons {
     flex: 3 1 260px;
-    max-height: 32px;
+    max-height: max(32px, var(--_room, 0px));
     margin: 0;
   }
   .readout .reason {

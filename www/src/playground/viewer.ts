@@ -44,7 +44,7 @@ import { PanelSize } from "./panel-size.js";
 import { PANEL_MODULES, panelPane, type Panels } from "./panels.js";
 import { playgroundStyles } from "./playground.css.js";
 import { popoverContent, type Content, type OwnContent } from "./popovers.js";
-import { LastingReasons, reasonStyles, reasonsView } from "./reasons.js";
+import { LastingReasons, fitReasons, reasonStyles, reasonsView } from "./reasons.js";
 import { RecordRate } from "./record-rate.js";
 import { stageStyles } from "./stage.css.js";
 
@@ -472,6 +472,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const partKey = JSON.stringify(this.#renderedPart);
     const heightKeys = [this.sceneFitter, partKey];
     this.#layout.measure(this.#layoutKey(run, partKey), ...heightKeys);
+    fitReasons(this.renderRoot);
     if (this.#addedCard !== undefined) this.revealCard(this.#addedCard);
 
     const animates = this.#continuous && run.speed <= 1 && !this.#recordRate.isHigh;

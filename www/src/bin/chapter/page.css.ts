@@ -57,8 +57,9 @@ summary { cursor: pointer; }
   .code-group, .code-group > label:not(:has(:checked)) + div { display: block; }
 }
 @media screen and (min-width: 1200px) {
-  main:has(step-lab:not([hidden])) { max-width: 1460px; }
-  section > :not(step-lab, :has(step-lab)) { box-sizing: border-box; max-width: 820px; }
+  /* The space to the right of the text is for a lab, or for the picture of a code block. */
+  main:has(step-lab:not([hidden]), pre) { max-width: 1460px; }
+  section > :not(step-lab, :has(step-lab)) { box-sizing: border-box; max-width: 740px; }
   section:has(.beside):not(:has(.playground)) {
     position: relative; min-height: 680px; padding-right: calc(50% + 24px);
     .beside { position: absolute; inset: 0 0 0 50%; }
