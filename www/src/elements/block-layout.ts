@@ -70,11 +70,22 @@ export class BlockLayout implements ReactiveController {
   readonly #resizes = new ResizeObserver(() => requestAnimationFrame(this.#resized));
   /** While this is set, the page scrolls as the result grows. Aborting it removes its listeners. */
   #following: AbortController | undefined;
+  /** The element around the block's picture. It is null if there is none, or if the picture covers a lab. */
+  #picture: Element | null = null;
 
   constructor(host: ReactiveElement, frame: () => Element | undefined) {
     this.#host = host;
     this.#frame = frame;
     host.addController(this);
+  }
+
+  /** A new picture is placed before its first render, so that it is laid out only once. */
+  hostUpdated(): void {
+    const picture = this.#host.renderRoot.querySelector(".picture");
+    if (picture === this.#picture) return;
+
+    this.#picture = picture;
+    this.#placePicture();
   }
 
   hostDisconnected(): void {
@@ -83,13 +94,12 @@ export class BlockLayout implements ReactiveController {
     removeEventListener("resize", this.#resized);
   }
 
-  /** Lays out the block, now and after each change of the page's layout. Call this before a picture is drawn. */
+  /** Begins to follow the changes of the page's layout. Call this when the block starts. */
   start(): void {
     const hostPaddingPx = parseFloat(getComputedStyle(document.documentElement).scrollPaddingTop) || 0;
     this.#host.style.setProperty("--header", `${HEADER_PX - hostPaddingPx}px`);
     this.#host.style.setProperty("--_picture-top", `${HEADER_PX}px`);
     this.#host.style.setProperty("--_picture-gap", `${GAP_PX}px`);
-    this.#placePicture();
 
     // A sidebar that opens may move the block without resizing it, but it resizes an ancestor.
     for (const element of pathOf(this.#host)) this.#resizes.observe(element);
@@ -117,7 +127,7 @@ export class BlockLayout implements ReactiveController {
 
   #placePicture(): void {
     const host = this.#host;
-    const result = host.renderRoot.querySelector(".result")?.getBoundingClientRect();
+    const result = this.#picture?.closest(".result")?.getBoundingClientRect();
     if (!result) return;
 
     const block = this.#block;
@@ -178,6 +188,6 @@ export class BlockLayout implements ReactiveController {
     // The log is not shortened for a picture that would stay mostly out of view.
     const makesRoomForPicture = freePx - LOG_PX.min > picturePx / 2;
     const heightPx = Math.floor(makesRoomForPicture ? freePx - picturePx : freePx);
-    log.style.maxHeight = `clamp(${LOG_PX.min}px, ${heightPx}px, ${LOG_PX.max}px)`;
+    log.style.maxHeight = `${Math.max(LOG_PX.min, Math.min(heightPx, LOG_PX.max))}px`;
   }
 }
