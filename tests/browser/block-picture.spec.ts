@@ -85,8 +85,6 @@ test("a stepped consumer gets sample records", async ({ host, page }) => {
   await host.open(chapter(LOOP));
   const block = page.locator("step-command");
   await button(block, "Step through").click();
-  await stepTo(block, "commitSync");
-  await button(block, "Send sample records").click();
   await stepTo(block, "handle(r)");
 });
 

@@ -46,3 +46,24 @@ test("an outdated producer runs with one click, and offers sample lines", async 
   await button(page, "Run for real").last().click();
   await expect(page.locator("step-real-steps")).toContainText(/console-producer.sh --bootstrap-server.*sample-1/s);
 });
+
+test("each waiting consumer gets samples from a visible producer, unless a later block writes", async ({
+  host,
+  page,
+}) => {
+  const consume = (topic: string) => tool("console-consumer", `--topic ${topic}`);
+  await host.open(
+    chapter(consume("a"), consume("b"), consume("c"), `echo 1 | ${tool("console-producer", "--topic c")}`),
+  );
+
+  for (const [index, topic] of ["a", "b"].entries()) {
+    const block = page.locator("step-command").nth(index);
+    await button(block, "Run").click();
+    await expect(block.getByRole("log")).toContainText("sample-3");
+    await expect(block.getByText("had nothing to read")).toContainText(`3 sample records to ${topic}`);
+    await expect(page.locator("step-stage .card.producer")).toContainText("Sample records");
+  }
+
+  await button(page.locator("step-command").nth(2), "Run").click();
+  await expect(page.getByText("A later block writes to")).toBeVisible();
+});

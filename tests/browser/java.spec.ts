@@ -14,6 +14,7 @@ while (running) {
     for (var record : consumer.poll(Duration.ofMillis(100))) handle(record);
 }`;
 const PLAYGROUND = '<step-lab mode="playground" experiment="playground-single"></step-lab>';
+const HIDDEN_LAB = '<step-lab mode="playground" experiment="playground-single" hidden></step-lab>';
 
 const pre = (code: string, language = "java"): string =>
   `<pre><code class="language-${language}">${code.replaceAll("&", "&amp;").replaceAll("<", "&lt;")}\n</code></pre>`;
@@ -57,8 +58,8 @@ for (const [what, code, last] of [
   ["a pattern", ownConsumer("Long", String.raw`subscribe(Pattern.compile("(eu|us)\\.[0-9]+-"))`), "eu.0-3"],
   ["a partition that is missing", ownConsumer("Double", 'assign(List.of(new TopicPartition("t", 2)))'), "t3.5"],
 ] as const)
-  test(`sample records reach ${what}`, async ({ host, page }) => {
-    await host.open(chapter(pre(code)));
+  test(`on a lab, a button sends sample records to ${what}`, async ({ host, page }) => {
+    await host.open(chapter(pre(code)) + HIDDEN_LAB);
     await button(page, "Run").click();
     await button(page, "Send sample records").click();
     await expect(page.locator(".stdout").nth(2)).toHaveText(last);
@@ -155,10 +156,12 @@ public class App { public static void main(String[] args) { System.out.println(T
 });
 
 test("a paused program says what its call waits for", async ({ host, page }) => {
-  await host.open(chapter(pre(`props.put("auto.offset.reset", "latest");\n${CONSUMER.replace("100", "60_000")}`)));
-  await button(page, "Run").click();
+  await host.open(
+    chapter(pre(`props.put("auto.offset.reset", "latest");\n${CONSUMER.replace("100", "60_000")}`), pre(PRODUCER)),
+  );
+  await button(nth(page, 0), "Run").click();
   await expect(page.locator(".closing")).toBeVisible();
-  await button(page, "Step through").click();
+  await button(nth(page, 0), "Step through").click();
   await expect(page.locator("step-java")).toContainText("main waits for records in poll");
   await expect(currentLine(nth(page, 0))).toContainText("consumer.poll");
 });

@@ -25,7 +25,7 @@ import type { ClientView, Scene } from "../engine/index.js";
 import { knobs, tabs } from "../lab/controls.js";
 import { blankHeight, growthOf } from "../lab/room.js";
 import { knobsOf, type Knobs } from "../lab/storyboards.js";
-import { clientLabels } from "../messages/client-labels.js";
+import { SAMPLES_PROGRAM, clientLabels } from "../messages/client-labels.js";
 import { messageOf } from "../messages/error-message.js";
 import { javaMessages } from "../messages/java.js";
 import { labMessages } from "../messages/lab.js";
@@ -297,6 +297,9 @@ export class Stage extends Viewer<LiveRun> {
     if (!mayOmitClients) return filter;
 
     const isOmitted = (client: ClientView): boolean => {
+      // The sample producer may have run for an earlier block too.
+      if (this.job.supplies.length > 0 && belongsTo(client, SAMPLES_PROGRAM)) return false;
+
       const isUnrelated =
         omitsTopics && !this.#isOfThisBlock(client, words) && usesOnlyOtherTopics(client, namedTopics);
       return isUnrelated || this.#endedPrograms.some((program) => belongsTo(client, program));
