@@ -351,7 +351,7 @@ impl Subject<'_> {
     }
 }
 
-/// The setting that has reset a position. Only `latest` is spelt out, because it is the default, which no program shows.
+/// The setting that has reset a position. Only `latest` is spelt out, because a program need not name the default.
 fn reset_setting(is_latest: bool) -> &'static str {
     if is_latest { "auto.offset.reset=latest" } else { "auto.offset.reset" }
 }

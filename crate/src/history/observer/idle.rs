@@ -204,8 +204,8 @@ impl Observer<'_> {
         })
     }
 
-    /// Says that the topics have no records, if the leaders of all their `partitions` prove it. There are no topics for a
-    /// pattern that matches nothing.
+    /// Says that the topics have no records, if the leaders of all their `partitions` prove it. There are no topics for
+    /// a pattern that matches nothing.
     fn why_empty(&self, topics: &BTreeSet<String>, partitions: &[&TopicPartition]) -> Option<Message> {
         let mut has_deleted_records = false;
         for partition in partitions {

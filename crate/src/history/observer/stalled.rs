@@ -1,4 +1,4 @@
-//! Why a producer cannot send (it is *stalled*). The producer knows what it waits for, and the cluster's state says why.
+//! Why a producer cannot send (it is *stalled*). The producer knows what it waits for, and the cluster says why.
 
 use super::Observer;
 use super::logs::Metadata;
@@ -45,7 +45,7 @@ impl Observer<'_> {
         }
     }
 
-    /// The first obstacle on a batch's way. If the cluster's state shows none, this says only how far the batch has got.
+    /// The first obstacle on a batch's way. If the cluster shows none, this says only how far the batch has got.
     fn why_unacknowledged(&self, sender: Sender, batch: &UnacknowledgedBatch<'_>) -> Message {
         if let Some(last) = batch.last_partition {
             return message!("stall-partitioner", last);
