@@ -49,7 +49,9 @@ export function growthOf(lab: HTMLElement | null): number {
 /** The height that the cluster view leaves blank around its cards. It is negative if the cards are cut off. */
 export function blankHeight(cluster: Element): number {
   const padding = parseFloat(getComputedStyle(cluster).paddingTop);
-  return Math.floor(cluster.clientHeight - padding - heightOf(cluster.querySelector(".drawing")));
+  // The spacer has the cards' estimated height, and may be taller than they are.
+  const content = Math.max(heightOf(cluster.querySelector(".drawing")), heightOf(cluster.querySelector(".space")));
+  return Math.floor(cluster.clientHeight - padding - content);
 }
 
 /** Whether the clients are above and below the brokers. */
