@@ -53,6 +53,7 @@ test("the cluster has what the text assumes", () =>
     [DESCRIBE, /PartitionCount: 1/],
     [sh(tool("consumer-groups", "--describe --group billing")), /^billing +samples +0 +1 +3 +2 /m],
     [produce("a", "b") + sh(tool("consumer-groups", "--describe --group billing")), /^billing +t +0 +1 +2 +1 /m],
+    [sh(tool("topics", "--list"), `echo a | ${PRODUCE}`, "echo end", tool("topics", "--list")), /^end\nt$/],
     [CREATE + sh(describeGroup("billing")), /^billing +t +0 +1 +3 +2 /m],
     [CREATE + sh(describeGroup("g")) + sh(`${CONSUME} --group g`), /total of 6 /],
     [sh(describeGroup("depot.van")) + sh(describeGroup("depot.fan")), /^depot.fan /m],
@@ -112,7 +113,9 @@ test("a consumer that waits gets sample records, and a note says why", async () 
   const blocks = await lastBlocks(cases.map(([chapter]) => chapter));
 
   for (const [index, [chapter, output, note]] of cases.entries()) {
-    expect.soft(blocks[index], chapter).toMatchObject({ status: "passed", caveats: [] });
+    expect
+      .soft(blocks[index], chapter)
+      .toMatchObject({ status: "passed", caveats: expect.not.arrayContaining(["noData"]) });
     expect.soft(blocks[index]?.output.join("\n"), chapter).toMatch(output);
     expect.soft(blocks[index]?.notes.join("\n"), chapter).toMatch(note);
   }
@@ -124,6 +127,7 @@ test("a consumer gets no sample records if its wait is the point, or if its clus
     sh(TAIL) + produce("a"),
     produce("a") + sh(`${TAIL} --timeout-ms 9000`),
     endlessProducer + sh(TAIL),
+    produce("a") + sh(`${CONSUME} --group g --max-messages 1`, `${CONSUME} --group g`),
     sh(tool("topics", "--create --topic orders")) + sh(tool("console-consumer", "--topic ordres")),
     CREATE + prints("Created topic t.") + sh(TAIL),
   ];
@@ -189,6 +193,7 @@ test("what steplog lacks is skipped, with the reason", () =>
     [java("record.key().hashCode() % (last + 1)"), /formula/],
     [java("targetPartition = Utils.toPositive(Utils.murmur2(keyBytes)) % numPartitions"), /formula/],
     [fence("", "kafka-console-consumer.sh\n\n--topic\twhat to read\n\n--group\twho reads it"), /usage/],
+    [java(PRINT_VALUES.replace("r.value()", "Integer.parseInt(r.value())")), /another format.*NumberFormat/],
     [fence("", SEND), /not marked as `java`/],
     [sh("kcat -b localhost:9092 -C -t t -o e@1582124859672"), /does not support/],
     [java("class Sender { RecordAccumulator accumulator; }"), /RecordAccumulator/],
@@ -205,6 +210,8 @@ test("a mistake is neither prepared for nor skipped", () =>
     [java(`import org.apache.kafka.client.producer.ProducerRecord;\n${SEND}`), /did you mean/],
     [BEGIN, /without a successful `commitTransaction/],
     [CREATE + CREATE, /already exists/],
+    [CREATE + produce("a") + sh(tool("topics", "--create --topic t --partitions 4")), /already exists/],
+    [produce("a") + sh(`${TAIL} --max-messages 1`), /records that do not come/],
     [CREATE.replace("kafka-topics", "kafka-to\u00adpics"), /not found/],
     [CREATE.replace("kafka-topics", "kafka\u00adtopics"), /not found/],
     [CREATE.replace("kafka-topics", "kafka-to\u200bpics"), /U\+200B/],

@@ -14,6 +14,7 @@ use std::sync::Arc;
 use super::journal::Journal;
 use crate::experiment::{Experiment, Lesson, Presentation};
 use crate::history::action::{Entry, TimePosition, UserAction};
+use crate::history::observer::current_reason;
 use crate::history::run::{Intervention, Placement, Run, WarmUp};
 use crate::history::unplayable::RunError;
 use crate::lab::Lab;
@@ -157,6 +158,7 @@ impl Replay {
             None => end_of_instant(us),
         };
         run.set_horizon(horizon);
+        run.keep_reasons(current_reason);
     }
 
     /// The newest state, and the instant up to which it has been computed. A change to it cannot be replayed.

@@ -166,14 +166,12 @@ export abstract class Job {
   get outcome(): Outcome {
     const { stop, stall, obstacle, supplies } = this;
     const outputs = this.block.expected && !this.isRunning ? this.#outputs : [];
-    return { ...this.ownOutcome, stop, stall, obstacle, outputs, supplies, lacksTransactions: this.#lacksTransactions };
-  }
-
-  /** Whether the block is about `read_committed`, but reads sample records, which no transaction has written. */
-  get #lacksTransactions(): boolean {
     const { plan, text } = this.block;
-    const readsSamples = this.supplies.length > 0 || plan?.readsOnlySamples === true;
-    return readsSamples && text.includes("read_committed");
+    const readsSamples = supplies.length > 0 || plan?.readsOnlySamples === true;
+    // No transaction has written the sample records.
+    const lacksTransactions = readsSamples && text.includes("read_committed");
+    const supplied = { supplies, readsSamples, lacksTransactions, deletedTopics: plan?.deletedTopics };
+    return { ...this.ownOutcome, ...supplied, stop, stall, obstacle, outputs };
   }
 
   /** Updates the job from the engine. Call this after each move of the run. */

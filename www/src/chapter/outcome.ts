@@ -43,6 +43,10 @@ export interface Outcome {
   hasSamples?: boolean;
   /** The sample records that its consumers have got while they ran. */
   supplies?: Supply[];
+  /** Its consumers read sample records, whether those were sent before or while they ran. */
+  readsSamples?: boolean;
+  /** The topics that its plan has deleted, so that it can create them. */
+  deletedTopics?: string[] | undefined;
   /** It reads with `read_committed`, but its records are samples, which no transaction has written. */
   lacksTransactions?: boolean;
   program?: ProgramOutcome | undefined;

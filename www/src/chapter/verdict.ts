@@ -12,6 +12,7 @@
 // what steplog lacks, and such a command counts as left out.
 
 import type { Checks, JavaCheck, Location, Source } from "../engine/index.js";
+import { inBoth } from "../messages/error-message.js";
 import { positionText } from "../messages/java-position.js";
 import { javaMessages } from "../messages/java.js";
 import type { Language } from "../messages/language.js";
@@ -28,6 +29,8 @@ const CTRL_C_STATUS = 130;
 const LEFT_OUT_SHOWN = 3;
 /** The languages that promise a POSIX shell. A block in any other language may be meant for cmd or PowerShell. */
 const POSIX_SHELLS = ["sh", "bash", "zsh", "shell"];
+/** What a listing throws if it parses a key, a value or a header that sample records do not have in that format. */
+const PARSE_ERROR = /\b(NumberFormat|\w*IndexOutOfBounds|NullPointer)Exception\b|No enum constant/;
 
 export interface Problem {
   text: string;
@@ -42,10 +45,10 @@ export interface RepairProblem extends Problem {
 }
 
 /**
- * Why a pass proves less than it seems to: a consumer got no records, the work was cut short, some commands were left
+ * Why a pass proves less than it seems to: a consumer got no records, or only the samples that were sent for it, the work was cut short, some commands were left
  * out, or the listing was only compiled.
  */
-export type Caveat = "noData" | "reduced" | "partial" | "onlyCompiled";
+export type Caveat = "noData" | "sampled" | "reduced" | "partial" | "onlyCompiled";
 
 export interface Verdict {
   status: "passed" | "failed" | "skipped";
@@ -211,9 +214,10 @@ function runProblems({ expected, mustFail }: Marked, outcome: Outcome, language:
   return problems;
 }
 
-function caveatsOf({ check, commands = [], received, stop, leftOut = [] }: Outcome): Caveat[] {
+function caveatsOf({ check, commands = [], received, stop, leftOut = [], supplies = [] }: Outcome): Caveat[] {
   const caveats: Caveat[] = [];
   if (received === 0 || commands.some((command) => command.received === 0)) caveats.push("noData");
+  if (supplies.length > 0) caveats.push("sampled");
   if (stop?.reason === "sends" || stop?.reason === "endless" || commands.some(({ isReduced }) => isReduced))
     caveats.push("reduced");
   if (leftOut.length > 0) caveats.push("partial");
@@ -230,10 +234,12 @@ export function changesOf({ leftOut = [], addresses = [] }: Outcome, language: L
   return changes;
 }
 
-/** Which sample records a block's consumers have got, and why. */
-export function supplyNotes({ supplies = [], lacksTransactions }: Outcome, language: Language): string[] {
+/** What steplog has done that a reader could take for Kafka's doing: sample records, and the deletion of a topic. */
+export function supplyNotes(outcome: Outcome, language: Language): string[] {
+  const { supplies = [], lacksTransactions, deletedTopics = [] } = outcome;
   const text = planMessages[language];
   const notes = supplies.map(({ count, topics, whySkipped }) => text.supplied(count, topics, whySkipped?.[language]));
+  notes.push(...deletedTopics.map(text.deleted));
   if (lacksTransactions) notes.push(text.noTransactions);
   return notes;
 }
@@ -291,6 +297,10 @@ function skipped(...notes: string[]): Verdict {
 function withUnsupportedLeftOut(outcome: Outcome): Outcome {
   const { commands = [], leftOut = [], program } = outcome;
   if (program?.isUnsupported && program.state.kind === "stopped") return { unsupported: program.state.why };
+
+  const hasReadSamples = outcome.readsSamples && Boolean(outcome.received);
+  const parseError = hasReadSamples ? program?.exceptions.find((error) => PARSE_ERROR.test(error)) : undefined;
+  if (parseError) return { unsupported: inBoth((language) => planMessages[language].otherFormat(parseError)) };
 
   const limited: LeftOut[] = [];
   const remaining: CommandOutcome[] = [];

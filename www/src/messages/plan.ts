@@ -29,8 +29,12 @@ const en = {
   supplied: (count: number, topics: string[], whySkipped: string | undefined): string => {
     const sent = `steplog sent ${counted(count, "sample record")} to ${quoted(topics, " and to ")}`;
     if (!whySkipped) return `The consumer had nothing to read, so ${sent}.`;
-    return `At first the consumer received nothing, so ${sent}. It has not read the earlier records: ${whySkipped}`;
+    return `The consumer received none of the earlier records. ${whySkipped} To show it at work, ${sent}.`;
   },
+  otherFormat: (exception: string): string =>
+    `no block sends it records, and it may expect another format than that of the sample records: ${exception}`,
+  deleted: (topic: string): string =>
+    `steplog deleted \`${topic}\` first. Kafka refuses to create a topic that exists, as this one did for earlier blocks.`,
   noTransactions: "No transaction wrote the sample records, so they do not show what `read_committed` leaves out.",
   awaits: (topics: string[]): string =>
     `A later block writes to ${quoted(topics, " and ")}. Leave this consumer running, and run that block.`,
@@ -65,8 +69,11 @@ const zh: typeof en = {
   supplied: (count, topics, whySkipped) => {
     const sent = `steplog 向 ${quoted(topics, "、")} ${topics.length > 1 ? "各" : ""}发送了 ${count} 条示例消息`;
     if (!whySkipped) return `消费者没有消息可读，因此 ${sent}。`;
-    return `消费者起初没有收到消息，因此 ${sent}。它没有读取之前的消息：${whySkipped}`;
+    return `消费者没有收到之前的消息。${whySkipped}为了展示它的运行，${sent}。`;
   },
+  otherFormat: (exception) => `没有代码块向它发送消息，而它需要的格式可能与示例消息不同：${exception}`,
+  deleted: (topic) =>
+    `steplog 先删除了 \`${topic}\`。前面的代码块已经用到这个 topic，而 Kafka 会拒绝创建已存在的 topic。`,
   noTransactions: "示例消息不是事务写入的，因此看不出 `read_committed` 会略去哪些消息。",
   awaits: (topics) => `后面的代码块会写入 ${quoted(topics, "、")}。请让这个消费者继续运行，再运行那个代码块。`,
   pasteSetup: "这个集群带有标记，因此不会自动准备。要提供正文假定的内容，请把下面这段粘贴到代码块之前：",

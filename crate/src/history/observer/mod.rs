@@ -21,12 +21,12 @@ use std::cell::OnceCell;
 
 use self::logs::Logs;
 use super::accumulated::{ClientHistory, History, Missed, Sender};
-use super::run::Snapshot;
+use super::run::{CurrentReason, Snapshot};
 use super::state::GroupView;
 use super::status::Status;
 use crate::client::Client;
 use crate::message::{Message, ids, message};
-use crate::node::{FetchedBatch, TopicPartition};
+use crate::node::{FetchedBatch, Instant, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::runner::Ending;
 use crate::sim::ProcessState;
@@ -42,6 +42,17 @@ pub(crate) struct Observer<'a> {
     batches: OnceCell<Vec<FetchedBatch>>,
     /// The offsets that each client has missed.
     missed: OnceCell<Vec<Vec<Missed>>>,
+}
+
+/// Why a client makes no progress at this instant. A live run keeps these reasons for the time after the client's end.
+pub(crate) fn current_reason(snapshot: Snapshot<'_>, sender: Sender, now: Instant) -> CurrentReason {
+    let observer = Observer::new(snapshot);
+    if !observer.is_at_work(sender) {
+        return CurrentReason::NotAtWork;
+    }
+
+    let why_idle = || Some(observer.why_idle(sender)?.why);
+    CurrentReason::AtWork(observer.why_stalled(sender, now).or_else(why_idle))
 }
 
 impl<'a> Observer<'a> {
@@ -123,7 +134,7 @@ impl<'a> Observer<'a> {
     }
 
     /// Whether a client is running, and is not a consumer that has yet to poll, or that is leaving or has left.
-    pub fn is_at_work(&self, sender: Sender) -> bool {
+    fn is_at_work(&self, sender: Sender) -> bool {
         let Some(client) = self.running(sender) else { return false };
         let consumer = client.consumer_state().or_else(|| client.share_consumer_state());
         consumer.is_none_or(|consumer| consumer.has_polled && consumer.is_subscribed() && !consumer.is_leaving)

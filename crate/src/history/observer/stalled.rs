@@ -71,7 +71,9 @@ impl Observer<'_> {
     fn why_leader_does_not_acknowledge(&self, batch: &UnacknowledgedBatch<'_>) -> Option<Message> {
         let Metadata { leadership, replicas, min_isr, .. } = self.metadata(batch.partition)?;
         let leader = leadership.leader?;
-        if batch.known_leader != Some(leader) {
+        // A producer forgets the leader when it loses its connection. That loss is then the cause, and not an election.
+        let has_forgotten_leader = batch.known_leader.is_none() && batch.stage == BatchStage::AwaitsRetry;
+        if batch.known_leader != Some(leader) && !has_forgotten_leader {
             return Some(message!("stall-stale-leader", node = leader));
         }
         if !batch.is_acks_all {

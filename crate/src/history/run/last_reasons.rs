@@ -5,16 +5,25 @@
 
 use std::collections::VecDeque;
 
-use super::Run;
+use super::{Run, Snapshot};
 use crate::history::accumulated::{History, Sender};
-use crate::history::observer::Observer;
 use crate::history::state::client_of;
 use crate::message::Message;
-use crate::node::Note;
+use crate::node::{Instant, Note};
 use crate::sim::Event;
 
 /// The most changes that are kept.
 const CHANGES_MAX: usize = 512;
+
+/// What the state says about a client's reason.
+pub(crate) enum CurrentReason {
+    /// The client has yet to begin its work, or is ending. It keeps the reason that it had.
+    NotAtWork,
+    AtWork(Option<Message>),
+}
+
+/// Reads a client's reason from the state. The observer does that, and is a layer above the run.
+pub(crate) type ReadReason = fn(Snapshot<'_>, Sender, Instant) -> CurrentReason;
 
 /// One run of a client, from its start to its end.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -46,6 +55,8 @@ pub(super) struct Change {
 pub(super) struct LastReasons {
     /// The changes, oldest first.
     changes: VecDeque<Change>,
+    /// `None` if the run keeps no reasons.
+    read: Option<ReadReason>,
 }
 
 impl LastReasons {
@@ -69,21 +80,25 @@ impl LastReasons {
 }
 
 impl Run {
+    /// From now on, keeps the reasons that `read` finds.
+    pub fn keep_reasons(&mut self, read: ReadReason) {
+        self.last_reasons.read = Some(read);
+    }
+
     /// How the newest event has changed the reason of the client that has handled it.
     pub(super) fn reason_change(&self, event: &Event) -> Option<Change> {
+        let read = self.last_reasons.read?;
         let sender = self.sender_in(event)?;
+
         // A tool can get its records, or its last acknowledgement, in the event in which it exits.
         let is_progress = |note: &Note| matches!(note, Note::RecordsPolled { .. } | Note::BatchCompleted { .. });
         let why = if event.notes().any(is_progress) {
             None
         } else {
-            let observer = Observer::new(self.frontier_snapshot());
-            if !observer.is_at_work(sender) {
-                return None;
+            match read(self.frontier_snapshot(), sender, event.at) {
+                CurrentReason::NotAtWork => return None,
+                CurrentReason::AtWork(why) => why,
             }
-            observer
-                .why_stalled(sender, event.at)
-                .or_else(|| Some(observer.why_idle(sender)?.why))
         };
 
         let client = ClientRun::of(&self.history, sender)?;

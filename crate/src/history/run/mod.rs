@@ -19,6 +19,7 @@ mod samples;
 mod snapshot;
 
 pub(crate) use actions::{Intervention, Placement};
+pub(crate) use last_reasons::CurrentReason;
 pub(crate) use samples::Sample;
 pub(crate) use snapshot::Snapshot;
 
@@ -171,10 +172,7 @@ impl Run {
         if let Some(taken) = self.taken.last_mut() {
             taken.observe(event);
         }
-        if is_new
-            && self.is_live()
-            && let Some(change) = self.reason_change(event)
-        {
+        if is_new && let Some(change) = self.reason_change(event) {
             self.last_reasons.add(change);
         }
 

@@ -55,7 +55,9 @@ impl Start {
             "beginning" => Some(Start::Beginning),
             "end" => Some(Start::BeforeEnd(0)),
             _ if let Some(time) = text.strip_prefix("s@") => time.parse().ok().map(Start::Time),
-            _ if text.starts_with("e@") => return Err(message!("tool-unsupported-subcommand", name = "-o e@").into()),
+            _ if text.starts_with("e@") => {
+                return Err(message!("tool-unsupported-subcommand", name = format!("-o {text}")).into());
+            }
             _ => match text.parse::<i64>() {
                 Ok(count @ ..0) => Some(Start::BeforeEnd(count.saturating_neg())),
                 Ok(offset) => Some(Start::Offset(offset)),

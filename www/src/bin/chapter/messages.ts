@@ -97,6 +97,7 @@ const en = {
   unknownElement: (name: string, hint: string) => `unknown element <${name}>${hint}`,
   caveats: {
     noData: (count: number) => `${count} on no data`,
+    sampled: (count: number) => `${count} on sample records`,
     reduced: (count: number) => `${count} reduced`,
     partial: (count: number) => `${count} in part`,
     onlyCompiled: (count: number) => `${count} only compiled`,
@@ -211,6 +212,7 @@ const zh: ChapterMessages = {
   unknownElement: (name, hint) => `未知的元素 <${name}>${hint}`,
   caveats: {
     noData: (count) => `${count} 个没有读到数据`,
+    sampled: (count) => `${count} 个读的是示例消息`,
     reduced: (count) => `${count} 个缩减了规模`,
     partial: (count) => `${count} 个只运行了一部分`,
     onlyCompiled: (count) => `${count} 个只做了编译`,

@@ -205,6 +205,7 @@ export function totalsOf(blocks: BlockReport[], elements: ElementReport[]): Reco
     failed: countOf([...blocks, ...elements], "failed"),
     skipped: countOf(blocks, "skipped"),
     noData: withCaveat("noData"),
+    sampled: withCaveat("sampled"),
     reduced: withCaveat("reduced"),
     partial: withCaveat("partial"),
     onlyCompiled: withCaveat("onlyCompiled"),
@@ -215,7 +216,7 @@ export function summary(blocks: BlockReport[], elements: ElementReport[], langua
   const say = chapterMessages[language];
   const totals = totalsOf(blocks, elements);
   const compared = blocks.filter(({ status, expected }) => status === "passed" && expected).length;
-  const caveats = (["noData", "reduced", "partial", "onlyCompiled"] as const)
+  const caveats = (["noData", "sampled", "reduced", "partial", "onlyCompiled"] as const)
     .filter((kind) => totals[kind] > 0)
     .map((kind) => say.caveats[kind](totals[kind]));
 

@@ -47,6 +47,8 @@ export interface Assumed {
 export interface BlockPlan extends Assumed, RecordSource {
   /** Undefined for a listing. */
   commands?: Commands | undefined;
+  /** The topics that its steps delete, so that it can create them. */
+  deletedTopics: string[];
   /** Sample lines for the first producer to which the text gives none. */
   samples: string[];
 }
@@ -56,6 +58,7 @@ const NOTHING_PLANNED: BlockPlan = {
   start: [],
   own: [],
   samples: [],
+  deletedTopics: [],
   getsSamples: false,
   awaitedTopics: [],
   readsOnlySamples: false,
@@ -135,7 +138,7 @@ class Plan {
   }
 
   /** What a block assumes of its cluster, whether or not the plan prepares that. */
-  async assumedBy(block: Block): Promise<Assumed & RecordSource> {
+  async assumedBy(block: Block): Promise<Omit<BlockPlan, "commands" | "samples">> {
     this.#preparation ??= await this.#derivePreparation();
     const { brokers, start, blocks } = this.#preparation;
     const { steps, ...ofBlock } = blocks[this.#indexOf(block)] ?? { ...NOTHING_PLANNED, steps: [] };

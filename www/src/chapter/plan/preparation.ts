@@ -15,7 +15,7 @@ import {
   writeSamples,
   type Step,
 } from "./steps.js";
-import { isWrite, lifetimesOf, usesWithoutRecords } from "./topic-lifetimes.js";
+import { isOwnWrite, isWrite, lifetimesOf, usesWithoutRecords } from "./topic-lifetimes.js";
 import { ANY_TOPIC, type Placed, type TopicUse, type Use } from "./uses.js";
 
 /** Half of the engine's limit, so that the blocks can create topics too. */
@@ -36,6 +36,8 @@ export interface RecordSource {
 export interface BlockPreparation extends RecordSource {
   /** The steps that run just before the block. They depend on what earlier blocks have done. */
   steps: Step[];
+  /** The topics that those steps delete, so that the block can create them. */
+  deletedTopics: string[];
 }
 
 export interface Preparation {
@@ -88,7 +90,13 @@ class Builder {
     this.preparation = {
       brokers: brokersFor(this.#uses),
       start: [],
-      blocks: blocks.map(() => ({ steps: [], getsSamples: false, awaitedTopics: [], readsOnlySamples: false })),
+      blocks: blocks.map(() => ({
+        steps: [],
+        deletedTopics: [],
+        getsSamples: false,
+        awaitedTopics: [],
+        readsOnlySamples: false,
+      })),
     };
 
     const topicUses = this.#uses.filter((use) => "topic" in use);
@@ -151,7 +159,10 @@ class Builder {
   #provideTopic(topic: string, uses: Placed<TopicUse>[]): void {
     for (const { creation, needsDeletion, others } of lifetimesOf(uses)) {
       if (creation && !fits(creation)) return;
-      if (creation && needsDeletion) this.#addBefore([creation], deleteTopic(topic));
+      if (creation && needsDeletion) {
+        this.#addBefore([creation], deleteTopic(topic));
+        this.preparation.blocks[creation.block]?.deletedTopics.push(topic);
+      }
 
       if (!creation) this.#provideUncreatedTopic(topic, others);
       else this.#completeCreatedTopic(creation, others);
@@ -159,9 +170,16 @@ class Builder {
   }
 
   #provideUncreatedTopic(topic: string, uses: Placed<TopicUse>[]): void {
-    // A topic that is only written, and needs one partition, is created by the broker for its first producer.
-    const partitions = Math.max(1, ...uses.map((use) => use.partitions));
-    if (partitions === 1 && uses.every(({ kind }) => kind === "write")) return;
+    const [first] = uses;
+    if (!first) return;
+
+    // The broker creates a topic with one partition for its first producer, which a text may be about to show.
+    // The step is only for a reader who has skipped that block.
+    const partitions = Math.max(...uses.map((use) => use.partitions));
+    if (partitions === 1 && isWrite(first)) {
+      const dependents = uses.filter(({ kind, block }) => kind !== "write" && block > first.block);
+      return this.#addBefore(dependents, createTopic({ topic, partitions }));
+    }
     if (this.#partitions + partitions > PARTITIONS_MAX) return;
 
     this.#partitions += partitions;
@@ -194,14 +212,12 @@ class Builder {
       const consumers = uses.filter((use) => use.block === block && use.kind === "consume");
       if (consumers.length === 0) continue;
 
-      const writingBlocks = uses.filter(isWrite).map((write) => write.block);
-      const isWrittenLater = writingBlocks.some((writer) => writer > block);
-      const isWrittenAlready = writingBlocks.some((writer) => writer <= block);
-      if (writingBlocks.length === 0) readsOnlySamples = true;
+      const isWrittenLater = uses.some((use) => isWrite(use) && use.block > block);
+      const hasOwnRecords = uses.some((use) => isOwnWrite(use) && use.block <= block);
+      if (!uses.some(isOwnWrite)) readsOnlySamples = true;
 
-      if (isWrittenLater && consumers.some(({ ends }) => ends === undefined)) awaitedTopics.push(topic);
-      // Such a consumer shows which of the text's records it gets, or misses.
-      if (isWrittenAlready && consumers.some(({ ends }) => ends === "soon")) mayGetSamples = false;
+      if (isWrittenLater && consumers.some(({ endsWithBlock }) => !endsWithBlock)) awaitedTopics.push(topic);
+      if (hasOwnRecords && consumers.some(({ examinesRecords }) => examinesRecords)) mayGetSamples = false;
     }
 
     const uses = this.#uses.filter((use) => use.block === block);

@@ -13,12 +13,17 @@ export interface Lifetime {
 
 export const isWrite = ({ kind, isRefused }: Use): boolean => kind === "write" && !isRefused;
 
+/** Whether it writes records that the text gives. */
+export const isOwnWrite = (use: Use & TopicUse): boolean => isWrite(use) && !use.isSample;
+
 /** Whether a creation would find its topic only because of where it stands in the text. */
 function needsDeletion(creation: Placed<TopicUse>, { creation: previous, others }: Lifetime): boolean {
   const hasCreated = previous !== undefined && !previous.isRefused;
   const last = others.at(-1) ?? (hasCreated ? previous : undefined);
   // No step can run between the commands of one block.
   if (!last || last.kind === "delete" || last.block === creation.block || creation.isRefused) return false;
+  // A text that has filled the topic is a sequence of steps and not a list, so the creation fails as it does on Kafka.
+  if (others.some(isOwnWrite)) return false;
   if (!hasCreated) return true;
 
   // The same creation a second time is a mistake, or is there to show what happens then.

@@ -16,17 +16,21 @@ export interface TopicUse extends Reading {
   /** How many partitions it creates, or needs. */
   partitions: number;
   replicas?: number;
+  /** If it is a write: whether its records are sample lines, because the text gives none. */
+  isSample?: boolean;
   /** If it is a creation: whether it accepts a topic that exists already. */
   mayExist?: boolean;
 }
 
 /** Which records a consumer reads, and when it ends. */
 interface Reading {
+  /** Whether it ends before the next block starts: it has a timeout, or a further command of its block stops it. */
+  endsWithBlock?: boolean;
   /**
-   * "soon" if it has a timeout, or is part of a listing that writes the topic too. "withBlock" if a further command of
-   * its block stops it. Undefined if it may run beside later blocks.
+   * Whether its result says something about the records that the text has written, even if it receives none. It has a
+   * limit, asks for the earlier records, or is part of the listing that writes them.
    */
-  ends?: "soon" | "withBlock" | undefined;
+  examinesRecords?: boolean;
   /** How many records it asks for. */
   count?: number | undefined;
   /** Whether it reads only the records that are written while it runs. */
@@ -162,7 +166,7 @@ function namedTopicUses(call: Call, kind: TopicUse["kind"], names = valuesOf(cal
 
 function producerUses(call: Call, getsSamples: boolean): Use[] {
   const sendsNothing = call.readsTerminal && !call.hasRecords && !getsSamples;
-  return sendsNothing ? [] : namedTopicUses(call, "write");
+  return sendsNothing ? [] : namedTopicUses(call, "write").map((use) => ({ ...use, isSample: getsSamples }));
 }
 
 function consumerUses(call: Call): Use[] {
@@ -187,10 +191,9 @@ function readingOf(consumer: Call): Reading {
 
   // `-c` is kcat's number of records, and with `-e` it ends at the end of the log.
   const [count] = numbersIn(valuesOf(consumer, "max-messages", "c"));
-  if (hasOption(consumer, "timeout-ms", "e")) return { ends: "soon", count, startsAtEnd };
-
-  const isStoppedByBlock = !consumer.isLast && count === undefined;
-  return { ends: isStoppedByBlock ? "withBlock" : undefined, count, startsAtEnd };
+  const hasTimeout = hasOption(consumer, "timeout-ms", "e");
+  const endsWithBlock = hasTimeout || (!consumer.isLast && count === undefined);
+  return { count, startsAtEnd, endsWithBlock, examinesRecords: hasTimeout || count !== undefined || !startsAtEnd };
 }
 
 function topicToolUses(call: Call): Use[] {
@@ -373,6 +376,6 @@ export function listingUses(check: JavaCheck): Use[] {
   const startsAtEnd = !hasSuppliedSettings && !check.sources.some(({ text }) => REWINDS.test(text));
   return uses.map((use) => {
     if (use.kind !== "consume") return use;
-    return { ...use, startsAtEnd, ends: written.includes(use.topic) ? "soon" : undefined };
+    return { ...use, startsAtEnd, examinesRecords: written.includes(use.topic) };
   });
 }
