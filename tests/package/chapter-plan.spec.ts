@@ -53,7 +53,7 @@ test("the cluster has what the text assumes", () =>
     [DESCRIBE, /PartitionCount: 1/],
     [sh(tool("consumer-groups", "--describe --group billing")), /^billing +samples +0 +1 +3 +2 /m],
     [produce("a", "b") + sh(tool("consumer-groups", "--describe --group billing")), /^billing +t +0 +1 +2 +1 /m],
-    [sh(tool("topics", "--list"), `echo a | ${PRODUCE}`, "echo end", tool("topics", "--list")), /^end\nt$/],
+    [sh(tool("topics", "--list"), `echo a | ${PRODUCE}`, "echo end", tool("topics", "--list")), /^\nend\nt$/],
     [CREATE + sh(describeGroup("billing")), /^billing +t +0 +1 +3 +2 /m],
     [CREATE + sh(describeGroup("g")) + sh(`${CONSUME} --group g`), /total of 6 /],
     [sh(describeGroup("depot.van")) + sh(describeGroup("depot.fan")), /^depot.fan /m],
