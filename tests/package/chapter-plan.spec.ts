@@ -59,6 +59,8 @@ test("the cluster has what the text assumes", () =>
     [sh(describeGroup("depot.van")) + sh(describeGroup("depot.fan")), /^depot.fan /m],
     [DESCRIBE + sh(tool("topics", "--create --topic t --partitions 2")) + DESCRIBE, /PartitionCount: 2/],
     [CREATE + sh(tool("topics", "--create --topic t --partitions 2")) + DESCRIBE, /PartitionCount: 2/],
+    [CREATE + CREATE.replace("kafka-topics.sh", "windows/kafka-topics.bat"), /Created topic t/],
+    [sh(TAIL) + sh(tool("topics", "--create --topic t --partitions 2")), /Created topic t/],
     [sh(`${CONSUME} --max-messages 5`), /^sample-5$/m],
     [sh(tool("console-consumer", "--include 'bills-.*' --from-beginning")), /^sample-3$/m],
     [sh("kcat -b localhost:9092 -G g t"), /^sample-/m],
@@ -93,6 +95,20 @@ test("the cluster has what the text assumes", () =>
     [CREATE.replace("kafka", "~]# kafka"), /Created topic t/],
     [CREATE.replace("kafka", `${ACLS}\nkafka`), /^Created topic t.$/],
   ]));
+
+test("a text's first blocks find a broker to start, and a group to list", async () => {
+  const start = sh("kafka-server-start.sh config/server.properties");
+  const list = sh(tool("consumer-groups", "--list"));
+  const replicas = (count: number) => sh(tool("topics", `--create --topic t --replication-factor ${count}`));
+  const [listed = [], ...started] = await allBlocks([
+    list + sh(describeGroup("billing")),
+    ...[1, 2, 3].map((count) => start + replicas(count)),
+  ]);
+
+  expect(listed[0]?.output).toEqual(["billing"]);
+  for (const blocks of started)
+    expect(blocks).toMatchObject([{ notes: ["node 1 is starting"] }, { output: ["Created topic t."] }]);
+});
 
 test("a consumer that waits gets sample records, and a note says why", async () => {
   const latest = 'props.put("auto.offset.reset", "latest"); consumer.subscribe(List.of("t"));';

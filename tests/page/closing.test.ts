@@ -85,7 +85,7 @@ function factsOf(rows: (MarkView | FrameView)[], now: ClusterState, changes: Par
     before: state(),
     now,
     nowUs: END_US,
-    block: { lanes: [LISTING, TERMINAL], hasEnded: true, hasSucceeded: true },
+    block: { lanes: [LISTING, TERMINAL], hasEnded: true, commands: "succeeded" },
     ...changes,
   };
 }
@@ -127,7 +127,7 @@ test("a fault is called harmless only once the run has ended with records writte
   const pause = fault(5, BROKER, "pause", "dying");
   const isHarmless = (facts: RunFacts): boolean => told(facts).includes("100 No record was lost or duplicated.");
   const rows = [pause, ...write(10, LISTING, 0, 1)];
-  const running = { lanes: [LISTING], hasEnded: false, hasSucceeded: false };
+  const running = { lanes: [LISTING], hasEnded: false, commands: undefined };
 
   assert.ok(isHarmless(factsOf(rows, state())));
   assert.ok(!isHarmless(factsOf([pause], state())));
@@ -180,13 +180,26 @@ test("each append is counted once, for the producer whose request has caused it"
 
 test("a request is called accepted only if its command has succeeded", () => {
   const rows = [response(5, TERMINAL, "Metadata"), response(7, TERMINAL, "CreateTopics")];
-  const failed = { lanes: [TERMINAL], hasEnded: true, hasSucceeded: false };
+  const failed = { lanes: [TERMINAL], hasEnded: true, commands: "failed" as const };
 
   assert.deepEqual(told(factsOf(rows, state({}, {}, ["t"]))), [
     "8 Topic t was created with 1 partition and replication factor 1.",
   ]);
   assert.deepEqual(told(factsOf(rows, state())), ["8 Broker 1 accepted the CreateTopics request."]);
-  assert.deepEqual(told(factsOf(rows, state(), { block: failed })), ["8 Broker 1 responded to CreateTopics."]);
+  assert.deepEqual(told(factsOf(rows, state(), { block: failed })), [
+    "8 The command failed after Broker 1 had responded to CreateTopics.",
+  ]);
+});
+
+test("an empty list is explained by the empty cluster", () => {
+  const topicList = [response(5, TERMINAL, "Metadata")];
+  const groupList = [...topicList, response(7, TERMINAL, "ListGroups")];
+  const filled = state({ groups: [group(1)] }, {}, ["t"]);
+
+  assert.deepEqual(told(factsOf(topicList, state())), ["6 The cluster has no user topics."]);
+  assert.deepEqual(told(factsOf(groupList, state())), ["8 The cluster has no groups."]);
+  for (const rows of [topicList, groupList])
+    assert.match(told(factsOf(rows, filled, { before: filled })).join(), /changed nothing/);
 });
 
 test("a terminal's lane has the name of its tool's card, and without a card that of its tab", () => {

@@ -13,6 +13,7 @@ import type { Watcher } from "../run/live-run.js";
 import { textOf } from "./blocks.js";
 import type { ChapterCluster } from "./cluster.js";
 import type { Job } from "./job.js";
+import type { CommandOutcome } from "./outcome.js";
 import { ProgramJob } from "./program-job.js";
 import { ShellJob } from "./shell-job.js";
 
@@ -158,8 +159,18 @@ export class JobClosing implements Watcher {
       block: {
         lanes: timeline.lanes.flatMap(({ name }, lane) => (this.#isOwn(name) ? lane : [])),
         hasEnded: !job.isRunning,
-        hasSucceeded: job.outcome.commands?.every(({ failures }) => failures.length === 0) ?? false,
+        commands: commonResult(job.outcome.commands),
       },
     };
   }
+}
+
+/** How a block's Kafka commands have ended, if they have all ended alike. */
+function commonResult(commands: CommandOutcome[] = []): "succeeded" | "failed" | undefined {
+  const forKafka = commands.filter(({ isForKafka }) => isForKafka);
+  if (forKafka.length === 0) return undefined;
+
+  const failed = forKafka.filter(({ failures }) => failures.length > 0);
+  if (failed.length === 0) return "succeeded";
+  return failed.length === forKafka.length ? "failed" : undefined;
 }

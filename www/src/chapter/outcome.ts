@@ -29,6 +29,8 @@ export type Stop =
   | { reason: "room" }
   /** A later block needed this consumer group to be empty. */
   | { reason: "group"; group: string }
+  /** A later block needed this topic to be deleted, and the block's clients would have created it again. */
+  | { reason: "topic"; topic: string }
   /** It had sent more records than `limit`. */
   | { reason: "sends"; limit: number };
 

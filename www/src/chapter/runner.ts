@@ -252,6 +252,7 @@ export class Runner<L extends Lab> {
     const plan = await clusterPlan.of(block);
     const cluster = await this.#clusterFor(chapter, block, plan.brokers, choices);
     await cluster.returnToPresent();
+    for (const topic of plan.deletedTopics) await cluster.vacateTopic(topic);
     const steps = await this.#runSteps(cluster, plan);
 
     const dueBlocks = this.#blocksDueOn(cluster, chapter, block);

@@ -276,7 +276,8 @@ export class ShellJob extends Job {
     else this.#queue.take(QUEUE_INDEX);
 
     // A consumer with a limit has failed if a later block stops it before it has reached that limit.
-    if (this.consumer === "finite" && (stop.reason === "room" || stop.reason === "group")) this.stall = "starved";
+    const isForLaterBlock = ["room", "group", "topic"].includes(stop.reason);
+    if (this.consumer === "finite" && isForLaterBlock) this.stall = "starved";
     this.stop = stop;
     this.#isInterrupted = true;
 

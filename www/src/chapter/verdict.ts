@@ -45,8 +45,8 @@ export interface RepairProblem extends Problem {
 }
 
 /**
- * Why a pass proves less than it seems to: a consumer got no records, or only the samples that were sent for it, the work was cut short, some commands were left
- * out, or the listing was only compiled.
+ * Why a pass proves less than it seems to: a consumer got no records, or only the samples that were sent for it, the
+ * work was cut short, some commands were left out, or the listing was only compiled.
  */
 export type Caveat = "noData" | "sampled" | "reduced" | "partial" | "onlyCompiled";
 
@@ -76,6 +76,8 @@ export function stopText(stop: Stop | undefined, language: Language): string | u
       return undefined;
     case "group":
       return text.group(stop.group);
+    case "topic":
+      return text.topic(stop.topic);
     case "sends":
       return text.sends(stop.limit);
     default:

@@ -107,6 +107,10 @@ const en = {
   accepted: (node: string, apis: string[]): string =>
     `${node} accepted the ${listEn(apis)} ${nounFor(apis.length, "request")}.`,
   responded: (node: string, apis: string[]): string => `${node} responded to ${listEn(apis)}.`,
+  failedAfter: (node: string, apis: string[]): string =>
+    `The command failed after ${node} had responded to ${listEn(apis)}.`,
+  noTopics: "The cluster has no user topics.",
+  noGroups: "The cluster has no groups.",
   onlyRead: (node: string, apis: string[]): string => `${node} responded to ${listEn(apis)}, which changed nothing.`,
 };
 
@@ -182,6 +186,9 @@ const zh: typeof en = {
   reassigned: (partition, brokers) => `${partition} 被重新分配到 broker ${brokers.join("、")}。`,
   accepted: (node, apis) => `${node} 接受了 ${apis.join("、")} 请求。`,
   responded: (node, apis) => `${node} 响应了 ${apis.join("、")} 请求。`,
+  failedAfter: (node, apis) => `${node} 响应 ${apis.join("、")} 请求之后，命令失败。`,
+  noTopics: "集群中没有用户创建的 topic。",
+  noGroups: "集群中没有消费组。",
   onlyRead: (node, apis) => `${node} 响应了 ${apis.join("、")} 请求，集群没有因此改变。`,
 };
 

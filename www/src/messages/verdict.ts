@@ -37,6 +37,7 @@ const en = {
     room: "It got Ctrl-C, because it was the oldest running block and a later one needed room.",
     group: (group: string): string =>
       `It got Ctrl-C, because a later block needs the group “${group}” without members.`,
+    topic: (topic: string): string => `It got Ctrl-C, because a later block creates the topic “${topic}” anew.`,
     sends: (limit: number): string => `It got Ctrl-C, because it made more than ${grouped(limit)} sends.`,
   },
   omitted: (lines: number): string => `(${lines} lines were not kept)`,
@@ -88,6 +89,7 @@ const zh: typeof en = {
     endless: "它在章节结束时仍在运行，已用 Ctrl-C 停止。",
     room: "同时运行的代码块过多，已用 Ctrl-C 停止最早启动的这一个。",
     group: (group) => `后面的代码块要求消费组“${group}”没有成员，已用 Ctrl-C 停止。`,
+    topic: (topic) => `后面的代码块要重新创建 topic“${topic}”，已用 Ctrl-C 停止。`,
     sends: (limit) => `发送超过 ${grouped(limit)} 次，已用 Ctrl-C 停止。`,
   },
   omitted: (lines) => `（有 ${lines} 行未保留）`,

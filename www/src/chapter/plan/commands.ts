@@ -27,6 +27,8 @@ import { ADDRESS } from "./cluster-file.js";
 import { givenJson, givenProperties, takesJson } from "./given-files.js";
 
 export interface Call extends ListedCall {
+  /** The text of the command that makes the call. */
+  command: string;
   /** If the call is a producer: whether the block has input lines for it. */
   hasRecords: boolean;
   /** Whether no further Kafka command follows in the block. */
@@ -161,7 +163,8 @@ export class CommandReader {
     const entered = this.#enterCompleted(unread, block, commands);
     unread.splice(0, entered.lines.length);
 
-    const isForKafka = callsKafka(textOf(entered.lines));
+    const command = textOf(entered.lines);
+    const isForKafka = callsKafka(command);
     const limit = block.isOptional ? this.#limitOfCommand(entered, isForKafka, commands) : undefined;
     if (limit) {
       leaveOut(commands, first, isForKafka, limit);
@@ -171,7 +174,7 @@ export class CommandReader {
     const hasRecords = unread.find(({ kind }) => kind !== "output")?.kind === "record";
     const isLast = !unread.some((line) => isCommand(line) && callsKafka(line.line));
     const runnableCalls = entered.calls.filter((call) => !this.#limitOfCall(call));
-    commands.calls.push(...runnableCalls.map((call) => ({ ...call, hasRecords, isLast })));
+    commands.calls.push(...runnableCalls.map((call) => ({ ...call, command, hasRecords, isLast })));
     commands.lines.push(...entered.lines);
     return { isWorthRunning: runnableCalls.some(isKafkaTool) || showsMistake(entered, first, isForKafka) };
   }

@@ -12,6 +12,7 @@ import {
   deleteSuppliedGroup,
   deleteTopic,
   startCluster,
+  stopBroker,
   writeSamples,
   type Step,
 } from "./steps.js";
@@ -111,6 +112,7 @@ class Builder {
     for (const { dependents, step } of groups) this.#addBefore(dependents, step);
 
     this.#separateSuppliedGroups();
+    this.#provideStoppedBroker();
     for (const [index, block] of this.preparation.blocks.entries()) Object.assign(block, this.#recordSourceOf(index));
   }
 
@@ -235,14 +237,19 @@ class Builder {
     const groups = byName(groupUses, ({ group }) => group);
     for (const name of misspeltNames(groups, isTypo)) groups.delete(name);
 
+    const lists = this.#uses.filter(({ kind }) => kind === "listGroups");
     const assumed = [];
     for (const [group, uses] of groups) {
       // A consumer whose command is refused joins no group.
       const firstJoin = uses.findIndex(({ kind, isRefused }) => kind === "joinGroup" && !isRefused);
       const beforeJoin = firstJoin < 0 ? uses : uses.slice(0, firstJoin);
-      const dependents = beforeJoin.filter(({ kind }) => kind === "inspectGroup");
-      const [first] = dependents;
+      const inspections = beforeJoin.filter(({ kind }) => kind === "inspectGroup");
+      const [first] = inspections;
       if (!first) continue;
+
+      // A text often lists the groups before it picks one of them.
+      const precedingList = lists.filter(({ block }) => block === first.block - 1);
+      const dependents = [...precedingList, ...inspections];
 
       const named = new Set(uses.flatMap(({ onTopic }) => (onTopic && this.#topics.has(onTopic) ? onTopic : [])));
       const topics = named.size > 0 ? [...named] : [this.#topicMeantBy(ANY_TOPIC, first.block) ?? ""];
@@ -260,6 +267,13 @@ class Builder {
   }
 
   // ---- the cluster ----
+
+  /** Stops the broker whose start the text begins with. That block would otherwise find nothing to do. */
+  #provideStoppedBroker(): void {
+    const [first] = this.#uses;
+    const [broker = 1] = this.preparation.brokers;
+    if (first?.kind === "startCluster" && first.isFirstBroker) this.#addBefore([first], stopBroker(broker));
+  }
 
   /** Starts the cluster again where a text shows how to stop Kafka, and then goes on using it. */
   #provideRestarts(): void {

@@ -21,7 +21,7 @@ export function createTopic({ topic, partitions, replicas = 1 }: Omit<TopicUse, 
 }
 
 export function deleteTopic(topic: string): Step {
-  return { command: tool("topics", `--delete --if-exists --topic ${topic}`) };
+  return { command: tool("topics", `--delete --if-exists --topic ${topic}`), repeats: true };
 }
 
 /** Each partition gets a few records, and at least `wanted`, since a consumer may read only one partition. */
@@ -46,6 +46,10 @@ export function createGroup(group: string, topics: string[]): Step {
 export function deleteSuppliedGroup(): Step {
   const findGroup = `${tool("consumer-groups", "--list")} | grep '^my-group$'`;
   return { command: `${findGroup} && ${tool("consumer-groups", "--delete --group my-group")} || true` };
+}
+
+export function stopBroker(id: number): Step {
+  return { command: `kafka-server-stop.sh --node-id=${id}` };
 }
 
 export function startCluster(brokers: number[]): Step {

@@ -26,9 +26,11 @@ function needsDeletion(creation: Placed<TopicUse>, { creation: previous, others 
   if (others.some(isOwnWrite)) return false;
   if (!hasCreated) return true;
 
-  // The same creation a second time is a mistake, or is there to show what happens then.
-  const isRepeated = previous.partitions === creation.partitions && previous.replicas === creation.replicas;
-  return !isRepeated && !creation.mayExist;
+  // The same creation a second time is a mistake, or is there to show what happens then. But if it follows at once in
+  // another spelling, as for Windows after Unix, the reader is meant to choose one of the two.
+  const hasOtherSize = previous.partitions !== creation.partitions || previous.replicas !== creation.replicas;
+  const isAlternative = others.length === 0 && previous.command !== creation.command;
+  return (hasOtherSize || isAlternative) && !creation.mayExist;
 }
 
 /** `uses` are in the order of the text. */

@@ -20,6 +20,8 @@ export interface TopicUse extends Reading {
   isSample?: boolean;
   /** If it is a creation: whether it accepts a topic that exists already. */
   mayExist?: boolean;
+  /** If it is a creation by a command: the command's text. */
+  command?: string;
 }
 
 /** Which records a consumer reads, and when it ends. */
@@ -46,7 +48,9 @@ export type Use = (
   | { kind: "joinSuppliedGroup" }
   | { kind: "joinGroup" | "inspectGroup"; group: string; onTopic?: string | undefined }
   | { kind: "brokers"; ids: number[] }
-  | { kind: "stopCluster" | "startCluster" }
+  | { kind: "listGroups" | "stopCluster" }
+  /** `isFirstBroker` says that it starts only the broker that a new installation has. */
+  | { kind: "startCluster"; isFirstBroker: boolean }
 ) & {
   /** The command fails as it is written, as one for an older Kafka does. Its correction would do this. */
   isRefused?: boolean;
@@ -68,6 +72,7 @@ const OTHER_FORMAT = /\b(?!String|ByteArray)[A-Z]\w*Deserializer\b/;
 const REWINDS = /earliest|\.seek/i;
 /** A container's name, such as `kafka-2` or `app_broker2_1`. It captures the node's id. */
 const NODE_CONTAINER = /(?:kafka|broker|\bk|node)[-_]?(\d)([-_]1)?$/;
+const DEFAULT_SERVER_FILE = /(^|[/\\])server\.properties$/;
 /** The path of a partition's first segment. It captures the topic and the partition. */
 const FIRST_SEGMENT = /([^/\\]+)-(\d+)[/\\]0{20}\./;
 
@@ -142,6 +147,8 @@ function groupToolUses(call: Call): Use[] {
   const onTopic = topics.length > 0 ? topic : undefined;
   const groups = valuesOf(call, "group");
 
+  if (hasOption(call, "list")) return [{ kind: "listGroups" }];
+
   const needsGroup = hasOption(call, "describe", "delete", "delete-offsets", "all-topics", "shift-by", "to-current");
   if (needsGroup) return [...topics, ...groupUses("inspectGroup", groups, onTopic)];
   // Any other reset with `--execute` creates the group if it is missing, as a consumer does that joins it.
@@ -152,7 +159,12 @@ function groupToolUses(call: Call): Use[] {
 /** The uses of a command that starts or stops brokers, such as `docker stop kafka-2`. */
 function nodeUses({ program, operands: [verb = "", ...names], options }: Call): Use[] {
   if (program === "kafka-server-stop") return options.length === 0 ? [{ kind: "stopCluster" }] : [];
-  if (program === "kafka-server-start" || ["up", "start", "restart"].includes(verb)) return [{ kind: "startCluster" }];
+  if (program === "kafka-server-start") {
+    const isFirstBroker = DEFAULT_SERVER_FILE.test(verb) && names.length === 0;
+    return [{ kind: "startCluster", isFirstBroker }];
+  }
+
+  if (["up", "start", "restart"].includes(verb)) return [{ kind: "startCluster", isFirstBroker: false }];
   if (!["down", "stop", "kill", "pause"].includes(verb)) return [];
 
   if (names.length === 0) return [{ kind: "stopCluster" }];
@@ -206,7 +218,7 @@ function topicToolUses(call: Call): Use[] {
     const replicas = largestNumberIn(valuesOf(call, "replication-factor"), assigned[0]?.length ?? 1);
     const creations = topicUses("create", valuesOf(call, "topic"), partitions, replicas);
     const mayExist = hasOption(call, "if-not-exists");
-    return [brokers(assignment), ...creations.map((creation) => ({ ...creation, mayExist }))];
+    return [brokers(assignment), ...creations.map((creation) => ({ ...creation, mayExist, command: call.command }))];
   }
 
   if (hasOption(call, "if-exists", "list")) return [];

@@ -97,6 +97,14 @@ export function changeSentences(account: Account): Sentence[] {
   ];
 }
 
+/** Why a request has found nothing to list. Undefined if the cluster has what it asks for. */
+function emptiness({ text, facts: { now } }: Account, apis: string[]): string | undefined {
+  if (apis.includes("ListGroups")) return now.scene.groups.length === 0 ? text.noGroups : undefined;
+
+  const asksForTopics = apis.every((api) => api === "Metadata");
+  return asksForTopics && now.topics.length === 0 ? text.noTopics : undefined;
+}
+
 /** The requests of an admin client or a tool. They are all that is known of a run without any other effect. */
 export function requestSentences(account: Account): Sentence[] {
   const { text, facts } = account;
@@ -113,9 +121,10 @@ export function requestSentences(account: Account): Sentence[] {
   const us = Math.min(last.endUs, facts.nowUs);
   // A Metadata request can create its topic.
   const hasOnlyRead = changing.length === 0 && newTopics(account).length === 0;
-  if (hasOnlyRead) return [{ text: text.onlyRead(nodes, apis), us }];
-
   // A frame does not say whether its response has an error. Only the exit status of a tool does.
-  const isAccepted = facts.block?.hasEnded && facts.block.hasSucceeded;
-  return [{ text: isAccepted ? text.accepted(nodes, apis) : text.responded(nodes, apis), us }];
+  const commands = facts.block?.hasEnded ? facts.block.commands : undefined;
+  if (commands === "failed") return [{ text: text.failedAfter(nodes, apis), us }];
+
+  if (hasOnlyRead) return [{ text: emptiness(account, apis) ?? text.onlyRead(nodes, apis), us }];
+  return [{ text: commands === "succeeded" ? text.accepted(nodes, apis) : text.responded(nodes, apis), us }];
 }

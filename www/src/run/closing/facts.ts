@@ -40,8 +40,8 @@ export interface RunFacts {
     /** The lanes of the block's own clients. */
     lanes: number[];
     hasEnded: boolean;
-    /** Whether it is a block of commands, none of which has failed. */
-    hasSucceeded: boolean;
+    /** Undefined for a listing, and if only some of the block's commands have failed. */
+    commands: "succeeded" | "failed" | undefined;
   };
 }
 
