@@ -67,3 +67,19 @@ test("each waiting consumer gets samples from a visible producer, unless a later
   await button(page.locator("step-command").nth(2), "Run").click();
   await expect(page.getByText("A later block writes to")).toBeVisible();
 });
+
+test("after a block has stopped Kafka, any later block finds it started again", async ({ host, page }) => {
+  const create = (topic: string) => tool("topics", `--create --topic ${topic}`);
+  await host.open(chapter("kafka-server-stop.sh", create("a"), create("b")));
+  const block = (index: number) => page.locator("step-command").nth(index);
+
+  for (const [index, topic] of [
+    [2, "b"],
+    [1, "a"],
+  ] as const) {
+    await button(block(0), "Run").click();
+    await expect(block(0).locator(".result")).toHaveAttribute("data-status", "passed");
+    await button(block(index), "Run").click();
+    await expect(block(index).getByRole("log")).toContainText(`Created topic ${topic}.`);
+  }
+});

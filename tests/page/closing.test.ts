@@ -135,6 +135,17 @@ test("a fault is called harmless only once the run has ended with records writte
   assert.ok(!isHarmless(factsOf(rows, state({}, { lost: 1 }))));
 });
 
+test("a start is told after a crash, but not if the crash has undone it", () => {
+  const crash = fault(20, BROKER, "kill", "killed");
+  const withStartAt = (us: number): string[] => {
+    const rows = [crash, fault(us, BROKER, "restart", "started")].sort((a, b) => a.us - b.us);
+    return told(factsOf(rows, state()));
+  };
+
+  assert.equal(withStartAt(30).length, 2);
+  assert.deepEqual(withStartAt(5), ["20 Broker 1 crashed."]);
+});
+
 test("skipped records are explained by the last commit before the crash, and not by a later one", () => {
   const rows = [...commit(5, 5), fault(20, LISTING, "kill", "killed"), ...commit(40, 9)];
   assert.deepEqual(told(factsOf(rows, state({}, { skipped: 2 }))), [

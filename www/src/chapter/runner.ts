@@ -254,6 +254,7 @@ export class Runner<L extends Lab> {
     await cluster.returnToPresent();
     for (const topic of plan.deletedTopics) await cluster.vacateTopic(topic);
     const steps = await this.#runSteps(cluster, plan);
+    for (const step of plan.undoneSteps) this.#stepsRun.get(cluster)?.delete(step);
 
     const dueBlocks = this.#blocksDueOn(cluster, chapter, block);
 

@@ -243,7 +243,7 @@ export function supplyNotes(outcome: Outcome, language: Language): string[] {
   const notes = supplies.map(({ count, topics, whySkipped }) => text.supplied(count, topics, whySkipped?.[language]));
   notes.push(...deletedTopics.map(text.deleted));
   if (lacksTransactions) notes.push(text.noTransactions);
-  return notes;
+  return [...new Set(notes)];
 }
 
 /**

@@ -49,6 +49,8 @@ export interface BlockPlan extends Assumed, RecordSource {
   commands?: Commands | undefined;
   /** The topics that its steps delete, so that it can create them. */
   deletedTopics: string[];
+  /** The steps whose effect it undoes, so that they are due again after it. */
+  undoneSteps: Step[];
   /** Sample lines for the first producer to which the text gives none. */
   samples: string[];
 }
@@ -59,6 +61,7 @@ const NOTHING_PLANNED: BlockPlan = {
   own: [],
   samples: [],
   deletedTopics: [],
+  undoneSteps: [],
   getsSamples: false,
   awaitedTopics: [],
   readsOnlySamples: false,

@@ -39,6 +39,8 @@ export interface BlockPreparation extends RecordSource {
   steps: Step[];
   /** The topics that those steps delete, so that the block can create them. */
   deletedTopics: string[];
+  /** The steps whose effect the block undoes, so that they are due again after it. */
+  undoneSteps: Step[];
 }
 
 export interface Preparation {
@@ -94,6 +96,7 @@ class Builder {
       blocks: blocks.map(() => ({
         steps: [],
         deletedTopics: [],
+        undoneSteps: [],
         getsSamples: false,
         awaitedTopics: [],
         readsOnlySamples: false,
@@ -282,8 +285,10 @@ class Builder {
       if (kind !== "stopCluster") continue;
 
       const nextChange = changes[index + 1]?.block ?? Infinity;
-      const nextUse = this.#uses.find((use) => use.block > block && use.block < nextChange);
-      if (nextUse) this.#addBefore([nextUse], startCluster(this.preparation.brokers));
+      const laterUses = this.#uses.filter((use) => use.block > block && use.block < nextChange);
+      const start = startCluster(this.preparation.brokers);
+      this.#addBefore(laterUses, start);
+      this.preparation.blocks[block]?.undoneSteps.push(start);
     }
   }
 }

@@ -55,5 +55,5 @@ export function stopBroker(id: number): Step {
 export function startCluster(brokers: number[]): Step {
   const command =
     brokers.length > 1 ? "docker compose up -d" : "kafka-server-start.sh -daemon config/server.properties";
-  return { command, repeats: true };
+  return { command };
 }

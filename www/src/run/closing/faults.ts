@@ -154,9 +154,12 @@ export function faultSentences(account: Account): FaultSentences {
   const { before, block, nowUs } = account.facts;
   const relevant = account.all("fault").filter((fault) => isRelevant(account, fault));
   const [fault, ...earlier] = lastOfEachLane(relevant.filter((event) => !isRecovery(event)));
-  // A client also starts when a program that has run before creates it again, which is no news.
-  const isNews = ({ origin, what, us }: Fault): boolean =>
-    what.fault.verb !== "restart" || !account.isClient(origin) || (fault?.origin === origin && fault.us <= us);
+  const isNews = ({ origin, what, us }: Fault): boolean => {
+    // A recovery that a later fault has undone would be read as the end of that fault.
+    if (fault?.origin === origin) return fault.us <= us;
+    // A client also starts when a program that has run before creates it again.
+    return what.fault.verb !== "restart" || !account.isClient(origin);
+  };
   const recovered = lastOfEachLane(relevant.filter(isRecovery)).filter(isNews);
   const recoveries = recovered.map((event) => recoverySentence(account, event));
   if (!fault) return { first: recoveries.slice(0, 2), spare: [] };
