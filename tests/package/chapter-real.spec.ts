@@ -37,8 +37,8 @@ test("the plan's brokers are processes, and a wrong block fails", () => {
 });
 
 test("a waiting consumer gets the sample records that it gets in the simulator", () => {
-  const chapter = java(SEND) + sh(tool("console-consumer", "--topic t --max-messages 2"));
-  const output = expect.arrayContaining(["sample-2", "sample-3"]);
+  const chapter = java(SEND) + sh(tool("console-consumer", "--topic t"));
+  const output = expect.arrayContaining(["sample-2", "sample-3", "sample-4"]);
   expect(checkForReal(chapter)).toMatchObject({ status: 0, blocks: [{}, { output }] });
 });
 

@@ -26,7 +26,7 @@ import type { Step } from "./steps.js";
 import { commandUses, listingUses, sampleLines, type Use } from "./uses.js";
 
 /** A listing without any of these words has none of the calls that uses.ts looks for, and need not be compiled. */
-const MAY_USE_CLUSTER = /Topic|Partition|ProducerRecord|subscribe|poll|ConsumerGroup|ConfigResource|partitionsFor/;
+const MAY_USE_CLUSTER = /Topic|Partition|ProducerRecord|send|subscribe|poll|ConsumerGroup|ConfigResource|partitionsFor/;
 
 export interface PlanHost {
   loadEngine(): Promise<Engine>;

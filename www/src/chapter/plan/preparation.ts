@@ -21,6 +21,8 @@ import { ANY_TOPIC, type Placed, type TopicUse, type Use } from "./uses.js";
 
 /** Half of the engine's limit, so that the blocks can create topics too. */
 const PARTITIONS_MAX = 100;
+/** The topic of an assumed group, if the text has none. */
+const GROUP_TOPIC = "samples";
 /** The part of a name that numbers it in a series, such as the end of `topic-2`, `topic-a` or `topicA`. */
 const SERIES_MARK = /[-_.]?\d+|[-_.][a-zA-Z]$|(?<=[a-z])[A-Z]$/g;
 
@@ -133,8 +135,8 @@ class Builder {
 
   /**
    * The topic that a block means if it names none, or only a pattern. That is the matching topic which the text has
-   * used last, or else the one that it uses next, or else one with a made-up name. A topic that the text has yet to fill
-   * is not taken in advance, because sample records would change what its blocks show.
+   * used last, or else the one that it uses next. A topic that the text has yet to fill is not taken in advance,
+   * because sample records would change what its blocks show.
    */
   #topicMeantBy(pattern: string, block: number): string | undefined {
     const isAvailable = (uses: Placed[]): boolean => {
@@ -147,7 +149,7 @@ class Builder {
       .sort((a, b) => a.block - b.block);
 
     const nearest = candidates.findLast((use) => use.block <= block) ?? candidates[0];
-    return nearest?.topic ?? matchingName(pattern);
+    return nearest?.topic;
   }
 
   /** Makes each consumer of a pattern a consumer of one topic that matches it. */
@@ -155,7 +157,10 @@ class Builder {
     for (const use of this.#uses) {
       if (use.kind !== "consumeMatching") continue;
 
-      const topic = this.#topicMeantBy(use.pattern, use.block);
+      // A consumer of all topics finds what an earlier listing has sent, although the plan does not know where to.
+      const followsSend = this.#uses.some(({ kind, block }) => kind === "send" && block < use.block);
+      const madeUp = followsSend && use.pattern === ANY_TOPIC ? undefined : matchingName(use.pattern);
+      const topic = this.#topicMeantBy(use.pattern, use.block) ?? madeUp;
       if (topic) this.#addTopicUse({ ...use, kind: "consume", topic, partitions: 1 });
     }
   }
@@ -255,7 +260,7 @@ class Builder {
       const dependents = [...precedingList, ...inspections];
 
       const named = new Set(uses.flatMap(({ onTopic }) => (onTopic && this.#topics.has(onTopic) ? onTopic : [])));
-      const topics = named.size > 0 ? [...named] : [this.#topicMeantBy(ANY_TOPIC, first.block) ?? ""];
+      const topics = named.size > 0 ? [...named] : [this.#topicMeantBy(ANY_TOPIC, first.block) ?? GROUP_TOPIC];
       for (const topic of topics)
         for (const { block } of dependents) this.#addTopicUse({ kind: "read", topic, partitions: 1, block });
       assumed.push({ dependents, step: createGroup(group, topics) });

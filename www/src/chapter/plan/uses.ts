@@ -44,6 +44,8 @@ export type Use = (
   | ({ kind: "consumeMatching"; pattern: string } & Reading)
   /** The block has a consumer, whose topics may be unknown until it runs. */
   | { kind: "poll" }
+  /** The block is a listing that sends records, whose topics may be unknown until it runs. */
+  | { kind: "send" }
   /** The block is a listing whose consumer has the group that steplog supplies. */
   | { kind: "joinSuppliedGroup" }
   | { kind: "joinGroup" | "inspectGroup"; group: string; onTopic?: string | undefined }
@@ -373,6 +375,7 @@ export function listingUses(check: JavaCheck): Use[] {
 
   const traits = traitsOf(check);
   const uses = check.calls.flatMap((call) => javaCallUses(call, traits));
+  if (check.calls.some(({ name }) => name === "send")) uses.push({ kind: "send" });
   if (!traits.polls) return uses;
 
   uses.push({ kind: "poll" });
