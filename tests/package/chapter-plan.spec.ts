@@ -67,6 +67,9 @@ test("the cluster has what the text assumes", () =>
     [java(PRINT_VALUES), /^sample-1/],
     [POLL_LOOP + POLL_LOOP.replace("commitSync", "commitAsync"), /^sample-1\nsample-2\nsample-3$/],
     [java(`if (args.length > 0) ${PRINT_VALUES}`) + POLL_LOOP, /^sample-1/],
+    [REPLICATED + sh("docker kill kafka-1") + DESCRIBE, /Isr: [23],[23]\t/],
+    [REPLICATED + sh("docker stop kafka-1") + sh("docker start kafka-1") + DESCRIBE, /Isr: \d,\d,\d\t/],
+    [CREATE + sh("docker stop kafka-2") + sh(tool("topics", "--create --topic u")), /Created topic u/],
     [sh("docker stop kafka-1", "docker start kafka-1").repeat(2), /^kafka-1\nkafka-1$/],
     [
       fence("properties", "# c.properties\nauto.offset.reset=earliest") +

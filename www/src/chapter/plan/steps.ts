@@ -48,6 +48,11 @@ export function deleteSuppliedGroup(): Step {
   return { command: `${findGroup} && ${tool("consumer-groups", "--delete --group my-group")} || true` };
 }
 
+/** Lasts longer than `broker.session.timeout.ms`, after which the partitions of a lost broker get new leaders. */
+export function awaitElections(): Step {
+  return { command: "sleep 15" };
+}
+
 export function stopBroker(id: number): Step {
   return { command: `kafka-server-stop.sh --node-id=${id}` };
 }

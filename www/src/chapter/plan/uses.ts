@@ -50,7 +50,7 @@ export type Use = (
   | { kind: "joinSuppliedGroup" }
   | { kind: "joinGroup" | "inspectGroup"; group: string; onTopic?: string | undefined }
   | { kind: "brokers"; ids: number[] }
-  | { kind: "listGroups" | "stopCluster" }
+  | { kind: "listGroups" | "stopBroker" | "stopCluster" }
   /** `isFirstBroker` says that it starts only the broker that a new installation has. */
   | { kind: "startCluster"; isFirstBroker: boolean }
 ) & {
@@ -160,7 +160,7 @@ function groupToolUses(call: Call): Use[] {
 
 /** The uses of a command that starts or stops brokers, such as `docker stop kafka-2`. */
 function nodeUses({ program, operands: [verb = "", ...names], options }: Call): Use[] {
-  if (program === "kafka-server-stop") return options.length === 0 ? [{ kind: "stopCluster" }] : [];
+  if (program === "kafka-server-stop") return [{ kind: options.length === 0 ? "stopCluster" : "stopBroker" }];
   if (program === "kafka-server-start") {
     const isFirstBroker = DEFAULT_SERVER_FILE.test(verb) && names.length === 0;
     return [{ kind: "startCluster", isFirstBroker }];
@@ -170,7 +170,7 @@ function nodeUses({ program, operands: [verb = "", ...names], options }: Call): 
   if (!["down", "stop", "kill", "pause"].includes(verb)) return [];
 
   if (names.length === 0) return [{ kind: "stopCluster" }];
-  return [brokers(names.map((name) => NODE_CONTAINER.exec(name)?.[1]))];
+  return [brokers(names.map((name) => NODE_CONTAINER.exec(name)?.[1])), { kind: "stopBroker" }];
 }
 
 /** The uses of the topics that a tool's options name. A value may be a list with commas. */
