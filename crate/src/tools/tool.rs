@@ -112,6 +112,11 @@ impl Tool {
         }
     }
 
+    /// Whether it is Kafka's own console consumer, whose options kcat does not have.
+    pub(crate) fn is_console_consumer(&self) -> bool {
+        matches!(self.state, State::Consumer(_))
+    }
+
     /// The tool's producer or consumer.
     pub(crate) fn client(&self) -> Option<&Client> {
         Some(&self.embedded()?.client)

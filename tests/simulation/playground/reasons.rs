@@ -442,6 +442,15 @@ fn a_consumer_that_has_ended_keeps_its_reason() {
 }
 
 #[test]
+fn kcat_is_told_a_setting_because_it_lacks_the_console_consumers_option() {
+    let mut playground = Playground::with_loans(&["atlas"]);
+    playground
+        .act(line(0, "kcat -b localhost:9092 -G desk loans"))
+        .wait(8_000);
+    playground.assert_reason("terminal-0", "`auto.offset.reset` is `latest`");
+}
+
+#[test]
 fn a_consumer_is_told_what_has_put_it_past_the_records() {
     let mut playground = Playground::with_loans(&[]);
     playground

@@ -271,11 +271,12 @@ impl Observer<'_> {
         });
         let group = consumer.group.as_deref().unwrap_or("");
         let is_tool = matches!(sender, Sender::ToolConsumer(_));
+        let has_from_beginning = self.is_console_consumer(sender);
         match after_records.map(|start| start.cause) {
-            Some(StartCause::NoOffset { is_latest: true }) if is_tool => message!("idle-tool-latest"),
+            Some(StartCause::NoOffset { is_latest: true }) if has_from_beginning => message!("idle-tool-latest"),
             Some(StartCause::NoOffset { is_latest: true }) => message!("idle-latest"),
             Some(StartCause::OutOfRange { is_latest: true }) => message!("idle-out-of-range"),
-            Some(StartCause::Commit) if is_tool => message!("idle-tool-committed", group),
+            Some(StartCause::Commit) if has_from_beginning => message!("idle-tool-committed", group),
             Some(StartCause::Commit) => message!("idle-committed", group),
             Some(_) if is_tool => message!("idle-tool-at-end"),
             Some(_) => message!("idle-at-end"),
@@ -283,6 +284,17 @@ impl Observer<'_> {
             None if consumer.is_read_committed => message!("idle-aborted"),
             None => message!("idle-reached-end"),
         }
+    }
+
+    fn is_console_consumer(&self, sender: Sender) -> bool {
+        let Sender::ToolConsumer(process) = sender else { return false };
+        let tool = self
+            .snapshot
+            .lab
+            .world()
+            .machine(process)
+            .and_then(|machine| machine.as_tool());
+        tool.is_some_and(|tool| tool.is_console_consumer())
     }
 
     /// Why a consumer has none of its `subscribed` partitions. Before its first poll, it has not asked for any.

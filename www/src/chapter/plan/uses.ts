@@ -183,12 +183,22 @@ function producerUses(call: Call, getsSamples: boolean): Use[] {
   return sendsNothing ? [] : namedTopicUses(call, "write").map((use) => ({ ...use, isSample: getsSamples }));
 }
 
+/** With `-G`, kcat's topics are those of its operands that are not the value of an option. */
+function kcatGroupTopics(call: Call): string[] {
+  if (!hasOption(call, "G")) return [];
+
+  const topics = [...call.operands];
+  for (const [, value] of call.options) {
+    if (topics.includes(value)) topics.splice(topics.indexOf(value), 1);
+  }
+  return topics;
+}
+
 function consumerUses(call: Call): Use[] {
   // `-s` is kcat's option for a deserializer.
   const readsOtherFormat = OTHER_FORMAT.test(call.options.join()) || hasOption(call, "s");
   const groups = [...valuesOf(call, "group", "G"), ...settingOf(call, "group.id")];
-  // With `-G`, kcat's topics are its operands.
-  const topics = [...valuesOf(call, "topic", "t"), ...(hasOption(call, "G") ? call.operands : [])];
+  const topics = [...valuesOf(call, "topic", "t"), ...kcatGroupTopics(call)];
   const joins = groupUses("joinGroup", groups, topics[0]);
   if (readsOtherFormat) return [...namedTopicUses(call, "inspect", topics), ...joins];
 
@@ -199,9 +209,10 @@ function consumerUses(call: Call): Use[] {
 }
 
 function readingOf(consumer: Call): Reading {
-  // Unlike Kafka's tools, kcat starts at the beginning by default.
+  // Unlike Kafka's tools, kcat starts at the beginning by default, unless it is in a group.
+  const defaultsToEnd = consumer.program !== "kcat" || hasOption(consumer, "G");
   const isEarliest = settingOf(consumer, "auto.offset.reset").includes("earliest");
-  const startsAtEnd = consumer.program !== "kcat" && !isEarliest && !hasOption(consumer, "from-beginning", "offset");
+  const startsAtEnd = defaultsToEnd && !isEarliest && !hasOption(consumer, "from-beginning", "offset", "o");
 
   // `-c` is kcat's number of records, and with `-e` it ends at the end of the log.
   const [count] = numbersIn(valuesOf(consumer, "max-messages", "c"));
