@@ -105,13 +105,16 @@ test("a text's first blocks find a broker to start, and a group to list", async 
   const list = sh(tool("consumer-groups", "--list"));
   const replicas = (count: number) => sh(tool("topics", `--create --topic t --replication-factor ${count}`));
   const [listed = [], ...started] = await allBlocks([
-    list + sh(describeGroup("billing")),
+    list.replace("--list", "--list\nbilling") + sh(describeGroup("billing")),
     ...[1, 2, 3].map((count) => start + replicas(count)),
   ]);
 
-  expect(listed[0]?.output).toEqual(["billing"]);
+  expect(listed[0]).toMatchObject({ output: ["billing"], notes: ["Left out `billing`: it is no command"] });
   for (const blocks of started)
-    expect(blocks).toMatchObject([{ notes: ["node 1 is starting"] }, { output: ["Created topic t."] }]);
+    expect(blocks).toMatchObject([
+      { notes: [expect.stringContaining("sleep 20"), "node 1 is starting"] },
+      { output: ["Created topic t."] },
+    ]);
 });
 
 test("a consumer that waits gets sample records, and a note says why", async () => {

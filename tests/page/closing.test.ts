@@ -56,7 +56,8 @@ function card(name: string, role: ClientView["role"], received = 0): ClientView 
 }
 
 function state(scene: object = {}, totals: object = {}, topics: string[] = []): ClusterState {
-  const empty = { nodes: [], partitions: [], clients: [], groups: [], transactions: [] };
+  const nodes = [{ id: 1, broker: true, status: "running" }];
+  const empty = { nodes, partitions: [], clients: [], groups: [], transactions: [] };
   return {
     scene: { ...empty, totals: { lost: 0, duplicates: 0, skipped: 0, repeated: 0, ...totals }, ...scene },
     topics: topics.map((name) => ({ name, partitions: 1, replicationFactor: 1 })),
@@ -200,6 +201,15 @@ test("a request is called accepted only if its command has succeeded", () => {
   assert.deepEqual(told(factsOf(rows, state(), { block: failed })), [
     "8 The command failed after Broker 1 had responded to CreateTopics.",
   ]);
+});
+
+test("the topics of a cluster that stops are not called deleted, nor created when it starts", () => {
+  const up = state({}, {}, ["t"]);
+  const down = state({ nodes: [{ id: 1, broker: true, status: "shut-down" }] });
+
+  assert.deepEqual(told(factsOf([], state(), { before: up })), ["100 Topic t was deleted."]);
+  assert.deepEqual(told(factsOf([], down, { before: up })), []);
+  assert.deepEqual(told(factsOf([], up, { before: down, block: undefined })), []);
 });
 
 test("an empty list is explained by the empty cluster", () => {

@@ -41,6 +41,8 @@ export interface Outcome {
   /** The commands that its plan has left out, and the placeholders that it has replaced with the cluster's address. */
   leftOut?: LeftOut[] | undefined;
   addresses?: string[] | undefined;
+  /** Its plan has added a wait for the brokers that it starts or stops. */
+  hasAddedWait?: boolean | undefined;
   /** Its producer has got sample lines. */
   hasSamples?: boolean;
   /** The sample records that its consumers have got while they ran. */

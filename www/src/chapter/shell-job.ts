@@ -16,6 +16,7 @@ import { patternsOf } from "./expected-output.js";
 import { Job, withScrollback, type Runnable } from "./job.js";
 import type { CommandOutcome, Outcome, Stop } from "./outcome.js";
 import type { Commands } from "./plan/commands.js";
+import { AWAIT_NODES } from "./plan/steps.js";
 
 /** How much of its output the failure of a command quotes. */
 const QUOTED_LINES_MAX = 4;
@@ -110,8 +111,12 @@ export class ShellJob extends Job {
     return this.#current?.consumer?.recordsLeft;
   }
 
-  /** Whether the block's next command is waiting for an endless consumer to be stopped. */
   get waitsForTime(): boolean {
+    return this.#holdsUpNextCommand || (this.#current?.text === AWAIT_NODES && this.#current.isBusy);
+  }
+
+  /** Whether the block's next command is waiting for an endless consumer to be stopped. */
+  get #holdsUpNextCommand(): boolean {
     return this.consumer === "endless" && !this.#isInterrupted && this.#queue.hasCommand(QUEUE_INDEX);
   }
 
@@ -138,8 +143,8 @@ export class ShellJob extends Job {
   }
 
   protected get ownOutcome(): Outcome {
-    const { leftOut, addresses } = this.#planned ?? {};
-    return { commands: this.#outcomes, leftOut, addresses, hasSamples: this.#hasSentSamples };
+    const { leftOut, addresses, hasAddedWait } = this.#planned ?? {};
+    return { commands: this.#outcomes, leftOut, addresses, hasAddedWait, hasSamples: this.#hasSentSamples };
   }
 
   /** Updates the latest command's outcome. Returns the values whose change counts as progress. */
@@ -175,7 +180,7 @@ export class ShellJob extends Job {
   async proceed(): Promise<boolean> {
     if (this.#current?.isBusy) {
       // The block has a command after an endless consumer, so the consumer is stopped once it has had its time.
-      const mustStopConsumer = this.waitsForTime && this.isIdleOrEndless;
+      const mustStopConsumer = this.#holdsUpNextCommand && this.isIdleOrEndless;
       if (mustStopConsumer) await this.interrupt({ reason: "nextCommand" });
       return mustStopConsumer;
     }

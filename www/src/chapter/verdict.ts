@@ -24,6 +24,7 @@ import { SCENARIO_S, STUCK_S } from "./limits.js";
 import type { CommandOutcome, Outcome, Stop } from "./outcome.js";
 import { ADDRESS } from "./plan/cluster-file.js";
 import type { LeftOut } from "./plan/commands.js";
+import { AWAIT_NODES } from "./plan/steps.js";
 
 const CTRL_C_STATUS = 130;
 const LEFT_OUT_SHOWN = 3;
@@ -228,11 +229,12 @@ function caveatsOf({ check, commands = [], received, stop, leftOut = [], supplie
 }
 
 /** How the commands that have run differ from those in the text. */
-export function changesOf({ leftOut = [], addresses = [] }: Outcome, language: Language): string[] {
+export function changesOf({ leftOut = [], addresses = [], hasAddedWait }: Outcome, language: Language): string[] {
   const text = planMessages[language];
   const changes = [...new Set(addresses)].map((address) => text.address(address, ADDRESS));
   for (const { command, why } of leftOut.slice(0, LEFT_OUT_SHOWN)) changes.push(text.leftOut(command, why[language]));
   if (leftOut.length > LEFT_OUT_SHOWN) changes.push(text.moreLeftOut(leftOut.length - LEFT_OUT_SHOWN));
+  if (hasAddedWait) changes.push(text.addedWait(AWAIT_NODES));
   return changes;
 }
 

@@ -50,6 +50,8 @@ export interface Commands {
   addresses: string[];
   /** Commands that write the files whose content the text gives. */
   files: string[];
+  /** Whether the plan has added a last line that waits. */
+  hasAddedWait?: boolean | undefined;
   /** Why none of it can run. */
   limit?: Message | undefined;
 }
@@ -99,6 +101,12 @@ function showsMistake({ hasMistake, isIncomplete }: Entered, first: PastedLine, 
 function explainsOption({ lines }: Entered, earlier: Commands): boolean {
   const previous = earlier.lines.findLast(isCommand)?.line ?? "";
   return /^\s*-/.test(textOf(lines)) && callsKafka(previous) && !/\s-/.test(previous);
+}
+
+/** Whether a line is one of the names that the `--list` before it has printed. */
+function isListedName({ lines, limit }: Entered, earlier: Commands): boolean {
+  const followsList = earlier.calls.at(-1)?.options.some(([name]) => name === "list") ?? false;
+  return followsList && limit !== undefined && /^\s*[\w.-]+\s*$/.test(textOf(lines));
 }
 
 /** A block's lines, each classified as a command, a record or output. */
@@ -287,7 +295,8 @@ export class CommandReader {
     // Invalid text after a command is probably its output or prose. A loop is the exception: if its head were left out,
     // its body would run by itself.
     const isLoop = /^\s*for \w+ in /.test(withoutShellPrompt(textOf(entered.lines)));
-    const isOtherText = entered.isInvalid && !entered.limit && !isForKafka && !isLoop;
+    const isOtherText =
+      (entered.isInvalid && !entered.limit && !isForKafka && !isLoop) || isListedName(entered, earlier);
     const followsCommand = earlier.calls.length > 0 || earlier.leftOut.length > 0;
     if ((isOtherText && followsCommand) || explainsOption(entered, earlier))
       return inBoth((language) => planMessages[language].notCommand);

@@ -22,8 +22,8 @@ import { emptyCluster } from "./cluster-file.js";
 import { CommandReader, type Call, type Commands } from "./commands.js";
 import { listingLimit, splitTransactionLimit, transactionHalf } from "./listing-limit.js";
 import { preparationOf, type Preparation, type RecordSource } from "./preparation.js";
-import type { Step } from "./steps.js";
-import { commandUses, listingUses, sampleLines, type Use } from "./uses.js";
+import { AWAIT_NODES, type Step } from "./steps.js";
+import { changesNodes, commandUses, listingUses, sampleLines, type Use } from "./uses.js";
 
 /** A listing without any of these words has none of the calls that uses.ts looks for, and need not be compiled. */
 const MAY_USE_CLUSTER = /Topic|Partition|ProducerRecord|send|subscribe|poll|ConsumerGroup|ConfigResource|partitionsFor/;
@@ -73,6 +73,18 @@ const preOf = ({ tags }: Fence): Tag => tags[0];
 /** The first producer that reads the terminal, but has no input lines in the text. */
 const waitingProducer = (commands: Commands | undefined): Call | undefined =>
   commands?.calls.find(({ readsTerminal, hasRecords }) => readsTerminal && !hasRecords);
+
+/**
+ * Adds a wait to a block that ends by starting or stopping a broker. Time stands still between blocks, but the text
+ * expects new leaders and a new ISR by the next one, since its reader takes some seconds to get there.
+ */
+function withWaitForNodes(commands: Commands): Commands {
+  const last = commands.calls.at(-1);
+  if (!last || !changesNodes(last)) return commands;
+
+  const lines = commands.lines.concat({ line: AWAIT_NODES, kind: "command", hasPrompts: false });
+  return { ...commands, lines, hasAddedWait: true };
+}
 
 class Plan {
   /** Whether the plan's steps and sample lines are used on the cluster. */
@@ -137,7 +149,8 @@ class Plan {
     const producer = waitingProducer(commands);
     const assumed = await this.assumedBy(block);
     const getsSamples = assumed.getsSamples || block.getsSamples;
-    return { ...assumed, getsSamples, commands, samples: producer ? sampleLines(producer) : [] };
+    const samples = producer ? sampleLines(producer) : [];
+    return { ...assumed, getsSamples, commands: commands && withWaitForNodes(commands), samples };
   }
 
   /** What a block assumes of its cluster, whether or not the plan prepares that. */

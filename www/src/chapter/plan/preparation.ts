@@ -7,7 +7,6 @@
 import { matchesPattern, matchingName } from "../../run/sample-records.js";
 import { BROKERS_MAX, brokersFor } from "./brokers.js";
 import {
-  awaitElections,
   createGroup,
   createTopic,
   deleteSuppliedGroup,
@@ -111,7 +110,7 @@ class Builder {
     for (const name of misspeltNames(this.#topics, isTypo)) this.#topics.delete(name);
 
     // Patterns and groups add uses of topics, so they are resolved first. A group's step needs its topic's steps.
-    this.#followNodeChanges();
+    this.#provideRestarts();
     this.#resolvePatterns();
     const groups = this.#assumedGroups(isTypo);
     for (const [topic, uses] of this.#topics) this.#provideTopic(topic, uses);
@@ -284,23 +283,17 @@ class Builder {
     if (first?.kind === "startCluster" && first.isFirstBroker) this.#addBefore([first], stopBroker(broker));
   }
 
-  /**
-   * Prepares the blocks that follow a stop or a start. A text may show how to stop Kafka, and then go on using it. It
-   * also expects the leaders and the ISR to have changed, because a reader takes some seconds for the next command.
-   */
-  #followNodeChanges(): void {
-    const { brokers, blocks } = this.preparation;
-    const changes = this.#uses.filter(({ kind }) => ["stopCluster", "stopBroker", "startCluster"].includes(kind));
-
+  /** Starts the cluster again where a text shows how to stop Kafka, and then goes on using it. */
+  #provideRestarts(): void {
+    const changes = this.#uses.filter(({ kind }) => kind === "stopCluster" || kind === "startCluster");
     for (const [index, { kind, block }] of changes.entries()) {
-      const steps = [];
-      if (kind === "stopCluster") steps.push(startCluster(brokers));
-      if (brokers.length > 1) steps.push(awaitElections());
+      if (kind !== "stopCluster") continue;
 
       const nextChange = changes[index + 1]?.block ?? Infinity;
       const laterUses = this.#uses.filter((use) => use.block > block && use.block < nextChange);
-      for (const step of steps) this.#addBefore(laterUses, step);
-      blocks[block]?.undoneSteps.push(...steps);
+      const start = startCluster(this.preparation.brokers);
+      this.#addBefore(laterUses, start);
+      this.preparation.blocks[block]?.undoneSteps.push(start);
     }
   }
 }

@@ -11,6 +11,9 @@ export interface Step {
   repeats?: boolean;
 }
 
+/** Lasts longer than `broker.session.timeout.ms`, after which the partitions of a lost broker get new leaders. */
+export const AWAIT_NODES = "sleep 20";
+
 const tool = (name: string, options: string): string => `kafka-${name}.sh --bootstrap-server ${ADDRESS} ${options}`;
 
 export function createTopic({ topic, partitions, replicas = 1 }: Omit<TopicUse, "kind">): Step {
@@ -48,17 +51,11 @@ export function deleteSuppliedGroup(): Step {
   return { command: `${findGroup} && ${tool("consumer-groups", "--delete --group my-group")} || true` };
 }
 
-/** Lasts longer than `broker.session.timeout.ms`, after which the partitions of a lost broker get new leaders. */
-export function awaitElections(): Step {
-  return { command: "sleep 15" };
-}
-
 export function stopBroker(id: number): Step {
   return { command: `kafka-server-stop.sh --node-id=${id}` };
 }
 
 export function startCluster(brokers: number[]): Step {
-  const command =
-    brokers.length > 1 ? "docker compose up -d" : "kafka-server-start.sh -daemon config/server.properties";
-  return { command };
+  if (brokers.length > 1) return { command: `docker compose up -d && ${AWAIT_NODES}` };
+  return { command: "kafka-server-start.sh -daemon config/server.properties" };
 }

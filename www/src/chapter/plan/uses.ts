@@ -173,6 +173,10 @@ function nodeUses({ program, operands: [verb = "", ...names], options }: Call): 
   return [brokers(names.map((name) => NODE_CONTAINER.exec(name)?.[1])), { kind: "stopBroker" }];
 }
 
+/** Whether a call starts or stops brokers. */
+export const changesNodes = (call: Call): boolean =>
+  commandUses(call, false).some(({ kind }) => ["startCluster", "stopBroker", "stopCluster"].includes(kind));
+
 /** The uses of the topics that a tool's options name. A value may be a list with commas. */
 function namedTopicUses(call: Call, kind: TopicUse["kind"], names = valuesOf(call, "topic", "t", "topic-list")): Use[] {
   return topicUses(kind, names.join().split(","), partitionsFor(valuesOf(call, "partition", "p")));

@@ -2,7 +2,7 @@
 
 import type { PartitionView, TopicSummary } from "../../engine/index.js";
 import { topicOf } from "./effects.js";
-import { latestUs, partitionName, unique, type Account, type Sentence } from "./facts.js";
+import { latestUs, partitionName, unique, type Account, type ClusterState, type Sentence } from "./facts.js";
 
 /** The APIs that producers and consumers call whatever they are asked to do. */
 const ROUTINE_APIS = /^(ApiVersions|FindCoordinator|InitProducerId|Produce|(Share)?Fetch|.*Heartbeat|.*Group)$/;
@@ -15,8 +15,15 @@ const momentOf = (account: Account, api: string): number =>
 
 const userTopics = (topics: TopicSummary[]): TopicSummary[] => topics.filter(({ name }) => !name.startsWith("__"));
 
-function newTopics({ facts: { before, now } }: Account): TopicSummary[] {
-  return userTopics(now.topics).filter((topic) => before?.topics.every(({ name }) => name !== topic.name));
+/** The topics at the start, if they can be compared with the present ones. A cluster without a running node lists none. */
+function earlierTopics({ facts: { before, now } }: Account): TopicSummary[] | undefined {
+  const isUp = ({ scene }: ClusterState): boolean => scene.nodes.some(({ status }) => status === "running");
+  return before && isUp(before) && isUp(now) ? userTopics(before.topics) : undefined;
+}
+
+function newTopics(account: Account): TopicSummary[] {
+  const earlier = earlierTopics(account);
+  return userTopics(account.facts.now.topics).filter((topic) => earlier?.every(({ name }) => name !== topic.name));
 }
 
 /** The new topics that a broker has created because a producer was about to write to them. */
@@ -43,7 +50,7 @@ function createdTopics(account: Account): Sentence[] {
 
 function changedTopics(account: Account): Sentence[] {
   const { text, facts } = account;
-  return userTopics(facts.before?.topics ?? []).flatMap(({ name, partitions }) => {
+  return (earlierTopics(account) ?? []).flatMap(({ name, partitions }) => {
     const current = facts.now.topics.find((topic) => topic.name === name)?.partitions;
     if (current === undefined) return { text: text.topicDeleted(name), us: momentOf(account, "DeleteTopics") };
     if (current <= partitions) return [];
