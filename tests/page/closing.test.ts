@@ -212,6 +212,14 @@ test("the topics of a cluster that stops are not called deleted, nor created whe
   assert.deepEqual(told(factsOf([], up, { before: down, block: undefined })), []);
 });
 
+test("a deleted topic that is back is explained", () => {
+  const rows = [response(5, TERMINAL, "DeleteTopics")];
+  const before = state({ clients: [{ ...card("Other", "consumer"), status: "running" }] }, {}, ["t"]);
+
+  assert.deepEqual(told(factsOf(rows, state(), { before })), ["6 Topic t was deleted."]);
+  assert.match(told(factsOf(rows, before, { before })).join(), /DeleteTopics.*created again automatically/);
+});
+
 test("an empty list is explained by the empty cluster", () => {
   const topicList = [response(5, TERMINAL, "Metadata")];
   const groupList = [...topicList, response(7, TERMINAL, "ListGroups")];

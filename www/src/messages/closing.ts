@@ -109,6 +109,7 @@ const en = {
   responded: (node: string, apis: string[]): string => `${node} responded to ${listEn(apis)}.`,
   failedAfter: (node: string, apis: string[]): string =>
     `The command failed after ${node} had responded to ${listEn(apis)}.`,
+  topicBack: "A running client asked for the topic, so it was created again automatically.",
   noTopics: "The cluster has no user topics.",
   noGroups: "The cluster has no groups.",
   onlyRead: (node: string, apis: string[]): string => `${node} responded to ${listEn(apis)}, which changed nothing.`,
@@ -187,6 +188,7 @@ const zh: typeof en = {
   accepted: (node, apis) => `${node} 接受了 ${apis.join("、")} 请求。`,
   responded: (node, apis) => `${node} 响应了 ${apis.join("、")} 请求。`,
   failedAfter: (node, apis) => `${node} 响应 ${apis.join("、")} 请求之后，命令失败。`,
+  topicBack: "仍在运行的客户端请求了这个 topic，因此它又被自动创建。",
   noTopics: "集群中没有用户创建的 topic。",
   noGroups: "集群中没有消费组。",
   onlyRead: (node, apis) => `${node} 响应了 ${apis.join("、")} 请求，集群没有因此改变。`,

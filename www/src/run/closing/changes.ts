@@ -112,6 +112,13 @@ function emptiness({ text, facts: { now } }: Account, apis: string[]): string | 
   return asksForTopics && now.topics.length === 0 ? text.noTopics : undefined;
 }
 
+/** Whether a topic was deleted, and yet none is missing, because a client of another block still uses it. */
+function isTopicBack(account: Account): boolean {
+  const hasOnlyDeleted = account.responseOf("DeleteTopics") !== undefined && !account.responseOf("CreateTopics");
+  const hasRunningClient = account.scene.clients.some(({ status }) => status === "running");
+  return hasOnlyDeleted && hasRunningClient && changedTopics(account).length === 0;
+}
+
 /** The requests of an admin client or a tool. They are all that is known of a run without any other effect. */
 export function requestSentences(account: Account): Sentence[] {
   const { text, facts } = account;
@@ -133,5 +140,8 @@ export function requestSentences(account: Account): Sentence[] {
   if (commands === "failed") return [{ text: text.failedAfter(nodes, apis), us }];
 
   if (hasOnlyRead) return [{ text: emptiness(account, apis) ?? text.onlyRead(nodes, apis), us }];
-  return [{ text: commands === "succeeded" ? text.accepted(nodes, apis) : text.responded(nodes, apis), us }];
+  if (commands !== "succeeded") return [{ text: text.responded(nodes, apis), us }];
+
+  const accepted = { text: text.accepted(nodes, apis), us };
+  return isTopicBack(account) ? [accepted, { text: text.topicBack, us: facts.nowUs }] : [accepted];
 }
