@@ -209,7 +209,10 @@ test("the topics of a cluster that stops are not called deleted, nor created whe
 
   assert.deepEqual(told(factsOf([], state(), { before: up })), ["100 Topic t was deleted."]);
   assert.deepEqual(told(factsOf([], down, { before: up })), []);
-  assert.deepEqual(told(factsOf([], up, { before: down, block: undefined })), []);
+
+  const inPlayground = factsOf([], up, { before: down });
+  delete inPlayground.block;
+  assert.deepEqual(told(inPlayground), []);
 });
 
 test("a deleted topic that is back is explained", () => {
