@@ -3,7 +3,7 @@
 
 import { Memo } from "../basics/memo.js";
 import type { ClientView, JournalEntry, TopicSummary } from "../engine/index.js";
-import { SAMPLES_PROGRAM, withToolLabels } from "../messages/client-labels.js";
+import { SAMPLES_PROGRAM, belongsTo, withToolLabels } from "../messages/client-labels.js";
 import type { Language } from "../messages/language.js";
 import { RunEvents } from "../run/closing/events.js";
 import type { ClusterState, RunFacts, Sentence } from "../run/closing/facts.js";
@@ -132,7 +132,7 @@ export class JobClosing implements Watcher {
     if (job instanceof ProgramJob && job.isScenario) return name !== SAMPLES_PROGRAM;
 
     const owner = job instanceof ShellJob ? `terminal-${job.terminal}` : (job as ProgramJob).name;
-    return name === owner || name.startsWith(`${owner}/`);
+    return belongsTo(name, owner);
   }
 
   /** Whether the block's picture has this card. Console tools are numbered among the cards that it has. */

@@ -64,7 +64,7 @@ export function dueSupply(job: Job): DueSupply | undefined {
 export async function sendSupply(job: Job, { consumer, supply }: DueSupply, loadJava: () => unknown): Promise<void> {
   const { run } = job;
 
-  // Time stands still during the download, because the consumer may have a timeout.
+  // The run is paused during the download, because the consumer may have a timeout.
   const wasPlaying = run.playing;
   run.pause();
   await loadJava();

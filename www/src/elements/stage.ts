@@ -25,7 +25,7 @@ import type { ClientView, Scene } from "../engine/index.js";
 import { knobs, tabs } from "../lab/controls.js";
 import { blankHeight, growthOf } from "../lab/room.js";
 import { knobsOf, type Knobs } from "../lab/storyboards.js";
-import { SAMPLES_PROGRAM, clientLabels } from "../messages/client-labels.js";
+import { SAMPLES_PROGRAM, belongsTo, clientLabels } from "../messages/client-labels.js";
 import { messageOf } from "../messages/error-message.js";
 import { javaMessages } from "../messages/java.js";
 import { labMessages } from "../messages/lab.js";
@@ -62,10 +62,6 @@ export interface StageListener {
   /** Runs a lab's scenario again with other knobs. Undefined for any other block. */
   rerun: ((knobs: Knobs) => void) | undefined;
 }
-
-/** Whether a client was created by a Java program. Such a client is named `PROGRAM` or `PROGRAM/…`. */
-const belongsTo = ({ name }: ClientView, program: string): boolean =>
-  name === program || name.startsWith(`${program}/`);
 
 /** The topics that a client has assigned, or of which its card lists a record. */
 function topicsOf(client: ClientView): string[] {
@@ -298,11 +294,11 @@ export class Stage extends Viewer<LiveRun> {
 
     const isOmitted = (client: ClientView): boolean => {
       // The sample producer may have run for an earlier block too.
-      if (this.job.supplies.length > 0 && belongsTo(client, SAMPLES_PROGRAM)) return false;
+      if (this.job.supplies.length > 0 && belongsTo(client.name, SAMPLES_PROGRAM)) return false;
 
       const isUnrelated =
         omitsTopics && !this.#isOfThisBlock(client, words) && usesOnlyOtherTopics(client, namedTopics);
-      return isUnrelated || this.#endedPrograms.some((program) => belongsTo(client, program));
+      return isUnrelated || this.#endedPrograms.some((program) => belongsTo(client.name, program));
     };
 
     // This scene is read only for its clients, so its logs get a single column.
@@ -313,7 +309,7 @@ export class Stage extends Viewer<LiveRun> {
 
   /** Whether the block's program has created this client, or the block's `words` name its group. */
   #isOfThisBlock(client: ClientView, words: string[]): boolean {
-    return belongsTo(client, this.#program) || words.includes(client.group ?? "");
+    return belongsTo(client.name, this.#program) || words.includes(client.group ?? "");
   }
 
   /**

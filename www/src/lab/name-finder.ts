@@ -5,8 +5,9 @@
 // If several names match at the same position, the first in its list is taken. A name without shapes is left out.
 
 import { escapeRegExp } from "../basics/escape-regexp.js";
+import { partitionName } from "../basics/partition-name.js";
 import type { CellText, ClientView, LessonInfo, RecordView, Scene } from "../engine/index.js";
-import { isMarker, partitionName, recordLabel, recordsOf } from "../views/cluster/labels.js";
+import { isMarker, recordLabel, recordsOf } from "../views/cluster/labels.js";
 import { shape } from "../views/cluster/shapes.js";
 import { memberTone, nodeTone, troubleOf, type Tone } from "../views/cluster/tones.js";
 

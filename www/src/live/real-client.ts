@@ -2,13 +2,14 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
+import { partitionName } from "../basics/partition-name.js";
 import { shortNamesIn } from "../dom/short-name.js";
 import type { ClientView } from "../engine/index.js";
 import type { LiveMessages } from "../messages/live.js";
 import { item, itemList } from "../playground/menus.js";
 import { chips, isOnlyCounted } from "../views/cluster/clients.js";
 import type { Picture } from "../views/cluster/cluster-view.js";
-import { consumes, partitionName } from "../views/cluster/labels.js";
+import { consumes } from "../views/cluster/labels.js";
 import { requests } from "../views/playground-commands.js";
 
 const COMMITTED_SHOWN = 4;

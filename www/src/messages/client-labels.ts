@@ -22,9 +22,8 @@ const TERMINAL = { en: "Terminal", zh: "终端" };
 /** The client ids of the console consumers, by which a group's coordinator names them. */
 const TOOL_MEMBERS = ["console-consumer", "console-share-consumer"];
 
-/** Whether a card is that of a tool in this terminal. Such a card is named `TERMINAL` or `TERMINAL/…`. */
-export const isToolOf = (terminal: string, card: string): boolean =>
-  card === terminal || card.startsWith(`${terminal}/`);
+/** Whether a client is one of a terminal or a Java program. Such a client is named `OWNER` or `OWNER/…`. */
+export const belongsTo = (client: string, owner: string): boolean => client === owner || client.startsWith(`${owner}/`);
 
 /** The role of a console tool's client. The engine reserves these names. */
 function toolRole(name: string): "producer" | "consumer" | undefined {
@@ -61,7 +60,7 @@ export function withToolLabels(timeline: TimelineInfo, cards: { name: string }[]
   if (!timeline.lanes.some(({ isTerminal }) => isTerminal)) return timeline;
 
   const labelOf = (terminal: string, language: Language): string => {
-    const own = cards.filter(({ name }) => isToolOf(terminal, name));
+    const own = cards.filter(({ name }) => belongsTo(name, terminal));
     const labels = own.map(({ name }) => toolLabel(name, cards, language));
     return labels.join(" / ") || `${TERMINAL[language]} ${Number(terminal.replace("terminal-", "")) + 1}`;
   };

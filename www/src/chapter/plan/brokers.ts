@@ -1,12 +1,11 @@
 // The brokers that a chapter assumes.
 
+import { CONTROLLERS_MAX } from "./cluster-file.js";
 import type { Use } from "./uses.js";
 
 /** The engine's limits. */
 export const BROKERS_MAX = 9;
 const BROKER_ID_MAX = 9_999;
-/** The first nodes are controllers too. It takes this many to keep a majority while one of them is down. */
-const QUORUM_SIZE = 3;
 
 /** The ids of the brokers that the text names, and of enough others for its largest replication factor. */
 export function brokersFor(uses: Use[]): number[] {
@@ -26,9 +25,11 @@ export function brokersFor(uses: Use[]): number[] {
   const ids = new Set(named);
   for (let id = firstId; id <= highestSmallId; id++) ids.add(id);
 
-  // The lowest free ids are added until there are enough brokers for the replication factor, and for a quorum.
+  // The first brokers are controllers too. Fewer than all of those would have no majority while one is down.
   const losesOneOfSeveral = Math.max(ids.size, countMin) > 1 && uses.some(({ kind }) => kind === "stopBroker");
-  if (losesOneOfSeveral) countMin = Math.max(countMin, QUORUM_SIZE);
+  if (losesOneOfSeveral) countMin = Math.max(countMin, CONTROLLERS_MAX);
+
+  // The lowest free ids are added until there are enough brokers.
   for (let id = firstId; ids.size < countMin; id++) ids.add(id);
 
   return [...ids].sort((a, b) => a - b).slice(0, BROKERS_MAX);

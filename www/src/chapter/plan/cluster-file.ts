@@ -9,7 +9,7 @@ export const FIRST_PORT = 9092;
 /** Any address reaches the cluster. This is the one that a reader's own Kafka has. */
 export const ADDRESS = `localhost:${FIRST_PORT}`;
 
-const CONTROLLERS_MAX = 3;
+export const CONTROLLERS_MAX = 3;
 const INTERNAL_PARTITIONS = [
   "offsets.topic.num.partitions",
   "transaction.state.log.num.partitions",

@@ -295,10 +295,9 @@ export class CommandReader {
     // Invalid text after a command is probably its output or prose. A loop is the exception: if its head were left out,
     // its body would run by itself.
     const isLoop = /^\s*for \w+ in /.test(withoutShellPrompt(textOf(entered.lines)));
-    const isOtherText =
-      (entered.isInvalid && !entered.limit && !isForKafka && !isLoop) || isListedName(entered, earlier);
+    const isOtherText = entered.isInvalid && !entered.limit && !isForKafka && !isLoop;
     const followsCommand = earlier.calls.length > 0 || earlier.leftOut.length > 0;
-    if ((isOtherText && followsCommand) || explainsOption(entered, earlier))
+    if ((isOtherText && followsCommand) || explainsOption(entered, earlier) || isListedName(entered, earlier))
       return inBoth((language) => planMessages[language].notCommand);
 
     // No call can run, so each entry of `callLimits` is a limit.

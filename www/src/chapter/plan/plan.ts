@@ -21,7 +21,7 @@ import { compileBlock, type Compiler } from "../listings.js";
 import { emptyCluster } from "./cluster-file.js";
 import { CommandReader, type Call, type Commands } from "./commands.js";
 import { listingLimit, splitTransactionLimit, transactionHalf } from "./listing-limit.js";
-import { preparationOf, type Preparation, type RecordSource } from "./preparation.js";
+import { preparationOf, type BlockPreparation, type Preparation } from "./preparation.js";
 import { AWAIT_NODES, type Step } from "./steps.js";
 import { changesNodes, commandUses, listingUses, sampleLines, type Use } from "./uses.js";
 
@@ -44,13 +44,9 @@ export interface Assumed {
   own: Step[];
 }
 
-export interface BlockPlan extends Assumed, RecordSource {
+export interface BlockPlan extends Assumed, Omit<BlockPreparation, "steps"> {
   /** Undefined for a listing. */
   commands?: Commands | undefined;
-  /** The topics that its steps delete, so that it can create them. */
-  deletedTopics: string[];
-  /** The steps whose effect it undoes, so that they are due again after it. */
-  undoneSteps: Step[];
   /** Sample lines for the first producer to which the text gives none. */
   samples: string[];
 }
@@ -75,7 +71,7 @@ const waitingProducer = (commands: Commands | undefined): Call | undefined =>
   commands?.calls.find(({ readsTerminal, hasRecords }) => readsTerminal && !hasRecords);
 
 /**
- * Adds a wait to a block that ends by starting or stopping a broker. Time stands still between blocks, but the text
+ * Adds a wait to a block that ends by starting or stopping a broker. The run is paused between blocks, but the text
  * expects new leaders and a new ISR by the next one, since its reader takes some seconds to get there.
  */
 function withWaitForNodes(commands: Commands): Commands {

@@ -27,7 +27,7 @@ const GROUP_TOPIC = "samples";
 const SERIES_MARK = /[-_.]?\d+|[-_.][a-zA-Z]$|(?<=[a-z])[A-Z]$/g;
 
 /** Where the records for a block's consumers come from. */
-export interface RecordSource {
+interface RecordSource {
   /** Whether a consumer gets sample records if it waits without having received any. supply.ts sends them. */
   getsSamples: boolean;
   /** The topics of its consumers that a later block writes while they run. */

@@ -1,8 +1,9 @@
 // The third rank of closing sentences: what was created, changed or deleted, as admin clients and tools do.
 
+import { partitionName } from "../../basics/partition-name.js";
 import type { PartitionView, TopicSummary } from "../../engine/index.js";
 import { topicOf } from "./effects.js";
-import { latestUs, partitionName, unique, type Account, type ClusterState, type Sentence } from "./facts.js";
+import { latestUs, unique, type Account, type ClusterState, type Sentence } from "./facts.js";
 
 /** The APIs that producers and consumers call whatever they are asked to do. */
 const ROUTINE_APIS = /^(ApiVersions|FindCoordinator|InitProducerId|Produce|(Share)?Fetch|.*Heartbeat|.*Group)$/;

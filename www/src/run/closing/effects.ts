@@ -1,9 +1,10 @@
 // The third rank of closing sentences: what producers and consumers have written, read and committed.
 
+import { partitionName } from "../../basics/partition-name.js";
 import { sum } from "../../basics/sum.js";
 import type { ClientView, GroupView, MarkView } from "../../engine/index.js";
 import type { Amount } from "../../messages/closing.js";
-import { latestUs, partitionName, totalOf, unique, type Account, type Sentence } from "./facts.js";
+import { latestUs, totalOf, unique, type Account, type Sentence } from "./facts.js";
 
 /** More consumers than this share one sentence. */
 const READERS_MAX = 2;

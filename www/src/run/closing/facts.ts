@@ -2,7 +2,7 @@
 
 import { sum } from "../../basics/sum.js";
 import type { ClientView, FrameView, MarkEvent, Scene, TimelineInfo, TopicSummary } from "../../engine/index.js";
-import { clientLabels, isToolOf } from "../../messages/client-labels.js";
+import { belongsTo, clientLabels } from "../../messages/client-labels.js";
 import { closingMessages, type Amount, type ClosingMessages } from "../../messages/closing.js";
 import type { Language } from "../../messages/language.js";
 import { laneName, markSentence } from "../../messages/mark-captions.js";
@@ -54,9 +54,6 @@ export const latestUs = (moments: { us: number }[]): number => Math.max(...momen
 
 export const totalOf = (events: RunEvent[]): number => sum(events.map(({ count }) => count));
 
-export const partitionName = ({ topic, partition }: { topic: string; partition: number }): string =>
-  `${topic}-${partition}`;
-
 export class Account {
   readonly facts: RunFacts;
   readonly language: Language;
@@ -88,7 +85,7 @@ export class Account {
 
   laneOf({ name }: ClientView): number {
     return this.facts.timeline.lanes.findIndex(
-      (lane) => lane.kind === "client" && (lane.name === name || (lane.isTerminal && isToolOf(lane.name, name))),
+      (lane) => lane.kind === "client" && (lane.name === name || (lane.isTerminal && belongsTo(name, lane.name))),
     );
   }
 

@@ -1,17 +1,9 @@
 // The first rank of closing sentences: a fault, and what came of it.
 
+import { partitionName } from "../../basics/partition-name.js";
 import type { Totals, Verb } from "../../engine/index.js";
 import type { RunEvent } from "./events.js";
-import {
-  latestUs,
-  partitionName,
-  totalOf,
-  unique,
-  type Account,
-  type ClusterState,
-  type EventOf,
-  type Sentence,
-} from "./facts.js";
+import { latestUs, totalOf, unique, type Account, type ClusterState, type EventOf, type Sentence } from "./facts.js";
 import { failedSends } from "./reasons.js";
 
 type Fault = EventOf<"fault">;

@@ -1,9 +1,10 @@
 // The offsets that are marked on a log, such as the high watermark. Each such boundary is drawn as a vertical bar with
 // a label below the log. This file selects the boundaries, and places their labels so that none overlap.
 
+import { partitionName } from "../../basics/partition-name.js";
 import type { PartitionView, ReplicaView } from "../../engine/index.js";
 import type { Picture } from "./cluster-view.js";
-import { columnsOf, partitionName } from "./labels.js";
+import { columnsOf } from "./labels.js";
 
 export type BoundaryKind =
   "highWatermark" | "lastStableOffset" | "logStartOffset" | "committedOffset" | "pendingOffset";

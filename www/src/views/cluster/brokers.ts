@@ -6,13 +6,14 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
+import { partitionName } from "../../basics/partition-name.js";
 import { icon } from "../../dom/icons.js";
 import { shortName, shortNamesIn } from "../../dom/short-name.js";
 import type { ClientView, NodeView, PartitionView, ReplicaView, TransactionView } from "../../engine/index.js";
 import { cardAction, cardHeader, cutPill, isCut, pill, statusPill } from "./card.js";
 import { hasQuorum, placeholder } from "./cards.js";
 import type { Picture } from "./cluster-view.js";
-import { partitionName, partitionNames } from "./labels.js";
+import { partitionNames } from "./labels.js";
 import { isTile } from "./layout.js";
 import { logStrip } from "./log-strip.js";
 import { pausedAt, readersOf } from "./readers.js";

@@ -3,10 +3,11 @@
 
 import { svg, type SVGTemplateResult } from "lit";
 
+import { partitionName } from "../../basics/partition-name.js";
 import type { GroupView, PartitionView, ReplicaView } from "../../engine/index.js";
 import { fixSpacing } from "../../messages/client-labels.js";
 import type { Picture } from "./cluster-view.js";
-import { isMarker, partitionName } from "./labels.js";
+import { isMarker } from "./labels.js";
 import { memberTone } from "./tones.js";
 
 /** Whether consumers read from this replica. */

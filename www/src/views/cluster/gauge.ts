@@ -4,9 +4,9 @@
 import { css, html, type TemplateResult } from "lit";
 
 import { grouped } from "../../basics/format.js";
+import { partitionName } from "../../basics/partition-name.js";
 import type { Gauge, Level, Wait } from "../../engine/index.js";
 import type { Picture } from "./cluster-view.js";
-import { partitionName } from "./labels.js";
 import { shape, shapesIn } from "./shapes.js";
 import { type Tone } from "./tones.js";
 

@@ -1,5 +1,6 @@
 // What records and partitions are called in the picture, and how wide that is.
 
+import { partitionName } from "../../basics/partition-name.js";
 import type { CellText, ClientRole, RecordView, Scene, TopicPartition } from "../../engine/index.js";
 import { distinguishingField, valuesInLogs, type Field } from "./json-label.js";
 
@@ -8,10 +9,6 @@ const LABEL_COLUMNS_MAX = 11;
 
 /** A client's lists of records. */
 export const LIST_NAMES = ["buffered", "inFlight", "acknowledged", "failed", "received", "processed"] as const;
-
-export function partitionName({ topic, partition }: TopicPartition): string {
-  return `${topic}-${partition}`;
-}
 
 /** `orders-0, 1, 2` for three partitions of one topic. */
 export function partitionNames(partitions: TopicPartition[]): string {

@@ -17,10 +17,11 @@
 // 4. the largest density at which the logs fit into the height (`fittingDensity`);
 // 5. the width of a cell, and so the number of cells in a strip (`cellSize`).
 
+import { partitionName } from "../../basics/partition-name.js";
 import type { ClientView, LessonInfo, PartitionView, ReplicaView, Scene } from "../../engine/index.js";
 import { cardsOf, type Cards, type RunKind } from "./cards.js";
 import { keyLabel } from "./keys.js";
-import { columnsOf, consumes, isMarker, partitionName, shortLabel } from "./labels.js";
+import { columnsOf, consumes, isMarker, shortLabel } from "./labels.js";
 
 export const SIDES = ["producers", "consumers"] as const;
 export type Side = (typeof SIDES)[number];

@@ -10,11 +10,11 @@
 
 import { html, svg, type SVGTemplateResult, type TemplateResult } from "lit";
 
+import { partitionName } from "../../basics/partition-name.js";
 import type { ClientView, TopicPartition } from "../../engine/index.js";
 import { hasLeader } from "./card.js";
 import type { Picture } from "./cluster-view.js";
 import { keyClass } from "./keys.js";
-import { partitionName } from "./labels.js";
 import { shape, shapesIn } from "./shapes.js";
 import { memberTone } from "./tones.js";
 

@@ -11,13 +11,14 @@
 import { html, nothing, svg, type SVGTemplateResult, type TemplateResult } from "lit";
 
 import { grouped } from "../../basics/format.js";
+import { partitionName } from "../../basics/partition-name.js";
 import type { Column, PartitionView, RecordView, ReplicaView, Scene } from "../../engine/index.js";
 import { opens, raises } from "../commands.js";
 import { boundariesOf, placeBoundaries, type PlacedBoundary } from "./boundaries.js";
 import type { Picture } from "./cluster-view.js";
 import { backlogs, cursors } from "./cursors.js";
 import { keyClass, keyLabel } from "./keys.js";
-import { identity, isMarker, partitionName, recordLabel, recordsOf, shortLabel } from "./labels.js";
+import { identity, isMarker, recordLabel, recordsOf, shortLabel } from "./labels.js";
 import { CELL_GAP, LABEL_LINE, RULER_CHARACTER, RULER_PADDING, fontSizeOf, type Layout } from "./layout.js";
 import { shares } from "./load-shares.js";
 import { Hop } from "./motion.js";

@@ -1,7 +1,7 @@
 // Which group members read a partition.
 
+import { partitionName } from "../../basics/partition-name.js";
 import type { ClientView, PartitionView, Scene } from "../../engine/index.js";
-import { partitionName } from "./labels.js";
 
 const runningMembers = ({ clients }: Scene): ClientView[] =>
   clients.filter(({ group, status }) => group !== undefined && status === "running");

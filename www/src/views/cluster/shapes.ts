@@ -1,9 +1,10 @@
 // Ids for the shapes of the picture, such as cards, records and logs. An element has its id in the attribute
 // `data-shape`. Captions, lines and messages use the ids to find the elements that they refer to.
 
+import { partitionName } from "../../basics/partition-name.js";
 import type { RecordView, TopicPartition } from "../../engine/index.js";
 import type { BoundaryKind } from "./boundaries.js";
-import { identity, partitionName } from "./labels.js";
+import { identity } from "./labels.js";
 
 export const shape = {
   /** `name` is a client's name or a node id. */

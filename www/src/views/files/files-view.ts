@@ -13,6 +13,7 @@ import { LitElement, html, nothing, type PropertyValues, type TemplateResult } f
 import { property, state } from "lit/decorators.js";
 import { live } from "lit/directives/live.js";
 
+import { partitionName } from "../../basics/partition-name.js";
 import { customElement } from "../../dom/custom-element.js";
 import { FocusKeeper } from "../../dom/focus-keeper.js";
 import { shared } from "../../dom/theme.js";
@@ -21,7 +22,6 @@ import { messageOf } from "../../messages/error-message.js";
 import { filesMessages, type FilesMessages } from "../../messages/files.js";
 import type { Language } from "../../messages/language.js";
 import { levelStyles } from "../cluster/gauge.js";
-import { partitionName } from "../cluster/labels.js";
 import { SEGMENTS, fileSize, modeOf, type Context, type LookupKey, type Mode } from "./context.js";
 import { filesStyles } from "./files.css.js";
 import { inspector, openFile, type OpenFile } from "./inspector.js";

@@ -2,6 +2,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
+import { partitionName } from "../../basics/partition-name.js";
 import type { BatchView, RecordView, Scene, Why } from "../../engine/index.js";
 import { clientLabels } from "../../messages/client-labels.js";
 import { clusterMessages } from "../../messages/cluster.js";
@@ -9,7 +10,7 @@ import type { Language } from "../../messages/language.js";
 import { recordMessages } from "../../messages/record.js";
 import { shareMessages } from "../../messages/shares.js";
 import type { RunState } from "../../run/run-state.js";
-import { isMarker, partitionName, recordLabel, shortLabel } from "../cluster/labels.js";
+import { isMarker, recordLabel, shortLabel } from "../cluster/labels.js";
 import { rangeAt, stateText } from "../cluster/shares.js";
 import { command } from "../commands.js";
 import "../why/why-chain.js";

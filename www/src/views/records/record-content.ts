@@ -2,9 +2,9 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
+import { partitionName } from "../../basics/partition-name.js";
 import type { GroupView, Payload, RecordRow } from "../../engine/index.js";
 import type { ApplicationMessages } from "../../messages/application.js";
-import { partitionName } from "../cluster/labels.js";
 import { indentJson } from "./json.js";
 
 type Text = ApplicationMessages["records"];

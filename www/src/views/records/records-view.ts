@@ -8,6 +8,7 @@ import { property, state } from "lit/decorators.js";
 import { repeat } from "lit/directives/repeat.js";
 
 import { seconds } from "../../basics/format.js";
+import { partitionName } from "../../basics/partition-name.js";
 import { customElement } from "../../dom/custom-element.js";
 import { shortName } from "../../dom/short-name.js";
 import { shared } from "../../dom/theme.js";
@@ -15,7 +16,6 @@ import type { GroupView, Position, RecordRow, RecordTable, Session } from "../..
 import { applicationMessages } from "../../messages/application.js";
 import { clusterMessages } from "../../messages/cluster.js";
 import type { Language } from "../../messages/language.js";
-import { partitionName } from "../cluster/labels.js";
 import { command } from "../commands.js";
 import { request } from "../playground-commands.js";
 import { payloadLabel, recordContent } from "./record-content.js";
