@@ -30,6 +30,10 @@ const UNREADABLE = [
     selector: "CallExpression[callee.property.name=/^(filter|some|every)$/] > :function[params.length=0]",
     message: "Write this condition as an `if`.",
   },
+  {
+    selector: "VariableDeclaration[kind='const'] > VariableDeclarator[init.raw=/^(true|false)$/]",
+    message: "Give the choice a type, a function of its own, or a name in an object of options.",
+  },
 ];
 
 /** A later setting of a rule replaces the earlier one, so each repeats `UNREADABLE`. */

@@ -29,7 +29,7 @@ use web_sys::Performance;
 use crate::disk::wasm_memory;
 use crate::experiment::Lesson;
 use crate::history::action::UserAction;
-use crate::history::story::StepKind;
+use crate::history::story::{ShownTraffic, StepKind};
 use crate::history::why::WhyQuery;
 use crate::message::Message;
 use crate::ordered::BTreeMap;
@@ -208,9 +208,9 @@ impl Session {
         Ok(self.0.seek_event(u64::MAX)?)
     }
 
-    /// Moves to the next event of this kind if `direction` is positive, and otherwise to the previous one. With `fold`,
-    /// background traffic is skipped.
-    pub fn step(&mut self, kind: Ts<StepKind>, direction: i32, fold: bool) -> Result {
+    /// Moves to the next event of this kind if `direction` is positive, and otherwise to the previous one.
+    pub fn step(&mut self, kind: Ts<StepKind>, direction: i32, traffic: Ts<ShownTraffic>) -> Result {
+        let fold = traffic.to_rust()? == ShownTraffic::Foreground;
         Ok(self.0.step(kind.to_rust()?, direction > 0, fold)?)
     }
 
@@ -223,12 +223,21 @@ impl Session {
         list_to_js(self.0.shots(step)?)
     }
 
-    pub fn sequence(&self, from_us: f64, fold: bool, scope: Option<Ts<Scope>>) -> Result<Ts<SequenceView>> {
+    pub fn sequence(
+        &self,
+        from_us: f64,
+        traffic: Ts<ShownTraffic>,
+        scope: Option<Ts<Scope>>,
+    ) -> Result<Ts<SequenceView>> {
         let scope = scope.map(|scope| scope.to_rust()).transpose()?;
-        to_js(self.0.sequence_in(scope.as_ref(), from_us as i64, fold)?)
+        to_js(
+            self.0
+                .sequence_in(scope.as_ref(), from_us as i64, traffic.to_rust()?)?,
+        )
     }
 
-    pub fn beats(&self, fold: bool) -> Result<Float64Array> {
+    pub fn beats(&self, traffic: Ts<ShownTraffic>) -> Result<Float64Array> {
+        let fold = traffic.to_rust()? == ShownTraffic::Foreground;
         let beats = self.0.beats(fold)?;
         let array = Float64Array::new_with_length(beats.len() as u32);
         for (index, us) in (0..).zip(beats) {

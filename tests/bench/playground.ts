@@ -161,7 +161,7 @@ async function javaRows(seconds: number): Promise<Row[]> {
     elapsedMs(() => {
       const { sources: files } = engine.checkJava([{ name: "Listing.java", text }]);
       session.apply({ kind: "run-java", name, files });
-      while (!session.javaProcess(name, false)?.output.length) runFor(FRAME_US);
+      while (!session.javaProcess(name)?.output.length) runFor(FRAME_US);
       session.scene(SCENE);
     });
   const first = toFirstOutput("p", JAVA_PRODUCER);
@@ -176,7 +176,7 @@ async function javaRows(seconds: number): Promise<Row[]> {
         const stop = session.findStop({ program: "p", isBackward });
         if (!stop) throw new Error("the producer has too few lines");
         session.seekEvent(stop.event);
-        session.javaProcess("p", true);
+        session.javaProcessWithThreads("p");
         session.scene(SCENE);
       }),
     );

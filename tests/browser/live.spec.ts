@@ -146,7 +146,7 @@ test("the console and a broker's menu act on the present, and a client's text st
   await page.keyboard.press("Escape");
 
   await page.getByLabel("Background traffic").check();
-  await expect(page.locator("step-sequence")).toHaveJSProperty("fold", false);
+  await expect(page.locator("step-sequence")).toHaveJSProperty("traffic", "all");
   await page.getByLabel("Background traffic").uncheck();
   await page.locator("step-sequence .frame.produce").dispatchEvent("click");
   await expect(dialog.locator("step-bytes")).toBeVisible();

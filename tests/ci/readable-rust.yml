@@ -47,3 +47,12 @@ rule:
     - pattern: $CONDITION.then_some($VALUE).ok_or($ERROR)
     - pattern: $CONDITION.then_some($VALUE).ok_or_else($ERROR)
     - pattern: $CONDITION.then_some(())
+---
+id: disguised-argument
+language: rust
+severity: error
+message: Give the choice a type or a function of its own. Where the signature is fixed, write `/* name */ true`.
+rule:
+  kind: let_declaration
+  has: { field: value, kind: boolean_literal }
+  not: { has: { kind: mutable_specifier } }

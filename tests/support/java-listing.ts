@@ -41,7 +41,7 @@ export function runListing(files: Source[], ...others: Source[][]): JavaProcess 
     session.runUntil(us);
     session.work(Infinity);
     session.seek(us);
-    return session.javaProcess(name, false) ?? assert.fail("it has not started");
+    return session.javaProcess(name) ?? assert.fail("it has not started");
   };
   try {
     session.runUntil(0);

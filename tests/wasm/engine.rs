@@ -36,11 +36,11 @@ extern "C" {
     #[wasm_bindgen(method, js_name = seekEnd)]
     pub fn seek_end(this: &Session);
     #[wasm_bindgen(method)]
-    pub fn step(this: &Session, kind: &str, direction: i32, fold: bool);
+    pub fn step(this: &Session, kind: &str, direction: i32, traffic: &str);
     #[wasm_bindgen(method)]
     pub fn scene(this: &Session, options: &JsValue) -> JsValue;
     #[wasm_bindgen(method)]
-    pub fn sequence(this: &Session, from_us: f64, fold: bool) -> JsValue;
+    pub fn sequence(this: &Session, from_us: f64, traffic: &str) -> JsValue;
     #[wasm_bindgen(method)]
     pub fn checks(this: &Session) -> JsValue;
     #[wasm_bindgen(method)]

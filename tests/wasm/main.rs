@@ -77,8 +77,8 @@ fn a_replay_from_the_middle_ends_where_the_first_run_did() {
     session.seek(5_000_000.0);
     assert_ne!(session.hash(), first_run);
     for _ in 0..20 {
-        session.step("event", 1, false);
-        session.step("event", -1, false);
+        session.step("event", 1, "all");
+        session.step("event", -1, "all");
     }
     session.seek(f64::from(i32::MAX));
     assert_eq!(session.hash(), first_run);
@@ -89,7 +89,7 @@ fn seeking_back_restores_the_same_views() {
     let session = run("acks-0");
     let options = to_js(json!({ "columns": 12, "chips": 6, "topics": [] }));
     let draw = |session: &Session| {
-        [session.scene(&options), session.sequence(0.0, false)].map(|view| JSON::stringify(&view).unwrap())
+        [session.scene(&options), session.sequence(0.0, "all")].map(|view| JSON::stringify(&view).unwrap())
     };
     session.seek(3_050_000.0);
     let first = draw(&session);

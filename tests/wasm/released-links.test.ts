@@ -44,7 +44,7 @@ function outcomeOf(link: URLSearchParams): Released["outcome"] {
   const programs = session.lesson().clients.filter(({ isJava }) => isJava);
   return {
     ...outcome,
-    java: Object.fromEntries(programs.map(({ name }) => [name, session.javaProcess(name, false)?.files[0]?.text])),
+    java: Object.fromEntries(programs.map(({ name }) => [name, session.javaProcess(name)?.files[0]?.text])),
     topics: Object.fromEntries(session.controls().topics.map(({ name, partitions }) => [name, partitions])),
     errors: session.journal().flatMap(({ error }) => error?.en.split(":")[0] ?? []),
     printed: lines.filter(({ kind }) => kind === "stdout").map(({ text }) => text),

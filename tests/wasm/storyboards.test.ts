@@ -106,7 +106,10 @@ for (const lesson of lessons)
         const { view = info.view, frame } = timeline.steps[step] ?? {};
         if (view !== "sequence") continue;
         session.seekStep(step);
-        assert.deepEqual(sequence, asJson(session.sequence(pagesStartUs(session.beats(true), position.us, 1), true)));
+        assert.deepEqual(
+          sequence,
+          asJson(session.sequence(pagesStartUs(session.beats("foreground"), position.us, 1), "foreground")),
+        );
         if (frame)
           assert.ok(
             sequence?.frames.some(({ id }) => id === frame.id),

@@ -77,7 +77,7 @@ const INCOMPLETE = /^$|undefined|NaN/;
 
 function assertMarksHaveTexts(session: Session, name: string): void {
   const timeline = session.timeline();
-  const ofEachKind = new Map(session.sequence(0, false).marks.map((mark) => [`${mark.kind} ${mark.what.type}`, mark]));
+  const ofEachKind = new Map(session.sequence(0, "all").marks.map((mark) => [`${mark.kind} ${mark.what.type}`, mark]));
   for (const [kind, mark] of ofEachKind)
     for (const language of ["en", "zh"] as const) {
       const run = { first: mark, last: mark, count: 1 };

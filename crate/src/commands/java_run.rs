@@ -395,8 +395,7 @@ impl JavaRun {
     /// The name and the activity of each program.
     fn activities<'a>(&'a self, programs: &'a Programs) -> impl Iterator<Item = (&'a String, &'a Activity)> {
         let clients = self.experiment.clients.iter().enumerate();
-        let with_threads = false;
-        clients.filter_map(move |(index, client)| Some((&client.name, programs.inspect(index, with_threads)?.activity)))
+        clients.filter_map(move |(index, client)| Some((&client.name, programs.inspect(index)?.activity)))
     }
 
     /// The notices to print after the programs have ended, and the command's exit status.

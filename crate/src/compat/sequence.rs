@@ -5,7 +5,7 @@ use serde::Serialize;
 
 use crate::history::kinds::MarkKind;
 use crate::history::story::numbers::Numbers;
-use crate::history::story::{Mark, MarkEvent, Story};
+use crate::history::story::{Mark, MarkEvent, ShownTraffic, Story};
 use crate::session::{Session, SessionError};
 use crate::sim::Verb;
 use crate::view::sequence::{self as typed, FrameView};
@@ -107,7 +107,8 @@ fn released(story: &Story, view: typed::MarkView) -> MarkView {
 impl Session {
     /// The frames and marks between `from_us` and the session's position. `fold` leaves out background traffic.
     pub fn sequence(&self, from_us: i64, fold: bool) -> Result<SequenceView, SessionError> {
-        let typed::SequenceView { us, event, frames, marks } = self.sequence_in(None, from_us, fold)?;
+        let typed::SequenceView { us, event, frames, marks } =
+            self.sequence_in(None, from_us, ShownTraffic::from_fold(fold))?;
         let story = self.run()?.story();
         Ok(SequenceView { us, event, frames, marks: marks.into_iter().map(|mark| released(story, mark)).collect() })
     }

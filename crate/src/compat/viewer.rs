@@ -272,14 +272,13 @@ impl Viewer {
 
     /// Every branch, oldest first. The first is the unmodified experiment.
     pub fn branches(&self) -> impl Iterator<Item = BranchShown> {
-        let judges_facts = true;
         self.branches.iter().map(move |branch| {
             let records = &branch.run.story().records;
             BranchShown {
                 parent: branch.parent,
                 acted: branch.acted.clone(),
                 differs: branch.differs,
-                ends: Some(branch.run.frontier().report(RunMode::Page, judges_facts)),
+                ends: Some(branch.run.frontier().report(RunMode::Page, /* judged */ true)),
                 fates: records.iter().map(|record| record.state(u64::MAX)).collect(),
             }
         })

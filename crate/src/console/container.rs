@@ -135,8 +135,7 @@ pub(super) struct DiskCopy<'a> {
 
 impl DiskCopy<'_> {
     pub fn size(&mut self, path: &str) -> Option<u64> {
-        let create = false;
-        let file = self.disk.open(&self.container.resolve(path), create).ok()?;
+        let file = self.disk.open_existing(&self.container.resolve(path)).ok()?;
         self.disk.len(file).ok()
     }
 }

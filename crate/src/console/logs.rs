@@ -65,8 +65,7 @@ impl NodeFiles<'_> {
         let mut copy = container.copy_disk();
         // One byte more than the limit is enough for the caller to see that the file is too long.
         let length = copy.size(path)?.min(TEXT_BYTES_MAX as u64 + 1);
-        let create = false;
-        let file = copy.disk.open(&container.resolve(path), create).ok()?;
+        let file = copy.disk.open_existing(&container.resolve(path)).ok()?;
         let bytes = copy.disk.read(file, 0, length).ok()?;
 
         outcome.hints.extend(container.location_hint(node, path));

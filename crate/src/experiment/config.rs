@@ -199,7 +199,7 @@ impl Experiment {
     pub(crate) fn initial_clients(&self) -> impl Iterator<Item = DeclaredClient> {
         self.clients
             .iter()
-            .map(|client| client.before_run(self.is_created_by_program(&client.name)))
+            .map(|client| if self.is_created_by_program(&client.name) { client.placeholder() } else { client.clone() })
     }
 
     /// Validates the configuration of every node and client.
@@ -260,16 +260,9 @@ impl ClientKind {
 }
 
 impl DeclaredClient {
-    /// The client as it is configured before the run starts.
-    ///
-    /// A Java program creates its clients later, with its own settings. Such a client is a raw client without settings
-    /// until then.
-    pub(crate) fn before_run(&self, is_created_by_program: bool) -> DeclaredClient {
-        if is_created_by_program {
-            DeclaredClient { name: self.name.clone(), kind: ClientKind::Raw, config: BTreeMap::new() }
-        } else {
-            self.clone()
-        }
+    /// A raw client without settings. It stands for a client that a Java program creates later, with its own settings.
+    pub(crate) fn placeholder(&self) -> DeclaredClient {
+        DeclaredClient { name: self.name.clone(), kind: ClientKind::Raw, config: BTreeMap::new() }
     }
 }
 

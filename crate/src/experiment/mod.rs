@@ -10,7 +10,7 @@
 //! let mut lab = Lab::new(steplog::native::experiment::find("hello")?.into(), None)?;
 //! lab.warm_up(&mut NoTrace)?;
 //! lab.run(None, &mut NoTrace);
-//! assert!(lab.report(RunMode::Run, true).ok);
+//! assert!(lab.report(RunMode::Run, /* judged */ true).ok);
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
 

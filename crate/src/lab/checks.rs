@@ -344,8 +344,7 @@ impl<'a> Checks<'a> {
 
     /// Checks a client that a Java program will create. Its settings are not known yet, so a placeholder is checked.
     fn check_new_java_client(&self, client: &Client) -> Check {
-        let is_created_by_program = true;
-        self.check_new_client(&client.before_run(is_created_by_program))
+        self.check_new_client(&client.placeholder())
     }
 
     fn check_java(&self, name: &str, files: &[Source]) -> Check {

@@ -197,7 +197,8 @@ impl Execution<'_> {
     // --- clients ---
 
     fn add_client(&mut self, client: Client, program: Option<Program>) -> Check {
-        let initial = client.before_run(program.as_ref().is_some_and(Program::creates_clients));
+        let is_created_by_program = program.as_ref().is_some_and(Program::creates_clients);
+        let initial = if is_created_by_program { client.placeholder() } else { client.clone() };
         self.scenario
             .cluster
             .add_client(self.scenario.programs.experiment(), &initial, self.event)?;

@@ -116,6 +116,17 @@ impl Log {
         Ok(empty_read(end))
     }
 
+    /// Like [`Log::read`], but it always makes progress: the first batch is returned whatever its size.
+    pub(crate) fn read_at_least_one_batch(
+        &self,
+        disk: &dyn Disk,
+        offset: i64,
+        bytes_max: u64,
+        upper_bound: i64,
+    ) -> Result<Read, ReadError> {
+        self.read(disk, offset, bytes_max, upper_bound, /* min_one_message */ true)
+    }
+
     /// The first record, in offset order, whose timestamp is at least `timestamp`.
     pub fn offset_for_timestamp(
         &self,

@@ -187,10 +187,9 @@ impl MetadataLog {
     /// watermark only with what it has flushed itself.
     pub fn read(&self, disk: &dyn Disk, offset: i64, bytes_max: i32) -> Result<Records, QuorumError> {
         let bytes_max = u64::try_from(bytes_max).unwrap_or_default();
-        let min_one_message = true;
         let read = self
             .log
-            .read(disk, offset, bytes_max, self.end_offset(), min_one_message)?;
+            .read_at_least_one_batch(disk, offset, bytes_max, self.end_offset())?;
         Ok(read.records.unwrap_or_default())
     }
 
@@ -336,8 +335,7 @@ impl OpenedLog {
         let end = log.log_end_offset();
         while offset < end {
             let before = offset;
-            let min_one_message = true;
-            let read = log.read(disk, offset, READ_BYTES, end, min_one_message)?;
+            let read = log.read_at_least_one_batch(disk, offset, READ_BYTES, end)?;
             let bytes = read.records.unwrap_or_default().to_bytes()?;
             for batch in Batches::new(bytes) {
                 let batch = batch.map_err(|error| corrupt(offset, error))?;

@@ -149,8 +149,7 @@ impl Quorum {
 impl MetadataLog {
     /// Whole batches from `offset` on, and nothing at or after `end`.
     fn read_between(&self, disk: &dyn Disk, offset: i64, end: i64) -> Result<Bytes, QuorumError> {
-        let min_one_message = true;
-        let read = self.log.read(disk, offset, READ_BYTES, end, min_one_message)?;
+        let read = self.log.read_at_least_one_batch(disk, offset, READ_BYTES, end)?;
         Ok(read.records.unwrap_or_default().to_bytes()?)
     }
 

@@ -70,10 +70,14 @@ pub(super) trait Program: Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
         None
     }
 
-    /// What a debugger shows of the program. `None` if it has no files or output of its own. Threads are costly, and
-    /// are left out unless asked for.
-    fn inspect(&self, _with_threads: bool) -> Option<Inspection<'_>> {
+    /// What a debugger shows of the program. `None` if it has no files or output of its own.
+    fn inspect(&self) -> Option<Inspection<'_>> {
         None
+    }
+
+    /// The program's threads, with their stacks and variables. They are costly, so `inspect` leaves them out.
+    fn threads(&self) -> Vec<ThreadState> {
+        Vec::new()
     }
 
     fn boxed(&self) -> Box<dyn Program>;
@@ -153,5 +157,4 @@ pub(crate) struct Inspection<'a> {
     pub log: &'a [Arc<ClientLogLine>],
     pub scrollback: &'a Scrollback,
     pub activity: &'a Activity,
-    pub threads: Vec<ThreadState>,
 }

@@ -7,6 +7,7 @@ use super::process::Process;
 use super::program::{Inspection, Lifecycle, Outline, Position, Program};
 use super::{DatabaseWrite, ProcessedRecord, Programs, Thread, Unfinished, client_name};
 use crate::experiment::Client;
+use crate::java::ThreadState;
 use crate::message::Message;
 use crate::node::Instant;
 use crate::script::suffix::ID_KEYS;
@@ -104,8 +105,12 @@ impl Programs {
         self.program(client)?.failure()
     }
 
-    pub(crate) fn inspect(&self, client: usize, with_threads: bool) -> Option<Inspection<'_>> {
-        self.program(client)?.inspect(with_threads)
+    pub(crate) fn inspect(&self, client: usize) -> Option<Inspection<'_>> {
+        self.program(client)?.inspect()
+    }
+
+    pub(crate) fn threads(&self, client: usize) -> Vec<ThreadState> {
+        self.program(client).map(Program::threads).unwrap_or_default()
     }
 
     /// Whether a Java program starts the client. The run mode starts every other one before the warm-up.

@@ -166,9 +166,8 @@ fn segments(disk: &dyn Disk, log: &Log) -> Vec<SegmentState> {
     let bases = log.segment_base_offsets();
     let segment = |base_offset: i64| {
         let from = base_offset.max(log.log_start_offset());
-        let min_one_batch = true;
         let read = log
-            .read(disk, from, u64::MAX, log.log_end_offset(), min_one_batch)
+            .read_at_least_one_batch(disk, from, u64::MAX, log.log_end_offset())
             .ok();
         // A read at a segment that compaction has emptied returns the next segment.
         let read = read.filter(|read| read.fetch_offset.segment_base_offset == base_offset);

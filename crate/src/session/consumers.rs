@@ -63,8 +63,7 @@ fn tool_consumer(lab: &Lab, terminal: usize) -> Option<(Sender, Deserializers)> 
 
 fn program_consumers(lab: &Lab, name: &str) -> Vec<(Sender, Deserializers)> {
     let index = lab.experiment().clients.iter().position(|client| client.name == name);
-    let with_threads = false;
-    let Some(java) = index.and_then(|index| lab.programs().inspect(index, with_threads)) else { return Vec::new() };
+    let Some(java) = index.and_then(|index| lab.programs().inspect(index)) else { return Vec::new() };
 
     let consumers = java.activity.consumers.iter().cloned();
     consumers

@@ -140,7 +140,7 @@ impl Session {
         let programs = run.lab().programs();
         let clients = &run.lab().experiment().clients;
         let Some(index) = clients.iter().position(|client| client.name == name) else { return Ok(None) };
-        let Some(java) = programs.inspect(index, with_threads) else { return Ok(None) };
+        let Some(java) = programs.inspect(index) else { return Ok(None) };
 
         let lifecycle = programs.lifecycle(index);
         let observer = Observer::new(run.snapshot());
@@ -170,7 +170,7 @@ impl Session {
                 .map(|lines| lines.into_iter().map(printed).collect())
                 .collect(),
             sent: java.activity.sent,
-            threads: java.threads,
+            threads: if with_threads { programs.threads(index) } else { Vec::new() },
             clock_us,
             idle: reasons,
             waiting_consumers,

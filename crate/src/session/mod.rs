@@ -68,7 +68,7 @@ use self::replay::Replay;
 use crate::experiment::java::generate_scheduled;
 use crate::experiment::{Lesson, Variant};
 use crate::history::run::Run;
-use crate::history::story::{StepKind, Story};
+use crate::history::story::{ShownTraffic, StepKind, Story};
 use crate::lab::Lab;
 use crate::message::{Localized, Message};
 use crate::ordered::BTreeMap;
@@ -317,9 +317,9 @@ impl Session {
         &self,
         scope: Option<&Scope>,
         from_us: i64,
-        fold: bool,
+        traffic: ShownTraffic,
     ) -> Result<SequenceView, SessionError> {
-        Ok(sequence(self.run()?, self.replay.steps(), scope, from_us, fold))
+        Ok(sequence(self.run()?, self.replay.steps(), scope, from_us, traffic))
     }
 
     /// The distinct instants at which something is drawn, ascending.

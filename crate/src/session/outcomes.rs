@@ -47,8 +47,7 @@ impl Session {
         let lab = self.run()?.lab();
         let clients = &lab.experiment().clients;
         let Some(index) = clients.iter().position(|client| client.name == name) else { return Ok(None) };
-        let with_threads = false;
-        let Some(java) = lab.programs().inspect(index, with_threads) else { return Ok(None) };
+        let Some(java) = lab.programs().inspect(index) else { return Ok(None) };
         let activity = java.activity;
 
         let group_of = |client: usize| lab.config_of(clients.get(client)?).remove("group.id");
@@ -79,8 +78,7 @@ impl Session {
     pub fn program_scrollback(&self, name: &str) -> Result<ScrolledLines, SessionError> {
         let lab = self.run()?.lab();
         let index = lab.experiment().clients.iter().position(|client| client.name == name);
-        let with_threads = false;
-        let java = index.and_then(|index| lab.programs().inspect(index, with_threads));
+        let java = index.and_then(|index| lab.programs().inspect(index));
         Ok(java.map(|java| java.scrollback.lines()).unwrap_or_default())
     }
 

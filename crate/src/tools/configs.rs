@@ -10,6 +10,7 @@ use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, PROPERTIES
 use super::table::join;
 use crate::config::ConfigSource;
 use crate::message::message;
+use crate::metadata::{BROKER_RESOURCE, CLIENT_METRICS_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::messages::configs::{
     DescribeConfigsResourceResult, ListConfigResourcesRequest, ListConfigResourcesResponse,
@@ -49,12 +50,6 @@ pub const USAGE: Usage = Usage {
     ],
 };
 
-// The ids of Kafka's ConfigResource.Type.
-pub const TOPIC: i8 = 2;
-pub const BROKER: i8 = 4;
-const CLIENT_METRICS: i8 = 16;
-const GROUP: i8 = 32;
-
 /// The entity name under which Kafka keeps the defaults for all brokers.
 const DEFAULT_ENTITY: &str = "";
 
@@ -82,13 +77,13 @@ struct EntityType {
 }
 
 static ENTITY_TYPES: [EntityType; 4] = [
-    EntityType { name: "topics", flag: "topic", resource_type: TOPIC, source: ConfigSource::Topic },
-    EntityType { name: "brokers", flag: "broker", resource_type: BROKER, source: ConfigSource::Broker },
-    EntityType { name: "groups", flag: "group", resource_type: GROUP, source: ConfigSource::Group },
+    EntityType { name: "topics", flag: "topic", resource_type: TOPIC_RESOURCE, source: ConfigSource::Topic },
+    EntityType { name: "brokers", flag: "broker", resource_type: BROKER_RESOURCE, source: ConfigSource::Broker },
+    EntityType { name: "groups", flag: "group", resource_type: GROUP_RESOURCE, source: ConfigSource::Group },
     EntityType {
         name: "client-metrics",
         flag: "client-metrics",
-        resource_type: CLIENT_METRICS,
+        resource_type: CLIENT_METRICS_RESOURCE,
         source: ConfigSource::ClientMetrics,
     },
 ];
@@ -100,7 +95,7 @@ impl EntityType {
 
     /// The broker that must handle requests about this entity. It is `None` if any broker can.
     fn broker(&self, name: &str) -> Option<i32> {
-        if self.resource_type == BROKER { name.parse().ok() } else { None }
+        if self.resource_type == BROKER_RESOURCE { name.parse().ok() } else { None }
     }
 }
 
@@ -116,7 +111,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
         describe(entity_type, name, options.has("all"), admin)
     } else if let Some(name) = name {
         alter(entity_type, name, invocation, admin)
-    } else if entity_type.resource_type == BROKER {
+    } else if entity_type.resource_type == BROKER_RESOURCE {
         Err("An entity-name or default entity must be specified with --alter of users, clients, brokers or ips".into())
     } else {
         Err(format!("An entity name must be specified with --alter of {}", entity_type.name).into())
@@ -194,7 +189,7 @@ fn entity(options: &Options) -> Step<(&'static EntityType, Option<&str>)> {
         return Err("An entity name must be specified for every entity type".into());
     }
 
-    let is_broker = entity_type.resource_type == BROKER;
+    let is_broker = entity_type.resource_type == BROKER_RESOURCE;
     match name {
         Some(DEFAULT_ENTITY) if is_broker => Ok((entity_type, name)),
         Some(DEFAULT_ENTITY) => Err(format!("--entity-default must not be specified with {type_name}").into()),
@@ -283,12 +278,14 @@ fn alter(entity_type: &EntityType, name: &str, invocation: &Invocation, admin: &
 /// The names of all entities of a type. For brokers, [`DEFAULT_ENTITY`] is among them.
 fn existing_names(resource_type: i8, admin: &mut Admin<'_>) -> Step<Vec<String>> {
     match resource_type {
-        BROKER => {
+        BROKER_RESOURCE => {
             let ids = admin.brokers()?.into_keys().map(|id| id.to_string());
             Ok(ids.chain([DEFAULT_ENTITY.to_owned()]).collect())
         }
-        TOPIC => Ok(java_hash_map_order(admin.list_topics()?.into_iter().map(|topic| topic.name), |name| name)),
-        GROUP => {
+        TOPIC_RESOURCE => {
+            Ok(java_hash_map_order(admin.list_topics()?.into_iter().map(|topic| topic.name), |name| name))
+        }
+        GROUP_RESOURCE => {
             // A group without members or offsets is not listed, but exists if it has a configuration.
             let mut names: BTreeSet<String> = admin.list_groups()?.into_iter().map(|group| group.group_id).collect();
             names.extend(configured_names(resource_type, admin)?);
@@ -335,12 +332,11 @@ fn describe(entity_type: &EntityType, name: Option<&str>, shows_all: bool, admin
     };
 
     // Each broker describes only itself. All entities of another type are in one request.
-    let names_per_request = if resource_type == BROKER { 1 } else { usize::MAX };
-    let include_synonyms = true;
+    let names_per_request = if resource_type == BROKER_RESOURCE { 1 } else { usize::MAX };
     let mut configs = BTreeMap::new();
     for requested in names.chunks(names_per_request) {
         let broker = entity_type.broker(&requested[0]);
-        configs.extend(admin.describe_configs(broker, resource_type, requested, include_synonyms)?);
+        configs.extend(admin.describe_configs(broker, resource_type, requested, /* include_synonyms */ true)?);
     }
 
     for name in names {

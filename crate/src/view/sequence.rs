@@ -10,7 +10,7 @@ use super::narration::StepView;
 use super::scope::Scope;
 use crate::history::kinds::MarkKind;
 use crate::history::run::Run;
-use crate::history::story::{DELIVERED, FrameKind, FrameRow, FrameSource, IN_FLIGHT, MarkEvent, MarkRow};
+use crate::history::story::{DELIVERED, FrameKind, FrameRow, FrameSource, IN_FLIGHT, MarkEvent, MarkRow, ShownTraffic};
 use crate::node::{Command, Input, Note, Observation};
 use crate::record::payload::display_text;
 use crate::sim::{EventKind, WriteId};
@@ -221,9 +221,15 @@ fn mark_count(run: &Run) -> usize {
 
 /// The frames and marks of a scope between `from_us` and the position.
 ///
-/// With `fold`, background traffic is left out. A request and its response stay all the same if one of the lesson's
-/// `steps` has selected either of them.
-pub(crate) fn sequence(run: &Run, steps: &[StepView], scope: Option<&Scope>, from_us: i64, fold: bool) -> SequenceView {
+/// A request and its response are shown whatever `traffic` says, if one of the lesson's `steps` has selected either of
+/// them.
+pub(crate) fn sequence(
+    run: &Run,
+    steps: &[StepView],
+    scope: Option<&Scope>,
+    from_us: i64,
+    traffic: ShownTraffic,
+) -> SequenceView {
     let story = run.story();
     let is_selected_by_step = |frame: &FrameRow| {
         let reached_steps = steps.iter().filter(|step| step.event < run.ordinal());
@@ -232,7 +238,7 @@ pub(crate) fn sequence(run: &Run, steps: &[StepView], scope: Option<&Scope>, fro
     };
     let is_frame_shown = |frame: &FrameRow| {
         let is_in_time_span = frame.event < run.ordinal() && frame.end >= from_us;
-        is_in_time_span && (!fold || !frame.background || is_selected_by_step(frame))
+        is_in_time_span && (traffic.includes(frame.background) || is_selected_by_step(frame))
     };
     let shown_frames = story.numbered_frames().filter(|(_, frame)| is_frame_shown(frame));
     let mut frame_ids = shown_frames.map(|(id, _)| id).collect();
@@ -240,10 +246,8 @@ pub(crate) fn sequence(run: &Run, steps: &[StepView], scope: Option<&Scope>, fro
         scope.retain_frames(run, &mut frame_ids);
     }
 
-    let is_mark_shown = |mark: &MarkRow| {
-        let is_folded = fold && mark.background;
-        !is_folded && scope.is_none_or(|scope| scope.has_mark(run, mark))
-    };
+    let is_mark_shown =
+        |mark: &MarkRow| traffic.includes(mark.background) && scope.is_none_or(|scope| scope.has_mark(run, mark));
     let first_mark = story.mark_rows.partition_point(|mark| mark.at < from_us);
     let mark_indices = (first_mark..mark_count(run)).filter(|index| is_mark_shown(&story.mark_rows[*index]));
 

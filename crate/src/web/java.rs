@@ -95,9 +95,21 @@ pub fn has_java(compiled: &[u8]) -> Result<bool> {
 
 #[wasm_bindgen]
 impl Session {
+    /// The program with this name. Its `threads` are left empty, because they are costly.
     #[wasm_bindgen(js_name = javaProcess)]
-    pub fn java_process(&self, name: &str, with_threads: bool) -> Result<Option<Ts<JavaProcess>>> {
-        self.0.java_process(name, with_threads)?.map(to_js).transpose()
+    pub fn java_process(&self, name: &str) -> Result<Option<Ts<JavaProcess>>> {
+        self.0
+            .java_process(name, /* with_threads */ false)?
+            .map(to_js)
+            .transpose()
+    }
+
+    #[wasm_bindgen(js_name = javaProcessWithThreads)]
+    pub fn java_process_with_threads(&self, name: &str) -> Result<Option<Ts<JavaProcess>>> {
+        self.0
+            .java_process(name, /* with_threads */ true)?
+            .map(to_js)
+            .transpose()
     }
 
     #[wasm_bindgen(js_name = createdConfig)]

@@ -131,7 +131,7 @@ fn read_sized(reader: &mut Reader<'_>, ty: &Type, slot: Slot<'_>, length: usize)
 
 /// A placeholder [`Field`] for the elements of an array, which have no definition of their own. It only says that a
 /// value has no attributes and is never null, as in all of Kafka's schemas. Its name and type are not used.
-pub(super) static ITEM: Field = Field::new("", Type::Bool, false, super::schema::Preset::Zero);
+pub(super) static ITEM: Field = Field::new("", Type::Bool, /* is_option */ false, super::schema::Preset::Zero);
 
 fn read_tags(reader: &mut Reader<'_>, target: &mut dyn Struct) -> Result<(), WireError> {
     let table = target.table();

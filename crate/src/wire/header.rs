@@ -54,7 +54,7 @@ pub fn decode_request_header(frame: &Bytes) -> Result<(RequestHeader, usize), Wi
 
 /// The first two fields of every request header.
 pub(super) fn key_and_version(frame: &Bytes) -> Result<(i16, i16), WireError> {
-    let mut reader = Reader::new(frame, 0, 0, false);
+    let mut reader = Reader::new(frame, 0, 0, /* flexible */ false);
     Ok((i16::from_be_bytes(reader.array()?), i16::from_be_bytes(reader.array()?)))
 }
 

@@ -13,7 +13,9 @@ const PREFIX_BYTES: usize = 2;
 
 /// The version or record type in front of a message.
 pub fn read_prefix(bytes: &Bytes) -> Result<i16, WireError> {
-    Reader::new(bytes, 0, 0, false).array().map(i16::from_be_bytes)
+    Reader::new(bytes, 0, 0, /* flexible */ false)
+        .array()
+        .map(i16::from_be_bytes)
 }
 
 /// Decodes a message behind its version. A version newer than the schema is read as the newest known one: these

@@ -14,7 +14,7 @@ const FRAME_VERSION: u32 = 1;
 
 /// Type and version of a metadata record, and where its fields begin.
 pub fn record_type(value: &Bytes) -> Result<(i16, i16, usize), WireError> {
-    let mut reader = Reader::new(value, 0, 0, true);
+    let mut reader = Reader::new(value, 0, 0, /* flexible */ true);
     let frame_version = reader.unsigned_varint()?;
     if frame_version != FRAME_VERSION {
         return Err(WireError::new(0, WireErrorKind::RecordFrame { version: frame_version }));

@@ -114,7 +114,7 @@ struct Walk<'a> {
 
 impl<'a> Walk<'a> {
     fn new(frame: &'a Bytes) -> Walk<'a> {
-        Walk { tree: Tree::default(), depth: 0, reader: Reader::new(frame, 0, 0, false) }
+        Walk { tree: Tree::default(), depth: 0, reader: Reader::new(frame, 0, 0, /* flexible */ false) }
     }
 
     fn request(&mut self) -> Result<(), WireError> {

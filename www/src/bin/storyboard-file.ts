@@ -46,7 +46,9 @@ function storyboardOf(compiled: Uint8Array, knobs: Knobs): Storyboard {
     const steps = timeline.steps.map(({ view = lesson.view, us }, step) => ({
       shots: session.shots(step),
       position: session.position(),
-      ...(view === "sequence" && { sequence: session.sequence(pagesStartUs(session.beats(true), us, 1), true) }),
+      ...(view === "sequence" && {
+        sequence: session.sequence(pagesStartUs(session.beats("foreground"), us, 1), "foreground"),
+      }),
     }));
 
     const clients = steps.at(-1)?.shots.at(-1)?.scene.clients ?? [];

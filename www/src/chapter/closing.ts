@@ -98,7 +98,7 @@ export class JobClosing implements Watcher {
 
     this.#isIncomplete ||= events.toUs < state.timeline.rewindFromUs;
     // The requests of an admin client count as background traffic.
-    events.add(readSince(run, events.toUs, { withBackground: true }));
+    events.add(readSince(run, events.toUs, "all"));
     return events;
   }
 

@@ -199,8 +199,7 @@ export class ChapterCluster {
       await this.#vacateGroups(block, (_group, member) => check.changesGroups || isSharedByChance(member));
       await this.#makeRoomForProgram();
 
-      const withThreads = false;
-      const previousProcess = run.session.javaProcess(name, withThreads);
+      const previousProcess = run.session.javaProcess(name);
       await run.apply(startAction(name, check.sources, previousProcess), { advancesTime: false });
     }
 

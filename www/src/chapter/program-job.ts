@@ -65,8 +65,7 @@ export class ProgramJob extends Job {
   get printed(): PrintedLine[] {
     if (!this.#printed && this.run.isReadable) {
       const { session } = this.run;
-      const withThreads = false;
-      const { earlierOutput = [], output = [] } = session.javaProcess(this.name, withThreads) ?? {};
+      const { earlierOutput = [], output = [] } = session.javaProcess(this.name) ?? {};
       this.#printed = earlierOutput.flat().concat(withScrollback(session.programScrollback(this.name), output));
     }
     return this.#printed ?? [];

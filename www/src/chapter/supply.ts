@@ -70,8 +70,7 @@ export async function sendSupply(job: Job, { consumer, supply }: DueSupply, load
   await loadJava();
   if (!job.isRunning) return;
 
-  const withThreads = false;
-  const previousProcess = run.session.javaProcess(SAMPLES_PROGRAM, withThreads);
+  const previousProcess = run.session.javaProcess(SAMPLES_PROGRAM);
   const action = startAction(SAMPLES_PROGRAM, [samplesProgram(consumer, supply)], previousProcess);
   await run.apply(action, { advancesTime: false });
   job.supplies.push(supply);

@@ -26,7 +26,7 @@ export async function fetchExperimentOf(block: Block): Promise<void> {
 }
 
 /** The page's Java listings that are clients of this lab. `withEdits` takes the reader's edits into account. */
-export async function listingsOfLab(lab: Element, withEdits: boolean): Promise<Listing[]> {
+export async function listingsOfLab(lab: Element, { withEdits }: { withEdits: boolean }): Promise<Listing[]> {
   const chapter = pageChapter(document, withEdits);
   const blocks = blocksOn(lab, chapter, labOf).filter(({ client }) => client);
   return blocks.length > 0 ? clientListings(await loadJava(), chapter, blocks) : [];

@@ -76,8 +76,7 @@ export class ClusterActivity {
 
   #changesSince(fromUs: number): number[] {
     const { session, state } = this.#cluster.run;
-    const withoutBackgroundTraffic = true;
-    const { marks, frames } = session.sequence(fromUs, withoutBackgroundTraffic);
+    const { marks, frames } = session.sequence(fromUs, "foreground");
 
     const isChange = ({ lane, kind }: MarkView): boolean =>
       state.timeline.lanes[lane]?.kind !== "client" || CHANGING_CLIENT_MARKS.has(kind);

@@ -11,17 +11,17 @@ export function sourceOf(lab: SourceAttributes, text: LabMessages): Source {
   const source = writtenSource(lab, text);
   if ("experiment" in source.written) return source;
 
-  const pageListings = async (withEdits: boolean): Promise<Listing[]> => {
+  const pageListings = async (options: { withEdits: boolean }): Promise<Listing[]> => {
     await documentParsed();
     if (!document.querySelector("step-command[as]")) return [];
-    return (await loadChunk(import("./block-lab.js"))).listingsOfLab(lab, withEdits);
+    return (await loadChunk(import("./block-lab.js"))).listingsOfLab(lab, options);
   };
 
   return {
     ...source,
     key: lab.id + source.key,
     // The lab itself runs the author's listings. The files for a real run include the reader's edits.
-    load: async (listings) => source.load(listings ?? (await pageListings(false))),
-    files: async (listings) => source.files?.(listings ?? (await pageListings(true))) ?? [],
+    load: async (listings) => source.load(listings ?? (await pageListings({ withEdits: false }))),
+    files: async (listings) => source.files?.(listings ?? (await pageListings({ withEdits: true }))) ?? [],
   };
 }

@@ -414,7 +414,7 @@ export class Stage extends Viewer<LiveRun> {
 
   protected override parts(run: LiveRun, scene: Scene): Parts {
     const { state, controls } = run;
-    const { view: panel, fold } = this;
+    const { view: panel, traffic } = this;
     const { language, listener } = this;
     const { lesson } = state;
     const text = proseMessages[language];
@@ -431,7 +431,7 @@ export class Stage extends Viewer<LiveRun> {
       picture:
         panel === "cluster"
           ? undefined
-          : panelBody({ panel, fold, scope: undefined, scene, sinceUs: this.job.beginUs }, run, language),
+          : panelBody({ panel, traffic, scope: undefined, scene, sinceUs: this.job.beginUs }, run, language),
       reason: this.#failure(),
       excerpt: this.#excerpt(scene),
       clock: this.#clock(run),

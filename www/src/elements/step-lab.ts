@@ -525,8 +525,7 @@ export class StepLab extends LitElement implements StepLabElement {
     if (!this.player || this.playground) return;
     if (event.ctrlKey || event.metaKey || event.altKey || event.key === "Tab") return;
 
-    const hidesBackgroundTraffic = this.player.fold;
-    let command = this.#popover.hasFocus ? undefined : shortcut(event, hidesBackgroundTraffic);
+    let command = this.#popover.hasFocus ? undefined : shortcut(event, this.player.traffic);
     if (event.key === "Escape") {
       // Escape closes the popover first, and then full screen. If there is nothing to close, the host gets the key.
       if (!this.#popover.content && !this.#layout.fullScreen) return;

@@ -105,8 +105,7 @@ function eventSteps(run: Run, language: Language): Step[] {
   const opening =
     fromUs > 0 ? [{ destination: { us: beforeUs }, us: beforeUs, text: exportMessages[language].before }] : [];
 
-  const hidesBackground = true;
-  const { marks } = run.session.sequence(fromUs, hidesBackground);
+  const { marks } = run.session.sequence(fromUs, "foreground");
   const ranked = rankedMarks(marks, actionTimes, timeline);
 
   // The map removes repeated events, and keeps their ranking. One step is left for the end, and one for any opening.

@@ -1,12 +1,12 @@
 // The lab's keyboard shortcuts. docs/learn/lessons.md lists them.
 
-import type { StepKind } from "../engine/index.js";
+import type { StepKind, ShownTraffic } from "../engine/index.js";
 import type { Command } from "../views/commands.js";
 
 const STEP_KINDS: Partial<Record<string, StepKind>> = { e: "event", f: "frame", l: "line", m: "moment" };
 
-/** The command for a key press, if it has one. `fold` says whether background traffic is hidden now. */
-export function shortcut(event: KeyboardEvent, fold: boolean): Command | undefined {
+/** The command for a key press, if it has one. `traffic` is what is shown now. */
+export function shortcut(event: KeyboardEvent, traffic: ShownTraffic): Command | undefined {
   const [target] = event.composedPath();
   const key = event.key.length === 1 ? event.key.toLowerCase() : event.key;
 
@@ -23,7 +23,7 @@ export function shortcut(event: KeyboardEvent, fold: boolean): Command | undefin
     ArrowRight: { do: "move", direction: 1 },
     Home: { do: "first" },
     End: { do: "last" },
-    b: { do: "fold", fold: !fold },
+    b: { do: "traffic", traffic: traffic === "all" ? "foreground" : "all" },
   };
   return commands[key];
 }

@@ -123,7 +123,7 @@ export function view(
         .wait=${wait?.setting && `${waitText(wait, lesson, language)} ${wait.setting.join("=")}`}
         .timeline=${timeline}
         .position=${position}
-        .fold=${player.fold}
+        .traffic=${player.traffic}
         .selected=${frame}
         .playing=${player.playback.playing}
       ></step-sequence>`;

@@ -10,7 +10,7 @@
 // - A "stored run" has only storyboards, and no session of the engine.
 
 import { Memo } from "../basics/memo.js";
-import type { Scene, Shot, StepKind, StepView, Tab } from "../engine/index.js";
+import type { Scene, Shot, StepKind, StepView, Tab, ShownTraffic } from "../engine/index.js";
 import { tabsOf } from "../run/attributes.js";
 import { START } from "../run/run-state.js";
 import { application } from "../views/cluster/excerpt.js";
@@ -35,7 +35,7 @@ const ENGINE_COMMANDS: readonly Command["do"][] = [
   "toggle-events",
   "open-gap",
   "open-playground",
-  "fold",
+  "traffic",
   "inspect-frame",
 ];
 
@@ -47,8 +47,7 @@ export class Player {
   readonly playback: Playback;
   /** How far Next and Back move in event mode. */
   stepBy: StepKind = "moment";
-  /** Whether background traffic is hidden. */
-  fold = true;
+  traffic: ShownTraffic = "foreground";
   /** The reader's answer to the prediction question. */
   prediction: number | undefined;
   /**
@@ -138,8 +137,8 @@ export class Player {
   /** The instants at which something is drawn. The slider gives each the same width, and playback the same time. */
   get beats(): Float64Array {
     const { timeline } = this.run.state;
-    return this.#beats.of([timeline, this.fold], () => {
-      const instants = this.run.session?.beats(this.fold).filter((us) => us > 0 && us < timeline.endUs) ?? [];
+    return this.#beats.of([timeline, this.traffic], () => {
+      const instants = this.run.session?.beats(this.traffic).filter((us) => us > 0 && us < timeline.endUs) ?? [];
       return Float64Array.of(0, ...instants, timeline.endUs);
     });
   }
@@ -199,8 +198,8 @@ export class Player {
       case "step-by":
         this.stepBy = command.kind;
         return;
-      case "fold":
-        this.fold = command.fold;
+      case "traffic":
+        this.traffic = command.traffic;
         return;
       case "view":
         this.chosenView = command.view;
@@ -297,7 +296,7 @@ export class Player {
   #move(direction: 1 | -1, wasAtStart: boolean): Promise<void> | undefined {
     const { run } = this;
     const { step, lesson } = run.state;
-    if (step === undefined) return run.session ? run.stepBy(this.stepBy, direction, { fold: this.fold }) : undefined;
+    if (step === undefined) return run.session ? run.stepBy(this.stepBy, direction, this.traffic) : undefined;
 
     // From the scene before the first step, Next plays step 0. Back from step 0 returns to that scene.
     const next = wasAtStart && direction > 0 ? 0 : step + direction;

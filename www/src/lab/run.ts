@@ -15,12 +15,13 @@
 // An experiment without steps has an "opening" instead of a first step: the instant at which it is first shown.
 
 import {
-  loadPartsFor,
   type BranchInfo,
   type LessonInfo,
+  loadPartsFor,
   type Session,
   type StepKind,
   type TimelineInfo,
+  type ShownTraffic,
   type UserAction,
 } from "../engine/index.js";
 import { freeAfterRender, nextTask, workUntil } from "../engine/scheduler.js";
@@ -161,9 +162,9 @@ export class Run implements OpenRun {
 
   /**
    * Moves to the next (1) or previous (-1) event of a kind. If there is none, it moves to the end or to the start.
-   * With `fold`, background traffic is passed over.
+   * Only `traffic` counts.
    */
-  async stepBy(kind: StepKind, direction: 1 | -1, { fold }: { fold: boolean }): Promise<void> {
+  async stepBy(kind: StepKind, direction: 1 | -1, traffic: ShownTraffic): Promise<void> {
     if (this.replaying) return;
     const signal = this.#beginMove();
     const from = this.state.position.event;
@@ -171,7 +172,7 @@ export class Run implements OpenRun {
     // Steps the session unless it has moved already, so that this can be called repeatedly. Returns whether it has
     // moved.
     const tryToMove = (): boolean => {
-      if (this.session.position().event === from) this.session.step(kind, direction, fold);
+      if (this.session.position().event === from) this.session.step(kind, direction, traffic);
       return this.session.position().event !== from;
     };
 

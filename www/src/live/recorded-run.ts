@@ -120,8 +120,7 @@ export class RecordedRun extends LiveRun {
     this.#markedUs = position.us;
     if (isRewound) this.#marks = [];
 
-    const hidesBackgroundTraffic = true;
-    const { marks } = this.session.sequence(fromUs, hidesBackgroundTraffic);
+    const { marks } = this.session.sequence(fromUs, "foreground");
     const notable = marks
       .filter((mark) => isNotable(mark, timeline))
       .map((mark) => asIsolation(mark, timeline, this.controls));

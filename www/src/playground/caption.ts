@@ -105,5 +105,5 @@ function follow(stretch: Stretch, run: LiveRun): void {
   const { events } = stretch;
   const fromUs = Math.max(events.toUs, nowUs - READ_US_MAX[isRewound ? "rewound" : "skipped"]);
   stretch.isIncomplete ||= events.toUs < Math.max(fromUs, state.timeline.rewindFromUs);
-  events.add(readSince(run, fromUs, { withBackground: false }));
+  events.add(readSince(run, fromUs, "foreground"));
 }

@@ -93,7 +93,7 @@ export class JavaPrograms {
     const canReadSession = !isClosed && progress === undefined;
     if (isCurrent || !canReadSession) return cached?.process;
 
-    const process = session.javaProcess(name, withThreads);
+    const process = withThreads ? session.javaProcessWithThreads(name) : session.javaProcess(name);
     this.#processes.set(name, { state, withThreads, process });
     return process;
   }

@@ -5,12 +5,13 @@ import { html, nothing, type TemplateResult } from "lit";
 import { guard } from "lit/directives/guard.js";
 
 import {
-  loadJava,
   type Controls,
   type JournalEntry,
   type LessonInfo,
+  loadJava,
   type Scene,
   type Scope,
+  type ShownTraffic,
 } from "../engine/index.js";
 import { loadChunk } from "../engine/load.js";
 import { tabs } from "../lab/controls.js";
@@ -64,8 +65,8 @@ function consoleOf(run: LiveRun, language: Language, isHidden: boolean): Templat
 interface PaneState {
   panel: Panel;
   size: PanelSize;
-  /** Whether the sequence diagram hides background traffic. */
-  fold: boolean;
+  /** What the sequence diagram shows. */
+  traffic: ShownTraffic;
   /** Whether the panel changes faster than anyone can read. It is then drawn less often. */
   isBusy: boolean;
   /** What the sequence diagram is limited to. */
@@ -77,7 +78,7 @@ interface PaneState {
 }
 
 export function panelPane(
-  { panel, size, fold, isBusy, scope, scene }: PaneState,
+  { panel, size, traffic, isBusy, scope, scene }: PaneState,
   { labels, own }: Panels,
   run: LiveRun,
   language: Language,
@@ -86,9 +87,9 @@ export function panelPane(
 
   // The body is drawn again only when one of these inputs changes.
   const instant = isBusy ? Math.floor(performance.now() / BUSY_REFRESH_MS) : run.state;
-  const inputs = [run, run.playing, instant, panel, fold, JSON.stringify(scope), language];
+  const inputs = [run, run.playing, instant, panel, traffic, JSON.stringify(scope), language];
   const sharedBody =
-    size.mode === "folded" ? nothing : guard(inputs, () => panelBody({ panel, fold, scope, scene }, run, language));
+    size.mode === "folded" ? nothing : guard(inputs, () => panelBody({ panel, traffic, scope, scene }, run, language));
 
   // The console stays in the page, so that its history and a half-typed line survive a look at another tab.
   return html`${size.separator(language)}
@@ -104,7 +105,7 @@ export function panelPane(
 }
 
 export function panelBody(
-  { panel, fold, scope, scene, sinceUs = 0 }: Omit<PaneState, "size" | "isBusy">,
+  { panel, traffic, scope, scene, sinceUs = 0 }: Omit<PaneState, "size" | "isBusy">,
   run: LiveRun,
   language: Language,
 ): TemplateResult | undefined {
@@ -126,7 +127,7 @@ export function panelBody(
         .timeline=${withToolLabels(state.timeline, scene.clients)}
         .sinceUs=${sinceUs}
         .position=${state.position}
-        .fold=${fold}
+        .traffic=${traffic}
         .scope=${scope}
         .playing=${run.playing}
       ></step-sequence>`;

@@ -16,7 +16,7 @@ import { LitElement, html, nothing, type CSSResultGroup, type PropertyValues, ty
 import { property, state } from "lit/decorators.js";
 
 import { shared } from "../dom/theme.js";
-import type { Reason, Scene, Scope, UserAction } from "../engine/index.js";
+import type { Reason, Scene, Scope, ShownTraffic, UserAction } from "../engine/index.js";
 import { counters } from "../lab/counters.js";
 import { DetailsView } from "../lab/details.js";
 import { labFrame } from "../lab/lab-frame.js";
@@ -85,8 +85,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   @state() protected panel: Panel = "console";
   /** The topic to which the reader has limited the picture. Empty means all. */
   @state() protected shownTopic = "";
-  /** Whether the sequence diagram hides background traffic. */
-  @state() protected fold = true;
+  /** What the sequence diagram shows. */
+  @state() protected traffic: ShownTraffic = "foreground";
   protected readonly panelSize = new PanelSize(this);
   protected readonly dialog = new Popover<Content>(this);
   protected sceneFitter = new SceneFitter({ isLive: true });
@@ -249,8 +249,8 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
         return this.showPanel(command.panel);
       case "reassign":
         return this.#runInConsole(command.commands);
-      case "fold":
-        this.fold = command.fold;
+      case "traffic":
+        this.traffic = command.traffic;
         return;
       case "show-topic":
         this.shownTopic = command.topic;
@@ -377,7 +377,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
   }
 
   protected renderRun(run: Run): TemplateResult {
-    const { language, panel, panelSize: size, fold } = this;
+    const { language, panel, panelSize: size, traffic } = this;
     const shownPart = this.shownPart(run);
     this.#renderedPart = shownPart;
     const fitted = this.#fittedScene(run, shownPart);
@@ -394,7 +394,7 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     const isCrowded = layout.followerTiles && layout.density === "dense";
     const activity = noQuorumSentence(scene, language) ?? reassignmentSentence(scene, language) ?? parts.activity;
 
-    const panelState = { panel, size, fold, isBusy, scope: shownPart.scope, scene };
+    const panelState = { panel, size, traffic, isBusy, scope: shownPart.scope, scene };
     const popover = this.dialog.render(labMessages[language], (content) =>
       popoverContent(content, parts.popover, { run, scene, language }),
     );

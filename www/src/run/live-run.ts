@@ -283,8 +283,7 @@ export class LiveRun implements OpenRun {
   }
 
   #isAtLine(program: string): boolean {
-    const withThreads = true;
-    const threads = this.session.javaProcess(program, withThreads)?.threads ?? [];
+    const threads = this.session.javaProcessWithThreads(program)?.threads ?? [];
     return threads.some(({ isCurrent }) => isCurrent);
   }
 

@@ -1,7 +1,7 @@
 // The commands that the parts of a lab, such as its buttons and views, send to the lab. A command is a DOM event that
 // bubbles up. The lab changes its state, and passes the new state down as properties.
 
-import type { BatchView, FrameView, RecordView, StepKind, Tab, Target, UserAction } from "../engine/index.js";
+import type { BatchView, FrameView, RecordView, StepKind, Tab, Target, ShownTraffic, UserAction } from "../engine/index.js";
 
 /** The content of the popover. */
 export type Details =
@@ -22,8 +22,8 @@ export type Command =
   | { do: "seek-event"; event: number }
   /** Selects what Next and Back move by outside a lesson's steps. */
   | { do: "step-by"; kind: StepKind }
-  /** Hides (`true`) or shows background traffic, such as heartbeats. */
-  | { do: "fold"; fold: boolean }
+  /** Hides or shows background traffic, such as heartbeats. */
+  | { do: "traffic"; traffic: ShownTraffic }
   | { do: "view"; view: Tab }
   | { do: "show-line"; program: string; event: number }
   /**

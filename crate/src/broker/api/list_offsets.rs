@@ -92,7 +92,8 @@ fn list_offset(
         checked => checked?,
     }
 
-    let isolation = Isolation::of(body.replica_id == CONSUMER, body.isolation_level);
+    let isolation =
+        if body.replica_id == CONSUMER { Isolation::of_consumer(body.isolation_level) } else { Isolation::LogEnd };
     look_up(cx, partition, isolation, requested.timestamp).map_err(|error| match error {
         ErrorCode::OFFSET_NOT_AVAILABLE if version < FIRST_WITH_NOT_AVAILABLE => ErrorCode::LEADER_NOT_AVAILABLE,
         error => error,

@@ -163,8 +163,7 @@ fn copy_chunk(cx: &mut Context<'_>, partition: &Partition, future: &mut Log) -> 
         future.truncate_fully_and_start_at(cx.disk, current.log_start_offset(), now_ms)?;
     }
     if future.log_end_offset() < end {
-        let min_one_batch = true;
-        let read = current.read(&*cx.disk, future.log_end_offset(), CHUNK_BYTES, end, min_one_batch);
+        let read = current.read_at_least_one_batch(&*cx.disk, future.log_end_offset(), CHUNK_BYTES, end);
         let read = read.map_err(|error| match error {
             ReadError::Log(error) => ReplicationError::Log(error),
             ReadError::OffsetOutOfRange { .. } | ReadError::Records { .. } => ReplicationError::Corrupt,

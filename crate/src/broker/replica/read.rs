@@ -21,11 +21,8 @@ pub(crate) enum Isolation {
 }
 
 impl Isolation {
-    /// The isolation of a request. Its `isolation_level` applies to consumers only.
-    pub fn of(is_consumer: bool, isolation_level: i8) -> Isolation {
-        if !is_consumer {
-            return Isolation::LogEnd;
-        }
+    /// The isolation of a consumer's request with this `isolation_level`.
+    pub fn of_consumer(isolation_level: i8) -> Isolation {
         if isolation_level == READ_COMMITTED { Isolation::TxnCommitted } else { Isolation::HighWatermark }
     }
 }

@@ -139,8 +139,7 @@ impl ShareHandler<'_> {
 
     /// A read for each partition that can deliver records. `max_bytes` is divided equally among them.
     fn reads(&self, request: &ShareRequest, fetch: &Fetch) -> Vec<(PartitionKey, ReadParams)> {
-        let is_consumer = true;
-        let isolation = Isolation::of(is_consumer, request.config.is_read_committed.into());
+        let isolation = Isolation::of_consumer(request.config.is_read_committed.into());
         let mut reads = Vec::new();
         for &key in &fetch.partitions {
             let partition = self.shares.partitions.get(&(key, Arc::clone(&request.session.group)));

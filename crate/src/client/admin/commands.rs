@@ -17,6 +17,7 @@ use super::{coordinated, extended, requests};
 use crate::client::exceptions::{self, exception_with};
 use crate::client::group_offsets;
 use crate::disk::Slice;
+use crate::metadata::{BROKER_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE};
 use crate::node::{
     AdminCommand, ConfigEntry, ConfigResource, DescribedConfig, Exception, NewTopic, OffsetAndTimestamp,
     PartitionState, QuorumState, ReplicaRead, Reply, TopicPartition,
@@ -48,22 +49,17 @@ const DEBUGGING_REPLICA_ID: i32 = -2;
 pub(super) const READ_UNCOMMITTED: i8 = 0;
 pub(super) const READ_COMMITTED: i8 = 1;
 
-/// The ids of Kafka's `ConfigResource.Type`.
-const TOPIC_RESOURCE: i8 = 2;
-const BROKER_RESOURCE: i8 = 4;
-const GROUP_RESOURCE: i8 = 32;
-
 /// The consumer's default `max.partition.fetch.bytes`.
 const FETCH_BYTES_MAX: i32 = 1_048_576;
 
 pub(super) fn run(command: AdminCommand, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
-    // Only the extended commands can ask for validation alone.
-    let validate_only = false;
     match command {
-        AdminCommand::CreateTopics { topics } => create_topics(topics, validate_only, attempt).map(|_| Reply::Done),
+        AdminCommand::CreateTopics { topics } => {
+            create_topics(topics, /* validate_only */ false, attempt).map(|_| Reply::Done)
+        }
         AdminCommand::DeleteTopics { topics } => delete_topics(topics, attempt),
         AdminCommand::CreatePartitions { topic, total } => {
-            create_partitions(topic, total, None, validate_only, attempt)
+            create_partitions(topic, total, None, /* validate_only */ false, attempt)
         }
         AdminCommand::DescribeCluster => describe_cluster(attempt),
         AdminCommand::DescribeConfigs { resource } => {
@@ -71,7 +67,7 @@ pub(super) fn run(command: AdminCommand, attempt: &mut Attempt<'_>) -> Attempted
             Ok(Reply::Configs(configs.into_iter().map(|config| config.entry).collect()))
         }
         AdminCommand::AlterConfigs { resource, changes } => {
-            alter_configs(resource, changes, Vec::new(), validate_only, attempt)
+            alter_configs(resource, changes, Vec::new(), /* validate_only */ false, attempt)
         }
         AdminCommand::ElectLeaders { partition, unclean } => elect_leader(partition, unclean, attempt),
         AdminCommand::DeleteRecords { partition, offset } => delete_records(partition, offset, attempt),
@@ -236,8 +232,9 @@ impl From<ConfigResource> for ConfigTarget {
 
 pub(super) fn describe_configs(resource: ConfigResource, attempt: &mut Attempt<'_>) -> Attempted<Vec<DescribedConfig>> {
     let ConfigTarget { route, resource_type, name } = resource.into();
-    let include_synonyms = false;
-    let build = move |_, _| requests::describe_configs(resource_type, slice::from_ref(&name), include_synonyms);
+    let build = move |_, _| {
+        requests::describe_configs(resource_type, slice::from_ref(&name), /* include_synonyms */ false)
+    };
     let response: DescribeConfigsResponse = send(attempt, route, build)?;
     let result = first(response.results)?;
     check(result.error_code, result.error_message.as_deref())?;

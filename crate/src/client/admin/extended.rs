@@ -33,8 +33,7 @@ pub(super) fn run(command: ExtendedAdminCommand, attempt: &mut Attempt<'_>) -> A
         ExtendedAdminCommand::ListGroups => ExtendedReply::Groups(list_groups(attempt)?),
         ExtendedAdminCommand::DeleteGroup { group } => return delete_group(group, attempt),
         ExtendedAdminCommand::ListGroupOffsets { group } => {
-            let require_stable = false;
-            let offsets = coordinated::list_offsets(&group, require_stable, attempt)?;
+            let offsets = coordinated::list_offsets(&group, /* require_stable */ false, attempt)?;
             ExtendedReply::Offsets(offsets.into_iter().collect())
         }
         ExtendedAdminCommand::AlterGroupOffsets { group, offsets } => {

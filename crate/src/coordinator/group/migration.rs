@@ -116,7 +116,12 @@ impl ModernGroup {
 
 impl GroupShard {
     /// Commits the draft as a classic group.
-    pub(super) fn downgrade(&mut self, cx: &mut Context<'_>, draft: &Draft, rebalance: bool) -> Result<(), ErrorCode> {
+    pub(super) fn downgrade(
+        &mut self,
+        cx: &mut Context<'_>,
+        draft: &Draft,
+        needs_rebalance: bool,
+    ) -> Result<(), ErrorCode> {
         let mut group = draft.to_classic(cx)?;
         self.append_classic_replacement(cx, &group)?;
 
@@ -126,7 +131,7 @@ impl GroupShard {
         }
 
         group.activate(cx);
-        if rebalance {
+        if needs_rebalance {
             group.rebalance(cx);
         }
         self.insert_classic(group);

@@ -37,7 +37,7 @@ pub(crate) use mark_event::{MarkEvent, MarkRow, RecordSpan, ShareDelivery};
 pub use records::{Landing, RecordStory};
 pub use released::Mark;
 pub(crate) use share_records::ShareRecords;
-pub use steps::StepKind;
+pub use steps::{ShownTraffic, StepKind};
 
 use std::collections::BinaryHeap;
 use std::ops::Range;
@@ -256,8 +256,12 @@ impl Story {
 
     /// The distinct instants at which something is drawn, ascending. With `fold`, background rows are left out.
     pub fn beats(&self, fold: bool) -> Vec<i64> {
-        let shown = |background: bool| !(fold && background);
-        let mut marks = self.mark_rows.iter().filter(|mark| shown(mark.background)).peekable();
+        let traffic = ShownTraffic::from_fold(fold);
+        let mut marks = self
+            .mark_rows
+            .iter()
+            .filter(|mark| traffic.includes(mark.background))
+            .peekable();
         let mut beats = Vec::new();
         // Inserts an instant in order, unless it is there. Rows are nearly in order, so the search starts at the end.
         let mut add = |at: i64| {
@@ -267,7 +271,7 @@ impl Story {
             }
         };
 
-        for frame in self.frames.iter().filter(|frame| shown(frame.background)) {
+        for frame in self.frames.iter().filter(|frame| traffic.includes(frame.background)) {
             while let Some(mark) = marks.next_if(|mark| mark.at <= frame.sent) {
                 add(mark.at);
             }

@@ -18,11 +18,32 @@ pub enum StepKind {
     Moment,
 }
 
+/// Which frames and marks count, when a run is drawn or stepped.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Deserialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+pub enum ShownTraffic {
+    All,
+    /// Leaves out background traffic, such as heartbeats and fetches that return nothing.
+    Foreground,
+}
+
+impl ShownTraffic {
+    /// Converts the `fold` of a released function, which leaves out background traffic.
+    pub(crate) fn from_fold(fold: bool) -> ShownTraffic {
+        if fold { ShownTraffic::Foreground } else { ShownTraffic::All }
+    }
+
+    pub(crate) fn includes(self, is_background: bool) -> bool {
+        self == ShownTraffic::All || !is_background
+    }
+}
+
 impl Story {
     /// The nearest stop of this kind after the position `ordinal`, or before it.
     pub fn step(&self, kind: StepKind, forward: bool, ordinal: u64, fold: bool) -> Option<u64> {
         let mut nearest: Option<u64> = None;
-        self.for_each_stop(kind, fold, ordinal, &mut |event| {
+        self.for_each_stop(kind, ShownTraffic::from_fold(fold), ordinal, &mut |event| {
             // The position after an event is one more than its ordinal.
             let stop = event + 1;
             if forward && stop > ordinal {
@@ -36,13 +57,15 @@ impl Story {
 
     /// Visits, in no order, the events after which a step from `ordinal` may stop. They are not stored, because a frame
     /// becomes background only when its response is known.
-    fn for_each_stop(&self, kind: StepKind, fold: bool, ordinal: u64, visit: &mut dyn FnMut(u64)) {
-        let frames = self.frames.iter().filter(|frame| !(fold && frame.background));
+    fn for_each_stop(&self, kind: StepKind, traffic: ShownTraffic, ordinal: u64, visit: &mut dyn FnMut(u64)) {
+        let frames = self.frames.iter().filter(|frame| traffic.includes(frame.background));
         let frames = frames.flat_map(|frame| std::iter::once(frame.event).chain(frame.ended));
         let marks = self.mark_rows.iter().filter(|mark| !mark.background);
 
         match kind {
-            StepKind::Event if fold => frames.chain(marks.map(|mark| mark.event)).for_each(visit),
+            StepKind::Event if traffic == ShownTraffic::Foreground => {
+                frames.chain(marks.map(|mark| mark.event)).for_each(visit)
+            }
             StepKind::Event => {
                 // Every event is a stop, so only the neighbours of the position matter. A step forward stops after
                 // event `near`, and a step back stops after event `near - 2`.

@@ -84,21 +84,22 @@ impl StoryBuilder {
         for topic in &self.experiment.clone().topics {
             let is_replicated = topic.replication_factor > 1 || topic.assignment.iter().any(|nodes| nodes.len() > 1);
             for partition in 0..topic.partitions {
-                self.add_partition(&TopicPartition { topic: topic.name.clone(), partition }, is_replicated);
+                if let Some(index) = self.add_partition(&TopicPartition { topic: topic.name.clone(), partition }) {
+                    self.partitions[index].is_replicated = is_replicated;
+                }
             }
         }
     }
 
-    /// Adds a partition if it is new, and returns its index. Returns `None` if its topic is not in focus. A partition
-    /// that is added as not replicated becomes replicated once its ISR has several replicas.
-    fn add_partition(&mut self, partition: &TopicPartition, is_replicated: bool) -> Option<usize> {
+    /// Adds a partition if it is new, and returns its index. Returns `None` if its topic is not in focus.
+    fn add_partition(&mut self, partition: &TopicPartition) -> Option<usize> {
         let focus = &self.experiment.focus.topics;
         let shows_all = focus.is_empty() || self.is_live;
         let in_focus = focus.contains(&partition.topic) || (shows_all && !partition.topic.starts_with("__"));
         if in_focus && self.partition(partition).is_none() {
             self.partition_index.insert(partition.clone(), self.partitions.len());
             self.partitions
-                .push(PartitionState { is_replicated, leader: None, partition_epoch: None });
+                .push(PartitionState { is_replicated: false, leader: None, partition_epoch: None });
             self.story
                 .partitions
                 .push(ShownPartition { topic: partition.topic.clone(), partition: partition.partition });
@@ -116,13 +117,13 @@ impl StoryBuilder {
             match note {
                 Note::TopicCreated { topic, partitions } => {
                     for partition in 0..*partitions {
-                        self.add_partition(&TopicPartition { topic: topic.clone(), partition }, false);
+                        self.add_partition(&TopicPartition { topic: topic.clone(), partition });
                     }
                 }
                 Note::PartitionChanged {
                     partition, leader, leader_epoch, partition_epoch, in_sync_replicas, ..
                 } => {
-                    let Some(index) = self.add_partition(partition, false) else { continue };
+                    let Some(index) = self.add_partition(partition) else { continue };
                     let state = &mut self.partitions[index];
                     state.is_replicated |= in_sync_replicas.len() > 1;
                     // Every replica reports the same change, so only a higher partition epoch is a new decision.

@@ -351,8 +351,8 @@ impl<N: Node + 'static> Shell<N> {
                 self.connect(token, proxy.unwrap_or(address));
             }
             EffectKind::Send { conn, chunks } => self.send(core, conn, chunks),
-            EffectKind::PauseReads(conn) => core.pause_reads(conn, true),
-            EffectKind::ResumeReads(conn) => core.pause_reads(conn, false),
+            EffectKind::PauseReads(conn) => core.pause_reads(conn, /* paused */ true),
+            EffectKind::ResumeReads(conn) => core.pause_reads(conn, /* paused */ false),
             EffectKind::Close(conn) => core.close(conn),
             EffectKind::Flush { file, token } => {
                 let job = (core.flusher)(&core.node, file);

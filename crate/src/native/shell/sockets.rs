@@ -83,8 +83,7 @@ impl<N: Node + 'static> Shell<N> {
                 Ok((stream, peer)) => {
                     // An outbound connection always has priority. If no room can be made even so, the socket uses one
                     // of the reserved descriptors.
-                    let has_priority = true;
-                    shell.core.borrow_mut().make_room_for_socket(has_priority);
+                    shell.core.borrow_mut().make_room_for_socket(/* has_priority */ true);
                     shell.opened(stream, peer, OpenedBy::Connect(token), None);
                 }
                 Err(error) => {

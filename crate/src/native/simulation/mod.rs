@@ -233,7 +233,7 @@ pub(crate) fn watch_and_log(
     }
 
     checker.finish(&lab)?;
-    let report = lab.report(RunMode::Run, true);
+    let report = lab.report(RunMode::Run, /* judged */ true);
     match report.facts.iter().find(|fact| fact.holds == Some(false)) {
         Some(fact) => Err(Failure::Fact(format!("{} is {:?}", fact.name, fact.value))),
         None => Ok(()),

@@ -40,7 +40,7 @@ use super::recorder::ProgramNote;
 use crate::experiment::exercise::FAILURES_MAX;
 use crate::experiment::java::{Compilation, executable, schedule_generation};
 use crate::experiment::{Experiment, JavaFault};
-use crate::java::{Clock, CompileError, Exit, Host, Location, Machine, Stream};
+use crate::java::{Clock, CompileError, Exit, Host, Location, Machine, Stream, ThreadState};
 use crate::message::{Message, message};
 use crate::node::{CallId, Command, Duration, ExtendedCommand, ExtendedReply, Instant, LogEvent, Reply, Rng, earliest};
 use crate::script::program::JavaProgram;
@@ -516,11 +516,7 @@ impl Program for Java {
         }
     }
 
-    fn inspect(&self, with_threads: bool) -> Option<Inspection<'_>> {
-        let threads = match self.jvm() {
-            Some(jvm) if with_threads => jvm.machine.threads(),
-            _ => Vec::new(),
-        };
+    fn inspect(&self) -> Option<Inspection<'_>> {
         Some(Inspection {
             files: &self.source.files,
             output: self.output.lines().collect(),
@@ -532,8 +528,11 @@ impl Program for Java {
             scrollback: &self.output.scrollback,
             log: self.output.log(),
             activity: &self.activity,
-            threads,
         })
+    }
+
+    fn threads(&self) -> Vec<ThreadState> {
+        self.jvm().map(|jvm| jvm.machine.threads()).unwrap_or_default()
     }
 
     fn boxed(&self) -> Box<dyn Program> {

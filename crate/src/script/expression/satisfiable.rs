@@ -32,13 +32,15 @@ impl Expr {
     /// A warning, if this condition cannot become true in an experiment with these programs.
     pub(crate) fn never_holds(&self, programs: &[Program]) -> Option<Message> {
         // The first analysis assumes that there are sends, so it finds only flaws of the condition itself.
-        if let Some(reason) = (Analysis { has_sends: true }).why_impossible(self, true) {
+        if let Some(reason) = (Analysis { has_sends: true }).why_impossible(self, /* wanted */ true) {
             return Some(message!("never-true", reason));
         }
 
         // A condition that sends could make true is still impossible if no program sends.
         let has_sends = programs.iter().any(Program::has_measured_send);
-        let needs_sends = Analysis { has_sends }.why_impossible(self, true).is_some();
+        let needs_sends = Analysis { has_sends }
+            .why_impossible(self, /* wanted */ true)
+            .is_some();
         needs_sends.then(|| message!("never-true", reason = message!("never-any-sends")))
     }
 }

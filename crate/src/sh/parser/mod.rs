@@ -183,12 +183,12 @@ impl Parser {
 
     /// Calls `parse` one level deeper, where `)` ends a word.
     fn nested_in_parentheses<T>(&mut self, parse: impl FnOnce(&mut Parser) -> Parsed<T>) -> Parsed<T> {
-        self.nested(true, parse)
+        self.nested(/* is_in_parentheses */ true, parse)
     }
 
     /// Calls `parse` one level deeper, where `)` is an ordinary character.
     fn nested_plain<T>(&mut self, parse: impl FnOnce(&mut Parser) -> Parsed<T>) -> Parsed<T> {
-        self.nested(false, parse)
+        self.nested(/* is_in_parentheses */ false, parse)
     }
 
     /// Calls `parse` on text that was quoted in the line, such as the script of `bash -c`.

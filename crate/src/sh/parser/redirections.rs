@@ -26,9 +26,9 @@ impl Parser {
         // `2>&1` and `>&2` are treated as appending to `/dev/stdout` and `/dev/stderr`.
         let output = |stream, path, appends| Redirection::Output { stream, path, appends };
         let redirection = if self.eat("2>&1") {
-            output(Stream::Stderr, Word::text("/dev/stdout"), true)
+            output(Stream::Stderr, Word::text("/dev/stdout"), /* appends */ true)
         } else if self.eat(">&2") || self.eat("1>&2") {
-            output(Stream::Stdout, Word::text("/dev/stderr"), true)
+            output(Stream::Stdout, Word::text("/dev/stderr"), /* appends */ true)
         } else if self.eat("<<<") {
             let mut word = self.operand(Role::Text)?.word;
             word.push('\n');

@@ -217,8 +217,7 @@ impl Parser {
     /// Reads one piece of a word outside quotes: an expansion, an escape, a whole quoted string or a character. Returns
     /// false at the end of the text.
     fn unquoted(&mut self, word: &mut Word) -> Parsed<bool> {
-        let is_quoted = false;
-        if self.expansion(word, is_quoted)? {
+        if self.expansion(word, /* is_quoted */ false)? {
             return Ok(true);
         }
         match self.next() {
@@ -269,9 +268,8 @@ impl Parser {
     pub(super) fn double_quoted(&mut self, word: &mut Word, closers: &str) -> Parsed {
         // The empty part makes `""` an argument.
         word.parts.push(Part::Text(String::new()));
-        let is_quoted = true;
         loop {
-            if self.expansion(word, is_quoted)? || self.eat("\\\n") {
+            if self.expansion(word, /* is_quoted */ true)? || self.eat("\\\n") {
                 continue;
             }
             match self.next() {

@@ -59,8 +59,7 @@ fn check_unique(what: &str, items: Vec<String>) -> Result<(), Exception> {
 
 /// The brokers to place replicas on. Like Kafka's tool, this ignores ids that no running broker has.
 fn usable_brokers(ids: &[i32], is_rack_aware: bool, admin: &mut Admin<'_>) -> Step<Vec<UsableBroker>> {
-    let include_fenced_brokers = false;
-    let cluster = admin.describe_cluster(include_fenced_brokers)?;
+    let cluster = admin.describe_cluster(/* include_fenced_brokers */ false)?;
     let mut brokers = Vec::new();
     for broker in cluster
         .brokers

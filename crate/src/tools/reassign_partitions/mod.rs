@@ -370,8 +370,7 @@ fn cancel_reassignments(plan: &[Assignment], admin: &mut Admin<'_>) -> Step<()> 
         return Ok(());
     }
 
-    let allow_replication_factor_change = true;
-    let errors = alter_reassignments(&cancellations, allow_replication_factor_change, admin)?;
+    let errors = alter_reassignments(&cancellations, /* allow_replication_factor_change */ true, admin)?;
     if !errors.is_empty() {
         let ending = plural(errors.len());
         let errors = errors.join("\n");

@@ -3,9 +3,9 @@
 use super::log_dirs::{self, Move};
 use super::plan::{self, Assignment};
 use super::{ongoing, plural};
+use crate::metadata::{BROKER_RESOURCE, TOPIC_RESOURCE};
 use crate::ordered::BTreeSet;
 use crate::tools::admin::{Admin, ConfigChange, Reassignments};
-use crate::tools::configs::{BROKER, TOPIC};
 use crate::tools::console::Step;
 use crate::tools::java::java_hash_map_order;
 use crate::tools::table::join;
@@ -77,7 +77,7 @@ pub fn set_between_brokers(
         let leaders = join(&leaders, ",");
         let followers = join(&followers, ",");
         let changes = [(LEADER_REPLICAS, Some(&*leaders)), (FOLLOWER_REPLICAS, Some(&*followers))];
-        admin.alter_configs(None, TOPIC, topic, &changes)?;
+        admin.alter_configs(None, TOPIC_RESOURCE, topic, &changes)?;
     }
 
     let rate = rate.to_string();
@@ -116,11 +116,11 @@ pub fn clear(plan: &[Assignment], admin: &mut Admin<'_>) -> Step<()> {
     let changes = [(LEADER_REPLICAS, None), (FOLLOWER_REPLICAS, None)];
     topics
         .iter()
-        .try_for_each(|topic| admin.alter_configs(None, TOPIC, topic, &changes))
+        .try_for_each(|topic| admin.alter_configs(None, TOPIC_RESOURCE, topic, &changes))
 }
 
 fn alter_brokers(brokers: &BTreeSet<i32>, changes: &[ConfigChange<'_>], admin: &mut Admin<'_>) -> Step<()> {
     brokers
         .iter()
-        .try_for_each(|id| admin.alter_configs(Some(*id), BROKER, &id.to_string(), changes))
+        .try_for_each(|id| admin.alter_configs(Some(*id), BROKER_RESOURCE, &id.to_string(), changes))
 }

@@ -2,11 +2,11 @@
 
 use crate::client::exceptions::illegal_argument;
 use crate::config::ConfigSource;
+use crate::metadata::TOPIC_RESOURCE;
 use crate::node::ClusterNode;
 use crate::ordered::BTreeMap;
 use crate::sorting::SharedSort;
 use crate::tools::admin::{Admin, Reassignments, Topic, check, requests};
-use crate::tools::configs::TOPIC;
 use crate::tools::console::{Console, Step};
 use crate::tools::java::{java_hash_map_order, presized_java_hash_map_order};
 use crate::tools::options::Options;
@@ -48,8 +48,7 @@ pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
         .unwrap_or(PARTITIONS_PER_RESPONSE);
     // DescribeTopicPartitions takes only names. With `--topic-id`, the partitions come from the Metadata response.
     let mut described = if topic_id.is_none() { describe_partitions(&names, limit, admin)? } else { BTreeMap::new() };
-    let include_synonyms = false;
-    let mut configs = admin.describe_configs(None, TOPIC, &names, include_synonyms)?;
+    let mut configs = admin.describe_configs(None, TOPIC_RESOURCE, &names, /* include_synonyms */ false)?;
     let printer = TopicPrinter {
         live_brokers: admin.brokers()?,
         reassignments: admin.list_reassignments()?,

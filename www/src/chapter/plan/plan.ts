@@ -220,7 +220,8 @@ class Plan {
     for (const fence of [...block.shellSetup, block]) {
       const commands = await this.#commandsOf(fence);
       const producerWithSamples = this.isPrepared ? waitingProducer(commands) : undefined;
-      for (const call of commands?.calls ?? []) uses.push(...commandUses(call, call === producerWithSamples));
+      for (const call of commands?.calls ?? [])
+        uses.push(...commandUses(call, { getsSamples: call === producerWithSamples }));
     }
 
     if (block.language === "java" && MAY_USE_CLUSTER.test(block.text))

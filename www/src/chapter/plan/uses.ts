@@ -175,7 +175,9 @@ function nodeUses({ program, operands: [verb = "", ...names], options }: Call): 
 
 /** Whether a call starts or stops brokers. */
 export const changesNodes = (call: Call): boolean =>
-  commandUses(call, false).some(({ kind }) => ["startCluster", "stopBroker", "stopCluster"].includes(kind));
+  commandUses(call, { getsSamples: false }).some(({ kind }) =>
+    ["startCluster", "stopBroker", "stopCluster"].includes(kind),
+  );
 
 /** The uses of the topics that a tool's options name. A value may be a list with commas. */
 function namedTopicUses(call: Call, kind: TopicUse["kind"], names = valuesOf(call, "topic", "t", "topic-list")): Use[] {
@@ -290,7 +292,7 @@ function toolUses(call: Call, getsSamples: boolean): Use[] {
 }
 
 /** What a command does with the cluster. `getsSamples` says that it is a producer that gets sample lines. */
-export function commandUses(call: Call, getsSamples: boolean): Use[] {
+export function commandUses(call: Call, { getsSamples }: { getsSamples: boolean }): Use[] {
   const uses: Use[] = [];
   if (call.options.some(isBootstrapOption)) uses.push(ANY_BROKER);
   uses.push(...toolUses(call, getsSamples));

@@ -1,6 +1,6 @@
 // Reads a run's latest marks and frames from its session, as the closing sentences need them.
 
-import type { MarkView, SequenceView } from "../../engine/index.js";
+import type { MarkView, SequenceView, ShownTraffic } from "../../engine/index.js";
 import type { LiveRun } from "../live-run.js";
 import { asIsolation } from "../notable.js";
 
@@ -20,8 +20,8 @@ function isCleanup(mark: MarkView, marks: MarkView[], { session, state }: LiveRu
   return client !== undefined || (ending !== "killed" && !isRestarted);
 }
 
-export function readSince(run: LiveRun, fromUs: number, { withBackground }: { withBackground: boolean }): SequenceView {
-  const view = run.session.sequence(fromUs, !withBackground);
+export function readSince(run: LiveRun, fromUs: number, traffic: ShownTraffic): SequenceView {
+  const view = run.session.sequence(fromUs, traffic);
   const marks = view.marks.filter((mark) => !isCleanup(mark, view.marks, run));
   return { ...view, marks: marks.map((mark) => asIsolation(mark, run.state.timeline, run.controls)) };
 }

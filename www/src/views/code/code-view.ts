@@ -173,7 +173,6 @@ export class StepCode extends LitElement {
   #javaProgram(client: Client): TemplateResult {
     const { session, language } = this;
     const files = session.jvmFiles(client.name);
-    const withThreads = true;
     const copyButtons = files.map(
       (file) =>
         html`<step-copy .file=${file} .language=${language}>${files.length > 1 ? file.name : nothing}</step-copy>`,
@@ -187,7 +186,7 @@ export class StepCode extends LitElement {
         ${copyButtons}
       </div>
       ${client.config.length > 0 ? this.#settings(client) : nothing}
-      <step-java .process=${session.javaProcess(client.name, withThreads)} .language=${language}></step-java>
+      <step-java .process=${session.javaProcessWithThreads(client.name)} .language=${language}></step-java>
       <p>${javaMessages[language].interpreter}</p>`;
   }
 

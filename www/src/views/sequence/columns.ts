@@ -1,7 +1,7 @@
 // Assigns the lanes of the sequence diagram to columns, and places the column headings so that none overlaps or is cut
 // off. A lane is the vertical line of one client or node, and is identified by its index in `timeline.lanes`.
 
-import type { TimelineInfo } from "../../engine/index.js";
+import type { TimelineInfo, ShownTraffic } from "../../engine/index.js";
 
 export interface Column {
   x: number;
@@ -13,8 +13,7 @@ interface LaneFilter {
   /** The instant at which the diagram begins, or 0 if it has the whole run. */
   sinceUs: number;
   nowUs: number;
-  /** Whether background traffic is hidden. */
-  fold: boolean;
+  traffic: ShownTraffic;
   /** The lanes of the clients to draw, if not all. */
   clients: number[] | undefined;
 }
@@ -56,7 +55,7 @@ function shareColumns(clients: ActiveClient[]): number[][] {
 /** Places the columns from left to right: the first client, the nodes, then the other clients. */
 export function placeColumns(
   lanes: TimelineInfo["lanes"],
-  { sinceUs, nowUs, fold, clients: selected }: LaneFilter,
+  { sinceUs, nowUs, traffic, clients: selected }: LaneFilter,
   left: number,
   right: number,
 ): Column[] {
@@ -64,12 +63,12 @@ export function placeColumns(
   const clients: ActiveClient[] = [];
   for (const [lane, { kind, drawn, addedUs, spans }] of lanes.entries()) {
     const isAddedLater = addedUs > Math.max(0, nowUs);
-    const isHidden = fold && !drawn;
+    const isHidden = traffic === "foreground" && !drawn;
     if (isAddedLater || isHidden) continue;
 
     // A span is the time from the lane's first activity to its last.
     const [spanWithBackground, spanWithoutBackground] = spans;
-    const span = fold ? spanWithoutBackground : spanWithBackground;
+    const span = traffic === "foreground" ? spanWithoutBackground : spanWithBackground;
     const hasEndedEarlier = sinceUs > 0 && span !== undefined && span[1] < sinceUs;
     const isSelected = !hasEndedEarlier && (selected?.includes(lane) ?? true);
     if (kind !== "client") nodes.push([lane]);

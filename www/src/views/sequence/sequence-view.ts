@@ -21,7 +21,16 @@ import { clock, duration, seconds } from "../../basics/format.js";
 import { customElement } from "../../dom/custom-element.js";
 import { shortNamesIn, shortText } from "../../dom/short-name.js";
 import { shared } from "../../dom/theme.js";
-import type { Position, Scene, Scope, SequenceView, Session, StepFrame, TimelineInfo } from "../../engine/index.js";
+import type {
+  Position,
+  Scene,
+  Scope,
+  SequenceView,
+  Session,
+  StepFrame,
+  TimelineInfo,
+  ShownTraffic,
+} from "../../engine/index.js";
 import { clusterMessages } from "../../messages/cluster.js";
 import { PUNCTUATION, type Language } from "../../messages/language.js";
 import { isFailure, laneName, markSentence, markText, type MarkRun } from "../../messages/mark-captions.js";
@@ -66,8 +75,7 @@ export class StepSequence extends LitElement {
   @property({ attribute: false }) wait: string | undefined;
   @property({ attribute: false }) timeline!: TimelineInfo;
   @property({ attribute: false }) position!: Position;
-  /** Whether background traffic is hidden. */
-  @property({ attribute: false }) fold = true;
+  @property({ attribute: false }) traffic: ShownTraffic = "foreground";
   /** What the diagram is limited to. Without a scope, everything is drawn. */
   @property({ attribute: false }) scope: Scope | undefined;
   /** The instant at which the diagram begins. A code block's picture leaves out what earlier blocks have done. */
@@ -131,16 +139,17 @@ export class StepSequence extends LitElement {
 
     // Forget whatever the changes have made stale.
     if (anyChanged("session")) this.#hasSeveralPartitions = false;
-    if (anyChanged("session", "timeline", "fold")) this.#beats = this.session?.beats(this.fold) ?? new Float64Array();
-    if (hasMoved || anyChanged("session", "fold", "scope")) this.#returnToPresent();
+    if (anyChanged("session", "timeline", "traffic"))
+      this.#beats = this.session?.beats(this.traffic) ?? new Float64Array();
+    if (hasMoved || anyChanged("session", "traffic", "scope")) this.#returnToPresent();
     if (anyChanged("width", "height")) this.scrolledBack = 0;
 
     // The element has not been measured yet.
     if (this.width === 0) return;
 
-    if (hasMoved || anyChanged("session", "timeline", "fold", "scope", "language", "width", "pages")) this.#layOut();
+    if (hasMoved || anyChanged("session", "timeline", "traffic", "scope", "language", "width", "pages")) this.#layOut();
     this.#loadEarlierPages();
-    if (hasMoved || anyChanged("session", "stepFrame", "fold", "width", "height")) this.#revealStepArrow();
+    if (hasMoved || anyChanged("session", "stepFrame", "traffic", "width", "height")) this.#revealStepArrow();
   }
 
   #returnToPresent(): void {
@@ -195,7 +204,7 @@ export class StepSequence extends LitElement {
 
   /** Reads the loaded pages from the session, and computes `#columns` and `#layout` for them. */
   #layOut(): void {
-    const { timeline, language, fold, scope, sinceUs } = this;
+    const { timeline, language, traffic, scope, sinceUs } = this;
     const family = (): string => (IS_BUILD_TIME ? "" : getComputedStyle(this).fontFamily);
     this.#fonts ??= {
       label: new Font(`${LABEL_FONT_PX}px ${family()}`),
@@ -204,14 +213,14 @@ export class StepSequence extends LitElement {
 
     const fromUs = Math.max(sinceUs, pagesStartUs(this.#beats, this.position.us, this.pages));
     this.#hasEarlier = fromUs > sinceUs;
-    const view = this.session?.sequence(fromUs, fold, scope) ?? this.stored;
+    const view = this.session?.sequence(fromUs, traffic, scope) ?? this.stored;
     if (!view) return;
 
     this.#hasSeveralPartitions ||= showsSeveralPartitions(view);
 
     this.#columns = placeColumns(
       timeline.lanes,
-      { sinceUs, nowUs: view.us, fold, clients: scope?.lanes },
+      { sinceUs, nowUs: view.us, traffic, clients: scope?.lanes },
       this.#axisWidth,
       this.width,
     );
@@ -271,8 +280,8 @@ export class StepSequence extends LitElement {
         <label title=${text.backgroundHint}>
           <input
             type="checkbox"
-            .checked=${!this.fold}
-            @change=${() => command(this, { do: "fold", fold: !this.fold })}
+            .checked=${this.traffic === "all"}
+            @change=${() => command(this, { do: "traffic", traffic: this.traffic === "all" ? "foreground" : "all" })}
           />
           ${text.background}
         </label>

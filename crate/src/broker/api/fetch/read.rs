@@ -48,7 +48,7 @@ impl Reader<'_> {
 
     pub fn isolation(&self) -> Isolation {
         let is_consumer = !self.is_follower();
-        Isolation::of(is_consumer, self.body.isolation_level)
+        if is_consumer { Isolation::of_consumer(self.body.isolation_level) } else { Isolation::LogEnd }
     }
 
     /// Whether only the leader may serve this fetch: it comes from a follower, or from a consumer older than KIP-392.

@@ -278,8 +278,7 @@ mod tests {
                     .cloned()
                     .zip(previous)
                     .map(|(topics, previous)| MemberSpec { instance_id: None, topics, previous });
-                let is_homogeneous = false;
-                Assignor::Uniform.assign(&specs.collect::<Vec<_>>(), is_homogeneous)
+                Assignor::Uniform.assign(&specs.collect::<Vec<_>>(), /* is_homogeneous */ false)
             };
 
             previous = assign(&previous);

@@ -182,8 +182,7 @@ impl Draft {
             return Ok(());
         }
         if self.can_downgrade(&cx.shared.settings) {
-            let needs_rebalance = true;
-            return shard.downgrade(cx, &self, needs_rebalance);
+            return shard.downgrade(cx, &self, /* needs_rebalance */ true);
         }
         self.edit().track_regexes();
         self.edit().bump_epoch(cx.image);

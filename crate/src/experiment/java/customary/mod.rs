@@ -355,8 +355,7 @@ fn member(name: &str, outline: &Outline<'_>, config: &Config, topics: &ReadableT
         "running" => {
             // A flag on which a method is called, as in `running.get()`, is an `AtomicBoolean`.
             let is_atomic = outline.has(&[name, "."]);
-            let initial = true;
-            running_flag(name, is_atomic, initial)
+            running_flag(name, is_atomic, /* initial */ true)
         }
         "handle" => if is_jvm { JVM_HANDLE } else { HANDLE }.to_owned(),
         "db" => if is_jvm { JVM_DATABASE.trim_end() } else { DATABASE }.to_owned(),

@@ -152,8 +152,7 @@ impl<'a> Symbols<'a> {
     /// Completes the classes of whole files, from `first` on.
     fn complete_top_level(&mut self, first: ClassId) -> Checked<()> {
         // The flag matters only for a local class.
-        let has_instance = true;
-        self.complete(first, has_instance)
+        self.complete(first, /* has_instance */ true)
     }
 
     /// Resolves the supertypes and members of the classes from `first` on.

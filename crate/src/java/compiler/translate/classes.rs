@@ -3,8 +3,8 @@
 //! A class whose static fields are all constants needs no initialization. Whether a field is a constant is known only
 //! after its initializer is compiled, so this module decides which classes need initialization, and not the emitter.
 
-use super::Translator;
 use super::expressions::Typed;
+use super::{Initializers, Translator};
 use crate::java::bytecode::{Address, Op};
 use crate::java::compiler::Checked;
 use crate::java::compiler::emitter::{Body, Code, code};
@@ -118,8 +118,7 @@ struct ImplicitOuters {
 impl ImplicitOuters {
     /// The instances that enclose the new object of `class`, which is on top of the stack.
     fn around_new_object(symbols: &Symbols<'_>, class: ClassId) -> ImplicitOuters {
-        let has_instance = true;
-        let mut classes = enclosing(symbols, class, has_instance);
+        let mut classes = enclosing(symbols, class, /* has_instance */ true);
         // The first entry is the object itself.
         classes.remove(0);
         ImplicitOuters { load_start: Some(Op::Duplicate), classes }
@@ -181,12 +180,12 @@ impl Translator<'_, '_> {
 
     /// Calls exactly this method, whatever the receiver's class.
     pub fn invoke_direct(&mut self, id: MethodId) -> Checked<Code> {
-        self.invoke(id, false)
+        self.invoke(id, /* is_virtual */ false)
     }
 
     /// Calls the method that the receiver's class has for this one.
     pub fn invoke_virtual(&mut self, id: MethodId) -> Checked<Code> {
-        self.invoke(id, true)
+        self.invoke(id, /* is_virtual */ true)
     }
 
     /// Calls a method of `steplog.Runtime17`, the library's support for the language's own constructs.
@@ -273,8 +272,7 @@ impl Translator<'_, '_> {
         // This may run in the middle of another expression. The initializer is not an operand of that expression, so
         // what it adds to the data flow's operands is dropped.
         let first_operand = self.findings.flow.next_operand();
-        // The code is dropped too, so its function needs no name.
-        let mut inner = self.enter_class(owner, "", is_static);
+        let mut inner = self.enter_class(owner, if is_static { Initializers::Static } else { Initializers::Instance });
         let compiled = inner
             .value(initializer, Some(&ty))
             .and_then(|typed| inner.coerce(typed, &ty));

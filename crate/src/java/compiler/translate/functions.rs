@@ -11,12 +11,12 @@
 //! 3. `define` takes the operands from `first_operand` on, and makes them the sources of the holder's value. It also
 //!    takes the line of the definition, which is `None` outside the program's first file.
 
-use super::Translator;
 use super::calls::Call;
 use super::classes::{allocate, initialized_before};
 use super::expressions::Typed;
 use super::statements::{Statements, synchronized};
 use super::unreached::report_others;
+use super::{Initializers, Translator};
 use crate::java::bytecode::{Function, Op, Primitive, Value};
 use crate::java::compiler::Checked;
 use crate::java::compiler::data_flow::Holder;
@@ -213,9 +213,8 @@ fn static_initializers(outside: &mut Translator<'_, '_>, class: ClassId) -> Chec
         code.push(outside.initialize(other));
     }
 
-    let is_static = true;
-    let mut cx = outside.enter_class(class, "<clinit>", is_static);
-    code.push(member_initializers(&mut cx, class, is_static)?);
+    let mut cx = outside.enter_class(class, Initializers::Static);
+    code.push(member_initializers(&mut cx, class, Initializers::Static)?);
 
     // The handler wraps an exception in an ExceptionInInitializerError (JLS 12.4.2).
     let handler = code![cx.call_runtime("initializerFailed")?, Op::Throw];
@@ -232,9 +231,8 @@ fn static_initializers(outside: &mut Translator<'_, '_>, class: ClassId) -> Chec
 
 /// The function that initializes the instance fields that a class declares. Its constructors call it.
 fn instance_initializers(outside: &mut Translator<'_, '_>, class: ClassId) -> Checked<Function> {
-    let is_static = false;
-    let mut cx = outside.enter_class(class, CONSTRUCTOR, is_static);
-    let code = member_initializers(&mut cx, class, is_static)?;
+    let mut cx = outside.enter_class(class, Initializers::Instance);
+    let code = member_initializers(&mut cx, class, Initializers::Instance)?;
 
     let at = cx.symbols.class(class).declaration.at;
     let throws = constructor_exceptions(&cx, class);
@@ -244,7 +242,9 @@ fn instance_initializers(outside: &mut Translator<'_, '_>, class: ClassId) -> Ch
 }
 
 /// The code of a class's initializer blocks and field values, either static or not, in the order of the source.
-fn member_initializers(cx: &mut Translator<'_, '_>, class: ClassId, is_static: bool) -> Checked<Code> {
+fn member_initializers(cx: &mut Translator<'_, '_>, class: ClassId, which: Initializers) -> Checked<Code> {
+    let is_static = which == Initializers::Static;
+
     // From here on, the code may assign the class's `final` fields.
     cx.initializes = Some(class);
     let declaration = cx.symbols.class(class).declaration;

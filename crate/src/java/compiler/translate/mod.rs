@@ -35,7 +35,7 @@ use super::typing::{EXPRESSION_WORK, Inference, Thrown, Variables};
 use super::{Checked, Error, Reference, ReferenceKind};
 use crate::java::bytecode::{Function, Op};
 use crate::java::completion::Completion;
-use crate::java::syntax::tree::{Modifiers, Name, Position, Variable};
+use crate::java::syntax::tree::{CONSTRUCTOR, Modifiers, Name, Position, Variable};
 use crate::message::{Message, message};
 
 /// The limit for nested constructs: that of the parser, with room for constants that use other constants.
@@ -113,9 +113,11 @@ impl<'c, 'a> Translator<'c, 'a> {
     }
 
     /// A translator for the initializers of a class.
-    fn enter_class(&mut self, class: ClassId, method: &str, is_static: bool) -> Translator<'_, 'a> {
+    fn enter_class(&mut self, class: ClassId, initializers: Initializers) -> Translator<'_, 'a> {
+        let has_this = initializers == Initializers::Instance;
+        let method = if has_this { CONSTRUCTOR } else { "<clinit>" };
         let last_line = self.emitter.file_of(self.symbols, class).map(|file| file.last_line);
-        self.enter(self.symbols.inside(class), Frame::new(method, !is_static, last_line))
+        self.enter(self.symbols.inside(class), Frame::new(method, has_this, last_line))
     }
 
     /// Checks the function's exceptions and definite assignments, and assembles its code. `throws` are the exceptions
@@ -133,8 +135,7 @@ impl<'c, 'a> Translator<'c, 'a> {
             return self.error(at, message!("java-unassigned", name = &*name));
         }
 
-        let is_statement = false;
-        let code = code![self.line(at, is_statement), code];
+        let code = code![self.line(at, /* is_statement */ false), code];
         self.frame
             .finish(self.symbols, self.emitter, place.class, parameters, code)
             .ok_or_else(too_complex)
@@ -197,7 +198,7 @@ impl<'c, 'a> Translator<'c, 'a> {
 
     /// The instruction that marks the start of a statement, where a debugger stops.
     fn statement_line(&self, at: Position) -> Option<Op> {
-        self.line(at, true)
+        self.line(at, /* is_statement */ true)
     }
 
     /// The instruction that marks the start of some code on a line. A debugger stops there if it `is_statement`.
@@ -246,4 +247,11 @@ impl<'c, 'a> Translator<'c, 'a> {
         self.resolver.end_scope(scope);
         Ok(compiled)
     }
+}
+
+/// The two groups of a class's initializer blocks and field values. Each is compiled into one function.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Initializers {
+    Static,
+    Instance,
 }

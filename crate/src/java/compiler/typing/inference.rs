@@ -411,8 +411,7 @@ impl Inference {
 
     /// Whether a value converts to the type `to`, with boxing or unboxing if needed.
     pub fn is_convertible_with_boxing(&mut self, symbols: &Symbols<'_>, from: &Type, to: &Type) -> bool {
-        let may_box = true;
-        self.is_convertible(symbols, from, to, may_box)
+        self.is_convertible(symbols, from, to, /* may_box */ true)
     }
 
     /// Whether an argument converts to its parameter (JLS 5.3). It adds the bounds that the conversion needs.

@@ -98,7 +98,7 @@ impl<'a> Writer<'a> {
 
     /// Adds lines to the listing and to the complete program.
     pub fn show(&mut self, text: &str) {
-        self.add(true, text);
+        self.add(/* shown */ true, text);
     }
 
     /// Shows one line that only prepares for its statement.
@@ -109,7 +109,7 @@ impl<'a> Writer<'a> {
 
     /// Adds lines to the complete program only.
     pub fn hide(&mut self, text: &str) {
-        self.add(false, text);
+        self.add(/* shown */ false, text);
     }
 
     pub fn is_share_consumer(&self) -> bool {

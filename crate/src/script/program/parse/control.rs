@@ -61,7 +61,7 @@ impl Parser<'_> {
 
     /// A condition that extends to the end of the line, and does not query the cluster.
     pub(super) fn condition(&self, cursor: &mut Cursor<'_>) -> Result<Expr, ParseError> {
-        self.condition_with(cursor, false)
+        self.condition_with(cursor, /* queries_cluster */ false)
     }
 
     /// A condition that extends to the end of the line. With `queries_cluster`, it may call functions such as `leader`.
