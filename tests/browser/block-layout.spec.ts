@@ -107,3 +107,13 @@ test("idle time takes little of a block's timeline", async ({ host, page }) => {
   await slider.click({ position: { x: width / 5, y: height / 2 } });
   await expect(block.locator(".brokers .record")).toHaveCount(0);
 });
+
+test("the echoes of long commands leave room for their outputs", async ({ host, page }) => {
+  const create = (topic: string) =>
+    `# Create ${topic}\n${tool("topics", `--create --topic ${topic}`).replaceAll(" --", " \\\n  --")}`;
+  host.files.set("/host.css", COLUMN);
+  await host.open(chapter(sh(create("a"), create("b"), create("c"))));
+
+  const block = await run(page, 0);
+  for (const topic of "abc") await expect(block.getByText(`Created topic ${topic}.`)).toBeInViewport(WHOLE);
+});

@@ -48,6 +48,13 @@ async function expectLast(status: string, cases: [string, RegExp][]): Promise<vo
 
 test("the cluster has what the text assumes", () =>
   expectLast("passed", [
+    [fence("json", MOVE) + REASSIGN + REASSIGN.replace("--execute", "--verify"), /t-1 is completed/],
+    [
+      REPLICATED + sh("docker stop kafka-2 && docker stop kafka-2 && docker compose start kafka-1 kafka-2"),
+      /1\nkafka-2$/,
+    ],
+    [REPLICATED + sh("kafka-server-start.sh server_properties"), /^$/],
+    [sh("docker stop kafka-2") + DESCRIBE, /ReplicationFactor: 3[^]*Isr: \d,\d\t/],
     [REPLICATED + DESCRIBE, /ReplicationFactor: 3/],
     [java('admin.createTopics(List.of(new NewTopic("t", 1, (short) 2))).all().get();') + DESCRIBE, /Factor: 2/],
     [DESCRIBE, /PartitionCount: 1/],
@@ -321,4 +328,25 @@ test("html warns if every block is skipped", async () => {
   const directory = newDirectory();
   writeFileSync(join(directory, "a.md"), sh(ACLS));
   expect((await steplog(directory, "html", "a.md")).stderr).toContain("no block can run");
+});
+
+test("every start of a broker finds that broker stopped, and the cluster works afterwards", async () => {
+  const start = (...ids: number[]) =>
+    sh(ids.map((id) => `kafka-server-start.sh config/server-${id}.properties`).join("\n"));
+  const end = REPLICATED + sh(tool("topics", "--describe --under-replicated-partitions"));
+  const chapters = await allBlocks([start(0, 1, 2) + end, start(1) + start(2) + start(3) + end]);
+
+  for (const blocks of chapters) {
+    const notes = blocks.flatMap(({ notes }) => notes).filter((note) => note.startsWith("node"));
+    expect(notes.sort()).toEqual([1, 2, 3].map((id) => `node ${id} is starting`));
+    expect(blocks.slice(-2)).toMatchObject([{ output: ["Created topic t."] }, { status: "passed", output: [] }]);
+  }
+});
+
+test("deleting a topic stops only the blocks that use it", async () => {
+  // The first block's text contains the name `t`, although its topic is another one.
+  const waiting = sh(tool("console-consumer", "--topic other --from-beginning --max-messages 1"));
+  const writeOther = sh(`echo x | ${tool("console-producer", "--topic other")}`);
+  const [[first] = []] = await allBlocks([waiting + DESCRIBE + CREATE + writeOther]);
+  expect(first).toMatchObject({ status: "passed", output: ["x", "Processed a total of 1 messages"] });
 });

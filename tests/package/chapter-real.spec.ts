@@ -42,10 +42,22 @@ test("a waiting consumer gets the sample records that it gets in the simulator",
   expect(checkForReal(chapter)).toMatchObject({ status: 0, blocks: [{}, { output }] });
 });
 
-test("a block on a lesson is named, and is no pass", () => {
-  const chapter = `<step-lab experiment="hello"></step-lab>\n\n<step-command for="hello">\n\n${CREATE}</step-command>`;
-  const blocks = [{ status: "skipped", reasons: [expect.stringContaining("copy of a lesson")] }];
-  expect(checkForReal(chapter)).toMatchObject({ status: 3, blocks });
+const onLab = (attributes: string, block: string): string =>
+  `<step-lab id="lab" ${attributes}></step-lab>
+
+<step-command for="lab">
+
+${block}</step-command>`;
+
+test("a block on a lesson finds what the lesson has written up to its step", () => {
+  const offsets = sh(tool("get-offsets", "--topic hello"));
+  const blocks = [{ output: ["hello:0:3"] }];
+  expect(checkForReal(onLab('experiment="hello" step="last"', offsets))).toMatchObject({ status: 0, blocks });
+});
+
+test("a block that needs the simulator is named, and is no pass", () => {
+  const blocks = [{ status: "skipped", reasons: [expect.stringMatching(/disk|power/)] }];
+  expect(checkForReal(onLab('experiment="flush-and-power-cut"', CREATE))).toMatchObject({ status: 3, blocks });
 });
 
 test("a temporary folder with a comma is refused, because a broker would split its path", () => {

@@ -60,7 +60,7 @@ function state(scene: object = {}, totals: object = {}, topics: string[] = []): 
   const empty = { nodes, partitions: [], clients: [], groups: [], transactions: [] };
   return {
     scene: { ...empty, totals: { lost: 0, duplicates: 0, skipped: 0, repeated: 0, ...totals }, ...scene },
-    topics: topics.map((name) => ({ name, partitions: 1, replicationFactor: 1 })),
+    topics: topics.map((name) => ({ name, partitions: 1, replicationFactor: 1, config: [] })),
   } as unknown as ClusterState;
 }
 
@@ -86,7 +86,7 @@ function factsOf(rows: (MarkView | FrameView)[], now: ClusterState, changes: Par
     before: state(),
     now,
     nowUs: END_US,
-    block: { lanes: [LISTING, TERMINAL], hasEnded: true, commands: "succeeded" },
+    block: { lanes: [LISTING, TERMINAL], hasEnded: true, commands: "succeeded", isSilent: false },
     ...changes,
   };
 }
@@ -128,7 +128,7 @@ test("a fault is called harmless only once the run has ended with records writte
   const pause = fault(5, BROKER, "pause", "dying");
   const isHarmless = (facts: RunFacts): boolean => told(facts).includes("100 No record was lost or duplicated.");
   const rows = [pause, ...write(10, LISTING, 0, 1)];
-  const running = { lanes: [LISTING], hasEnded: false, commands: undefined };
+  const running = { lanes: [LISTING], hasEnded: false, commands: undefined, isSilent: false };
 
   assert.ok(isHarmless(factsOf(rows, state())));
   assert.ok(!isHarmless(factsOf([pause], state())));
@@ -192,7 +192,7 @@ test("each append is counted once, for the producer whose request has caused it"
 
 test("a request is called accepted only if its command has succeeded", () => {
   const rows = [response(5, TERMINAL, "Metadata"), response(7, TERMINAL, "CreateTopics")];
-  const failed = { lanes: [TERMINAL], hasEnded: true, commands: "failed" as const };
+  const failed = { lanes: [TERMINAL], hasEnded: true, commands: "failed" as const, isSilent: false };
 
   assert.deepEqual(told(factsOf(rows, state({}, {}, ["t"]))), [
     "8 Topic t was created with 1 partition and replication factor 1.",
@@ -249,4 +249,41 @@ test("a terminal's lane has the name of its tool's card, and without a card that
   assert.equal(nameWith("terminal-2", "terminal-1"), "Console consumer 2");
   assert.equal(nameWith(), "Terminal 2");
   assert.equal(laneName(TIMELINE, SAMPLES, "zh"), "示例消息");
+});
+
+test("the producers of one terminal are counted together, since each card has only its own records", () => {
+  const clients = ["terminal-1/producer", "terminal-1/producer-2"].map((name) => card(name, "producer"));
+  const rows = [...write(10, TERMINAL, 0, 1), ...write(20, TERMINAL, 1, 1)];
+  assert.deepEqual(told(factsOf(rows, state({ clients }))), ["20 The 2 producers wrote 2 records to t."]);
+});
+
+test("a changed setting is named, and so is a removed one", () => {
+  const withConfig = (...config: [string, string][]): ClusterState => ({
+    ...state(),
+    topics: [{ name: "t", partitions: 1, replicationFactor: 1, config }],
+  });
+  const before = withConfig(["cleanup.policy", "compact"], ["retention.ms", "5"], ["segment.ms", "9"]);
+  const now = withConfig(["retention.ms", "7"], ["segment.ms", "9"]);
+
+  assert.deepEqual(told(factsOf([response(5, TERMINAL, "IncrementalAlterConfigs")], now, { before })), [
+    "6 Topic t now has `retention.ms=7`.",
+    "6 Topic t no longer overrides `cleanup.policy`, so the broker's default applies.",
+  ]);
+});
+
+test("a command that finds nothing gets a reason only if the state proves it", () => {
+  const last = (api: string, partitions: object[]): string | undefined => {
+    const cluster = state({ partitions }, {}, ["t"]);
+    const block = { lanes: [TERMINAL], hasEnded: true, commands: "succeeded" as const, isSilent: true };
+    return told(factsOf([response(5, TERMINAL, api)], cluster, { before: cluster, block })).at(-1);
+  };
+  const healthy = { topic: "t", partition: 0, leader: 2, isr: [1, 2], replicas: [{ node: 2 }, { node: 1 }] };
+  const degraded = { ...healthy, leader: 1, isr: [1] };
+
+  assert.match(last("ElectLeaders", [healthy]) ?? "", /already led by its preferred replica/);
+  assert.match(last("DescribeTopicPartitions", [healthy]) ?? "", /all its replicas are in sync/);
+  for (const partitions of [[degraded], []]) {
+    assert.equal(last("ElectLeaders", partitions), "6 Broker 1 accepted the ElectLeaders request.");
+    assert.match(last("DescribeTopicPartitions", partitions) ?? "", /which changed nothing/);
+  }
 });

@@ -102,3 +102,27 @@ fn a_mistake_is_reported_at_its_place_in_the_file() {
         assert!((error.line, error.column) == position && error.message.contains(words), "{marked}\n{error}");
     }
 }
+
+#[test]
+fn a_restarted_program_keeps_the_output_of_the_start_that_failed() {
+    let file = r#"title = "Restart"
+[[client]]
+name = "Billing"
+kind = "consumer"
+restart_after = ["1 s"]
+tables = ["starts"]
+java = '''
+boolean isFirst = db.insertIfAbsent("starts", "first", "");
+System.out.println(isFirst ? "first" : "second");
+if (isFirst) System.exit(1);
+'''"#;
+    let lesson = read_lesson("mine", "mine.toml", file).unwrap();
+    let mut session = Session::new(lesson, None, &BTreeMap::new()).unwrap();
+    session.work(&mut || false).unwrap();
+    session.seek(session.timeline().unwrap().end_us).unwrap();
+
+    let process = session.java_process("Billing", false).unwrap().unwrap();
+    let starts = process.earlier_output.iter().chain([&process.output]);
+    let printed: Vec<&str> = starts.flatten().map(|line| line.text.as_str()).collect();
+    assert_eq!(printed, ["first", "second"]);
+}

@@ -46,6 +46,7 @@ console-dump-truncated = only the first { $max } lines are shown: use `| tail` o
 console-no-broker = there is no broker: name a node with `docker exec NAME`
 console-not-on-brokers = no broker has `{ $path }`
 console-docker-usage = this console has only `docker ps`, `docker exec NAME COMMAND` and `docker kill|stop|start|restart|pause|unpause NAME`
+console-containers-unchanged = Nothing changed: each container was already in that state.
 console-docker-error = Error response from daemon: { $why }
 console-in-container = this terminal is on node { $node } until `exit`
 console-no-subshell = the tools run in this terminal: type the next command

@@ -46,6 +46,7 @@ console-dump-truncated = 只显示了前 { $max } 行：请使用 `| tail` 或 `
 console-no-broker = 没有 broker：请用 `docker exec NAME` 指定节点
 console-not-on-brokers = 所有 broker 上都没有 `{ $path }`
 console-docker-usage = 终端只支持 `docker ps`、`docker exec NAME COMMAND` 和 `docker kill|stop|start|restart|pause|unpause NAME`
+console-containers-unchanged = 没有变化：每个容器本来就处于这个状态。
 console-docker-error = Error response from daemon: { $why }
 console-in-container = 这个终端现在位于节点 { $node }，输入 `exit` 退出
 console-no-subshell = 工具可以直接在这个终端里运行：请继续输入下一条命令

@@ -137,9 +137,9 @@ impl Client {
         if let Kind::Producer(producer) = &self.kind { producer.id_and_epoch() } else { None }
     }
 
-    /// The state of a share consumer, which has no positions, or `None` for any other kind of client.
-    pub(crate) fn share_consumer_state(&self) -> Option<ConsumerState> {
-        if let Kind::ShareConsumer(consumer) = &self.kind { Some(consumer.state()) } else { None }
+    /// The state of a consumer or a share consumer. The latter has no positions.
+    pub(crate) fn any_consumer_state(&self) -> Option<ConsumerState> {
+        if let Kind::ShareConsumer(consumer) = &self.kind { Some(consumer.state()) } else { self.consumer_state() }
     }
 
     pub(crate) fn producer_config(&self) -> Option<&ProducerConfig> {

@@ -132,7 +132,9 @@ impl NodeCommands<'_> {
         names: &[&str],
     ) -> CommandResult {
         let (delay, mut outcome) = self.delay_and_outcome(verb, call);
-        for name in self.container_names(names, command) {
+        let names = self.container_names(names, command);
+        let mut unchanged = 0;
+        for name in &names {
             if name.contains("zookeeper") || name.starts_with("zk") {
                 outcome.hints.push(message!("console-no-zookeeper"));
                 continue;
@@ -140,25 +142,43 @@ impl NodeCommands<'_> {
 
             let failed =
                 |why: Message| Outcome::translated_error(message!("console-docker-error", why)).offer("docker ps");
-            let Some(node) = self.cluster.node_of_container(&name) else {
+            let Some(node) = self.cluster.node_of_container(name) else {
                 let missing = failed(Message::verbatim(format!("No such container: {name}")));
                 return Err(missing.caused_by_limit(message!("console-no-container", name)).into());
             };
 
             if verb == "restart" {
                 self.restart_node(call, node, delay).map_err(failed)?;
+            } else if self.has_nothing_to_do(verb, node) {
+                unchanged += 1;
             } else {
                 self.command(call, node, command, delay).map_err(failed)?;
             }
             outcome.stdout += &format!("{name}\n");
         }
 
+        if unchanged > 0 && unchanged == names.len() {
+            outcome.hints = vec![message!("console-containers-unchanged")];
+        }
         if verb == "down" {
             outcome = outcome
                 .hint(message!("console-data-kept"))
                 .offer("docker compose up -d");
         }
         Ok(outcome)
+    }
+
+    /// Whether a container is already as `start`, `up` or `stop` would leave it. Docker then succeeds all the same.
+    fn has_nothing_to_do(&self, verb: &str, node: i32) -> bool {
+        let is_paused = self
+            .cluster
+            .node(node)
+            .is_some_and(|process| process.state == ProcessState::Stopped);
+        match verb {
+            "start" | "up" => !self.cluster.is_stopped(node) && !is_paused,
+            "stop" => self.cluster.is_stopped(node),
+            _ => false,
+        }
     }
 
     /// Starts a stopped node at once. A running node is shut down, and starts when it has exited.

@@ -21,6 +21,7 @@ use crate::experiment::{
     Target,
 };
 use crate::message::{Argument, message};
+use crate::metadata::TOPIC_RESOURCE;
 use crate::node::{CallId, Causes, Command, ConfigResource, Duration, EventId, Instant};
 use crate::ordered::BTreeMap;
 use crate::runner::Programs;
@@ -48,6 +49,8 @@ pub struct TopicSummary {
     pub name: String,
     pub partitions: i32,
     pub replication_factor: i16,
+    /// The settings that the topic overrides. They are unknown while it is being created, and on native nodes.
+    pub(crate) config: Vec<(String, String)>,
 }
 
 #[derive(Clone)]
@@ -144,10 +147,12 @@ impl Scenario {
         if let Some(metadata) = self.cluster.metadata() {
             for topic in metadata.topics_by_name() {
                 let first = topic.partitions.values().next();
+                let overrides = metadata.configs_of(TOPIC_RESOURCE, &topic.name).into_iter().flatten();
                 topics.push(TopicSummary {
                     name: topic.name.clone(),
                     partitions: topic.partitions.len() as i32,
                     replication_factor: first.map_or(0, |first| first.replicas.len() as i16),
+                    config: overrides.map(|(key, value)| (key.clone(), value.clone())).collect(),
                 });
             }
         }
@@ -165,7 +170,12 @@ impl Scenario {
             if topics.iter().all(|topic| topic.name != new.name) {
                 let partitions = new.partitions;
                 let replication_factor = new.replication_factor;
-                topics.push(TopicSummary { name: new.name.clone(), partitions, replication_factor });
+                topics.push(TopicSummary {
+                    name: new.name.clone(),
+                    partitions,
+                    replication_factor,
+                    config: Vec::new(),
+                });
             }
         }
         topics

@@ -73,7 +73,7 @@ fn program_consumers(lab: &Lab, name: &str) -> Vec<(Sender, Deserializers)> {
 
 fn block_consumer(observer: &Observer<'_>, sender: Sender, deserializers: Deserializers) -> Option<BlockConsumer> {
     let client = observer.running(sender)?;
-    let state = client.consumer_state().or_else(|| client.share_consumer_state())?;
+    let state = client.any_consumer_state()?;
 
     let waiting = observer.why_without_records(sender);
     let (why_waiting, subscription) = match waiting.and_then(|idle| Some((idle.why, idle.reads?))) {

@@ -39,7 +39,7 @@ impl EmbeddedClient {
     }
 
     pub fn new(client: Client) -> EmbeddedClient {
-        let consumer = client.consumer_state().or_else(|| client.share_consumer_state());
+        let consumer = client.any_consumer_state();
         let creation = match consumer {
             Some(ConsumerState { group, is_share, is_read_committed, .. }) => {
                 Some(ToolNote::ConsumerCreated { group, is_share, is_read_committed })

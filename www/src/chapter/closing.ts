@@ -2,20 +2,20 @@
 // blocks, so the facts are kept as they were when this one ended. A "job" is one run of a block.
 
 import { Memo } from "../basics/memo.js";
-import type { ClientView, JournalEntry, TopicSummary } from "../engine/index.js";
-import { SAMPLES_PROGRAM, belongsTo, withToolLabels } from "../messages/client-labels.js";
+import type { JournalEntry, TopicSummary } from "../engine/index.js";
+import { withToolLabels } from "../messages/client-labels.js";
 import type { Language } from "../messages/language.js";
 import { RunEvents } from "../run/closing/events.js";
 import type { ClusterState, RunFacts, Sentence } from "../run/closing/facts.js";
 import { readSince } from "../run/closing/read.js";
 import { closingSentences } from "../run/closing/sentences.js";
 import type { Watcher } from "../run/live-run.js";
-import { textOf } from "./blocks.js";
 import type { ChapterCluster } from "./cluster.js";
 import type { Job } from "./job.js";
 import type { CommandOutcome } from "./outcome.js";
 import { ProgramJob } from "./program-job.js";
 import { ShellJob } from "./shell-job.js";
+import { BlockSubject } from "./subject.js";
 
 /** A job that keeps running has settled once it has been quiet for this long, or else has reached this age. */
 const SETTLED = { quietS: 1, ageS: 5 };
@@ -126,26 +126,13 @@ export class JobClosing implements Watcher {
     return ["run-java", "create-topic", "add-partitions"].includes(action.kind);
   }
 
-  /** Whether the job has created the client with this name. A scenario has all clients of its lab. */
-  #isOwn(name: string): boolean {
-    const job = this.#job;
-    if (job instanceof ProgramJob && job.isScenario) return name !== SAMPLES_PROGRAM;
-
-    const owner = job instanceof ShellJob ? `terminal-${job.terminal}` : (job as ProgramJob).name;
-    return belongsTo(name, owner);
-  }
-
-  /** Whether the block's picture has this card. Console tools are numbered among the cards that it has. */
-  #isDrawn({ name, assignment }: ClientView): boolean {
-    const text = textOf(this.#job.block);
-    return this.#isOwn(name) || assignment.length === 0 || assignment.some(({ topic }) => text.includes(topic));
-  }
-
   #readFacts({ events, responses }: RunEvents): RunFacts {
     const job = this.#job;
     const { session, state, nowUs } = this.#cluster.run;
     const whole = session.scene({ columns: 1, chips: CHIPS, withoutCells: true, toolsSinceUs: job.beginUs });
-    const scene = { ...whole, clients: whole.clients.filter((card) => this.#isDrawn(card)) };
+    // Console tools are numbered among the cards that the block's picture has.
+    const subject = new BlockSubject(job);
+    const scene = { ...whole, clients: whole.clients.filter((card) => subject.includes(card)) };
     const timeline = withToolLabels(state.timeline, scene.clients);
 
     return {
@@ -157,9 +144,10 @@ export class JobClosing implements Watcher {
       now: { scene, topics: this.#topics },
       nowUs,
       block: {
-        lanes: timeline.lanes.flatMap(({ name }, lane) => (this.#isOwn(name) ? lane : [])),
+        lanes: timeline.lanes.flatMap(({ name }, lane) => (job.owns(name) ? lane : [])),
         hasEnded: !job.isRunning,
         commands: commonResult(job.outcome.commands),
+        isSilent: !job.isRunning && job.printed.length === 0,
       },
     };
   }

@@ -16,7 +16,7 @@ import { LocalizedError, textsOf } from "../messages/error-message.js";
 import { proseMessages } from "../messages/prose.js";
 import type { LiveRun } from "../run/live-run.js";
 import { startAction } from "../run/processes.js";
-import { textOf, type Block, type Tag } from "./blocks.js";
+import type { Block, Tag } from "./blocks.js";
 import type { Job, Runnable } from "./job.js";
 import {
   BACKGROUND_QUIET_S,
@@ -311,9 +311,9 @@ export class ChapterCluster {
     await this.#skipUntil(() => members.every(({ group }) => !this.run.session.hasMembers(group)), CONSUMER_QUIET_S);
   }
 
-  /** Ends the blocks that name a topic which is about to be deleted. A running client would create it again. */
+  /** Ends the blocks that use a topic which is about to be deleted. A running client would create it again. */
   async vacateTopic(topic: string): Promise<void> {
-    const users = this.running.filter(({ block }) => textOf(block).includes(topic));
+    const users = this.running.filter(({ block }) => block.plan?.topics.includes(topic));
     for (const job of users) await this.#endJob(job, { reason: "topic", topic });
   }
 

@@ -77,6 +77,9 @@ export abstract class Job {
   /** How the engine identifies what runs its consumers. */
   abstract get consumerOwner(): ConsumerOwner;
 
+  /** Whether it has created the client with this name. */
+  abstract owns(client: string): boolean;
+
   /** Which of its commands is running, from 0. A listing counts as one command. */
   abstract get commandIndex(): number;
 

@@ -41,7 +41,7 @@ export interface Outcome {
   /** The commands that its plan has left out, and the placeholders that it has replaced with the cluster's address. */
   leftOut?: LeftOut[] | undefined;
   addresses?: string[] | undefined;
-  /** Its plan has added a wait for the brokers that it starts or stops. */
+  /** Its plan has added a wait for the effect of its last command. */
   hasAddedWait?: boolean | undefined;
   /** Its producer has got sample lines. */
   hasSamples?: boolean;

@@ -2,6 +2,7 @@
 // It follows the run's position, since a reader can step back, or start the program again from the picture.
 
 import type { Checks, ConsumerOwner, JavaCheck, Message, PrintedLine, ProgramOutcome } from "../engine/index.js";
+import { SAMPLES_PROGRAM, belongsTo } from "../messages/client-labels.js";
 import type { LiveRun } from "../run/live-run.js";
 import { isAlive } from "../run/processes.js";
 import type { Block } from "./blocks.js";
@@ -55,6 +56,11 @@ export class ProgramJob extends Job {
 
   get consumerOwner(): ConsumerOwner {
     return { program: this.name };
+  }
+
+  /** A scenario has all clients of its lab. */
+  owns(client: string): boolean {
+    return this.isScenario ? client !== SAMPLES_PROGRAM : belongsTo(client, this.name);
   }
 
   /** A scenario mostly waits, for a session to expire or a broker to start. */

@@ -37,8 +37,11 @@ export type Opened =
   /** `us` is where a link opens it. */
   | { kind: "hidden"; session: Session; us?: number | undefined }
   | { kind: "scenario"; session: Session }
-  /** Its programs and faults stop at the lesson's current event. */
-  | { kind: "copy"; session: Session; us: number; event: number };
+  /**
+   * Its programs and faults stop at the lesson's current event, which is at `us`. With `until`, they stop at that time
+   * instead, or once the programs have ended after it.
+   */
+  | { kind: "copy"; session: Session; us: number; event: number; until?: "time" | "programsEnd" };
 
 /** Where a chapter's labs come from: a page, or files. */
 export interface Host<L extends Lab> extends PlanHost {
@@ -371,7 +374,8 @@ async function goToStart(run: LiveRun, opened: Opened): Promise<void> {
   if (opened.kind === "scenario") await run.seek(0);
   else if (opened.kind === "copy") {
     await run.seek(opened.us);
-    await run.seekEvent(opened.event);
+    if (!opened.until) await run.seekEvent(opened.event);
+    else if (opened.until === "programsEnd") await runPrograms(run);
     await run.apply({ kind: "stop-scenario" }, { advancesTime: false });
   } else if (opened.kind === "hidden") {
     const us = opened.us ?? run.session.lesson().opening?.us;
@@ -383,9 +387,10 @@ async function goToStart(run: LiveRun, opened: Opened): Promise<void> {
 
 /** Runs a lab's programs to their end, and then for another second, in which their last records arrive. */
 async function runPrograms(run: LiveRun): Promise<void> {
+  const fromUs = run.nowUs;
   for (let second = 1; second <= SCENARIO_S; second++) {
     const hadEnded = run.controls.programsEnded || run.problem !== undefined;
-    await run.seek(second * 1e6);
+    await run.seek(fromUs + second * 1e6);
     if (hadEnded) return;
   }
 }

@@ -8,6 +8,7 @@
 // records that the plan offers to a producer for which the block has none.
 
 import type { ConsumerOwner, PrintedLine, TerminalLine, TerminalView } from "../engine/index.js";
+import { belongsTo } from "../messages/client-labels.js";
 import { LineQueue } from "../run/line-queue.js";
 import type { LiveRun } from "../run/live-run.js";
 import { callsKafka, endsInput } from "../run/transcript.js";
@@ -101,6 +102,10 @@ export class ShellJob extends Job {
 
   get consumerOwner(): ConsumerOwner {
     return { terminal: this.terminal };
+  }
+
+  owns(client: string): boolean {
+    return belongsTo(client, `terminal-${this.terminal}`);
   }
 
   get commandIndex(): number {

@@ -38,7 +38,7 @@ import { sentenceStyles } from "../views/sentences.js";
 import { blockStyles } from "./block-controls.css.js";
 import { BlockEdit } from "./block-edit.js";
 import { BlockLayout } from "./block-layout.js";
-import { closingView, remarksView, skippedView } from "./block-remarks.js";
+import { awaitsLaterBlock, closingView, remarksView, skippedView } from "./block-remarks.js";
 import { pageChapter, preOf } from "./page-chapter.js";
 import type { PageRunner, ShownRun } from "./page-runner.js";
 import type { StepCommand } from "./step-command.js";
@@ -344,7 +344,8 @@ export abstract class BlockControls extends LitElement {
   #orderRemark(run: ShownRun, { problems, hasOtherOutput, caveats }: Verdict): string | undefined {
     // If the console refuses the author's own text, the block fails in any order.
     const failsAnyway = isRefused(run.plan) && textOf(run.job.block) === run.job.block.text;
-    const isUnexpected = problems.length > 0 || hasOtherOutput || caveats.includes("noData");
+    const lacksRecords = caveats.includes("noData") && !awaitsLaterBlock(run);
+    const isUnexpected = problems.length > 0 || hasOtherOutput || lacksRecords;
     if (failsAnyway || !isUnexpected) return undefined;
 
     if (!run.wasInOrder) return this.text.outOfOrder;

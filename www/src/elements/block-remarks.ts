@@ -33,8 +33,15 @@ export function closingView({ closing }: ShownRun, language: Language, goTo: (us
   return html`<p class="closing">${sentencesView(sentences, language, goTo)}</p>`;
 }
 
-const awaitsLaterBlock = ({ job, plan }: BlockRun): boolean =>
+export const awaitsLaterBlock = ({ job, plan }: BlockRun): boolean =>
   plan.awaitedTopics.length > 0 && job.isRunning && job.consumer !== undefined && !job.hasReceived;
+
+/** Whether a block has ended well without any output or use of Kafka, as one does that writes a file. */
+function hasOnlySetUp({ job }: BlockRun): boolean {
+  const { commands = [] } = job.outcome;
+  const isLocal = commands.every(({ isForKafka, failures }) => !isForKafka && failures.length === 0);
+  return !job.isRunning && commands.some(({ hasRun }) => hasRun) && isLocal && job.printed.length === 0;
+}
 
 export function remarksView(run: BlockRun, { repairs }: Verdict, language: Language): TemplateResult {
   const { block, stall, stop } = run.job;
@@ -43,6 +50,9 @@ export function remarksView(run: BlockRun, { repairs }: Verdict, language: Langu
   const isUnedited = textOf(block) === block.text;
   const remarks = isUnedited ? changesOf(run.plan.commands ?? {}, language) : [];
   remarks.push(...supplyNotes(run.job.outcome, language));
+  const hasReadEarlierSamples = run.plan.readsOnlySamples && run.job.hasReceived && run.job.supplies.length === 0;
+  if (hasReadEarlierSamples) remarks.push(planMessages[language].readsSamples);
+  if (hasOnlySetUp(run)) remarks.push(planMessages[language].onlySetsUp);
   if (awaitsLaterBlock(run)) remarks.push(planMessages[language].awaits(run.plan.awaitedTopics));
   if (why) remarks.push(why);
 

@@ -8,11 +8,17 @@ import { textOf } from "../chapter/blocks.js";
 import type { ShellJob } from "../chapter/shell-job.js";
 import { customElement } from "../dom/custom-element.js";
 import { icon } from "../dom/icons.js";
+import type { TerminalLine } from "../engine/index.js";
 import { languageOf } from "../messages/language.js";
 import { planMessages } from "../messages/plan.js";
 import { fileEditor, fileEditorStyles } from "../playground/file-editor.js";
 import { terminalLines } from "../playground/terminal-lines.js";
 import { BlockControls, stopPropagation } from "./block-controls.js";
+
+/** A backslash that continues a command on the next line, with the space around it. */
+const CONTINUATION = /\s*\\\n\s*/g;
+
+const isCommand = ({ kind }: TerminalLine): boolean => kind === "command";
 
 @customElement("step-block-controls")
 export class ShellControls extends BlockControls {
@@ -20,6 +26,12 @@ export class ShellControls extends BlockControls {
     BlockControls.styles,
     fileEditorStyles,
     css`
+      /* A long echo would push the output out of view. */
+      .brief .command {
+        overflow: hidden;
+        white-space: nowrap;
+        text-overflow: ellipsis;
+      }
       .entry input {
         flex: 1;
         min-width: 0;
@@ -69,12 +81,21 @@ export class ShellControls extends BlockControls {
     return remark(text.runCorrections(corrections.size), () => this.start([...corrections.values()].join("\n")));
   }
 
-  /** The lines of the output. Commands are echoed only if there are several, or if they are not the block's text. */
-  #shownLines({ view: { lines }, block }: ShellJob): ShellJob["view"]["lines"] {
-    const printed = lines.filter(({ kind }) => kind !== "command");
-    const commandCount = lines.length - printed.length;
-    const echoesCommands = commandCount > 1 || textOf(block) !== this.code;
-    return echoesCommands ? lines : printed;
+  /** Whether the job runs the code above its output, and not a correction or an earlier edit. */
+  #runsShownCode({ block }: ShellJob): boolean {
+    return textOf(block) === this.code;
+  }
+
+  /** The lines of the output. Commands that the reader sees above are echoed only to tell their outputs apart. */
+  #shownLines(job: ShellJob): TerminalLine[] {
+    const { lines } = job.view;
+    if (!this.#runsShownCode(job)) return lines;
+
+    const withoutComments = lines.filter((line) => !isCommand(line) || !line.text.trimStart().startsWith("#"));
+    if (withoutComments.filter(isCommand).length < 2) return withoutComments.filter((line) => !isCommand(line));
+    return withoutComments.map((line) =>
+      isCommand(line) ? { ...line, text: line.text.replace(CONTINUATION, " ") } : line,
+    );
   }
 
   /** Draws the output, and below it the file editor or the producer's input field, if either is open. */
@@ -90,7 +111,7 @@ export class ShellControls extends BlockControls {
     const isBlank = lines.every((line) => line.text === "") && !prompt && !editedFile;
 
     return html`<div class="screen">
-      <div class="lines" tabindex="0" role="log" aria-label=${text.output}>
+      <div class="lines ${this.#runsShownCode(job) ? "brief" : ""}" tabindex="0" role="log" aria-label=${text.output}>
         <div>${terminalLines(lines, language, this.#runOffer)}</div>
       </div>
       ${editedFile ? fileEditor(editedFile, language, this.#type) : nothing}

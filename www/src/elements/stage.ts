@@ -17,9 +17,9 @@ import { property, state } from "lit/decorators.js";
 
 import { seconds } from "../basics/format.js";
 import { Memo } from "../basics/memo.js";
-import { textOf } from "../chapter/blocks.js";
 import type { Job } from "../chapter/job.js";
 import { ProgramJob } from "../chapter/program-job.js";
+import { BlockSubject } from "../chapter/subject.js";
 import { customElement } from "../dom/custom-element.js";
 import type { ClientView, Scene } from "../engine/index.js";
 import { knobs, tabs } from "../lab/controls.js";
@@ -39,7 +39,6 @@ import { Viewer, type Parts, type ShownPart } from "../playground/viewer.js";
 import type { LiveRun, Watcher } from "../run/live-run.js";
 import { isAlive } from "../run/processes.js";
 import { application } from "../views/cluster/excerpt.js";
-import { LIST_NAMES } from "../views/cluster/labels.js";
 import type { Command } from "../views/commands.js";
 import type { PlaygroundCommand } from "../views/playground-commands.js";
 import { withoutIdleTime } from "./idle-time.js";
@@ -61,19 +60,6 @@ export interface StageListener {
   close(): void;
   /** Runs a lab's scenario again with other knobs. Undefined for any other block. */
   rerun: ((knobs: Knobs) => void) | undefined;
-}
-
-/** The topics that a client has assigned, or of which its card lists a record. */
-function topicsOf(client: ClientView): string[] {
-  const items = LIST_NAMES.flatMap((name) => client[name]?.items ?? []);
-  const partitions = items.filter((item) => "record" in item).flatMap(({ record }) => record.partition ?? []);
-  return [...client.assignment, ...partitions].map(({ topic }) => topic);
-}
-
-/** Whether a client uses at least one topic, and none of `topics`. */
-function usesOnlyOtherTopics(client: ClientView, topics: string[]): boolean {
-  const usedTopics = topicsOf(client);
-  return usedTopics.length > 0 && !usedTopics.some((topic) => topics.includes(topic));
 }
 
 @customElement("step-stage")
@@ -267,49 +253,22 @@ export class Stage extends Viewer<LiveRun> {
     return this.#cachedPart.of([run.state, this.#endedPrograms], () => this.#selectPart(run));
   }
 
-  /** The words of the block that may name topics and groups. A scenario gets none, so that all of it is drawn. */
-  #blockWords(): string[] {
-    if (this.#isScenario) return [];
-
-    // A listing's set-up or another class may name a topic too.
-    const { job } = this;
-    const calls = job instanceof ProgramJob ? job.check.calls : [];
-    const constants = calls.flatMap((call) => call.arguments.flatMap(({ strings }) => strings));
-    return [...(textOf(job.block).match(/[\w.-]+/g) ?? []), ...constants];
-  }
-
-  /**
-   * Chooses what to draw, because a chapter's cluster fills up with the topics and clients of all its blocks. If this
-   * block names topics, only those are drawn. Clients that use only other topics, or whose program has ended, are left
-   * out.
-   */
-  #selectPart({ controls, session }: LiveRun): ShownPart {
-    const words = this.#blockWords();
-    const namedTopics = controls.topics.map(({ name }) => name).filter((name) => words.includes(name));
+  /** Chooses what to draw: the block's subject, without the clients of the programs that had ended before it. */
+  #selectPart({ session }: LiveRun): ShownPart {
+    const subject = new BlockSubject(this.job);
     // Any word of the block may be a group's id. A console tool that has ended is drawn only if it began in this job.
-    const filter = { topics: namedTopics, groups: words, toolsSinceUs: this.job.beginUs };
-    const omitsTopics = namedTopics.length > 0 && namedTopics.length < controls.topics.length;
-    const mayOmitClients = omitsTopics || this.#endedPrograms.length > 0;
+    const filter = { topics: subject.topics, groups: subject.words, toolsSinceUs: this.job.beginUs };
+    const mayOmitClients = subject.omitsTopics || this.#endedPrograms.length > 0;
     if (!mayOmitClients) return filter;
 
-    const isOmitted = (client: ClientView): boolean => {
-      // The sample producer may have run for an earlier block too.
-      if (this.job.supplies.length > 0 && belongsTo(client.name, SAMPLES_PROGRAM)) return false;
-
-      const isUnrelated =
-        omitsTopics && !this.#isOfThisBlock(client, words) && usesOnlyOtherTopics(client, namedTopics);
-      return isUnrelated || this.#endedPrograms.some((program) => belongsTo(client.name, program));
-    };
+    // The sample producer may have run for an earlier block too.
+    const ended = this.#endedPrograms.filter((name) => name !== SAMPLES_PROGRAM || this.job.supplies.length === 0);
+    const hasEnded = ({ name }: ClientView): boolean => ended.some((program) => belongsTo(name, program));
 
     // This scene is read only for its clients, so its logs get a single column.
     const { clients } = session.scene({ columns: 1, chips: RECORDS_FOR_TOPICS, ...filter });
-    const drawn = clients.filter((client) => !isOmitted(client));
+    const drawn = clients.filter((client) => subject.includes(client) && !hasEnded(client));
     return drawn.length < clients.length ? { ...filter, cards: drawn.map(({ name }) => name) } : filter;
-  }
-
-  /** Whether the block's program has created this client, or the block's `words` name its group. */
-  #isOfThisBlock(client: ClientView, words: string[]): boolean {
-    return belongsTo(client.name, this.#program) || words.includes(client.group ?? "");
   }
 
   /**

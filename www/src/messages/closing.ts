@@ -21,6 +21,8 @@ const namesEn = (names: string[], noun: string): string =>
 
 const recordsEn = ({ count, isAtLeast }: Amount): string => (isAtLeast ? "at least " : "") + counted(count, "record");
 
+const code = (text: string): string => `\`${text}\``;
+
 const were = (count: number): string => (count === 1 ? "was" : "were");
 
 const en = {
@@ -65,6 +67,7 @@ const en = {
     `${who} wrote ${recordsEn(amount)} to ${partitions.length > 1 && topics.length === 1 ? `${partitions.length} partitions of ` : ""}${namesEn(topics, "topic")}.`,
   received: (who: string, amount: Amount, topics: string[]): string =>
     `${who} received ${recordsEn(amount)}${topics.length > 0 ? ` from ${namesEn(topics, "topic")}` : ""}.`,
+  producers: (count: number): string => `The ${count} producers`,
   theConsumers: "The consumers",
   receivedInAll: (consumers: number, amount: Amount): string =>
     `${consumers} consumers received ${recordsEn(amount)} in all.`,
@@ -97,7 +100,11 @@ const en = {
   topicsCreated: (topics: string[]): string => `The topics ${listEn(topics)} were created.`,
   topicGrown: (topic: string, before: number, now: number): string =>
     `Topic ${topic} now has ${now} partitions instead of ${before}.`,
-  topicDeleted: (topic: string): string => `Topic ${topic} was deleted.`,
+  settingsSet: (topic: string, settings: string[]): string => `Topic ${topic} now has ${listEn(settings.map(code))}.`,
+  settingsRemoved: (topic: string, keys: string[]): string =>
+    `Topic ${topic} no longer overrides ${listEn(keys.map(code))}, so the broker's default applies.`,
+  topicsDeleted: (topics: string[]): string =>
+    topics.length > 1 ? `The topics ${listEn(topics)} were deleted.` : `Topic ${topics.join()} was deleted.`,
   topicAutoCreated: (topic: string, partitions: number): string =>
     `Topic ${topic} did not exist, so it was created automatically, with ${counted(partitions, "partition")}.`,
   groupDeleted: (group: string): string => `Group ${group} was deleted, with its offsets.`,
@@ -112,6 +119,8 @@ const en = {
   topicBack: "A running client asked for the topic, so it was created again automatically.",
   noTopics: "The cluster has no user topics.",
   noGroups: "The cluster has no groups.",
+  leadersArePreferred: "Every partition was already led by its preferred replica, so no leader changed.",
+  allInSync: "No partition matches the command's filter. Each has a leader, and all its replicas are in sync.",
   onlyRead: (node: string, apis: string[]): string => `${node} responded to ${listEn(apis)}, which changed nothing.`,
 };
 
@@ -153,6 +162,7 @@ const zh: typeof en = {
     `${who} 向 ${namesZh(topics, " topic")} ${partitions.length > 1 && topics.length === 1 ? `的 ${partitions.length} 个分区` : ""}写入了${recordsZh(amount)}。`,
   received: (who, amount, topics) =>
     `${who} ${topics.length > 0 ? `从 ${namesZh(topics, " topic")} ` : ""}收到${recordsZh(amount)}。`,
+  producers: (count) => `${count} 个生产者共`,
   theConsumers: "这些消费者",
   receivedInAll: (consumers, amount) => `${consumers} 个消费者共收到${recordsZh(amount)}。`,
   committed: (group, offsets, lag) => {
@@ -180,7 +190,9 @@ const zh: typeof en = {
     `已创建 topic ${topic}，有 ${partitions} 个分区，副本数为 ${replicas}。`,
   topicsCreated: (topics) => `已创建 topic ${topics.join("、")}。`,
   topicGrown: (topic, before, now) => `topic ${topic} 的分区从 ${before} 个增加到 ${now} 个。`,
-  topicDeleted: (topic) => `已删除 topic ${topic}。`,
+  settingsSet: (topic, settings) => `topic ${topic} 的配置改为 ${settings.map(code).join("、")}。`,
+  settingsRemoved: (topic, keys) => `topic ${topic} 不再覆盖 ${keys.map(code).join("、")}，改用 broker 的默认值。`,
+  topicsDeleted: (topics) => `已删除 topic ${topics.join("、")}。`,
   topicAutoCreated: (topic, partitions) => `topic ${topic} 原本不存在，已自动创建，有 ${partitions} 个分区。`,
   groupDeleted: (group) => `消费组 ${group} 及其位移已删除。`,
   logStart: (partition, offset) => `${partition} 的日志起始位移变为 ${offset}。`,
@@ -191,6 +203,8 @@ const zh: typeof en = {
   topicBack: "仍在运行的客户端请求了这个 topic，因此它又被自动创建。",
   noTopics: "集群中没有用户创建的 topic。",
   noGroups: "集群中没有消费组。",
+  leadersArePreferred: "每个分区的 leader 本来就是它的优先副本，因此 leader 没有变化。",
+  allInSync: "没有分区符合命令的筛选条件。每个分区都有 leader，且所有副本都在 ISR 中。",
   onlyRead: (node, apis) => `${node} 响应了 ${apis.join("、")} 请求，集群没有因此改变。`,
 };
 

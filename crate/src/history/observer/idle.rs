@@ -13,6 +13,7 @@ use crate::message::{Message, ids, message};
 use crate::node::pattern::whole_name_regex;
 use crate::node::{GroupState, TopicPartition, re2};
 use crate::ordered::BTreeSet;
+use crate::tools::Tool;
 
 pub(crate) struct Idle {
     pub why: Message,
@@ -103,7 +104,7 @@ impl Observer<'_> {
     /// Why no record is available to a running consumer now, whether or not it has received some before.
     pub fn why_without_records(&self, sender: Sender) -> Option<Idle> {
         let client = self.running(sender)?;
-        let consumer = client.consumer_state().or_else(|| client.share_consumer_state())?;
+        let consumer = client.any_consumer_state()?;
         if !consumer.is_subscribed() || consumer.is_leaving {
             return None;
         }
@@ -287,14 +288,7 @@ impl Observer<'_> {
     }
 
     fn is_console_consumer(&self, sender: Sender) -> bool {
-        let Sender::ToolConsumer(process) = sender else { return false };
-        let tool = self
-            .snapshot
-            .lab
-            .world()
-            .machine(process)
-            .and_then(|machine| machine.as_tool());
-        tool.is_some_and(|tool| tool.is_console_consumer())
+        self.running_tool(sender).is_some_and(Tool::is_console_consumer)
     }
 
     /// Why a consumer has none of its `subscribed` partitions. Before its first poll, it has not asked for any.

@@ -30,6 +30,7 @@ use crate::node::{FetchedBatch, Instant, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::runner::Ending;
 use crate::sim::ProcessState;
+use crate::tools::Tool;
 
 /// Answers questions about a snapshot. It reads the logs and groups on first use, and caches them.
 pub(crate) struct Observer<'a> {
@@ -125,18 +126,22 @@ impl<'a> Observer<'a> {
             return lab.running_client(client);
         }
 
+        self.running_tool(sender)?.client()
+    }
+
+    fn running_tool(&self, sender: Sender) -> Option<&'a Tool> {
         let tool = self
             .history
             .tools
             .iter()
             .find(|tool| tool.is_latest && tool.sender() == sender)?;
-        lab.world().machine(tool.terminal)?.as_tool()?.client()
+        self.snapshot.lab.world().machine(tool.terminal)?.as_tool()
     }
 
     /// Whether a client is running, and is not a consumer that has yet to poll, or that is leaving or has left.
     fn is_at_work(&self, sender: Sender) -> bool {
         let Some(client) = self.running(sender) else { return false };
-        let consumer = client.consumer_state().or_else(|| client.share_consumer_state());
+        let consumer = client.any_consumer_state();
         consumer.is_none_or(|consumer| consumer.has_polled && consumer.is_subscribed() && !consumer.is_leaving)
     }
 

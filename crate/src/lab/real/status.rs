@@ -57,6 +57,7 @@ impl Status {
                     .partitions
                     .first()
                     .map_or(0, |first| first.replica_nodes.len() as i16),
+                config: Vec::new(),
             });
             self.topics = summaries.collect();
         }

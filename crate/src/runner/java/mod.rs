@@ -241,7 +241,9 @@ impl Java {
             }
             // The process was killed or stopped, or it has `restart_after`.
             Some(_) => self.earlier_output.push(output),
-            // The process is new, or has waited for a scheduled start.
+            // The process has waited for its restart after an error.
+            None if !self.errors.is_empty() => self.earlier_output.push(output),
+            // The process is new, or has waited for its first start.
             None => {}
         }
 

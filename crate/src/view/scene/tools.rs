@@ -4,6 +4,7 @@ use super::TopicFilter;
 use super::clients::{Card, acks_text};
 use super::network::network;
 use super::types::{ClientView, SceneOptions};
+use crate::client::Client;
 use crate::client::ConsumerState;
 use crate::history::accumulated::ToolClient;
 use crate::history::observer::Observer;
@@ -28,7 +29,7 @@ pub(super) fn drawn<'a>(observer: &Observer<'a>, options: &SceneOptions) -> Vec<
         let is_recent = options.tools_since_us.is_some_and(|us| started_us >= us);
         let lane = lanes.iter().position(|lane| lane.process == tool.terminal)?;
         let name = card_name(tool, &lanes[lane].name);
-        let consumer = client.and_then(|client| client.consumer_state().or_else(|| client.share_consumer_state()));
+        let consumer = client.and_then(Client::any_consumer_state);
         (client.is_some() || is_recent).then_some(DrawnTool { name, tool, consumer, lane })
     };
     observer.history.tools.iter().filter_map(draw).collect()

@@ -11,8 +11,6 @@ const en = {
     "Name another folder in the environment variable TMPDIR, or TEMP on Windows.",
   running: (path: string) => `Running ${path} on native brokers, in real time…`,
   cannotRun: (reason: string) => `It cannot run for real. ${reason}`,
-  lesson:
-    'It runs on a copy of a lesson at one of its steps, which only the simulator has. A lab with mode="playground" can run for real.',
   noSignal: (signal: string) => `A broker of its cluster needs ${signal}, which Windows does not have.`,
   exited: (node: number, code: number) => `The process of node ${node} has exited unexpectedly, with code ${code}.`,
   passesSimulated:
@@ -32,7 +30,6 @@ const zh: RealMessages = {
     `--real 把 broker 的文件保存在临时目录 ${path} 中，但 log.dirs 的路径不能含有逗号。\n请用环境变量 TMPDIR（Windows 上是 TEMP）指定其他目录。`,
   running: (path) => `正在原生 broker 上按真实时间运行 ${path}…`,
   cannotRun: (reason) => `无法真实运行。${reason}`,
-  lesson: '它运行在实验某一步的集群副本上，只有模拟器能提供这样的副本。带 mode="playground" 的实验可以真实运行。',
   noSignal: (signal) => `需要向集群中的 broker 发送 ${signal}，而 Windows 没有这个信号。`,
   exited: (node, code) => `节点 ${node} 的进程意外退出，退出码为 ${code}。`,
   passesSimulated:

@@ -56,12 +56,15 @@ export class RealLabs<L extends Lab> implements Host<L>, RunOwner {
   #accept(opened: Opened): Opened {
     const { session } = opened.kind === "shown" ? opened.run : opened;
     const obstacle = session.realObstacle();
-    // A copy of a lesson continues a simulated run, and a shown playground is already running in the simulator.
-    const startsAfresh = opened.kind === "hidden" || opened.kind === "scenario";
-    if (!obstacle && startsAfresh) return opened;
+    if (obstacle) {
+      session.free();
+      throw this.refusal((_, language) => obstacle[language]);
+    }
 
-    session.free();
-    throw this.refusal((say, language) => obstacle?.[language] ?? say.lesson);
+    if (opened.kind !== "copy") return opened;
+
+    // Native processes run the lesson from its start. They do not repeat the simulator's events, and may be slower.
+    return { ...opened, until: session.haveProgramsEnded() ? "programsEnd" : "time" };
   }
 
   async startRun(session: Session): Promise<RealRun> {

@@ -81,10 +81,10 @@ const textOf = (lines: PastedLine[]): string => lines.map(({ line }) => line).jo
 const isKafkaTool = ({ program }: ListedCall): boolean => /^(kafka-|kcat$|docker$)/.test(program);
 const isCommand = ({ kind, line }: PastedLine): boolean => kind !== "output" && kind !== "record" && !endsInput(line);
 
-/** Records a command that cannot run, unless the line is only what the consumer before it has printed. */
+/** Records a command that cannot run, unless the line is only what the tool before it has printed. */
 function leaveOut(commands: Commands, first: PastedLine, isForKafka: boolean, why: Message): void {
-  const followsConsumer = commands.calls.at(-1)?.program.endsWith("-consumer");
-  if (followsConsumer && !looksLikeCommand(first) && !isForKafka) return;
+  const followsPrintingTool = /-(consumer|perf-test)$/.test(commands.calls.at(-1)?.program ?? "");
+  if (followsPrintingTool && !looksLikeCommand(first) && !isForKafka) return;
 
   const [command = ""] = first.line.trim().split("\n");
   commands.leftOut.push({ command, why });

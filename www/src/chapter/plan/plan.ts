@@ -23,7 +23,7 @@ import { CommandReader, type Call, type Commands } from "./commands.js";
 import { listingLimit, splitTransactionLimit, transactionHalf } from "./listing-limit.js";
 import { preparationOf, type BlockPreparation, type Preparation } from "./preparation.js";
 import { AWAIT_NODES, type Step } from "./steps.js";
-import { changesNodes, commandUses, listingUses, sampleLines, type Use } from "./uses.js";
+import { commandUses, listingUses, sampleLines, takesEffectLater, type Use } from "./uses.js";
 
 /** A listing without any of these words has none of the calls that uses.ts looks for, and need not be compiled. */
 const MAY_USE_CLUSTER = /Topic|Partition|ProducerRecord|send|subscribe|poll|ConsumerGroup|ConfigResource|partitionsFor/;
@@ -56,6 +56,7 @@ const NOTHING_PLANNED: BlockPlan = {
   start: [],
   own: [],
   samples: [],
+  topics: [],
   deletedTopics: [],
   undoneSteps: [],
   getsSamples: false,
@@ -71,12 +72,12 @@ const waitingProducer = (commands: Commands | undefined): Call | undefined =>
   commands?.calls.find(({ readsTerminal, hasRecords }) => readsTerminal && !hasRecords);
 
 /**
- * Adds a wait to a block that ends by starting or stopping a broker. The run is paused between blocks, but the text
- * expects new leaders and a new ISR by the next one, since its reader takes some seconds to get there.
+ * Adds a wait to a block that ends by starting or stopping a broker, or by moving replicas. The run is paused between
+ * blocks, but the text expects the new state by the next one, since its reader takes some seconds to get there.
  */
-function withWaitForNodes(commands: Commands): Commands {
+function withFinalWait(commands: Commands): Commands {
   const last = commands.calls.at(-1);
-  if (!last || !changesNodes(last)) return commands;
+  if (!last || last.isRefused || !takesEffectLater(last)) return commands;
 
   const lines = commands.lines.concat({ line: AWAIT_NODES, kind: "command", hasPrompts: false });
   return { ...commands, lines, hasAddedWait: true };
@@ -146,7 +147,7 @@ class Plan {
     const assumed = await this.assumedBy(block);
     const getsSamples = assumed.getsSamples || block.getsSamples;
     const samples = producer ? sampleLines(producer) : [];
-    return { ...assumed, getsSamples, commands: commands && withWaitForNodes(commands), samples };
+    return { ...assumed, getsSamples, commands: commands && withFinalWait(commands), samples };
   }
 
   /** What a block assumes of its cluster, whether or not the plan prepares that. */

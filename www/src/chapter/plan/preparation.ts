@@ -12,17 +12,19 @@ import {
   deleteSuppliedGroup,
   deleteTopic,
   startCluster,
-  stopBroker,
+  stopBrokerOf,
   writeSamples,
   type Step,
 } from "./steps.js";
 import { isOwnWrite, isWrite, lifetimesOf, usesWithoutRecords } from "./topic-lifetimes.js";
-import { ANY_TOPIC, type Placed, type TopicUse, type Use } from "./uses.js";
+import { ANY_TOPIC, isNodeChange, type Placed, type TopicUse, type Use } from "./uses.js";
 
 /** Half of the engine's limit, so that the blocks can create topics too. */
 const PARTITIONS_MAX = 100;
 /** The topic of an assumed group, if the text has none. */
 const GROUP_TOPIC = "samples";
+const USUAL_REPLICAS = 3;
+const DEFAULT_SERVER_FILE = "server.properties";
 /** The part of a name that numbers it in a series, such as the end of `topic-2`, `topic-a` or `topicA`. */
 const SERIES_MARK = /[-_.]?\d+|[-_.][a-zA-Z]$|(?<=[a-z])[A-Z]$/g;
 
@@ -39,6 +41,8 @@ interface RecordSource {
 export interface BlockPreparation extends RecordSource {
   /** The steps that run just before the block. They depend on what earlier blocks have done. */
   steps: Step[];
+  /** The topics that the block uses. */
+  topics: string[];
   /** The topics that those steps delete, so that the block can create them. */
   deletedTopics: string[];
   /** The steps whose effect the block undoes, so that they are due again after it. */
@@ -97,6 +101,7 @@ class Builder {
       start: [],
       blocks: blocks.map(() => ({
         steps: [],
+        topics: [],
         deletedTopics: [],
         undoneSteps: [],
         getsSamples: false,
@@ -117,8 +122,11 @@ class Builder {
     for (const { dependents, step } of groups) this.#addBefore(dependents, step);
 
     this.#separateSuppliedGroups();
-    this.#provideStoppedBroker();
-    for (const [index, block] of this.preparation.blocks.entries()) Object.assign(block, this.#recordSourceOf(index));
+    this.#provideStoppedBrokers();
+    for (const [index, block] of this.preparation.blocks.entries()) {
+      Object.assign(block, this.#recordSourceOf(index));
+      for (const [topic, uses] of this.#topics) if (uses.some((use) => use.block === index)) block.topics.push(topic);
+    }
   }
 
   /** Adds a step before each block that has one of these uses. It runs before the one that the reader starts first. */
@@ -193,7 +201,10 @@ class Builder {
     if (this.#partitions + partitions > PARTITIONS_MAX) return;
 
     this.#partitions += partitions;
-    this.preparation.start.push(createTopic({ topic, partitions }));
+    // A text that stops a broker means to show a failover, which needs further replicas.
+    const losesBroker = this.#uses.some(({ kind }) => kind === "stopBroker");
+    const replicas = losesBroker ? Math.min(this.preparation.brokers.length, USUAL_REPLICAS) : 1;
+    this.preparation.start.push(createTopic({ topic, partitions, replicas }));
 
     const readers = usesWithoutRecords(uses);
     if (readers.length > 0) this.preparation.start.push(writeSamples(topic, partitions, recordsWanted(readers)));
@@ -276,11 +287,23 @@ class Builder {
 
   // ---- the cluster ----
 
-  /** Stops the broker whose start the text begins with. That block would otherwise find nothing to do. */
-  #provideStoppedBroker(): void {
-    const [first] = this.#uses;
-    const [broker = 1] = this.preparation.brokers;
-    if (first?.kind === "startCluster" && first.isFirstBroker) this.#addBefore([first], stopBroker(broker));
+  /** Stops the brokers that a block is about to start, unless the text has. It would otherwise find nothing to do. */
+  #provideStoppedBrokers(): void {
+    const hasSeveral = this.preparation.brokers.length > 1;
+    for (const [block, { steps }] of this.preparation.blocks.entries()) {
+      const previous = this.#uses.findLast((use) => use.block < block);
+      const previousChange = this.#uses.findLast((use) => use.block < block && isNodeChange(use));
+      // A stopped cluster is started again for any other use, but a single broker is not.
+      if (previous?.kind === "stopCluster" || previousChange?.kind === "stopBroker") continue;
+
+      const files = new Set<string>();
+      for (const use of this.#uses.filter((use) => use.block === block && isNodeChange(use))) {
+        if (use.kind !== "startCluster") break;
+        // Beside a single broker, the start of any other file adds a broker.
+        if (use.file && (hasSeveral || use.file === DEFAULT_SERVER_FILE)) files.add(use.file);
+      }
+      steps.push(...[...files].map(stopBrokerOf));
+    }
   }
 
   /** Starts the cluster again where a text shows how to stop Kafka, and then goes on using it. */

@@ -51,8 +51,10 @@ export function deleteSuppliedGroup(): Step {
   return { command: `${findGroup} && ${tool("consumer-groups", "--delete --group my-group")} || true` };
 }
 
-export function stopBroker(id: number): Step {
-  return { command: `kafka-server-stop.sh --node-id=${id}` };
+/** The start tells the console which broker a properties file stands for. It does nothing to one that is running. */
+export function stopBrokerOf(file: string): Step {
+  const path = shellQuoted(`config/${file}`);
+  return { command: `kafka-server-start.sh -daemon ${path} && kafka-server-stop.sh ${path}`, repeats: true };
 }
 
 export function startCluster(brokers: number[]): Step {

@@ -51,8 +51,8 @@ export type Use = (
   | { kind: "joinGroup" | "inspectGroup"; group: string; onTopic?: string | undefined }
   | { kind: "brokers"; ids: number[] }
   | { kind: "listGroups" | "stopBroker" | "stopCluster" }
-  /** `isFirstBroker` says that it starts only the broker that a new installation has. */
-  | { kind: "startCluster"; isFirstBroker: boolean }
+  /** `file` is the name of a properties file, if only that says which broker is started. */
+  | { kind: "startCluster"; file?: string | undefined }
 ) & {
   /** The command fails as it is written, as one for an older Kafka does. Its correction would do this. */
   isRefused?: boolean;
@@ -74,7 +74,8 @@ const OTHER_FORMAT = /\b(?!String|ByteArray)[A-Z]\w*Deserializer\b/;
 const REWINDS = /earliest|\.seek/i;
 /** A container's name, such as `kafka-2` or `app_broker2_1`. It captures the node's id. */
 const NODE_CONTAINER = /(?:kafka|broker|\bk|node)[-_]?(\d)([-_]1)?$/;
-const DEFAULT_SERVER_FILE = /(^|[/\\])server\.properties$/;
+/** The name of a broker's properties file, at the end of its path. */
+const SERVER_FILE = /[^/\\]+\.properties$/;
 /** The path of a partition's first segment. It captures the topic and the partition. */
 const FIRST_SEGMENT = /([^/\\]+)-(\d+)[/\\]0{20}\./;
 
@@ -162,22 +163,27 @@ function groupToolUses(call: Call): Use[] {
 function nodeUses({ program, operands: [verb = "", ...names], options }: Call): Use[] {
   if (program === "kafka-server-stop") return [{ kind: options.length === 0 ? "stopCluster" : "stopBroker" }];
   if (program === "kafka-server-start") {
-    const isFirstBroker = DEFAULT_SERVER_FILE.test(verb) && names.length === 0;
-    return [{ kind: "startCluster", isFirstBroker }];
+    // Further operands are overrides, which may name another broker.
+    const file = names.length === 0 ? SERVER_FILE.exec(verb)?.[0] : undefined;
+    return [{ kind: "startCluster", file }];
   }
 
-  if (["up", "start", "restart"].includes(verb)) return [{ kind: "startCluster", isFirstBroker: false }];
+  if (["up", "start", "restart"].includes(verb)) return [{ kind: "startCluster" }];
   if (!["down", "stop", "kill", "pause"].includes(verb)) return [];
 
   if (names.length === 0) return [{ kind: "stopCluster" }];
   return [brokers(names.map((name) => NODE_CONTAINER.exec(name)?.[1])), { kind: "stopBroker" }];
 }
 
-/** Whether a call starts or stops brokers. */
-export const changesNodes = (call: Call): boolean =>
-  commandUses(call, { getsSamples: false }).some(({ kind }) =>
-    ["startCluster", "stopBroker", "stopCluster"].includes(kind),
-  );
+export const isNodeChange = ({ kind }: Use): boolean => ["startCluster", "stopBroker", "stopCluster"].includes(kind);
+
+/** Whether a call returns before it has had its effect: it starts or stops brokers, or it moves replicas. */
+export function takesEffectLater(call: Call): boolean {
+  const movesReplicas = call.program === "kafka-reassign-partitions" && hasOption(call, "execute");
+  // A text that throttles a reassignment goes on to look at it while it lasts.
+  if (movesReplicas) return !hasOption(call, "throttle");
+  return commandUses(call, { getsSamples: false }).some(isNodeChange);
+}
 
 /** The uses of the topics that a tool's options name. A value may be a list with commas. */
 function namedTopicUses(call: Call, kind: TopicUse["kind"], names = valuesOf(call, "topic", "t", "topic-list")): Use[] {

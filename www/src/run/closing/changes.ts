@@ -1,6 +1,7 @@
 // The third rank of closing sentences: what was created, changed or deleted, as admin clients and tools do.
 
 import { partitionName } from "../../basics/partition-name.js";
+import { sum } from "../../basics/sum.js";
 import type { PartitionView, TopicSummary } from "../../engine/index.js";
 import { topicOf } from "./effects.js";
 import { latestUs, unique, type Account, type ClusterState, type Sentence } from "./facts.js";
@@ -8,23 +9,24 @@ import { latestUs, unique, type Account, type ClusterState, type Sentence } from
 /** The APIs that producers and consumers call whatever they are asked to do. */
 const ROUTINE_APIS = /^(ApiVersions|FindCoordinator|InitProducerId|Produce|(Share)?Fetch|.*Heartbeat|.*Group)$/;
 const READING_APIS = /^(List.*|.*Describe.*|Metadata|OffsetFetch)$/;
+const DESCRIBING_APIS = /^(Metadata|Describe.*|ListPartitionReassignments)$/;
 const APIS_MAX = 3;
 
 /** The moment of the response of this API, or else the present. */
 const momentOf = (account: Account, api: string): number =>
   Math.min(account.responseOf(api)?.endUs ?? Infinity, account.facts.nowUs);
 
-const userTopics = (topics: TopicSummary[]): TopicSummary[] => topics.filter(({ name }) => !name.startsWith("__"));
+const isUserTopic = (name: string): boolean => !name.startsWith("__");
 
 /** The topics at the start, if they can be compared with the present ones. A cluster without a running node lists none. */
 function earlierTopics({ facts: { before, now } }: Account): TopicSummary[] | undefined {
   const isUp = ({ scene }: ClusterState): boolean => scene.nodes.some(({ status }) => status === "running");
-  return before && isUp(before) && isUp(now) ? userTopics(before.topics) : undefined;
+  return before && isUp(before) && isUp(now) ? before.topics : undefined;
 }
 
 function newTopics(account: Account): TopicSummary[] {
   const earlier = earlierTopics(account);
-  return userTopics(account.facts.now.topics).filter((topic) => earlier?.every(({ name }) => name !== topic.name));
+  return account.facts.now.topics.filter((topic) => earlier?.every(({ name }) => name !== topic.name));
 }
 
 /** The new topics that a broker has created because a producer was about to write to them. */
@@ -49,13 +51,41 @@ function createdTopics(account: Account): Sentence[] {
   return [{ text: text.topicCreated(topic.name, topic.partitions, topic.replicationFactor), us }];
 }
 
-function changedTopics(account: Account): Sentence[] {
+function deletedTopics(account: Account): Sentence[] {
+  const remaining = account.facts.now.topics.map(({ name }) => name);
+  const deleted = (earlierTopics(account) ?? []).map(({ name }) => name).filter((name) => !remaining.includes(name));
+  return deleted.length > 0
+    ? [{ text: account.text.topicsDeleted(deleted), us: momentOf(account, "DeleteTopics") }]
+    : [];
+}
+
+function grownTopics(account: Account): Sentence[] {
   const { text, facts } = account;
   return (earlierTopics(account) ?? []).flatMap(({ name, partitions }) => {
     const current = facts.now.topics.find((topic) => topic.name === name)?.partitions;
-    if (current === undefined) return { text: text.topicDeleted(name), us: momentOf(account, "DeleteTopics") };
-    if (current <= partitions) return [];
+    if (current === undefined || current <= partitions) return [];
     return { text: text.topicGrown(name, partitions, current), us: momentOf(account, "CreatePartitions") };
+  });
+}
+
+/** The settings that have been set or removed on topics that existed before. */
+function changedSettings(account: Account): Sentence[] {
+  const { text, facts } = account;
+  const us = momentOf(account, "IncrementalAlterConfigs");
+
+  return (earlierTopics(account) ?? []).flatMap(({ name, config }) => {
+    const current = facts.now.topics.find((topic) => topic.name === name);
+    if (!current) return [];
+
+    const before = new Map(config);
+    const now = new Map(current.config);
+    const set = current.config.filter(([key, value]) => before.get(key) !== value).map((pair) => pair.join("="));
+    const removed = [...before.keys()].filter((key) => !now.has(key));
+
+    const sentences: Sentence[] = [];
+    if (set.length > 0) sentences.push({ text: text.settingsSet(name, set), us });
+    if (removed.length > 0) sentences.push({ text: text.settingsRemoved(name, removed), us });
+    return sentences;
   });
 }
 
@@ -98,26 +128,47 @@ export function changeSentences(account: Account): Sentence[] {
   const { text } = account;
   return [
     ...createdTopics(account),
-    ...changedTopics(account),
+    ...deletedTopics(account),
+    ...grownTopics(account),
+    ...(account.responseOf("IncrementalAlterConfigs") ? changedSettings(account) : []),
     ...changedPartitions(account, "DeleteRecords", logStartOf, text.logStart),
     ...changedPartitions(account, "AlterPartitionReassignments", brokersOf, text.reassigned),
     ...deletedOffsets(account),
   ];
 }
 
-/** Why a request has found nothing to list. Undefined if the cluster has what it asks for. */
-function emptiness({ text, facts: { now } }: Account, apis: string[]): string | undefined {
-  if (apis.includes("ListGroups")) return now.scene.groups.length === 0 ? text.noGroups : undefined;
+/** Whether something is true of every partition of the user topics. A scene that omits some cannot show that. */
+function holdsForAll({ scene, facts }: Account, holds: (partition: PartitionView) => boolean): boolean {
+  const partitions = scene.partitions.filter(({ topic }) => isUserTopic(topic));
+  return partitions.length === sum(facts.now.topics.map((topic) => topic.partitions)) && partitions.every(holds);
+}
 
-  const asksForTopics = apis.every((api) => api === "Metadata");
-  return asksForTopics && now.topics.length === 0 ? text.noTopics : undefined;
+const isInSync = ({ leader, isr, replicas }: PartitionView): boolean =>
+  leader !== undefined && isr.length === replicas.length;
+
+const hasPreferredLeader = ({ leader, replicas }: PartitionView): boolean => leader === replicas[0]?.node;
+
+/** Why the requests have found nothing to list or to change. Undefined if the state gives no reason. */
+function emptiness(account: Account, apis: string[]): string | undefined {
+  const { text, facts } = account;
+  if (apis.includes("ListGroups")) return facts.now.scene.groups.length === 0 ? text.noGroups : undefined;
+
+  const isElection = apis.includes("ElectLeaders");
+  // A description that prints nothing has a filter, such as `--under-replicated-partitions`.
+  const isFiltered = facts.block?.isSilent === true && apis.every((api) => DESCRIBING_APIS.test(api));
+  const asksForTopics = isElection || isFiltered || apis.every((api) => api === "Metadata");
+  if (asksForTopics && facts.now.topics.length === 0) return text.noTopics;
+
+  if (isElection && holdsForAll(account, hasPreferredLeader)) return text.leadersArePreferred;
+  const hasDescribed = account.responseOf("DescribeTopicPartitions") !== undefined;
+  return isFiltered && hasDescribed && holdsForAll(account, isInSync) ? text.allInSync : undefined;
 }
 
 /** Whether a topic was deleted, and yet none is missing, because a client of another block still uses it. */
 function isTopicBack(account: Account): boolean {
   const hasOnlyDeleted = account.responseOf("DeleteTopics") !== undefined && !account.responseOf("CreateTopics");
   const hasRunningClient = account.scene.clients.some(({ status }) => status === "running");
-  return hasOnlyDeleted && hasRunningClient && changedTopics(account).length === 0;
+  return hasOnlyDeleted && hasRunningClient && deletedTopics(account).length === 0;
 }
 
 /** The requests of an admin client or a tool. They are all that is known of a run without any other effect. */
@@ -144,5 +195,6 @@ export function requestSentences(account: Account): Sentence[] {
   if (commands !== "succeeded") return [{ text: text.responded(nodes, apis), us }];
 
   const accepted = { text: text.accepted(nodes, apis), us };
-  return isTopicBack(account) ? [accepted, { text: text.topicBack, us: facts.nowUs }] : [accepted];
+  const whyUnchanged = isTopicBack(account) ? text.topicBack : emptiness(account, apis);
+  return whyUnchanged ? [accepted, { text: whyUnchanged, us: facts.nowUs }] : [accepted];
 }

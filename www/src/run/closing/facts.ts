@@ -42,6 +42,8 @@ export interface RunFacts {
     hasEnded: boolean;
     /** Undefined for a listing, and if only some of the block's commands have failed. */
     commands: "succeeded" | "failed" | undefined;
+    /** Whether it has ended without printing anything. */
+    isSilent: boolean;
   };
 }
 

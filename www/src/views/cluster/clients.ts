@@ -9,6 +9,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
+import { LIST_NAMES } from "../../basics/record-lists.js";
 import { icon } from "../../dom/icons.js";
 import { shortNamesIn } from "../../dom/short-name.js";
 import type { ClientView, RecordList, RecordView } from "../../engine/index.js";
@@ -20,7 +21,7 @@ import type { Picture } from "./cluster-view.js";
 import { gauge } from "./gauge.js";
 import { keyPaths } from "./key-paths.js";
 import { keyClass } from "./keys.js";
-import { LIST_NAMES, consumes, identity, partitionNames, recordLabel, shortLabel } from "./labels.js";
+import { consumes, identity, partitionNames, recordLabel, shortLabel } from "./labels.js";
 import { shares } from "./load-shares.js";
 import { Hop } from "./motion.js";
 import { shape } from "./shapes.js";

@@ -1,14 +1,12 @@
 // What records and partitions are called in the picture, and how wide that is.
 
+import { LIST_NAMES } from "../../basics/record-lists.js";
 import { partitionName } from "../../basics/partition-name.js";
 import type { CellText, ClientRole, RecordView, Scene, TopicPartition } from "../../engine/index.js";
 import { distinguishingField, valuesInLogs, type Field } from "./json-label.js";
 
 /** The default width of a label. A longer one loses its middle, because labels usually differ at the end. */
 const LABEL_COLUMNS_MAX = 11;
-
-/** A client's lists of records. */
-export const LIST_NAMES = ["buffered", "inFlight", "acknowledged", "failed", "received", "processed"] as const;
 
 /** `orders-0, 1, 2` for three partitions of one topic. */
 export function partitionNames(partitions: TopicPartition[]): string {
