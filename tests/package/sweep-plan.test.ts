@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { type Fault, KINDS, type Kind, parseFault } from "../../www/src/bin/sweep/fault.ts";
+import { type Fault, KINDS, type Kind, parseFault, parseKind } from "../../www/src/bin/sweep/fault.ts";
 import { planFaults } from "../../www/src/bin/sweep/plan.ts";
 import { type Workload, writesByTopic } from "../../www/src/bin/sweep/workload.ts";
 import { loadEngine } from "../../www/src/engine/node.ts";
@@ -118,4 +118,11 @@ test("a request to two topics that are not named gets each fault once", () => {
   const topics = writesByTopic(1, [["a", "b"]], []);
   const plan = planFaults(["reject"], { requests: new Map([["Produce", 1]]), deliveries: 0, topics });
   assert.deepEqual(texts(plan), ["reject api=Produce"]);
+});
+
+test("a fault may have any of its names", () => {
+  assert.deepEqual(["kill", "term", "shut-down", "all"].map(parseKind), ["crash", "shutdown", "shutdown", "all"]);
+  assert.equal(parseFault("kill api=Fetch skip=1").text, "crash api=Fetch skip=1");
+  assert.equal(parseFault("lost-response api=Produce").text, "cut-after api=Produce");
+  assert.throws(() => parseKind("lost-response"), /Use --faults request, or --only "lost-response api=Produce"/);
 });

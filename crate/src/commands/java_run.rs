@@ -10,6 +10,7 @@
 
 use std::sync::Arc;
 
+use super::input_kind::InputKind;
 use super::output::escape_controls;
 use crate::experiment::java::{ClientListing, Compilation, JavaCheck, first_line};
 use crate::experiment::reader::{DEFAULT_SEED, NODES_MAX, PARTITIONS_MAX, ReadError, check_new_topic_name, normalize};
@@ -125,7 +126,7 @@ pub(crate) fn client_listings(files: Vec<CompiledFile>) -> Result<(Vec<ClientLis
     let mut listings = Vec::<ClientListing>::new();
     let mut notes = Vec::new();
     for file in files.into_iter().filter(|file| file.compilation.can_run) {
-        let client = file_name(&file.path).trim_end_matches(".java").to_owned();
+        let client = file_stem(&file.path).to_owned();
         if listings.iter().any(|other| other.client == client) {
             return Err(message!("run-java-file-twice", path = file_name(&file.path)));
         }
@@ -153,9 +154,14 @@ pub(super) fn file_name(path: &str) -> &str {
     path.rsplit(['/', '\\']).next().unwrap_or(path)
 }
 
+fn file_stem(path: &str) -> &str {
+    let name = file_name(path);
+    name.rsplit_once('.').map_or(name, |(stem, _)| stem)
+}
+
 /// Whether `path` is a Java file. A directory whose name ends in `.java` holds an experiment.
 pub(crate) fn is_java_file(path: &str, is_directory: bool) -> bool {
-    path.ends_with(".java") && !is_directory
+    InputKind::of(path) == Some(InputKind::Java) && !is_directory
 }
 
 /// Checks a command line that has at least one Java file. `experiment_options` are the given options that apply only to
@@ -168,7 +174,7 @@ pub(crate) fn check_arguments(paths: &[String], experiment_options: &[&str]) -> 
     }
 
     for (index, path) in paths.iter().enumerate() {
-        if !path.ends_with(".java") {
+        if InputKind::of(path) != Some(InputKind::Java) {
             return Err(message!("run-java-other-file", path));
         } else if paths[..index].contains(path) {
             return Err(message!("run-java-file-twice", path));

@@ -21,6 +21,7 @@ pub(crate) mod cluster_command;
 pub(crate) mod explanation;
 pub(crate) mod file_text;
 pub(crate) mod grade;
+pub(crate) mod input_kind;
 pub(crate) mod java_run;
 pub(crate) mod listing;
 pub(crate) mod new_lesson;

@@ -34,6 +34,8 @@ use self::sockets::{ClientGateway, Socket};
 
 pub(crate) use self::recorder::{Status, VERSION};
 pub use self::setup::Setup;
+#[cfg(target_arch = "wasm32")]
+pub(crate) use self::setup::fixed_keys;
 pub use self::sockets::SocketInput;
 pub use crate::gateway::{SocketEvent, SocketId};
 

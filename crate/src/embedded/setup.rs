@@ -21,8 +21,11 @@ const LIVE_RETENTION: [(&str, u32); 5] = [
     ("offsets.topic.segment.bytes", 2 << 20),
 ];
 
-/// The keys that the cluster sets itself, in addition to [`FIXED_NODE_KEYS`].
-const LISTENER_KEYS: [&str; 2] = ["inter.broker.listener.name", "listener.security.protocol.map"];
+/// The keys that the cluster sets itself.
+pub(crate) fn fixed_keys() -> impl Iterator<Item = &'static str> {
+    const LISTENER_KEYS: [&str; 2] = ["inter.broker.listener.name", "listener.security.protocol.map"];
+    FIXED_NODE_KEYS.into_iter().chain(LISTENER_KEYS)
+}
 
 /// The delays of disks and links are short, because a host that follows real time waits for them. They are not zero,
 /// so that time passes in a retry loop.
@@ -64,8 +67,7 @@ impl Setup {
 
     /// An experiment with only the nodes. The controller is a node of its own, so that any set of brokers can fail.
     pub(crate) fn experiment(&self) -> Result<Experiment, InvalidConfig> {
-        let mut fixed_keys = FIXED_NODE_KEYS.iter().chain(&LISTENER_KEYS);
-        if let Some(key) = fixed_keys.find(|key| self.config.contains_key(**key)) {
+        if let Some(key) = fixed_keys().find(|key| self.config.contains_key(*key)) {
             return Err(InvalidConfig::new("config", message!("embedded-fixed-key", key)));
         }
 

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use crate::java::Source;
 use crate::message::{Argument, Message};
 use crate::ordered::BTreeMap;
+use crate::sim::Verb;
 
 /// The token of the wake-up event in which a control takes effect.
 pub(crate) const CONTROL_TOKEN: u64 = u64::MAX;
@@ -185,8 +186,9 @@ macro_rules! words {
                 }
             }
 
+            /// The variant with this name. A fault may have any of its names, such as `kill` or `crash`.
             pub fn named(name: &str) -> Option<$name> {
-                Self::ALL.iter().copied().find(|known| known.name() == name)
+                Self::ALL.iter().copied().find(|known| Verb::are_synonyms(known.name(), name))
             }
         }
     };

@@ -65,11 +65,11 @@ pub enum FrameFaultKind {
 }
 
 impl FrameFaultKind {
+    /// It takes no alias, because `lost-response` is `cut-after` only on a request, and the frame may be a response.
     pub(crate) fn named(name: &str) -> Option<FrameFaultKind> {
-        let verb = Verb::named(name)?;
         [Self::Hold, Self::CutBefore, Self::CutAfter, Self::SendAgain]
             .into_iter()
-            .find(|kind| kind.verb() == verb)
+            .find(|kind| kind.verb().name() == name)
     }
 
     pub(crate) fn verb(self) -> Verb {

@@ -1,6 +1,7 @@
 //! The names of faults, and of the actions that undo them.
 //!
-//! Experiment files, `--on`, `steplog cluster` and the page all take their words from this table.
+//! Experiment files, exercises, links, sweeps, `--on`, `steplog cluster` and the page all take their words from this
+//! table.
 
 use super::{Fault, FrameAction, ProcessId};
 use crate::node::Duration;
@@ -34,10 +35,10 @@ macro_rules! verbs {
     };
 }
 
-// The aliases are spellings of earlier releases. `stop` is not among them, because it means `shutdown` in
-// `steplog cluster` and `pause` in `--on`.
+// The aliases are the other released spellings, and are accepted wherever the name is. `stop` is not among them, because
+// it means `shutdown` in `steplog cluster` and `pause` in `--on`.
 verbs! {
-    Kill = "kill",
+    Kill = "kill" | "crash",
     Shutdown = "shutdown" | "shut-down" | "term",
     PowerCut = "power-cut" | "cut-power",
     DiskLost = "disk-lost",
@@ -50,12 +51,17 @@ verbs! {
     Heal = "heal" | "reconnect",
     Hold = "hold",
     CutBefore = "cut-before",
-    CutAfter = "cut-after",
+    CutAfter = "cut-after" | "lost-response",
     SendAgain = "send-again",
     Error = "error",
 }
 
 impl Verb {
+    /// Whether two words are equal, or are names of one verb, as `kill` and `crash` are.
+    pub(crate) fn are_synonyms(one: &str, other: &str) -> bool {
+        one == other || Verb::named(one).is_some_and(|verb| Verb::named(other) == Some(verb))
+    }
+
     /// The fault on one process, with default parameters. `None` if the verb needs more than a process.
     pub(crate) fn on_process(self, process: ProcessId) -> Option<Fault> {
         Some(match self {

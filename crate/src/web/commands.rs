@@ -15,6 +15,7 @@ use super::{Knobs, Result, to_js};
 use crate::commands::cluster_command::{ClusterCommand, CommandParser};
 use crate::commands::explanation::explain;
 use crate::commands::grade::Grade;
+use crate::commands::input_kind::InputKind;
 use crate::commands::java_run::{
     Conclusion, JavaOptions, JavaRun, check_arguments, client_listings, compile_files, is_java_file,
 };
@@ -24,12 +25,14 @@ use crate::commands::output::{ExitStatus, Output};
 use crate::commands::report::{self, RunOptions};
 use crate::commands::submissions::Submission;
 use crate::commands::topic_option::parse_topic;
+use crate::embedded::fixed_keys;
 use crate::experiment::java::ClientListing;
 use crate::experiment::reader::{Catalog, ReadError};
 use crate::experiment::{Lesson, Variant};
 use crate::java::Stream;
 use crate::message::{Argument, Language, Message};
 use crate::node::Duration;
+use crate::sim::Verb;
 
 /// What the native command prints, and its exit code. Each text is empty, or ends with a line break.
 #[derive(Serialize, Tsify)]
@@ -114,6 +117,18 @@ pub fn file_listings(files: Ts<ListingFiles>) -> Result<Ts<FileListings>> {
 #[wasm_bindgen(js_name = isJavaFile)]
 pub fn is_java_argument(path: &str, is_directory: bool) -> bool {
     is_java_file(path, is_directory)
+}
+
+/// Throws if the path's extension is that of another kind of file. The error names the command that takes it.
+#[wasm_bindgen(js_name = checkFileKind)]
+pub fn check_file_kind(path: &str, expected: Ts<InputKind>) -> Result {
+    Ok(expected.to_rust()?.check(path)?)
+}
+
+/// Says what kind of file the path is, and which command takes it. Undefined for an unknown extension.
+#[wasm_bindgen(js_name = fileAdvice)]
+pub fn file_advice(path: &str, lang: &str) -> Option<String> {
+    Some(InputKind::of(path)?.advice(path).text(language(lang)))
 }
 
 /// Throws if the arguments are not valid for Java files. `others` are the given options that only experiments have.
@@ -301,6 +316,18 @@ fn chosen_variant<'a>(
 
 fn output_to_js(Output { stdout, stderr, status }: Output) -> Result<Ts<CommandOutput>> {
     to_js(CommandOutput { stdout, stderr, status: status as u32 })
+}
+
+/// Whether a simulated cluster sets this key of server.properties itself.
+#[wasm_bindgen(js_name = isFixedKey)]
+pub fn is_fixed_key(key: &str) -> bool {
+    fixed_keys().any(|fixed| fixed == key)
+}
+
+/// Whether two words are equal, or are names of one fault.
+#[wasm_bindgen(js_name = areFaultSynonyms)]
+pub fn are_fault_synonyms(one: &str, other: &str) -> bool {
+    Verb::are_synonyms(one, other)
 }
 
 /// Parses a line on the standard input of `steplog broker`. `help` is the list of its commands.

@@ -11,6 +11,7 @@ use crate::experiment::exercise::ExerciseFault;
 use crate::experiment::fault_points;
 use crate::message::{Argument, Message, message};
 use crate::session::ExerciseView;
+use crate::sim::Verb;
 
 /// The names of the APIs at which this kind of fault is injected.
 #[wasm_bindgen(js_name = faultApis)]
@@ -24,7 +25,9 @@ pub fn fault_apis(kind: &str) -> Vec<String> {
 }
 
 fn fault_named(name: &str) -> Option<ExerciseFault> {
-    let (_, fault) = ExerciseFault::ALL.into_iter().find(|(known, _)| *known == name)?;
+    let (_, fault) = ExerciseFault::ALL
+        .into_iter()
+        .find(|(known, _)| Verb::are_synonyms(known, name))?;
     Some(fault)
 }
 

@@ -1,6 +1,8 @@
 // `steplog check`: runs the code blocks of Markdown chapters without a browser.
 
+import { isFolder } from "./chapter/folder.js";
 import { type Command, oneOf } from "./command.js";
+import { requireKind } from "./file-kind.js";
 import { parse } from "./options.js";
 
 export const check: Command = {
@@ -15,6 +17,8 @@ docs/reference/chapters.md says what fails, and docs/embed/real.md what --real d
     const { values, positionals } = parse("check", args);
     const { marked = false, real = false, update = false, json = false } = values;
     const language = oneOf("--lang", values.lang, ["en", "zh"]);
+    for (const path of positionals) if (!isFolder(path)) requireKind(path, "chapter");
+
     return (await import("./chapter/check.js")).checkChapters(positionals, { marked, real, update, json, language });
   },
 };

@@ -13,6 +13,8 @@ export interface Command {
   usageSuffix?: string;
   /** Text for the end of the command's help. */
   notes?: string;
+  /** Text that follows the notes if the native binary is installed. */
+  nativeNotes?: string;
   /** Resolves to the exit code. */
   execute(args: string[]): Promise<number>;
 }
@@ -43,8 +45,12 @@ export class UnsupportedError extends UsageError {
 
 /** The command needs the native binary. main.ts catches this, and passes the command on if that binary is installed. */
 export class NeedsNative extends UnsupportedError {
+  /** The part of the command line that needs it. */
+  readonly what: string;
+
   constructor(what: string) {
     super((say) => `${say.needsNative(what)}\n${installNative(say)}`);
+    this.what = what;
   }
 }
 
@@ -56,7 +62,8 @@ export const installNative = (say: CommandMessages): string =>
  */
 export function didYouMean(typed: string, names: readonly string[], say = commandMessages.en): string {
   const nearest = closest(typed, names);
-  return nearest && distance(typed, nearest) <= 1 + typed.length / 3 ? say.didYouMean(nearest) : "";
+  const letterCount = typed.replace(/^-+/, "").length;
+  return nearest && distance(typed, nearest) <= 1 + letterCount / 3 ? say.didYouMean(nearest) : "";
 }
 
 export function integer(option: string, text: string, min: number, max: number): number {

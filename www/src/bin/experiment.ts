@@ -1,7 +1,7 @@
 // Finds an experiment by its name or path, as the native command does, and opens it in the wasm engine.
 
-import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { extname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 
 import * as engine from "../../pkg/steplog.js";
@@ -13,6 +13,7 @@ import type { Language } from "../messages/language.js";
 import { packagedSite } from "../report/packaged-site.js";
 import { UsageError, asUsage, didYouMean, pairs, seedOf } from "./command.js";
 import { experimentName, fileAt, readExperiment } from "./experiment-file.js";
+import { requireKind } from "./file-kind.js";
 import { commandMessages } from "./messages.js";
 
 export interface Experiment {
@@ -68,7 +69,25 @@ export function loadExperiment(
 ): Omit<Experiment, "session"> {
   loadEngine();
   const isPath = !builtInNames().includes(given) && (/[/\\.]/.test(given) || existsSync(given));
-  return isPath ? compileFile(fileAt(given), language, listings) : { compiled: loadBuiltIn(given, listings) };
+  if (!isPath) return { compiled: loadBuiltIn(given, listings) };
+
+  try {
+    return compileFile(fileAt(given), language, listings);
+  } catch (error) {
+    throwExplained(given, error);
+  }
+}
+
+/**
+ * Throws the error for a path that could not be loaded. An experiment may be in a file of any name, so the extension
+ * counts only after such a failure.
+ */
+function throwExplained(path: string, cause: unknown): never {
+  const isFile = existsSync(path) && statSync(path).isFile();
+  if (!isFile || ["", ".toml"].includes(extname(path).toLowerCase())) throw cause;
+
+  requireKind(path, "experiment");
+  throw new UsageError((say, language) => `${messageOf(cause, language)}\n${say.readAsExperiment(path)}`, { cause });
 }
 
 export const builtInNames = (): string[] => readCatalog().experiments.map(({ name }) => name);

@@ -10,6 +10,7 @@ import type { Language } from "../messages/language.js";
 import { type Command, UsageError, oneOf } from "./command.js";
 import { readTextFile } from "./experiment-file.js";
 import { knobsOf, loadExperiment } from "./experiment.js";
+import { requireKind } from "./file-kind.js";
 import { parse } from "./options.js";
 import { printOutput } from "./output.js";
 
@@ -19,7 +20,7 @@ export const grade: Command = {
     const [name, ...paths] = positionals;
     const { json = false, starter, solution = false } = values;
     const hasPrograms = paths.length > 0 || starter || solution;
-    if (name === undefined || name.endsWith(".java") || !hasPrograms)
+    if (name === undefined || /\.java$/i.test(name) || !hasPrograms)
       throw new UsageError((say) => say.expectedExerciseAndFile);
 
     const knobs = knobsOf(values.knob);
@@ -65,6 +66,7 @@ function isFolder(path: Buffer): boolean {
 
 function read(path: string, bytes: Buffer, language: Language): Submission {
   try {
+    requireKind(path, "java");
     return { path, content: { java: readTextFile(isUtf8(bytes) ? path : bytes, language) } };
   } catch (error) {
     return { path, content: { unreadable: messageOf(error, language) } };

@@ -1,25 +1,73 @@
-// A command's help, from the table of options.
+// The help, from the tables of commands and options. It includes those of the native binary, if that is installed.
 
-import type { Command } from "./command.js";
-import { type CommandName, type Entry, entriesOf, isInNpm } from "./options.js";
+import COMMANDS from "../../../crate/src/commands/commands.json";
+import { type Command, installNative } from "./command.js";
+import { commandMessages } from "./messages.js";
+import { hasNative } from "./native.js";
+import { type CommandName, type Entry, entriesOf, isAvailable, isInNpm } from "./options.js";
 
 const LINE_COLUMNS = 120;
 
 type Row = [term: string, description: string];
 
-export function helpOf(name: CommandName, { usageSuffix, notes }: Command): string {
-  const parameters = entriesOf(name, "arguments").filter(isInNpm).map(argumentRow);
-  const options = entriesOf(name, "options").filter(isInNpm).flatMap(optionRows);
-  const usage = [`Usage: steplog ${name} [OPTIONS]`, ...parameters.map(([term]) => term), usageSuffix];
+const GLOBAL_OPTIONS: Row[] = [
+  ["-h, --help", "Print help, also after a command"],
+  ["-V, --version", "Print version"],
+];
 
-  return [usage.join(" ").trim(), section("Arguments", parameters), section("Options", options), notes]
-    .filter(Boolean)
-    .join("\n\n");
+const NATIVE_SUMMARY = `The native binary also keeps data in files, runs real processes, and has Kafka's command-line tools.
+Once it is installed, this command has those too.`;
+
+/** The commands of this package, and those that only the native binary has. */
+const OWN_COMMANDS = COMMANDS.filter(({ builds }) => builds.includes("npm")).map(commandRow);
+const NATIVE_COMMANDS = COMMANDS.filter(({ builds }) => !builds.includes("npm")).map(commandRow);
+
+function commandRow({ name, about, npmAbout = about }: (typeof COMMANDS)[number]): Row {
+  return [name, npmAbout];
 }
 
-function argumentRow({ value, required, multiple, help = "" }: Entry): Row {
-  return [(required ? `<${value}>` : `[${value}]`) + (multiple ? "..." : ""), help];
+/** The help of `steplog` itself. */
+export function overview(): string {
+  const build = hasNative() ? "with the native binary" : "which runs on WebAssembly";
+  const nativePart = hasNative()
+    ? section("Commands of the native binary", NATIVE_COMMANDS)
+    : `${NATIVE_SUMMARY}\n${installNative(commandMessages.en)}`;
+
+  const paragraphs = [
+    `A Kafka you can step through (the npm package, ${build})`,
+    "Usage: steplog <COMMAND>",
+    section("Commands", OWN_COMMANDS),
+    section("Options", GLOBAL_OPTIONS),
+    nativePart,
+  ];
+  return paragraphs.join("\n\n");
 }
+
+export function helpOf(name: CommandName, { usageSuffix, notes, nativeNotes }: Command): string {
+  const parameters = entriesOf(name, "arguments").filter(isAvailable);
+  const options = entriesOf(name, "options").filter(isAvailable);
+  const usage = [`Usage: steplog ${name} [OPTIONS]`, ...parameters.map(placeholderOf), usageSuffix];
+
+  const isNative = (entry: Entry): boolean => !isInNpm(entry);
+  const nativeRows = [...parameters.filter(isNative).map(argumentRow), ...options.filter(isNative).flatMap(optionRows)];
+
+  const paragraphs = [
+    new Map(OWN_COMMANDS).get(name),
+    usage.join(" ").trim(),
+    section("Arguments", parameters.filter(isInNpm).map(argumentRow)),
+    section("Options", options.filter(isInNpm).flatMap(optionRows)),
+    section("With any of these, the native binary runs the command", nativeRows),
+    notes,
+    hasNative() ? nativeNotes : undefined,
+  ];
+  return paragraphs.filter(Boolean).join("\n\n");
+}
+
+function placeholderOf({ value, required, multiple }: Entry): string {
+  return (required ? `<${value}>` : `[${value}]`) + (multiple ? "..." : "");
+}
+
+const argumentRow = (entry: Entry): Row => [placeholderOf(entry), entry.help ?? ""];
 
 function optionRows({ name, short, value, implied, requires, help, multiple, values = {}, ...entry }: Entry): Row[] {
   let term = short ? `-${short}, --${name}` : `    --${name}`;

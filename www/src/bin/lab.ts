@@ -20,6 +20,7 @@ import { clusterOptions, listenOptions, listeningCluster } from "./cluster-optio
 import { type Command, UsageError, NeedsNative, oneOf, portOf } from "./command.js";
 import { isChapter } from "./experiment-file.js";
 import { compileFile } from "./experiment.js";
+import { requireKind } from "./file-kind.js";
 import { interrupted } from "./interrupted.js";
 import { LIVE_BROKERS, LIVE_NOTICE, type Live, liveView } from "./live.js";
 import { commandMessages } from "./messages.js";
@@ -45,14 +46,18 @@ function withWatchedChapter(args: string[]): string[] {
 /** Throws unless the argument is a chapter or a folder, and the given options go with that. */
 function checkChapterArgument(file: string, given: object): void {
   if (!existsSync(file) && !file.endsWith(".toml")) throw new UsageError((say) => say.unreadable(file, say.noSuchFile));
-  if (!hasChapters(file))
+  if (!hasChapters(file)) {
+    if (!file.endsWith(".toml")) requireKind(file, "chapter");
     throw new UsageError(`unexpected argument \`${file}\`. To show an experiment file, use --watch ${file}`);
+  }
 
   const conflicting = ["listen", "site"].find((option) => option in given);
   if (conflicting) throw new UsageError((say) => say.conflict(`--${conflicting}`, file));
 }
 
-function requireFile(path: string): void {
+function checkWatchedExperiment(path: string): void {
+  requireKind(path, "experiment");
+
   const isFile = existsSync(path) && statSync(path).isFile();
   if (!isFile) throw new UsageError((say) => say.unreadable(path, say.noSuchFile));
 }
@@ -79,7 +84,7 @@ export const lab: Command = {
     const port = portOf(values.port);
     const lang = oneOf("--lang", values.lang, ["en", "zh"]);
     if (!existsSync(join(site, "index.html"))) throw new UsageError(`--site ${site}: it has no index.html`);
-    if (watch !== undefined && watch !== chapterPath) requireFile(watch);
+    if (watch !== undefined && watch !== chapterPath) checkWatchedExperiment(watch);
     // --site can name any folder. Only steplog's own site has embed.html.
     const isOurSite = existsSync(join(site, "embed.html"));
     if (listen !== undefined && !isOurSite) throw new UsageError(`--site ${site}: --listen needs its embed.html`);

@@ -4,11 +4,10 @@
 import TABLE from "../../../crate/src/commands/commands.json";
 import { messageOf } from "../messages/error-message.js";
 import type { Language } from "../messages/language.js";
-import { type Command, UsageError, didYouMean, NeedsNative, installNative } from "./command.js";
+import { type Command, UsageError, didYouMean, NeedsNative } from "./command.js";
 import { isChapter } from "./experiment-file.js";
-import { helpOf } from "./help.js";
-import { commandMessages } from "./messages.js";
-import { nativeBinary, ownVersion, runNative } from "./native.js";
+import { helpOf, overview } from "./help.js";
+import { hasNative, nativeBinary, ownVersion, runNative } from "./native.js";
 import type { CommandName } from "./options.js";
 
 /** Each command loads on demand, since loading them all would be a tenth of a short command's time. */
@@ -26,25 +25,7 @@ const HANDLERS: Record<CommandName, () => Promise<Command>> = {
   sweep: async () => (await import("./sweep/sweep.js")).sweep,
 };
 
-const COMMANDS = TABLE.filter(({ builds }) => builds.includes("npm")).map(({ name, about, npmAbout = about }) => ({
-  name: name as CommandName,
-  about: npmAbout,
-}));
-
-const HELP = `A Kafka you can step through (the npm package, which runs on WebAssembly)
-
-Usage: steplog <COMMAND>
-
-Commands:
-${COMMANDS.map(({ name, about }) => `  ${name.padEnd(9)}${about}`).join("\n")}
-
-Options:
-  -h, --help     Print help, also after a command
-  -V, --version  Print version
-
-The native binary also keeps data in files, runs real processes, and has Kafka's command-line tools.
-Once it is installed, this command has those too.
-${installNative(commandMessages.en)}`;
+const isOwnCommand = (name: string): name is CommandName => Object.hasOwn(HANDLERS, name);
 
 const isHelp = (arg: string): boolean => arg === "--help" || arg === "-h";
 
@@ -56,13 +37,16 @@ function print(text: string): number {
 /**
  * The error for a command that this package lacks. The native binary also accepts names such as `bin/kafka-topics.sh`.
  */
-function unavailable(given: string): UsageError {
+async function unavailable(given: string): Promise<UsageError> {
   const bare = given.replace(/^(.*[/\\])?(kafka-)?|\.(sh|bat)$/g, "");
   if (TABLE.some(({ name, builds }) => name === bare && !builds.includes("npm")))
     return new NeedsNative(`\`steplog ${given}\``);
 
-  const names = COMMANDS.map(({ name }) => name);
-  return new UsageError(`unknown command \`${given}\`${didYouMean(given, names)}. See --help.`);
+  const { unexpectedFile } = await import("./file-kind.js");
+  const names = hasNative() ? TABLE.map(({ name }) => name) : Object.keys(HANDLERS);
+  return (
+    unexpectedFile(given) ?? new UsageError(`unknown command \`${given}\`${didYouMean(given, names)}. See --help.`)
+  );
 }
 
 /** Finds the last `--lang` without the parser, since errors need a language even if the arguments cannot be parsed. */
@@ -79,16 +63,15 @@ function languageOfErrors(args: string[]): Language {
 const ownArguments = (args: string[]): string[] => (args.includes("--") ? args.slice(0, args.indexOf("--")) : args);
 
 async function main([name, ...args]: string[]): Promise<number> {
-  if (name === undefined) throw new UsageError(`expected a command\n\n${HELP}`);
+  if (name === undefined) throw new UsageError(`expected a command\n\n${overview()}`);
   if (name === "help" || isHelp(name))
-    return args[0] && !args[0].startsWith("-") ? main([args[0], "--help"]) : print(HELP);
+    return args[0] && !args[0].startsWith("-") ? main([args[0], "--help"]) : print(overview());
   if (name === "--version" || name === "-V") return print(`steplog ${ownVersion()}`);
 
-  const command = COMMANDS.find((known) => known.name === name);
-  if (!command) throw unavailable(name);
+  if (!isOwnCommand(name)) throw await unavailable(name);
 
-  const handler = await HANDLERS[command.name]();
-  if (ownArguments(args).some(isHelp)) return print(`${command.about}\n\n${helpOf(command.name, handler)}`);
+  const handler = await HANDLERS[name]();
+  if (ownArguments(args).some(isHelp)) return print(helpOf(name, handler));
   return handler.execute(args);
 }
 

@@ -10,6 +10,9 @@ const en = {
   forJavaFiles: (option: string) =>
     `${option} is for Java files. An experiment's file declares its own nodes and topics`,
   unexpectedArgument: (argument: string) => `unexpected argument \`${argument}\`. See --help.`,
+  unexpectedFile: (path: string, advice: string) => `unexpected argument \`${path}\`: ${advice}`,
+  readAsExperiment: (path: string) =>
+    `${path} was read as an experiment, which is a TOML file. \`steplog new NAME\` writes one`,
   missingValue: (option: string) => `${option} needs a value. If it begins with a dash, write ${option}=VALUE`,
   takesNoValue: (option: string) => `${option} takes no value`,
   givenTwice: (option: string) => `${option} is given twice: choose one value`,
@@ -45,6 +48,8 @@ const zh: CommandMessages = {
   unknownOption: (option, hint) => `未知的选项 ${option}${hint}`,
   forJavaFiles: (option) => `${option} 只适用于 Java 文件。实验的节点和 topic 在实验文件中声明`,
   unexpectedArgument: (argument) => `多余的参数 \`${argument}\``,
+  unexpectedFile: (path, advice) => `多余的参数 \`${path}\`：${advice}`,
+  readAsExperiment: (path) => `${path} 已按实验文件（TOML 格式）读取。\`steplog new NAME\` 可以生成一个实验文件`,
   missingValue: (option) => `${option} 后面缺少值。以 - 开头的值请写成 ${option}=VALUE`,
   takesNoValue: (option) => `${option} 不能带值`,
   givenTwice: (option) => `${option} 出现了两次：请只保留一个值`,

@@ -38,6 +38,8 @@ export function nativeBinary(): string | undefined {
   }
 }
 
+export const hasNative = (): boolean => nativeBinary() !== undefined;
+
 /** Runs the binary, and resolves to its exit code. */
 export async function runNative(binary: string, args: string[]): Promise<number> {
   const signals = [...FORWARDED_AS.keys()];

@@ -5,6 +5,7 @@ import { parseArgs } from "node:util";
 
 import TABLE from "../../../crate/src/commands/options.json";
 import { UsageError, didYouMean, NeedsNative } from "./command.js";
+import { hasNative } from "./native.js";
 
 export interface Entry {
   name: string;
@@ -47,6 +48,9 @@ interface Parsed<O> {
 }
 
 export const isInNpm = ({ only }: Entry): boolean => only !== "native";
+
+/** Whether this package has the entry, or can pass it on to the native binary. */
+export const isAvailable = (entry: Entry): boolean => isInNpm(entry) || hasNative();
 
 export function entriesOf(command: CommandName, kind: "arguments" | "options"): Entry[] {
   const common: Entries = TABLE.common;
@@ -113,7 +117,7 @@ function read(args: string[], entries: Entry[]): { values: object; positionals: 
     const { name, rawName, value, inlineValue } = token;
     const entry = entries.find((known) => known.name === name);
     if (!entry) {
-      const known = entries.filter(isInNpm).map((option) => `--${option.name}`);
+      const known = entries.filter(isAvailable).map((option) => `--${option.name}`);
       throw new UsageError((say) => say.unknownOption(rawName, didYouMean(rawName, known, say)));
     }
 

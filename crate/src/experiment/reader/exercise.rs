@@ -104,7 +104,7 @@ pub(super) fn read(mut section: Section<'_>, experiment: &Experiment, knobs: &[K
 /// Reads `faults`, and returns them in the order of [`ExerciseFault::ALL`].
 fn faults(section: &mut Section<'_>, experiment: &Experiment) -> Read<Vec<ExerciseFault>> {
     let listed = section
-        .optional("faults", |section, key| section.words(key, &ExerciseFault::ALL))?
+        .optional("faults", |section, key| section.faults(key, &ExerciseFault::ALL))?
         .unwrap_or_default();
     let mut faults = ExerciseFault::ALL.map(|(_, fault)| fault).to_vec();
     faults.retain(|fault| listed.contains(fault));
@@ -160,7 +160,7 @@ fn without_faults(section: &mut Section<'_>) -> Read<Vec<ExerciseFault>> {
     match value.get_ref().as_bool() {
         Some(true) => Ok(ExerciseFault::ALL.map(|(_, fault)| fault).to_vec()),
         Some(false) => Ok(Vec::new()),
-        None => section.words("without_faults", &ExerciseFault::ALL),
+        None => section.faults("without_faults", &ExerciseFault::ALL),
     }
 }
 

@@ -17,7 +17,7 @@
 use super::cluster::ROLES;
 use super::scenario::Reader;
 use super::section::Section;
-use super::source::{Read, Source};
+use super::source::{At, Read, Source};
 use crate::broker::config::list;
 use crate::experiment::{
     Direction, Fault, FaultKind, FaultTransition, FrameFault, NodeSelector, Party, Restart, Role, ServerNode, StopMode,
@@ -67,7 +67,7 @@ impl<'a> Reader<'a> {
         nodes: &[ServerNode],
         programs: &[Program],
     ) -> Read<Fault> {
-        let (begins, what) = match section.word("kind", &KINDS)? {
+        let (begins, what) = match section.fault("kind", &KINDS)? {
             Kind::Down(_) if section.has("client") && !section.has("node") => {
                 self.client_fault(&mut section, names, programs)?
             }
@@ -134,7 +134,7 @@ impl<'a> Reader<'a> {
         if !is_java {
             return Err(self.source.error_at(client.byte, message!("file-client-fault")));
         }
-        if kind.value != Verb::Kill.name() {
+        if Verb::named(kind.value) != Some(Verb::Kill) {
             return Err(self.source.error_at(kind.byte, message!("file-client-fault")));
         }
 
@@ -297,8 +297,13 @@ impl<'a> Reader<'a> {
     }
 
     fn frame_action(&self, section: &mut Section<'a>, direction: Direction) -> Read<FrameAction> {
-        let action_byte = section.text("action")?.byte;
-        let verb = section.word("action", &ACTIONS.map(|verb| (verb.name(), verb)))?;
+        let At { value: action, byte: action_byte } = section.text("action")?;
+        let verb = match (action, direction) {
+            // This name describes an effect, which needs a cut after the request but before the response.
+            ("lost-response", Direction::Response) => Verb::CutBefore,
+            _ => section.fault("action", &ACTIONS.map(|verb| (verb.name(), verb)))?,
+        };
+
         let span = match verb {
             Verb::SendAgain if direction == Direction::Response => {
                 let message = message!("file-duplicate-response");

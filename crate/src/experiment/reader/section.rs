@@ -23,6 +23,7 @@ use crate::node::Duration;
 use crate::ordered::BTreeMap;
 use crate::script::expression::Value;
 use crate::script::syntax;
+use crate::sim::Verb;
 use crate::spelling::{excerpt, nearest};
 
 /// The key with which a table in a list exists only for some values of a knob, which is a choice of the reader.
@@ -243,6 +244,20 @@ impl<'a> Section<'a> {
         texts
             .into_iter()
             .map(|text| one_of(self.source, text.value, text.byte, words))
+            .collect()
+    }
+
+    /// Reads one of `faults`, under any of its names.
+    pub fn fault<T: Copy>(&mut self, key: &'static str, faults: &[(&str, T)]) -> Read<T> {
+        let text = self.text(key)?;
+        one_of_faults(self.source, text, faults)
+    }
+
+    pub fn faults<T: Copy>(&mut self, key: &'static str, faults: &[(&str, T)]) -> Read<Vec<T>> {
+        let texts = self.texts(key)?;
+        texts
+            .into_iter()
+            .map(|text| one_of_faults(self.source, text, faults))
             .collect()
     }
 
@@ -539,6 +554,12 @@ fn one_of<T: Copy>(source: Source<'_>, word: &str, byte: usize, words: &[(&str, 
     }
     let all: Vec<&str> = words.iter().map(|(spelt, _)| *spelt).collect();
     Err(source.error_at(byte, invalid_value(word, &all)))
+}
+
+/// Like [`one_of`], but accepts a fault's aliases too. The error lists only the names in `faults`.
+fn one_of_faults<T: Copy>(source: Source<'_>, text: At<&str>, faults: &[(&str, T)]) -> Read<T> {
+    let synonym = faults.iter().find(|(name, _)| Verb::are_synonyms(name, text.value));
+    one_of(source, synonym.map_or(text.value, |(name, _)| name), text.byte, faults)
 }
 
 fn invalid_value(word: &str, valid: &[&str]) -> Message {

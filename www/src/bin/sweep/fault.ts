@@ -3,6 +3,8 @@
 // The first word is the action. Each action belongs to a kind, which is what `--faults` selects. The sweep finds the
 // moment for most faults with a request fault of the cluster, which cuts, holds or fails one matching request.
 
+import { areFaultSynonyms } from "../../../pkg/steplog.js";
+import { loadEngine } from "../../engine/node.js";
 import { UsageError, oneOf } from "../command.js";
 
 export const KINDS = ["request", "crash", "shutdown", "slow", "reject", "rebalance", "failover"] as const;
@@ -78,6 +80,8 @@ const ACTIONS = {
 /** The first word of a fault's text. */
 export type Action = keyof typeof ACTIONS;
 
+const ACTION_NAMES = Object.keys(ACTIONS) as Action[];
+
 /** `keys` are what follows the API in the fault's text, such as `skip=2`. */
 export function createFault(action: Action, api: string, keys: string[]): Fault {
   const { kind, atRequest, followsDelivery }: Definition = ACTIONS[action];
@@ -107,11 +111,32 @@ function parseDelivery(text: string, keys: string[]): Delivery {
   return delivery;
 }
 
+/** The one of `names` that stands for the same fault as `word`, such as `crash` for `kill`. */
+function synonymOf<T extends string>(word: string, names: readonly T[]): T | undefined {
+  loadEngine();
+  return names.find((name) => areFaultSynonyms(name, word));
+}
+
+/** Parses one name of `--faults`. */
+export function parseKind(word: string): Kind | "all" {
+  const kind = synonymOf(word, KINDS);
+  if (kind) return kind;
+
+  const action = synonymOf(word, ACTION_NAMES);
+  if (action)
+    throw new UsageError(
+      `--faults ${word}: this is one fault of a kind. Use --faults ${ACTIONS[action].kind}, or --only "${word} api=Produce"`,
+    );
+  return oneOf("--faults", word, [...KINDS, "all"]);
+}
+
 export function parseFault(text: string): Fault {
-  const [, action, api, keys] = /^\s*(\S+)\s+api=(\w+)(?:\s+(.*\S))?\s*$/s.exec(text) ?? [];
-  if (!action || !api)
+  const [, word, api, keys] = /^\s*(\S+)\s+api=(\w+)(?:\s+(.*\S))?\s*$/s.exec(text) ?? [];
+  if (!word || !api)
     throw new UsageError(
       `--only ${text}: expected a fault that a sweep has printed, e.g. "crash-after api=OffsetCommit"`,
     );
-  return createFault(oneOf("--only", action, Object.keys(ACTIONS) as Action[]), api, keys ? [keys] : []);
+
+  const action = synonymOf(word, ACTION_NAMES) ?? oneOf("--only", word, ACTION_NAMES);
+  return createFault(action, api, keys ? [keys] : []);
 }

@@ -7,10 +7,10 @@ import { parseArgs } from "node:util";
 
 import { shellQuoted } from "../../basics/shell-words.js";
 import { clusterOptions, listenOptions } from "../cluster-options.js";
-import { type Command, UsageError, integer, oneOf } from "../command.js";
+import { type Command, UsageError, integer } from "../command.js";
 import { interrupted } from "../interrupted.js";
 import { parse } from "../options.js";
-import { type Fault, KINDS, type Kind, parseFault } from "./fault.js";
+import { type Fault, KINDS, type Kind, parseFault, parseKind } from "./fault.js";
 import { discardJunit, saveJunit } from "./junit.js";
 import { runSweep } from "./runs.js";
 import type { Sweep } from "./settings.js";
@@ -128,7 +128,7 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; jun
 /** Parses the values of `--faults`, each of which is a list with commas. */
 function parseKinds(lists: string[]): (Kind | "all")[] {
   const names = lists.flatMap((list) => list.split(","));
-  return names.map((name) => oneOf("--faults", name.trim(), [...KINDS, "all"]));
+  return names.map((name) => parseKind(name.trim()));
 }
 
 /** The given options that are needed to repeat a run, as arguments. */
