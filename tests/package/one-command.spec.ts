@@ -101,12 +101,19 @@ const IN_BOTH: Case[] = [
   ["a.md", 2, CHAPTER],
 ];
 
-const CASES: Record<string, Case[]> = {
+const CASES: Record<"npm" | "native", Case[]> = {
   npm: [
     ...IN_BOTH,
     ["check a.toml", 2, EXPERIMENT],
     ["export a.md", 2, CHAPTER],
     ["html Hello.JAVA -o a.html", 2, JAVA],
+  ],
+  native: [
+    ...IN_BOTH,
+    ["run a.md", 2, CHAPTER],
+    ["lab a.md", 2, CHAPTER],
+    ["trace a.md", 2, CHAPTER],
+    ["simulate a.md", 2, CHAPTER],
   ],
 };
 

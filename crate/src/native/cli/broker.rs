@@ -13,6 +13,7 @@ use tracing::{info, warn};
 
 use super::{Outcome, memory_limit, topics};
 use crate::broker::{Server, ServerConfig};
+use crate::commands::input_kind::InputKind;
 use crate::config::Listener;
 use crate::controller::SUPPORTED_FEATURES;
 use crate::disk::{Disk, DiskError, MemoryDisk};
@@ -147,6 +148,12 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
 fn configure(arguments: &Arguments) -> Result<ServerConfig, String> {
     if let Some(port) = arguments.port {
         return Err(format!("broker has no --port option. Use --set listeners=PLAINTEXT://127.0.0.1:{port}"));
+    }
+    // Almost any text is a valid properties file, so the broker would start with the defaults.
+    if let Some(file) = &arguments.file {
+        InputKind::Properties
+            .check(&file.to_string_lossy())
+            .map_err(|error| error.to_string())?;
     }
 
     let environment = if arguments.from_env { sorted_environment() } else { Vec::new() };

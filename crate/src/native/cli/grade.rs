@@ -6,6 +6,7 @@ use std::path::Path;
 use super::knobs::Knobs;
 use super::{Outcome, print_output};
 use crate::commands::grade::Grade;
+use crate::commands::input_kind::InputKind;
 use crate::commands::submissions::{Submission, SubmissionContent};
 use crate::message::{Argument, Language, Message, message};
 use crate::native::experiment::{File, load};
@@ -28,7 +29,7 @@ pub struct Arguments {
 }
 
 pub fn execute(Arguments { exercise, file, knobs, json, solution, lang, .. }: Arguments) -> Result<(), Outcome> {
-    if exercise.ends_with(".java") {
+    if InputKind::of(&exercise) == Some(InputKind::Java) {
         return Err(Outcome::Wrong(message!("check-exercise-first").text(lang)));
     }
 
@@ -79,6 +80,10 @@ fn submission(path: &Path, content: SubmissionContent) -> Submission {
 }
 
 fn read_java(path: &Path, language: Language) -> SubmissionContent {
+    if let Err(error) = InputKind::Java.check(&path.to_string_lossy()) {
+        return SubmissionContent::Unreadable(error.text(language));
+    }
+
     match File::java(path, language) {
         Ok(file) => SubmissionContent::Java(file.text),
         Err(error) => SubmissionContent::Unreadable(error.to_message().text(language)),

@@ -5,6 +5,7 @@ use std::io::{ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
 use super::{BIND_ADVICE, Outcome, print, topics};
+use crate::commands::input_kind::InputKind;
 use crate::gateway::AddressOptions;
 use crate::native::lab::LabServer;
 use crate::native::lab::live::{BROKERS, Host, start_cluster};
@@ -44,6 +45,12 @@ pub struct Arguments {
 pub fn execute(
     Arguments { port, watch, site, listen, topics, set, bind, advertise }: Arguments,
 ) -> Result<(), Outcome> {
+    if let Some(file) = &watch {
+        InputKind::Experiment
+            .check(&file.to_string_lossy())
+            .map_err(Outcome::wrong)?;
+    }
+
     let site = find_site(site).map_err(|problem| Outcome::Wrong(format!("{problem}. {HOW_TO_GET_THE_SITE}")))?;
     if let Some(file) = watch.as_ref().filter(|file| !file.is_file()) {
         let message = format!("--watch {}: no such file. Give the path of an experiment file.", file.display());

@@ -36,8 +36,9 @@ use clap::error::{ContextKind, ErrorKind};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 use super::{os, random_seed, runtime};
+use crate::commands::input_kind::InputKind;
 use crate::commands::output::{ExitStatus, Output};
-use crate::message::Language;
+use crate::message::{Language, Message, message};
 use crate::pasted::note_on_arguments;
 use crate::tools::{AbsentTool, ToolKind, script_name};
 
@@ -251,6 +252,10 @@ fn invalid_command_line(error: &clap::Error) -> Outcome {
     }
 
     let language = language::of_errors(&arguments());
+    if let Some(advice) = advice_for_unexpected_file(error) {
+        return Outcome::Wrong(advice.text(language));
+    }
+
     if language != Language::English
         && let Some(message) = language::parse_error(error)
     {
@@ -259,6 +264,19 @@ fn invalid_command_line(error: &clap::Error) -> Outcome {
 
     let _ = error.print();
     if error.use_stderr() { Outcome::Wrong(String::new()) } else { Outcome::Success }
+}
+
+/// Names the command that takes a file, if clap has found that file in place of a command or as a surplus argument.
+fn advice_for_unexpected_file(error: &clap::Error) -> Option<Message> {
+    let context = match error.kind() {
+        ErrorKind::InvalidSubcommand => ContextKind::InvalidSubcommand,
+        ErrorKind::UnknownArgument => ContextKind::InvalidArg,
+        _ => return None,
+    };
+
+    let argument = error.get(context)?.to_string();
+    let advice = InputKind::of(&argument)?.advice(&argument);
+    Some(message!("cli-unexpected-argument", argument).with_detail(&advice))
 }
 
 /// What to use instead of a well-known command that this binary does not have.

@@ -7,6 +7,7 @@ use std::sync::Arc;
 use super::knobs::Knobs;
 use super::run_java::is_java_file;
 use super::{Outcome, print_output, remark};
+use crate::commands::input_kind::InputKind;
 use crate::commands::java_run::{client_listings, refuse_invented_topics};
 use crate::commands::output::escape_controls;
 use crate::commands::report::{self, RunOptions, RunResults};
@@ -81,7 +82,9 @@ impl Arguments {
     /// Rejects the arguments and options that apply only to a run of Java files.
     fn check_for_experiment(&self) -> Result<(), Message> {
         match self.more.iter().find(|path| !is_java_file(path)) {
-            Some(path) if path.ends_with(".md") => Err(message!("cli-chapter-needs-npm", path)),
+            Some(path) if InputKind::of(path) == Some(InputKind::Chapter) => {
+                Err(message!("cli-chapter-needs-npm", path))
+            }
             Some(argument) => Err(message!("cli-unexpected-argument", argument)),
             None if self.brokers.is_some() => Err(message!("run-java-option-for-java", option = "--brokers")),
             None if !self.args.is_empty() => Err(message!("run-java-option-for-java", option = "--arg")),

@@ -7,6 +7,7 @@ use std::sync::{Arc, Mutex};
 use indicatif::{ProgressBar, ProgressStyle};
 
 use super::{Outcome, print};
+use crate::message::Argument;
 use crate::native::experiment;
 use crate::native::simulation::{EventLog, Failure, read, run, watch_and_log, write};
 use crate::node::{Rule, RuleText};
@@ -75,7 +76,10 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
 fn run_seeds(arguments: &Arguments) -> Result<Tally, Outcome> {
     let Arguments { without, trace, .. } = *arguments;
     let given = match &arguments.experiment {
-        Some(name) => Some(Arc::new(experiment::find(name).map_err(Outcome::wrong)?)),
+        Some(name) => {
+            let found = experiment::find(name).map_err(|error| experiment::explain_failure(name, error.to_message()));
+            Some(Arc::new(found.map_err(Outcome::wrong)?))
+        }
         None => None,
     };
     let is_random = given.is_none() && without.is_none();

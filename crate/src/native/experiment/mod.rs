@@ -9,9 +9,11 @@ mod java;
 mod sources;
 
 use std::fmt;
+use std::path::Path;
 
 pub(crate) use self::file::{File, file_at};
 pub(crate) use self::java::compile_java;
+use crate::commands::input_kind::InputKind;
 use crate::experiment::java::ClientListing;
 use crate::experiment::reader::{self, Catalog, ReadError};
 use crate::experiment::{Experiment, Lesson};
@@ -84,7 +86,7 @@ pub enum FindError {
 impl Argument for FindError {
     fn to_message(&self) -> Message {
         match self {
-            FindError::Unknown(name) if std::path::Path::new(&format!("{name}.toml")).is_file() => {
+            FindError::Unknown(name) if Path::new(&format!("{name}.toml")).is_file() => {
                 let message = message!("file-unknown-experiment", name);
                 message!("did-you-mean", message, nearest = format!("./{name}.toml"))
             }
@@ -123,16 +125,30 @@ pub fn find_lesson(name: &str) -> Result<Lesson, FindError> {
 /// Finds a lesson for a command, and prints the file's warnings. `listings` become the programs of their clients. The
 /// error has all errors of the file, each with its source line.
 pub(crate) fn load(name: &str, listings: &[ClientListing], language: Language) -> Result<Lesson, Message> {
-    let file = File::find(name).map_err(|error| error.to_message())?;
+    let file = File::find(name).map_err(|error| explain_failure(name, error.to_message()))?;
     let catalog = Some(built_in());
     let listed = Vec::from_iter(listings.iter().map(|listing| listing.client.clone()));
     let lesson = reader::check_lesson(&file.name, &file.path, &file.text, catalog, &listed)
-        .map_err(|errors| file.render(&errors))?;
+        .map_err(|errors| explain_failure(name, file.render(&errors)))?;
 
     for warning in lesson.translated_warnings() {
         file::warn(file.render(&[warning]), language);
     }
     lesson.with_listings(listings)
+}
+
+/// The error to print if `name` could not be loaded. An experiment may be in a file of any name, so the extension
+/// counts only after such a failure.
+pub(crate) fn explain_failure(name: &str, error: Message) -> Message {
+    let path = Path::new(name);
+    if !path.is_file() || path.extension().is_none() {
+        return error;
+    }
+
+    if InputKind::of(name).is_none() {
+        return Message::joined(vec![error, message!("cli-read-as-experiment", path = name)], "\n");
+    }
+    InputKind::Experiment.check(name).err().unwrap_or(error)
 }
 
 fn find_with<T>(name: &str, read: ReadFile<T>) -> Result<T, FindError> {
