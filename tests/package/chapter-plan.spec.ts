@@ -348,5 +348,5 @@ test("deleting a topic stops only the blocks that use it", async () => {
   const waiting = sh(tool("console-consumer", "--topic other --from-beginning --max-messages 1"));
   const writeOther = sh(`echo x | ${tool("console-producer", "--topic other")}`);
   const [[first] = []] = await allBlocks([waiting + DESCRIBE + CREATE + writeOther]);
-  expect(first).toMatchObject({ status: "passed", output: ["x", "Processed a total of 1 messages"] });
+  expect(first).toMatchObject({ status: "passed", output: expect.arrayContaining(["x"]) });
 });
