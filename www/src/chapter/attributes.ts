@@ -6,6 +6,9 @@ export const ALL_BLOCKS = "data-step-commands";
 /** The blocks after this element have a new cluster: the element itself if it is a lab, or else an empty broker. */
 export const NEW_CLUSTER = "data-step-cluster";
 
+/** The blocks after this element have a new cluster, with the brokers that it lists and nothing else prepared. */
+export const BROKERS = "data-step-brokers";
+
 /** Why a `<pre>` has no Run. `steplog lab` and `html` write it, so that their pages need not wait for the engine. */
 export const SKIPPED = "data-step-skipped";
 

@@ -60,9 +60,11 @@ export interface Block extends Fence {
   mustFail: "compile" | "run" | undefined;
   /** The text tells the reader to stop it before the next block. */
   stops: boolean;
-  /** Its markup gives its consumer sample records, as a plan may do. */
+  /** Its markup gives its consumer sample records and its producer sample lines, as a plan may do. */
   getsSamples: boolean;
-  /** The author has not marked the block. If it needs something that steplog lacks, it is skipped and does not fail. */
+  /** Its markup adds a wait after its last command, as a plan may do. */
+  waits: boolean;
+  /** Its markup does not require it. If it needs something that steplog lacks, it is skipped and does not fail. */
   isOptional: boolean;
 }
 
@@ -83,6 +85,9 @@ const attribute = ({ tags }: Fence, name: string): string | undefined =>
   tags.map((tag) => tag.getAttribute(name) ?? undefined).find((value) => value !== undefined);
 
 const commandOf = ({ tags }: Fence): Tag | undefined => tags.find(({ localName }) => localName === "step-command");
+
+/** Whether a block would be optional if its output were not marked. */
+export const isOptionalUnmarked = (block: Block): boolean => !commandOf(block) && block.mustFail === undefined;
 
 /** The commands that call a tool, and those that set a variable or write a file for a later one. */
 function kafkaCommands(fences: Fence[]): Set<Fence> {
@@ -175,7 +180,7 @@ class ChapterBuilder {
     }
 
     block.expected = fence;
-    block.isOptional = false;
+    if (attribute(block, "data-step-optional") === undefined) block.isOptional = false;
   }
 
   #addSetup(fence: Fence): void {
@@ -216,6 +221,7 @@ class ChapterBuilder {
       mustFail,
       stops: attribute(fence, "data-step-stops") !== undefined,
       getsSamples: attribute(fence, "data-step-samples") !== undefined,
+      waits: attribute(fence, "data-step-waits") !== undefined,
       isOptional: !command && mustFail === undefined,
     });
     chapter.blocks.push(block);

@@ -16,6 +16,9 @@ const HEADING = /^[A-Z#(][A-Z_()-]*$/;
 /** One of the fields, separated by tabs, with which kafka-topics describes a partition. */
 const LABEL = /^[A-Z][A-Za-z ]*:/;
 
+/** What the JVM prints before an uncaught exception. */
+const UNCAUGHT = /^Exception in thread "[^"]*" /;
+
 /** Removes any `^C`, and collapses white space. The width of spaces must not count, since tools align their tables. */
 export const normalized = (line: string): string => line.replace(INTERRUPT, "").trim().replace(/\s+/g, " ");
 
@@ -145,8 +148,14 @@ export function withQuotedColumns(printed: PrintedLine[], expected: string): Pri
   });
 }
 
+const withoutThreads = (printed: PrintedLine[]): PrintedLine[] =>
+  printed.map((line) => ({ ...line, text: line.text.replace(UNCAUGHT, "") }));
+
+/** Whether `expected` matches the output, or what an author quotes of it: some columns, or an exception alone. */
 export const isExpected = (printed: PrintedLine[], expected: string): boolean =>
-  matches(printed, expected) || matches(withQuotedColumns(printed, expected), expected);
+  matches(printed, expected) ||
+  matches(withQuotedColumns(printed, expected), expected) ||
+  matches(withoutThreads(printed), expected);
 
 /** Whether `expected` matches the output, and includes the first printed line that has this error. */
 export function showsError(printed: PrintedLine[], expected: string, error: string): boolean {

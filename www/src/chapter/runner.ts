@@ -80,8 +80,6 @@ export interface Result {
   job?: Job;
   /** What the plan has prepared for this block, without what it had already prepared for earlier blocks. */
   prepared?: Partial<Assumed>;
-  /** What the block assumes, if the plan has not prepared that because the author has used markup. */
-  unprepared?: Assumed | undefined;
   /** Why there is no job, if there is none. */
   outcome?: Outcome;
   /** The blocks that were running on its cluster when it started. */
@@ -98,6 +96,8 @@ export class Runner<L extends Lab> {
   readonly #runs = new Map<Tag, BlockRun>();
   /** The plan's steps that have run on each cluster, each with its time in microseconds. */
   readonly #stepsRun = new WeakMap<ChapterCluster, Map<Step, number>>();
+  /** The clusters whose brokers a result has named. */
+  readonly #reportedClusters = new WeakSet<ChapterCluster>();
   /** Resolves when the latest call of `start` has finished. The next call waits for it. */
   #starting: Promise<unknown> = Promise.resolve();
 
@@ -186,23 +186,22 @@ export class Runner<L extends Lab> {
       // The listing does not start, but its lab and its set-up must still be right. The exception is a scenario's
       // client with errors, because the scenario is opened with that listing as one of its programs.
       const isBrokenClient = block.client !== "" && check.errors.length > 0;
-      if (!isBrokenClient) await this.#prepare(chapter, block, {});
-      return { block, outcome: { check } };
+      if (isBrokenClient) return { block, outcome: { check } };
+      return { block, outcome: { check }, prepared: this.#news(await this.#prepare(chapter, block, {})) };
     }
 
-    const { cluster, job, plan, steps } = await this.start(chapter, block, language, check && { check });
+    const run = await this.start(chapter, block, language, check && { check });
+    const { cluster, job } = run;
     const beside = cluster.running.filter((other) => other !== job).map((other) => other.block);
     await cluster.settle(job);
+    return { block, job, beside, prepared: this.#news(run) };
+  }
 
-    // The brokers are reported only with a cluster's first block.
-    const isFirstOnCluster = [...this.#runs.values()].every((run) => run.cluster !== cluster || run.job === job);
-    const prepared = { own: steps, ...(isFirstOnCluster && { brokers: plan.brokers }) };
-
-    // Without a lab, only a set-up or an expected result switches the preparation off. The result then says what the
-    // plan would have prepared.
-    const isPreparationSwitchedOff = !clusterPlan.isPrepared && !this.#host.labOf(block);
-    const unprepared = isPreparationSwitchedOff ? await clusterPlan.assumedBy(block) : undefined;
-    return { block, job, beside, prepared, unprepared };
+  /** What was prepared for a block, and not for an earlier one. The brokers go with a cluster's first block. */
+  #news({ cluster, plan, steps }: Omit<BlockRun, "job">): Partial<Assumed> {
+    const isFirstOnCluster = !this.#reportedClusters.has(cluster);
+    this.#reportedClusters.add(cluster);
+    return { own: steps, ...(isFirstOnCluster && { brokers: plan.brokers }) };
   }
 
   /** Ends the blocks that still run, as a reader who has come to the chapter's end. */
@@ -255,7 +254,7 @@ export class Runner<L extends Lab> {
     const plan = await clusterPlan.of(block);
     const cluster = await this.#clusterFor(chapter, block, plan.brokers, choices);
     await cluster.returnToPresent();
-    for (const topic of plan.deletedTopics) await cluster.vacateTopic(topic);
+    for (const topic of plan.vacatedTopics) await cluster.vacateTopic(topic);
     const steps = await this.#runSteps(cluster, plan);
     for (const step of plan.undoneSteps) this.#stepsRun.get(cluster)?.delete(step);
 

@@ -62,7 +62,7 @@ export interface Verdict {
 }
 
 /** What the markup says about a block. */
-type Marked = Partial<Pick<Block, "language" | "mustFail" | "isOptional">> & {
+type Marked = Partial<Pick<Block, "language" | "mustFail" | "isOptional" | "getsSamples">> & {
   expected?: { text: string } | undefined;
 };
 
@@ -298,11 +298,11 @@ function skipped(...notes: string[]): Verdict {
  * Some things that steplog does not support show only when a block runs. This turns such failures into commands that
  * were left out. If no Kafka command and no other failure remains, the whole block is unsupported.
  */
-function withUnsupportedLeftOut(outcome: Outcome): Outcome {
+function withUnsupportedLeftOut(block: Marked, outcome: Outcome): Outcome {
   const { commands = [], leftOut = [], program } = outcome;
   if (program?.isUnsupported && program.state.kind === "stopped") return { unsupported: program.state.why };
 
-  const hasReadSamples = outcome.readsSamples && Boolean(outcome.received);
+  const hasReadSamples = (outcome.readsSamples || block.getsSamples) && Boolean(outcome.received);
   const parseError = hasReadSamples ? program?.exceptions.find((error) => PARSE_ERROR.test(error)) : undefined;
   if (parseError) return { unsupported: inBoth((language) => planMessages[language].otherFormat(parseError)) };
 
@@ -349,7 +349,7 @@ function failuresOf(block: Marked, outcome: Outcome, language: Language): Failur
 }
 
 export function verdictOf(block: Marked, rawOutcome: Outcome, language: Language): Verdict {
-  const outcome = block.isOptional ? withUnsupportedLeftOut(rawOutcome) : rawOutcome;
+  const outcome = block.isOptional ? withUnsupportedLeftOut(block, rawOutcome) : rawOutcome;
   const { commands = [], outputs = [[]], obstacle, unsupported } = outcome;
   if (unsupported) return skipped(unsupported[language]);
 

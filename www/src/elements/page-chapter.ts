@@ -1,6 +1,6 @@
 // Reads the page's code blocks into a `Chapter`, which is the form that the runner in chapter/ works on.
 
-import { ALL_BLOCKS, NEW_CLUSTER } from "../chapter/attributes.js";
+import { ALL_BLOCKS, BROKERS, NEW_CLUSTER } from "../chapter/attributes.js";
 import { readChapter, type Block, type Chapter, type Fence, type Tag } from "../chapter/blocks.js";
 import { CodeBlock } from "../dom/code-block.js";
 
@@ -22,8 +22,8 @@ function fenceOf(pre: HTMLElement, withEdits: boolean): Fence | undefined {
 
 export function pageChapter(root: ParentNode = document, withEdits = true): Chapter {
   const parts: (Fence | Tag)[] = [];
-  for (const element of root.querySelectorAll<HTMLElement>(`pre, [${NEW_CLUSTER}]`)) {
-    if (element.hasAttribute(NEW_CLUSTER)) parts.push(element);
+  for (const element of root.querySelectorAll<HTMLElement>(`pre, [${NEW_CLUSTER}], [${BROKERS}]`)) {
+    if (element.hasAttribute(NEW_CLUSTER) || element.hasAttribute(BROKERS)) parts.push(element);
 
     const fence = element.localName === "pre" ? fenceOf(element, withEdits) : undefined;
     if (fence) parts.push(fence);

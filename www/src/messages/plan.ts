@@ -41,10 +41,8 @@ const en = {
   noTransactions: "No transaction wrote the sample records, so they do not show what `read_committed` leaves out.",
   awaits: (topics: string[]): string =>
     `A later block writes to ${quoted(topics, " and ")}. Leave this consumer running, and run that block.`,
-  pasteSetup:
-    "This cluster has markup, so nothing is prepared for it. To give it what the text assumes, paste this before the block:",
-  pasteLab:
-    "The text assumes other brokers, and a cluster with markup has only broker 1. Paste this before its first block:",
+  invalidBrokers: (list: string, countMax: number, idMax: number): string =>
+    `data-step-brokers="${list}" is invalid. List up to ${countMax} different ids from 0 to ${idMax}, such as "1,2,3".`,
 };
 
 const zh: typeof en = {
@@ -82,8 +80,8 @@ const zh: typeof en = {
     `steplog 先删除了 \`${topic}\`。前面的代码块已经用到这个 topic，而 Kafka 会拒绝创建已存在的 topic。`,
   noTransactions: "示例消息不是事务写入的，因此看不出 `read_committed` 会略去哪些消息。",
   awaits: (topics) => `后面的代码块会写入 ${quoted(topics, "、")}。请让这个消费者继续运行，再运行那个代码块。`,
-  pasteSetup: "这个集群带有标记，因此不会自动准备。要提供正文假定的内容，请把下面这段粘贴到代码块之前：",
-  pasteLab: "正文假定还有其他 broker，而带有标记的集群只有 broker 1。请把下面这段粘贴到它的第一个代码块之前：",
+  invalidBrokers: (list, countMax, idMax) =>
+    `data-step-brokers="${list}" 无效。请列出至多 ${countMax} 个互不相同的 id，范围是 0 到 ${idMax}，例如 "1,2,3"。`,
 };
 
 export const planMessages = { en, zh };

@@ -4,8 +4,8 @@
 // Then it runs each chapter in the simulator, and with `--real` again on native processes. A block's marked output is
 // the code block that the author has marked as its expected output.
 
-import { readChapter } from "../../chapter/blocks.js";
-import { type Host, type Result, Runner } from "../../chapter/runner.js";
+import { isOptionalUnmarked, readChapter } from "../../chapter/blocks.js";
+import { type Host, type Result, Runner, outcomeOf } from "../../chapter/runner.js";
 import type { Language } from "../../messages/language.js";
 import { UsageError } from "../command.js";
 import { printable } from "../output.js";
@@ -13,10 +13,11 @@ import { realMessages } from "../real/messages.js";
 import { RealLabs, checkRequirements } from "../real/real-labs.js";
 import { readContents } from "./contents.js";
 import { Elements } from "./elements.js";
-import { FileLabs } from "./file-labs.js";
+import { FileLabs, type Trial } from "./file-labs.js";
 import { MarkdownFile, type MarkdownTag, lineOf } from "./markdown.js";
 import { type ChapterMessages, chapterMessages } from "./messages.js";
 import { isBlockIncluded } from "./parts.js";
+import { preparationMarkup, unpreparedClusters } from "./preparation.js";
 import {
   blockReport,
   countOf,
@@ -29,10 +30,13 @@ import {
   type ElementReport,
   type JudgedBlock,
 } from "./report.js";
-import { type Update, updateFile } from "./update.js";
+import { type Addition, type Update, addToFile, updateFile } from "./update.js";
+import { generalized } from "./variation.js";
 
 /** The exit code if nothing has failed, but some blocks could not run on real processes. */
 const EXIT_NOT_ALL_REAL = 3;
+/** The seeds of the runs that show `--update` which parts of an output vary. */
+const OTHER_SEEDS = [101n, 102n, 103n, 104n];
 
 interface Options {
   /** `--marked`: only the blocks that the author has marked are run. */
@@ -46,12 +50,17 @@ interface Options {
 }
 
 /** Reads a file's blocks and labs. It adds any mistake in their markup to `file.mistakes`. */
-function readLabs(file: MarkdownFile, { marked, language }: Options): FileLabs {
+function readLabs(file: MarkdownFile, { marked, language }: Options, trial?: Trial): FileLabs {
   const chapter = readChapter(file.parts, marked ? "off" : "");
   for (const { fence, reason } of chapter.unused) file.report(lineOf(fence), chapterMessages[language].unused[reason]);
-  const labs = new FileLabs(file, chapter, language);
+  const labs = new FileLabs(file, chapter, language, trial);
   if (file.mistakes.length === 0) labs.reportInvalid();
   return labs;
+}
+
+/** Reads a chapter from its file once more. A plan belongs to the objects of one reading. */
+function readAgain({ file, language }: FileLabs, options: Options, trial?: Trial): FileLabs {
+  return readLabs(new MarkdownFile(file.path, language, [file.project.root]), options, trial);
 }
 
 /** The result of running one chapter's blocks. */
@@ -103,6 +112,50 @@ async function runForReal(labs: FileLabs, simulated: JudgedBlock[]): Promise<Cha
   return { ...result, real: { processes: host.processes, skipped } };
 }
 
+/** The markup that would give the chapter's clusters what their marks have switched off, in the order of the file. */
+async function missingPreparation(labs: FileLabs, judged: JudgedBlock[], options: Options): Promise<Addition[]> {
+  const clusters = unpreparedClusters(labs, judged);
+  if (clusters.length === 0) return [];
+
+  const trial = readAgain(labs, options, { preparesDespiteMarks: true });
+  for (const block of trial.chapter.blocks) block.isOptional = isOptionalUnmarked(block);
+  const prepared = await runBlocks(trial, trial);
+  const additions = clusters.flatMap((blocks) => preparationMarkup(labs.chapter, blocks, prepared.judged));
+  return additions.sort((a, b) => a.line - b.line);
+}
+
+/** Writes that markup into the chapter, and resolves to whether it could. */
+async function writePreparation({ path, source }: MarkdownFile, additions: Addition[]): Promise<boolean> {
+  const refused = await addToFile(path, additions);
+  const { line } = refused ?? additions[0] ?? { line: 1 };
+  console.error(
+    printable(`${path}:${line}: ${refused ? source.say.preparationRefused : source.say.preparationWritten}`),
+  );
+  return !refused;
+}
+
+/** Puts `...` into the updates of these blocks, for whatever they print differently with another seed. */
+async function generalizeUpdates(labs: FileLabs, judged: JudgedBlock[], options: Options): Promise<void> {
+  if (judged.every(({ update }) => !update)) return;
+
+  const otherRuns: JudgedBlock[] = [];
+  for (const seed of OTHER_SEEDS) {
+    const trial = readAgain(labs, options, { seed });
+    otherRuns.push(...(await runBlocks(trial, trial)).judged);
+  }
+
+  for (const { block, update } of judged) {
+    const others = otherRuns.filter(
+      (other) => lineOf(other.block) === lineOf(block) && other.verdict.problems.length === 0,
+    );
+    if (update)
+      update.revised = generalized(
+        update,
+        others.map((other) => outcomeOf(other).outputs ?? []),
+      );
+  }
+}
+
 /**
  * Runs and judges one chapter. If `--update` changes its file, the new text is checked instead.
  * `files` are all chapters that are being checked.
@@ -111,20 +164,34 @@ async function checkChapter(
   labs: FileLabs,
   files: MarkdownFile[],
   options: Options,
-): Promise<ChapterResult & { elements: ElementReport[] }> {
-  const { file, language } = labs;
+): Promise<ChapterResult & { elements: ElementReport[]; lacksPreparation: boolean }> {
+  const { file } = labs;
   // `FileLabs` is also the host of simulated clusters.
   const simulated = await runBlocks(labs, labs);
+
+  const preparation = await missingPreparation(labs, simulated.judged, options);
+  if (options.update && preparation.length > 0) {
+    // Without the preparation, an update would write the outputs of another cluster than the text's.
+    const update = await writePreparation(file, preparation);
+    return checkChapter(readAgain(labs, options), files, { ...options, update });
+  }
+
   const result = options.real ? await runForReal(labs, simulated.judged) : simulated;
   const { judged, blocks } = result;
 
-  if (options.update && (await updateOutputs(file, judged, files))) {
-    const updated = new MarkdownFile(file.path, language, [file.project.root]);
-    return checkChapter(readLabs(updated, options), files, { ...options, update: false });
+  if (options.update) {
+    await generalizeUpdates(labs, judged, options);
+    if (await updateOutputs(file, judged, files))
+      return checkChapter(readAgain(labs, options), files, { ...options, update: false });
   }
 
   const failed = judged.filter(({ verdict }) => verdict.problems.length > 0).map(({ block }) => block);
-  return { ...result, blocks: blocks.sort((a, b) => a.line - b.line), elements: new Elements(labs, failed).check() };
+  return {
+    ...result,
+    blocks: blocks.sort((a, b) => a.line - b.line),
+    elements: new Elements(labs, failed).check(),
+    lacksPreparation: preparation.length > 0,
+  };
 }
 
 /** A marked output that differs from what its block has printed. */
@@ -227,7 +294,8 @@ export async function checkChapters(paths: string[], options: Options): Promise<
     elements.push(...checked.elements);
     real.processes += checked.real?.processes ?? 0;
     real.skipped += checked.real?.skipped ?? 0;
-    for (const sentence of adviceFor(checked.judged, options)) advice.add(sentence);
+    if (checked.lacksPreparation && !options.update) advice.add(say.lacksPreparation(labs.file.path));
+    else for (const sentence of adviceFor(checked.judged, options)) advice.add(sentence);
     if (!json) printReports(checked.blocks, checked.elements, options);
   }
 

@@ -36,14 +36,25 @@ function stateOf(lab: MarkdownTag | undefined): Link | undefined {
   return state ? parseLink(state) : undefined;
 }
 
+/** How a run that only informs `--update` differs from the reader's. */
+export interface Trial {
+  /** Replaces the seed of every cluster. */
+  seed?: bigint;
+  preparesDespiteMarks?: boolean;
+}
+
 export class FileLabs implements Host<MarkdownTag> {
   readonly file: MarkdownFile;
   readonly chapter: Chapter;
   readonly language: Language;
   /** Each lab's experiment, compiled with the author's listings. */
   readonly #compiled = new Map<MarkdownTag, Uint8Array>();
+  readonly preparesDespiteMarks: boolean;
+  readonly #seed: bigint | undefined;
 
-  constructor(file: MarkdownFile, chapter: Chapter, language: Language) {
+  constructor(file: MarkdownFile, chapter: Chapter, language: Language, trial: Trial = {}) {
+    this.preparesDespiteMarks = trial.preparesDespiteMarks ?? false;
+    this.#seed = trial.seed;
     this.file = file;
     this.chapter = chapter;
     this.language = language;
@@ -75,7 +86,7 @@ export class FileLabs implements Host<MarkdownTag> {
     const link = stateOf(lab);
     const session = lab
       ? this.#session(lab, this.compiled(lab), link)
-      : new engine.Session(emptyCluster(engine, brokers), undefined, {});
+      : new engine.Session(emptyCluster(engine, brokers), this.#seed, {});
 
     const isLesson = lab && lab.mode !== "playground" && !link?.playground && !session.exercise();
     if (isLesson) return this.#copyOfLesson(lab, session, link);
@@ -162,7 +173,7 @@ export class FileLabs implements Host<MarkdownTag> {
       return linkedExperiment ? "" : (lab.getAttribute(name) ?? "");
     };
 
-    const seed = parseSeed(setting("seed"), text);
+    const seed = this.#seed ?? parseSeed(setting("seed"), text);
     return new engine.Session(linkedExperiment ?? compiled, seed, { ...parseKnobs(setting("knobs"), text), ...knobs });
   }
 

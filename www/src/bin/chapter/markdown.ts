@@ -11,7 +11,7 @@ import { distance } from "fastest-levenshtein";
 import { type DefaultTreeAdapterTypes as Html, defaultTreeAdapter, parseFragment } from "parse5";
 
 import { escape } from "../../basics/escape-html.js";
-import { ALL_BLOCKS, DOWNLOAD, NEW_CLUSTER, isDownloadAddress } from "../../chapter/attributes.js";
+import { ALL_BLOCKS, BROKERS, DOWNLOAD, NEW_CLUSTER, isDownloadAddress } from "../../chapter/attributes.js";
 import type { Fence, Tag } from "../../chapter/blocks.js";
 import type { Lab } from "../../chapter/labs.js";
 import { PREFETCH } from "../../dom/prefetch.js";
@@ -34,8 +34,10 @@ const WRAPPER_ATTRIBUTES = [
   "data-step-fails",
   "data-step-stops",
   "data-step-samples",
+  "data-step-waits",
+  "data-step-optional",
 ];
-const ATTRIBUTES = [...WRAPPER_ATTRIBUTES, ALL_BLOCKS, NEW_CLUSTER, PREFETCH, DOWNLOAD];
+const ATTRIBUTES = [...WRAPPER_ATTRIBUTES, ALL_BLOCKS, NEW_CLUSTER, BROKERS, PREFETCH, DOWNLOAD];
 const GLOBAL_ATTRIBUTES = ["id", "class", "style", "lang", "title", "hidden", "slot", "dir", "role"];
 const ATTRIBUTES_BY_ELEMENT: Partial<Record<string, string[]>> = {
   "step-command": ["for", "as"],
@@ -80,6 +82,11 @@ export class MarkdownTag implements Lab {
 
   rename(name: string): void {
     Object.assign(this.element, { tagName: name, nodeName: name });
+  }
+
+  /** Whether it is steplog's markup around a code block. */
+  get isWrapper(): boolean {
+    return this.localName === "step-command" || WRAPPER_ATTRIBUTES.some((name) => this.getAttribute(name) !== null);
   }
 
   get line(): number {
@@ -218,7 +225,7 @@ export class MarkdownFile {
       const tag = new MarkdownTag(element, ancestors[0], this.source);
       showVueTemplate(tag);
       this.tags.push(tag);
-      if (tag.getAttribute(NEW_CLUSTER) !== null) this.parts.push(tag);
+      if ([NEW_CLUSTER, BROKERS].some((name) => tag.getAttribute(name) !== null)) this.parts.push(tag);
 
       const partsBefore = this.parts.length;
       if (tag.localName === "pre") this.#addFence(tag, ancestors);

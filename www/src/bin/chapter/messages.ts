@@ -109,6 +109,12 @@ const en = {
   noSolution: "the exercise has no solution to check",
   solutionFails: "The exercise's own solution fails:",
   withKnobs: (knobs: string, problem: string) => `with ${knobs}: ${problem}`,
+  lacksPreparation: (file: string): string =>
+    `${file} has markup, so steplog no longer prepares the brokers, topics and records that its text assumes. --update writes them into the chapter, as hidden markup.`,
+  preparationWritten:
+    "wrote what the text assumes into the chapter, as hidden markup. From now on, only that is prepared",
+  preparationRefused:
+    "what the text assumes cannot be written here, because this is no plain fenced block of this file, or the file is not UTF-8. Give the block a <div data-step-setup hidden> yourself",
   updated: "updated",
   notUpdated: {
     failed: "not updated, because its block or an earlier one has failed",
@@ -224,6 +230,11 @@ const zh: ChapterMessages = {
   noSolution: "这道练习没有可供检查的参考答案",
   solutionFails: "练习自带的参考答案没有通过：",
   withKnobs: (knobs, problem) => `选项为 ${knobs} 时：${problem}`,
+  lacksPreparation: (file) =>
+    `${file} 带有标记，因此 steplog 不再准备正文假定的 broker、topic 和消息。--update 会把它们写成文章中的隐藏标记。`,
+  preparationWritten: "已把正文假定的内容写成隐藏标记。此后只准备这些内容",
+  preparationRefused:
+    "无法在这里写入正文假定的内容：它不是这个文件中的普通围栏代码块，或文件不是 UTF-8 编码。请自行为它添加 <div data-step-setup hidden>",
   updated: "已更新",
   notUpdated: {
     failed: "没有更新：对应的代码块或前面的代码块失败了",

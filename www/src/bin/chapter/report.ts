@@ -4,7 +4,7 @@
 // A block's marked output is the code block that the author has marked as its expected output.
 
 import type { Chapter, Fence } from "../../chapter/blocks.js";
-import { markupToPaste, preparedLines } from "../../chapter/plan/description.js";
+import { preparedLines } from "../../chapter/plan/description.js";
 import { type Result, outcomeOf } from "../../chapter/runner.js";
 import { type Caveat, type Problem, type Verdict, quoting, verdictOf } from "../../chapter/verdict.js";
 import type { Language } from "../../messages/language.js";
@@ -76,7 +76,7 @@ function sortedProblems({ repairs, problems }: Verdict): Problem[] {
 
 /** `origin` is where the line that has failed is written, if the chapter includes it from another file. */
 function notesOf(judged: JudgedBlock, origin: Place["origin"], language: Language): string[] {
-  const { job, beside = [], unprepared, verdict, update } = judged;
+  const { job, beside = [], verdict, update } = judged;
   const say = chapterMessages[language];
   const hasFailed = verdict.status === "failed";
 
@@ -87,7 +87,6 @@ function notesOf(judged: JudgedBlock, origin: Place["origin"], language: Languag
   // Another block that is still running may be why the output differs, or why this block got no records.
   const mayBeDisturbed = beside.length > 0 && (update || job?.stall || verdict.caveats.includes("noData"));
   if (mayBeDisturbed) notes.push(say.stillRunning(beside.map(lineOf)));
-  if (hasFailed && unprepared) notes.push(...markupToPaste(unprepared, language));
   return notes;
 }
 

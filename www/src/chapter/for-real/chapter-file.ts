@@ -1,10 +1,9 @@
 // Writes some blocks of one cluster as a Markdown chapter for `steplog check`, with the reader's edits.
 
 import { escape } from "../../basics/escape-html.js";
-import { ALL_BLOCKS } from "../attributes.js";
+import { ALL_BLOCKS, BROKERS } from "../attributes.js";
 import { textOf, type Chapter } from "../blocks.js";
 import type { TextFile } from "../listing-files.js";
-import { labMarkup } from "../plan/description.js";
 import type { PlannedBlock } from "./planned-blocks.js";
 
 const LAB_ID = "lab";
@@ -59,8 +58,8 @@ function blockMarkup({ block, code, plan }: PlannedBlock, labId: string | undefi
 /** `lab` has the attributes of the blocks' lab. Marked output is left out, since an edit may change it. */
 export function chapterFile({ java }: Chapter, blocks: PlannedBlock[], brokers: number[], lab?: Attributes): TextFile {
   const parts: string[] = [];
-  const cluster = lab ? element("step-lab", { id: LAB_ID, ...lab }) : labMarkup(brokers);
-  if (cluster) parts.push(cluster);
+  if (lab) parts.push(element("step-lab", { id: LAB_ID, ...lab }));
+  else if (brokers.join() !== "1") parts.push(element("div", { [BROKERS]: brokers.join() }));
 
   // Any listing can use the classes of the others, and the nearest earlier one wins. So all Java keeps its order.
   let unwrittenJava = blocks.some(({ block }) => block.language === "java") ? java : [];

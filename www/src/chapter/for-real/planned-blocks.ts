@@ -31,6 +31,7 @@ export async function plannedBlocks(
     const plan = await clusterPlan.of(block);
     const steps = dueSteps(plan, done);
     for (const step of steps) done.add(step);
+    for (const step of plan.undoneSteps) done.delete(step);
 
     planned.push({
       block,

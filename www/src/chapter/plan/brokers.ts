@@ -1,11 +1,21 @@
 // The brokers that a chapter assumes.
 
+import { LocalizedError } from "../../messages/error-message.js";
+import { planMessages } from "../../messages/plan.js";
 import { CONTROLLERS_MAX } from "./cluster-file.js";
 import type { Use } from "./uses.js";
 
 /** The engine's limits. */
 export const BROKERS_MAX = 9;
 const BROKER_ID_MAX = 9_999;
+
+/** Reads a list of broker ids such as `1,2,3`. Throws if a cluster cannot have them. */
+export function parseBrokers(list: string): number[] {
+  const ids = list.split(",").map((id) => (/^\s*\d+\s*$/.test(id) ? Number(id) : Infinity));
+  const areValid = ids.length <= BROKERS_MAX && new Set(ids).size === ids.length && Math.max(...ids) <= BROKER_ID_MAX;
+  if (areValid) return ids;
+  throw new LocalizedError((language) => planMessages[language].invalidBrokers(list, BROKERS_MAX, BROKER_ID_MAX));
+}
 
 /** The ids of the brokers that the text names, and of enough others for its largest replication factor. */
 export function brokersFor(uses: Use[]): number[] {

@@ -1,8 +1,7 @@
-// What a plan prepares, as text for a reader and as markup for an author.
+// What a plan prepares, as text for a reader.
 
 import type { Language } from "../../messages/language.js";
 import { planMessages } from "../../messages/plan.js";
-import { clusterFile } from "./cluster-file.js";
 import type { Assumed, BlockPlan } from "./plan.js";
 import type { Step } from "./steps.js";
 
@@ -23,28 +22,4 @@ export function preparedLines({ brokers = [1], ...steps }: Partial<Assumed>, lan
   const commands = commandsOf(dueSteps(steps));
   if (isDefault(brokers)) return commands;
   return [`# ${planMessages[language].brokers(brokers)}`, ...commands];
-}
-
-/** The markup of a hidden lab with these brokers. Undefined if a block gets them without a lab. */
-export function labMarkup(brokers: number[]): string | undefined {
-  if (isDefault(brokers)) return undefined;
-
-  const file = ["```toml", clusterFile(brokers).trimEnd(), "```"].join("\n");
-  return `<step-lab mode="playground" data-step-cluster hidden>\n\n${file}\n\n</step-lab>`;
-}
-
-/** The pieces of markup that prepare what a block assumes. Each begins with the sentence that says where it goes. */
-export function markupToPaste(assumed: Assumed, language: Language): string[] {
-  const text = planMessages[language];
-  const pieces = [];
-
-  const lab = labMarkup(assumed.brokers);
-  if (lab) pieces.push(`${text.pasteLab}\n${lab}`);
-
-  const commands = commandsOf(dueSteps(assumed));
-  if (commands.length > 0) {
-    const setup = ["<div data-step-setup hidden>", "", "```sh", ...commands, "```", "", "</div>"];
-    pieces.push([text.pasteSetup, ...setup].join("\n"));
-  }
-  return pieces;
 }

@@ -10,20 +10,23 @@
 //
 // - Skipping, for one block. Only an optional block (`isOptional`) is skipped for a limit. A block is required instead
 //   if it is in a `<step-command>`, has expected output, or must fail.
-// - Preparing, for the whole cluster (`isPrepared`). The plan prepares nothing if the cluster has a lab, or if any of
-//   its blocks has a shell set-up, has expected output, or must fail.
+// - Preparing, for the whole cluster (`isPrepared`). The plan prepares nothing if the cluster has a lab, or lists its
+//   brokers, or if any of its blocks has a shell set-up, has expected output, or must fail. `check --update` then writes
+//   what the plan would have prepared into the chapter (bin/chapter/preparation.ts).
 
 import type { Engine, JavaCheck, Message } from "../../engine/index.js";
 import { nextTask } from "../../engine/scheduler.js";
+import { BROKERS } from "../attributes.js";
 import type { Block, Chapter, Fence, Tag } from "../blocks.js";
 import { blocksOn } from "../labs.js";
 import { compileBlock, type Compiler } from "../listings.js";
+import { parseBrokers } from "./brokers.js";
 import { emptyCluster } from "./cluster-file.js";
 import { CommandReader, type Call, type Commands } from "./commands.js";
 import { listingLimit, splitTransactionLimit, transactionHalf } from "./listing-limit.js";
 import { preparationOf, type BlockPreparation, type Preparation } from "./preparation.js";
 import { AWAIT_NODES, type Step } from "./steps.js";
-import { commandUses, listingUses, sampleLines, takesEffectLater, type Use } from "./uses.js";
+import { commandUses, listingUses, sampleLines, takesEffectLater, topicsDeletedBy, type Use } from "./uses.js";
 
 /** A listing without any of these words has none of the calls that uses.ts looks for, and need not be compiled. */
 const MAY_USE_CLUSTER = /Topic|Partition|ProducerRecord|send|subscribe|poll|ConsumerGroup|ConfigResource|partitionsFor/;
@@ -33,6 +36,8 @@ export interface PlanHost {
   loadCompiler(): Promise<Compiler>;
   /** The block's lab, if it has one. Throws if it names a lab that the chapter lacks. */
   labOf(block: Block): Tag | undefined;
+  /** Whether set-ups and expected results leave the preparation switched on, to find out what it would be. */
+  readonly preparesDespiteMarks?: boolean;
 }
 
 /** What a block assumes of its cluster. */
@@ -47,6 +52,8 @@ export interface Assumed {
 export interface BlockPlan extends Assumed, Omit<BlockPreparation, "steps"> {
   /** Undefined for a listing. */
   commands?: Commands | undefined;
+  /** The topics that the plan or a set-up deletes before the block. A running client would create them again. */
+  vacatedTopics: string[];
   /** Sample lines for the first producer to which the text gives none. */
   samples: string[];
 }
@@ -58,6 +65,7 @@ const NOTHING_PLANNED: BlockPlan = {
   samples: [],
   topics: [],
   deletedTopics: [],
+  vacatedTopics: [],
   undoneSteps: [],
   getsSamples: false,
   awaitedTopics: [],
@@ -72,13 +80,15 @@ const waitingProducer = (commands: Commands | undefined): Call | undefined =>
   commands?.calls.find(({ readsTerminal, hasRecords }) => readsTerminal && !hasRecords);
 
 /**
- * Adds a wait to a block that ends by starting or stopping a broker, or by moving replicas. The run is paused between
+ * Whether a block ends by starting or stopping a broker, or by moving replicas. The run is paused between
  * blocks, but the text expects the new state by the next one, since its reader takes some seconds to get there.
  */
-function withFinalWait(commands: Commands): Commands {
-  const last = commands.calls.at(-1);
-  if (!last || last.isRefused || !takesEffectLater(last)) return commands;
+function needsWait(commands: Commands | undefined): boolean {
+  const last = commands?.calls.at(-1);
+  return last !== undefined && !last.isRefused && takesEffectLater(last);
+}
 
+function withWait(commands: Commands): Commands {
   const lines = commands.lines.concat({ line: AWAIT_NODES, kind: "command", hasPrompts: false });
   return { ...commands, lines, hasAddedWait: true };
 }
@@ -86,6 +96,10 @@ function withFinalWait(commands: Commands): Commands {
 class Plan {
   /** Whether the plan's steps and sample lines are used on the cluster. */
   readonly isPrepared: boolean;
+  /** Whether the cluster would be prepared, were it not for its set-ups and expected results. */
+  readonly isSwitchedOffByMarks: boolean;
+  /** The list of brokers in the cluster's markup, if it has one. */
+  readonly #listedBrokers: string | undefined;
   readonly #host: PlanHost;
   readonly #chapter: Chapter;
   readonly #blocks: Block[];
@@ -104,7 +118,10 @@ class Plan {
     const hasSetupOrExpectation = blocks.some(
       ({ shellSetup, expected, mustFail }) => shellSetup.length > 0 || expected || mustFail,
     );
-    this.isPrepared = !hasLab && !hasSetupOrExpectation;
+    this.#listedBrokers = hasLab ? undefined : (blocks[0]?.section?.getAttribute(BROKERS) ?? undefined);
+    const isWrittenDown = hasLab || this.#listedBrokers !== undefined;
+    this.isSwitchedOffByMarks = !isWrittenDown && hasSetupOrExpectation && !host.preparesDespiteMarks;
+    this.isPrepared = !isWrittenDown && !this.isSwitchedOffByMarks;
   }
 
   /** Whether the plan was made for these blocks, with the same text. They may have been read from the page again. */
@@ -134,31 +151,45 @@ class Plan {
 
   /** The plan for one block. */
   async of(block: Block): Promise<BlockPlan> {
-    const isShell = block.language !== "java";
-    if (!this.isPrepared) {
-      // Without preparation, all that the plan does is to leave out commands and fill in addresses. It does that only
-      // in an optional block, so a required one is entered as it is written.
-      const commands = isShell && block.isOptional ? await this.#commandsOf(block) : undefined;
-      return { ...NOTHING_PLANNED, commands, getsSamples: block.getsSamples };
-    }
+    const plan = this.isPrepared ? await this.#assumedBy(block) : await this.#writtenFor(block);
 
-    const commands = isShell ? await this.#commandsOf(block) : undefined;
-    const producer = waitingProducer(commands);
-    const assumed = await this.assumedBy(block);
-    const getsSamples = assumed.getsSamples || block.getsSamples;
-    const samples = producer ? sampleLines(producer) : [];
-    return { ...assumed, getsSamples, commands: commands && withFinalWait(commands), samples };
+    // A required block on a cluster without preparation is entered as it is written, and so need not be read.
+    const isCompleted = this.isPrepared || block.isOptional || block.getsSamples || block.waits;
+    const commands = isCompleted && block.language !== "java" ? await this.#commandsOf(block) : undefined;
+    const producer = this.isPrepared || block.getsSamples ? waitingProducer(commands) : undefined;
+    const waits = block.waits || (this.isPrepared && needsWait(commands));
+    return {
+      ...plan,
+      commands: commands && waits ? withWait(commands) : commands,
+      getsSamples: plan.getsSamples || block.getsSamples,
+      samples: producer ? sampleLines(producer) : [],
+    };
   }
 
-  /** What a block assumes of its cluster, whether or not the plan prepares that. */
-  async assumedBy(block: Block): Promise<Omit<BlockPlan, "commands" | "samples">> {
+  /** What a block assumes of its cluster. */
+  async #assumedBy(block: Block): Promise<BlockPlan> {
     this.#preparation ??= await this.#derivePreparation();
     const { brokers, start, blocks } = this.#preparation;
     const { steps, ...ofBlock } = blocks[this.#indexOf(block)] ?? { ...NOTHING_PLANNED, steps: [] };
 
     // The block's files are written before each Run, because another block may have given them other content.
     const files = (await this.#commandsOf(block))?.files.map((command) => ({ command, repeats: true })) ?? [];
-    return { ...ofBlock, brokers, start, own: [...steps, ...files] };
+    const own = [...steps, ...files];
+    return { ...NOTHING_PLANNED, ...ofBlock, brokers, start, own, vacatedTopics: ofBlock.deletedTopics };
+  }
+
+  /** What the markup gives a block whose cluster is not prepared. Its set-ups are run by the runner. */
+  async #writtenFor(block: Block): Promise<BlockPlan> {
+    if (this.#listedBrokers === undefined) return NOTHING_PLANNED;
+
+    const setupCalls = [];
+    for (const setup of block.shellSetup) setupCalls.push(...((await this.#commandsOf(setup))?.calls ?? []));
+    return {
+      ...NOTHING_PLANNED,
+      brokers: parseBrokers(this.#listedBrokers),
+      topics: (await this.#usesOf(block)).flatMap((use) => ("topic" in use ? use.topic : [])),
+      vacatedTopics: setupCalls.flatMap(topicsDeletedBy),
+    };
   }
 
   #indexOf(block: Block): number {
@@ -215,15 +246,16 @@ class Plan {
     return preparationOf(usesByBlock, (await this.#host.loadEngine()).isTypo);
   }
 
+  async #commandUsesOf(fence: Fence): Promise<Use[]> {
+    const commands = await this.#commandsOf(fence);
+    const producerWithSamples = waitingProducer(commands);
+    return commands?.calls.flatMap((call) => commandUses(call, { getsSamples: call === producerWithSamples })) ?? [];
+  }
+
   /** What a block and its set-ups do with the cluster. */
   async #usesOf(block: Block): Promise<Use[]> {
     const uses: Use[] = [];
-    for (const fence of [...block.shellSetup, block]) {
-      const commands = await this.#commandsOf(fence);
-      const producerWithSamples = this.isPrepared ? waitingProducer(commands) : undefined;
-      for (const call of commands?.calls ?? [])
-        uses.push(...commandUses(call, { getsSamples: call === producerWithSamples }));
-    }
+    for (const fence of [...block.shellSetup, block]) uses.push(...(await this.#commandUsesOf(fence)));
 
     if (block.language === "java" && MAY_USE_CLUSTER.test(block.text))
       uses.push(...listingUses(await this.#compile(block)));

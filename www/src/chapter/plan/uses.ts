@@ -250,6 +250,10 @@ function topicToolUses(call: Call): Use[] {
   return [brokers(assignment), ...namedTopicUses(call, hasOption(call, "delete") ? "delete" : "inspect")];
 }
 
+/** The topics that a call deletes if they exist. */
+export const topicsDeletedBy = (call: Call): string[] =>
+  call.program === "kafka-topics" && hasOption(call, "delete") ? valuesOf(call, "topic") : [];
+
 function configToolUses(call: Call): Use[] {
   const [entityType] = valuesOf(call, "entity-type");
   const entities = (type: string): string[] => (entityType === type ? valuesOf(call, "entity-name") : []);

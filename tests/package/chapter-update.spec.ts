@@ -1,0 +1,132 @@
+// Marking the outputs of a chapter changes nothing else: `check --update` writes down what was prepared for it.
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+import type { BlockReport } from "../../www/src/bin/chapter/report.js";
+import { CONSUME, CREATE, SEND, fence, java, prints, sh } from "../chapters/examples.ts";
+import { tool } from "../support/chapters.ts";
+import { expect, test } from "./fixtures.ts";
+import { projectWithNative } from "./native-project.ts";
+import { newDirectory, start } from "./project.ts";
+
+const MARK = prints("");
+const REPLICATED = sh(tool("topics", "--create --topic t --partitions 3 --replication-factor 3"));
+const DESCRIBE = sh(tool("topics", "--describe --topic t"));
+const TAIL = sh(tool("console-consumer", "--topic t"));
+const POLL = java(`consumer.subscribe(List.of("t"));
+for (var record : consumer.poll(Duration.ofSeconds(9))) System.out.println(record.value());`);
+const MOVE = '{"version":1,"partitions":[{"topic":"t","partition":0,"replicas":[2]}]}';
+
+/** Each is a list of blocks that passes without markup, with a different kind of preparation. */
+const CHAPTERS: Record<string, string[]> = {
+  brokers: [REPLICATED, DESCRIBE],
+  "records before the run": [sh(`${CONSUME} --max-messages 2`)],
+  "records during the run": [sh(tool("console-consumer", "--topic t --max-messages 3"))],
+  "sample lines": [sh(tool("console-producer", "--topic t")), sh(`${CONSUME} --max-messages 3`)],
+  "a group": [sh(tool("consumer-groups", "--describe --group billing"))],
+  "separate groups": [java(SEND), POLL, POLL],
+  "a deletion under a running consumer": [TAIL, CREATE],
+  "a wait": [REPLICATED, sh("docker stop kafka-2"), sh(tool("topics", "--describe --under-replicated-partitions"))],
+  "a file": [fence("json", MOVE) + sh(tool("reassign-partitions", "--execute --reassignment-json-file move.json"))],
+  "a command that is left out": [
+    sh(tool("acls", "--list"), "kafka-topics.sh --bootstrap-server <broker> --create --topic t"),
+  ],
+  "a stopped broker": [sh("kafka-server-start.sh config/server.properties"), CREATE],
+};
+
+/** A folder with chapters. One command checks them all, because each start of the engine takes a second. */
+class Folder {
+  readonly #directory = newDirectory();
+  readonly #bin = join(projectWithNative(), "node_modules/steplog/dist/bin.js");
+  readonly #names: string[];
+
+  constructor(chapters: Record<string, string>) {
+    this.#names = Object.keys(chapters);
+    for (const [name, text] of Object.entries(chapters)) writeFileSync(join(this.#directory, `${name}.md`), text);
+  }
+
+  get texts(): string[] {
+    return this.#names.map((name) => readFileSync(join(this.#directory, `${name}.md`), "utf8"));
+  }
+
+  run(...options: string[]) {
+    return start(this.#directory, "node", this.#bin, "check", ".", ...options).ended;
+  }
+
+  /** What each block that has run has shown. */
+  async results(...options: string[]) {
+    const { blocks } = JSON.parse((await this.run("--json", ...options)).stdout) as { blocks: BlockReport[] };
+    const ran = blocks.filter(({ status }) => status !== "skipped");
+    return ran.map(({ file, status, caveats, output }) => ({ file, status, caveats, lines: output.length }));
+  }
+}
+
+const folderWith = (text: string): Folder => new Folder({ chapter: text });
+
+test("marking every output and updating keeps each kind of preparation, and a second update changes nothing", async () => {
+  const withMarks = (mark: string): Folder =>
+    new Folder(Object.fromEntries(Object.entries(CHAPTERS).map(([kind, blocks]) => [kind, blocks.join(mark) + mark])));
+  const unmarked = await withMarks("").results();
+  expect(unmarked.map(({ status }) => status)).toEqual(
+    Object.values(CHAPTERS).flatMap((blocks) => blocks.map(() => "passed")),
+  );
+
+  const folder = withMarks(MARK);
+  expect(await folder.results("--update")).toEqual(unmarked);
+
+  const updated = folder.texts;
+  await folder.run("--update");
+  expect(folder.texts).toEqual(updated);
+});
+
+test("an updated chapter passes on native processes, with `...` for its ids and leaders", async () => {
+  const chapter = folderWith(REPLICATED + DESCRIBE + MARK + sh(`${CONSUME} --max-messages 9`) + MARK);
+  await chapter.run("--update");
+
+  expect(chapter.texts[0]).toContain("TopicId: ...\tPartitionCount: 3\tReplicationFactor: 3");
+  expect(chapter.texts[0]).toContain("Partition: 2\tLeader: ...");
+  expect(await chapter.results("--real")).toMatchObject([
+    { status: "passed" },
+    { status: "passed" },
+    { status: "passed" },
+  ]);
+});
+
+test("check says once that the preparation is off, and changes nothing", async () => {
+  const text = REPLICATED + DESCRIBE + DESCRIBE + MARK;
+  const chapter = folderWith(text);
+  const { stdout } = await chapter.run();
+
+  expect(stdout.match(/no longer prepares/g)).toHaveLength(1);
+  expect(chapter.texts[0]).toBe(text);
+});
+
+test("a chapter that relies on having nothing prepared gets nothing", async () => {
+  const missing = `<div data-step-fails>\n\n${DESCRIBE}</div>\n\n`;
+  const chapter = folderWith(missing + sh(tool("topics", "--create --topic u")) + MARK);
+
+  expect(await chapter.results("--update")).toMatchObject([{ status: "passed" }, { status: "passed" }]);
+  expect(chapter.texts[0]).not.toContain("data-step-setup");
+});
+
+test("the markup keeps a block in its list item, and the file's line breaks", async () => {
+  const item = (block: string) => `1. ${block.trimEnd().replaceAll("\n", "\n   ")}\n`;
+  const chapter = folderWith(item(TAIL + MARK).replaceAll("\n", "\r\n"));
+
+  expect(await chapter.results("--update")).toMatchObject([{ status: "passed", caveats: ["sampled"] }]);
+  expect(chapter.texts[0]).toMatch(/^1\. <div data-step-brokers="1"><\/div>\r\n/);
+  expect(chapter.texts[0]).not.toMatch(/[^\r]\n|\n[^ \r]/);
+});
+
+test("an invalid list of brokers is named", async () => {
+  const { stdout } = await folderWith(`<div data-step-brokers="1,1"></div>\n\n${CREATE}`).run();
+  expect(stdout).toContain('FAILED: data-step-brokers="1,1" is invalid');
+});
+
+test("an exception may be quoted without its thread and its stack", async () => {
+  const block = `<div data-step-fails>\n\n${java('producer.flush();\nthrow new IllegalStateException("no van");')}</div>\n\n`;
+  const status = async (quoted: string) => (await folderWith(block + prints(quoted)).results())[0]?.status;
+
+  expect(await status("java.lang.IllegalStateException: no van")).toBe("passed");
+  expect(await status("java.lang.IllegalStateException: no bus")).toBe("failed");
+});

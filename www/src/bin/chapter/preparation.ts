@@ -1,0 +1,110 @@
+// `steplog check --update`: writes down what the plan prepares, once a chapter's first mark has switched that off.
+//
+// A trial run prepares the chapter in spite of its marks. What it has supplied becomes markup that readers do not see:
+// the list of brokers, set-ups, and attributes around the blocks. The list also shows that this has been done.
+
+import { BROKERS } from "../../chapter/attributes.js";
+import type { Block, Chapter, Tag } from "../../chapter/blocks.js";
+import { commandsOf } from "../../chapter/plan/description.js";
+import { planOf } from "../../chapter/plan/plan.js";
+import { outcomeOf } from "../../chapter/runner.js";
+import { rootTranscript } from "../../run/transcript.js";
+import type { FileLabs } from "./file-labs.js";
+import { MarkdownTag, lineOf } from "./markdown.js";
+import type { JudgedBlock } from "./report.js";
+import type { Addition } from "./update.js";
+
+/** An author leaves a mark empty for `--update` to fill in. */
+const hasEmptyMark = ({ block }: JudgedBlock): boolean => block.expected?.text.trim() === "";
+
+const hasFailed = ({ verdict }: JudgedBlock): boolean => verdict.status === "failed";
+
+/** The blocks of each cluster whose marks have switched off its preparation, and which may be missing that. */
+export function unpreparedClusters(labs: FileLabs, judged: JudgedBlock[]): JudgedBlock[][] {
+  const clusters = new Map<Tag | undefined, JudgedBlock[]>();
+  for (const result of judged) {
+    const { block } = result;
+    // A block that names a lab which the chapter lacks has no plan.
+    if (block.lab || !planOf(labs, labs.chapter, block).isSwitchedOffByMarks) continue;
+    clusters.set(block.section, [...(clusters.get(block.section) ?? []), result]);
+  }
+  return [...clusters.values()].filter((blocks) => blocks.some((block) => hasFailed(block) || hasEmptyMark(block)));
+}
+
+/** The line in which a block begins, with its set-ups and the markup around them. */
+function firstLineOf(block: Block, { fences }: Chapter): number {
+  const fence = block.shellSetup[0] ?? block;
+  // A wrapper that has an earlier block too is not this block's.
+  const isOwn = (tag: MarkdownTag): boolean => fences.find(({ tags }) => tags.includes(tag)) === fence;
+  const wrappers = fence.tags.filter((tag) => tag instanceof MarkdownTag).filter((tag) => tag.isWrapper && isOwn(tag));
+  return wrappers.at(-1)?.line ?? lineOf(fence);
+}
+
+function setupMarkup(commands: string[]): string[] {
+  return [
+    "<div data-step-setup hidden>",
+    "",
+    "```sh",
+    ...commands.flatMap((text) => text.split("\n")),
+    "```",
+    "",
+    "</div>",
+    "",
+  ];
+}
+
+/** Whether a block has passed only because it was optional: something in it was left out, filled in or read anew. */
+function needsLeniency(result: JudgedBlock): boolean {
+  const { addresses = [], commands = [] } = outcomeOf(result);
+  const hasPlaceholder = addresses.length > 0 || commands.some(({ repairs }) => repairs.includes("placeholder"));
+  const hasRootPrompt = rootTranscript(result.block.text) !== undefined;
+  return result.block.isOptional && (result.verdict.caveats.includes("partial") || hasPlaceholder || hasRootPrompt);
+}
+
+/** The attributes that give a block what it has had in the trial. `written` is the block as the chapter has it. */
+function attributesFor(result: JudgedBlock, written: Block): string[] {
+  const { hasSamples, readsSamples, hasAddedWait } = outcomeOf(result);
+  const attributes = [];
+  if ((hasSamples || readsSamples) && !written.getsSamples) attributes.push("data-step-samples");
+  if (hasAddedWait && !written.waits) attributes.push("data-step-waits");
+  if (needsLeniency(result) && !written.isOptional) attributes.push("data-step-optional");
+  return attributes;
+}
+
+/**
+ * The markup for one cluster, given its blocks as they have run with and without preparation. It is empty if nothing
+ * was supplied, or if the author's results rely on the lack of it.
+ */
+export function preparationMarkup(chapter: Chapter, unprepared: JudgedBlock[], trial: JudgedBlock[]): Addition[] {
+  const pairs = unprepared.flatMap((before) => {
+    const after = trial.find(({ block }) => lineOf(block) === lineOf(before.block));
+    return after ? { before, after } : [];
+  });
+  const breaksBlock = pairs.some(
+    ({ before, after }) => before.verdict.status === "passed" && !hasEmptyMark(before) && hasFailed(after),
+  );
+  const [first] = pairs;
+  if (breaksBlock || !first) return [];
+
+  const additions = new Map<number, Addition>();
+  const additionAt = (line: number): Addition => {
+    const addition = additions.get(line) ?? { line, before: [] };
+    additions.set(line, addition);
+    return addition;
+  };
+
+  for (const { before, after } of pairs) {
+    const { block } = before;
+    const commands = commandsOf(after.prepared?.own ?? []);
+    if (commands.length > 0) additionAt(firstLineOf(block, chapter)).before.push(...setupMarkup(commands));
+
+    const attributes = attributesFor(after, block);
+    if (attributes.length > 0) additionAt(lineOf(block)).wrapper = attributes.join(" ");
+  }
+
+  const [brokers = [1]] = pairs.map(({ after }) => after.prepared?.brokers).filter(Boolean);
+  if (brokers.join() === "1" && additions.size === 0) return [];
+
+  additionAt(firstLineOf(first.before.block, chapter)).before.unshift(`<div ${BROKERS}="${brokers.join()}"></div>`, "");
+  return [...additions.values()];
+}
