@@ -55,6 +55,14 @@ export const CONCURRENT: Example[] = [
 export const EXAMPLES: Example[] = [
   ...CONCURRENT,
   [
+    '<div data-step-brokers="1,2,3"></div>\n\n' +
+      marked("optional", sh(tool("acls", "--list"), tool("topics", "--create --topic t --replica-assignment 2:1"))) +
+      prints("Created topic t.") +
+      marked("waits", sh("docker kill kafka-2")) +
+      marked("samples", sh(tool("console-consumer", "--topic t --max-messages 1"))) +
+      prints("sample-1"),
+  ],
+  [
     produce("Error: Disk is full") +
       sh(`${CONSUME} --max-messages 1`) +
       prints("Error: Disk is full\nProcessed a total of 1 messages"),

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import type { BlockReport } from "../../www/src/bin/chapter/report.js";
-import { CONSUME, CREATE, SEND, fence, java, prints, sh } from "../chapters/examples.ts";
+import { CONSUME, CREATE, EXAMPLES, SEND, fence, java, prints, sh } from "../chapters/examples.ts";
 import { tool } from "../support/chapters.ts";
 import { expect, test } from "./fixtures.ts";
 import { projectWithNative } from "./native-project.ts";
@@ -53,10 +53,13 @@ class Folder {
     return start(this.#directory, "node", this.#bin, "check", ".", ...options).ended;
   }
 
+  async blocks(...options: string[]): Promise<BlockReport[]> {
+    return (JSON.parse((await this.run("--json", ...options)).stdout) as { blocks: BlockReport[] }).blocks;
+  }
+
   /** What each block that has run has shown. */
   async results(...options: string[]) {
-    const { blocks } = JSON.parse((await this.run("--json", ...options)).stdout) as { blocks: BlockReport[] };
-    const ran = blocks.filter(({ status }) => status !== "skipped");
+    const ran = (await this.blocks(...options)).filter(({ status }) => status !== "skipped");
     return ran.map(({ file, status, caveats, output }) => ({ file, status, caveats, lines: output.length }));
   }
 }
@@ -77,6 +80,40 @@ test("marking every output and updating keeps each kind of preparation, and a se
   const updated = folder.texts;
   await folder.run("--update");
   expect(folder.texts).toEqual(updated);
+});
+
+/** The chapter with an empty mark after each of these blocks that has passed, and has none. */
+function withEveryMark(text: string, blocks: BlockReport[]): string {
+  const lines = text.split("\n");
+  for (const { line, status, expected } of blocks.toReversed()) {
+    if (status !== "passed" || expected) continue;
+
+    let end = lines.indexOf("```", line) + 1;
+    while (lines[end + 1]?.startsWith("</")) end += 2;
+    lines.splice(end, 0, "", MARK);
+  }
+  return lines.join("\n");
+}
+
+test("every green example stays green with all outputs marked, also for real", { tag: "@long" }, async () => {
+  test.setTimeout(60 * 60_000);
+  const texts = EXAMPLES.filter(([text, failure]) => !failure && !text.includes("<step-lab")).map(([text]) => text);
+  const before = await new Folder(Object.fromEntries(texts.entries())).blocks();
+  const marked = texts.map((text, index) =>
+    withEveryMark(
+      text,
+      before.filter(({ file }) => file === `${index}.md`),
+    ),
+  );
+  const failed = (blocks: BlockReport[]) => blocks.filter(({ status }) => status === "failed");
+
+  const folder = new Folder(Object.fromEntries(marked.entries()));
+  expect(failed(await folder.blocks("--update"))).toEqual([]);
+
+  const updated = folder.texts;
+  await folder.run("--update");
+  expect(folder.texts).toEqual(updated);
+  expect(failed(await folder.blocks("--real"))).toEqual([]);
 });
 
 test("an updated chapter passes on native processes, with `...` for its ids and leaders", async () => {
