@@ -56,3 +56,13 @@ test("a replaced file keeps its symbolic link and its mode", async () => {
   expect(readFileSync(join(directory, "absent.html"), "utf8")).toContain("Created topic t.");
   for (const link of ["a.md", "a.html"]) expect(lstatSync(join(directory, link)).isSymbolicLink(), link).toBe(true);
 });
+
+test("a chapter that check --fix cannot write is unchanged, and is not reported as fixed", async () => {
+  const directory = newDirectory();
+  const chapter = "```sh\nkafka-topics.sh --zookeeper zk:2181 --list\n```\n";
+  writeFileSync(join(directory, "a.md"), chapter);
+
+  const printed = await withFullDisk(directory, "check", "a.md", "--fix");
+  expect(printed).toMatch(/^steplog: cannot write a.md: EFBIG.*The file is unchanged\nexit 1/);
+  expect(readFileSync(join(directory, "a.md"), "utf8")).toBe(chapter);
+});

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use crate::message::Message;
-use crate::sh::Repair;
+use crate::sh::{Edit, Repair};
 use crate::tools::{RunningConsumer, ToolActivity};
 
 /// How many failures are kept for one line, which may be a long loop.
@@ -21,6 +21,8 @@ pub struct LineOutcome {
     /// does not, nor does Ctrl-C.
     pub(super) failures: Vec<CommandFailure>,
     pub(super) repairs: Vec<Repair>,
+    /// The edits of its repairs, and those that its failed commands need for Kafka 4. They may overlap.
+    pub(super) edits: Vec<Edit>,
     /// The line as bash needs it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) repaired: Option<String>,
@@ -66,6 +68,15 @@ impl LineOutcome {
     pub(super) fn add_repair(&mut self, repair: Repair) {
         if !self.repairs.contains(&repair) {
             self.repairs.push(repair);
+        }
+    }
+
+    /// A loop may fail in the same command many times, so each position gets only its first edit.
+    pub(super) fn add_edits(&mut self, edits: Vec<Edit>) {
+        for edit in edits {
+            if self.edits.iter().all(|other| other.start != edit.start) {
+                self.edits.push(edit);
+            }
         }
     }
 

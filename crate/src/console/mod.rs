@@ -41,6 +41,7 @@ mod subshells;
 mod terminal;
 mod tools;
 mod trial;
+mod upgrades;
 mod variables;
 
 use std::sync::Arc;
@@ -196,8 +197,8 @@ impl Console {
         match sh::parse(&text) {
             Err(SyntaxError::Incomplete | SyntaxError::IncompleteUnsupported(_)) => terminal.continued = text + "\n",
             Err(SyntaxError::Invalid(message)) => report_syntax_error(terminal, &text, &message),
-            Ok(Line { script, repairs, repaired }) => {
-                terminal.outcome = LineOutcome { repairs, repaired, ..LineOutcome::default() };
+            Ok(Line { script, repairs, edits, repaired }) => {
+                terminal.outcome = LineOutcome { repairs, edits, repaired, ..LineOutcome::default() };
                 // An empty script may be a comment that contains a command, which is then offered.
                 let advice = if script.is_empty() { absent::commented_command(&text) } else { Outcome::default() };
                 terminal.job = Some(Job::new(script, terminal.status));

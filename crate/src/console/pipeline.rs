@@ -25,6 +25,7 @@ use super::limits::as_limit;
 use super::line_outcome::CommandFailure;
 use super::outcome::{CommandResult, NOT_FOUND, Offer, Outcome};
 use super::stage::{FilterCommand, PipeFilter, Sink, Stage};
+use super::upgrades::upgrades;
 use super::{Check, ConsoleEventKind, Process, TerminalLineKind, pasted_characters};
 use crate::message::{Message, message};
 use crate::node::ConsoleOutput;
@@ -327,6 +328,8 @@ impl Shell<'_> {
         }
         if ![0, INTERRUPTED].contains(&outcome.status) {
             self.fail_trial(&outcome);
+            let edits = upgrades(&self.job.pipeline.current);
+            self.line_outcome().add_edits(edits);
         }
 
         self.finish_filters()?;

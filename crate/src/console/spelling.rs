@@ -7,6 +7,7 @@
 use super::Arguments;
 use super::arguments::{Flag, flag_name};
 use super::placeholders::is_placeholder;
+use super::upgrades::SUCCESSORS;
 use crate::node::Address;
 use crate::pasted::as_typed;
 use crate::sh::Field;
@@ -20,21 +21,8 @@ const ADDRESS_FLAGS: [&str; 5] = ["zookeeper", "zkconnect", "broker-list", "boot
 
 const FORMATTER_PACKAGE: &str = "org.apache.kafka.tools.consumer.";
 
-/// Flags that Kafka 4 has removed, and their successors. A flag with an empty successor is left out.
-const REMOVED: [(&str, &str); 12] = [
-    ("whitelist", "--include"),
-    ("messages", "--num-records"),
-    ("new-consumer", ""),
-    ("new-producer", ""),
-    ("delete-consumer-offsets", ""),
-    ("disable-rack-aware", ""),
-    ("force", ""),
-    ("offsets", ""),
-    ("max-wait-ms", ""),
-    ("threads", ""),
-    ("num-fetch-threads", ""),
-    ("broker-info", ""),
-];
+/// Removed flags whose effect no flag has now. A correction leaves them out.
+const WITHOUT_SUCCESSOR: [&str; 4] = ["delete-consumer-offsets", "disable-rack-aware", "offsets", "broker-info"];
 
 /// Replaces the flags and classes that Kafka 4 lacks, and misspelled flags. Returns the flags that it has left out.
 pub(super) fn update_flags(kind: ToolKind, arguments: &mut Arguments) -> Vec<String> {
@@ -78,7 +66,7 @@ fn leave_out_flags_of_other_actions(kind: ToolKind, arguments: &mut Arguments, l
 }
 
 /// Whether `--flag` is among a tool's `known` flags.
-fn is_known(flag: &str, known: &[String]) -> bool {
+pub(super) fn is_known(flag: &str, known: &[String]) -> bool {
     known.iter().any(|word| word.strip_prefix("--") == Some(flag))
 }
 
@@ -113,12 +101,14 @@ fn replace_unknown_flags(kind: ToolKind, arguments: &mut Arguments, known: &[Str
         if is_old_address_flag(flag, known) {
             let words: &[&str] = if arguments.has("bootstrap-server") { &[] } else { &BOOTSTRAP };
             arguments.replace(flag, words);
-        } else if let Some((_, successor)) = REMOVED.iter().find(|(removed, _)| *removed == flag) {
+        } else if let Some((_, successor)) = SUCCESSORS.iter().find(|(removed, _)| *removed == flag) {
             if successor.is_empty() {
                 leave_out(arguments, flag, left_out);
             } else {
                 arguments.rename(flag, successor);
             }
+        } else if WITHOUT_SUCCESSOR.contains(&flag) {
+            leave_out(arguments, flag, left_out);
         } else if let Some(subcommand) = known.iter().find(|word| *word == flag) {
             // A subcommand was written with dashes: `--describe` becomes `describe`.
             arguments.rename(flag, subcommand);
@@ -185,12 +175,17 @@ fn correct_bootstrap_server(arguments: &mut Arguments, known: &[String]) {
 fn correct_formatter(arguments: &mut Arguments, left_out: &mut Vec<String>) {
     let Some(class) = arguments.value("formatter") else { return };
 
-    if class.starts_with("kafka.") {
-        let name = class.rsplit(['.', '$']).next().unwrap_or(class);
-        arguments.replace("formatter", &["--formatter", &format!("{FORMATTER_PACKAGE}{name}")]);
+    if let Some(moved) = moved_formatter(class) {
+        arguments.replace("formatter", &["--formatter", &moved]);
     } else if !class.starts_with(FORMATTER_PACKAGE) {
         leave_out(arguments, "formatter", left_out);
     }
+}
+
+/// The present name of a formatter, if `class` is in a package of an older Kafka.
+pub(super) fn moved_formatter(class: &str) -> Option<String> {
+    let name = class.strip_prefix("kafka.")?.rsplit(['.', '$']).next()?;
+    Some(format!("{FORMATTER_PACKAGE}{name}"))
 }
 
 /// The words to add because another flag requires them, such as `--partition 0` for `--offset`. Usually there are none.

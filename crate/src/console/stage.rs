@@ -269,20 +269,26 @@ impl Shell<'_> {
         let Some((before, after)) = around_stage else { return program.to_owned() };
 
         // What precedes the program in the stage, such as `docker exec NAME`, is kept.
-        let before_program = &stage.source[..program_start(stage).unwrap_or(0)];
+        let program_start =
+            program_ranges(stage).map_or(0, |ranges| ranges.first().map_or(stage.source.len(), |name| name.start));
+        let before_program = &stage.source[..program_start];
         format!("{before}{before_program}{program}{after}")
     }
 }
 
-/// Where the program begins in the stage's source. The source is searched backwards for each of the program's fields,
-/// from the last argument to the program's name. Returns `None` if one of them is not found.
-fn program_start(stage: &Stage) -> Option<usize> {
+/// Where the program's name and each of its arguments are in the stage's source. The source is searched backwards, from
+/// the last argument to the name. Returns `None` if one of them is not found.
+pub(super) fn program_ranges(stage: &Stage) -> Option<Vec<Range<usize>>> {
     let program_fields = &stage.fields[Launch::of(&stage.words).program_index..];
+    let mut ranges = Vec::new();
     let mut start = stage.source.len();
     for field in program_fields.iter().rev() {
         start = stage.source[..start].rfind(&field.source)?;
+        ranges.push(start..start + field.source.len());
     }
-    Some(start)
+
+    ranges.reverse();
+    Some(ranges)
 }
 
 /// The variables that only the command's program gets, as in `NAME=value program` and `docker exec -e NAME=value …`.

@@ -17,7 +17,7 @@ pub use self::escapes::Escapes;
 pub use self::filter::{FILTERS, Filter};
 pub use self::parser::{SyntaxError, parse};
 pub use self::prompt::without_prompt;
-pub use self::repairs::Repair;
+pub use self::repairs::{Edit, Repair};
 pub use self::text::{echo, printf, seq};
 pub use self::word::{Field, Scope, Word, is_name, quote, split_name};
 use crate::message::{Message, message};
@@ -48,6 +48,8 @@ pub fn unsupported(syntax: &str, advice: Message) -> Message {
 pub struct Line {
     pub script: Script,
     pub repairs: Vec<Repair>,
+    /// The edits that make those repairs.
+    pub edits: Vec<Edit>,
     /// The text with its repairs, and without its prompt.
     pub repaired: Option<String>,
 }

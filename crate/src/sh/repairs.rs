@@ -39,12 +39,24 @@ pub enum Repair {
     ContainerNeedsTerminal,
 }
 
+/// A span of a line, and its replacement. The positions count the bytes of the line without its prompt.
+#[derive(Debug, Clone, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+pub struct Edit {
+    pub start: usize,
+    pub end: usize,
+    pub text: String,
+    /// The repair that it makes. An upgrade to Kafka 4 has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub repair: Option<Repair>,
+}
+
 #[derive(Debug, Default)]
 pub struct Repairs {
     /// The kinds of repair in the line, each once.
     pub kinds: Vec<Repair>,
-    /// Ranges of the line and their replacements, sorted by start.
-    edits: Vec<(Range<usize>, String)>,
+    /// The edits, sorted by start.
+    pub edits: Vec<Edit>,
 }
 
 impl Repairs {
@@ -54,11 +66,10 @@ impl Repairs {
         }
     }
 
-    pub(super) fn edit(&mut self, range: Range<usize>, replacement: &str) {
-        let index = self
-            .edits
-            .partition_point(|(earlier, _)| earlier.start <= range.start);
-        self.edits.insert(index, (range, replacement.to_owned()));
+    pub(super) fn edit(&mut self, kind: Repair, range: Range<usize>, replacement: &str) {
+        let edit = Edit { start: range.start, end: range.end, text: replacement.to_owned(), repair: Some(kind) };
+        let index = self.edits.partition_point(|earlier| earlier.start <= edit.start);
+        self.edits.insert(index, edit);
     }
 
     /// The line with its edits, or `None` if there are none. An edit within an earlier one is left out.
@@ -69,11 +80,11 @@ impl Repairs {
 
         let mut corrected = String::new();
         let mut end = 0;
-        for (range, replacement) in &self.edits {
-            if let Some(kept) = line.get(end..range.start) {
+        for edit in &self.edits {
+            if let Some(kept) = line.get(end..edit.start) {
                 corrected += kept;
-                corrected += replacement;
-                end = range.end;
+                corrected += &edit.text;
+                end = edit.end;
             }
         }
         Some(corrected + line.get(end..)?)

@@ -15,10 +15,17 @@ docs/reference/chapters.md says what fails, and docs/embed/real.md what --real d
 
   async execute(args) {
     const { values, positionals } = parse("check", args);
-    const { marked = false, real = false, update = false, json = false } = values;
+    const { marked = false, real = false, fix = false, update = false, json = false } = values;
     const language = oneOf("--lang", values.lang, ["en", "zh"]);
     for (const path of positionals) if (!isFolder(path)) requireKind(path, "chapter");
 
-    return (await import("./chapter/check.js")).checkChapters(positionals, { marked, real, update, json, language });
+    return (await import("./chapter/check.js")).checkChapters(positionals, {
+      marked,
+      real,
+      fix,
+      update,
+      json,
+      language,
+    });
   },
 };

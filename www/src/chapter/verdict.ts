@@ -138,7 +138,7 @@ function commandProblems(command: CommandOutcome, isShown: IsShown, language: La
 }
 
 /** Whether the console's repair of a command points to no mistake of the author. */
-function isHarmless(repair: CommandOutcome["repairs"][number], block: Marked): boolean {
+export function isHarmless(repair: CommandOutcome["repairs"][number], block: Marked): boolean {
   // This syntax can be right in the shell that the block is meant for.
   if (repair === "windowsContinuation" || repair === "braces") return !POSIX_SHELLS.includes(block.language ?? "");
   // The plan has already left out each command that needs its placeholder's value.

@@ -91,7 +91,7 @@ pub fn parse(line: &str) -> Parsed<Line> {
     }
 
     let repaired = parser.repairs.applied_to(&parser.source.text);
-    Ok(Line { script: parser.script, repairs: parser.repairs.kinds, repaired })
+    Ok(Line { script: parser.script, repairs: parser.repairs.kinds, edits: parser.repairs.edits, repaired })
 }
 
 impl Parser {
@@ -100,7 +100,7 @@ impl Parser {
         self.repairs.add(kind);
         if let Some(origin) = self.source.origin {
             self.repairs
-                .edit(origin + range.start..origin + range.end, replacement);
+                .edit(kind, origin + range.start..origin + range.end, replacement);
         }
     }
 

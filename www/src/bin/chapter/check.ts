@@ -14,6 +14,7 @@ import { RealLabs, checkRequirements } from "../real/real-labs.js";
 import { readContents } from "./contents.js";
 import { Elements } from "./elements.js";
 import { FileLabs, type Trial } from "./file-labs.js";
+import { fixChapters } from "./fix.js";
 import { MarkdownFile, type MarkdownTag, lineOf } from "./markdown.js";
 import { type ChapterMessages, chapterMessages } from "./messages.js";
 import { isBlockIncluded } from "./parts.js";
@@ -43,6 +44,8 @@ interface Options {
   marked: boolean;
   /** `--real`: the blocks run on native processes. */
   real: boolean;
+  /** `--fix`: outdated commands and Java are rewritten first. */
+  fix: boolean;
   /** `--update`: marked output that differs is rewritten. */
   update: boolean;
   json: boolean;
@@ -278,7 +281,12 @@ export async function checkChapters(paths: string[], options: Options): Promise<
   if (paths.length === 0) throw new UsageError(say.expectedPaths);
   if (options.real) checkRequirements();
 
-  const files = readContents(paths, language).chapters;
+  let files = readContents(paths, language).chapters;
+  if (options.fix) {
+    const unfixed = files.map((file) => readLabs(file, options));
+    files = await fixChapters(unfixed, { ...options, run: (labs) => runBlocks(labs, labs) });
+  }
+
   const chapters = files.map((file) => readLabs(file, options));
   for (const { file } of chapters) file.printWarnings();
   const mistakes = chapters.flatMap(({ file }) => file.mistakes);

@@ -115,6 +115,16 @@ const en = {
     "wrote what the text assumes into the chapter, as hidden markup. From now on, only that is prepared",
   preparationRefused:
     "what the text assumes cannot be written here, because this is no plain fenced block of this file, or the file is not UTF-8. Give the block a <div data-step-setup hidden> yourself",
+  fixed: "fixed",
+  notFixed: {
+    failed: "not fixed, because the block would still fail",
+    otherOutput: "not fixed, because its marked output would differ. Add --update to rewrite that too",
+    encoding: "not fixed, because the file is not UTF-8",
+    included: "not fixed, because it is included from another file. Edit that file",
+    shared: "not fixed, because another chapter includes it. To fix it, check this file alone",
+    notFence: "not fixed, because it is no plain fenced block, or the file has changed meanwhile",
+    unwritable: "not fixed, because the code has a code fence or a control character",
+  },
   updated: "updated",
   notUpdated: {
     failed: "not updated, because its block or an earlier one has failed",
@@ -235,6 +245,16 @@ const zh: ChapterMessages = {
   preparationWritten: "已把正文假定的内容写成隐藏标记。此后只准备这些内容",
   preparationRefused:
     "无法在这里写入正文假定的内容：它不是这个文件中的普通围栏代码块，或文件不是 UTF-8 编码。请自行为它添加 <div data-step-setup hidden>",
+  fixed: "已修正",
+  notFixed: {
+    failed: "没有修正：修正后这个代码块仍然会失败",
+    otherOutput: "没有修正：修正后的输出与标记的输出不同。加上 --update 可以一并改写",
+    encoding: "没有修正：文件不是 UTF-8 编码",
+    included: "没有修正：它引入自另一个文件。请修改那个文件",
+    shared: "没有修正：另一篇文章引入了它。如需修正，请单独检查这个文件",
+    notFence: "没有修正：它不是普通的围栏代码块，或文件在此期间被修改了",
+    unwritable: "没有修正：代码中含有代码围栏或控制字符",
+  },
   updated: "已更新",
   notUpdated: {
     failed: "没有更新：对应的代码块或前面的代码块失败了",

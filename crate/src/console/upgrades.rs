@@ -1,0 +1,200 @@
+//! Edits a command for an older Kafka into the same command for Kafka 4, for `steplog check --fix`.
+//!
+//! Each rule is a removal in Kafka's upgrade notes. Unlike a correction, an upgrade never guesses what was meant and
+//! never adapts the command to this cluster. It changes single words, so the command keeps its layout.
+
+use std::ops::Range;
+
+use super::spelling::{BOOTSTRAP, is_known, moved_formatter};
+use super::stage::{Stage, program_ranges};
+use crate::sh::Edit;
+use crate::tools::ToolKind;
+use crate::tools::command_line::Launch;
+
+/// Removed flags, and the flags that do the same now. A flag with an empty successor makes no difference any more.
+pub(super) const SUCCESSORS: [(&str, &str); 9] = [
+    ("broker-list", BOOTSTRAP[0]),
+    ("whitelist", "--include"),
+    ("messages", "--num-records"),
+    ("new-consumer", ""),
+    ("new-producer", ""),
+    ("force", ""),
+    ("max-wait-ms", ""),
+    ("threads", ""),
+    ("num-fetch-threads", ""),
+];
+
+const PREFERRED_ELECTION: &str = "kafka-preferred-replica-election";
+
+/// The edits that the stage's command needs for Kafka 4. There are none if its words cannot be found in the line.
+pub(super) fn upgrades(stage: &Stage) -> Vec<Edit> {
+    let launch = Launch::of(&stage.words);
+    let is_election = launch.name == PREFERRED_ELECTION;
+    let kind = if is_election { Some(ToolKind::LeaderElection) } else { ToolKind::from_name(&launch.name) };
+    let Some(kind) = kind else { return Vec::new() };
+    let Some(mut command) = Command::of(stage, launch.program_index) else { return Vec::new() };
+
+    command.replace_removed_flags(&kind.flags());
+    command.move_classes();
+    if is_election {
+        command.use_leader_election();
+    } else if kind == ToolKind::Topics {
+        command.use_kafka_configs();
+    }
+    command.edits
+}
+
+/// A word of a command. `--flag=value` counts as two.
+struct Word<'a> {
+    value: &'a str,
+    /// Its position in the command's source.
+    range: Range<usize>,
+}
+
+/// A command from its program's name on, and the edits so far.
+struct Command<'a> {
+    source: &'a str,
+    /// The position of `source` in the line.
+    start: usize,
+    words: Vec<Word<'a>>,
+    edits: Vec<Edit>,
+}
+
+impl<'a> Command<'a> {
+    fn of(stage: &'a Stage, program_index: usize) -> Option<Command<'a>> {
+        let mut words = Vec::new();
+        for (field, range) in stage.fields[program_index..].iter().zip(program_ranges(stage)?) {
+            if let Some((flag, value)) = field.value.split_once('=')
+                && flag.starts_with("--")
+                && field.source.starts_with(&format!("{flag}="))
+            {
+                let equals_sign = range.start + flag.len();
+                words.push(Word { value: flag, range: range.start..equals_sign });
+                words.push(Word { value, range: equals_sign + 1..range.end });
+            } else {
+                words.push(Word { value: &field.value, range });
+            }
+        }
+        Some(Command { source: &stage.source, start: stage.range.as_ref()?.start, words, edits: Vec::new() })
+    }
+
+    fn find(&self, value: &str) -> Option<usize> {
+        self.words.iter().position(|word| word.value == value)
+    }
+
+    fn has(&self, value: &str) -> bool {
+        self.find(value).is_some()
+    }
+
+    /// The value of the flag at `index`, unless another flag or nothing follows it.
+    fn value_of(&self, index: usize) -> Option<&'a str> {
+        let next = self.words.get(index + 1)?.value;
+        (!next.starts_with('-')).then_some(next)
+    }
+
+    fn edit(&mut self, range: Range<usize>, text: &str) {
+        self.edits.push(Edit {
+            start: self.start + range.start,
+            end: self.start + range.end,
+            text: text.to_owned(),
+            repair: None,
+        });
+    }
+
+    fn replace(&mut self, index: usize, text: &str) {
+        self.edit(self.words[index].range.clone(), text);
+    }
+
+    /// Removes the flag at `index` and its value, with the space on one side. Other words stay on their lines.
+    fn remove_flag(&mut self, index: usize) {
+        let last = index + usize::from(self.value_of(index).is_some());
+        let flag = self.words[index].range.start..self.words[last].range.end;
+        let previous_end = self.words[index - 1].range.end;
+
+        let begins_line = self.source[previous_end..flag.start].contains('\n');
+        match self.words.get(last + 1) {
+            Some(next) if begins_line => self.edit(flag.start..next.range.start, ""),
+            _ => self.edit(previous_end..flag.end, ""),
+        }
+    }
+
+    /// Changes the script's name, and keeps its directory and extension.
+    fn rename_script(&mut self, old: &str, new: &str) {
+        let program = self.words[0].range.clone();
+        if let Some(offset) = self.source[program.clone()].rfind(old) {
+            let start = program.start + offset;
+            self.edit(start..start + old.len(), new);
+        }
+    }
+
+    fn replace_removed_flags(&mut self, known: &[String]) {
+        for index in 1..self.words.len() {
+            let Some(flag) = self.words[index].value.strip_prefix("--") else { continue };
+            if is_known(flag, known) {
+                continue;
+            }
+
+            match SUCCESSORS.iter().find(|(removed, _)| *removed == flag) {
+                Some((_, "")) => self.remove_flag(index),
+                Some((_, successor)) => self.replace(index, successor),
+                None if flag == "zookeeper" => self.replace_zookeeper(index),
+                None => {}
+            }
+        }
+    }
+
+    /// ZooKeeper's address does not tell where a broker is, so the command gets the default address.
+    fn replace_zookeeper(&mut self, index: usize) {
+        let [flag, address] = BOOTSTRAP;
+        if self.has(flag) {
+            self.remove_flag(index);
+        } else if self.value_of(index).is_some() {
+            self.replace(index, flag);
+            self.replace(index + 1, address);
+        }
+    }
+
+    /// The tools and their formatters have moved to `org.apache.kafka.tools`.
+    fn move_classes(&mut self) {
+        if let Some(index) = self.find("kafka.tools.GetOffsetShell") {
+            self.replace(index, "org.apache.kafka.tools.GetOffsetShell");
+        }
+        if let Some(index) = self.find("--formatter")
+            && let Some(class) = self.value_of(index).and_then(moved_formatter)
+        {
+            self.replace(index + 1, &class);
+        }
+    }
+
+    /// Without a file, the old script elected the leaders of all partitions (KIP-460).
+    fn use_leader_election(&mut self) {
+        self.rename_script(PREFERRED_ELECTION, "kafka-leader-election");
+
+        let end = self.source.len();
+        let partitions = if self.has("--path-to-json-file") { "" } else { " --all-topic-partitions" };
+        self.edit(end..end, &format!(" --election-type preferred{partitions}"));
+    }
+
+    /// `kafka-topics --alter` no longer changes settings. A command that also changes partitions would have to become
+    /// two, so it is left as it is. So is one with several settings or a list, which `kafka-configs` spells differently.
+    fn use_kafka_configs(&mut self) {
+        let Some(topic) = self.find("--topic") else { return };
+        let config = self.find("--config");
+        let changes_settings = self.has("--alter") && (config.is_some() || self.has("--delete-config"));
+        let changes_partitions = self.has("--partitions") || self.has("--replica-assignment");
+
+        let has_several = self.words.iter().filter(|word| word.value == "--config").count() > 1;
+        let has_list = config
+            .and_then(|index| self.value_of(index))
+            .is_some_and(|pair| pair.contains(','));
+        if !changes_settings || changes_partitions || has_several || has_list {
+            return;
+        }
+
+        self.rename_script("kafka-topics", "kafka-configs");
+        self.replace(topic, "--entity-type topics --entity-name");
+        if let Some(config) = config {
+            self.replace(config, "--add-config");
+        }
+    }
+}

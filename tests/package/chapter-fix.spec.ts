@@ -1,0 +1,161 @@
+// What `steplog check --fix` writes into a chapter, and what it leaves alone.
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+import { expect, test } from "./fixtures.ts";
+import { newDirectory, steplog } from "./project.ts";
+
+const OLD = "--zookeeper zk:2181";
+const NEW = "--bootstrap-server localhost:9092";
+
+const fence = (code: string, language = "sh"): string => `\`\`\`${language}\n${code}\n\`\`\`\n\n`;
+const marked = (attribute: string, content: string): string => `<div ${attribute}>\n\n${content}</div>\n\n`;
+const create = (address: string): string => `kafka-topics.sh ${address} --create --topic orders`;
+
+/** Runs `check --fix` on a new a.md, and resolves to its result and the new text. */
+async function fix(chapter: string, ...options: string[]) {
+  const directory = newDirectory();
+  const path = join(directory, "a.md");
+  writeFileSync(path, chapter);
+
+  const result = await steplog(directory, "check", "a.md", "--fix", ...options);
+  return { ...result, text: readFileSync(path, "utf8") };
+}
+
+/** Each pair is a block before and after. All of them are in one chapter, which must then pass. */
+async function expectFixes(...pairs: [string, string][]): Promise<void> {
+  const { status, stdout, text } = await fix(pairs.map(([before]) => fence(before)).join(""));
+  expect(text).toBe(pairs.map(([, after]) => fence(after)).join(""));
+  expect(status, stdout).toBe(0);
+}
+
+test("removed flags, classes and scripts become those of Kafka 4", async () => {
+  const consumer = `kafka-console-consumer.sh ${NEW} --from-beginning --max-messages 1`;
+  await expectFixes(
+    [create(OLD), create(NEW)],
+    [
+      "echo a | kafka-console-producer.sh --broker-list=10.0.0.1:9092 --topic orders",
+      "echo a | kafka-console-producer.sh --bootstrap-server=10.0.0.1:9092 --topic orders",
+    ],
+    [
+      `${consumer} ${OLD} --new-consumer --whitelist 'ord.*' --formatter kafka.tools.DefaultMessageFormatter`,
+      `${consumer} --include 'ord.*' --formatter org.apache.kafka.tools.consumer.DefaultMessageFormatter`,
+    ],
+    [
+      `bin/kafka-topics.sh ${OLD} --alter --topic orders --config retention.ms=9000000`,
+      `bin/kafka-configs.sh ${NEW} --alter --entity-type topics --entity-name orders --add-config retention.ms=9000000`,
+    ],
+    [
+      `bin/kafka-preferred-replica-election.sh ${OLD}`,
+      `bin/kafka-leader-election.sh ${NEW} --election-type preferred --all-topic-partitions`,
+    ],
+    [
+      "kafka-run-class.sh kafka.tools.GetOffsetShell --broker-list k:9092 --topic orders",
+      "kafka-run-class.sh org.apache.kafka.tools.GetOffsetShell --bootstrap-server k:9092 --topic orders",
+    ],
+  );
+});
+
+test("a correction that appears only after another one is made too", async () => {
+  await expectFixes(
+    [
+      "kafka-topics.sh –zookeeper zk:2181 --create\n  --topic orders",
+      `kafka-topics.sh ${NEW} --create \\\n  --topic orders`,
+    ],
+    [
+      `kafka-topics.sh ${OLD} --list && kafka-topics.sh ${OLD} --describe`,
+      `kafka-topics.sh ${NEW} --list && kafka-topics.sh ${NEW} --describe`,
+    ],
+  );
+});
+
+test("prompts, placeholders, comments, indentation and line endings stay, and a second run changes nothing", async () => {
+  const chapter = (address: string, flag: string, removed: string): string =>
+    [
+      "\uFEFF1. Create it:  ",
+      "",
+      "   ```console",
+      `     [根@host ~]$ echo 主题; docker exec kafka kafka-topics.sh   --create \\`,
+      `     \t${address} \\`,
+      "         --topic orders # 订单",
+      "     Created topic orders.",
+      "   ```",
+      "",
+      "> ```sh",
+      `> # kafka-get-offsets.sh ${flag} <broker:port> \\`,
+      `>     ${removed}--topic orders`,
+      "> ```",
+    ].join("\r\n");
+  const fixed = chapter(NEW, "--bootstrap-server", "");
+
+  const first = await fix(chapter(OLD, "--broker-list", "--max-wait-ms 10 "));
+  expect(first.text).toBe(fixed);
+  expect(await fix(fixed)).toMatchObject({ status: 0, stderr: "", text: fixed });
+});
+
+test("a listing gets the successor of a removed method and its import, and the diffs have the new line numbers", async () => {
+  const listing = (imports: string, timeout: string): string =>
+    fence(
+      `import org.apache.kafka.clients.consumer.Consumer;${imports}
+
+class Reader {
+    void read(Consumer<String, String> consumer) {
+        consumer.poll(${timeout});
+    }
+}`,
+      "java",
+    );
+
+  const { stdout, stderr, text } = await fix(listing("", "100") + fence(create(OLD)), "--json");
+  expect(text).toBe(listing("\nimport java.time.Duration;", "Duration.ofMillis(100)") + fence(create(NEW)));
+  expect(stderr).toContain(`a.md:12: fixed\n  - ${create(OLD)}\n  + ${create(NEW)}\n`);
+  expect(JSON.parse(stdout)).toMatchObject({ passed: 2, failed: 0 });
+});
+
+test("nothing is guessed, and a block that would still fail stays as it is", async () => {
+  const chapter = [
+    fence(create(NEW)),
+    fence(`${create(OLD)}\n${create(OLD)}`),
+    fence(`kafka-topics.sh ${NEW} --lsit`),
+    fence(`kafka-topics.sh ${OLD} --alter --topic orders --partitions 2 --config retention.ms=9000000`),
+    fence(`kafka-topics.sh ${NEW} # the broker\n  --list`),
+    marked("data-step-fails", fence(`kafka-topics.sh ${OLD} --list`)),
+  ].join("");
+
+  const { status, stderr, text } = await fix(chapter);
+  expect(text).toBe(chapter);
+  expect(stderr).toBe([5, 14].map((line) => `a.md:${line}: not fixed, because the block would still fail\n`).join(""));
+  expect(status).toBe(1);
+});
+
+test("PowerShell keeps its line continuation", async () => {
+  const chapter = (address: string): string => fence(`kafka-topics –list \`\n  ${address}`, "powershell");
+  expect((await fix(chapter(OLD))).text).toBe(chapter(NEW).replace("–", "--"));
+});
+
+test("a block whose marked output would differ is fixed only with --update", async () => {
+  const chapter = (address: string, output: string): string =>
+    fence(create(address)) + marked("data-step-output", fence(output, "text"));
+  const old = chapter(OLD, 'Created topic "orders".');
+
+  expect(await fix(old)).toMatchObject({ status: 1, stderr: expect.stringContaining("Add --update"), text: old });
+  expect(await fix(old, "--update")).toMatchObject({ status: 0, text: chapter(NEW, "Created topic orders.") });
+});
+
+test("included code is not rewritten, nor is a block that would work only if it were", async () => {
+  const directory = newDirectory();
+  const files = {
+    "a.md": [
+      marked("data-step-setup", fence("true")),
+      "<!-- @include: b.md#create -->\n\n",
+      fence(`kafka-topics.sh ${OLD} --describe --topic orders`),
+    ].join(""),
+    "b.md": `Text.\n\n<!-- #region create -->\n\n${fence(create(OLD))}<!-- #endregion create -->\n`,
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
+
+  const { stderr } = await steplog(directory, "check", "a.md", "b.md", "--fix");
+  expect(stderr).toContain("not fixed, because it is included from another file");
+  expect(stderr).toContain("b.md:5: not fixed, because another chapter includes it");
+  for (const [name, text] of Object.entries(files)) expect(readFileSync(join(directory, name), "utf8")).toBe(text);
+});

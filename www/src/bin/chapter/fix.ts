@@ -1,0 +1,191 @@
+// `steplog check --fix`: writes the engine's corrections into the blocks that no longer fail with them.
+//
+// A draft is a block's corrected code. The chapter runs with its drafts in memory, and its file is written once, at the
+// end. All drafts run together, because a block often needs an earlier one, such as the one that creates its topic.
+
+import { type Block, type Tag, readChapter } from "../../chapter/blocks.js";
+import { FENCE } from "../markdown/fences.js";
+import { printable } from "../output.js";
+import { correctedCode } from "./corrected-code.js";
+import { FileLabs } from "./file-labs.js";
+import { MarkdownFile, lineOf, placeIn } from "./markdown.js";
+import type { ChapterMessages } from "./messages.js";
+import { isBlockIncluded } from "./parts.js";
+import type { JudgedBlock } from "./report.js";
+import { diffLines, linesOf } from "./revision.js";
+import { type Update, updateFile } from "./update.js";
+
+/** One correction can reveal the need for the next, as in `a && b`. Each round runs the whole chapter. */
+const ROUNDS_MAX = 10;
+
+interface Options {
+  /** `--marked`: only the blocks that the author has marked are run. */
+  marked: boolean;
+  /** `--update` follows, so marked output that differs is no reason to drop a draft. */
+  update: boolean;
+  run(labs: FileLabs): Promise<{ judged: JudgedBlock[] }>;
+}
+
+type Refusal = keyof ChapterMessages["notFixed"];
+
+/** The drafts, each by the `<pre>` of its block. */
+type Drafts = Map<Tag, string>;
+
+/** The line of the chapter's own file with this number. */
+const lineAt = ({ source }: MarkdownFile, number: number): string =>
+  source.lines.find(({ line }) => line === number)?.text ?? "";
+
+/**
+ * The indentation that a block's code has in the file beyond that of its fence. Undefined if the file does not have the
+ * code as it runs, as for a diff or a `<pre>`.
+ */
+function marginOf(file: MarkdownFile, block: Block): string | undefined {
+  const fenceIndent = FENCE.exec(lineAt(file, lineOf(block)))?.groups?.["indent"];
+  if (fenceIndent === undefined) return undefined;
+
+  let margin: string | undefined;
+  for (const [index, code] of linesOf(block.text).entries()) {
+    if (code.trim() === "") continue;
+
+    const written = lineAt(file, lineOf(block) + 1 + index);
+    const before = written.slice(0, -code.length);
+    if (!written.endsWith(code) || /[^\s>]/.test(before)) return undefined;
+    margin ??= before.slice(fenceIndent.length);
+  }
+  return margin;
+}
+
+/** Why a block cannot be rewritten. Such a block gets no draft, so that no other block comes to depend on one. */
+function refusalOf(file: MarkdownFile, block: Block, files: MarkdownFile[]): Refusal | undefined {
+  if (linesOf(block.text).some((_, index) => placeIn(block, index + 1).origin)) return "included";
+  if (isBlockIncluded(file, lineOf(block), files)) return "shared";
+  return marginOf(file, block) === undefined ? "notFence" : undefined;
+}
+
+function updateOf(file: MarkdownFile, block: Block, draft: string): Update {
+  const margin = marginOf(file, block) ?? "";
+  const indented = (code: string): string[] => linesOf(code).map((line) => line && margin + line);
+  return { line: lineOf(block), written: indented(block.text), revised: indented(draft) };
+}
+
+class ChapterFix {
+  readonly #labs: FileLabs;
+  /** All chapters that are being checked. */
+  readonly #files: MarkdownFile[];
+  readonly #options: Options;
+  readonly #drafts: Drafts = new Map();
+  /** Why a block that has a correction is not fixed, by its `<pre>`. */
+  readonly #refusals = new Map<Tag, Refusal>();
+
+  constructor(labs: FileLabs, files: MarkdownFile[], options: Options) {
+    this.#labs = labs;
+    this.#files = files;
+    this.#options = options;
+  }
+
+  /** Corrects blocks until no correction is left, and then drops drafts until none fails. */
+  async findDrafts(): Promise<void> {
+    let judged = await this.#run();
+    for (let round = 0; round < ROUNDS_MAX && this.#addDrafts(judged); round++) judged = await this.#run();
+    while (this.#dropFailingDrafts(judged) && this.#drafts.size > 0) judged = await this.#run();
+  }
+
+  async #run(): Promise<JudgedBlock[]> {
+    const { file, language } = this.#labs;
+    const parts = file.parts.map((part) =>
+      "tags" in part ? { ...part, text: this.#drafts.get(part.tags[0]) ?? part.text } : part,
+    );
+
+    const chapter = readChapter(parts, this.#options.marked ? "off" : "");
+    const { judged } = await this.#options.run(new FileLabs(file, chapter, language));
+    return judged;
+  }
+
+  /** Returns whether any draft is new or has changed. */
+  #addDrafts(judged: JudgedBlock[]): boolean {
+    let hasChanged = false;
+    for (const result of judged) {
+      const code = correctedCode(result);
+      if (code === undefined) continue;
+
+      const [pre] = result.block.tags;
+      const refusal = this.#drafts.has(pre) ? undefined : refusalOf(this.#labs.file, result.block, this.#files);
+      if (refusal) {
+        this.#refusals.set(pre, refusal);
+      } else {
+        this.#drafts.set(pre, code);
+        hasChanged = true;
+      }
+    }
+    return hasChanged;
+  }
+
+  /** Returns whether it has dropped any. */
+  #dropFailingDrafts(judged: JudgedBlock[]): boolean {
+    const countBefore = this.#drafts.size;
+    for (const { block, verdict } of judged) {
+      const [pre] = block.tags;
+      if (verdict.status !== "failed" || !this.#drafts.has(pre)) continue;
+
+      const failsOnlyByOutput = verdict.problems.length === 0 && verdict.repairs.length === 0;
+      if (failsOnlyByOutput && this.#options.update) continue;
+
+      this.#drafts.delete(pre);
+      this.#refusals.set(pre, failsOnlyByOutput ? "otherOutput" : "failed");
+    }
+    return this.#drafts.size < countBefore;
+  }
+
+  /** Writes the drafts into the file, and resolves to the updates that were made, each by the `<pre>` of its block. */
+  async writeDrafts(): Promise<Map<Tag, Update>> {
+    const { file, chapter } = this.#labs;
+    const updates = new Map<Tag, Update>();
+    for (const block of chapter.blocks) {
+      const draft = this.#drafts.get(block.tags[0]);
+      if (draft !== undefined) updates.set(block.tags[0], updateOf(file, block, draft));
+    }
+
+    const refusals = await updateFile(file.path, [...updates.values()]);
+    for (const [index, pre] of [...updates.keys()].entries()) {
+      const refusal = refusals[index];
+      if (!refusal) continue;
+
+      updates.delete(pre);
+      this.#refusals.set(pre, refusal);
+    }
+    return updates;
+  }
+
+  /** Prints each diff and each refusal. The line numbers are those of the new file, as in the report that follows. */
+  print(updates: Map<Tag, Update>): void {
+    const { file, chapter } = this.#labs;
+    const { say } = file.source;
+
+    let addedLines = 0;
+    for (const block of chapter.blocks) {
+      const place = `${file.path}:${lineOf(block) + addedLines}`;
+      const update = updates.get(block.tags[0]);
+      const refusal = this.#refusals.get(block.tags[0]);
+      if (update) {
+        const diff = diffLines(update.written, update.revised).map((line) => `  ${line}`);
+        console.error(printable([`${place}: ${say.fixed}`, ...diff].join("\n")));
+        addedLines += update.revised.length - update.written.length;
+      } else if (refusal) {
+        console.error(printable(`${place}: ${say.notFixed[refusal]}`));
+      }
+    }
+  }
+}
+
+/** Resolves to the chapters' files as they are afterwards. It changes none if any has a mistake in its markup. */
+export async function fixChapters(chapters: FileLabs[], options: Options): Promise<MarkdownFile[]> {
+  const files = chapters.map(({ file }) => file);
+  if (files.some(({ mistakes }) => mistakes.length > 0)) return files;
+
+  for (const labs of chapters) {
+    const fix = new ChapterFix(labs, files, options);
+    await fix.findDrafts();
+    fix.print(await fix.writeDrafts());
+  }
+  return chapters.map(({ file, language }) => new MarkdownFile(file.path, language, [file.project.root]));
+}
