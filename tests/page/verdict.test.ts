@@ -24,6 +24,7 @@ const command = (changes: Partial<CommandOutcome>, output = ""): Outcome => ({
       hasRun: true,
       failures: [],
       repairs: [],
+      edits: [],
       sent: 0,
       isReduced: false,
       hints: [],
