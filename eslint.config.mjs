@@ -53,7 +53,7 @@ const layers = FOLDERS.flatMap((folder, rank) =>
 
 export default ts.config(
   {
-    ignores: ["target/", "node_modules/", "dist/", "www/pkg/", "www/dist/", "book/out/", "tests/fixtures/"],
+    ignores: ["target/", "node_modules/", "dist/", "www/pkg/", "www/dist/", "tests/fixtures/"],
   },
   js.configs.recommended,
   { rules: { "no-restricted-syntax": ["error", ...UNREADABLE], "one-var": ["error", "never"] } },

@@ -7,7 +7,7 @@ test("every released page is served", async ({ request }) => {
   for (const language of ["en", "zh"])
     for (const name of ["index", "acks", "claims", "differences", "experiments"]) {
       const path = `/book/${language}/${name}.html`;
-      expect(await (await request.get(path)).text(), path).toContain("mdBook");
+      expect(await (await request.get(path)).text(), path).toContain('<meta name="generator" content="steplog">');
     }
 });
 

@@ -17,7 +17,7 @@ for (const [language, title] of [
   ["en", "Three records"],
   ["zh", "三条消息"],
 ] as const)
-  test(`the manual's Markdown example runs in the book, which mdBook renders: ${language}`, async ({ page, host }) => {
+  test(`the manual's Markdown example runs in the book: ${language}`, async ({ page, host }) => {
     const source = readFileSync(new URL(`../../book/${language}/src/embedding.md`, import.meta.url), "utf8");
     const example = MARKDOWN_LAB.replace("Three records", title);
     expect(source).toContain(example);

@@ -119,11 +119,9 @@ const REST: Parts = {
     check("rustfmt", "cargo fmt --all --check"),
     check("clippy", "cargo clippy --profile quick --workspace --exclude xtask-* --all-targets -- -D warnings"),
     // `cargo clippy` would check the dependencies that the site's build has just compiled.
-    ...["xtask-bind", "xtask-book"].map((tool) =>
-      withEnv(
-        { RUSTC_WORKSPACE_WRAPPER: "clippy-driver" },
-        check(`clippy for ${tool}`, `cargo rustc -p ${tool} --profile xtask --tests -- -D warnings`, localSite),
-      ),
+    withEnv(
+      { RUSTC_WORKSPACE_WRAPPER: "clippy-driver" },
+      check("clippy for xtask-bind", "cargo rustc -p xtask-bind --profile xtask --tests -- -D warnings", localSite),
     ),
     check("ast-grep", "npx ast-grep scan --rule tests/ci/readable-rust.yml --globs !tests/fixtures crate tests"),
     check("prettier", "npx prettier --check ."),

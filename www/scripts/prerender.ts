@@ -197,7 +197,7 @@ class Book {
   }
 }
 
-/** Replaces each `name` element of a page. These elements do not nest, and mdBook quotes every attribute with `"`. */
+/** Replaces each `name` element of a page. These elements do not nest, and parse5 quotes every attribute with `"`. */
 async function replaceElements(
   page: string,
   name: string,

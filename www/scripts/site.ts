@@ -10,7 +10,6 @@ import type { StoryboardIndex } from "../src/lab/storyboards.js";
 import type { Experiments } from "./experiments.js";
 import { writeLicenses } from "./licenses.js";
 import { exampleFiles } from "./manual/examples.js";
-import { renderManual } from "./manual/index.js";
 import { TOP_PAGES } from "./manual/urls.js";
 import { prerender } from "./prerender.js";
 import { JAVA_SOURCES, writeJavaLibrary } from "./java-library.js";
@@ -21,7 +20,7 @@ import { indexBook } from "./search.js";
 import { bundleSingleFileScript } from "./single-file.js";
 import { unlessUpToDate } from "./up-to-date.js";
 import { bindWasm, compileWasm } from "./wasm.js";
-import { compileXtask } from "./xtask.js";
+import { compileBindgen } from "./xtask.js";
 
 export const siteDirectory = join(root, "www/dist");
 
@@ -29,7 +28,7 @@ export const siteDirectory = join(root, "www/dist");
 export const SITE_SOURCES = [
   ...["src", "scripts", "public/favicon.svg", "public/links-v1"].map((path) => `www/${path}`),
   ...["index.html", "embed.html", "export.html", "vite.config.ts", "tsconfig.json"].map((path) => `www/${path}`),
-  ...["en", "zh", "theme", "lessons.toml", "listings.toml", "misconceptions.toml"].map((path) => `book/${path}`),
+  ...["en", "zh", "lessons.toml", "listings.toml", "misconceptions.toml"].map((path) => `book/${path}`),
   "book/search.toml",
   "book/experiments",
   ...["oracle/facts", "fixtures/broker/differences.json"].map((path) => `tests/${path}`),
@@ -56,27 +55,23 @@ interface SiteOptions {
 }
 
 /**
- * Compiles the wasm and the tools, and then builds the site. `onPageReady` is called as soon as the lessons and the
+ * Compiles the wasm and wasm-bindgen, and then builds the site. `onPageReady` is called as soon as the lessons and the
  * playground work. If it is given, everything that they do not need is built after that call.
  */
 export async function buildSite(options: SiteOptions, onPageReady?: () => Promise<void>): Promise<void> {
   const profile = options.kind === "published" ? "web-dist" : "dev";
-  const compileMdBook = () => step("Compile mdBook", () => compileXtask("book", profile === "dev"));
-  const compileTools = async (): Promise<void> => {
-    await step("Compile wasm-bindgen", () => compileXtask("bind", profile === "dev"));
-    if (!onPageReady) await compileMdBook();
-  };
 
-  // The engine takes longest, and for a third of that time it uses one core. The tools then get the other.
-  await Promise.all([step("Compile the engine to wasm", () => compileWasm(profile)), compileTools()]);
+  // The engine takes longest, and for a third of that time it uses one core. wasm-bindgen then gets the other.
+  await Promise.all([
+    step("Compile the engine to wasm", () => compileWasm(profile)),
+    step("Compile wasm-bindgen", () => compileBindgen({ lowPriority: profile === "dev" })),
+  ]);
   await step("Write the wasm's bindings", () => bindWasm(profile));
-
-  const beforeBook = onPageReady ? () => onPageReady().then(compileMdBook) : undefined;
-  await assembleSite(options, beforeBook);
+  await assembleSite(options, onPageReady);
 }
 
 /** Builds the site and the package from the wasm of an earlier build. */
-export function assembleSite({ kind, files }: SiteOptions, beforeBook?: () => Promise<void>): Promise<void> {
+export function assembleSite({ kind, files }: SiteOptions, onPageReady?: () => Promise<void>): Promise<void> {
   const inputs = ["www/pkg", ...SITE_SOURCES, ...files.map((file) => resolve(file))];
   const outputs = [
     siteDirectory,
@@ -89,11 +84,10 @@ export function assembleSite({ kind, files }: SiteOptions, beforeBook?: () => Pr
   return unlessUpToDate("site", { inputs, outputs, variant: kind }, async () => {
     const [experiments, index] = await step("Render the experiments", () => renderExperiments({ kind, files }));
     await step("Bundle the page", () => bundlePage(siteDirectory));
-    await beforeBook?.();
+    await onPageReady?.();
     await step("Store the storyboards", () => storeStoryboards(experiments, index));
-    await step("Render the book", async () => (await import("./book/index.js")).renderBook(experiments));
+    await step("Render the book", () => renderBook(experiments, siteDirectory));
     await step("Render the manual", () => renderManual(siteDirectory));
-    cpSync(join(root, "book/out"), join(siteDirectory, "book"), { recursive: true });
     if (kind !== "draft") await step("Render the static pictures", () => prerender(siteDirectory));
     await step("Index the book", () => indexBook(siteDirectory));
     await step("Write the redirects", () => writeRedirects(siteDirectory, "book", "manual"));
@@ -124,6 +118,11 @@ async function bundlePage(outDir: string): Promise<void> {
   cpSync(join(root, "crate/src/native/cli/new", SCHEMA_FILE), join(outDir, SCHEMA_FILE));
   await bundleSingleFileScript(outDir);
 }
+
+/** The renderer of Markdown imports the wasm's bindings, which do not exist when this module is loaded. */
+const renderBook = async (experiments: Experiments, site: string): Promise<void> =>
+  (await import("./book/index.js")).renderBook(experiments, site);
+const renderManual = async (site: string): Promise<void> => (await import("./manual/index.js")).renderManual(site);
 
 /** Imports package.ts only on demand, because it loads the TypeScript compiler, which takes seconds. */
 const buildPackage = async (site: string): Promise<void> => (await import("./package.js")).buildPackage(site);

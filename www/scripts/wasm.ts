@@ -8,7 +8,7 @@ import { namedBySimilarity } from "./function-order.js";
 import { writeRustLicenses } from "./licenses.js";
 import { root } from "./root.mjs";
 import { unlessUpToDate } from "./up-to-date.js";
-import { xtask } from "./xtask.js";
+import { bindgen } from "./xtask.js";
 
 /** The Cargo profile for one's own machine, or for publishing. CONTRIBUTING.md describes them. */
 export type Profile = "dev" | "web-dist";
@@ -69,7 +69,7 @@ export function bindWasm(profile: Profile): Promise<void> {
   };
 
   const bind = async (module: Module): Promise<void> => {
-    await xtask("bind", compiled(module), module.name, BINDINGS);
+    await bindgen(compiled(module), module.name, BINDINGS);
     if (profile === "web-dist") await optimize(join(BINDINGS, `${module.name}_bg.wasm`));
   };
 

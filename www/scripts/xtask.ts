@@ -1,12 +1,9 @@
-// Builds and runs the programs of crate/xtask: `bind` has wasm-bindgen, and `book` has mdBook.
+// Builds and runs crate/xtask/bind, the program that has wasm-bindgen.
 import { join } from "node:path";
 
 import { run, targetDirectory } from "./command.js";
 
-type Task = "bind" | "book";
+export const compileBindgen = (options: { lowPriority: boolean }): Promise<void> =>
+  run("cargo", ["build", "--package", "xtask-bind", "--profile", "xtask"], options);
 
-export const compileXtask = (task: Task, lowPriority: boolean): Promise<void> =>
-  run("cargo", ["build", "--package", `xtask-${task}`, "--profile", "xtask"], { lowPriority });
-
-export const xtask = (task: Task, ...args: string[]): Promise<void> =>
-  run(join(targetDirectory, `xtask/xtask-${task}`), args);
+export const bindgen = (...args: string[]): Promise<void> => run(join(targetDirectory, "xtask/xtask-bind"), args);

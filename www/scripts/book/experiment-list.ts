@@ -13,9 +13,8 @@ const OPTIONS = { run: "", real: " --real", bootstrap: " --bootstrap HOST:PORT" 
 const ANCHORS: Record<string, string> = { 交付语义: " {#投递语义}" };
 
 interface Page {
-  title: string;
-  path: string;
-  text: string;
+  url: string;
+  markdown: string;
 }
 
 export const listedExercises = (experiments: Experiments): string[] =>
@@ -73,5 +72,5 @@ function page({ name, title, about, runModes, leftOut, isExercise }: CompiledExp
     ["```text", ...commands, "```"].join("\n"),
     ...leftOut.map(([mode, reason]) => `\`${mode}\`: ${reason[language]}`),
   ];
-  return { title: title[language], path: `experiments/${name}.md`, text: `${blocks.join("\n\n")}\n` };
+  return { url: `experiments/${name}.html`, markdown: `${blocks.join("\n\n")}\n` };
 }

@@ -1,6 +1,6 @@
 // Extracts the text from HTML that the build has generated.
 
-/** The entities that mdBook and `escape` write. */
+/** The entities that parse5 and `escape` write. */
 const ENTITIES: Record<string, string> = { amp: "&", lt: "<", gt: ">", quot: '"', nbsp: "\u00a0", "#39": "'" };
 
 /** The characters of some HTML, without its tags. */

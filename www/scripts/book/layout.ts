@@ -56,7 +56,7 @@ export function layout(page: Page, { name, language, parts, assets }: Volume): s
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
-<meta name="generator" content="mdBook">
+<meta name="generator" content="steplog">
 <title>${escape(page.title)} - ${title}</title>
 <link rel="icon" href="${site}favicon.svg">
 <link rel="stylesheet" href="${up}../${assets.stylesheet}">

@@ -1,7 +1,4 @@
-// Turns the texts that mdBook has rendered into the book's pages, with the links between chapters and lessons.
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-
+// Turns the rendered texts into the book's pages, with the links between chapters and lessons.
 import { escape } from "../../src/basics/escape-html.js";
 import { catalogMessages } from "../../src/messages/catalog.js";
 import type { Language } from "../../src/messages/language.js";
@@ -9,9 +6,7 @@ import type { BookSection } from "../../src/site/book-files.js";
 import { learningOrder } from "../../src/catalog/curriculum.js";
 import { experimentUrl } from "../../src/catalog/location.js";
 import { type Experiments, findExperiment } from "../experiments.js";
-import { linkToManual } from "../manual/urls.js";
 import { narration } from "../narration.js";
-import { highlightBlocks } from "./code-blocks.js";
 import type { Link, Part } from "./contents.js";
 import { listedExercises, listedExperiments } from "./experiment-list.js";
 import { withInstallLinks } from "./install-links.js";
@@ -29,20 +24,16 @@ interface Sources {
   experiments: Experiments;
   language: Language;
   parts: Part[];
-  /** Where mdBook has written the texts. */
-  directory: string;
+  /** The HTML of each text, by its URL. */
+  texts: Map<string, string>;
 }
 
 type Text = Omit<Page, "previous" | "next">;
 
 /** The pages in reading order, and the section that explains each experiment. */
-export function readPages(sources: Sources): { pages: Page[]; sections: Record<string, BookSection> } {
-  const { experiments, language, parts, directory } = sources;
-  const read = (url: string): string =>
-    linkToManual(readFileSync(join(directory, url), "utf8"), {
-      source: `book/${language}/src/${url}`,
-      url: `book/${language}/${url}`,
-    });
+export function arrange(sources: Sources): { pages: Page[]; sections: Record<string, BookSection> } {
+  const { experiments, language, parts, texts: rendered } = sources;
+  const read = (url: string): string => rendered.get(url) ?? "";
 
   // The appendices embed and link experiments only as examples.
   const explaining = (parts[0]?.pages ?? []).flatMap(({ url }) => sectionsOf(url, read(url)));
@@ -62,7 +53,7 @@ export function readPages(sources: Sources): { pages: Page[]; sections: Record<s
 }
 
 function chapter(link: Link, text: string, sources: Sources): Text {
-  const formatted = labelProseTables(highlightBlocks(text), sources.language);
+  const formatted = labelProseTables(text, sources.language);
   const html = formatted.replace(VISIBLE_LAB, (lab, name: string) => {
     const isPlayground = lab.includes('mode="playground"');
     return lab + (isPlayground ? onPaper(name, sources) : lessonLink(name, "../../", sources));

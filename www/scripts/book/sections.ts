@@ -10,8 +10,8 @@ export interface Section extends BookSection {
   html: string;
 }
 
-/** A heading as mdBook writes it. The headings in a lab's picture have no link. */
-const HEADING = /<h([1-3]) id="([^"]+)"><a class="header"[^>]*>(.*?)<\/a><\/h\1>/gs;
+/** A heading as markdown/headings.ts writes it. The headings in a lab's picture have no link. */
+const HEADING = /<h([1-3]) id="([^"]+)">((?:(?!<\/h\1>).)*?)<a class="anchor"[^>]*><\/a><\/h\1>/gs;
 
 /** Splits `html`, which is the text of the page at the URL `page` or that whole page, at its headings. */
 export function sectionsOf(page: string, html: string): Section[] {

@@ -1,10 +1,9 @@
-// Turns the texts that mdBook has rendered into the manual of one language. Its front page gives the order.
+// Turns the rendered texts into the manual of one language. Its front page gives the order.
 import { posix } from "node:path";
 
 import { escapeAttribute } from "../../src/basics/escape-html.js";
 import { bookMessages } from "../../src/messages/book.js";
 import type { Language } from "../../src/messages/language.js";
-import { highlightBlocks } from "../book/code-blocks.js";
 import type { Link, Part } from "../book/contents.js";
 import { plainText, textContent } from "../book/html.js";
 import type { Page } from "../book/layout.js";
@@ -14,7 +13,7 @@ import { sectionsOf } from "../book/sections.js";
 const FRONT_PAGE = "index.html";
 const EXAMPLE_LIST = "examples/index.html";
 
-export interface Text {
+interface Text {
   url: string;
   html: string;
 }
@@ -65,8 +64,7 @@ export function arrange(all: Text[], language: Language): Manual {
 const isInThisLanguage = (url: string): boolean => !url.startsWith("../");
 
 function formatPage(html: string, language: Language): string {
-  const highlighted = highlightBlocks(linkPictures(html));
-  return scrollable(labelProseTables(listCommands(highlighted), language));
+  return scrollable(labelProseTables(listCommands(linkPictures(html)), language));
 }
 
 const partsOf = (frontPage: string): Part[] =>
@@ -80,11 +78,8 @@ const listedLinks = (html: string): Link[] =>
     title: plainText(title),
   }));
 
-/**
- * Replaces mdBook's zoom, which needs its theme and has each picture twice in a checkbox's label, with a plain link.
- */
-const linkPictures = (html: string): string =>
-  html.replace(/<label class="checkbox-label">.*?(<img src="([^"]+)"[^>]*>).*?<\/label>/gs, '<a href="$2">$1</a>');
+/** Links each picture to its file, which shows it at full size. */
+const linkPictures = (html: string): string => html.replace(/<img src="([^"]+)"[^>]*>/g, '<a href="$1">$&</a>');
 
 /** Captures the command that follows a prompt, with its continuation lines. */
 const COMMANDS = /^\$ ((?:.*\\\n)*.*)/gm;

@@ -16,9 +16,7 @@ const FIXED: Record<string, string> = {
   NOTICE: LICENSE_FILES.notice,
 };
 
-/**
- * The anchor of a file on an example's page. mdBook turns `.md` in a link into `.html`, so both give the same anchor.
- */
+/** The anchor of a file on an example's page. The published anchors leave out `.md` and `.html`. */
 export const fileAnchor = (file: string): string => `file-${file.replace(/\.(md|html)$/, "").replace(/\W+/g, "-")}`;
 
 /** Maps a path in the repository to its URL in the site. It is undefined if the site does not show the file. */
@@ -32,13 +30,11 @@ export function urlInSite(path: string): string | undefined {
   return FIXED[path];
 }
 
-/**
- * Rewrites the links and images of a text that mdBook has rendered from `source`, for its place at `url` in the site.
- */
+/** Rewrites the links and images of a text that is rendered from `source`, for its place at `url` in the site. */
 export function linkToManual(html: string, { source, url }: { source: string; url: string }): string {
   return html.replace(/(?<=<a href="|<img src=")[^"#:]+(?=["#])/g, (href) => {
-    const path = posix.join(posix.dirname(source), href.replace(/\.html$/, ".md").replace(/\/$/, ""));
+    const path = posix.join(posix.dirname(source), href.replace(/\/$/, ""));
     const target = urlInSite(path);
-    return target ? posix.relative(posix.dirname(url), target) : href;
+    return target ? posix.relative(posix.dirname(url), target) : href.replace(/\.md$/, ".html");
   });
 }

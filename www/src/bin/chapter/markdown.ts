@@ -167,9 +167,9 @@ export class MarkdownFile {
   /** For each code block that is written in Markdown, by its index: the places of its lines. */
   readonly #codePlaces: CodePlaces;
 
-  /** `given` are the paths of the command line. A folder among them can be the project. */
-  constructor(path: string, language: Language, given?: string[], highlight: Highlight = escape) {
-    const source = new Source(path, language, given);
+  /** `given` and `markdown` are as for a `Source`. */
+  constructor(path: string, language: Language, given?: string[], highlight: Highlight = escape, markdown?: string) {
+    const source = new Source(path, language, given, markdown);
     const { html, places } = render(source, highlight);
     this.path = path;
     this.source = source;

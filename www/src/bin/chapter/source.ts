@@ -1,7 +1,7 @@
 // Reads a chapter's Markdown as a list of lines, and expands its includes in the syntax of VitePress, mdBook or
 // Docusaurus. Each line remembers where it is written, so that errors can name the file and the line.
 
-import { realpathSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { dirname } from "node:path";
 
 import { messageOf } from "../../messages/error-message.js";
@@ -43,16 +43,20 @@ export class Source {
   readonly #warnings = new Map<string, number>();
   #includedLines = 0;
 
-  /** `given` are the paths of the command line. A folder among them can be the chapter's project. */
-  constructor(path: string, language: Language, given?: string[]) {
+  /**
+   * `given` are the paths of the command line. A folder among them can be the chapter's project.
+   * `markdown` takes the place of the file's text, and the file then need not exist.
+   */
+  constructor(path: string, language: Language, given?: string[], markdown = readTextFile(path, language)) {
     this.path = path;
     this.language = language;
-    const text = withLineFeeds(readTextFile(path, language));
+    const text = withLineFeeds(markdown);
     this.project = new Project(dirname(path), given);
     this.frontMatter = this.#readFrontMatter(text, { line: 1 });
 
     const lines = text.split("\n").map((text, index) => ({ text, line: index + 1 }));
-    this.lines = this.#expandAll(lines.slice(this.frontMatter?.lineCount), [realpathSync(path)]);
+    const enclosing = existsSync(path) ? [realpathSync(path)] : [];
+    this.lines = this.#expandAll(lines.slice(this.frontMatter?.lineCount), enclosing);
   }
 
   get say(): ChapterMessages {

@@ -1,7 +1,7 @@
 // Renders a chapter's Markdown as HTML. It uses markdown-it, as VitePress does, with the plugins in this folder.
 // The `data-line` attributes in the result are indexes into `source.lines`.
 
-import createMarkdown, { type StateCore } from "markdown-it";
+import createMarkdown, { type MarkdownIt, type StateCore } from "markdown-it";
 import cjkFriendly from "markdown-it-cjk-friendly";
 import footnote from "markdown-it-footnote";
 
@@ -23,6 +23,12 @@ function taskLists({ tokens }: StateCore): void {
       token.content = token.content.replace(/^\[([ x])\] /i, checkbox);
 }
 
+/** Puts each table into an element that scrolls if the table is wider than the text. */
+function tableWrappers({ renderer }: MarkdownIt): void {
+  renderer.rules["table_open"] = () => '<div class="table-wrapper"><table>\n';
+  renderer.rules["table_close"] = () => "</table></div>\n";
+}
+
 export function render(source: Source, highlight: Highlight): { html: string; places: CodePlaces } {
   const places: CodePlaces = new Map();
   const hasJsx = isMdx(source);
@@ -34,6 +40,7 @@ export function render(source: Source, highlight: Highlight): { html: string; pl
     .use(prose, source, hasJsx)
     .use(containers, source)
     .use(code, source, highlight, places)
+    .use(tableWrappers)
     .use(headings);
 
   if (hasJsx) markdown.use(mdx);
