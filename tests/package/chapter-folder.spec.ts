@@ -36,16 +36,71 @@ for (const command of ["html", "lab"])
       await page.goto(pathToFileURL(join(directory, "site/index.html")).href);
     } else
       await page.goto(printedUrl(await servers.start(directory, bin, "lab", "book", "--port", "0", "--lang", "en")));
-    await expect(page.getByRole("link")).toHaveText(["Two", "Ten", "Last"]);
-    await page.getByRole("link", { name: "Two" }).click();
+    const listed = page.getByRole("main").getByRole("link");
+    await expect(listed).toHaveText(["Two", "Ten", "Last"]);
+    await listed.first().click();
     await page.getByRole("link", { name: "Onward" }).click();
     await expect(page.locator(":target")).toHaveText("消费组");
     await page.getByText("New", { exact: true }).click();
     await button(page, "Run").click();
     await expect(page.getByText("Created topic c.").first()).toBeVisible();
     await expect(page.getByText(/Created topic [ab]/)).toHaveCount(0);
-    await page.getByRole("link", { name: "Ten" }).click();
+    await page.getByRole("link", { name: "Previous Ten" }).click();
     await expect(page).toHaveTitle("Ten");
+  });
+
+const COURSE = {
+  "book/SUMMARY.md": "# Summary\n\n- [Start](index.md)\n\n# Practice\n\n- [Parcels](<more/a b.md>)",
+  "book/index.md": "# Course\n\n## Contents\n\nA short course.",
+  "book/more/a b.md": [
+    "Couriers come first.",
+    "## Sending",
+    fence("sh", create("parcels")),
+    "## Losing",
+    '<step-lab id="loss" experiment="acks-0"></step-lab>',
+    "## Aside",
+    "## Explaining",
+    'A message is lost <step-link for="loss" step="last">at the end</step-link>.',
+  ].join("\n\n"),
+};
+
+for (const command of ["html", "lab"])
+  test(`${command} gives a folder the book's contents, search, dark colours and pictures`, async ({
+    page,
+    servers,
+  }) => {
+    const directory = withFiles(COURSE);
+    await page.setViewportSize({ width: 1366, height: 650 });
+    await page.emulateMedia({ colorScheme: "dark" });
+    if (command === "html") {
+      await steplog(directory, "html", "book", "-o", "site");
+      await page.goto(pathToFileURL(join(directory, "site/index.html")).href);
+    } else await page.goto(printedUrl(await servers.start(directory, bin, "lab", "book", "--port", "0")));
+
+    const contents = page.getByRole("navigation", { name: "Contents" });
+    await expect(contents.locator("p, a")).toHaveText(["Contents", "Course", "Contents", "Practice", "Parcels"]);
+    await expect(page.locator("body")).toHaveCSS("background-color", "rgb(23, 27, 34)");
+    // The heading keeps its anchor, which the layout also has a use for.
+    await contents.getByRole("link", { name: "Contents" }).click();
+    await expect(page.locator("h2:target")).toHaveText("Contents");
+
+    await page.keyboard.press("/");
+    await page.getByRole("searchbox").fill("couriers");
+    await page.getByRole("dialog").getByRole("link", { name: "Parcels" }).click();
+    await expect(page.getByRole("heading", { level: 1 })).toHaveText("Parcels");
+
+    await button(page, "Run").click();
+    await expect(page.getByText("Created topic parcels.").first()).toBeVisible();
+    const leftOf = async (selector: string): Promise<number> => (await page.locator(selector).boundingBox())?.x ?? 0;
+    const textRight = await page.locator("#sending").evaluate((heading) => heading.getBoundingClientRect().right);
+    await expect.poll(() => leftOf("step-command step-stage")).toBeGreaterThan(textRight);
+
+    // The search knows that a message is a record. The lesson stays beside the last section that drives it.
+    await button(page, "Search").click();
+    await page.getByRole("searchbox").fill("record");
+    await page.getByRole("dialog").getByRole("link", { name: "Explaining" }).click();
+    await expect(page.locator(".with-lab h2:target")).toBeInViewport();
+    await expect(page.locator(".beside #loss")).toBeInViewport();
   });
 
 test("lab serves only the chapters that one links to, and watches their includes", async ({ page, servers }) => {

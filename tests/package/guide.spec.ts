@@ -17,11 +17,11 @@ import { CHECK, PICTURES } from "./guide-pictures.ts";
 import { Reader, shows, stepsOf, write } from "./guide.ts";
 import { filesBelow } from "./links.ts";
 
-/** A chapter ends with room for a block's picture. */
+/** A chapter's text gets a margin, and the page's header must not cover it. */
 const SCREENSHOT = {
   quality: 80,
   animations: "disabled",
-  style: "main { padding-block: 1px 16px !important }",
+  style: "main { padding: 1px 16px 16px } body > header { position: static !important }",
 } as const;
 
 const fileUrl = ({ directory }: Reader, file: string): string => pathToFileURL(join(directory, file)).href;

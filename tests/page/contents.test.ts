@@ -31,6 +31,7 @@ function bookWith(t: TestContext, files: Record<string, string>, links: Record<s
       return names(readContents(paths, "en").chapters);
     },
     published: () => names(new Book(book, "en").chapters),
+    titles: () => new Book(book, "en").chapters.map(({ part, title }) => [part, title]),
     said: () =>
       printed.mock.calls
         .map((call) => String(call.arguments[0]).replaceAll(book + sep, ""))
@@ -64,6 +65,25 @@ test("each SUMMARY.md selects its chapters, and a file that none lists is checke
   assert.deepEqual(published(), ["en/two.md", "en/a b.md", "zh/一.md"]);
   assert.match(said(), /^.*SUMMARY.md:5: ..\/..\/README.md is left out.*\n.*en\/draft.md: it gets no page.*$/);
   assert.ok(checked().includes("en/draft.md"));
+});
+
+test("chapters that are numbered in Chinese are in that order", (t) => {
+  const chapters = ["一", "二", "三", "十", "十一", "二十", "二十三", "一百零一"].map((number) => `第${number}章.md`);
+  const labs = ["二、副本.md", "三、位移.md", "十、事务.md"];
+  for (const names of [chapters, labs])
+    assert.deepEqual(bookWith(t, Object.fromEntries(names.map((name) => [name, BLOCK]))).published(), names);
+});
+
+test("SUMMARY.md gives the parts, and names a chapter that has no title", (t) => {
+  const { titles } = bookWith(t, {
+    "SUMMARY.md": "# Summary\n\n- [Sending `parcels`](a.md)\n\n# Appendices\n\n- [Listed](b.md)\n- [Again](a.md)",
+    "a.md": "## The topic",
+    "b.md": "# Its own",
+  });
+  assert.deepEqual(titles(), [
+    ["", "Sending parcels"],
+    ["Appendices", "Its own"],
+  ]);
 });
 
 test("a misspelt entry of SUMMARY.md is an error", (t) => {

@@ -4,13 +4,12 @@ import { join } from "node:path";
 import { z } from "zod";
 
 import { didYouMean } from "../src/bin/command.js";
+import { type Section, searchDocuments, searchedText, sectionsOf } from "../src/bin/layout/sections.js";
 import type { Language } from "../src/messages/language.js";
 import type { BookSections } from "../src/site/book-files.js";
 import type { Catalog } from "../src/catalog/catalog.js";
 import { isChallenge } from "../src/catalog/location.js";
 import type { SearchDocument, SearchIndex } from "../src/site/search.js";
-import { plainText } from "./book/html.js";
-import { type Section, sectionsOf } from "./book/sections.js";
 import { narration } from "./narration.js";
 import { root } from "./root.mjs";
 import { inContext, parseToml } from "./toml-file.js";
@@ -122,7 +121,7 @@ function sectionDocument(
       ...explained.flatMap(({ id }) => keywords[id] ?? []),
       ...lessons.flatMap((lesson) => [lesson.title, ...lesson.keywords]),
     ],
-    text: [prose(html), ...lessons.map(({ text }) => text)].join(" "),
+    text: [searchedText(html), ...lessons.map(({ text }) => text)].join(" "),
     weight: REFERENCES.includes(page) || hasOnlyTasks ? WEIGHT.other : WEIGHT.explanation,
   };
 }
@@ -130,27 +129,10 @@ function sectionDocument(
 /** Indexes the manual. A page's `title` is the one in the contents, so that Chinese words find an untranslated page. */
 export function manualIndex(pages: { url: string; title: string; html: string }[]): SearchIndex {
   const { ignored, synonyms } = readWords();
-  const documents = pages.flatMap((page) =>
-    sectionsOf(page.url, page.html).map(({ url, title, chapter, html }): SearchDocument => ({
-      id: url,
-      title,
-      context: url === page.url ? "" : chapter,
-      keywords: url === page.url ? [page.title] : [],
-      text: plainText(html),
-      // Pages in the other language, and those for maintainers, come later.
-      weight: /^(\.\.|internals)\//.test(url) ? WEIGHT.other : WEIGHT.explanation,
-    })),
-  );
+  const documents = pages.flatMap(searchDocuments).map((document) => ({
+    ...document,
+    // Pages in the other language, and those for maintainers, come later.
+    weight: /^(\.\.|internals)\//.test(document.id) ? WEIGHT.other : WEIGHT.explanation,
+  }));
   return { ignored, synonyms, documents };
 }
-
-/**
- * A section's text, without labs (whose pictures have every label of the player), the notes below them, or hidden code.
- */
-const prose = (html: string): string =>
-  plainText(
-    html.replace(
-      /<step-lab\b.*?<\/step-lab>|<p class="(lesson-link|on-paper)">.*?<\/p>|<div data-step-setup.*?<\/div>/gs,
-      " ",
-    ),
-  );

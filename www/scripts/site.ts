@@ -7,6 +7,7 @@ import { build } from "vite";
 
 import { SCHEMA_FILE } from "../src/bin/authoring-files.js";
 import type { StoryboardIndex } from "../src/lab/storyboards.js";
+import { bundleChapterAssets } from "./book/assets.js";
 import type { Experiments } from "./experiments.js";
 import { writeLicenses } from "./licenses.js";
 import { exampleFiles } from "./manual/examples.js";
@@ -117,6 +118,7 @@ async function bundlePage(outDir: string): Promise<void> {
   writeLicenses(outDir);
   cpSync(join(root, "crate/src/native/cli/new", SCHEMA_FILE), join(outDir, SCHEMA_FILE));
   await bundleSingleFileScript(outDir);
+  await bundleChapterAssets(outDir);
 }
 
 /** The renderer of Markdown imports the wasm's bindings, which do not exist when this module is loaded. */

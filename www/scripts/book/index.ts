@@ -6,10 +6,10 @@ import type { BookSections } from "../../src/site/book-files.js";
 import type { Experiments } from "../experiments.js";
 import { writeFile } from "../write-file.js";
 import { bundleAssets } from "./assets.js";
-import { readContents } from "./contents.js";
-import { layout } from "./layout.js";
 import { compareListings } from "./listings.js";
 import { arrange } from "./pages.js";
+import { sitePage } from "./site-page.js";
+import { readSummary } from "./summary.js";
 import { renderTexts } from "./texts.js";
 
 export async function renderBook(experiments: Experiments, site: string): Promise<void> {
@@ -18,12 +18,12 @@ export async function renderBook(experiments: Experiments, site: string): Promis
   const listings = compareListings(experiments);
 
   const writePages = (language: Language): BookSections[Language] => {
-    const parts = readContents(language);
+    const parts = readSummary(language);
     const texts = renderTexts(parts, { experiments, listings, language });
     const { pages, sections } = arrange({ experiments, language, parts, texts });
 
     for (const page of pages)
-      writeFile(join(directory, language, page.url), layout(page, { name: "book", language, parts, assets }));
+      writeFile(join(directory, language, page.url), sitePage(page, { name: "book", language, parts, assets }));
     return sections;
   };
 

@@ -1,9 +1,9 @@
 // Says how to get steplog wherever the book shows one of its commands.
 import { posix } from "node:path";
 
+import { textContent } from "../../src/bin/layout/plain-text.js";
 import { installMessages, installPage } from "../../src/messages/install.js";
 import type { Language } from "../../src/messages/language.js";
-import { textContent } from "./html.js";
 
 const COMMAND = /^(\$ )?(npx )?steplog [a-z]/m;
 const LAB_OR_CODE = /<step-lab\b.*?<\/step-lab>|<pre>.*?<\/pre>|<code>.*?<\/code>/gs;

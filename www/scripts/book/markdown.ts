@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { serialize } from "parse5";
 
 import { MarkdownFile } from "../../src/bin/chapter/markdown.js";
-import { highlighted } from "../../src/site/highlight-code.js";
+import { colourful } from "../../src/site/highlight-code.js";
 import { linkToManual } from "../manual/urls.js";
 import { root } from "../root.mjs";
 
@@ -17,7 +17,7 @@ export interface Source {
 
 /** Returns the HTML of the text. Throws if its markup has a mistake. */
 export function renderMarkdown({ source, url, markdown }: Source): string {
-  const file = new MarkdownFile(join(root, source), "en", [], highlighted, markdown);
+  const file = new MarkdownFile(join(root, source), "en", [], colourful, markdown);
   if (file.mistakes.length > 0) throw new Error(file.mistakes.join("\n"));
 
   return linkToManual(serialize(file.root), { source, url });

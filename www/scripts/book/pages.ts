@@ -1,5 +1,9 @@
 // Turns the rendered texts into the book's pages, with the links between chapters and lessons.
 import { escape } from "../../src/basics/escape-html.js";
+import type { Link, Part } from "../../src/bin/layout/contents.js";
+import { groupLabs } from "../../src/bin/layout/lab-sections.js";
+import { labelProseTables } from "../../src/bin/layout/prose-tables.js";
+import { sectionsOf, subsectionsOf } from "../../src/bin/layout/sections.js";
 import { catalogMessages } from "../../src/messages/catalog.js";
 import type { Language } from "../../src/messages/language.js";
 import type { BookSection } from "../../src/site/book-files.js";
@@ -7,13 +11,10 @@ import { learningOrder } from "../../src/catalog/curriculum.js";
 import { experimentUrl } from "../../src/catalog/location.js";
 import { type Experiments, findExperiment } from "../experiments.js";
 import { narration } from "../narration.js";
-import type { Link, Part } from "./contents.js";
 import { listedExercises, listedExperiments } from "./experiment-list.js";
+import { explainingSections } from "./explaining-sections.js";
 import { withInstallLinks } from "./install-links.js";
-import { groupLabs } from "./lab-sections.js";
-import type { Page } from "./layout.js";
-import { labelProseTables } from "./prose-tables.js";
-import { explainingSections, sectionsOf } from "./sections.js";
+import type { SitePage } from "./site-page.js";
 
 const EXPERIMENT_LIST = "experiments.html";
 
@@ -28,10 +29,10 @@ interface Sources {
   texts: Map<string, string>;
 }
 
-type Text = Omit<Page, "previous" | "next">;
+type Text = Omit<SitePage, "previous" | "next">;
 
 /** The pages in reading order, and the section that explains each experiment. */
-export function arrange(sources: Sources): { pages: Page[]; sections: Record<string, BookSection> } {
+export function arrange(sources: Sources): { pages: SitePage[]; sections: Record<string, BookSection> } {
   const { experiments, language, parts, texts: rendered } = sources;
   const read = (url: string): string => rendered.get(url) ?? "";
 
@@ -59,7 +60,7 @@ function chapter(link: Link, text: string, sources: Sources): Text {
     return lab + (isPlayground ? onPaper(name, sources) : lessonLink(name, "../../", sources));
   });
 
-  const children = sectionsOf(link.url, text).filter(({ level }) => level === 2);
+  const children = subsectionsOf(link.url, text);
   const isAppendix = !sources.parts[0]?.pages.includes(link);
   return { ...link, html: isAppendix ? html : groupLabs(html), expanded: link.url, children };
 }

@@ -2,7 +2,7 @@
 // It is HTML, so its text keeps its size on a phone. system-diagram.css has its styles.
 import { escape } from "../../src/basics/escape-html.js";
 import type { Language } from "../../src/messages/language.js";
-import { readContents } from "./contents.js";
+import { readSummary } from "./summary.js";
 
 /** The log end offset of each partition. Broker N + 1 leads partition N. */
 const LOG_ENDS = [5, 3, 4];
@@ -93,7 +93,7 @@ function broker(leads: number): string {
 }
 
 function chapterLinks(names: string[], language: Language): string {
-  const pages = readContents(language).flatMap(({ pages }) => pages);
+  const pages = readSummary(language).flatMap(({ pages }) => pages);
   const links = names.map((name) => {
     const page = pages.find(({ url }) => url === `${name}.html`);
     if (!page) throw new Error(`the system diagram links to ${name}.md, which is not in SUMMARY.md`);

@@ -2,10 +2,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 
+import type { Part } from "../../src/bin/layout/contents.js";
 import type { Language } from "../../src/messages/language.js";
 import type { Experiments } from "../experiments.js";
 import { root } from "../root.mjs";
-import type { Part } from "./contents.js";
 import { differences } from "./differences.js";
 import { experimentList } from "./experiment-list.js";
 import type { Compared } from "./listings.js";

@@ -3,8 +3,8 @@ import { cpSync, readFileSync, readdirSync } from "node:fs";
 import { join, posix, sep } from "node:path";
 
 import { bundleAssets } from "../book/assets.js";
-import { layout } from "../book/layout.js";
 import { type Source, renderMarkdown } from "../book/markdown.js";
+import { sitePage } from "../book/site-page.js";
 import { root } from "../root.mjs";
 import { manualIndex } from "../search.js";
 import { writeFile } from "../write-file.js";
@@ -24,7 +24,7 @@ export async function renderManual(site: string): Promise<void> {
     const directory = join(site, "manual", language);
     const { parts, pages, searched } = arrange(texts, language);
     for (const page of pages)
-      writeFile(join(directory, page.url), layout(page, { name: "manual", language, parts, assets }));
+      writeFile(join(directory, page.url), sitePage(page, { name: "manual", language, parts, assets }));
     writeFile(join(directory, "search.json"), JSON.stringify(manualIndex(searched)));
   }
 }

@@ -2,13 +2,13 @@
 import { posix } from "node:path";
 
 import { escapeAttribute } from "../../src/basics/escape-html.js";
+import type { Link, Part } from "../../src/bin/layout/contents.js";
+import { plainText, textContent } from "../../src/bin/layout/plain-text.js";
+import { labelProseTables } from "../../src/bin/layout/prose-tables.js";
+import { sectionsOf, subsectionsOf } from "../../src/bin/layout/sections.js";
 import { bookMessages } from "../../src/messages/book.js";
 import type { Language } from "../../src/messages/language.js";
-import type { Link, Part } from "../book/contents.js";
-import { plainText, textContent } from "../book/html.js";
-import type { Page } from "../book/layout.js";
-import { labelProseTables } from "../book/prose-tables.js";
-import { sectionsOf } from "../book/sections.js";
+import type { SitePage } from "../book/site-page.js";
 
 const FRONT_PAGE = "index.html";
 const EXAMPLE_LIST = "examples/index.html";
@@ -20,7 +20,7 @@ interface Text {
 
 interface Manual {
   parts: Part[];
-  pages: Page[];
+  pages: SitePage[];
   /** The pages that the contents list, in either language, with their titles there. */
   searched: (Text & Link)[];
 }
@@ -37,14 +37,13 @@ export function arrange(all: Text[], language: Language): Manual {
   const order = parts.flatMap(({ pages }) => pages).filter(({ url }) => isInThisLanguage(url));
   const examples = listedLinks(texts.get(EXAMPLE_LIST) ?? "").map((link) => ({ ...link, url: `examples/${link.url}` }));
 
-  const page = ([url, html]: [string, string]): Page => {
-    const sections = sectionsOf(url, html);
-    const subsections = url === FRONT_PAGE ? [] : sections.filter(({ level }) => level === 2);
+  const page = ([url, html]: [string, string]): SitePage => {
+    const subsections = url === FRONT_PAGE ? [] : subsectionsOf(url, html);
     const isExample = url.startsWith("examples/");
     const at = order.findIndex((link) => link.url === url);
     return {
       url,
-      title: sections[0]?.title ?? url,
+      title: sectionsOf(url, html)[0]?.title ?? url,
       html: url === FRONT_PAGE ? asCards(html) : formatPage(html, language),
       expanded: isExample ? EXAMPLE_LIST : url,
       children: isExample ? examples : subsections,

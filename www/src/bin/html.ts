@@ -20,7 +20,7 @@ const isBook = (name: string): boolean => isFolder(name) && !existsSync(fileAt(n
 
 export const html: Command = {
   notes: `Only chapters need no --output: CHAPTER.md is written to CHAPTER.html, unless that is a file which steplog has not written.
-A folder gets a page for each chapter, index.html and steplog.js. Its --output is a folder too.`,
+A folder gets a page for each chapter, index.html, steplog.js and steplog-search.js. Its --output is a folder too.`,
 
   async execute(args) {
     const { given, values, positionals } = parse("html", args);

@@ -1,4 +1,4 @@
-// The text around the pages of the book and the manual.
+// The text around the pages of the book, the manual and an author's chapters.
 
 import type { Language } from "./language.js";
 
@@ -18,6 +18,7 @@ const en = {
   copied: "Copied",
   finished: "finished",
   search: "Search",
+  searchChapters: "Search all chapters",
   close: "Close",
   searchFailed: "Search did not load. Check your connection and try again.",
 };
@@ -38,6 +39,7 @@ const zh: typeof en = {
   copied: "已复制",
   finished: "已完成",
   search: "搜索",
+  searchChapters: "搜索全部文章",
   close: "关闭",
   searchFailed: "无法加载搜索，请检查网络后重试。",
 };

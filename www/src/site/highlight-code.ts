@@ -102,7 +102,7 @@ const IDENTIFIERS = tagHighlighter([
 ]);
 
 /** Highlights code as HTML, in which no element spans two lines. */
-export function highlighted(code: string, language: string, classes = [CLASSES]): string {
+function highlighted(code: string, language: string): string {
   const parser = PARSERS.get(language);
   if (!parser) return escape(code);
 
@@ -110,13 +110,13 @@ export function highlighted(code: string, language: string, classes = [CLASSES])
   const put = (text: string, kind: string): void => {
     coloured += kind ? `<span class="${kind}">${escape(text)}</span>` : escape(text);
   };
-  highlightCode(code, parser.parse(code), classes, put, () => put("\n", ""));
+  highlightCode(code, parser.parse(code), [CLASSES, IDENTIFIERS], put, () => put("\n", ""));
   return coloured;
 }
 
-/** Highlights code for a chapter's page, which also colours keys, options, types and a terminal session's commands. */
+/** Highlights a code block. In a terminal session, only the commands are coloured. */
 export function colourful(code: string, language: string): string {
-  if (!SESSION.test(language)) return highlighted(code, language, [CLASSES, IDENTIFIERS]);
+  if (!SESSION.test(language)) return highlighted(code, language);
 
   // `split` puts the commands at the odd indexes. A session without any prompt is all commands.
   const parts = code.split(SESSION_COMMAND);

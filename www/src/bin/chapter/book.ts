@@ -1,46 +1,66 @@
 // A book is what `steplog html` and `steplog lab` publish: one Markdown chapter, or a folder of them.
-// This file orders the chapters, and makes their pages and the navigation between them.
+// This file orders the chapters, and makes their pages in the layout that our own book has.
 
 import { basename, dirname, resolve } from "node:path";
+import { serialize } from "parse5";
 
-import { escape, escapeAttribute } from "../../basics/escape-html.js";
+import { escape } from "../../basics/escape-html.js";
+import { ALL_BLOCKS } from "../../chapter/attributes.js";
+import { bookMessages } from "../../messages/book.js";
 import type { Language } from "../../messages/language.js";
 import { colourful } from "../../site/highlight-code.js";
+import type { SearchDocument } from "../../site/search.js";
 import { UsageError } from "../command.js";
+import { type Link, type Part, contents, hrefTo, inParts } from "../layout/contents.js";
+import { groupLabs } from "../layout/lab-sections.js";
+import { type Page, layout } from "../layout/page.js";
+import { labelProseTables } from "../layout/prose-tables.js";
+import { searchDocuments, subsectionsOf } from "../layout/sections.js";
 import { printable } from "../output.js";
-import { isSummary, readContents } from "./contents.js";
+import { type Entry, isSummary, readContents } from "./contents.js";
 import { embedFiles } from "./embedded-files.js";
 import { isFolder } from "./folder.js";
-import { type AddressOf, hrefFrom, linkChapters, pagePath } from "./page-links.js";
 import { MarkdownFile, printWarning } from "./markdown.js";
 import { chapterMessages } from "./messages.js";
-import { type Page, sections } from "./page.js";
+import { comparePaths } from "./order.js";
+import { layoutElements } from "./packaged-layout.js";
+import { type AddressOf, linkChapters, pagePath, urlOf } from "./page-links.js";
 import { markSkippedBlocks } from "./skipped-blocks.js";
-import { titleOf } from "./title.js";
+import { titleHeading, titleOf } from "./title.js";
 
 export const INDEX = "index.html";
 
-/** Sorts by path, with 2 before 10. A folder's index.md or README.md comes before the other files in it. */
-function sortedByName(files: MarkdownFile[]): MarkdownFile[] {
-  // The path without its extension, and without a file name of "index" or "readme".
-  const name = ({ path }: MarkdownFile): string => path.replace(/((?<![^/\\])(index|readme))?\.\w+$/i, "");
-  return files.toSorted((a, b) => name(a).localeCompare(name(b), "en", { numeric: true }));
+/** Where the pages are published. */
+export interface Site {
+  addressOf: AddressOf;
+  /** The address of the page that opens first. */
+  start: string;
+  /** The HTML that loads the icon and steplog's script, for the page at this address. */
+  headOf: (address: string) => string;
+}
+
+interface Chapter extends Omit<Entry, "file"> {
+  path: string;
+  title: string;
+  /** Its text, for the search. */
+  html: string;
 }
 
 /** The chapters that get a page, in reading order. As in mdBook, a SUMMARY.md selects them. */
-function publishedChapters(folder: string, language: Language): MarkdownFile[] {
+function publishedChapters(folder: string, language: Language): Entry[] {
   const { chapters, listed } = readContents([folder], language);
-  if (!listed) return sortedByName(chapters);
+  if (!listed)
+    return chapters.toSorted((a, b) => comparePaths(a.path, b.path)).map((file) => ({ file, name: "", part: "" }));
 
   for (const file of chapters)
-    if (!listed.includes(file) && !isSummary(file))
+    if (!listed.some((entry) => entry.file === file) && !isSummary(file))
       printWarning(`${file.path}: ${file.source.say.notListed}`, language);
   return listed;
 }
 
 export class Book {
   /** The chapters of a folder, in order. Empty for a single chapter, which has no list. */
-  readonly chapters: { path: string; title: string }[] = [];
+  readonly chapters: Chapter[] = [];
   /** The chapter that opens first. If it is undefined, the list of chapters opens first. */
   readonly home: string | undefined;
   readonly folder: string;
@@ -56,22 +76,27 @@ export class Book {
     if (!isFolder(path)) return;
 
     const say = chapterMessages[language ?? "en"];
-    const files = publishedChapters(path, language ?? "en");
-    if (files.length === 0) throw new UsageError(say.noChapters(path));
+    const entries = publishedChapters(path, language ?? "en");
+    if (entries.length === 0) throw new UsageError(say.noChapters(path));
 
     const byPage = new Map<string, string>();
-    for (const file of files) {
+    for (const { file, name, part } of entries) {
       const page = pagePath(path, file.path);
       const other = byPage.get(page);
       if (other) throw new UsageError(printable(say.samePage(other, file.path)));
       file.project.checkText(file.path);
       byPage.set(page, file.path);
+      this.chapters.push({ path: file.path, title: titleOf(file, name).title, name, part, html: serialize(file.root) });
     }
 
     this.home = byPage.get(INDEX);
-    this.chapters = files.map((file) => ({ path: file.path, title: titleOf(file).title }));
-    const chineseCount = files.filter(({ textLanguage }) => textLanguage === "zh").length;
-    if (chineseCount * 2 >= files.length) this.#listLanguage = "zh";
+    const chineseCount = entries.filter(({ file }) => file.textLanguage === "zh").length;
+    if (chineseCount * 2 >= entries.length) this.#listLanguage = "zh";
+  }
+
+  /** A folder's title is that of its index.md, or else its name. */
+  get #title(): string {
+    return this.chapters.find(({ path }) => path === this.home)?.title ?? basename(resolve(this.folder));
   }
 
   /** Warns if nothing in a folder can run. A single chapter's page has its own warning. */
@@ -84,15 +109,27 @@ export class Book {
     if (this.chapters.length > 0) printWarning(`${this.folder}: ${chapterMessages[language].noBlocks}`, language);
   }
 
-  /** The page that lists the chapters. It belongs at the site's root. */
-  listPage(addressOf: AddressOf): Page {
-    const title = basename(resolve(this.folder));
-    const main = `<h1>${escape(title)}</h1><nav>${this.#list(INDEX, addressOf)}</nav>`;
-    return { title, language: this.#language ?? this.#listLanguage, main };
+  searchDocuments({ addressOf }: Site): SearchDocument[] {
+    return this.chapters.flatMap(({ path, title, html }) => {
+      // The text above a chapter's first heading is found under its title.
+      const text = /^\s*<h1\b/.test(html) ? html : titleHeading(title) + html;
+      return searchDocuments({ url: urlOf(addressOf(path)), title, html: text });
+    });
+  }
+
+  /** The page that lists the chapters. */
+  listPage(site: Site): Promise<string> {
+    const title = this.#title;
+    const parts = this.#parts(site);
+    const position = { url: site.start, expanded: site.start, children: [] };
+    const html = `${titleHeading(title)}<nav>${contents(parts, position)}</nav>`;
+
+    const page = { ...position, title, html, hasPictures: false, previous: undefined, next: parts[0]?.pages[0] };
+    return this.#inLayout(page, site.start, this.#language ?? this.#listLanguage, site);
   }
 
   /** Makes a chapter's page, and prints its embedded files and warnings. It adds each file that it names to `used`. */
-  async chapterPage(path: string, addressOf: AddressOf, used = new Set<string>()): Promise<Page> {
+  async chapterPage(path: string, site: Site, used = new Set<string>()): Promise<string> {
     used.add(path);
     const file = new MarkdownFile(path, this.#language ?? "en", [this.folder], colourful);
     const { source, project } = file;
@@ -101,44 +138,55 @@ export class Book {
     const canRun = await markSkippedBlocks(file, language);
     try {
       embedFiles(file);
-      linkChapters(file, addressOf);
+      linkChapters(file, site.addressOf);
     } finally {
       for (const named of project.named) used.add(named);
     }
 
-    const { title, needsHeading } = titleOf(file);
+    const listed = this.chapters.find((chapter) => resolve(chapter.path) === resolve(path));
+    const { title, needsHeading } = titleOf(file, listed?.name);
     for (const embedded of project.read) console.error(printable(source.say.embedded(embedded)));
     for (const mistake of file.mistakes) printWarning(mistake, source.language);
     file.printWarnings();
     if (this.chapters.length === 0 && !canRun) printWarning(`${path}: ${source.say.noBlocks}`, source.language);
 
-    const text = (needsHeading ? `<h1>${escape(title)}</h1>` : "") + sections(file);
-    return { title, language, main: this.#withNavigation(text, path, addressOf, language) };
+    const address = site.addressOf(path);
+    const url = urlOf(address);
+    const text = (needsHeading ? titleHeading(title) : "") + serialize(file.root);
+    const page: Page = {
+      url,
+      title,
+      html: groupLabs(labelProseTables(text, language)),
+      hasPictures: canRun,
+      expanded: url,
+      children: subsectionsOf(url, text),
+      ...this.#adjacent(url, site),
+    };
+    return this.#inLayout(page, address, language, site);
   }
 
-  /** The link to a chapter from the page at the address `from`. Empty if there is no chapter at `index`. */
-  #link(index: number, from: string, addressOf: AddressOf, attributes = ""): string {
-    const chapter = this.chapters[index];
-    if (!chapter) return "";
-
-    const to = addressOf(chapter.path);
-    const href = escapeAttribute(hrefFrom(from, to));
-    return `<a href="${href}"${to === from ? ' aria-current="page"' : attributes}>${escape(chapter.title)}</a>`;
+  #parts({ addressOf }: Site): Part[] {
+    return inParts(this.chapters.map(({ path, title, part }) => ({ url: urlOf(addressOf(path)), title, part })));
   }
 
-  #list(from: string, addressOf: AddressOf): string {
-    return `<ul>${this.chapters.map((_, index) => `<li>${this.#link(index, from, addressOf)}</li>`).join("")}</ul>`;
+  #adjacent(url: string, site: Site): Record<"previous" | "next", Link | undefined> {
+    const order = this.#parts(site).flatMap(({ pages }) => pages);
+    const index = order.findIndex((link) => link.url === url);
+    return { previous: order[index - 1], next: index < 0 ? undefined : order[index + 1] };
   }
 
-  #withNavigation(text: string, path: string, addressOf: AddressOf, language: Language): string {
-    const index = this.chapters.findIndex((chapter) => resolve(chapter.path) === resolve(path));
-    if (index < 0) return text;
+  async #inLayout(page: Page, address: string, language: Language, site: Site): Promise<string> {
+    const text = bookMessages[language];
+    const head = `<title>${escape(page.title)}</title>\n${await layoutElements()}\n${site.headOf(address)}`;
+    const frame = { language, head, bodyAttributes: ALL_BLOCKS, contentsTitle: text.contents };
 
-    const from = addressOf(path);
-    const summary = `<summary>${chapterMessages[language].chapters}</summary>`;
-    const list = `<details${path === this.home ? " open" : ""}>${summary}${this.#list(from, addressOf)}</details>`;
-    const neighbours =
-      this.#link(index - 1, from, addressOf, ' rel="prev"') + this.#link(index + 1, from, addressOf, ' rel="next"');
-    return `<nav class="chapters">${list}</nav>${text}<footer class="neighbours">${neighbours}</footer>`;
+    // The contents of a single chapter are its sections, and the browser can search it.
+    if (this.chapters.length === 0) {
+      const brand = `<span class="title">${escape(page.title)}</span>`;
+      return layout(page, { ...frame, brand, searchHint: undefined, parts: [{ title: "", pages: [page] }] });
+    }
+
+    const brand = `<a class="title" href="${hrefTo(site.start, page.url)}">${escape(this.#title)}</a>`;
+    return layout(page, { ...frame, brand, searchHint: text.searchChapters, parts: this.#parts(site) });
   }
 }

@@ -9,15 +9,25 @@ import { UsageError, didYouMean } from "../command.js";
 import { commandMessages } from "../messages.js";
 import { printable } from "../output.js";
 import { findMarkdown } from "./folder.js";
+import { textContent } from "./html-text.js";
 import { MarkdownFile, type MarkdownTag, printWarning } from "./markdown.js";
 import { chapterMessages } from "./messages.js";
 import { chaptersWithAllOf } from "./parts.js";
+
+/** A chapter as a SUMMARY.md lists it. */
+export interface Entry {
+  file: MarkdownFile;
+  /** The text of its link. */
+  name: string;
+  /** The heading above it. Empty if that is the title of SUMMARY.md itself. */
+  part: string;
+}
 
 export interface Contents {
   /** The chapters, sorted by path. A file that is only included by other chapters is not among them. */
   chapters: MarkdownFile[];
   /** The chapters that the SUMMARY.md files list, in their order. Undefined if there is no such file. */
-  listed: MarkdownFile[] | undefined;
+  listed: Entry[] | undefined;
 }
 
 export const isSummary = ({ path }: MarkdownFile): boolean => basename(path) === "SUMMARY.md";
@@ -34,16 +44,24 @@ export function readContents(given: string[], language: Language): Contents {
 
   // A SUMMARY.md counts only if it was found in a folder. One that is named by itself may come without its chapters.
   const summaries = files.filter((file) => isSummary(file) && !given.includes(file.path));
-  const listed = new Set(summaries.flatMap((summary) => entriesOf(summary, files)));
+  const entries = summaries.flatMap((summary) => entriesOf(summary, files));
+  const listed = entries.filter((entry) => entry === entries.find(({ file }) => file === entry.file));
 
-  return { chapters: withoutParts(files), listed: summaries.length > 0 ? [...listed] : undefined };
+  return { chapters: withoutParts(files), listed: summaries.length > 0 ? listed : undefined };
+}
+
+/** The heading above a link of a SUMMARY.md. A first-level heading that begins the file is its title, as in mdBook. */
+function partAbove(link: MarkdownTag, { tags }: MarkdownFile): string {
+  const heading = tags.slice(0, tags.indexOf(link)).findLast(({ localName }) => /^h\d$/.test(localName));
+  const isTitle = heading === tags[0] && heading?.localName === "h1";
+  return heading && !isTitle ? textContent(heading.element).trim() : "";
 }
 
 /** The files that a SUMMARY.md lists. */
-function entriesOf(summary: MarkdownFile, files: MarkdownFile[]): MarkdownFile[] {
+function entriesOf(summary: MarkdownFile, files: MarkdownFile[]): Entry[] {
   const { project, source } = summary;
   const { say, language } = source;
-  const entries: MarkdownFile[] = [];
+  const entries: Entry[] = [];
   const mistakes: string[] = [];
 
   for (const link of linksOf(summary)) {
@@ -52,9 +70,9 @@ function entriesOf(summary: MarkdownFile, files: MarkdownFile[]): MarkdownFile[]
     if (target === undefined) continue;
 
     const chapter = chapterAt(href, summary);
-    const entry = files.find(({ path }) => resolve(path) === chapter);
-    if (entry) {
-      entries.push(entry);
+    const file = files.find(({ path }) => resolve(path) === chapter);
+    if (file) {
+      entries.push({ file, name: textContent(link.element).trim(), part: partAbove(link, summary) });
     } else if (chapter || existsSync(target)) {
       // The file exists, but is not one of the Markdown files that have been read.
       printWarning(source.describe(link.place, say.entryNotRead(unescape(href))), language);

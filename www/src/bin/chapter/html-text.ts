@@ -19,11 +19,14 @@ export function textContent(node: Html.Node): string {
   return "childNodes" in node ? node.childNodes.map(textContent).join("") : "";
 }
 
+export const attributeOf = (element: Html.Element, name: string): string | undefined =>
+  element.attrs.find((attribute) => attribute.name === name)?.value;
+
 /** A node's text, in which each line of an element that is marked as removed becomes `REMOVED`. */
 function markedText(node: Html.ChildNode): string {
   if (!("tagName" in node)) return textContent(node);
 
-  const classes = node.attrs.find(({ name }) => name === "class")?.value ?? "";
+  const classes = attributeOf(node, "class") ?? "";
   const isRemoved = !/^(pre|code)$/.test(node.tagName) && marksRemoval(node.tagName, classes);
   return isRemoved ? textContent(node).replace(/^$|[^\n]+/g, REMOVED) : node.childNodes.map(markedText).join("");
 }

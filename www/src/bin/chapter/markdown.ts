@@ -20,7 +20,7 @@ import { LAB_ATTRIBUTES } from "../../run/attributes.js";
 import { didYouMean } from "../command.js";
 import { commandMessages } from "../messages.js";
 import { printable } from "../output.js";
-import { readCode, textContent } from "./html-text.js";
+import { attributeOf, readCode, textContent } from "./html-text.js";
 import type { Project } from "./project.js";
 import { type Place, Source } from "./source.js";
 import type { CodePlaces, Highlight } from "../markdown/code.js";
@@ -69,7 +69,7 @@ export class MarkdownTag implements Lab {
   }
 
   getAttribute(name: string): string | null {
-    return this.element.attrs.find((attribute) => attribute.name === name)?.value ?? null;
+    return attributeOf(this.element, name) ?? null;
   }
 
   /** Sets attributes. An empty value removes the attribute. */

@@ -77,7 +77,6 @@ const en = {
   samePage: (one: string, other: string) => `${one} and ${other} would be the same page. Rename one of them`,
   notOurs: (path: string) => `${path} exists, and is not a chapter's page. Name another place to write with -o`,
   outputIsFolder: (path: string) => `--output ${path}: each chapter gets its own page, so name a folder, e.g. -o site`,
-  chapters: "Chapters",
   unused: {
     setup: "no block that can run follows this set-up",
     output: "this output does not follow a block that runs, so nothing is compared with it",
@@ -210,7 +209,6 @@ const zh: ChapterMessages = {
   samePage: (one, other) => `${one} 和 ${other} 会生成同一个页面，请重命名其中一个`,
   notOurs: (path) => `${path} 已存在，且不是文章页面。请用 -o 指定其他输出位置`,
   outputIsFolder: (path) => `--output ${path}：每篇文章各生成一个页面，请指定一个目录，例如 -o site`,
-  chapters: "目录",
   unused: {
     setup: "这段准备命令后面没有可以运行的代码块",
     output: "这个输出块前面不是会运行的代码块，因此无从比较",

@@ -4,6 +4,7 @@ import { relative, sep } from "node:path";
 import { unescape } from "node:querystring";
 
 import { messageOf } from "../../messages/error-message.js";
+import { rootFrom } from "../layout/contents.js";
 import type { MarkdownFile, MarkdownTag } from "./markdown.js";
 
 /** The path of a chapter's page from the site's root, with forward slashes. It throws if there is no such page. */
@@ -15,11 +16,10 @@ export const pagePath = (folder: string, chapter: string): string =>
     .replaceAll(sep, "/")
     .replace(/\.\w+$/, ".html");
 
+export const urlOf = (address: string): string => address.split("/").map(encodeURIComponent).join("/");
+
 /** The URL of the address `to`, as the page at the address `from` must write it. */
-export function hrefFrom(from: string, to: string): string {
-  const root = "../".repeat(from.split("/").length - 1) || "./";
-  return root + to.split("/").map(encodeURIComponent).join("/");
-}
+export const hrefFrom = (from: string, to: string): string => (rootFrom(from) || "./") + urlOf(to);
 
 /** Finds an anchor by its exact name, or else ignoring case and punctuation, in which site generators differ. */
 function findAnchor(wanted: string, tags: MarkdownTag[]): string | undefined {

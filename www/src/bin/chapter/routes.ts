@@ -11,11 +11,12 @@ import { unescape } from "node:querystring";
 import { escape } from "../../basics/escape-html.js";
 import { messageOf } from "../../messages/error-message.js";
 import type { Language } from "../../messages/language.js";
+import { SEARCH_SCRIPT } from "../../site/book/chapter-files.js";
 import type { Reply, Routes } from "../site-server.js";
-import { Book } from "./book.js";
+import { Book, type Site } from "./book.js";
 import { findMarkdown } from "./folder.js";
+import { searchScript } from "./packaged-layout.js";
 import { hrefFrom, pagePath } from "./page-links.js";
-import { pageHtml } from "./page.js";
 
 const VERSION_PATH = "chapter-version";
 /** The prefix of the chapters' addresses. It keeps a chapter from hiding a page of the site, such as embed.html. */
@@ -34,6 +35,12 @@ function reloadScript(address: string, version: string): string {
   const versionUrl = `${hrefFrom(address, VERSION_PATH)}?${encodeURIComponent(address)}`;
   const reload = `fetch("${versionUrl}").then(async (it) => (await it.text()) === "${version}" || location.reload(), () => {})`;
   return `<script>setInterval(() => ${reload}, ${WATCH_INTERVAL_MS})</script>`;
+}
+
+function headOf(address: string): string {
+  const icon = `<link rel="icon" href="${hrefFrom(address, "favicon.svg")}">`;
+  const script = `<script type="module" src="${hrefFrom(address, "step-lab.js")}"></script>`;
+  return `${icon}\n${script}`;
 }
 
 /** The pages of a chapter or a folder. Each is made again when one of its files has changed. */
@@ -91,14 +98,18 @@ class Pages {
     return page;
   }
 
-  async #render(address: string, used: Set<string>): Promise<string> {
+  searchScript(): Promise<string> {
+    return searchScript(this.#book.searchDocuments(this.#site));
+  }
+
+  #render(address: string, used: Set<string>): Promise<string> {
     const book = this.#book;
     const chapter = this.#chapters.get(address) ?? book.home;
-    const page = chapter ? await book.chapterPage(chapter, this.#addressOf, used) : book.listPage(this.#addressOf);
+    return chapter ? book.chapterPage(chapter, this.#site, used) : book.listPage(this.#site);
+  }
 
-    const icon = `<link rel="icon" href="${hrefFrom(address, "favicon.svg")}">`;
-    const script = `<script type="module" src="${hrefFrom(address, "step-lab.js")}"></script>`;
-    return pageHtml(page, `${icon}\n${script}`);
+  get #site(): Site {
+    return { addressOf: this.#addressOf, start: "", headOf };
   }
 
   /** Returns a chapter's address, and serves the chapter there from now on. */
@@ -146,6 +157,9 @@ export async function chapterRoutes(
   };
 
   return (requested, { url = "" }) => {
+    if (requested === SEARCH_SCRIPT)
+      return pages.searchScript().then((body) => ({ status: 200, body, type: "text/javascript; charset=utf-8" }));
+
     if (requested === VERSION_PATH) {
       const [, query = ""] = url.split("?");
       return { status: 200, body: pages.currentVersion(unescape(query)) };

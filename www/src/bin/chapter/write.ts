@@ -6,14 +6,16 @@ import { basename, dirname, join, resolve } from "node:path";
 import type { Language } from "../../messages/language.js";
 import { readPackagedSite } from "../../report/packaged-site.js";
 import { iconUrl, sharedScript, singleFile } from "../../report/single-file.js";
+import { SEARCH_SCRIPT } from "../../site/book/chapter-files.js";
 import { UsageError } from "../command.js";
+import { GENERATOR } from "../layout/page.js";
 import { printable, writeOutput } from "../output.js";
-import { Book, INDEX } from "./book.js";
+import { Book, INDEX, type Site } from "./book.js";
 import { isFolder } from "./folder.js";
 import { printWarning } from "./markdown.js";
 import { chapterMessages } from "./messages.js";
+import { searchScript } from "./packaged-layout.js";
 import { hrefFrom, pagePath } from "./page-links.js";
-import { GENERATOR, type Page, pageHtml } from "./page.js";
 
 /** The script that a folder's pages share, since it has several megabytes. */
 const SCRIPT = "steplog.js";
@@ -43,16 +45,19 @@ export async function writeChapter(
   if (given === undefined) checkReplaceable(output);
 
   const linked = new Set<string>();
-  const page = await new Book(path, language).chapterPage(path, (chapter) => {
+  const addressOf = (chapter: string): string => {
     if (resolve(chapter) === resolve(path)) return basename(output);
     const address = pagePath(dirname(path), chapter);
     linked.add(join(dirname(output), address));
     return address;
-  });
+  };
+  const icon = await iconLink();
+  const site: Site = { addressOf, start: basename(output), headOf: () => icon };
+  const page = await new Book(path, language).chapterPage(path, site);
 
   for (const missing of [...linked].filter((other) => !existsSync(other)))
     printWarning(`${path}: ${chapterMessages[language ?? "en"].notWritten(missing)}`, language ?? "en");
-  const file = await singleFile(readPackagedSite, pageHtml(page, await iconLink()));
+  const file = await singleFile(readPackagedSite, page);
   await writeOutput(output, Buffer.from(await file.arrayBuffer()), language ?? "en");
 }
 
@@ -64,22 +69,24 @@ export async function writeFolder(folder: string, output: string, language: Lang
 
   const book = new Book(folder, language);
   const addresses = new Map(book.chapters.map(({ path }) => [resolve(path), pagePath(folder, path)]));
-  for (const address of [...addresses.values(), INDEX, SCRIPT]) checkReplaceable(join(output, address));
+  for (const address of [...addresses.values(), INDEX, SCRIPT, SEARCH_SCRIPT]) checkReplaceable(join(output, address));
+
   const addressOf = (chapter: string): string => {
     const address = addresses.get(resolve(chapter));
     if (address === undefined) throw new Error(say.outsideFolder(chapter, folder));
     return address;
   };
+  const icon = await iconLink();
+  const headOf = (address: string): string => `${icon}\n<script defer src="${hrefFrom(address, SCRIPT)}"></script>`;
+  const site: Site = { addressOf, start: INDEX, headOf };
 
   await book.warnIfNothingRuns();
-  const pages = new Map<string, Page>();
-  for (const { path } of book.chapters) pages.set(addressOf(path), await book.chapterPage(path, addressOf));
-  if (!book.home) pages.set(INDEX, book.listPage(addressOf));
+  const files = new Map([
+    [SCRIPT, `// ${GENERATOR}\n${await sharedScript(readPackagedSite)}`],
+    [SEARCH_SCRIPT, `// ${GENERATOR}\n${await searchScript(book.searchDocuments(site))}`],
+  ]);
+  for (const { path } of book.chapters) files.set(addressOf(path), await book.chapterPage(path, site));
+  if (!book.home) files.set(INDEX, await book.listPage(site));
 
-  const icon = await iconLink();
-  await writeOutput(join(output, SCRIPT), `// ${GENERATOR}\n${await sharedScript(readPackagedSite)}`, language ?? "en");
-  for (const [address, page] of pages) {
-    const head = `${icon}\n<script defer src="${hrefFrom(address, SCRIPT)}"></script>`;
-    await writeOutput(join(output, address), pageHtml(page, head), language ?? "en");
-  }
+  for (const [address, text] of files) await writeOutput(join(output, address), text, language ?? "en");
 }

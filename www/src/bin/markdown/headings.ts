@@ -94,6 +94,10 @@ export function sectionAt<Line extends { text: string }>(lines: Line[], id: stri
   return lines.slice(start.map?.[1], next?.map?.[0]);
 }
 
+/** The link at the end of a heading, which leads to that heading. */
+export const anchorLink = (id: string): string =>
+  `<a class="anchor" href="#${escapeAttribute(id)}" aria-hidden="true" tabindex="-1"></a>`;
+
 export function headings(markdown: MarkdownIt): void {
   markdown.core.ruler.push("headings", ({ tokens }) => {
     let contents = "";
@@ -104,7 +108,7 @@ export function headings(markdown: MarkdownIt): void {
       const href = `href="#${escapeAttribute(id)}"`;
       open.attrSet("id", id);
       if (alias) children.unshift(htmlToken(`<span id="${escapeAttribute(alias)}"></span>`));
-      children.push(htmlToken(`<a class="anchor" ${href} aria-hidden="true" tabindex="-1"></a>`));
+      children.push(htmlToken(anchorLink(id)));
       if (open.tag <= "h3") contents += `<a class="contents ${open.tag}" ${href}>${escape(text)}</a>`;
     }
 

@@ -1,4 +1,4 @@
-// The search of the book and the manual. This file and the index load when the reader first opens it.
+// The search dialog. The index loads when the reader first opens it.
 
 import { once } from "../../engine/once.js";
 import { bookMessages } from "../../messages/book.js";
@@ -8,11 +8,20 @@ import { Search, type Match, type SearchIndex } from "../search.js";
 
 const RESULTS_MAX = 20;
 
+/** `directory` has the index, and the pages that it names. */
+export type LoadIndex = (directory: URL) => Promise<SearchIndex>;
+
+interface Options {
+  directory: URL;
+  hint: string;
+  language: Language;
+  loadIndex: LoadIndex;
+}
+
 let dialog: HTMLDialogElement | undefined;
 
-/** Opens the search dialog. `directory` has the index, and the pages in this language. */
-export function openSearch(directory: URL, hint: string, language: Language): void {
-  dialog ??= document.body.appendChild(createDialog(directory, hint, language));
+export function openSearch(options: Options): void {
+  dialog ??= document.body.appendChild(createDialog(options));
   dialog.showModal();
   dialog.querySelector("input")?.select();
 }
@@ -27,7 +36,7 @@ function create<Tag extends keyof HTMLElementTagNameMap>(
   return element;
 }
 
-function createDialog(directory: URL, hint: string, language: Language): HTMLDialogElement {
+function createDialog({ directory, hint, language, loadIndex }: Options): HTMLDialogElement {
   const text = bookMessages[language];
   const input = create("input", { type: "search", placeholder: hint, ariaLabel: hint });
   const close = create("button", {}, text.close);
@@ -35,9 +44,7 @@ function createDialog(directory: URL, hint: string, language: Language): HTMLDia
   const list = create("ol", {});
   const dialog = create("dialog", { ariaLabel: text.search }, create("div", {}, input, close), status, list);
 
-  const load = once(
-    async () => new Search((await (await fetch(new URL("search.json", directory))).json()) as SearchIndex),
-  );
+  const load = once(async () => new Search(await loadIndex(directory)));
 
   const show = (search: Search): void => {
     const query = input.value.trim();

@@ -1,7 +1,7 @@
 // On a phone, a table of prose shows each row as a block, so its cells need labels. Markdown cannot write those.
-import { escapeAttribute } from "../../src/basics/escape-html.js";
-import type { Language } from "../../src/messages/language.js";
-import { plainText } from "./html.js";
+import { escapeAttribute } from "../../basics/escape-html.js";
+import type { Language } from "../../messages/language.js";
+import { plainText } from "./plain-text.js";
 
 /** A table whose cells are no longer than this is a table of figures, and keeps its columns on a phone. */
 const FIGURE_LENGTH_MAX = 14;

@@ -1,4 +1,4 @@
-// Extracts the text from HTML that the build has generated.
+// Extracts the text from HTML that has been rendered from Markdown.
 
 /** The entities that parse5 and `escape` write. */
 const ENTITIES: Record<string, string> = { amp: "&", lt: "<", gt: ">", quot: '"', nbsp: "\u00a0", "#39": "'" };
