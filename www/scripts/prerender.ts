@@ -42,7 +42,7 @@ const wasmAsBytes: Plugin = {
 };
 
 /** A lab within this much HTML from the start of the text is in view on arrival. */
-const FIRST_SCREEN_CHARACTERS = 1500;
+const FIRST_SCREEN_CHARACTERS = 1700;
 
 /** `site` is the built site, with the book in its `book` directory. */
 export async function prerender(site: string): Promise<void> {

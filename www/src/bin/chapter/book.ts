@@ -112,7 +112,7 @@ export class Book {
   searchDocuments({ addressOf }: Site): SearchDocument[] {
     return this.chapters.flatMap(({ path, title, html }) => {
       // The text above a chapter's first heading is found under its title.
-      const text = /^\s*<h1\b/.test(html) ? html : titleHeading(title) + html;
+      const text = /^\s*<h1 id=/.test(html) ? html : titleHeading(title) + html;
       return searchDocuments({ url: urlOf(addressOf(path)), title, html: text });
     });
   }

@@ -6,11 +6,14 @@ import { plainText } from "./plain-text.js";
 /** A table whose cells are no longer than this is a table of figures, and keeps its columns on a phone. */
 const FIGURE_LENGTH_MAX = 14;
 
+/** A table that is written in HTML may lack a header, or have cells that span columns. */
+const MARKDOWN_TABLE = /(?<=<div class="table-wrapper">)<table>.*?<\/table>/gs;
+
 const cellsOf = (row: string): string[] => (row.match(/<t[dh]\b.*?<\/t[dh]>/gs) ?? []).map(plainText);
 
 export function labelProseTables(page: string, language: Language): string {
   const colon = language === "zh" ? "：" : ":";
-  return page.replace(/<table>.*?<\/table>/gs, (table) => {
+  return page.replace(MARKDOWN_TABLE, (table) => {
     const [header = [], ...rows] = (table.match(/<tr>.*?<\/tr>/gs) ?? []).map(cellsOf);
     const hasOnlyFigures = rows.every((row) => row.slice(1).every((cell) => cell.length <= FIGURE_LENGTH_MAX));
     if (hasOnlyFigures) return table;
