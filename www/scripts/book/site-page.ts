@@ -3,7 +3,7 @@ import { escape } from "../../src/basics/escape-html.js";
 import { type Part, rootFrom } from "../../src/bin/layout/contents.js";
 import { type Page, layout } from "../../src/bin/layout/page.js";
 import { experimentUrl } from "../../src/catalog/location.js";
-import { bookMessages } from "../../src/messages/book.js";
+import { layoutMessages } from "../../src/messages/layout.js";
 import type { Language } from "../../src/messages/language.js";
 import type { Assets } from "./assets.js";
 
@@ -22,7 +22,7 @@ interface Volume {
 
 /** Renders a whole HTML page. Only the stylesheet blocks rendering. */
 export function sitePage(page: SitePage, { name, language, parts, assets }: Volume): string {
-  const text = bookMessages[language];
+  const text = layoutMessages[language];
   const { title, searchHint } = text[name];
   const other = language === "en" ? "zh" : "en";
   const volume = `${rootFrom(page.url)}../`;
@@ -45,7 +45,7 @@ ${name === "book" ? `<script type="module" src="${site}step-lab.js" async></scri
 <a href="${site}${escape(experimentUrl("playground", language))}">${text.playground}</a>
 ${volumeLink("book")}
 ${volumeLink("manual")}
-<a href="${volume}${other}/${page.inOtherLanguage ?? page.url}" lang="${other}" hreflang="${other}">${bookMessages[other].language}</a>
+<a href="${volume}${other}/${page.inOtherLanguage ?? page.url}" lang="${other}" hreflang="${other}">${layoutMessages[other].language}</a>
 </nav>`;
 
   const bodyAttributes = `class="${page.url.startsWith("experiments/") ? "experiment" : name}"`;

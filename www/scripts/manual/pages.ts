@@ -6,7 +6,7 @@ import type { Link, Part } from "../../src/bin/layout/contents.js";
 import { plainText, textContent } from "../../src/bin/layout/plain-text.js";
 import { labelProseTables } from "../../src/bin/layout/prose-tables.js";
 import { sectionsOf, subsectionsOf } from "../../src/bin/layout/sections.js";
-import { bookMessages } from "../../src/messages/book.js";
+import { layoutMessages } from "../../src/messages/layout.js";
 import type { Language } from "../../src/messages/language.js";
 import type { SitePage } from "../book/site-page.js";
 
@@ -33,7 +33,7 @@ export function arrange(all: Text[], language: Language): Manual {
   const otherLanguage = language === "en" ? "zh" : "en";
 
   const listed = partsOf(texts.get(FRONT_PAGE) ?? "");
-  const parts = [{ title: "", pages: [{ url: FRONT_PAGE, title: bookMessages[language].overview }] }, ...listed];
+  const parts = [{ title: "", pages: [{ url: FRONT_PAGE, title: layoutMessages[language].overview }] }, ...listed];
   const order = parts.flatMap(({ pages }) => pages).filter(({ url }) => isInThisLanguage(url));
   const examples = listedLinks(texts.get(EXAMPLE_LIST) ?? "").map((link) => ({ ...link, url: `examples/${link.url}` }));
 

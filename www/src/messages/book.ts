@@ -1,45 +1,21 @@
-// The text around the pages of the book, the manual and an author's chapters.
+// The text that the layout's scripts show, in the book, the manual and an author's chapters.
 
 import type { Language } from "./language.js";
 
 const en = {
-  book: { link: "Book", title: "Stepping through Kafka", searchHint: "Search the book and its lessons" },
-  manual: { link: "Manual", title: "steplog manual", searchHint: "Search the manual" },
-  language: "English",
-  skip: "Skip to the text",
-  site: "Site",
-  playground: "Playground",
-  overview: "Overview",
-  contents: "Contents",
-  adjacent: "Adjacent pages",
-  prev: "Previous",
-  next: "Next",
   copy: "Copy",
   copied: "Copied",
   finished: "finished",
   search: "Search",
-  searchChapters: "Search all chapters",
   close: "Close",
   searchFailed: "Search did not load. Check your connection and try again.",
 };
 
 const zh: typeof en = {
-  book: { link: "在线书", title: "单步走进 Kafka", searchHint: "搜索全书和课程" },
-  manual: { link: "手册", title: "steplog 手册", searchHint: "搜索手册" },
-  language: "中文",
-  skip: "跳到正文",
-  site: "站点",
-  playground: "自由实验",
-  overview: "概览",
-  contents: "目录",
-  adjacent: "相邻页面",
-  prev: "上一页",
-  next: "下一页",
   copy: "复制",
   copied: "已复制",
   finished: "已完成",
   search: "搜索",
-  searchChapters: "搜索全部文章",
   close: "关闭",
   searchFailed: "无法加载搜索，请检查网络后重试。",
 };

@@ -6,7 +6,7 @@ import { serialize } from "parse5";
 
 import { escape } from "../../basics/escape-html.js";
 import { ALL_BLOCKS } from "../../chapter/attributes.js";
-import { bookMessages } from "../../messages/book.js";
+import { layoutMessages } from "../../messages/layout.js";
 import type { Language } from "../../messages/language.js";
 import { colourful } from "../../site/highlight-code.js";
 import type { SearchDocument } from "../../site/search.js";
@@ -176,7 +176,7 @@ export class Book {
   }
 
   async #inLayout(page: Page, address: string, language: Language, site: Site): Promise<string> {
-    const text = bookMessages[language];
+    const text = layoutMessages[language];
     const head = `<title>${escape(page.title)}</title>\n${await layoutElements()}\n${site.headOf(address)}`;
     const frame = { language, head, bodyAttributes: ALL_BLOCKS, contentsTitle: text.contents };
 

@@ -3,6 +3,7 @@
 import { escape, escapeAttribute } from "../../basics/escape-html.js";
 import { bookMessages } from "../../messages/book.js";
 import type { Language } from "../../messages/language.js";
+import { layoutMessages } from "../../messages/layout.js";
 import { type Link, type Part, type Position, contents, hrefTo, rootFrom } from "./contents.js";
 
 /** Marks the files that `steplog html` may replace without being told to. */
@@ -45,7 +46,7 @@ function searchButton({ url }: Page, { language, searchHint }: Frame): string {
 function adjacentLinks({ url, previous, next }: Page, language: Language): string {
   if (!previous && !next) return "";
 
-  const text = bookMessages[language];
+  const text = layoutMessages[language];
   const link = (rel: "prev" | "next", to: Link | undefined): string =>
     to ? `<a rel="${rel}" href="${hrefTo(to.url, url)}"><small>${text[rel]}</small> ${escape(to.title)}</a>` : "";
   return `<nav class="turn" aria-label="${text.adjacent}">${link("prev", previous)}${link("next", next)}</nav>`;
@@ -54,7 +55,7 @@ function adjacentLinks({ url, previous, next }: Page, language: Language): strin
 /** Renders a whole HTML page. scripts/prerender.ts looks for its `</head>` and `<main>`. */
 export function layout(page: Page, frame: Frame): string {
   const { language, head, bodyAttributes, brand, links = "", contentsTitle, parts } = frame;
-  const text = bookMessages[language];
+  const text = layoutMessages[language];
 
   // A heading such as "Contents" keeps its anchor.
   const freeId = (id: string): string => (page.html.includes(` id="${id}"`) ? `steplog-${id}` : id);
