@@ -120,6 +120,7 @@ test("nothing is guessed, and a block that would still fail stays as it is", asy
     fence(`kafka-topics.sh ${OLD} --alter --topic orders --partitions 2 --config retention.ms=9000000`),
     fence(`kafka-topics.sh ${NEW} # the broker\n  --list`),
     marked("data-step-fails", fence(`kafka-topics.sh ${OLD} --list`)),
+    fence("kafka-topics.sh --list --zookeeper zk:2181--exclude-internal"),
   ].join("");
 
   const { status, stderr, text } = await fix(chapter);

@@ -145,6 +145,11 @@ impl<'a> Command<'a> {
 
     /// ZooKeeper's address does not tell where a broker is, so the command gets the default address.
     fn replace_zookeeper(&mut self, index: usize) {
+        // A flag that is glued to the address, as in `zk:2181--from-beginning`, would be lost with it.
+        if self.value_of(index).is_some_and(|value| value.contains("--")) {
+            return;
+        }
+
         let [flag, address] = BOOTSTRAP;
         if self.has(flag) {
             self.remove_flag(index);
