@@ -4,44 +4,35 @@
 // Then it runs each chapter in the simulator, and with `--real` again on native processes. A block's marked output is
 // the code block that the author has marked as its expected output.
 
-import { isOptionalUnmarked, readChapter } from "../../chapter/blocks.js";
-import { type Host, type Result, Runner, outcomeOf } from "../../chapter/runner.js";
-import type { Language } from "../../messages/language.js";
+import type { Result } from "../../chapter/runner.js";
 import { UsageError } from "../command.js";
 import { printable } from "../output.js";
 import { realMessages } from "../real/messages.js";
 import { RealLabs, checkRequirements } from "../real/real-labs.js";
 import { readContents } from "./contents.js";
+import { correctedCode } from "./corrected-code.js";
 import { Elements } from "./elements.js";
-import { FileLabs, type Trial } from "./file-labs.js";
+import type { FileLabs } from "./file-labs.js";
 import { fixChapters } from "./fix.js";
-import { MarkdownFile, type MarkdownTag, lineOf } from "./markdown.js";
-import { type ChapterMessages, chapterMessages } from "./messages.js";
-import { isBlockIncluded } from "./parts.js";
-import { preparationMarkup, unpreparedClusters } from "./preparation.js";
+import type { MarkdownFile } from "./markdown.js";
+import { chapterMessages } from "./messages.js";
 import {
-  blockReport,
   countOf,
   describe,
   judge,
-  skippedReports,
   summary,
   totalsOf,
   type BlockReport,
   type ElementReport,
   type JudgedBlock,
 } from "./report.js";
-import { type Addition, type Update, addToFile, updateFile } from "./update.js";
-import { generalized } from "./variation.js";
+import { type ChapterResult, type ReadOptions, readAgain, readLabs, runBlocks } from "./run-blocks.js";
+import { generalizeUpdates, missingPreparation, updateOutputs, writePreparation } from "./update.js";
 
 /** The exit code if nothing has failed, but some blocks could not run on real processes. */
 const EXIT_NOT_ALL_REAL = 3;
-/** The seeds of the runs that show `--update` which parts of an output vary. */
-const OTHER_SEEDS = [101n, 102n, 103n, 104n];
 
-interface Options {
-  /** `--marked`: only the blocks that the author has marked are run. */
-  marked: boolean;
+interface Options extends ReadOptions {
   /** `--real`: the blocks run on native processes. */
   real: boolean;
   /** `--fix`: outdated commands and Java are rewritten first. */
@@ -49,49 +40,6 @@ interface Options {
   /** `--update`: marked output that differs is rewritten. */
   update: boolean;
   json: boolean;
-  language: Language;
-}
-
-/** Reads a file's blocks and labs. It adds any mistake in their markup to `file.mistakes`. */
-function readLabs(file: MarkdownFile, { marked, language }: Options, trial?: Trial): FileLabs {
-  const chapter = readChapter(file.parts, marked ? "off" : "");
-  for (const { fence, reason } of chapter.unused) file.report(lineOf(fence), chapterMessages[language].unused[reason]);
-  const labs = new FileLabs(file, chapter, language, trial);
-  if (file.mistakes.length === 0) labs.reportInvalid();
-  return labs;
-}
-
-/** Reads a chapter from its file once more. A plan belongs to the objects of one reading. */
-function readAgain({ file, language }: FileLabs, options: Options, trial?: Trial): FileLabs {
-  return readLabs(new MarkdownFile(file.path, language, [file.project.root]), options, trial);
-}
-
-/** The result of running one chapter's blocks. */
-interface ChapterResult {
-  judged: JudgedBlock[];
-  blocks: BlockReport[];
-  /** How many processes `--real` has started, and how many blocks it could not run. */
-  real?: { processes: number; skipped: number };
-}
-
-/** Runs all blocks of a chapter on the clusters that `host` opens, and judges them. */
-async function runBlocks(
-  { file, chapter, language }: FileLabs,
-  host: Host<MarkdownTag>,
-  judgeBlock = (result: Result): JudgedBlock => judge(result, language),
-): Promise<ChapterResult> {
-  const runner = new Runner(host);
-  // Use the page's language, and not that of `--lang`: it decides a listing's name, and so its random numbers.
-  const results = await runner.runAll(chapter, chapter.blocks, file.textLanguage);
-  await runner.finish();
-
-  const judged = results.map(judgeBlock);
-  const blocks = [
-    ...judged.map((block) => blockReport(file.path, block, language)),
-    ...skippedReports(file.path, chapter, language),
-  ];
-  runner.discard();
-  return { judged, blocks };
 }
 
 /** Runs the blocks on real processes. The results of the simulated run only decide how long to wait for each. */
@@ -115,50 +63,6 @@ async function runForReal(labs: FileLabs, simulated: JudgedBlock[]): Promise<Cha
   return { ...result, real: { processes: host.processes, skipped } };
 }
 
-/** The markup that would give the chapter's clusters what their marks have switched off, in the order of the file. */
-async function missingPreparation(labs: FileLabs, judged: JudgedBlock[], options: Options): Promise<Addition[]> {
-  const clusters = unpreparedClusters(labs, judged);
-  if (clusters.length === 0) return [];
-
-  const trial = readAgain(labs, options, { preparesDespiteMarks: true });
-  for (const block of trial.chapter.blocks) block.isOptional = isOptionalUnmarked(block);
-  const prepared = await runBlocks(trial, trial);
-  const additions = clusters.flatMap((blocks) => preparationMarkup(labs.chapter, blocks, prepared.judged));
-  return additions.sort((a, b) => a.line - b.line);
-}
-
-/** Writes that markup into the chapter, and resolves to whether it could. */
-async function writePreparation({ path, source }: MarkdownFile, additions: Addition[]): Promise<boolean> {
-  const refused = await addToFile(path, additions);
-  const { line } = refused ?? additions[0] ?? { line: 1 };
-  console.error(
-    printable(`${path}:${line}: ${refused ? source.say.preparationRefused : source.say.preparationWritten}`),
-  );
-  return !refused;
-}
-
-/** Puts `...` into the updates of these blocks, for whatever they print differently with another seed. */
-async function generalizeUpdates(labs: FileLabs, judged: JudgedBlock[], options: Options): Promise<void> {
-  if (judged.every(({ update }) => !update)) return;
-
-  const otherRuns: JudgedBlock[] = [];
-  for (const seed of OTHER_SEEDS) {
-    const trial = readAgain(labs, options, { seed });
-    otherRuns.push(...(await runBlocks(trial, trial)).judged);
-  }
-
-  for (const { block, update } of judged) {
-    const others = otherRuns.filter(
-      (other) => lineOf(other.block) === lineOf(block) && other.verdict.problems.length === 0,
-    );
-    if (update)
-      update.revised = generalized(
-        update,
-        others.map((other) => outcomeOf(other).outputs ?? []),
-      );
-  }
-}
-
 /**
  * Runs and judges one chapter. If `--update` changes its file, the new text is checked instead.
  * `files` are all chapters that are being checked.
@@ -169,8 +73,7 @@ async function checkChapter(
   options: Options,
 ): Promise<ChapterResult & { elements: ElementReport[]; lacksPreparation: boolean }> {
   const { file } = labs;
-  // `FileLabs` is also the host of simulated clusters.
-  const simulated = await runBlocks(labs, labs);
+  const simulated = await runBlocks(labs);
 
   const preparation = await missingPreparation(labs, simulated.judged, options);
   if (options.update && preparation.length > 0) {
@@ -197,65 +100,12 @@ async function checkChapter(
   };
 }
 
-/** A marked output that differs from what its block has printed. */
-interface StaleOutput {
-  update: Update;
-  /** Why it is not rewritten. Undefined if it is. */
-  refusal: keyof ChapterMessages["notUpdated"] | undefined;
-}
-
-function staleOutputs(file: MarkdownFile, judged: JudgedBlock[], files: MarkdownFile[]): StaleOutput[] {
-  const outputs: StaleOutput[] = [];
-  let hasAnyFailed = false;
-  for (const { update, verdict } of judged) {
-    if (verdict.problems.length > 0) hasAnyFailed = true;
-    if (!update) continue;
-
-    const isEmpty = verdict.caveats.includes("noData") || update.revised.join("").trim() === "";
-    let refusal: StaleOutput["refusal"];
-    if (hasAnyFailed) {
-      // What a block prints after its own or an earlier failure is not what the text means to show.
-      refusal = "failed";
-    } else if (isEmpty) {
-      refusal = "empty";
-    } else if (isBlockIncluded(file, update.line, files)) {
-      // Another chapter includes this output, and it may be correct in that chapter.
-      refusal = "shared";
-    }
-    outputs.push({ update, refusal });
-  }
-  return outputs;
-}
-
-/**
- * Writes what the blocks have printed into their marked output, for `--update`. Resolves to whether the file changed.
- */
-async function updateOutputs(file: MarkdownFile, judged: JudgedBlock[], files: MarkdownFile[]): Promise<boolean> {
-  const { path } = file;
-  const { say } = file.source;
-  const outputs = staleOutputs(file, judged, files);
-
-  // Writing can refuse an update too, for example if the file is not UTF-8.
-  const attempted = outputs.filter(({ refusal }) => !refusal);
-  const updates = attempted.map(({ update }) => update);
-  const writeRefusals = await updateFile(path, updates);
-  for (const [index, output] of attempted.entries()) output.refusal = writeRefusals[index];
-
-  // Print one line for each output. Its line number is that in the updated file, as in the report that follows.
-  let addedLines = 0;
-  for (const { update, refusal } of outputs) {
-    console.error(printable(`${path}:${update.line + addedLines}: ${refusal ? say.notUpdated[refusal] : say.updated}`));
-    if (!refusal) addedLines += update.revised.length - update.written.length;
-  }
-
-  // An update without a refusal has been written.
-  return writeRefusals.includes(undefined);
-}
-
 /** What the author can do about a chapter's failures. */
-function adviceFor(judged: JudgedBlock[], { update: isUpdating, real, language }: Options): string[] {
+function adviceFor(judged: JudgedBlock[], { update: isUpdating, fix, real, language }: Options): string[] {
   const say = chapterMessages[language];
   const advice = [];
+  if (!fix && judged.some((block) => correctedCode(block) !== undefined)) advice.push(say.ifOutdated);
+
   for (const { block, verdict, update } of judged) {
     if (verdict.problems.length > 0 && !block.mustFail) advice.push(say.ifMeant);
     else if (update && !isUpdating && !real) advice.push(say.ifPrintedIsRight);
@@ -284,7 +134,7 @@ export async function checkChapters(paths: string[], options: Options): Promise<
   let files = readContents(paths, language).chapters;
   if (options.fix) {
     const unfixed = files.map((file) => readLabs(file, options));
-    files = await fixChapters(unfixed, { ...options, run: (labs) => runBlocks(labs, labs) });
+    files = await fixChapters(unfixed, options);
   }
 
   const chapters = files.map((file) => readLabs(file, options));

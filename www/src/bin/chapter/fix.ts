@@ -13,7 +13,8 @@ import type { ChapterMessages } from "./messages.js";
 import { isBlockIncluded } from "./parts.js";
 import type { JudgedBlock } from "./report.js";
 import { diffLines, linesOf } from "./revision.js";
-import { type Update, updateFile } from "./update.js";
+import { runBlocks } from "./run-blocks.js";
+import { type Update, updateFile } from "./edit-file.js";
 
 /** One correction can reveal the need for the next, as in `a && b`. Each round runs the whole chapter. */
 const ROUNDS_MAX = 10;
@@ -23,7 +24,6 @@ interface Options {
   marked: boolean;
   /** `--update` follows, so marked output that differs is no reason to drop a draft. */
   update: boolean;
-  run(labs: FileLabs): Promise<{ judged: JudgedBlock[] }>;
 }
 
 type Refusal = keyof ChapterMessages["notFixed"];
@@ -97,7 +97,7 @@ class ChapterFix {
     );
 
     const chapter = readChapter(parts, this.#options.marked ? "off" : "");
-    const { judged } = await this.#options.run(new FileLabs(file, chapter, language));
+    const { judged } = await runBlocks(new FileLabs(file, chapter, language));
     return judged;
   }
 

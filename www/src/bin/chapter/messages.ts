@@ -134,6 +134,7 @@ const en = {
     notFence: "not updated, because it is no plain fenced block, or the file has changed meanwhile",
     unwritable: "not updated, because the output has a code fence or a control character",
   },
+  ifOutdated: "--fix writes the corrections into the chapter, where a block then no longer fails.",
   ifPrintedIsRight: "If the printed output is right, --update writes it into the chapter.",
   afterSkipped: "If it needs the result of a skipped block, give it that in a <div data-step-setup hidden>.",
   ifMeant: `If a block is meant to fail, put <div data-step-fails> around it.
@@ -263,6 +264,7 @@ const zh: ChapterMessages = {
     notFence: "没有更新：它不是普通的围栏代码块，或文件在此期间被修改了",
     unwritable: "没有更新：输出中含有代码围栏或控制字符",
   },
+  ifOutdated: "--fix 会把修正写入文章，前提是修正后代码块不再失败。",
   ifPrintedIsRight: "如果实际输出是对的，可用 --update 把它写入文章。",
   afterSkipped: "如果它依赖被跳过的代码块，请用 <div data-step-setup hidden> 补上所需的内容。",
   ifMeant: `如果某个代码块本应失败，请用 <div data-step-fails> 包住它。

@@ -12,7 +12,7 @@ import { rootTranscript } from "../../run/transcript.js";
 import type { FileLabs } from "./file-labs.js";
 import { MarkdownTag, lineOf } from "./markdown.js";
 import type { JudgedBlock } from "./report.js";
-import type { Addition } from "./update.js";
+import type { Addition } from "./edit-file.js";
 
 /** An author leaves a mark empty for `--update` to fill in. */
 const hasEmptyMark = ({ block }: JudgedBlock): boolean => block.expected?.text.trim() === "";

@@ -16,7 +16,7 @@ import { lineOf, placeIn } from "./markdown.js";
 import { chapterMessages } from "./messages.js";
 import { diffLines, linesOf, revisedOutput } from "./revision.js";
 import type { Place } from "./source.js";
-import type { Update } from "./update.js";
+import type { Update } from "./edit-file.js";
 
 const LINES_SHOWN = 30;
 

@@ -1,142 +1,124 @@
-// `steplog check --update`: rewrites lines of marked output and adds markup, and leaves every other byte of the file as it is.
+// The steps of `steplog check --update`: it writes down a chapter's preparation, and then what its blocks print.
 
-import { isUtf8 } from "node:buffer";
-import { readFileSync } from "node:fs";
-import { diffArrays } from "diff";
-
-import { replaceFile } from "../../files/replace-file.js";
+import { isOptionalUnmarked } from "../../chapter/blocks.js";
+import { outcomeOf } from "../../chapter/runner.js";
 import { printable } from "../output.js";
-import { FENCE } from "../markdown/fences.js";
-import { INCLUDE } from "../markdown/includes.js";
+import type { FileLabs } from "./file-labs.js";
+import { type MarkdownFile, lineOf } from "./markdown.js";
+import type { ChapterMessages } from "./messages.js";
+import { isBlockIncluded } from "./parts.js";
+import { preparationMarkup, unpreparedClusters } from "./preparation.js";
+import type { JudgedBlock } from "./report.js";
+import { type ReadOptions, readAgain, runBlocks } from "./run-blocks.js";
+import { type Addition, type Update, addToFile, updateFile } from "./edit-file.js";
+import { generalized } from "./variation.js";
 
-export interface Update {
-  /** The line of the opening fence, from 1. */
-  line: number;
-  written: string[];
-  revised: string[];
+/** The seeds of the runs that show `--update` which parts of an output vary. */
+const OTHER_SEEDS = [101n, 102n, 103n, 104n];
+
+/** The markup that would give the chapter's clusters what their marks have switched off, in the order of the file. */
+export async function missingPreparation(
+  labs: FileLabs,
+  judged: JudgedBlock[],
+  options: ReadOptions,
+): Promise<Addition[]> {
+  const clusters = unpreparedClusters(labs, judged);
+  if (clusters.length === 0) return [];
+
+  const trial = readAgain(labs, options, { preparesDespiteMarks: true });
+  for (const block of trial.chapter.blocks) block.isOptional = isOptionalUnmarked(block);
+  const prepared = await runBlocks(trial);
+  const additions = clusters.flatMap((blocks) => preparationMarkup(labs.chapter, blocks, prepared.judged));
+  return additions.sort((a, b) => a.line - b.line);
 }
 
-/** Markup for the element or the code block that begins in a line. */
-export interface Addition {
-  /** From 1. */
-  line: number;
-  /** The lines to put before it. */
-  before: string[];
-  /** If it is a fenced block: the attributes of a `<div>` to put around it. */
-  wrapper?: string | undefined;
+/** Writes that markup into the chapter, and resolves to whether it could. */
+export async function writePreparation({ path, source }: MarkdownFile, additions: Addition[]): Promise<boolean> {
+  const refused = await addToFile(path, additions);
+  const { line } = refused ?? additions[0] ?? { line: 1 };
+  console.error(
+    printable(`${path}:${line}: ${refused ? source.say.preparationRefused : source.say.preparationWritten}`),
+  );
+  return !refused;
 }
 
-export type Refusal = "encoding" | "included" | "notFence" | "unwritable";
+/** Puts `...` into the updates of these blocks, for whatever they print differently with another seed. */
+export async function generalizeUpdates(labs: FileLabs, judged: JudgedBlock[], options: ReadOptions): Promise<void> {
+  if (judged.every(({ update }) => !update)) return;
 
-/** A line that begins with a tag, also in a list or a quotation. */
-const START_TAG = /^(?<indent>(?:[\s>]|[-+*] |\d+[.)] )*)<[a-z]/;
-
-/** A line without any white space, and without the marks of a quotation. */
-const compact = (text = ""): string => text.replace(/^[\s>]+|\s/g, "");
-
-/** In a list or a quotation, a new line needs the indentation and `>` marks of its neighbour, but not its list marker. */
-const continuing = (indent: string): string => indent.replace(/[^\s>]/g, " ");
-
-const lineBreakOf = (line: string): string => /[\r\n]*$/.exec(line)?.[0] ?? "";
-
-const closes = (text: string, fence: string | undefined): boolean =>
-  fence !== undefined && FENCE.exec(text)?.groups?.["fence"]?.startsWith(fence) === true;
-
-/** Applies an update to the file's lines, which have their line breaks. Returns the new lines, or why it cannot. */
-function rewrite(lines: string[], { line, written, revised }: Update): string[] | Refusal {
-  const opening = lines[line - 1] ?? "";
-  const { indent = "", fence } = FENCE.exec(opening)?.groups ?? {};
-  const isClosing = (text: string): boolean => closes(text, fence);
-
-  // `line` counts from 1, so `lines[line]` is the first line inside the fence.
-  const end = fence ? lines.findIndex((text, index) => index >= line && isClosing(text)) : line;
-  const isSnippet = /^[\s>]*<<</.test(opening);
-  if (isSnippet || lines.slice(line - 1, end).some((text) => INCLUDE.test(text))) return "included";
-
-  // The file may have changed since it was read. It must still have the same lines, followed by the closing fence.
-  const old = lines.slice(line, line + written.length);
-  const after = lines.slice(line + old.length);
-  const isAsRead = old.every((text, index) => compact(text) === compact(written[index]));
-  const nextLine = after.find((text) => /[^\s>]/.test(text)) ?? "";
-  if (!isAsRead || !isClosing(nextLine)) return "notFence";
-  if (revised.some((text) => isClosing(text) || printable(text) !== text)) return "unwritable";
-
-  const prefix = continuing(indent);
-  const lineBreak = lineBreakOf(opening);
-  const body = diffArrays(written, revised).flatMap(({ added, removed, value }) => {
-    if (added) return value.map((text) => prefix + text + lineBreak);
-    const original = old.splice(0, value.length);
-    return removed ? [] : original;
-  });
-  return [...lines.slice(0, line), ...body, ...after];
-}
-
-/** Returns the file's lines with an addition. Undefined if its line begins with neither a fence nor a tag. */
-function add(lines: string[], { line, before, wrapper }: Addition): string[] | undefined {
-  const opening = lines[line - 1] ?? "";
-  const { indent, fence } = (FENCE.exec(opening) ?? START_TAG.exec(opening))?.groups ?? {};
-  if (indent === undefined) return undefined;
-
-  const prefix = continuing(indent);
-  const lineBreak = lineBreakOf(opening) || "\n";
-  const indented = (text: string): string => (text ? prefix + text : prefix.trimEnd()) + lineBreak;
-
-  const rest = lines.slice(line);
-  if (wrapper) {
-    const end = rest.findIndex((text) => closes(text, fence));
-    const closing = rest[end];
-    if (closing === undefined) return undefined;
-
-    const isFollowedByText = /[^\s>]/.test(rest[end + 1] ?? "");
-    const added = ["", "</div>", ...(isFollowedByText ? [""] : [])].map(indented);
-    rest.splice(end, 1, lineBreakOf(closing) ? closing : closing + lineBreak, ...added);
+  const otherRuns: JudgedBlock[] = [];
+  for (const seed of OTHER_SEEDS) {
+    const trial = readAgain(labs, options, { seed });
+    otherRuns.push(...(await runBlocks(trial)).judged);
   }
 
-  // A list marker moves to the first new line.
-  const [first = "", ...further] = wrapper ? [...before, `<div ${wrapper}>`, ""] : before;
-  const followsText = indent === prefix && /[^\s>]/.test(lines[line - 2] ?? "");
-  const start = [...(followsText ? [indented("")] : []), indent + first + lineBreak, ...further.map(indented)];
-  return [...lines.slice(0, line - 1), ...start, prefix + opening.slice(indent.length), ...rest];
-}
-
-/** The lines of a file, each with its own line break. Undefined if the file is not UTF-8. */
-function readLines(path: string): string[] | undefined {
-  const bytes = readFileSync(path);
-  return isUtf8(bytes) ? bytes.toString().split(/(?<=\n|\r(?!\n))/) : undefined;
-}
-
-/** Makes all additions, which must be in the order of the file, or none. Resolves to the first one that is refused. */
-export async function addToFile(path: string, additions: Addition[]): Promise<Addition | undefined> {
-  let lines = readLines(path);
-  if (!lines) return additions[0];
-
-  // From the last to the first, so that no addition moves the line of another.
-  for (const addition of additions.toReversed()) {
-    lines = add(lines, addition);
-    if (!lines) return addition;
+  for (const { block, update } of judged) {
+    const others = otherRuns.filter(
+      (other) => lineOf(other.block) === lineOf(block) && other.verdict.problems.length === 0,
+    );
+    if (update)
+      update.revised = generalized(
+        update,
+        others.map((other) => outcomeOf(other).outputs ?? []),
+      );
   }
-
-  await replaceFile(path, lines.join(""));
-  return undefined;
 }
 
-/** `updates` must be in the order of the file. For each, it returns why it was refused, or undefined if it was made. */
-export async function updateFile(path: string, updates: Update[]): Promise<(Refusal | undefined)[]> {
-  let lines = readLines(path);
-  if (!lines) return updates.map(() => "encoding");
+/** A marked output that differs from what its block has printed. */
+interface StaleOutput {
+  update: Update;
+  /** Why it is not rewritten. Undefined if it is. */
+  refusal: keyof ChapterMessages["notUpdated"] | undefined;
+}
 
-  const refusals: (Refusal | undefined)[] = [];
-  // From the last to the first, so that no update moves the line of another.
-  for (const update of updates.toReversed()) {
-    const result = rewrite(lines, update);
-    if (typeof result === "string") {
-      refusals.unshift(result);
-    } else {
-      refusals.unshift(undefined);
-      lines = result;
+function staleOutputs(file: MarkdownFile, judged: JudgedBlock[], files: MarkdownFile[]): StaleOutput[] {
+  const outputs: StaleOutput[] = [];
+  let hasAnyFailed = false;
+  for (const { update, verdict } of judged) {
+    if (verdict.problems.length > 0) hasAnyFailed = true;
+    if (!update) continue;
+
+    const isEmpty = verdict.caveats.includes("noData") || update.revised.join("").trim() === "";
+    let refusal: StaleOutput["refusal"];
+    if (hasAnyFailed) {
+      // What a block prints after its own or an earlier failure is not what the text means to show.
+      refusal = "failed";
+    } else if (isEmpty) {
+      refusal = "empty";
+    } else if (isBlockIncluded(file, update.line, files)) {
+      // Another chapter includes this output, and it may be correct in that chapter.
+      refusal = "shared";
     }
+    outputs.push({ update, refusal });
+  }
+  return outputs;
+}
+
+/**
+ * Writes what the blocks have printed into their marked output, for `--update`. Resolves to whether the file changed.
+ */
+export async function updateOutputs(
+  file: MarkdownFile,
+  judged: JudgedBlock[],
+  files: MarkdownFile[],
+): Promise<boolean> {
+  const { path } = file;
+  const { say } = file.source;
+  const outputs = staleOutputs(file, judged, files);
+
+  // Writing can refuse an update too, for example if the file is not UTF-8.
+  const attempted = outputs.filter(({ refusal }) => !refusal);
+  const updates = attempted.map(({ update }) => update);
+  const writeRefusals = await updateFile(path, updates);
+  for (const [index, output] of attempted.entries()) output.refusal = writeRefusals[index];
+
+  // Print one line for each output. Its line number is that in the updated file, as in the report that follows.
+  let addedLines = 0;
+  for (const { update, refusal } of outputs) {
+    console.error(printable(`${path}:${update.line + addedLines}: ${refusal ? say.notUpdated[refusal] : say.updated}`));
+    if (!refusal) addedLines += update.revised.length - update.written.length;
   }
 
-  if (refusals.includes(undefined)) await replaceFile(path, lines.join(""));
-  return refusals;
+  // An update without a refusal has been written.
+  return writeRefusals.includes(undefined);
 }

@@ -8,7 +8,7 @@ import { diffArrays } from "diff";
 
 import { WILDCARD, isExpected, matches, normalized } from "../../chapter/expected-output.js";
 import type { PrintedLine } from "../../engine/index.js";
-import type { Update } from "./update.js";
+import type { Update } from "./edit-file.js";
 
 /** What differs on every cluster. The simulator may repeat it with any seed. */
 const VARYING = [

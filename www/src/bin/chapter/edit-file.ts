@@ -1,0 +1,143 @@
+// Edits a chapter for `--update` and `--fix`: it rewrites lines of code blocks and adds markup, and leaves every other
+// byte of the file as it is.
+
+import { isUtf8 } from "node:buffer";
+import { readFileSync } from "node:fs";
+import { diffArrays } from "diff";
+
+import { replaceFile } from "../../files/replace-file.js";
+import { printable } from "../output.js";
+import { FENCE } from "../markdown/fences.js";
+import { INCLUDE } from "../markdown/includes.js";
+
+export interface Update {
+  /** The line of the opening fence, from 1. */
+  line: number;
+  written: string[];
+  revised: string[];
+}
+
+/** Markup for the element or the code block that begins in a line. */
+export interface Addition {
+  /** From 1. */
+  line: number;
+  /** The lines to put before it. */
+  before: string[];
+  /** If it is a fenced block: the attributes of a `<div>` to put around it. */
+  wrapper?: string | undefined;
+}
+
+export type Refusal = "encoding" | "included" | "notFence" | "unwritable";
+
+/** A line that begins with a tag, also in a list or a quotation. */
+const START_TAG = /^(?<indent>(?:[\s>]|[-+*] |\d+[.)] )*)<[a-z]/;
+
+/** A line without any white space, and without the marks of a quotation. */
+const compact = (text = ""): string => text.replace(/^[\s>]+|\s/g, "");
+
+/** In a list or a quotation, a new line needs the indentation and `>` marks of its neighbour, but not its list marker. */
+const continuing = (indent: string): string => indent.replace(/[^\s>]/g, " ");
+
+const lineBreakOf = (line: string): string => /[\r\n]*$/.exec(line)?.[0] ?? "";
+
+const closes = (text: string, fence: string | undefined): boolean =>
+  fence !== undefined && FENCE.exec(text)?.groups?.["fence"]?.startsWith(fence) === true;
+
+/** Applies an update to the file's lines, which have their line breaks. Returns the new lines, or why it cannot. */
+function rewrite(lines: string[], { line, written, revised }: Update): string[] | Refusal {
+  const opening = lines[line - 1] ?? "";
+  const { indent = "", fence } = FENCE.exec(opening)?.groups ?? {};
+  const isClosing = (text: string): boolean => closes(text, fence);
+
+  // `line` counts from 1, so `lines[line]` is the first line inside the fence.
+  const end = fence ? lines.findIndex((text, index) => index >= line && isClosing(text)) : line;
+  const isSnippet = /^[\s>]*<<</.test(opening);
+  if (isSnippet || lines.slice(line - 1, end).some((text) => INCLUDE.test(text))) return "included";
+
+  // The file may have changed since it was read. It must still have the same lines, followed by the closing fence.
+  const old = lines.slice(line, line + written.length);
+  const after = lines.slice(line + old.length);
+  const isAsRead = old.every((text, index) => compact(text) === compact(written[index]));
+  const nextLine = after.find((text) => /[^\s>]/.test(text)) ?? "";
+  if (!isAsRead || !isClosing(nextLine)) return "notFence";
+  if (revised.some((text) => isClosing(text) || printable(text) !== text)) return "unwritable";
+
+  const prefix = continuing(indent);
+  const lineBreak = lineBreakOf(opening);
+  const body = diffArrays(written, revised).flatMap(({ added, removed, value }) => {
+    if (added) return value.map((text) => prefix + text + lineBreak);
+    const original = old.splice(0, value.length);
+    return removed ? [] : original;
+  });
+  return [...lines.slice(0, line), ...body, ...after];
+}
+
+/** Returns the file's lines with an addition. Undefined if its line begins with neither a fence nor a tag. */
+function add(lines: string[], { line, before, wrapper }: Addition): string[] | undefined {
+  const opening = lines[line - 1] ?? "";
+  const { indent, fence } = (FENCE.exec(opening) ?? START_TAG.exec(opening))?.groups ?? {};
+  if (indent === undefined) return undefined;
+
+  const prefix = continuing(indent);
+  const lineBreak = lineBreakOf(opening) || "\n";
+  const indented = (text: string): string => (text ? prefix + text : prefix.trimEnd()) + lineBreak;
+
+  const rest = lines.slice(line);
+  if (wrapper) {
+    const end = rest.findIndex((text) => closes(text, fence));
+    const closing = rest[end];
+    if (closing === undefined) return undefined;
+
+    const isFollowedByText = /[^\s>]/.test(rest[end + 1] ?? "");
+    const added = ["", "</div>", ...(isFollowedByText ? [""] : [])].map(indented);
+    rest.splice(end, 1, lineBreakOf(closing) ? closing : closing + lineBreak, ...added);
+  }
+
+  // A list marker moves to the first new line.
+  const [first = "", ...further] = wrapper ? [...before, `<div ${wrapper}>`, ""] : before;
+  const followsText = indent === prefix && /[^\s>]/.test(lines[line - 2] ?? "");
+  const start = [...(followsText ? [indented("")] : []), indent + first + lineBreak, ...further.map(indented)];
+  return [...lines.slice(0, line - 1), ...start, prefix + opening.slice(indent.length), ...rest];
+}
+
+/** The lines of a file, each with its own line break. Undefined if the file is not UTF-8. */
+function readLines(path: string): string[] | undefined {
+  const bytes = readFileSync(path);
+  return isUtf8(bytes) ? bytes.toString().split(/(?<=\n|\r(?!\n))/) : undefined;
+}
+
+/** Makes all additions, which must be in the order of the file, or none. Resolves to the first one that is refused. */
+export async function addToFile(path: string, additions: Addition[]): Promise<Addition | undefined> {
+  let lines = readLines(path);
+  if (!lines) return additions[0];
+
+  // From the last to the first, so that no addition moves the line of another.
+  for (const addition of additions.toReversed()) {
+    lines = add(lines, addition);
+    if (!lines) return addition;
+  }
+
+  await replaceFile(path, lines.join(""));
+  return undefined;
+}
+
+/** `updates` must be in the order of the file. For each, it returns why it was refused, or undefined if it was made. */
+export async function updateFile(path: string, updates: Update[]): Promise<(Refusal | undefined)[]> {
+  let lines = readLines(path);
+  if (!lines) return updates.map(() => "encoding");
+
+  const refusals: (Refusal | undefined)[] = [];
+  // From the last to the first, so that no update moves the line of another.
+  for (const update of updates.toReversed()) {
+    const result = rewrite(lines, update);
+    if (typeof result === "string") {
+      refusals.unshift(result);
+    } else {
+      refusals.unshift(undefined);
+      lines = result;
+    }
+  }
+
+  if (refusals.includes(undefined)) await replaceFile(path, lines.join(""));
+  return refusals;
+}

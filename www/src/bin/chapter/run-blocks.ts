@@ -1,0 +1,58 @@
+// Reads a chapter's blocks, runs them from top to bottom, and judges each. `check`, `--fix` and `--update` share this.
+
+import { readChapter } from "../../chapter/blocks.js";
+import { type Host, type Result, Runner } from "../../chapter/runner.js";
+import type { Language } from "../../messages/language.js";
+import { FileLabs, type Trial } from "./file-labs.js";
+import { MarkdownFile, type MarkdownTag, lineOf } from "./markdown.js";
+import { chapterMessages } from "./messages.js";
+import { type BlockReport, type JudgedBlock, blockReport, judge, skippedReports } from "./report.js";
+
+export interface ReadOptions {
+  /** `--marked`: only the blocks that the author has marked are run. */
+  marked: boolean;
+  language: Language;
+}
+
+/** Reads a file's blocks and labs. It adds any mistake in their markup to `file.mistakes`. */
+export function readLabs(file: MarkdownFile, { marked, language }: ReadOptions, trial?: Trial): FileLabs {
+  const chapter = readChapter(file.parts, marked ? "off" : "");
+  for (const { fence, reason } of chapter.unused) file.report(lineOf(fence), chapterMessages[language].unused[reason]);
+  const labs = new FileLabs(file, chapter, language, trial);
+  if (file.mistakes.length === 0) labs.reportInvalid();
+  return labs;
+}
+
+/** Reads a chapter from its file once more. A plan belongs to the objects of one reading. */
+export function readAgain({ file, language }: FileLabs, options: ReadOptions, trial?: Trial): FileLabs {
+  return readLabs(new MarkdownFile(file.path, language, [file.project.root]), options, trial);
+}
+
+/** The result of running one chapter's blocks. */
+export interface ChapterResult {
+  judged: JudgedBlock[];
+  blocks: BlockReport[];
+  /** How many processes `--real` has started, and how many blocks it could not run. */
+  real?: { processes: number; skipped: number };
+}
+
+/** Runs all blocks of a chapter on the clusters that `host` opens, by default simulated ones, and judges them. */
+export async function runBlocks(
+  labs: FileLabs,
+  host: Host<MarkdownTag> = labs,
+  judgeBlock = (result: Result): JudgedBlock => judge(result, labs.language),
+): Promise<ChapterResult> {
+  const { file, chapter, language } = labs;
+  const runner = new Runner(host);
+  // Use the page's language, and not that of `--lang`: it decides a listing's name, and so its random numbers.
+  const results = await runner.runAll(chapter, chapter.blocks, file.textLanguage);
+  await runner.finish();
+
+  const judged = results.map(judgeBlock);
+  const blocks = [
+    ...judged.map((block) => blockReport(file.path, block, language)),
+    ...skippedReports(file.path, chapter, language),
+  ];
+  runner.discard();
+  return { judged, blocks };
+}
