@@ -11,7 +11,7 @@ import { MarkdownFile, lineOf, placeIn } from "../../www/src/bin/chapter/markdow
 import { linkChapters, pagePath } from "../../www/src/bin/chapter/page-links.js";
 import { linesOf } from "../../www/src/bin/chapter/revision.js";
 import { titleOf } from "../../www/src/bin/chapter/title.js";
-import { updateFile } from "../../www/src/bin/chapter/update.js";
+import { updateFile } from "../../www/src/bin/chapter/edit-file.js";
 import { colourful } from "../../www/src/site/highlight-code.js";
 
 const directory = mkdtempSync(join(tmpdir(), "steplog-markdown-"));
