@@ -14,6 +14,9 @@ import { messageOf } from "../messages/error-message.js";
 import { languageOf } from "../messages/language.js";
 import { hostHydrated } from "./hydration.js";
 
+/** A code block that gets Run only from `data-step-commands`. */
+const UNMARKED_BLOCK = "pre:not(step-command pre, step-lab pre)";
+
 @customElement("step-command")
 export class StepCommand extends LitElement implements StepCommandElement {
   @property({ reflect: true, useDefault: true }) for = "";
@@ -61,8 +64,9 @@ export class StepCommand extends LitElement implements StepCommandElement {
 }
 
 /**
- * If the page has `data-step-commands`, gives all its blocks their controls. This is repeated after each change of the
- * page, since a router can add that attribute and new blocks at any time.
+ * If the page has `data-step-commands`, gives all its blocks their controls, and warns if its markup keeps them from
+ * running. This is repeated after each change of the page, since a router can add that attribute and new blocks at any
+ * time.
  */
 function watchBlocks(): void {
   let isScheduled = false;
@@ -71,6 +75,8 @@ function watchBlocks(): void {
     // If this import fails, the blocks get no controls, and the browser's console says why.
     if (document.querySelector(`[${ALL_BLOCKS}]`))
       void import("./page-blocks.js").then(({ addControls }) => addControls());
+    if (document.querySelector(UNMARKED_BLOCK))
+      void import("./missing-run.js").then(({ warnOfMissingRun }) => warnOfMissingRun());
   };
 
   new MutationObserver(() => {
