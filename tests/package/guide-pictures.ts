@@ -1,6 +1,6 @@
 // Brings the page into the state that each picture of the manual shows, after the examples above that picture have run.
 import { readdirSync } from "node:fs";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Locator, Page } from "@playwright/test";
 
@@ -12,6 +12,7 @@ import { proseMessages } from "../../www/src/messages/prose.js";
 import { button } from "../support/button.ts";
 import { expect } from "./fixtures.ts";
 import { type Reader, write } from "./guide.ts";
+import { bin, project, run } from "./project.ts";
 
 interface Scene {
   page: Page;
@@ -52,6 +53,17 @@ async function numberParts(lab: Locator, selectors: string[]): Promise<void> {
           border-radius: 11px; background: #111; color: #fff; font: bold 14px/22px sans-serif; text-align: center`;
         document.body.append(badge);
       }, index + 1);
+}
+
+/** The lesson of each animation, by the animation's name. */
+const ANIMATIONS: Record<string, string> = { lesson: "acks-and-failover", "power-loss": "unflushed-leader" };
+
+export async function exportAnimation(file: string): Promise<void> {
+  const lesson = ANIMATIONS[basename(file, ".gif")];
+  if (!lesson) throw new Error(`guide-pictures.ts does not say what ${file} shows`);
+
+  const language = basename(dirname(file)) === "zh" ? "zh" : "en";
+  await run(project, "node", bin, "export", lesson, "--lang", language, "-o", file);
 }
 
 /** By the picture's name. Each resolves to the element that the picture shows. */
@@ -132,6 +144,18 @@ System.out.println(metadata.offset());`;
     }
     await expect(page.locator("step-stage .brokers .cell")).toHaveText(["tea", "milk", "jam"]);
     return page.locator("main");
+  },
+
+  async failover(scene) {
+    const { language } = scene;
+    const blocks = (await openChapter(scene, `failover.md --lang ${language}`)).locator("step-command");
+    for (const [index, output] of ["Created topic orders.", "orders-0@2", "Leader: 2"].entries()) {
+      const block = blocks.nth(index);
+      await button(block, proseMessages[language].run).click();
+      await expect(block.getByRole("log")).toContainText(output);
+    }
+    await expect(blocks.last().locator("step-stage .brokers .card")).toHaveCount(3);
+    return blocks.last();
   },
 
   async embedded(scene) {

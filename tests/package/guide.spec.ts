@@ -1,4 +1,4 @@
-// The examples of the manual print what it says, and lead to the states that its pictures show.
+// The examples of the manual and the README print what they say, and lead to the states that their pictures show.
 // `npm run manual` writes the outputs that differ into the manual, and takes the pictures again.
 import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -13,8 +13,8 @@ import { LESSON } from "../support/doc-examples.ts";
 import { isWindows } from "../support/platform.mjs";
 import { SAVE_DATA } from "../support/save-data.ts";
 import { expect, test } from "./fixtures.ts";
-import { CHECK, PICTURES } from "./guide-pictures.ts";
-import { Reader, shows, stepsOf, write } from "./guide.ts";
+import { CHECK, PICTURES, exportAnimation } from "./guide-pictures.ts";
+import { Reader, hasFileSize, shows, stepsOf, write } from "./guide.ts";
 import { filesBelow } from "./links.ts";
 
 /** A chapter's text gets a margin, and the page's header must not cover it. */
@@ -78,29 +78,34 @@ const RESULTS: Record<string, (page: Page, reader: Reader, language: Language) =
 
 test.use({ deviceScaleFactor: 2 });
 
-for (const file of filesBelow(join(root, "docs")).filter((file) => file.endsWith(".md"))) {
-  const steps = stepsOf(`docs/${file}`);
+const manual = filesBelow(join(root, "docs")).filter((file) => file.endsWith(".md"));
+
+for (const file of ["README.md", "README.zh.md", ...manual.map((file) => `docs/${file}`)]) {
+  const steps = stepsOf(file);
   if (steps.every(({ kind }) => kind === "save")) continue;
-  const language = file.startsWith("zh/") ? "zh" : "en";
+  const language = /\bzh\b/.test(file) ? "zh" : "en";
 
   test(`the examples of ${file} work`, async ({ page }, { config }) => {
     test.skip(isWindows, "the manual's commands are for a POSIX shell");
     test.slow();
     const reader = new Reader();
     const isUpdating = config.updateSnapshots === "changed";
-    const path = join(root, "docs", file);
+    const path = join(root, file);
     let markdown = readFileSync(path, "utf8");
     let growth = 0;
     try {
       for (const step of steps) {
-        if (step.kind === "picture") {
+        if (step.kind === "picture" && step.file.endsWith(".gif")) {
+          if (isUpdating) await exportAnimation(step.file);
+        } else if (step.kind === "picture") {
           const show = PICTURES[basename(step.file, ".webp")];
           if (!show) throw new Error(`guide-pictures.ts does not say what ${step.file} shows`);
           const shown = await show({ page, reader, language });
           if (isUpdating) await shown.screenshot({ path: step.file, ...SCREENSHOT });
         } else if (step.kind === "command") {
           const printed = await reader.run(step.command);
-          if (shows(step.output, printed)) continue;
+          const needsNewSizes = isUpdating && hasFileSize(step.output);
+          if (shows(step.output, printed) && !needsNewSizes) continue;
           if (!isUpdating) expect(printed, step.command).toBe(step.output);
           const at = step.at + growth;
           markdown = markdown.slice(0, at) + printed + markdown.slice(at + step.output.length);
@@ -110,7 +115,7 @@ for (const file of filesBelow(join(root, "docs")).filter((file) => file.endsWith
           write(reader.directory, step);
         }
       }
-      await RESULTS[file.replace("zh/", "")]?.(page, reader, language);
+      await RESULTS[file.replace(/^docs\/(zh\/)?/, "")]?.(page, reader, language);
       // The page would log an error when the server stops.
       await page.goto("about:blank");
     } finally {
@@ -124,4 +129,10 @@ test("an ellipsis stands for a part of a line or for lines, and all else must be
   for (const printed of ["a b\nc\n1\nz\n", "a b c\nz\n", "a b c\n1\nz\nmore\n", ""])
     expect(shows("a … c\n…\nz\n", printed), printed).toBe(false);
   expect(shows("", "error\n")).toBe(false);
+});
+
+test("a file's size stands for any size, and the rest of its line must be equal", () => {
+  expect(shows("Wrote a.html (4.9 MB)\n", "Wrote a.html (980 KB)\n")).toBe(true);
+  for (const printed of ["Wrote b.html (4.9 MB)\n", "Wrote a.html ()\n"])
+    expect(shows("Wrote a.html (4.9 MB)\n", printed), printed).toBe(false);
 });

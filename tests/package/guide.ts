@@ -20,18 +20,19 @@ type Step =
   | { kind: "command"; command: string; output: string; at: number }
   | { kind: "picture"; file: string };
 
-const BLOCK_OR_PICTURE = /^(`{3,})(\w*)\n(.*?)^\1$|^!\[[^\]]*\]\(([^)]+\.webp)\)$/gms;
+const BLOCK_OR_PICTURE = /^(`{3,})(\w*)\n(.*?)^\1$|^!\[[^\]]*\]\(([^)]+\.(?:webp|gif))\)$/gms;
 const COMMAND = /^\$ ((?:.*\\\n)*.*)\n((?:(?!\$ ).*\n)*)/gm;
 /** The end of the sentence before a file's text. */
 const SAVE = /(?:[Ss]ave\s+(?:this|it)\s+as|保存为)\s+`([^`]+)`[:：]\s+$/;
 const APPEND = /(?:end\s+of|追加到)\s+`([^`]+)`[:：]\s+$/;
 const SERVER = /^(npx )?steplog (lab|broker|cluster) ?(?!.*--help)/;
+/** The size of a written file, such as the `4.9 MB` of `Wrote chapter.html (4.9 MB)`. It depends on the build. */
+const FILE_SIZE = /(?<=[(（])\S+ [KM]B(?=[)）]$)/gm;
 const PAGE_PORT = 8080;
 const BROKER_PORT = 9092;
 
-/** `page` is relative to the repository. */
-export function stepsOf(page: string): Step[] {
-  const markdown = readFileSync(join(root, page), "utf8");
+/** `page` is relative to the repository. `markdown` is its text, or a part of that. */
+export function stepsOf(page: string, markdown = readFileSync(join(root, page), "utf8")): Step[] {
   return [...markdown.matchAll(BLOCK_OR_PICTURE)].flatMap((match): Step[] => {
     const { 2: language, 3: text = "", 4: picture, index } = match;
     if (picture) return [{ kind: "picture", file: join(root, dirname(page), picture) }];
@@ -46,11 +47,18 @@ export function stepsOf(page: string): Step[] {
   });
 }
 
-/** In the manual, `…` stands for any text within a line. On a line of its own, it stands for any lines. */
+export const hasFileSize = (output: string): boolean => output.search(FILE_SIZE) >= 0;
+
+const withoutFileSizes = (output: string): string => output.replace(FILE_SIZE, "SIZE");
+
+/**
+ * In the manual, `…` stands for any text within a line. On a line of its own, it stands for any lines. The size of a
+ * file stands for any size.
+ */
 export function shows(documented: string, printed: string): boolean {
-  const lines = documented.match(/.*\n/g) ?? [];
+  const lines = withoutFileSizes(documented).match(/.*\n/g) ?? [];
   const pattern = lines.map((line) => (line === "…\n" ? "(?:.*\n)+" : escapeRegExp(line).replaceAll("…", ".*")));
-  return new RegExp(`^${pattern.join("")}$`).test(printed);
+  return new RegExp(`^${pattern.join("")}$`).test(withoutFileSizes(printed));
 }
 
 export function write(directory: string, { kind, file, text }: FileStep): void {
