@@ -7,7 +7,6 @@ import type { Page } from "@playwright/test";
 
 import { root } from "../../www/scripts/root.mjs";
 import { HTML_LAB, MARKDOWN_LAB } from "../support/doc-examples.ts";
-import { findOnPath } from "../support/platform.mjs";
 import {
   SUB_PATH,
   expect,
@@ -17,6 +16,7 @@ import {
   printedUrl,
   test,
 } from "./fixtures.ts";
+import { installMdBook } from "./generators.ts";
 import { installExample, newDirectory, npm, run } from "./project.ts";
 
 const ON_LOOPBACK = ["--host", "127.0.0.1", "--port", "0", "--base", SUB_PATH];
@@ -62,9 +62,9 @@ test("the site's single file has the lessons and the playground, offline", async
 });
 
 test("mdBook @long", async ({ page, servers }) => {
-  expect(findOnPath("mdbook"), "mdbook is not on PATH. Install it with `cargo install mdbook`.").toBeTruthy();
   const directory = await installExample("mdbook");
   appendFileSync(join(directory, "src/acks.md"), INLINE_LABS);
+  await installMdBook(directory);
   await npm(directory, "run", "build");
   await page.goto(`${await servers.serve(join(directory, "book"))}acks.html`);
   await expectLessonRuns(page.locator("step-lab").first());

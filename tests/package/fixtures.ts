@@ -4,6 +4,7 @@ import { test as base, expect, type Locator } from "@playwright/test";
 import { preview } from "vite";
 
 import type { StepLabElement } from "../../www/src/lab/element.js";
+import { button } from "../support/button.ts";
 import { type Running, start, untilPrinted } from "./project.ts";
 
 export { expect };
@@ -11,8 +12,8 @@ export { expect };
 export const SUB_PATH = "/course/";
 
 export interface Servers {
-  /** Serves a directory under `SUB_PATH` and returns its URL. */
-  serve(directory: string): Promise<string>;
+  /** Serves a directory under `base`, by default `SUB_PATH`, and returns its URL. */
+  serve(directory: string, base?: string): Promise<string>;
   /** Starts a Node program, and resolves once it has printed a loopback address. */
   start(cwd: string, ...args: string[]): Promise<Running>;
 }
@@ -37,17 +38,17 @@ export const test = base.extend<{ servers: Servers }>({
   servers: async ({}, use) => {
     const stops: (() => Promise<unknown>)[] = [];
     await use({
-      async serve(outDir) {
+      async serve(outDir, base = SUB_PATH) {
         const options = { host: "127.0.0.1", port: 0 };
         const server = await preview({
           configFile: false,
           appType: "mpa",
-          base: SUB_PATH,
+          base,
           build: { outDir },
           preview: options,
         });
         stops.push(() => server.close());
-        return `http://127.0.0.1:${(server.httpServer.address() as AddressInfo).port}${SUB_PATH}`;
+        return `http://127.0.0.1:${(server.httpServer.address() as AddressInfo).port}${base}`;
       },
       async start(cwd, ...args) {
         const server = start(cwd, "node", ...args);
@@ -68,6 +69,14 @@ export async function responseTo({ input, output }: Running, line: string): Prom
   input.write(`${line}\n`);
   await expect.poll(() => output.stdout.slice(from), { intervals: [10] }).toMatch(/\n$/);
   return output.stdout.slice(from, -1);
+}
+
+/** Presses the block's Run. */
+export async function expectOutput(block: Locator, output: string | RegExp): Promise<void> {
+  const run = button(block, "Run");
+  await run.click();
+  await expect(block.getByRole("log")).toContainText(output);
+  await expect(run).toBeEnabled();
 }
 
 /** Runs the lab to its end, and opens a view that loads on demand. `text` must then be in its picture. */

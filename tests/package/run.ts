@@ -1,5 +1,5 @@
 // Packs the npm package that `npm run build` has left in dist, installs it in an empty directory, and tests it there.
-// `--all` adds the tests that are tagged @long, which install many packages, and need mdBook and a full build.
+// `--all` adds the tests that are tagged @long, which install many packages, and need Python and a full build.
 // `--main` runs only the files of `npm test`, and `--rest` all others.
 // Other arguments go to Playwright. Without any, the tests of `createCluster` in *.test.ts also run.
 import { spawnSync } from "node:child_process";

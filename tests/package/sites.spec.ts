@@ -6,10 +6,9 @@ import type { Locator, Page } from "@playwright/test";
 
 import { button } from "../support/button.ts";
 import { freePort } from "../support/free-port.ts";
-import { SUB_PATH, expect, expectLessonRuns, expectThreeRecords, printedUrl, test } from "./fixtures.ts";
-import { stepsOf, write } from "./guide.ts";
+import { SUB_PATH, expect, expectLessonRuns, expectOutput, expectThreeRecords, printedUrl, test } from "./fixtures.ts";
 import { filesBelow } from "./links.ts";
-import { installExample, newDirectory, npm, run, tarball } from "./project.ts";
+import { installExample, npm } from "./project.ts";
 
 interface Site {
   name: string;
@@ -75,21 +74,6 @@ for (const site of SITES)
       await page.goto("about:blank");
     });
   });
-
-test("the manual's steps for VitePress publish the tutorial's chapter @long", async ({ page, servers }) => {
-  test.slow();
-  const directory = newDirectory();
-  for (const step of ["tutorial", "sites"].flatMap((name) => stepsOf(`docs/embed/${name}.md`)))
-    if (step.kind === "save" || step.kind === "append") write(directory, step);
-  await npm(directory, "install", "--prefix=.", "--prefer-offline", "vitepress@1.6.4", tarball);
-  await run(directory, "sh", "-c", `mkdir -p public && mv crash.toml public && npx vitepress build --base ${SUB_PATH}`);
-
-  await page.goto(`${await servers.serve(join(directory, ".vitepress/dist"))}chapter.html`);
-  const blocks = page.locator("step-command");
-  await expect(blocks).toHaveCount(3);
-  await expectOutput(blocks.first(), "Created topic orders.");
-  await expectOutput(blocks.last(), "payments-0@2 v2");
-});
 
 async function readSite(page: Page, site: Site, url: string): Promise<void> {
   expect(new URL(url).pathname).toBe(SUB_PATH);
@@ -158,13 +142,6 @@ async function readSite(page: Page, site: Site, url: string): Promise<void> {
 async function follow(page: Page, title: string): Promise<void> {
   await page.getByRole("navigation").getByRole("link", { name: title, exact: true }).first().click();
   await expect(page.getByRole("heading", { level: 1 })).toContainText(title);
-}
-
-async function expectOutput(block: Locator, output: string | RegExp): Promise<void> {
-  const run = button(block, "Run");
-  await run.click();
-  await expect(block.getByRole("log")).toContainText(output);
-  await expect(run).toBeEnabled();
 }
 
 async function expectSharedStep(lab: Locator): Promise<void> {

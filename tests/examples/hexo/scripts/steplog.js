@@ -13,5 +13,5 @@ hexo.extend.generator.register("steplog", () =>
 
 hexo.extend.injector.register(
   "head_end",
-  `<script type="module" src="${hexo.config.root}steplog/step-lab.js"></script>`,
+  `<script type="module" src="${hexo.config.root}steplog/step-lab.js" data-step-commands></script>`,
 );
