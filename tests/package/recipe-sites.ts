@@ -48,7 +48,7 @@ export const SITES: Site[] = [
     packages: ["@docusaurus/core@3.10.2", "@docusaurus/preset-classic@3.10.2", ...REACT],
     files: ({ chapter, experiment }) => ({
       "src/pages/index.md": "# Home",
-      "docs/chapter.md": chapter,
+      "./docs/chapter.md": chapter,
       "static/docs/chapter/crash.toml": experiment,
     }),
     output: "build",
@@ -57,7 +57,7 @@ export const SITES: Site[] = [
   {
     name: "MkDocs",
     install: installMkDocs,
-    files: ({ chapter, experiment }) => ({ "docs/chapter.md": chapter, "docs/chapter/crash.toml": experiment }),
+    files: ({ chapter, experiment }) => ({ "./docs/chapter.md": chapter, "./docs/chapter/crash.toml": experiment }),
     output: "site",
     page: "chapter/",
     hasRelativeUrls: true,
