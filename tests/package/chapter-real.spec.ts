@@ -76,6 +76,6 @@ test("a temporary folder with a comma is refused, because a broker would split i
 test("without the native package, it says what to install", async () => {
   const directory = newDirectory();
   writeFileSync(join(directory, "a.md"), CREATE);
-  const stderr = expect.stringContaining("npm install ./steplog-");
+  const stderr = expect.stringContaining("npm install PATH/steplog-");
   expect(await steplog(directory, "check", "a.md", "--real")).toMatchObject({ status: 3, stderr });
 });

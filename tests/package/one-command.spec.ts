@@ -21,7 +21,7 @@ test("with the native package, the help lists every command, and offers no downl
   const { stdout } = await withNative(directory, "--help");
   const listed = stdout.match(/(?<=^ {2})\w\S*/gm) ?? [];
   expect(listed.toSorted()).toEqual(COMMANDS.map(({ name }) => name).toSorted());
-  expect(stdout).not.toContain("Download");
+  expect(stdout).not.toContain("npm install");
 
   expect((await withNative(directory, "topcs")).stderr).toContain("did you mean `topics`?");
   expect((await withNative(directory, "run hello --bootstrp x")).stderr).toContain("did you mean `--bootstrap`?");
@@ -48,7 +48,7 @@ test("broker --set log.dirs starts the native broker", async ({ servers }) => {
 test("a native key needs the native package, and excludes the options of simulated brokers", async () => {
   expect(await steplog(newDirectory(), "broker", "--set", "node.id=2")).toMatchObject({
     status: 3,
-    stderr: expect.stringMatching(/--set node\.id needs the native.*Download/s),
+    stderr: expect.stringMatching(/--set node\.id needs the native.*npm install/s),
   });
 
   const directory = projectWithNative();

@@ -55,7 +55,7 @@ export class NeedsNative extends UnsupportedError {
 }
 
 export const installNative = (say: CommandMessages): string =>
-  say.installNative(`${NATIVE_PACKAGE}-${ownVersion()}.tgz`);
+  `${say.installNative(`${NATIVE_PACKAGE}-${ownVersion()}.tgz`)}\n${say.orWithCargo}`;
 
 /**
  * Suggests the name that is closest to `typed`. Empty if even that differs in more than about a third of its letters.

@@ -3,8 +3,9 @@
 const en = {
   didYouMean: (name: string) => ` (did you mean \`${name}\`?)`,
   installNative: (file: string) =>
-    `Download ${file} from this version's release, and add it with \`npm install ./${file}\`. ` +
-    "Or build it with `cargo install --locked --path CHECKOUT`, in a clone of steplog's repository.",
+    `Add it with \`npm install PATH/${file}\`. ` +
+    "In a clone of steplog's repository, `npm run release -- binary` builds that file.",
+  orWithCargo: "Or install the native `steplog` alone, with `cargo install --locked --path .` in that clone.",
   needsNative: (what: string) => `${what} needs the native steplog binary; this is the npm package.`,
   unknownOption: (option: string, hint: string) => `unknown option ${option}${hint}. See --help.`,
   forJavaFiles: (option: string) =>
@@ -42,8 +43,8 @@ export type CommandMessages = typeof en;
 const zh: CommandMessages = {
   didYouMean: (name) => `（是不是 \`${name}\`？）`,
   installNative: (file) =>
-    `请从本版本的发布页下载 ${file}，再执行 \`npm install ./${file}\`。` +
-    "也可以克隆 steplog 仓库，用 `cargo install --locked --path CHECKOUT` 编译。",
+    `请执行 \`npm install PATH/${file}\`。` + "在 steplog 仓库的克隆中，`npm run release -- binary` 可以构建这个文件。",
+  orWithCargo: "也可以在克隆中执行 `cargo install --locked --path .`，单独安装原生的 `steplog`。",
   needsNative: (what) => `${what} 需要原生的 steplog 程序，当前运行的是 npm 包。`,
   unknownOption: (option, hint) => `未知的选项 ${option}${hint}`,
   forJavaFiles: (option) => `${option} 只适用于 Java 文件。实验的节点和 topic 在实验文件中声明`,
