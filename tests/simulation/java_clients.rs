@@ -122,7 +122,7 @@ if (isFirst) System.exit(1);
     session.seek(session.timeline().unwrap().end_us).unwrap();
 
     let process = session.java_process("Billing", false).unwrap().unwrap();
-    let starts = process.earlier_output.iter().chain([&process.output]);
-    let printed: Vec<&str> = starts.flatten().map(|line| line.text.as_str()).collect();
-    assert_eq!(printed, ["first", "second"]);
+    let process = serde_json::to_value(process).unwrap();
+    assert_eq!(process["earlierOutput"][0][0]["text"], "first");
+    assert_eq!(process["output"][0]["text"], "second");
 }
