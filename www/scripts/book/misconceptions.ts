@@ -59,6 +59,10 @@ export function misconceptions(experiments: Experiments, language: Language): st
   return `\n${blocks.join("\n\n")}\n`;
 }
 
+/** A block of commands that the reader enters into the lab's console. */
+const withoutRun = (commands: string): string =>
+  `<div data-step-commands="off">\n\n\`\`\`sh\n${commands}\`\`\`\n\n</div>`;
+
 export function markdown(entry: Misconception, experiments: Experiments, language: Language): string {
   const { id, myth, truth, lab, console: commands } = entry;
   const labels = LABELS[language];
@@ -70,7 +74,7 @@ export function markdown(entry: Misconception, experiments: Experiments, languag
     truth[language],
     `<div class="evidence">\n\n${labels.evidence}${evidence(entry, language)}\n\n</div>`,
     `<details data-experiment="${lab}"${mode}>\n<summary>${labels.lab}${title}</summary>`,
-    commands ? `${labels.instruction}\n\n\`\`\`sh\n${commands}\`\`\`` : `[\`${lab}\`](experiments/${lab}.md)`,
+    commands ? `${labels.instruction}\n\n${withoutRun(commands)}` : `[\`${lab}\`](experiments/${lab}.md)`,
     "</details>",
   ].join("\n\n");
 }
