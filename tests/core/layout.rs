@@ -18,8 +18,8 @@ const PARTS: &[(&str, &str)] = &[
     ),
     (
         "commands",
-        "output table topic_option file_text explanation report java_run submissions grade search listing new_lesson \
-         cluster_command",
+        "output table topic_option file_text explanation report input_kind java_run submissions grade search listing \
+         new_lesson cluster_command",
     ),
 ];
 

@@ -129,6 +129,13 @@ test("nothing is guessed, and a block that would still fail stays as it is", asy
   expect(status).toBe(1);
 });
 
+test("a correction is not written if the consumer would then receive nothing", async () => {
+  const listing =
+    'consumer.subscribe(List.of("orders"));\nconsumer.poll(0);\nconsumer.seekToBeginning(consumer.assignment());';
+  const chapter = fence(listing, "java");
+  expect(await fix(chapter)).toMatchObject({ stderr: expect.stringContaining("receive nothing"), text: chapter });
+});
+
 test("PowerShell keeps its line continuation", async () => {
   const chapter = (address: string): string => fence(`kafka-topics –list \`\n  ${address}`, "powershell");
   expect((await fix(chapter(OLD))).text).toBe(chapter(NEW).replace("–", "--"));

@@ -167,3 +167,34 @@ test("an exception may be quoted without its thread and its stack", async () => 
   expect(await status("java.lang.IllegalStateException: no van")).toBe("passed");
   expect(await status("java.lang.IllegalStateException: no bus")).toBe("failed");
 });
+
+test("an update keeps what is the same in every run, and says if nothing is", async () => {
+  const literal = sh(
+    `echo 'sent at 1700000000000' | ${tool("console-producer", "--topic u")}`,
+    tool("console-consumer", "--topic u --from-beginning --max-messages 1"),
+  );
+  const unkeyed = sh(`seq 6 | ${tool("console-producer", "--topic t")}`, tool("get-offsets", "--topic t"));
+  const member =
+    sh(tool("console-consumer", "--topic u --group g")) + sh(tool("consumer-groups", "--describe --group g"));
+  const folder = folderWith([REPLICATED + DESCRIBE, literal, unkeyed, member, ""].join(MARK));
+  const { stdout, stderr } = await folder.run("--update");
+
+  const [text = ""] = folder.texts;
+  expect(text).toMatch(/Isr: \d,\d,\d/);
+  expect(text).toContain("```text\nsent at 1700000000000\n");
+  expect(text).toMatch(/console-consumer-\.\.\. +\.\.\. +console-consumer/);
+  expect(stderr.match(/This mark checks nothing/g)).toHaveLength(1);
+  expect(stdout).toContain("3 with their output compared");
+});
+
+test("the written markup hides neither a changed topic nor an output that is never compared", async () => {
+  const folder = folderWith(sh(CONSUME) + MARK);
+  await folder.run("--update");
+
+  const misspelt = folder.texts.join().replace("--topic t --from", "--topic other --from");
+  const neverRun = `<div data-step-optional>\n\n${sh(tool("acls", "--list"))}</div>\n\n${prints("anything")}`;
+  expect(await new Folder({ misspelt, neverRun }).results()).toMatchObject([
+    { status: "failed" },
+    { status: "failed" },
+  ]);
+});

@@ -108,7 +108,7 @@ fn a_restarted_program_keeps_the_output_of_the_start_that_failed() {
     let file = r#"title = "Restart"
 [[client]]
 name = "Billing"
-kind = "consumer"
+kind = "admin"
 restart_after = ["1 s"]
 tables = ["starts"]
 java = '''

@@ -9,7 +9,7 @@
 
 use serde_json::{Value, json};
 
-use super::java_run::file_name;
+use super::input_kind::file_name;
 use super::output::{ExitStatus, Output, escape_controls};
 use super::submissions::{Answer, Submission, answers};
 use super::table;

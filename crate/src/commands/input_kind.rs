@@ -2,7 +2,6 @@
 
 use serde::Deserialize;
 
-use super::java_run::file_name;
 use crate::message::{Message, message};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -56,4 +55,8 @@ impl InputKind {
             InputKind::Properties => message!("cli-a-properties-file"),
         }
     }
+}
+
+pub(super) fn file_name(path: &str) -> &str {
+    path.rsplit(['/', '\\']).next().unwrap_or(path)
 }

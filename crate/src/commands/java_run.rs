@@ -10,7 +10,7 @@
 
 use std::sync::Arc;
 
-use super::input_kind::InputKind;
+use super::input_kind::{InputKind, file_name};
 use super::output::escape_controls;
 use crate::experiment::java::{ClientListing, Compilation, JavaCheck, first_line};
 use crate::experiment::reader::{DEFAULT_SEED, NODES_MAX, PARTITIONS_MAX, ReadError, check_new_topic_name, normalize};
@@ -148,10 +148,6 @@ fn notes(check: &JavaCheck, file: &str) -> Vec<Message> {
         notes.push(Message::verbatim(file).with_detail(note));
     }
     notes
-}
-
-pub(super) fn file_name(path: &str) -> &str {
-    path.rsplit(['/', '\\']).next().unwrap_or(path)
 }
 
 fn file_stem(path: &str) -> &str {

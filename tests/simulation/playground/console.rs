@@ -100,7 +100,9 @@ fn docker_controls_the_nodes() {
     assert_eq!(statuses, [Status::Running, Status::Crashed, Status::Paused]);
     let table = playground.type_in(0, "docker ps");
     assert!(table[2].contains("Exited (137)") && table[3].contains("(Paused)"), "{table:?}");
-    assert!(playground.type_in(0, "docker stop broker-2")[0].contains("node 2 is down"));
+    // Docker prints the name of a container that has stopped already, and succeeds.
+    assert_eq!(playground.type_in(0, "docker stop broker-2")[0], "broker-2");
+    assert!(playground.type_in(0, "docker kill broker-2")[0].contains("node 2 is down"));
     assert!(playground.type_in(0, "docker start broker-7")[0].contains("No such container: broker-7"));
 }
 

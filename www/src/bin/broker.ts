@@ -6,6 +6,7 @@ import { clusterOptions, listenOptions, listeningCluster } from "./cluster-optio
 import { type Command, UsageError, NeedsNative } from "./command.js";
 import { requireKind } from "./file-kind.js";
 import { interrupted } from "./interrupted.js";
+import { nativeBinary } from "./native.js";
 import { entriesOf, parse } from "./options.js";
 
 const UNIT_BYTES: Record<string, bigint> = { K: 1n << 10n, M: 1n << 20n, G: 1n << 30n };
@@ -70,7 +71,8 @@ function refuseNpmOptions(args: string[], { what }: NeedsNative): void {
 
 export function brokerOptions(args: string[]) {
   const { values } = parse("broker", args, (file) => {
-    requireKind(file, "properties");
+    // The native binary also looks at the file's content.
+    if (!nativeBinary()) requireKind(file, "properties");
     return new NeedsNative(`Reading the properties file \`${file}\``);
   });
   const { brokers, topics, config } = clusterOptions(values);

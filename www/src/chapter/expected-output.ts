@@ -19,11 +19,24 @@ const LABEL = /^[A-Z][A-Za-z ]*:/;
 /** What the JVM prints before an uncaught exception. */
 const UNCAUGHT = /^Exception in thread "[^"]*" /;
 
-/** Removes any `^C`, and collapses white space. The width of spaces must not count, since tools align their tables. */
-export const normalized = (line: string): string => line.replace(INTERRUPT, "").trim().replace(/\s+/g, " ");
+/** The members of an ISR, as kafka-topics lists them. */
+const ISR = /(?<=\bIsr: )\d+(,\d+)+/;
+
+/**
+ * Removes any `^C`, and collapses white space. The width of spaces must not count, since tools align their tables. Nor
+ * does the order of an ISR, which is a set.
+ */
+export function normalized(line: string): string {
+  const text = line.replace(INTERRUPT, "").trim().replace(/\s+/g, " ");
+  return text.replace(ISR, (ids) => ids.split(",").sort().join());
+}
 
 /** The lines of the marked output, normalized and without blank ones. */
 export const patternsOf = (expected: string): string[] => expected.split("\n").map(normalized).filter(Boolean);
+
+/** Whether the lines of a marked output are only wildcards, so that comparing with them shows nothing. */
+export const matchesAnything = (lines: string[]): boolean =>
+  new Set(patternsOf(lines.join("\n"))).size === 1 && lines.some((line) => line.trim() === WILDCARD);
 
 /** The marked output up to its Ctrl-C. Undefined if it shows no Ctrl-C. */
 export const beforeInterrupt = (expected: string): string | undefined =>

@@ -351,9 +351,13 @@ function failuresOf(block: Marked, outcome: Outcome, language: Language): Failur
 export function verdictOf(block: Marked, rawOutcome: Outcome, language: Language): Verdict {
   const outcome = block.isOptional ? withUnsupportedLeftOut(block, rawOutcome) : rawOutcome;
   const { commands = [], outputs = [[]], obstacle, unsupported } = outcome;
+  const text = verdictMessages[language];
+  if (unsupported && block.isOptional && block.expected) {
+    const problems = [{ text: text.notCompared(unsupported[language]) }];
+    return { ...skipped(), status: "failed", problems };
+  }
   if (unsupported) return skipped(unsupported[language]);
 
-  const text = verdictMessages[language];
   const caveats = caveatsOf(outcome);
   const notes = notesOf(outcome, caveats, language);
   const { problems, expectedFailure } = failuresOf(block, outcome, language);

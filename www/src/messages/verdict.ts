@@ -47,6 +47,7 @@ const en = {
   stuck: (seconds: number): string => `It has not ended after ${seconds} s of virtual time, and does nothing.`,
   labStuck: (seconds: number): string =>
     `The lab has not ended after ${seconds} s of virtual time. Give an endless program \`stop_at\` in the experiment file.`,
+  notCompared: (why: string): string => `Its marked output cannot be compared, because the block cannot run: ${why}`,
   otherOutput: "It printed something other than the block that is marked as its output.",
   didNotFail: "It is marked with data-step-fails, but did not fail.",
   failedAsMarked: (problem: string): string => `It failed, as marked: ${problem}`,
@@ -97,6 +98,7 @@ const zh: typeof en = {
   factFails: (fact, value, expected) => `预期结果“${fact}”应为 ${expected}，实际为 ${value}。`,
   stuck: (seconds) => `虚拟时间 ${seconds} 秒后仍未结束，也没有任何进展。`,
   labStuck: (seconds) => `实验在虚拟时间 ${seconds} 秒后仍未结束。请在实验文件中为不会退出的程序设置 \`stop_at\`。`,
+  notCompared: (why) => `这个代码块无法运行，因此无法比较标记的输出：${why}`,
   otherOutput: "实际输出与标记的输出块不一致。",
   didNotFail: "它标记了 data-step-fails，但没有失败。",
   failedAsMarked: (problem) => `按标记失败：${problem}`,

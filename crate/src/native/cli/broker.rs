@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 use std::io::{self, Write};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -14,7 +14,7 @@ use tracing::{info, warn};
 use super::{Outcome, memory_limit, topics};
 use crate::broker::{Server, ServerConfig};
 use crate::commands::input_kind::InputKind;
-use crate::config::Listener;
+use crate::config::{BROKER_KEYS, Listener, properties};
 use crate::controller::SUPPORTED_FEATURES;
 use crate::disk::{Disk, DiskError, MemoryDisk};
 use crate::native::file_disk::WriteBuffer;
@@ -145,12 +145,23 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
     )
 }
 
+/// Whether a file is a broker's configuration, whatever its extension is.
+fn begins_with_broker_key(file: &Path) -> bool {
+    let text = std::fs::read_to_string(file).unwrap_or_default();
+    let properties = properties::parse(&text).unwrap_or_default();
+    properties
+        .first()
+        .is_some_and(|first| BROKER_KEYS.find(&first.key).is_some())
+}
+
 fn configure(arguments: &Arguments) -> Result<ServerConfig, String> {
     if let Some(port) = arguments.port {
         return Err(format!("broker has no --port option. Use --set listeners=PLAINTEXT://127.0.0.1:{port}"));
     }
     // Almost any text is a valid properties file, so the broker would start with the defaults.
-    if let Some(file) = &arguments.file {
+    if let Some(file) = &arguments.file
+        && !begins_with_broker_key(file)
+    {
         InputKind::Properties
             .check(&file.to_string_lossy())
             .map_err(|error| error.to_string())?;

@@ -4,6 +4,7 @@
 // end. All drafts run together, because a block often needs an earlier one, such as the one that creates its topic.
 
 import { type Block, type Tag, readChapter } from "../../chapter/blocks.js";
+import type { Verdict } from "../../chapter/verdict.js";
 import { FENCE } from "../markdown/fences.js";
 import { printable } from "../output.js";
 import { correctedCode } from "./corrected-code.js";
@@ -125,15 +126,22 @@ class ChapterFix {
     const countBefore = this.#drafts.size;
     for (const { block, verdict } of judged) {
       const [pre] = block.tags;
-      if (verdict.status !== "failed" || !this.#drafts.has(pre)) continue;
-
-      const failsOnlyByOutput = verdict.problems.length === 0 && verdict.repairs.length === 0;
-      if (failsOnlyByOutput && this.#options.update) continue;
+      const refusal = this.#drafts.has(pre) ? this.#refusalFor(verdict) : undefined;
+      if (!refusal) continue;
 
       this.#drafts.delete(pre);
-      this.#refusals.set(pre, failsOnlyByOutput ? "otherOutput" : "failed");
+      this.#refusals.set(pre, refusal);
     }
     return this.#drafts.size < countBefore;
+  }
+
+  /** Why a draft with this verdict is dropped. Undefined if it is kept. */
+  #refusalFor({ problems, repairs, caveats, hasOtherOutput }: Verdict): Refusal | undefined {
+    if (problems.length > 0 || repairs.length > 0) return "failed";
+    // A consumer without records does not show that it still means the same. `poll(0)`, for one, used to wait for its
+    // partitions.
+    if (caveats.includes("noData")) return "noData";
+    return hasOtherOutput && !this.#options.update ? "otherOutput" : undefined;
   }
 
   /** Writes the drafts into the file, and resolves to the updates that were made, each by the `<pre>` of its block. */

@@ -117,6 +117,7 @@ const en = {
   fixed: "fixed",
   notFixed: {
     failed: "not fixed, because the block would still fail",
+    noData: "not fixed, because its consumer would then receive nothing",
     otherOutput: "not fixed, because its marked output would differ. Add --update to rewrite that too",
     encoding: "not fixed, because the file is not UTF-8",
     included: "not fixed, because it is included from another file. Edit that file",
@@ -125,6 +126,7 @@ const en = {
     unwritable: "not fixed, because the code has a code fence or a control character",
   },
   updated: "updated",
+  updatedToAnything: "updated to `...` alone, because all of the output differs between runs. This mark checks nothing",
   notUpdated: {
     failed: "not updated, because its block or an earlier one has failed",
     empty: "not updated, because its block has received or printed nothing",
@@ -247,6 +249,7 @@ const zh: ChapterMessages = {
   fixed: "已修正",
   notFixed: {
     failed: "没有修正：修正后这个代码块仍然会失败",
+    noData: "没有修正：修正后它的消费者收不到任何消息",
     otherOutput: "没有修正：修正后的输出与标记的输出不同。加上 --update 可以一并改写",
     encoding: "没有修正：文件不是 UTF-8 编码",
     included: "没有修正：它引入自另一个文件。请修改那个文件",
@@ -255,6 +258,7 @@ const zh: ChapterMessages = {
     unwritable: "没有修正：代码中含有代码围栏或控制字符",
   },
   updated: "已更新",
+  updatedToAnything: "已更新为单独的 `...`：整段输出每次运行都不同。这个标记不检查任何内容",
   notUpdated: {
     failed: "没有更新：对应的代码块或前面的代码块失败了",
     empty: "没有更新：对应的代码块没有收到消息，或没有任何输出",

@@ -63,9 +63,13 @@ function needsLeniency(result: JudgedBlock): boolean {
 
 /** The attributes that give a block what it has had in the trial. `written` is the block as the chapter has it. */
 function attributesFor(result: JudgedBlock, written: Block): string[] {
-  const { hasSamples, readsSamples, hasAddedWait } = outcomeOf(result);
+  const { hasSamples, supplies = [], readsSamples, hasAddedWait } = outcomeOf(result);
+  // A listing that cannot parse the sample records is skipped only if they are known to be samples.
+  const isSkippedForSamples = readsSamples && result.verdict.status === "skipped";
+  const needsSamples = hasSamples || supplies.length > 0 || isSkippedForSamples;
+
   const attributes = [];
-  if ((hasSamples || readsSamples) && !written.getsSamples) attributes.push("data-step-samples");
+  if (needsSamples && !written.getsSamples) attributes.push("data-step-samples");
   if (hasAddedWait && !written.waits) attributes.push("data-step-waits");
   if (needsLeniency(result) && !written.isOptional) attributes.push("data-step-optional");
   return attributes;

@@ -4,6 +4,7 @@
 // A block's marked output is the code block that the author has marked as its expected output.
 
 import type { Chapter, Fence } from "../../chapter/blocks.js";
+import { matchesAnything } from "../../chapter/expected-output.js";
 import { preparedLines } from "../../chapter/plan/description.js";
 import { type Result, outcomeOf } from "../../chapter/runner.js";
 import { type Caveat, type Problem, type Verdict, quoting, verdictOf } from "../../chapter/verdict.js";
@@ -214,7 +215,9 @@ export function totalsOf(blocks: BlockReport[], elements: ElementReport[]): Reco
 export function summary(blocks: BlockReport[], elements: ElementReport[], language: Language): string {
   const say = chapterMessages[language];
   const totals = totalsOf(blocks, elements);
-  const compared = blocks.filter(({ status, expected }) => status === "passed" && expected).length;
+  const compared = blocks.filter(
+    ({ status, expected }) => status === "passed" && expected && !matchesAnything(expected.output),
+  ).length;
   const caveats = (["noData", "sampled", "reduced", "partial", "onlyCompiled"] as const)
     .filter((kind) => totals[kind] > 0)
     .map((kind) => say.caveats[kind](totals[kind]));

@@ -1,6 +1,7 @@
 // The steps of `steplog check --update`: it writes down a chapter's preparation, and then what its blocks print.
 
 import { isOptionalUnmarked } from "../../chapter/blocks.js";
+import { matchesAnything } from "../../chapter/expected-output.js";
 import { outcomeOf } from "../../chapter/runner.js";
 import { printable } from "../output.js";
 import type { FileLabs } from "./file-labs.js";
@@ -52,6 +53,7 @@ export async function generalizeUpdates(labs: FileLabs, judged: JudgedBlock[], o
     otherRuns.push(...(await runBlocks(trial)).judged);
   }
 
+  const code = labs.chapter.blocks.map(({ text }) => text).join("\n");
   for (const { block, update } of judged) {
     const others = otherRuns.filter(
       (other) => lineOf(other.block) === lineOf(block) && other.verdict.problems.length === 0,
@@ -60,6 +62,7 @@ export async function generalizeUpdates(labs: FileLabs, judged: JudgedBlock[], o
       update.revised = generalized(
         update,
         others.map((other) => outcomeOf(other).outputs ?? []),
+        code,
       );
   }
 }
@@ -115,7 +118,8 @@ export async function updateOutputs(
   // Print one line for each output. Its line number is that in the updated file, as in the report that follows.
   let addedLines = 0;
   for (const { update, refusal } of outputs) {
-    console.error(printable(`${path}:${update.line + addedLines}: ${refusal ? say.notUpdated[refusal] : say.updated}`));
+    const result = matchesAnything(update.revised) ? say.updatedToAnything : say.updated;
+    console.error(printable(`${path}:${update.line + addedLines}: ${refusal ? say.notUpdated[refusal] : result}`));
     if (!refusal) addedLines += update.revised.length - update.written.length;
   }
 
