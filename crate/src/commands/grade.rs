@@ -9,7 +9,6 @@
 
 use serde_json::{Value, json};
 
-use super::input_kind::file_name;
 use super::output::{ExitStatus, Output, escape_controls};
 use super::submissions::{Answer, Submission, answers};
 use super::table;
@@ -19,6 +18,7 @@ use crate::experiment::reader::{ReadError, with_pasted_hint};
 use crate::experiment::{Lesson, Variant};
 use crate::java::{CompileError, ItemKind, Outline, Source};
 use crate::message::{Argument, Language, Message, message};
+use crate::sh::file_name;
 
 fn output(stdout: String, has_passed: bool) -> Output {
     Output { stdout, stderr: String::new(), status: if has_passed { ExitStatus::Success } else { ExitStatus::Failed } }

@@ -3,6 +3,7 @@
 use serde::Deserialize;
 
 use crate::message::{Message, message};
+use crate::sh::file_name;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -55,8 +56,4 @@ impl InputKind {
             InputKind::Properties => message!("cli-a-properties-file"),
         }
     }
-}
-
-pub(super) fn file_name(path: &str) -> &str {
-    path.rsplit(['/', '\\']).next().unwrap_or(path)
 }

@@ -10,7 +10,7 @@
 
 use std::sync::Arc;
 
-use super::input_kind::{InputKind, file_name};
+use super::input_kind::InputKind;
 use super::output::escape_controls;
 use crate::experiment::java::{ClientListing, Compilation, JavaCheck, first_line};
 use crate::experiment::reader::{DEFAULT_SEED, NODES_MAX, PARTITIONS_MAX, ReadError, check_new_topic_name, normalize};
@@ -26,6 +26,7 @@ use crate::node::{Duration, Instant, NewTopic};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::runner::{Activity, Ending, HOOKS_MAX, JavaSetup, Programs};
 use crate::script::program::{JavaProgram, Program};
+use crate::sh::file_name;
 use crate::sim::{EPOCH_MS, LinkSpec, NoTrace};
 
 /// The event limit of a run with the default time limit, which is about two million sends. Without it, a loop that
