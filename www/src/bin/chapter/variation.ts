@@ -26,14 +26,21 @@ const VARYING = [
   /\b(localhost|(broker|controller|node)-\d+|\d+(\.\d+){3}):\d{4,5}\b/g,
   // A broker's directory, as kafka-log-dirs prints it.
   /(?<="logDir":")[^"]+/g,
+  // A container's age in `docker ps`.
+  /(?<=(Up|Exited \(\d+\)) )\d+(?= seconds)/g,
   // What a performance test measures.
   /\b[\d.]+(?= (records\/sec|MB\/sec|ms (avg|max|\d)))/g,
 ];
 
+/** A shorter text, such as a number, can be in the chapter's code by chance. */
+const LITERAL_LENGTH_MIN = 10;
+
 /** What a chapter has in its own code, such as an id in a record's value, is the same in every run. */
 function withoutVarying(line: string, code: string): string {
+  const isLiteral = (found: string): boolean => found.length >= LITERAL_LENGTH_MIN && code.includes(found);
+
   let text = line;
-  for (const form of VARYING) text = text.replace(form, (found) => (code.includes(found) ? found : WILDCARD));
+  for (const form of VARYING) text = text.replace(form, (found) => (isLiteral(found) ? found : WILDCARD));
   return text;
 }
 
