@@ -1,7 +1,16 @@
 // The commands that the parts of a lab, such as its buttons and views, send to the lab. A command is a DOM event that
 // bubbles up. The lab changes its state, and passes the new state down as properties.
 
-import type { BatchView, FrameView, RecordView, StepKind, Tab, Target, ShownTraffic, UserAction } from "../engine/index.js";
+import type {
+  BatchView,
+  FrameView,
+  RecordView,
+  StepKind,
+  Tab,
+  Target,
+  ShownTraffic,
+  UserAction,
+} from "../engine/index.js";
 
 /** The content of the popover. */
 export type Details =
