@@ -74,7 +74,7 @@ test("a misconception with commands opens a console that runs them", async ({ pa
   // The text around it gets its real height in the frames after a jump.
   await details.scrollIntoViewIfNeeded();
   await details.getByText("Open the lab").click();
-  const commands = await details.locator("> pre code").innerText();
+  const commands = await details.locator("> div > pre code").innerText();
   await details.locator("step-lab").scrollIntoViewIfNeeded();
   const entry = details.locator("step-console textarea");
   const output = details.getByRole("log");

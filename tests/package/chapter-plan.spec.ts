@@ -1,5 +1,5 @@
 // What `steplog check` prepares for a chapter without markup, and what it skips.
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import type { BlockReport } from "../../www/src/bin/chapter/report.js";
@@ -314,14 +314,19 @@ test("a container gets the input and the variables that its command passes", () 
     [sh("C=kafka", "F=f", "echo a > $F", `docker exec -i $C bash -c '${PRODUCE}' < $F`), /^/],
   ]));
 
-test("a cluster with markup gets nothing, and passes with the markup that check prints", async () => {
+test("a cluster with markup gets nothing, and passes with the markup that --update writes", async () => {
   const marked =
     sh(tool("topics", "--create --topic u --replication-factor 3"), `${CONSUME} --max-messages 1`) +
     prints("Created topic u.\nsample-1");
   const [failed] = await lastBlocks([marked]);
   expect(failed?.status).toBe("failed");
-  const markup = failed?.notes.flatMap((note) => /^<.*/ms.exec(note) ?? []).join("\n\n");
-  await expectLast("passed", [[`${markup}\n\n${marked}`, /sample-1/]]);
+
+  const directory = newDirectory();
+  writeFileSync(join(directory, "a.md"), marked);
+  await steplog(directory, "check", "a.md", "--update");
+  const updated = readFileSync(join(directory, "a.md"), "utf8");
+  expect(updated).toContain(marked);
+  await expectLast("passed", [[updated, /sample-1/]]);
 });
 
 test("html warns if every block is skipped", async () => {
