@@ -29,7 +29,7 @@ use web_sys::Performance;
 use crate::disk::wasm_memory;
 use crate::experiment::Lesson;
 use crate::history::action::UserAction;
-use crate::history::story::{ShownTraffic, StepKind};
+use crate::history::story::{ShownTraffic, StepDirection, StepKind, Stride};
 use crate::history::why::WhyQuery;
 use crate::message::Message;
 use crate::ordered::BTreeMap;
@@ -210,8 +210,9 @@ impl Session {
 
     /// Moves to the next event of this kind if `direction` is positive, and otherwise to the previous one.
     pub fn step(&mut self, kind: Ts<StepKind>, direction: i32, traffic: Ts<ShownTraffic>) -> Result {
-        let fold = traffic.to_rust()? == ShownTraffic::Foreground;
-        Ok(self.0.step(kind.to_rust()?, direction > 0, fold)?)
+        let direction = if direction > 0 { StepDirection::Forward } else { StepDirection::Back };
+        let stride = Stride { kind: kind.to_rust()?, direction, traffic: traffic.to_rust()? };
+        Ok(self.0.seek_stop(stride)?)
     }
 
     pub fn scene(&self, options: Ts<SceneOptions>) -> Result<Ts<Scene>> {
@@ -237,8 +238,7 @@ impl Session {
     }
 
     pub fn beats(&self, traffic: Ts<ShownTraffic>) -> Result<Float64Array> {
-        let fold = traffic.to_rust()? == ShownTraffic::Foreground;
-        let beats = self.0.beats(fold)?;
+        let beats = self.0.run()?.story().beats_of(traffic.to_rust()?);
         let array = Float64Array::new_with_length(beats.len() as u32);
         for (index, us) in (0..).zip(beats) {
             array.set_index(index, us as f64);

@@ -46,6 +46,10 @@ test("removed flags, classes and scripts become those of Kafka 4", async () => {
       `bin/kafka-configs.sh ${NEW} --alter --entity-type topics --entity-name orders --add-config retention.ms=9000000`,
     ],
     [
+      `kafka-topics.sh ${NEW} --alter --topic orders --config cleanup.policy=compact,delete --config flush.ms=9`,
+      `kafka-configs.sh ${NEW} --alter --entity-type topics --entity-name orders --add-config 'cleanup.policy=[compact,delete]',flush.ms=9`,
+    ],
+    [
       `bin/kafka-preferred-replica-election.sh ${OLD}`,
       `bin/kafka-leader-election.sh ${NEW} --election-type preferred --all-topic-partitions`,
     ],
@@ -129,11 +133,14 @@ test("nothing is guessed, and a block that would still fail stays as it is", asy
   expect(status).toBe(1);
 });
 
-test("a correction is not written if the consumer would then receive nothing", async () => {
-  const listing =
+test("no correction is written that would change what a block means", async () => {
+  const seeks =
     'consumer.subscribe(List.of("orders"));\nconsumer.poll(0);\nconsumer.seekToBeginning(consumer.assignment());';
-  const chapter = fence(listing, "java");
-  expect(await fix(chapter)).toMatchObject({ stderr: expect.stringContaining("receive nothing"), text: chapter });
+  const chapter = fence(seeks, "java") + fence(`kafka-console-consumer.sh ${NEW} --whitelist 'orders,refunds'`);
+
+  const { stdout, text } = await fix(chapter);
+  expect(text).toBe(chapter);
+  expect(stdout).toContain("no longer waits for the partitions");
 });
 
 test("PowerShell keeps its line continuation", async () => {

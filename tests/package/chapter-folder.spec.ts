@@ -117,9 +117,9 @@ test("lab serves only the chapters that one links to, and watches their includes
 });
 
 test("html follows SUMMARY.md, replaces its own pages, and writes none if another file is in the way", async () => {
-  const directory = withFiles({ ...BOOK, "book/SUMMARY.md": "- [a](10.md)\n- [b](2.md)", "site/index.html": "mine" });
+  const directory = withFiles({ ...BOOK, "book/SUMMARY.md": "- [a](10.md)\n  - [b](2.md)", "site/index.html": "mine" });
   for (let run = 0; run < 2; run++) expect((await steplog(directory, "html", "book")).status).toBe(0);
-  expect(readFileSync(join(directory, "book/index.html"), "utf8")).toMatch(/>Ten<.*>Two</);
+  expect(readFileSync(join(directory, "book/index.html"), "utf8")).toMatch(/>Ten<.*<li data-depth="1">.*>Two</);
   expect(existsSync(join(directory, "book/SUMMARY.html"))).toBe(false);
   expect((await steplog(directory, "html", "book", "-o", "site")).status).toBe(2);
   expect(readFileSync(join(directory, "site/index.html"), "utf8")).toBe("mine");

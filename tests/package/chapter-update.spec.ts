@@ -187,6 +187,44 @@ test("an update keeps what is the same in every run, and says if nothing is", as
   expect(stdout).toContain("3 with their output compared");
 });
 
+test("an update writes `...` for directories, ages and measurements", async () => {
+  const blocks = [
+    CREATE + sh(tool("log-dirs", "--describe --topic-list t")),
+    sh("docker ps"),
+    sh(`seq 3 | ${tool("console-producer", "--topic t")}`, tool("consumer-perf-test", "--topic t --num-records 3")),
+  ];
+  const folder = folderWith(blocks.join(MARK) + MARK);
+  await folder.run("--update");
+
+  const [text = ""] = folder.texts;
+  expect(text).toContain('"logDir":"..."');
+  expect(text).toContain("Up ... seconds");
+  expect(text).toMatch(/^start\.time, .*\n\.\.\.$/m);
+});
+
+test("a block that passes only with one seed is not updated", async () => {
+  const drawn = (expected: string): string =>
+    java(`String drawn = UUID.randomUUID().toString();
+System.out.println(drawn);
+if (!drawn.equals("${expected}")) throw new IllegalStateException();
+producer.flush();`);
+  const [first] = await folderWith(drawn("")).blocks();
+  const text = drawn(first?.output[0] ?? "") + MARK;
+
+  const folder = folderWith(text);
+  expect((await folder.run("--update")).stderr).toContain("passed only by chance");
+  expect(folder.texts).toEqual([text]);
+});
+
+test("an update says which leniency it writes down, and listed brokers are no longer called an assumption", async () => {
+  const { stdout, stderr } = await folderWith(
+    REPLICATED + sh(tool("acls", "--list"), tool("topics", "--list")) + MARK,
+  ).run("--update");
+  expect(stderr).toContain("They now have data-step-optional");
+  expect(stdout).toContain("Left out `kafka-acls");
+  expect(stdout).not.toContain("the text assumes");
+});
+
 test("the written markup hides neither a changed topic nor an output that is never compared", async () => {
   const folder = folderWith(sh(CONSUME) + MARK);
   await folder.run("--update");

@@ -190,6 +190,20 @@ test("each append is counted once, for the producer whose request has caused it"
   assert.deepEqual(told(factsOf(rows, state(), { isIncomplete: true })), ["20 Listing wrote at least 3 records to t."]);
 });
 
+test("a new topic's settings are named, and so is the lack of any", () => {
+  const plain = state({}, {}, ["t"]);
+  const compacted = {
+    ...plain,
+    topics: plain.topics.map((topic) => ({ ...topic, config: [["cleanup.policy", "compact"]] })),
+  } as ClusterState;
+  const described = (cluster: ClusterState): string =>
+    told(factsOf([response(5, TERMINAL, "DescribeConfigs")], cluster, { before: cluster })).join();
+
+  assert.match(told(factsOf([response(5, TERMINAL, "CreateTopics")], compacted)).join(), /`cleanup.policy=compact`/);
+  assert.match(described(plain), /No topic overrides a setting/);
+  assert.doesNotMatch(described(compacted), /No topic overrides/);
+});
+
 test("a request is called accepted only if its command has succeeded", () => {
   const rows = [response(5, TERMINAL, "Metadata"), response(7, TERMINAL, "CreateTopics")];
   const failed = { lanes: [TERMINAL], hasEnded: true, commands: "failed" as const, isSilent: false };
@@ -231,7 +245,7 @@ test("an empty list is explained by the empty cluster", () => {
   assert.deepEqual(told(factsOf(topicList, state())), ["6 The cluster has no user topics."]);
   assert.deepEqual(told(factsOf(groupList, state())), ["8 The cluster has no groups."]);
   for (const rows of [topicList, groupList])
-    assert.match(told(factsOf(rows, filled, { before: filled })).join(), /changed nothing/);
+    assert.match(told(factsOf(rows, filled, { before: filled })).join(), /only read the cluster/);
 });
 
 test("a terminal's lane has the name of its tool's card, and without a card that of its tab", () => {
@@ -284,6 +298,6 @@ test("a command that finds nothing gets a reason only if the state proves it", (
   assert.match(last("DescribeTopicPartitions", [healthy]) ?? "", /all its replicas are in sync/);
   for (const partitions of [[degraded], []]) {
     assert.equal(last("ElectLeaders", partitions), "6 Broker 1 accepted the ElectLeaders request.");
-    assert.match(last("DescribeTopicPartitions", partitions) ?? "", /which changed nothing/);
+    assert.match(last("DescribeTopicPartitions", partitions) ?? "", /only read the cluster/);
   }
 });

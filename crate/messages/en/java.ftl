@@ -53,6 +53,7 @@ java-missing-import = cannot find the class `{ $name }`: add `import { $import }
 java-unknown-variable = cannot find the variable `{ $name }`: declare it
 java-unknown-member = `{ $owner }` has no `{ $name }`
 java-write-instead = { $message }: write `{ $code }`
+java-poll-does-not-wait = { $message }. It no longer waits for the partitions to be assigned, so poll until `assignment()` is not empty
 java-private = `{ $name }` is private in `{ $owner }`: remove `private`
 java-duplicate = `{ $name }` is already defined: rename one
 java-needs-instance = `{ $name }` needs an instance, but this code is static: use it through an object

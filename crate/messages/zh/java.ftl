@@ -53,6 +53,7 @@ java-missing-import = 找不到类 `{ $name }`：请加上 `import { $import };`
 java-unknown-variable = 找不到变量 `{ $name }`：请先声明它
 java-unknown-member = `{ $owner }` 没有 `{ $name }`
 java-write-instead = { $message }：请改写为 `{ $code }`
+java-poll-does-not-wait = { $message }。它不再等待分区分配完成，因此请反复 poll，直到 `assignment()` 不为空
 java-private = `{ $name }` 是 `{ $owner }` 的私有成员：请去掉 `private`
 java-duplicate = `{ $name }` 已经定义过：请给其中一个改名
 java-needs-instance = `{ $name }` 需要实例，但这里是静态上下文：请通过对象来使用它

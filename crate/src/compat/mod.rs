@@ -11,6 +11,7 @@
 //! | `session`, `run` | `Session::segment` | `Session::directory` |
 //! | `embedded`, `experiment`, `lab`, `script`, `session` | functions whose errors are English text | those that fail with a `Message` |
 //! | `story` | `view::RecordState`, methods of `Story` and `RecordStory` | `view::sequence`, `Session::scene` |
+//! | `stepping` | `step` and `beats` with flags | methods that take a `Stride` or `ShownTraffic` |
 //! | `timeline` | `sim::Timeline`, `sim::Journal` | `session::Session` |
 //! | `trace` | `sim::why`, methods of `Event`, `Store` and `Invariants` | `sim::causes` |
 //! | `command_line` | `tools::command_line::parse`, `ToolKind::ALL` | the console of `Session` |
@@ -32,6 +33,7 @@ mod sequence;
 mod session;
 pub mod sorted;
 pub mod state;
+mod stepping;
 pub mod story;
 pub mod timeline;
 pub mod trace;

@@ -12,7 +12,7 @@ use super::why::{self, WhyLink};
 use crate::broker::PartitionEnds;
 use crate::experiment::{BadConfig, Experiment, Presentation, Report, RunMode};
 use crate::history::run::{Intervention, Run, WarmUp};
-use crate::history::story::{FrameRow, RecordStory, StepKind, Story};
+use crate::history::story::{FrameRow, RecordStory, StepKind, Story, Stride};
 use crate::history::unplayable::Unplayable;
 use crate::lab::{Lab, Setting};
 use crate::metadata::PartitionRegistration;
@@ -154,7 +154,7 @@ impl Viewer {
 
     /// Moves to the next or previous stop of this kind, if there is one. `fold` leaves out background traffic.
     pub fn step(&mut self, kind: StepKind, forward: bool, fold: bool) -> Result<(), ReplayDiverged> {
-        self.run_mut().step(kind, forward, fold)
+        self.run_mut().seek_stop(Stride::from_flags(kind, forward, fold))
     }
 
     /// Applies a fault to a frame, on a new branch. The branch starts at the current position if the frame is in

@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use super::spelling::{BOOTSTRAP, is_known, moved_formatter};
 use super::stage::{Stage, program_ranges};
-use crate::sh::Edit;
+use crate::sh::{Edit, quote};
 use crate::tools::ToolKind;
 use crate::tools::command_line::Launch;
 
@@ -136,6 +136,8 @@ impl<'a> Command<'a> {
 
             match SUCCESSORS.iter().find(|(removed, _)| *removed == flag) {
                 Some((_, "")) => self.remove_flag(index),
+                // The old consumer read a comma in this pattern as `|`, and `--include` does not.
+                Some(("whitelist", _)) if self.value_of(index).is_some_and(|pattern| pattern.contains(',')) => {}
                 Some((_, successor)) => self.replace(index, successor),
                 None if flag == "zookeeper" => self.replace_zookeeper(index),
                 None => {}
@@ -181,25 +183,46 @@ impl<'a> Command<'a> {
     }
 
     /// `kafka-topics --alter` no longer changes settings. A command that also changes partitions would have to become
-    /// two, so it is left as it is. So is one with several settings or a list, which `kafka-configs` spells differently.
+    /// two, so it is left as it is.
     fn use_kafka_configs(&mut self) {
         let Some(topic) = self.find("--topic") else { return };
-        let config = self.find("--config");
-        let changes_settings = self.has("--alter") && (config.is_some() || self.has("--delete-config"));
+        let changes_settings = self.has("--alter") && (self.has("--config") || self.has("--delete-config"));
         let changes_partitions = self.has("--partitions") || self.has("--replica-assignment");
-
-        let has_several = self.words.iter().filter(|word| word.value == "--config").count() > 1;
-        let has_list = config
-            .and_then(|index| self.value_of(index))
-            .is_some_and(|pair| pair.contains(','));
-        if !changes_settings || changes_partitions || has_several || has_list {
+        if !changes_settings || changes_partitions {
             return;
         }
 
+        let flags = Vec::from_iter((0..self.words.len()).filter(|index| self.words[*index].value == "--config"));
+        let Some(settings) = flags
+            .iter()
+            .map(|flag| self.setting_of(*flag))
+            .collect::<Option<Vec<_>>>()
+        else {
+            return;
+        };
+
         self.rename_script("kafka-topics", "kafka-configs");
         self.replace(topic, "--entity-type topics --entity-name");
-        if let Some(config) = config {
-            self.replace(config, "--add-config");
+        if let [first, further @ ..] = &flags[..] {
+            self.replace(*first, "--add-config");
+            self.replace(first + 1, &settings.join(","));
+            further.iter().for_each(|flag| self.remove_flag(*flag));
         }
+    }
+
+    /// The `KEY=VALUE` of the `--config` at `index`, as shell text for the list of `--add-config`. In that list, a value
+    /// with commas needs brackets.
+    fn setting_of(&self, index: usize) -> Option<String> {
+        let (key, value) = self.value_of(index)?.split_once('=')?;
+        let written = &self.source[self.words[index + 1].range.clone()];
+        if !value.contains(',') {
+            return Some(written.to_owned());
+        }
+
+        // The brackets need quotes, in which a variable would no longer be expanded.
+        if written.contains(['$', '`']) {
+            return None;
+        }
+        Some(quote(&format!("{key}=[{value}]")))
     }
 }

@@ -18,7 +18,7 @@ pub(crate) struct Correction {
     pub label: Message,
     /// The whole corrected [`super::Source::text`].
     pub text: String,
-    /// Whether the text has values that the reader should choose before it runs.
+    /// Whether the reader should edit the text before it runs, for example to choose its values.
     pub needs_edit: bool,
 }
 

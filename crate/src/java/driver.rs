@@ -15,7 +15,7 @@ use serde::Serialize;
 
 use super::compiler::{self, CommonCode, Declarations, Error, Generation, Unresolved, Usage};
 use super::correction::{Correction, add_imports, correct};
-use super::fragment::{Completed, Context, Listing, split_public_classes};
+use super::fragment::{Completed, Context, Listing, split_public_classes, words};
 use super::syntax::tree::{Access, Position, Unit};
 use super::syntax::{self, Outline, SyntaxError};
 use super::{Bytecode, INTERNAL_PACKAGE, Source, dependencies};
@@ -222,15 +222,29 @@ fn offer_replacement(errors: &[Error], calls: &[usize], listings: &[Listing<'_>]
     let positions: Vec<Position> = calls.iter().map(|index| errors[*index].at).collect();
     // `text` is the whole corrected listing, and `new_calls` has the new code of each call that could be rewritten.
     let (text, new_calls) = correct(listing, replacement, &positions);
+    let needs_edit = replacement.starts_with("poll(") && awaits_partitions(listing);
     for (&index, new_call) in calls.iter().zip(new_calls) {
         // The errors past `ERRORS_MAX` are not reported.
         let Some(error) = reported.get_mut(index) else { continue };
         let label = new_call.as_ref().map(|code| message!("fragment-change-to", code));
-        error.correction = label.map(|label| Correction { label, text: text.clone(), needs_edit: false });
+        error.correction = label.map(|label| Correction { label, text: text.clone(), needs_edit });
         // For a call that could not be rewritten, the message shows the template, with `arg1` in place of `$1`.
         let code = new_call.unwrap_or_else(|| replacement.replace('$', "arg"));
         error.message = message!("java-write-instead", message = error.message, code);
+        if needs_edit {
+            error.message = message!("java-poll-does-not-wait", message = error.message);
+        }
     }
+}
+
+/// Whether a listing may rely on having its partitions after a poll. `poll(long)` waited for them beyond its timeout,
+/// and `poll(Duration)` does not (KIP-266).
+fn awaits_partitions(listing: &Listing<'_>) -> bool {
+    let has = |name: &str| words(&listing.source.text).any(|word| word == name);
+    has("subscribe")
+        && ["assignment", "position", "seek", "seekToBeginning", "seekToEnd"]
+            .into_iter()
+            .any(has)
 }
 
 impl Listings<'_> {

@@ -68,7 +68,7 @@ use self::replay::Replay;
 use crate::experiment::java::generate_scheduled;
 use crate::experiment::{Lesson, Variant};
 use crate::history::run::Run;
-use crate::history::story::{ShownTraffic, StepKind, Story};
+use crate::history::story::{ShownTraffic, Story, Stride};
 use crate::lab::Lab;
 use crate::message::{Localized, Message};
 use crate::ordered::BTreeMap;
@@ -291,9 +291,9 @@ impl Session {
         self.seek_event(event)
     }
 
-    /// Moves to the next or previous event of this kind, if there is one. With `fold`, background traffic is skipped.
-    pub fn step(&mut self, kind: StepKind, forward: bool, fold: bool) -> Result<(), SessionError> {
-        Ok(self.run_mut()?.step(kind, forward, fold)?)
+    /// Moves to where this stride stops. It stays if there is no such position.
+    pub(crate) fn seek_stop(&mut self, stride: Stride) -> Result<(), SessionError> {
+        Ok(self.run_mut()?.seek_stop(stride)?)
     }
 
     /// The cluster view at the position.
@@ -320,11 +320,6 @@ impl Session {
         traffic: ShownTraffic,
     ) -> Result<SequenceView, SessionError> {
         Ok(sequence(self.run()?, self.replay.steps(), scope, from_us, traffic))
-    }
-
-    /// The distinct instants at which something is drawn, ascending.
-    pub fn beats(&self, fold: bool) -> Result<Vec<i64>, SessionError> {
-        Ok(self.run()?.story().beats(fold))
     }
 
     /// The bytes of a frame of the sequence view, with their fields.

@@ -1,4 +1,4 @@
-// The attributes that apply to a whole chapter, or to a part of it.
+// The attributes of a chapter's markup. docs/reference/chapters.md describes them.
 
 /** This attribute gives each Kafka block inside its element a <step-command>. It can also be on the script. */
 export const ALL_BLOCKS = "data-step-commands";
@@ -8,6 +8,17 @@ export const NEW_CLUSTER = "data-step-cluster";
 
 /** The blocks after this element have a new cluster, with the brokers that it lists and nothing else prepared. */
 export const BROKERS = "data-step-brokers";
+
+/** The attributes of an element that wraps a code block. */
+export const WRAPPER = {
+  setup: "data-step-setup",
+  output: "data-step-output",
+  fails: "data-step-fails",
+  stops: "data-step-stops",
+  samples: "data-step-samples",
+  waits: "data-step-waits",
+  optional: "data-step-optional",
+} as const;
 
 /** Why a `<pre>` has no Run. `steplog lab` and `html` write it, so that their pages need not wait for the engine. */
 export const SKIPPED = "data-step-skipped";

@@ -8,7 +8,7 @@
 // It is "off" if unmarked fences get no Run. Any other value gives them one, and may name their lab.
 
 import { hasKafkaCommand } from "../run/kafka-command.js";
-import { ALL_BLOCKS } from "./attributes.js";
+import { ALL_BLOCKS, WRAPPER } from "./attributes.js";
 import { isPlainKafkaJava } from "./plain-java.js";
 
 /** The languages that authors write on a block of commands. */
@@ -125,7 +125,7 @@ function labNameOf(command: Tag | undefined, scope: string): string {
 }
 
 function markedFailure(fence: Fence): Block["mustFail"] {
-  const value = attribute(fence, "data-step-fails");
+  const value = attribute(fence, WRAPPER.fails);
   if (value === undefined) return undefined;
   return value === "compile" ? "compile" : "run";
 }
@@ -153,9 +153,9 @@ class ChapterBuilder {
   add(part: Fence | Tag): void {
     if (!("tags" in part)) this.#section = part;
     else if (part.tags.some(({ localName }) => localName === "step-lab")) this.#addLabContent(part);
-    else if (attribute(part, "data-step-output") !== undefined) this.#addOutput(part);
+    else if (attribute(part, WRAPPER.output) !== undefined) this.#addOutput(part);
     else if (part.text.trim() === "") this.#chapter.skipped.push({ fence: part, reason: "empty" });
-    else if (attribute(part, "data-step-setup") !== undefined) this.#addSetup(part);
+    else if (attribute(part, WRAPPER.setup) !== undefined) this.#addSetup(part);
     else this.#lastBlock = this.#addBlock(part);
   }
 
@@ -180,7 +180,7 @@ class ChapterBuilder {
     }
 
     block.expected = fence;
-    if (attribute(block, "data-step-optional") === undefined) block.isOptional = false;
+    if (attribute(block, WRAPPER.optional) === undefined) block.isOptional = false;
   }
 
   #addSetup(fence: Fence): void {
@@ -219,9 +219,9 @@ class ChapterBuilder {
       client: command?.getAttribute("as") ?? "",
       shellSetup: this.#shellSetup.splice(0),
       mustFail,
-      stops: attribute(fence, "data-step-stops") !== undefined,
-      getsSamples: attribute(fence, "data-step-samples") !== undefined,
-      waits: attribute(fence, "data-step-waits") !== undefined,
+      stops: attribute(fence, WRAPPER.stops) !== undefined,
+      getsSamples: attribute(fence, WRAPPER.samples) !== undefined,
+      waits: attribute(fence, WRAPPER.waits) !== undefined,
       isOptional: !command && mustFail === undefined,
     });
     chapter.blocks.push(block);

@@ -201,7 +201,8 @@ export class Runner<L extends Lab> {
   #news({ cluster, plan, steps }: Omit<BlockRun, "job">): Partial<Assumed> {
     const isFirstOnCluster = !this.#reportedClusters.has(cluster);
     this.#reportedClusters.add(cluster);
-    return { own: steps, ...(isFirstOnCluster && { brokers: plan.brokers }) };
+    const { brokers, areBrokersListed } = plan;
+    return { own: steps, ...(isFirstOnCluster && { brokers, areBrokersListed }) };
   }
 
   /** Ends the blocks that still run, as a reader who has come to the chapter's end. */

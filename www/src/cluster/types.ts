@@ -160,8 +160,11 @@ export type RequestFault = RequestFilter & {
   times?: number;
 } & (
     | {
-        /** Closes the connection, before the broker gets the request or in place of its response. */
-        kind: "cut-before" | "cut-after";
+        /**
+         * Closes the connection, before the broker gets the request or in place of its response.
+         * `lost-response` is another name for `cut-after`.
+         */
+        kind: "cut-before" | "cut-after" | "lost-response";
         /** How long the connection stays silent before it closes. Default: 0. */
         ms?: number;
       }
@@ -204,7 +207,7 @@ export interface LoggedRequest {
   /** The names of the error codes in the response. */
   errors: string[];
   /** The injected fault that affected the request. */
-  fault: RequestFault["kind"] | null;
+  fault: Exclude<RequestFault["kind"], "lost-response"> | null;
   /** The body, in the format of Kafka's request log. `null` if it is malformed. */
   request: Record<string, unknown> | null;
   response: Record<string, unknown> | null;

@@ -12,7 +12,8 @@
 // - Any other block of a lab is repeated from a chapter file that also has the lab.
 
 import type { Block, Chapter } from "../chapter/blocks.js";
-import { chapterFile, type Attributes } from "../chapter/for-real/chapter-file.js";
+import { chapterFile } from "../chapter/for-real/chapter-file.js";
+import type { Attributes } from "../chapter/markup.js";
 import { blockSteps, needsTopics, planOfLab } from "../chapter/for-real/kafka-steps.js";
 import { plannedBlocks } from "../chapter/for-real/planned-blocks.js";
 import { blocksOn } from "../chapter/labs.js";

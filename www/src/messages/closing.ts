@@ -97,6 +97,8 @@ const en = {
   },
   topicCreated: (topic: string, partitions: number, replicas: number): string =>
     `Topic ${topic} was created with ${counted(partitions, "partition")} and replication factor ${replicas}.`,
+  settingsOverridden: (settings: string[]): string =>
+    `It overrides the broker's defaults with ${listEn(settings.map(code))}.`,
   topicsCreated: (topics: string[]): string => `The topics ${listEn(topics)} were created.`,
   topicGrown: (topic: string, before: number, now: number): string =>
     `Topic ${topic} now has ${now} partitions instead of ${before}.`,
@@ -118,10 +120,12 @@ const en = {
     `The command failed after ${node} had responded to ${listEn(apis)}.`,
   topicBack: "A running client asked for the topic, so it was created again automatically.",
   noTopics: "The cluster has no user topics.",
+  noOverrides: "No topic overrides a setting, so each has the broker's defaults.",
   noGroups: "The cluster has no groups.",
   leadersArePreferred: "Every partition was already led by its preferred replica, so no leader changed.",
   allInSync: "No partition matches the command's filter. Each has a leader, and all its replicas are in sync.",
-  onlyRead: (node: string, apis: string[]): string => `${node} responded to ${listEn(apis)}, which changed nothing.`,
+  onlyRead: (node: string, apis: string[]): string =>
+    `This only read the cluster's state: ${node} responded to ${listEn(apis)}.`,
 };
 
 const namesZh = (names: string[], noun: string): string =>
@@ -188,6 +192,7 @@ const zh: typeof en = {
   },
   topicCreated: (topic, partitions, replicas) =>
     `已创建 topic ${topic}，有 ${partitions} 个分区，副本数为 ${replicas}。`,
+  settingsOverridden: (settings) => `它用 ${settings.map(code).join("、")} 覆盖了 broker 的默认值。`,
   topicsCreated: (topics) => `已创建 topic ${topics.join("、")}。`,
   topicGrown: (topic, before, now) => `topic ${topic} 的分区从 ${before} 个增加到 ${now} 个。`,
   settingsSet: (topic, settings) => `topic ${topic} 的配置改为 ${settings.map(code).join("、")}。`,
@@ -202,10 +207,11 @@ const zh: typeof en = {
   failedAfter: (node, apis) => `${node} 响应 ${apis.join("、")} 请求之后，命令失败。`,
   topicBack: "仍在运行的客户端请求了这个 topic，因此它又被自动创建。",
   noTopics: "集群中没有用户创建的 topic。",
+  noOverrides: "没有 topic 覆盖任何配置，因此都使用 broker 的默认值。",
   noGroups: "集群中没有消费组。",
   leadersArePreferred: "每个分区的 leader 本来就是它的优先副本，因此 leader 没有变化。",
   allInSync: "没有分区符合命令的筛选条件。每个分区都有 leader，且所有副本都在 ISR 中。",
-  onlyRead: (node, apis) => `${node} 响应了 ${apis.join("、")} 请求，集群没有因此改变。`,
+  onlyRead: (node, apis) => `这里只读取了集群的状态：${node} 响应了 ${apis.join("、")} 请求。`,
 };
 
 export type ClosingMessages = typeof en;

@@ -34,7 +34,7 @@ use self::samples::Samples;
 use super::accumulated::History;
 use super::action::TimePosition;
 use super::recording::Recording;
-use super::story::{StepKind, Story, StoryBuilder, since};
+use super::story::{Story, StoryBuilder, Stride, since};
 use super::unplayable::RunError;
 use crate::experiment::Experiment;
 use crate::lab::{Lab, RUN_MAX, WARM_UP_MAX};
@@ -349,9 +349,9 @@ impl Run {
         self.seek_ordinal(event.saturating_add(1))
     }
 
-    /// Moves to the next or previous step of this kind, if there is one. With `fold`, background traffic is skipped.
-    pub fn step(&mut self, kind: StepKind, forward: bool, fold: bool) -> Result<(), ReplayDiverged> {
-        match self.story().step(kind, forward, self.ordinal(), fold) {
+    /// Moves to where this stride stops. It stays if there is no such position.
+    pub fn seek_stop(&mut self, stride: Stride) -> Result<(), ReplayDiverged> {
+        match self.story().next_stop(self.ordinal(), stride) {
             Some(ordinal) => self.seek_ordinal(ordinal),
             None => Ok(()),
         }

@@ -38,6 +38,7 @@ pub use records::{Landing, RecordStory};
 pub use released::Mark;
 pub(crate) use share_records::ShareRecords;
 pub use steps::{ShownTraffic, StepKind};
+pub(crate) use steps::{StepDirection, Stride};
 
 use std::collections::BinaryHeap;
 use std::ops::Range;
@@ -254,9 +255,8 @@ impl Story {
         keys.into_sorted_vec().into_iter().map(|(.., id)| id).collect()
     }
 
-    /// The distinct instants at which something is drawn, ascending. With `fold`, background rows are left out.
-    pub fn beats(&self, fold: bool) -> Vec<i64> {
-        let traffic = ShownTraffic::from_fold(fold);
+    /// The distinct instants at which something is drawn, ascending.
+    pub(crate) fn beats_of(&self, traffic: ShownTraffic) -> Vec<i64> {
         let mut marks = self
             .mark_rows
             .iter()

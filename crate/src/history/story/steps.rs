@@ -29,27 +29,36 @@ pub enum ShownTraffic {
 }
 
 impl ShownTraffic {
-    /// Converts the `fold` of a released function, which leaves out background traffic.
-    pub(crate) fn from_fold(fold: bool) -> ShownTraffic {
-        if fold { ShownTraffic::Foreground } else { ShownTraffic::All }
-    }
-
     pub(crate) fn includes(self, is_background: bool) -> bool {
         self == ShownTraffic::All || !is_background
     }
 }
 
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum StepDirection {
+    Forward,
+    Back,
+}
+
+/// One press of a step button.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Stride {
+    pub kind: StepKind,
+    pub direction: StepDirection,
+    pub traffic: ShownTraffic,
+}
+
 impl Story {
-    /// The nearest stop of this kind after the position `ordinal`, or before it.
-    pub fn step(&self, kind: StepKind, forward: bool, ordinal: u64, fold: bool) -> Option<u64> {
+    /// The position at which a stride from the position `ordinal` stops.
+    pub(crate) fn next_stop(&self, ordinal: u64, stride: Stride) -> Option<u64> {
         let mut nearest: Option<u64> = None;
-        self.for_each_stop(kind, ShownTraffic::from_fold(fold), ordinal, &mut |event| {
+        self.for_each_stop(stride.kind, stride.traffic, ordinal, &mut |event| {
             // The position after an event is one more than its ordinal.
             let stop = event + 1;
-            if forward && stop > ordinal {
-                nearest = earliest(&[nearest, Some(stop)]);
-            } else if !forward && stop < ordinal {
-                nearest = nearest.max(Some(stop));
+            match stride.direction {
+                StepDirection::Forward if stop > ordinal => nearest = earliest(&[nearest, Some(stop)]),
+                StepDirection::Back if stop < ordinal => nearest = nearest.max(Some(stop)),
+                _ => {}
             }
         });
         nearest

@@ -49,8 +49,10 @@ interface Chapter extends Omit<Entry, "file"> {
 /** The chapters that get a page, in reading order. As in mdBook, a SUMMARY.md selects them. */
 function publishedChapters(folder: string, language: Language): Entry[] {
   const { chapters, listed } = readContents([folder], language);
-  if (!listed)
-    return chapters.toSorted((a, b) => comparePaths(a.path, b.path)).map((file) => ({ file, name: "", part: "" }));
+  if (!listed) {
+    const sorted = chapters.toSorted((a, b) => comparePaths(a.path, b.path));
+    return sorted.map((file) => ({ file, name: "", part: "", depth: 0 }));
+  }
 
   for (const file of chapters)
     if (!listed.some((entry) => entry.file === file) && !isSummary(file))
@@ -80,13 +82,18 @@ export class Book {
     if (entries.length === 0) throw new UsageError(say.noChapters(path));
 
     const byPage = new Map<string, string>();
-    for (const { file, name, part } of entries) {
+    for (const { file, ...entry } of entries) {
       const page = pagePath(path, file.path);
       const other = byPage.get(page);
       if (other) throw new UsageError(printable(say.samePage(other, file.path)));
       file.project.checkText(file.path);
       byPage.set(page, file.path);
-      this.chapters.push({ path: file.path, title: titleOf(file, name).title, name, part, html: serialize(file.root) });
+      this.chapters.push({
+        ...entry,
+        path: file.path,
+        title: titleOf(file, entry.name).title,
+        html: serialize(file.root),
+      });
     }
 
     this.home = byPage.get(INDEX);
@@ -166,7 +173,9 @@ export class Book {
   }
 
   #parts({ addressOf }: Site): Part[] {
-    return inParts(this.chapters.map(({ path, title, part }) => ({ url: urlOf(addressOf(path)), title, part })));
+    return inParts(
+      this.chapters.map(({ path, title, part, depth }) => ({ url: urlOf(addressOf(path)), title, part, depth })),
+    );
   }
 
   #adjacent(url: string, site: Site): Record<"previous" | "next", Link | undefined> {

@@ -27,7 +27,7 @@ import {
   type JudgedBlock,
 } from "./report.js";
 import { type ChapterResult, type ReadOptions, readAgain, readLabs, runBlocks } from "./run-blocks.js";
-import { generalizeUpdates, missingPreparation, updateOutputs, writePreparation } from "./update.js";
+import { missingPreparation, updateOutputs, writePreparation } from "./update.js";
 
 /** The exit code if nothing has failed, but some blocks could not run on real processes. */
 const EXIT_NOT_ALL_REAL = 3;
@@ -85,11 +85,8 @@ async function checkChapter(
   const result = options.real ? await runForReal(labs, simulated.judged) : simulated;
   const { judged, blocks } = result;
 
-  if (options.update) {
-    await generalizeUpdates(labs, judged, options);
-    if (await updateOutputs(file, judged, files))
-      return checkChapter(readAgain(labs, options), files, { ...options, update: false });
-  }
+  if (options.update && (await updateOutputs(labs, judged, files, options)))
+    return checkChapter(readAgain(labs, options), files, { ...options, update: false });
 
   const failed = judged.filter(({ verdict }) => verdict.problems.length > 0).map(({ block }) => block);
   return {
@@ -131,16 +128,13 @@ export async function checkChapters(paths: string[], options: Options): Promise<
   if (paths.length === 0) throw new UsageError(say.expectedPaths);
   if (options.real) checkRequirements();
 
-  let files = readContents(paths, language).chapters;
-  if (options.fix) {
-    const unfixed = files.map((file) => readLabs(file, options));
-    files = await fixChapters(unfixed, options);
-  }
-
-  const chapters = files.map((file) => readLabs(file, options));
+  let chapters = readContents(paths, language).chapters.map((file) => readLabs(file, options));
   for (const { file } of chapters) file.printWarnings();
   const mistakes = chapters.flatMap(({ file }) => file.mistakes);
   if (mistakes.length > 0) throw new UsageError(printable(mistakes.join("\n")));
+
+  if (options.fix) chapters = await fixChapters(chapters, options);
+  const files = chapters.map(({ file }) => file);
 
   const blocks: BlockReport[] = [];
   const elements: ElementReport[] = [];

@@ -21,6 +21,8 @@ export interface Entry {
   name: string;
   /** The heading above it. Empty if that is the title of SUMMARY.md itself. */
   part: string;
+  /** How many entries it is nested in. */
+  depth: number;
 }
 
 export interface Contents {
@@ -57,6 +59,15 @@ function partAbove(link: MarkdownTag, { tags }: MarkdownFile): string {
   return heading && !isTitle ? textContent(heading.element).trim() : "";
 }
 
+function depthOf({ element }: MarkdownTag): number {
+  let items = 0;
+  for (let node = element.parentNode; node && "tagName" in node; node = node.parentNode)
+    if (node.tagName === "li") items++;
+
+  // The innermost item is the link's own. A link before or after the list has none.
+  return Math.max(items - 1, 0);
+}
+
 /** The files that a SUMMARY.md lists. */
 function entriesOf(summary: MarkdownFile, files: MarkdownFile[]): Entry[] {
   const { project, source } = summary;
@@ -72,7 +83,8 @@ function entriesOf(summary: MarkdownFile, files: MarkdownFile[]): Entry[] {
     const chapter = chapterAt(href, summary);
     const file = files.find(({ path }) => resolve(path) === chapter);
     if (file) {
-      entries.push({ file, name: textContent(link.element).trim(), part: partAbove(link, summary) });
+      const name = textContent(link.element).trim();
+      entries.push({ file, name, part: partAbove(link, summary), depth: depthOf(link) });
     } else if (chapter || existsSync(target)) {
       // The file exists, but is not one of the Markdown files that have been read.
       printWarning(source.describe(link.place, say.entryNotRead(unescape(href))), language);

@@ -46,12 +46,14 @@ function placedEdits({ line, text, edits }: CommandOutcome, code: string): Edit[
   const offset = lines.slice(0, line - 1).join("").length;
   const writtenLines = lines.slice(line - 1, line - 1 + text.split("\n").length);
   const toWritten = positionMap(entered, writtenLines.join("").replace(/\n$/, ""));
+  const positionOf = (byte: number): number | undefined => toWritten(bytes.subarray(0, byte).toString().length);
 
   return edits.flatMap((edit) => {
     // A quotation can continue the command in lines that were entered later.
     if (edit.end > bytes.length) return [];
 
-    const [start, end] = [edit.start, edit.end].map((byte) => toWritten(bytes.subarray(0, byte).toString().length));
+    const start = positionOf(edit.start);
+    const end = positionOf(edit.end);
     return start === undefined || end === undefined ? [] : { ...edit, start: offset + start, end: offset + end };
   });
 }
@@ -80,12 +82,15 @@ function correctedCommands({ block, verdict }: JudgedBlock, commands: CommandOut
   return withEdits(block.text, edits);
 }
 
-/** The listing itself is source 0. An error in another listing is corrected when that one is the block. */
+/**
+ * The listing itself is source 0. An error in another listing is corrected when that one is the block.
+ * A correction that needs an edit would change what the listing means.
+ */
 function correctedListing({ errors, causes }: JavaCheck): string | undefined {
   const call = errors.find(
     ({ source, correction }, index) => source === 0 && causes[index] === "removed" && correction,
   );
-  return call?.correction?.text;
+  return call?.correction?.needsEdit ? undefined : call?.correction?.text;
 }
 
 /** Returns undefined if there is nothing to correct. The result may need further corrections. */

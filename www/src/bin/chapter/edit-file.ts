@@ -7,7 +7,7 @@ import { diffArrays } from "diff";
 
 import { replaceFile } from "../../files/replace-file.js";
 import { printable } from "../output.js";
-import { FENCE } from "../markdown/fences.js";
+import { FENCE, START_TAG } from "../markdown/fences.js";
 import { INCLUDE } from "../markdown/includes.js";
 
 export interface Update {
@@ -17,6 +17,11 @@ export interface Update {
   revised: string[];
 }
 
+/** An update, with the reason if it is not made. */
+export interface Proposal<Reason> extends Update {
+  refusal?: Reason | undefined;
+}
+
 /** Markup for the element or the code block that begins in a line. */
 export interface Addition {
   /** From 1. */
@@ -24,13 +29,10 @@ export interface Addition {
   /** The lines to put before it. */
   before: string[];
   /** If it is a fenced block: the attributes of a `<div>` to put around it. */
-  wrapper?: string | undefined;
+  wrapper?: string[];
 }
 
 export type Refusal = "encoding" | "included" | "notFence" | "unwritable";
-
-/** A line that begins with a tag, also in a list or a quotation. */
-const START_TAG = /^(?<indent>(?:[\s>]|[-+*] |\d+[.)] )*)<[a-z]/;
 
 /** A line without any white space, and without the marks of a quotation. */
 const compact = (text = ""): string => text.replace(/^[\s>]+|\s/g, "");
@@ -94,7 +96,7 @@ function add(lines: string[], { line, before, wrapper }: Addition): string[] | u
   }
 
   // A list marker moves to the first new line.
-  const [first = "", ...further] = wrapper ? [...before, `<div ${wrapper}>`, ""] : before;
+  const [first = "", ...further] = wrapper ? [...before, `<div ${wrapper.join(" ")}>`, ""] : before;
   const followsText = indent === prefix && /[^\s>]/.test(lines[line - 2] ?? "");
   const start = [...(followsText ? [indented("")] : []), indent + first + lineBreak, ...further.map(indented)];
   return [...lines.slice(0, line - 1), ...start, prefix + opening.slice(indent.length), ...rest];
@@ -121,23 +123,30 @@ export async function addToFile(path: string, additions: Addition[]): Promise<Ad
   return undefined;
 }
 
-/** `updates` must be in the order of the file. For each, it returns why it was refused, or undefined if it was made. */
-export async function updateFile(path: string, updates: Update[]): Promise<(Refusal | undefined)[]> {
+/**
+ * Makes the updates that have no refusal yet. They must be in the order of the file.
+ * Resolves to all of them, each with its line in the new file, and with a refusal if it was not made.
+ */
+export async function updateFile<Reason extends string>(
+  path: string,
+  proposals: Proposal<Reason>[],
+): Promise<Proposal<Reason | Refusal>[]> {
   let lines = readLines(path);
-  if (!lines) return updates.map(() => "encoding");
+  let addedLines = 0;
 
-  const refusals: (Refusal | undefined)[] = [];
-  // From the last to the first, so that no update moves the line of another.
-  for (const update of updates.toReversed()) {
-    const result = rewrite(lines, update);
+  const results: Proposal<Reason | Refusal>[] = [];
+  for (const proposal of proposals) {
+    const update = { ...proposal, line: proposal.line + addedLines };
+    const result = proposal.refusal ?? (lines ? rewrite(lines, update) : "encoding");
     if (typeof result === "string") {
-      refusals.unshift(result);
+      results.push({ ...update, refusal: result });
     } else {
-      refusals.unshift(undefined);
+      results.push(update);
       lines = result;
+      addedLines += update.revised.length - update.written.length;
     }
   }
 
-  if (refusals.includes(undefined)) await replaceFile(path, lines.join(""));
-  return refusals;
+  if (lines && results.some(({ refusal }) => !refusal)) await replaceFile(path, lines.join(""));
+  return results;
 }

@@ -3,26 +3,24 @@
 // A draft is a block's corrected code. The chapter runs with its drafts in memory, and its file is written once, at the
 // end. All drafts run together, because a block often needs an earlier one, such as the one that creates its topic.
 
-import { type Block, type Tag, readChapter } from "../../chapter/blocks.js";
+import type { Block, Tag } from "../../chapter/blocks.js";
 import type { Verdict } from "../../chapter/verdict.js";
 import { FENCE } from "../markdown/fences.js";
 import { printable } from "../output.js";
 import { correctedCode } from "./corrected-code.js";
+import { type Proposal, type Update, updateFile } from "./edit-file.js";
 import { FileLabs } from "./file-labs.js";
-import { MarkdownFile, lineOf, placeIn } from "./markdown.js";
+import { type MarkdownFile, lineOf, placeIn } from "./markdown.js";
 import type { ChapterMessages } from "./messages.js";
 import { isBlockIncluded } from "./parts.js";
 import type { JudgedBlock } from "./report.js";
 import { diffLines, linesOf } from "./revision.js";
-import { runBlocks } from "./run-blocks.js";
-import { type Update, updateFile } from "./edit-file.js";
+import { type ReadOptions, chapterOf, readAgain, runBlocks } from "./run-blocks.js";
 
 /** One correction can reveal the need for the next, as in `a && b`. Each round runs the whole chapter. */
 const ROUNDS_MAX = 10;
 
-interface Options {
-  /** `--marked`: only the blocks that the author has marked are run. */
-  marked: boolean;
+interface Options extends ReadOptions {
   /** `--update` follows, so marked output that differs is no reason to drop a draft. */
   update: boolean;
 }
@@ -97,8 +95,7 @@ class ChapterFix {
       "tags" in part ? { ...part, text: this.#drafts.get(part.tags[0]) ?? part.text } : part,
     );
 
-    const chapter = readChapter(parts, this.#options.marked ? "off" : "");
-    const { judged } = await runBlocks(new FileLabs(file, chapter, language));
+    const { judged } = await runBlocks(new FileLabs(file, chapterOf(parts, this.#options), language));
     return judged;
   }
 
@@ -136,64 +133,39 @@ class ChapterFix {
   }
 
   /** Why a draft with this verdict is dropped. Undefined if it is kept. */
-  #refusalFor({ problems, repairs, caveats, hasOtherOutput }: Verdict): Refusal | undefined {
+  #refusalFor({ problems, repairs, hasOtherOutput }: Verdict): Refusal | undefined {
     if (problems.length > 0 || repairs.length > 0) return "failed";
-    // A consumer without records does not show that it still means the same. `poll(0)`, for one, used to wait for its
-    // partitions.
-    if (caveats.includes("noData")) return "noData";
     return hasOtherOutput && !this.#options.update ? "otherOutput" : undefined;
   }
 
-  /** Writes the drafts into the file, and resolves to the updates that were made, each by the `<pre>` of its block. */
-  async writeDrafts(): Promise<Map<Tag, Update>> {
-    const { file, chapter } = this.#labs;
-    const updates = new Map<Tag, Update>();
-    for (const block of chapter.blocks) {
-      const draft = this.#drafts.get(block.tags[0]);
-      if (draft !== undefined) updates.set(block.tags[0], updateOf(file, block, draft));
-    }
-
-    const refusals = await updateFile(file.path, [...updates.values()]);
-    for (const [index, pre] of [...updates.keys()].entries()) {
-      const refusal = refusals[index];
-      if (!refusal) continue;
-
-      updates.delete(pre);
-      this.#refusals.set(pre, refusal);
-    }
-    return updates;
-  }
-
-  /** Prints each diff and each refusal. The line numbers are those of the new file, as in the report that follows. */
-  print(updates: Map<Tag, Update>): void {
+  /** Writes the drafts into the file, and prints each diff and each refusal. */
+  async writeDrafts(): Promise<void> {
     const { file, chapter } = this.#labs;
     const { say } = file.source;
 
-    let addedLines = 0;
+    const proposals: Proposal<Refusal>[] = [];
     for (const block of chapter.blocks) {
-      const place = `${file.path}:${lineOf(block) + addedLines}`;
-      const update = updates.get(block.tags[0]);
+      const draft = this.#drafts.get(block.tags[0]);
       const refusal = this.#refusals.get(block.tags[0]);
-      if (update) {
-        const diff = diffLines(update.written, update.revised).map((line) => `  ${line}`);
-        console.error(printable([`${place}: ${say.fixed}`, ...diff].join("\n")));
-        addedLines += update.revised.length - update.written.length;
-      } else if (refusal) {
-        console.error(printable(`${place}: ${say.notFixed[refusal]}`));
-      }
+      if (draft !== undefined) proposals.push(updateOf(file, block, draft));
+      else if (refusal) proposals.push({ ...updateOf(file, block, block.text), refusal });
+    }
+
+    for (const { line, written, revised, refusal } of await updateFile(file.path, proposals)) {
+      const diff = diffLines(written, revised).map((text) => `  ${text}`);
+      const result = refusal ? say.notFixed[refusal] : [say.fixed, ...diff].join("\n");
+      console.error(printable(`${file.path}:${line}: ${result}`));
     }
   }
 }
 
-/** Resolves to the chapters' files as they are afterwards. It changes none if any has a mistake in its markup. */
-export async function fixChapters(chapters: FileLabs[], options: Options): Promise<MarkdownFile[]> {
+/** Resolves to the chapters as they are afterwards. */
+export async function fixChapters(chapters: FileLabs[], options: Options): Promise<FileLabs[]> {
   const files = chapters.map(({ file }) => file);
-  if (files.some(({ mistakes }) => mistakes.length > 0)) return files;
-
   for (const labs of chapters) {
     const fix = new ChapterFix(labs, files, options);
     await fix.findDrafts();
-    fix.print(await fix.writeDrafts());
+    await fix.writeDrafts();
   }
-  return chapters.map(({ file, language }) => new MarkdownFile(file.path, language, [file.project.root]));
+  return chapters.map((labs) => readAgain(labs, options));
 }

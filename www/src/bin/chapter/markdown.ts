@@ -11,7 +11,7 @@ import { distance } from "fastest-levenshtein";
 import { type DefaultTreeAdapterTypes as Html, defaultTreeAdapter, parseFragment } from "parse5";
 
 import { escape } from "../../basics/escape-html.js";
-import { ALL_BLOCKS, BROKERS, DOWNLOAD, NEW_CLUSTER, isDownloadAddress } from "../../chapter/attributes.js";
+import { ALL_BLOCKS, BROKERS, DOWNLOAD, NEW_CLUSTER, isDownloadAddress, WRAPPER } from "../../chapter/attributes.js";
 import type { Fence, Tag } from "../../chapter/blocks.js";
 import type { Lab } from "../../chapter/labs.js";
 import { PREFETCH } from "../../dom/prefetch.js";
@@ -27,16 +27,7 @@ import type { CodePlaces, Highlight } from "../markdown/code.js";
 import { OPAQUE } from "../markdown/prose.js";
 import { render } from "../markdown/render.js";
 
-/** The attributes of an element that wraps a code block. */
-const WRAPPER_ATTRIBUTES = [
-  "data-step-setup",
-  "data-step-output",
-  "data-step-fails",
-  "data-step-stops",
-  "data-step-samples",
-  "data-step-waits",
-  "data-step-optional",
-];
+const WRAPPER_ATTRIBUTES: string[] = Object.values(WRAPPER);
 const ATTRIBUTES = [...WRAPPER_ATTRIBUTES, ALL_BLOCKS, NEW_CLUSTER, BROKERS, PREFETCH, DOWNLOAD];
 const GLOBAL_ATTRIBUTES = ["id", "class", "style", "lang", "title", "hidden", "slot", "dir", "role"];
 const ATTRIBUTES_BY_ELEMENT: Partial<Record<string, string[]>> = {

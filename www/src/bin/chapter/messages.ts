@@ -112,12 +112,13 @@ const en = {
     `${file} has markup, so steplog no longer prepares the brokers, topics and records that its text assumes. --update writes them into the chapter, as hidden markup.`,
   preparationWritten:
     "wrote what the text assumes into the chapter, as hidden markup. From now on, only that is prepared",
+  madeOptional:
+    "some blocks pass only with a command left out or a placeholder filled in. They now have data-step-optional, and their lines below say what was changed",
   preparationRefused:
     "what the text assumes cannot be written here, because this is no plain fenced block of this file, or the file is not UTF-8. Give the block a <div data-step-setup hidden> yourself",
   fixed: "fixed",
   notFixed: {
     failed: "not fixed, because the block would still fail",
-    noData: "not fixed, because its consumer would then receive nothing",
     otherOutput: "not fixed, because its marked output would differ. Add --update to rewrite that too",
     encoding: "not fixed, because the file is not UTF-8",
     included: "not fixed, because it is included from another file. Edit that file",
@@ -129,6 +130,7 @@ const en = {
   updatedToAnything: "updated to `...` alone, because all of the output differs between runs. This mark checks nothing",
   notUpdated: {
     failed: "not updated, because its block or an earlier one has failed",
+    byChance: "not updated, because its block fails with each of four other seeds, and so has passed only by chance",
     empty: "not updated, because its block has received or printed nothing",
     encoding: "not updated, because the file is not UTF-8",
     included: "not updated, because it is included from another file. Edit that file",
@@ -244,12 +246,12 @@ const zh: ChapterMessages = {
   lacksPreparation: (file) =>
     `${file} 带有标记，因此 steplog 不再准备正文假定的 broker、topic 和消息。--update 会把它们写成文章中的隐藏标记。`,
   preparationWritten: "已把正文假定的内容写成隐藏标记。此后只准备这些内容",
+  madeOptional: "有些代码块要略去命令或填入占位符才能通过。它们已加上 data-step-optional，下面对应的行会说明改动了什么",
   preparationRefused:
     "无法在这里写入正文假定的内容：它不是这个文件中的普通围栏代码块，或文件不是 UTF-8 编码。请自行为它添加 <div data-step-setup hidden>",
   fixed: "已修正",
   notFixed: {
     failed: "没有修正：修正后这个代码块仍然会失败",
-    noData: "没有修正：修正后它的消费者收不到任何消息",
     otherOutput: "没有修正：修正后的输出与标记的输出不同。加上 --update 可以一并改写",
     encoding: "没有修正：文件不是 UTF-8 编码",
     included: "没有修正：它引入自另一个文件。请修改那个文件",
@@ -261,6 +263,7 @@ const zh: ChapterMessages = {
   updatedToAnything: "已更新为单独的 `...`：整段输出每次运行都不同。这个标记不检查任何内容",
   notUpdated: {
     failed: "没有更新：对应的代码块或前面的代码块失败了",
+    byChance: "没有更新：换用另外四个随机种子时，对应的代码块都会失败，这次通过只是偶然",
     empty: "没有更新：对应的代码块没有收到消息，或没有任何输出",
     encoding: "没有更新：文件不是 UTF-8 编码",
     included: "未更新，因为它引入自另一个文件。请修改那个文件",

@@ -3,8 +3,9 @@
 // A trial run prepares the chapter in spite of its marks. What it has supplied becomes markup that readers do not see:
 // the list of brokers, set-ups, and attributes around the blocks. The list also shows that this has been done.
 
-import { BROKERS } from "../../chapter/attributes.js";
+import { WRAPPER } from "../../chapter/attributes.js";
 import type { Block, Chapter, Tag } from "../../chapter/blocks.js";
+import { brokersMarkup, setupMarkup } from "../../chapter/markup.js";
 import { commandsOf } from "../../chapter/plan/description.js";
 import { planOf } from "../../chapter/plan/plan.js";
 import { outcomeOf } from "../../chapter/runner.js";
@@ -40,18 +41,8 @@ function firstLineOf(block: Block, { fences }: Chapter): number {
   return wrappers.at(-1)?.line ?? lineOf(fence);
 }
 
-function setupMarkup(commands: string[]): string[] {
-  return [
-    "<div data-step-setup hidden>",
-    "",
-    "```sh",
-    ...commands.flatMap((text) => text.split("\n")),
-    "```",
-    "",
-    "</div>",
-    "",
-  ];
-}
+/** The lines of an element, and the blank line that Markdown needs after it. */
+const linesFor = (markup: string): string[] => [...markup.split("\n"), ""];
 
 /** Whether a block has passed only because it was optional: something in it was left out, filled in or read anew. */
 function needsLeniency(result: JudgedBlock): boolean {
@@ -69,9 +60,9 @@ function attributesFor(result: JudgedBlock, written: Block): string[] {
   const needsSamples = hasSamples || supplies.length > 0 || isSkippedForSamples;
 
   const attributes = [];
-  if (needsSamples && !written.getsSamples) attributes.push("data-step-samples");
-  if (hasAddedWait && !written.waits) attributes.push("data-step-waits");
-  if (needsLeniency(result) && !written.isOptional) attributes.push("data-step-optional");
+  if (needsSamples && !written.getsSamples) attributes.push(WRAPPER.samples);
+  if (hasAddedWait && !written.waits) attributes.push(WRAPPER.waits);
+  if (needsLeniency(result) && !written.isOptional) attributes.push(WRAPPER.optional);
   return attributes;
 }
 
@@ -100,15 +91,16 @@ export function preparationMarkup(chapter: Chapter, unprepared: JudgedBlock[], t
   for (const { before, after } of pairs) {
     const { block } = before;
     const commands = commandsOf(after.prepared?.own ?? []);
-    if (commands.length > 0) additionAt(firstLineOf(block, chapter)).before.push(...setupMarkup(commands));
+    if (commands.length > 0)
+      additionAt(firstLineOf(block, chapter)).before.push(...linesFor(setupMarkup(commands.join("\n"))));
 
     const attributes = attributesFor(after, block);
-    if (attributes.length > 0) additionAt(lineOf(block)).wrapper = attributes.join(" ");
+    if (attributes.length > 0) additionAt(lineOf(block)).wrapper = attributes;
   }
 
   const [brokers = [1]] = pairs.map(({ after }) => after.prepared?.brokers).filter(Boolean);
   if (brokers.join() === "1" && additions.size === 0) return [];
 
-  additionAt(firstLineOf(first.before.block, chapter)).before.unshift(`<div ${BROKERS}="${brokers.join()}"></div>`, "");
+  additionAt(firstLineOf(first.before.block, chapter)).before.unshift(...linesFor(brokersMarkup(brokers)));
   return [...additions.values()];
 }

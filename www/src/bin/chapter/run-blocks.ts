@@ -1,6 +1,6 @@
 // Reads a chapter's blocks, runs them from top to bottom, and judges each. `check`, `--fix` and `--update` share this.
 
-import { readChapter } from "../../chapter/blocks.js";
+import { type Chapter, type Fence, type Tag, readChapter } from "../../chapter/blocks.js";
 import { type Host, type Result, Runner } from "../../chapter/runner.js";
 import type { Language } from "../../messages/language.js";
 import { FileLabs, type Trial } from "./file-labs.js";
@@ -14,9 +14,13 @@ export interface ReadOptions {
   language: Language;
 }
 
+export const chapterOf = (parts: (Fence | Tag)[], { marked }: ReadOptions): Chapter =>
+  readChapter(parts, marked ? "off" : "");
+
 /** Reads a file's blocks and labs. It adds any mistake in their markup to `file.mistakes`. */
-export function readLabs(file: MarkdownFile, { marked, language }: ReadOptions, trial?: Trial): FileLabs {
-  const chapter = readChapter(file.parts, marked ? "off" : "");
+export function readLabs(file: MarkdownFile, options: ReadOptions, trial?: Trial): FileLabs {
+  const { language } = options;
+  const chapter = chapterOf(file.parts, options);
   for (const { fence, reason } of chapter.unused) file.report(lineOf(fence), chapterMessages[language].unused[reason]);
   const labs = new FileLabs(file, chapter, language, trial);
   if (file.mistakes.length === 0) labs.reportInvalid();

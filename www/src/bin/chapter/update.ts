@@ -1,9 +1,11 @@
 // The steps of `steplog check --update`: it writes down a chapter's preparation, and then what its blocks print.
 
+import { WRAPPER } from "../../chapter/attributes.js";
 import { isOptionalUnmarked } from "../../chapter/blocks.js";
 import { matchesAnything } from "../../chapter/expected-output.js";
 import { outcomeOf } from "../../chapter/runner.js";
 import { printable } from "../output.js";
+import { type Addition, type Proposal, addToFile, updateFile } from "./edit-file.js";
 import type { FileLabs } from "./file-labs.js";
 import { type MarkdownFile, lineOf } from "./markdown.js";
 import type { ChapterMessages } from "./messages.js";
@@ -11,7 +13,6 @@ import { isBlockIncluded } from "./parts.js";
 import { preparationMarkup, unpreparedClusters } from "./preparation.js";
 import type { JudgedBlock } from "./report.js";
 import { type ReadOptions, readAgain, runBlocks } from "./run-blocks.js";
-import { type Addition, type Update, addToFile, updateFile } from "./edit-file.js";
 import { generalized } from "./variation.js";
 
 /** The seeds of the runs that show `--update` which parts of an output vary. */
@@ -26,6 +27,7 @@ export async function missingPreparation(
   const clusters = unpreparedClusters(labs, judged);
   if (clusters.length === 0) return [];
 
+  // Only a run shows which samples the blocks get, and whether the author's results rely on the lack of a preparation.
   const trial = readAgain(labs, options, { preparesDespiteMarks: true });
   for (const block of trial.chapter.blocks) block.isOptional = isOptionalUnmarked(block);
   const prepared = await runBlocks(trial);
@@ -35,94 +37,84 @@ export async function missingPreparation(
 
 /** Writes that markup into the chapter, and resolves to whether it could. */
 export async function writePreparation({ path, source }: MarkdownFile, additions: Addition[]): Promise<boolean> {
+  const print = (line: number, text: string): void => console.error(printable(`${path}:${line}: ${text}`));
+
   const refused = await addToFile(path, additions);
-  const { line } = refused ?? additions[0] ?? { line: 1 };
-  console.error(
-    printable(`${path}:${line}: ${refused ? source.say.preparationRefused : source.say.preparationWritten}`),
-  );
+  if (refused) print(refused.line, source.say.preparationRefused);
+  else print(additions[0]?.line ?? 1, source.say.preparationWritten);
+
+  const isLenient = additions.some(({ wrapper }) => wrapper?.includes(WRAPPER.optional));
+  if (isLenient && !refused) console.error(printable(`${path}: ${source.say.madeOptional}`));
   return !refused;
 }
 
-/** Puts `...` into the updates of these blocks, for whatever they print differently with another seed. */
-export async function generalizeUpdates(labs: FileLabs, judged: JudgedBlock[], options: ReadOptions): Promise<void> {
-  if (judged.every(({ update }) => !update)) return;
-
-  const otherRuns: JudgedBlock[] = [];
+/** The results of the chapter's blocks with each of the other seeds. */
+async function otherResults(labs: FileLabs, options: ReadOptions): Promise<JudgedBlock[]> {
+  const results: JudgedBlock[] = [];
   for (const seed of OTHER_SEEDS) {
-    const trial = readAgain(labs, options, { seed });
-    otherRuns.push(...(await runBlocks(trial)).judged);
+    const { judged } = await runBlocks(readAgain(labs, options, { seed }));
+    results.push(...judged);
   }
-
-  const code = labs.chapter.blocks.map(({ text }) => text).join("\n");
-  for (const { block, update } of judged) {
-    const others = otherRuns.filter(
-      (other) => lineOf(other.block) === lineOf(block) && other.verdict.problems.length === 0,
-    );
-    if (update)
-      update.revised = generalized(
-        update,
-        others.map((other) => outcomeOf(other).outputs ?? []),
-        code,
-      );
-  }
+  return results;
 }
 
-/** A marked output that differs from what its block has printed. */
-interface StaleOutput {
-  update: Update;
-  /** Why it is not rewritten. Undefined if it is. */
-  refusal: keyof ChapterMessages["notUpdated"] | undefined;
-}
+type Refusal = keyof ChapterMessages["notUpdated"];
 
-function staleOutputs(file: MarkdownFile, judged: JudgedBlock[], files: MarkdownFile[]): StaleOutput[] {
-  const outputs: StaleOutput[] = [];
+/** The update of each marked output that differs, with `...` for whatever its block prints differently in `others`. */
+function proposalsOf(
+  { file, chapter }: FileLabs,
+  judged: JudgedBlock[],
+  others: JudgedBlock[],
+  files: MarkdownFile[],
+): Proposal<Refusal>[] {
+  const code = chapter.blocks.map(({ text }) => text).join("\n");
+
+  const proposals: Proposal<Refusal>[] = [];
   let hasAnyFailed = false;
-  for (const { update, verdict } of judged) {
+  for (const { block, update, verdict } of judged) {
     if (verdict.problems.length > 0) hasAnyFailed = true;
     if (!update) continue;
 
-    const isEmpty = verdict.caveats.includes("noData") || update.revised.join("").trim() === "";
-    let refusal: StaleOutput["refusal"];
+    const otherOutputs = others
+      .filter((other) => lineOf(other.block) === lineOf(block) && other.verdict.problems.length === 0)
+      .map((other) => outcomeOf(other).outputs ?? []);
+
+    let refusal: Refusal | undefined;
     if (hasAnyFailed) {
       // What a block prints after its own or an earlier failure is not what the text means to show.
       refusal = "failed";
-    } else if (isEmpty) {
+    } else if (verdict.caveats.includes("noData") || update.revised.join("").trim() === "") {
       refusal = "empty";
+    } else if (otherOutputs.length === 0) {
+      refusal = "byChance";
     } else if (isBlockIncluded(file, update.line, files)) {
       // Another chapter includes this output, and it may be correct in that chapter.
       refusal = "shared";
     }
-    outputs.push({ update, refusal });
+    proposals.push({ ...update, revised: generalized(update, otherOutputs, code), refusal });
   }
-  return outputs;
+  return proposals;
 }
 
 /**
- * Writes what the blocks have printed into their marked output, for `--update`. Resolves to whether the file changed.
+ * Writes what the blocks have printed into their marked output, and resolves to whether the file has changed.
+ * `files` are all chapters that are being checked.
  */
 export async function updateOutputs(
-  file: MarkdownFile,
+  labs: FileLabs,
   judged: JudgedBlock[],
   files: MarkdownFile[],
+  options: ReadOptions,
 ): Promise<boolean> {
-  const { path } = file;
-  const { say } = file.source;
-  const outputs = staleOutputs(file, judged, files);
+  if (judged.every(({ update }) => !update)) return false;
 
-  // Writing can refuse an update too, for example if the file is not UTF-8.
-  const attempted = outputs.filter(({ refusal }) => !refusal);
-  const updates = attempted.map(({ update }) => update);
-  const writeRefusals = await updateFile(path, updates);
-  for (const [index, output] of attempted.entries()) output.refusal = writeRefusals[index];
+  const { path, source } = labs.file;
+  const proposals = proposalsOf(labs, judged, await otherResults(labs, options), files);
+  const results = await updateFile(path, proposals);
 
-  // Print one line for each output. Its line number is that in the updated file, as in the report that follows.
-  let addedLines = 0;
-  for (const { update, refusal } of outputs) {
-    const result = matchesAnything(update.revised) ? say.updatedToAnything : say.updated;
-    console.error(printable(`${path}:${update.line + addedLines}: ${refusal ? say.notUpdated[refusal] : result}`));
-    if (!refusal) addedLines += update.revised.length - update.written.length;
+  for (const { line, revised, refusal } of results) {
+    const updated = matchesAnything(revised) ? source.say.updatedToAnything : source.say.updated;
+    console.error(printable(`${path}:${line}: ${refusal ? source.say.notUpdated[refusal] : updated}`));
   }
-
-  // An update without a refusal has been written.
-  return writeRefusals.includes(undefined);
+  return results.some(({ refusal }) => !refusal);
 }

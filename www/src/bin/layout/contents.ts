@@ -5,6 +5,8 @@ export interface Link {
   /** The page's URL, relative to the directory of the first page. */
   url: string;
   title: string;
+  /** How far the contents indent it. Default: 0. */
+  depth?: number;
 }
 
 export interface Part {
@@ -32,10 +34,11 @@ export function hrefTo(url: string, from: string): string {
 
 /** Renders the table of contents as HTML, for the page at `position`. */
 export function contents(parts: Part[], position: Position): string {
-  const item = ({ url, title }: Link): string => {
+  const item = ({ url, title, depth }: Link): string => {
     const current = url === position.url ? ' aria-current="page"' : "";
     const children = url === position.expanded && position.children.length > 0 ? list(position.children) : "";
-    return `<li><a href="${hrefTo(url, position.url)}"${current}>${escape(title)}</a>${children}</li>`;
+    const indentation = depth ? ` data-depth="${depth}"` : "";
+    return `<li${indentation}><a href="${hrefTo(url, position.url)}"${current}>${escape(title)}</a>${children}</li>`;
   };
   const list = (links: Link[]): string => `<ol>${links.map(item).join("")}</ol>`;
 
@@ -45,10 +48,10 @@ export function contents(parts: Part[], position: Position): string {
 /** Puts consecutive entries with the same `part` into one part. */
 export function inParts(entries: (Link & { part: string })[]): Part[] {
   const parts: Part[] = [];
-  for (const { part, url, title } of entries) {
+  for (const { part, ...link } of entries) {
     const last = parts.at(-1);
-    if (last?.title === part) last.pages.push({ url, title });
-    else parts.push({ title: part, pages: [{ url, title }] });
+    if (last?.title === part) last.pages.push(link);
+    else parts.push({ title: part, pages: [link] });
   }
   return parts;
 }

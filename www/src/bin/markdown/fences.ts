@@ -6,8 +6,14 @@ import type { MarkdownIt, Token } from "markdown-it";
 import type { Source } from "../chapter/source.js";
 import { CODE_INDENT, indentOf, lineBreaks, readIndented, textAt } from "./tokens.js";
 
-/** A line with a code fence, also in a list or a quotation. */
-export const FENCE = /^(?<indent>(?:[\s>]|[-+*] |\d+[.)] )*)(?<fence>`{3,}|~{3,})(?<info>[^`]*)$/;
+/** What precedes the content of a line: indentation, and the marks of lists and quotations. */
+const INDENT = /^(?<indent>(?:[\s>]|[-+*] |\d+[.)] )*)/;
+
+/** A line with a code fence. */
+export const FENCE = new RegExp(INDENT.source + /(?<fence>`{3,}|~{3,})(?<info>[^`]*)$/.source);
+
+/** A line that begins with an HTML tag. */
+export const START_TAG = new RegExp(`${INDENT.source}<[a-z]`);
 
 /**
  * Invisible characters, such as a zero-width or a non-breaking space, which pasting or an input method can add.

@@ -17,9 +17,10 @@ export function dueSteps({ start = [], own = [] }: Partial<Assumed>, done?: Pick
 
 export const commandsOf = (steps: Step[]): string[] => steps.map(({ command }) => command);
 
-/** The preparation as the lines of a script. Empty if the block gets one empty broker. */
-export function preparedLines({ brokers = [1], ...steps }: Partial<Assumed>, language: Language): string[] {
-  const commands = commandsOf(dueSteps(steps));
-  if (isDefault(brokers)) return commands;
+/** The preparation as the lines of a script. Empty if the block gets one empty broker, or what its markup says. */
+export function preparedLines(assumed: Partial<Assumed>, language: Language): string[] {
+  const { brokers = [1], areBrokersListed } = assumed;
+  const commands = commandsOf(dueSteps(assumed));
+  if (areBrokersListed || isDefault(brokers)) return commands;
   return [`# ${planMessages[language].brokers(brokers)}`, ...commands];
 }

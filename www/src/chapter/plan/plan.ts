@@ -43,6 +43,8 @@ export interface PlanHost {
 /** What a block assumes of its cluster. */
 export interface Assumed {
   brokers: number[];
+  /** Whether the markup lists the brokers, so that they are not derived from the text. */
+  areBrokersListed?: boolean | undefined;
   /** The steps at the cluster's start, which are the same for each of its blocks. */
   start: Step[];
   /** The steps that run just before this block. */
@@ -187,6 +189,7 @@ class Plan {
     return {
       ...NOTHING_PLANNED,
       brokers: parseBrokers(this.#listedBrokers),
+      areBrokersListed: true,
       topics: (await this.#usesOf(block)).flatMap((use) => ("topic" in use ? use.topic : [])),
       vacatedTopics: setupCalls.flatMap(topicsDeletedBy),
     };

@@ -18,6 +18,8 @@ const momentOf = (account: Account, api: string): number =>
 
 const isUserTopic = (name: string): boolean => !name.startsWith("__");
 
+const settingText = ([key, value]: [string, string]): string => `${key}=${value}`;
+
 /** The topics at the start, if they can be compared with the present ones. A cluster without a running node lists none. */
 function earlierTopics({ facts: { before, now } }: Account): TopicSummary[] | undefined {
   const isUp = ({ scene }: ClusterState): boolean => scene.nodes.some(({ status }) => status === "running");
@@ -48,7 +50,10 @@ function createdTopics(account: Account): Sentence[] {
 
   const us = momentOf(account, "CreateTopics");
   if (others.length > 0) return [{ text: text.topicsCreated([topic, ...others].map(({ name }) => name)), us }];
-  return [{ text: text.topicCreated(topic.name, topic.partitions, topic.replicationFactor), us }];
+
+  const sentences = [{ text: text.topicCreated(topic.name, topic.partitions, topic.replicationFactor), us }];
+  if (topic.config.length > 0) sentences.push({ text: text.settingsOverridden(topic.config.map(settingText)), us });
+  return sentences;
 }
 
 function deletedTopics(account: Account): Sentence[] {
@@ -79,7 +84,7 @@ function changedSettings(account: Account): Sentence[] {
 
     const before = new Map(config);
     const now = new Map(current.config);
-    const set = current.config.filter(([key, value]) => before.get(key) !== value).map((pair) => pair.join("="));
+    const set = current.config.filter(([key, value]) => before.get(key) !== value).map(settingText);
     const removed = [...before.keys()].filter((key) => !now.has(key));
 
     const sentences: Sentence[] = [];
@@ -153,11 +158,15 @@ function emptiness(account: Account, apis: string[]): string | undefined {
   const { text, facts } = account;
   if (apis.includes("ListGroups")) return facts.now.scene.groups.length === 0 ? text.noGroups : undefined;
 
+  const { topics } = facts.now;
+  const overridesNothing = topics.length > 0 && topics.every(({ config }) => config.length === 0);
+  if (apis.join() === "DescribeConfigs" && overridesNothing) return text.noOverrides;
+
   const isElection = apis.includes("ElectLeaders");
   // A description that prints nothing has a filter, such as `--under-replicated-partitions`.
   const isFiltered = facts.block?.isSilent === true && apis.every((api) => DESCRIBING_APIS.test(api));
   const asksForTopics = isElection || isFiltered || apis.every((api) => api === "Metadata");
-  if (asksForTopics && facts.now.topics.length === 0) return text.noTopics;
+  if (asksForTopics && topics.length === 0) return text.noTopics;
 
   if (isElection && holdsForAll(account, hasPreferredLeader)) return text.leadersArePreferred;
   const hasDescribed = account.responseOf("DescribeTopicPartitions") !== undefined;

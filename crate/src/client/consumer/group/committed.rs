@@ -94,7 +94,8 @@ impl OffsetFetches {
                 && let Some(node) = cx.ready_coordinator_not_before(fetch.not_before_ms)
             {
                 fetch.in_flight = true;
-                let body = group_offsets::fetch_request(&cx.config.group_id, Some(&fetch.partitions), /* require_stable */ true);
+                let group = &cx.config.group_id;
+                let body = group_offsets::fetch_request(group, Some(&fetch.partitions), /* require_stable */ true);
                 let options =
                     SendOptions { latest: LAST_VERSION_BY_NAME, earlier: &[fetch.called_by], ..SendOptions::to(node) };
                 cx.send(options, GroupRequest::FetchOffsets(*id), body);
