@@ -31,6 +31,12 @@ const CHAPTERS: Record<string, string[]> = {
   "a command that is left out": [
     sh(tool("acls", "--list"), "kafka-topics.sh --bootstrap-server <broker> --create --topic t"),
   ],
+  "output in the block": [sh(`${CONSUME} --max-messages 1`, "sample-1 (the first)")],
+  "a transcript that ends with Ctrl-C": [
+    sh(`echo a | ${tool("console-producer", "--topic t")}`),
+    sh(`${CONSUME} --group g`, "a", "^C"),
+    sh(tool("consumer-groups", "--describe --group g --state")),
+  ],
   "a stopped broker": [sh("kafka-server-start.sh config/server.properties"), CREATE],
 };
 
@@ -187,11 +193,12 @@ test("an update keeps what is the same in every run, and says if nothing is", as
   expect(stdout).toContain("3 with their output compared");
 });
 
-test("an update writes `...` for directories, ages and measurements", async () => {
+test("an update writes `...` for directories, ages, measurements and checksums", async () => {
   const blocks = [
     CREATE + sh(tool("log-dirs", "--describe --topic-list t")),
-    sh("docker ps"),
+    sh(tool("topics", "--list"), "docker ps"),
     sh(`seq 3 | ${tool("console-producer", "--topic t")}`, tool("consumer-perf-test", "--topic t --num-records 3")),
+    sh(`echo a | ${tool("console-producer", "--topic u")}`, "kafka-dump-log.sh --files u-0/00000000000000000000.log"),
   ];
   const folder = folderWith(blocks.join(MARK) + MARK);
   await folder.run("--update");
@@ -199,6 +206,7 @@ test("an update writes `...` for directories, ages and measurements", async () =
   const [text = ""] = folder.texts;
   expect(text).toContain('"logDir":"..."');
   expect(text).toContain("Up ... seconds");
+  expect(text).toMatch(/producerId: \.\.\. .* crc: \.\.\. /);
   expect(text).toMatch(/^start\.time, .*\n\.\.\.$/m);
 });
 

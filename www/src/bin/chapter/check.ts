@@ -32,6 +32,12 @@ import { missingPreparation, updateOutputs, writePreparation } from "./update.js
 /** The exit code if nothing has failed, but some blocks could not run on real processes. */
 const EXIT_NOT_ALL_REAL = 3;
 
+/**
+ * How often `--update` rewrites a chapter at most. A mark can decide when its consumer gets Ctrl-C, so rewriting it can
+ * change what later blocks print.
+ */
+const UPDATES_MAX = 3;
+
 interface Options extends ReadOptions {
   /** `--real`: the blocks run on native processes. */
   real: boolean;
@@ -71,22 +77,25 @@ async function checkChapter(
   labs: FileLabs,
   files: MarkdownFile[],
   options: Options,
+  updatesLeft = options.update ? UPDATES_MAX : 0,
 ): Promise<ChapterResult & { elements: ElementReport[]; lacksPreparation: boolean }> {
   const { file } = labs;
   const simulated = await runBlocks(labs);
 
   const preparation = await missingPreparation(labs, simulated.judged, options);
-  if (options.update && preparation.length > 0) {
+  if (updatesLeft > 0 && preparation.length > 0) {
     // Without the preparation, an update would write the outputs of another cluster than the text's.
-    const update = await writePreparation(file, preparation);
-    return checkChapter(readAgain(labs, options), files, { ...options, update });
+    const isWritten = await writePreparation(file, preparation);
+    return checkChapter(readAgain(labs, options), files, options, isWritten ? updatesLeft : 0);
   }
 
   const result = options.real ? await runForReal(labs, simulated.judged) : simulated;
   const { judged, blocks } = result;
 
-  if (options.update && (await updateOutputs(labs, judged, files, options)))
-    return checkChapter(readAgain(labs, options), files, { ...options, update: false });
+  const updated = updatesLeft > 0 ? await updateOutputs(labs, judged, files, options) : "none";
+  // After a refusal, another update would only repeat it.
+  if (updated !== "none")
+    return checkChapter(readAgain(labs, options), files, options, updated === "all" ? updatesLeft - 1 : 0);
 
   const failed = judged.filter(({ verdict }) => verdict.problems.length > 0).map(({ block }) => block);
   return {

@@ -113,7 +113,7 @@ const en = {
   preparationWritten:
     "wrote what the text assumes into the chapter, as hidden markup. From now on, only that is prepared",
   madeOptional:
-    "some blocks pass only with a command left out or a placeholder filled in. They now have data-step-optional, and their lines below say what was changed",
+    "some blocks pass only with a line left out or a placeholder filled in. They now have data-step-optional",
   preparationRefused:
     "what the text assumes cannot be written here, because this is no plain fenced block of this file, or the file is not UTF-8. Give the block a <div data-step-setup hidden> yourself",
   fixed: "fixed",
@@ -246,7 +246,7 @@ const zh: ChapterMessages = {
   lacksPreparation: (file) =>
     `${file} 带有标记，因此 steplog 不再准备正文假定的 broker、topic 和消息。--update 会把它们写成文章中的隐藏标记。`,
   preparationWritten: "已把正文假定的内容写成隐藏标记。此后只准备这些内容",
-  madeOptional: "有些代码块要略去命令或填入占位符才能通过。它们已加上 data-step-optional，下面对应的行会说明改动了什么",
+  madeOptional: "有些代码块要略去某一行或填入占位符才能通过，已为它们加上 data-step-optional",
   preparationRefused:
     "无法在这里写入正文假定的内容：它不是这个文件中的普通围栏代码块，或文件不是 UTF-8 编码。请自行为它添加 <div data-step-setup hidden>",
   fixed: "已修正",

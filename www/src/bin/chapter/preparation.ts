@@ -9,7 +9,6 @@ import { brokersMarkup, setupMarkup } from "../../chapter/markup.js";
 import { commandsOf } from "../../chapter/plan/description.js";
 import { planOf } from "../../chapter/plan/plan.js";
 import { outcomeOf } from "../../chapter/runner.js";
-import { rootTranscript } from "../../run/transcript.js";
 import type { FileLabs } from "./file-labs.js";
 import { MarkdownTag, lineOf } from "./markdown.js";
 import type { JudgedBlock } from "./report.js";
@@ -46,10 +45,12 @@ const linesFor = (markup: string): string[] => [...markup.split("\n"), ""];
 
 /** Whether a block has passed only because it was optional: something in it was left out, filled in or read anew. */
 function needsLeniency(result: JudgedBlock): boolean {
-  const { addresses = [], commands = [] } = outcomeOf(result);
-  const hasPlaceholder = addresses.length > 0 || commands.some(({ repairs }) => repairs.includes("placeholder"));
-  const hasRootPrompt = rootTranscript(result.block.text) !== undefined;
-  return result.block.isOptional && (result.verdict.caveats.includes("partial") || hasPlaceholder || hasRootPrompt);
+  const { block, job, verdict } = result;
+  const isAdapted = job?.block.plan?.commands?.isAdapted ?? false;
+  // These two show only when the block runs.
+  const hasPlaceholder = outcomeOf(result).commands?.some(({ repairs }) => repairs.includes("placeholder")) ?? false;
+  const hasMetLimit = verdict.caveats.includes("partial");
+  return block.isOptional && (isAdapted || hasPlaceholder || hasMetLimit);
 }
 
 /** The attributes that give a block what it has had in the trial. `written` is the block as the chapter has it. */

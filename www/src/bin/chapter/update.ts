@@ -97,16 +97,16 @@ function proposalsOf(
 }
 
 /**
- * Writes what the blocks have printed into their marked output, and resolves to whether the file has changed.
- * `files` are all chapters that are being checked.
+ * Writes what the blocks have printed into their marked output, and resolves to how many of those that differ
+ * it has rewritten. `files` are all chapters that are being checked.
  */
 export async function updateOutputs(
   labs: FileLabs,
   judged: JudgedBlock[],
   files: MarkdownFile[],
   options: ReadOptions,
-): Promise<boolean> {
-  if (judged.every(({ update }) => !update)) return false;
+): Promise<"none" | "some" | "all"> {
+  if (judged.every(({ update }) => !update)) return "none";
 
   const { path, source } = labs.file;
   const proposals = proposalsOf(labs, judged, await otherResults(labs, options), files);
@@ -116,5 +116,8 @@ export async function updateOutputs(
     const updated = matchesAnything(revised) ? source.say.updatedToAnything : source.say.updated;
     console.error(printable(`${path}:${line}: ${refusal ? source.say.notUpdated[refusal] : updated}`));
   }
-  return results.some(({ refusal }) => !refusal);
+
+  const refused = results.filter(({ refusal }) => refusal);
+  if (refused.length === results.length) return "none";
+  return refused.length > 0 ? "some" : "all";
 }

@@ -22,6 +22,8 @@ const VARYING = [
   // A UUID, as in a member id, and a topic's or a cluster's id.
   /\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b/g,
   /(?<=(Topic|Cluster) ?I[Dd]: *)[\w-]{22}/g,
+  // A batch's producer id, and its checksum, which covers the timestamps.
+  /(?<=\b(producerId|crc): )\d+/g,
   // A broker's address.
   /\b(localhost|(broker|controller|node)-\d+|\d+(\.\d+){3}):\d{4,5}\b/g,
   // A broker's directory, as kafka-log-dirs prints it.

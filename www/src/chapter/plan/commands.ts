@@ -50,6 +50,8 @@ export interface Commands {
   addresses: string[];
   /** Commands that write the files whose content the text gives. */
   files: string[];
+  /** Whether it would be read differently if it were not optional: a line is left out, completed or loses a prompt. */
+  isAdapted: boolean;
   /** Whether the plan has added a last line that waits. */
   hasAddedWait?: boolean | undefined;
   /** Why none of it can run. */
@@ -109,13 +111,6 @@ function isListedName({ lines, limit }: Entered, earlier: Commands): boolean {
   return followsList && limit !== undefined && /^\s*[\w.-]+\s*$/.test(textOf(lines));
 }
 
-/** A block's lines, each classified as a command, a record or output. */
-function transcriptOf({ text, isOptional }: Fence & Partial<Block>): PastedLine[] {
-  // An optional block may be a transcript with root's prompt, `#`, which would otherwise begin a comment.
-  const asRoot = isOptional ? rootTranscript(text) : undefined;
-  return asRoot || readTranscript(text);
-}
-
 /** Why a block that has nothing worth running gets no Run: a Kafka command was left out, or all commands were. */
 function limitOfBlock({ lines, leftOut }: Commands, results: CommandResult[]): Message | undefined {
   const firstKafkaLimit = results.find(({ kafkaLimit }) => kafkaLimit)?.kafkaLimit;
@@ -141,10 +136,12 @@ export class CommandReader {
 
   /** Reads one block. The console keeps its state, so call this for each block and set-up in the chapter's order. */
   read(block: Fence & Partial<Block>): Commands {
-    const commands: Commands = { lines: [], calls: [], leftOut: [], addresses: [], files: [] };
-    const results: CommandResult[] = [];
+    // An optional block may be a transcript with root's prompt, `#`, which would otherwise begin a comment.
+    const asRoot = block.isOptional ? rootTranscript(block.text) : undefined;
+    const unread = asRoot ?? readTranscript(block.text);
 
-    const unread = transcriptOf(block);
+    const commands: Commands = { lines: [], calls: [], leftOut: [], addresses: [], files: [], isAdapted: !!asRoot };
+    const results: CommandResult[] = [];
     while (unread[0]) {
       const first = unread[0];
       if (!isCommand(first)) {
@@ -175,6 +172,7 @@ export class CommandReader {
     const isForKafka = callsKafka(command);
     const limit = block.isOptional ? this.#limitOfCommand(entered, isForKafka, commands) : undefined;
     if (limit) {
+      commands.isAdapted = true;
       leaveOut(commands, first, isForKafka, limit);
       return { isWorthRunning: false, kafkaLimit: isForKafka ? limit : undefined };
     }
@@ -215,6 +213,7 @@ export class CommandReader {
 
     commands.files.push(...files);
     commands.addresses.push(...addresses);
+    commands.isAdapted ||= addresses.length > 0;
     for (const command of files) this.#console.enter(command);
 
     const completed = entered.lines.map((pasted) => {
