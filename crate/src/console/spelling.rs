@@ -65,6 +65,11 @@ fn leave_out_flags_of_other_actions(kind: ToolKind, arguments: &mut Arguments, l
     }
 }
 
+/// Whether the pattern of a `--whitelist` has a comma that the old consumer read as `|`. `--include` does not.
+pub(super) fn is_topic_list(pattern: &str) -> bool {
+    pattern.contains(',') && !pattern.contains('{')
+}
+
 /// Whether `--flag` is among a tool's `known` flags.
 pub(super) fn is_known(flag: &str, known: &[String]) -> bool {
     known.iter().any(|word| word.strip_prefix("--") == Some(flag))
@@ -101,6 +106,10 @@ fn replace_unknown_flags(kind: ToolKind, arguments: &mut Arguments, known: &[Str
         if is_old_address_flag(flag, known) {
             let words: &[&str] = if arguments.has("bootstrap-server") { &[] } else { &BOOTSTRAP };
             arguments.replace(flag, words);
+        } else if flag == "whitelist"
+            && let Some(list) = given.value(flag).filter(|pattern| is_topic_list(pattern))
+        {
+            arguments.replace(flag, &["--include", &list.replace(',', "|")]);
         } else if let Some((_, successor)) = SUCCESSORS.iter().find(|(removed, _)| *removed == flag) {
             if successor.is_empty() {
                 leave_out(arguments, flag, left_out);

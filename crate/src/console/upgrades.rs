@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use super::spelling::{BOOTSTRAP, is_known, moved_formatter};
+use super::spelling::{BOOTSTRAP, is_known, is_topic_list, moved_formatter};
 use super::stage::{Stage, program_ranges};
 use crate::sh::{Edit, quote};
 use crate::tools::ToolKind;
@@ -136,8 +136,7 @@ impl<'a> Command<'a> {
 
             match SUCCESSORS.iter().find(|(removed, _)| *removed == flag) {
                 Some((_, "")) => self.remove_flag(index),
-                // The old consumer read a comma in this pattern as `|`, and `--include` does not.
-                Some(("whitelist", _)) if self.value_of(index).is_some_and(|pattern| pattern.contains(',')) => {}
+                Some(("whitelist", _)) if self.value_of(index).is_some_and(is_topic_list) => {}
                 Some((_, successor)) => self.replace(index, successor),
                 None if flag == "zookeeper" => self.replace_zookeeper(index),
                 None => {}

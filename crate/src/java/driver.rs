@@ -222,7 +222,7 @@ fn offer_replacement(errors: &[Error], calls: &[usize], listings: &[Listing<'_>]
     let positions: Vec<Position> = calls.iter().map(|index| errors[*index].at).collect();
     // `text` is the whole corrected listing, and `new_calls` has the new code of each call that could be rewritten.
     let (text, new_calls) = correct(listing, replacement, &positions);
-    let needs_edit = replacement.starts_with("poll(") && awaits_partitions(listing);
+    let needs_edit = replacement.starts_with("poll(") && awaits_partitions(listing, &new_calls);
     for (&index, new_call) in calls.iter().zip(new_calls) {
         // The errors past `ERRORS_MAX` are not reported.
         let Some(error) = reported.get_mut(index) else { continue };
@@ -238,13 +238,14 @@ fn offer_replacement(errors: &[Error], calls: &[usize], listings: &[Listing<'_>]
 }
 
 /// Whether a listing may rely on having its partitions after a poll. `poll(long)` waited for them beyond its timeout,
-/// and `poll(Duration)` does not (KIP-266).
-fn awaits_partitions(listing: &Listing<'_>) -> bool {
+/// and `poll(Duration)` does not (KIP-266). `poll(0)` was the idiom for that wait.
+fn awaits_partitions(listing: &Listing<'_>, new_calls: &[Option<String>]) -> bool {
     let has = |name: &str| words(&listing.source.text).any(|word| word == name);
-    has("subscribe")
-        && ["assignment", "position", "seek", "seekToBeginning", "seekToEnd"]
-            .into_iter()
-            .any(has)
+    let has_no_timeout = new_calls.iter().flatten().any(|call| call.ends_with("(0))"));
+    let needs_partitions = ["assignment", "position", "seek", "seekToBeginning", "seekToEnd"]
+        .into_iter()
+        .any(has);
+    has("subscribe") && (has_no_timeout || needs_partitions)
 }
 
 impl Listings<'_> {

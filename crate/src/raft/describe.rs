@@ -1,5 +1,6 @@
 //! DescribeQuorum: the replication progress of each replica of the metadata log (KIP-595, KIP-836).
 
+use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
 use crate::wire::messages::describe_quorum::{
     DescribeQuorumRequest, DescribeQuorumResponse, Listener, Node, PartitionData, ReplicaState, TopicData,
@@ -49,11 +50,14 @@ impl Quorum {
             state
         };
 
+        // Kafka lists the voters in the order of a HashMap, which for small ids is ascending.
+        let voters = BTreeMap::from_iter(leadership.voters().map(|voter| (voter.key.id, voter)));
+
         let partition = PartitionData {
             leader_id: self.config.node_id,
             leader_epoch: self.election.epoch,
             high_watermark: self.high_watermark.unwrap_or(-1),
-            current_voters: leadership.voters().map(state).collect(),
+            current_voters: voters.into_values().map(state).collect(),
             observers: leadership.observers(now_ms).map(state).collect(),
             ..Default::default()
         };

@@ -27,7 +27,7 @@ import {
   type JudgedBlock,
 } from "./report.js";
 import { type ChapterResult, type ReadOptions, readAgain, readLabs, runBlocks } from "./run-blocks.js";
-import { missingPreparation, updateOutputs, writePreparation } from "./update.js";
+import { type MissingPreparation, missingPreparation, updateOutputs, writePreparation } from "./update.js";
 
 /** The exit code if nothing has failed, but some blocks could not run on real processes. */
 const EXIT_NOT_ALL_REAL = 3;
@@ -78,21 +78,22 @@ async function checkChapter(
   files: MarkdownFile[],
   options: Options,
   updatesLeft = options.update ? UPDATES_MAX : 0,
-): Promise<ChapterResult & { elements: ElementReport[]; lacksPreparation: boolean }> {
+): Promise<ChapterResult & { elements: ElementReport[]; preparation: MissingPreparation }> {
   const { file } = labs;
   const simulated = await runBlocks(labs);
 
   const preparation = await missingPreparation(labs, simulated.judged, options);
-  if (updatesLeft > 0 && preparation.length > 0) {
+  if (updatesLeft > 0 && preparation.additions.length > 0) {
     // Without the preparation, an update would write the outputs of another cluster than the text's.
-    const isWritten = await writePreparation(file, preparation);
+    const isWritten = await writePreparation(file, preparation.additions);
     return checkChapter(readAgain(labs, options), files, options, isWritten ? updatesLeft : 0);
   }
 
   const result = options.real ? await runForReal(labs, simulated.judged) : simulated;
   const { judged, blocks } = result;
 
-  const updated = updatesLeft > 0 ? await updateOutputs(labs, judged, files, options) : "none";
+  const mayUpdate = updatesLeft > 0 && preparation.contradictedLine === undefined;
+  const updated = mayUpdate ? await updateOutputs(labs, judged, files, options) : "none";
   // After a refusal, another update would only repeat it.
   if (updated !== "none")
     return checkChapter(readAgain(labs, options), files, options, updated === "all" ? updatesLeft - 1 : 0);
@@ -102,7 +103,7 @@ async function checkChapter(
     ...result,
     blocks: blocks.sort((a, b) => a.line - b.line),
     elements: new Elements(labs, failed).check(),
-    lacksPreparation: preparation.length > 0,
+    preparation,
   };
 }
 
@@ -155,7 +156,10 @@ export async function checkChapters(paths: string[], options: Options): Promise<
     elements.push(...checked.elements);
     real.processes += checked.real?.processes ?? 0;
     real.skipped += checked.real?.skipped ?? 0;
-    if (checked.lacksPreparation && !options.update) advice.add(say.lacksPreparation(labs.file.path));
+
+    const { additions, contradictedLine } = checked.preparation;
+    if (contradictedLine !== undefined) advice.add(say.contradicted(`${labs.file.path}:${contradictedLine}`));
+    else if (additions.length > 0 && !options.update) advice.add(say.lacksPreparation(labs.file.path));
     else for (const sentence of adviceFor(checked.judged, options)) advice.add(sentence);
     if (!json) printReports(checked.blocks, checked.elements, options);
   }

@@ -4,6 +4,7 @@
 // end. All drafts run together, because a block often needs an earlier one, such as the one that creates its topic.
 
 import type { Block, Tag } from "../../chapter/blocks.js";
+import { ADDRESS } from "../../chapter/plan/cluster-file.js";
 import type { Verdict } from "../../chapter/verdict.js";
 import { FENCE } from "../markdown/fences.js";
 import { printable } from "../output.js";
@@ -66,6 +67,11 @@ function updateOf(file: MarkdownFile, block: Block, draft: string): Update {
   const indented = (code: string): string[] => linesOf(code).map((line) => line && margin + line);
   return { line: lineOf(block), written: indented(block.text), revised: indented(draft) };
 }
+
+const addressCount = (lines: string[]): number => lines.join("\n").split(ADDRESS).length - 1;
+
+/** Only the replacement for `--zookeeper` adds the default address. */
+const guessesAddress = ({ written, revised }: Update): boolean => addressCount(revised) > addressCount(written);
 
 class ChapterFix {
   readonly #labs: FileLabs;
@@ -133,8 +139,11 @@ class ChapterFix {
   }
 
   /** Why a draft with this verdict is dropped. Undefined if it is kept. */
-  #refusalFor({ problems, repairs, hasOtherOutput }: Verdict): Refusal | undefined {
+  #refusalFor({ problems, repairs, caveats, hasOtherOutput }: Verdict): Refusal | undefined {
     if (problems.length > 0 || repairs.length > 0) return "failed";
+    // A consumer without records does not show that it still means the same. `poll(long)`, for one, used to wait for
+    // its partitions.
+    if (caveats.includes("noData")) return "noData";
     return hasOtherOutput && !this.#options.update ? "otherOutput" : undefined;
   }
 
@@ -151,11 +160,15 @@ class ChapterFix {
       else if (refusal) proposals.push({ ...updateOf(file, block, block.text), refusal });
     }
 
-    for (const { line, written, revised, refusal } of await updateFile(file.path, proposals)) {
+    const results = await updateFile(file.path, proposals);
+    for (const { line, written, revised, refusal } of results) {
       const diff = diffLines(written, revised).map((text) => `  ${text}`);
       const result = refusal ? say.notFixed[refusal] : [say.fixed, ...diff].join("\n");
       console.error(printable(`${file.path}:${line}: ${result}`));
     }
+
+    if (results.some((result) => !result.refusal && guessesAddress(result)))
+      console.error(printable(`${file.path}: ${say.addressGuessed(ADDRESS)}`));
   }
 }
 

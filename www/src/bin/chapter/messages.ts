@@ -110,6 +110,8 @@ const en = {
   withKnobs: (knobs: string, problem: string) => `with ${knobs}: ${problem}`,
   lacksPreparation: (file: string): string =>
     `${file} has markup, so steplog no longer prepares the brokers, topics and records that its text assumes. --update writes them into the chapter, as hidden markup.`,
+  contradicted: (place: string): string =>
+    `The marked output of ${place} shows records or a group that the text does not provide, so --update leaves this chapter alone. Check the block's topic, group and options, or provide them in a <div data-step-setup hidden>. To show steplog's samples instead, empty the mark.`,
   preparationWritten:
     "wrote what the text assumes into the chapter, as hidden markup. From now on, only that is prepared",
   madeOptional:
@@ -117,8 +119,11 @@ const en = {
   preparationRefused:
     "what the text assumes cannot be written here, because this is no plain fenced block of this file, or the file is not UTF-8. Give the block a <div data-step-setup hidden> yourself",
   fixed: "fixed",
+  addressGuessed: (address: string): string =>
+    `ZooKeeper's address does not tell where a broker is. If yours is not at ${address}, or the text has several clusters, edit the new addresses`,
   notFixed: {
     failed: "not fixed, because the block would still fail",
+    noData: "not fixed, because its consumer would then receive nothing",
     otherOutput: "not fixed, because its marked output would differ. Add --update to rewrite that too",
     encoding: "not fixed, because the file is not UTF-8",
     included: "not fixed, because it is included from another file. Edit that file",
@@ -245,13 +250,18 @@ const zh: ChapterMessages = {
   withKnobs: (knobs, problem) => `选项为 ${knobs} 时：${problem}`,
   lacksPreparation: (file) =>
     `${file} 带有标记，因此 steplog 不再准备正文假定的 broker、topic 和消息。--update 会把它们写成文章中的隐藏标记。`,
+  contradicted: (place) =>
+    `${place} 标记的输出中有正文没有提供的消息或消费组，因此 --update 不会改动这篇文章。请检查这个代码块的 topic、消费组和选项，或用 <div data-step-setup hidden> 提供它们。如果想改为显示 steplog 的示例消息，请清空标记的输出。`,
   preparationWritten: "已把正文假定的内容写成隐藏标记。此后只准备这些内容",
   madeOptional: "有些代码块要略去某一行或填入占位符才能通过，已为它们加上 data-step-optional",
   preparationRefused:
     "无法在这里写入正文假定的内容：它不是这个文件中的普通围栏代码块，或文件不是 UTF-8 编码。请自行为它添加 <div data-step-setup hidden>",
   fixed: "已修正",
+  addressGuessed: (address) =>
+    `从 ZooKeeper 的地址无法得知 broker 的地址。如果你的 broker 不在 ${address}，或正文中有多个集群，请修改新的地址`,
   notFixed: {
     failed: "没有修正：修正后这个代码块仍然会失败",
+    noData: "没有修正：修正后它的消费者收不到消息",
     otherOutput: "没有修正：修正后的输出与标记的输出不同。加上 --update 可以一并改写",
     encoding: "没有修正：文件不是 UTF-8 编码",
     included: "没有修正：它引入自另一个文件。请修改那个文件",

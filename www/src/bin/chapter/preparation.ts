@@ -68,6 +68,16 @@ function attributesFor(result: JudgedBlock, written: Block): string[] {
 }
 
 /**
+ * Whether the author has written an output for a block, which in the trial shows samples or an assumed group instead.
+ * The text then has a mistake, such as a wrong topic, or lacks a step. Neither must be hidden.
+ */
+export function isContradicted(trial: JudgedBlock): boolean {
+  const { supplies = [], readsSamples } = outcomeOf(trial);
+  const hasInventedData = supplies.length > 0 || readsSamples || trial.prepared?.own?.some((step) => step.inventsData);
+  return Boolean(hasInventedData) && trial.verdict.hasOtherOutput && !hasEmptyMark(trial);
+}
+
+/**
  * The markup for one cluster, given its blocks as they have run with and without preparation. It is empty if nothing
  * was supplied, or if the author's results rely on the lack of it.
  */

@@ -10,7 +10,7 @@ import type { FileLabs } from "./file-labs.js";
 import { type MarkdownFile, lineOf } from "./markdown.js";
 import type { ChapterMessages } from "./messages.js";
 import { isBlockIncluded } from "./parts.js";
-import { preparationMarkup, unpreparedClusters } from "./preparation.js";
+import { isContradicted, preparationMarkup, unpreparedClusters } from "./preparation.js";
 import type { JudgedBlock } from "./report.js";
 import { type ReadOptions, readAgain, runBlocks } from "./run-blocks.js";
 import { generalized } from "./variation.js";
@@ -18,21 +18,31 @@ import { generalized } from "./variation.js";
 /** The seeds of the runs that show `--update` which parts of an output vary. */
 const OTHER_SEEDS = [101n, 102n, 103n, 104n];
 
-/** The markup that would give the chapter's clusters what their marks have switched off, in the order of the file. */
+export interface MissingPreparation {
+  /** The markup that would give the clusters what their marks have switched off, in the order of the file. */
+  additions: Addition[];
+  /** The line of a block whose marked output this markup would contradict. There are no additions then. */
+  contradictedLine?: number;
+}
+
 export async function missingPreparation(
   labs: FileLabs,
   judged: JudgedBlock[],
   options: ReadOptions,
-): Promise<Addition[]> {
+): Promise<MissingPreparation> {
   const clusters = unpreparedClusters(labs, judged);
-  if (clusters.length === 0) return [];
+  if (clusters.length === 0) return { additions: [] };
 
   // Only a run shows which samples the blocks get, and whether the author's results rely on the lack of a preparation.
   const trial = readAgain(labs, options, { preparesDespiteMarks: true });
   for (const block of trial.chapter.blocks) block.isOptional = isOptionalUnmarked(block);
   const prepared = await runBlocks(trial);
+
+  const contradicted = prepared.judged.find(isContradicted);
+  if (contradicted) return { additions: [], contradictedLine: lineOf(contradicted.block) };
+
   const additions = clusters.flatMap((blocks) => preparationMarkup(labs.chapter, blocks, prepared.judged));
-  return additions.sort((a, b) => a.line - b.line);
+  return { additions: additions.sort((a, b) => a.line - b.line) };
 }
 
 /** Writes that markup into the chapter, and resolves to whether it could. */

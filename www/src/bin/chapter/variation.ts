@@ -6,7 +6,7 @@
 
 import { diffArrays } from "diff";
 
-import { WILDCARD, isExpected, matches, normalized } from "../../chapter/expected-output.js";
+import { WILDCARD, isExpected, matches, normalized, withQuotedColumns } from "../../chapter/expected-output.js";
 import type { PrintedLine } from "../../engine/index.js";
 import type { Update } from "./edit-file.js";
 
@@ -72,8 +72,8 @@ function commonWords(line: string, other: string): string {
   return withWildcards(line, (index) => words.length !== otherWords.length || words[index] !== otherWords[index]);
 }
 
-/** `lines` with `...` for whatever `other` has differently. */
-function widened(lines: Line[], other: string[]): Line[] {
+/** `lines` with `...` for whatever `other` has differently. The lines that do not match are added to `unmatched`. */
+function widened(lines: Line[], other: string[], unmatched: Set<string>): Line[] {
   const comparator = (index: number, otherIndex: number): boolean =>
     lines[index] !== undefined && fits(lines[index], other[otherIndex] ?? "");
   const parts = diffArrays([...lines.keys()], [...other.keys()], { comparator });
@@ -82,6 +82,7 @@ function widened(lines: Line[], other: string[]): Line[] {
   const unread = [...lines];
   for (const [index, { added, removed, value }] of parts.entries()) {
     if (added) {
+      for (const otherIndex of value) unmatched.add(other[otherIndex] ?? "");
       if (!parts[index - 1]?.removed) result.push({ text: WILDCARD, shape: undefined });
       continue;
     }
@@ -90,6 +91,7 @@ function widened(lines: Line[], other: string[]): Line[] {
     const counterparts = next?.added && next.value.length === value.length ? next.value : [];
     for (const [offset, { text, shape }] of unread.splice(0, value.length).entries()) {
       const counterpart = other[counterparts[offset] ?? -1] ?? "";
+      if (removed) unmatched.add(text);
       result.push({ text: removed && shape ? commonWords(text, counterpart) : text, shape });
     }
   }
@@ -119,16 +121,20 @@ export function generalized({ written, revised }: Update, otherRuns: PrintedLine
     return { text, shape: normalized(text).replace(/\d+(,\d+)*/g, "0") };
   });
 
+  const moved = new Set<string>();
   for (const outputs of otherRuns) {
     const expected = lines.map(({ text }) => text).join("\n");
     if (outputs.some((output) => isExpected(output, expected))) continue;
 
-    const printed = (outputs.at(-1) ?? []).filter(({ text, isError }) => !isError && normalized(text) !== "");
+    const printed = withQuotedColumns(outputs.at(-1) ?? [], revised.join("\n")).filter(
+      ({ text, isError }) => !isError && normalized(text) !== "",
+    );
     const other = printed.map(({ text }) => withoutVarying(text, code));
     // The lines that two orders have in the same place are there by chance.
-    lines = widened(lines, isReordered(lines, other) ? [] : other);
+    lines = widened(lines, isReordered(lines, other) ? [] : other, moved);
   }
 
-  const texts = lines.map((line) => likeOtherRows(line, lines));
+  // A line that some run has printed among the varying ones is in its place by chance too.
+  const texts = lines.map((line) => (line.shape && moved.has(line.text) ? WILDCARD : likeOtherRows(line, lines)));
   return texts.filter((text, index) => text !== WILDCARD || texts[index - 1] !== WILDCARD);
 }

@@ -71,6 +71,8 @@ function isOwnName(uses: Placed[]): boolean {
   return makesIt || new Set(uses.map(({ block }) => block)).size > 1;
 }
 
+const stem = (name: string): string => name.replace(SERIES_MARK, "");
+
 /** The uses of each name, in the order of the text. */
 function byName<U>(uses: U[], nameOf: (use: U) => string): Map<string, U[]> {
   const usesByName = new Map<string, U[]>();
@@ -80,10 +82,19 @@ function byName<U>(uses: U[], nameOf: (use: U) => string): Map<string, U[]> {
 
 /** The names that are one typo away from an own name. Those of a series, such as `topic-a` and `topic-b`, are not. */
 function misspeltNames(usesByName: Map<string, Placed[]>, isTypo: IsTypo): string[] {
-  const stem = (name: string): string => name.replace(SERIES_MARK, "");
   const names = [...usesByName.keys()];
   const ownNames = names.filter((name) => isOwnName(usesByName.get(name) ?? []));
   return names.filter((name) => !ownNames.includes(name) && ownNames.some((own) => isTypo(stem(name), stem(own))));
+}
+
+/** The topics that lack records, while the text writes to a name one typo away that it uses for nothing else. */
+function topicsWithMisspeltWrite(usesByTopic: Map<string, Placed<TopicUse>[]>, isTypo: IsTypo): string[] {
+  const topicsWhere = (holds: (uses: Placed<TopicUse>[]) => boolean): string[] =>
+    [...usesByTopic].filter(([, uses]) => holds(uses)).map(([topic]) => topic);
+
+  const onlyWritten = topicsWhere((uses) => uses.every(isWrite));
+  const unwritten = topicsWhere((uses) => !uses.some(isWrite));
+  return unwritten.filter((topic) => onlyWritten.some((written) => isTypo(stem(written), stem(topic))));
 }
 
 class Builder {
@@ -113,6 +124,7 @@ class Builder {
     const topicUses = this.#uses.filter((use) => "topic" in use);
     this.#topics = byName(topicUses, ({ topic }) => topic);
     for (const name of misspeltNames(this.#topics, isTypo)) this.#topics.delete(name);
+    for (const name of topicsWithMisspeltWrite(this.#topics, isTypo)) this.#topics.delete(name);
 
     // Patterns and groups add uses of topics, so they are resolved first. A group's step needs its topic's steps.
     this.#provideRestarts();
