@@ -113,6 +113,7 @@ class Reader {
   const { stdout, stderr, text } = await fix(listing("", "100") + fence(create(OLD)), "--json");
   expect(text).toBe(listing("\nimport java.time.Duration;", "Duration.ofMillis(100)") + fence(create(NEW)));
   expect(stderr).toContain(`a.md:12: fixed\n  - ${create(OLD)}\n  + ${create(NEW)}\n`);
+  expect(stderr).toContain("edit the new addresses");
   expect(JSON.parse(stdout)).toMatchObject({ passed: 2, failed: 0 });
 });
 
@@ -136,10 +137,14 @@ test("nothing is guessed, and a block that would still fail stays as it is", asy
 test("no correction is written that would change what a block means", async () => {
   const seeks =
     'consumer.subscribe(List.of("orders"));\nconsumer.poll(0);\nconsumer.seekToBeginning(consumer.assignment());';
-  const chapter = fence(seeks, "java") + fence(`kafka-console-consumer.sh ${NEW} --whitelist 'orders,refunds'`);
+  const joins = 'consumer.subscribe(List.of("refunds"));\nconsumer.poll(1);';
+  const list = `kafka-console-consumer.sh ${NEW} --whitelist 'orders,refunds'`;
+  const chapter = fence(seeks, "java") + fence(joins, "java") + fence(list);
 
-  const { stdout, text } = await fix(chapter);
+  const { stdout, stderr, text } = await fix(chapter);
   expect(text).toBe(chapter);
+  expect(stderr).toContain("would then receive nothing");
+  expect(stdout).toContain("--include 'orders|refunds'");
   expect(stdout).toContain("no longer waits for the partitions");
 });
 

@@ -233,6 +233,38 @@ test("an update says which leniency it writes down, and listed brokers are no lo
   expect(stdout).not.toContain("the text assumes");
 });
 
+test("an update never replaces the author's output with samples or an assumed group", async () => {
+  const write = (topic: string): string => sh(`seq 3 | ${tool("console-producer", `--topic ${topic}`)}`);
+  const chapters = {
+    topic: write("parcels") + sh(CONSUME) + prints("1\n2\n3"),
+    start: write("t") + TAIL + prints("1\n2\n3"),
+    group: write("t") + sh(tool("consumer-groups", "--describe --group billing")) + prints("GROUP LAG\nbilling 0"),
+  };
+  const folder = new Folder(chapters);
+  const { status, stdout } = await folder.run("--update");
+
+  expect([status, folder.texts]).toEqual([1, Object.values(chapters)]);
+  expect(stdout.match(/that the text does not provide/g)).toHaveLength(3);
+});
+
+test("an update keeps the fields of a row that the author has abridged", async () => {
+  const abridged = "Topic: t PartitionCount: 1\nTopic: t Partition: 0 Leader: 7";
+  const folder = folderWith(
+    sh(tool("topics", "--create --topic t --replication-factor 3")) + DESCRIBE + prints(abridged),
+  );
+  await folder.run("--update");
+  expect(folder.texts[0]).toMatch(/Partition: 0\sLeader: \.\.\.\n/);
+});
+
+test("no samples hide a producer's misspelt topic", async () => {
+  const blocks = [
+    tool("topics", "--create --topic orders"),
+    `seq 3 | ${tool("console-producer", "--topic ordrs")}`,
+    tool("console-consumer", "--topic orders --from-beginning"),
+  ];
+  expect((await folderWith(blocks.map((block) => sh(block)).join("")).results())[2]?.caveats).toEqual(["noData"]);
+});
+
 test("the written markup hides neither a changed topic nor an output that is never compared", async () => {
   const folder = folderWith(sh(CONSUME) + MARK);
   await folder.run("--update");
