@@ -47,7 +47,7 @@ public final class KafkaErrors {
             case "CoordinatorLoadInProgressException": return new CoordinatorLoadInProgressException(m);
             case "CoordinatorNotAvailableException": return new CoordinatorNotAvailableException(m);
             case "CorruptRecordException": return new CorruptRecordException(m);
-            case "DisconnectException": return new DisconnectException(m);
+            case "DisconnectException": return new DisconnectException(m.isEmpty() ? null : m);
             case "FencedInstanceIdException": return new FencedInstanceIdException(m);
             case "FencedMemberEpochException": return new FencedMemberEpochException(m);
             case "GroupAuthorizationException": return new GroupAuthorizationException(m);

@@ -42,8 +42,10 @@ public final class Wire {
     static Optional<Integer> epoch(Object offset) { return Optional.ofNullable((Integer) at(offset, 1)); }
     static Map<TopicPartition, OffsetAndMetadata> offsets(Object pairs) {
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-        return byPartition(pairs, offsets, it ->
-            (Long) at(it, 0) < 0 ? null : new OffsetAndMetadata((Long) at(it, 0), epoch(it), (String) at(it, 2)));
+        return byPartition(pairs, offsets, it -> offset(it));
+    }
+    static OffsetAndMetadata offset(Object it) {
+        return (Long) at(it, 0) < 0 ? null : new OffsetAndMetadata((Long) at(it, 0), epoch(it), (String) at(it, 2));
     }
     static RecordHeaders headers(Object pairs) {
         RecordHeaders headers = new RecordHeaders();

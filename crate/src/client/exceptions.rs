@@ -36,6 +36,11 @@ pub(super) fn wakeup() -> Exception {
     Exception::new("WakeupException", String::new())
 }
 
+/// A DisconnectException, with which a consumer fails a request that has got no response. It has no message.
+pub(super) fn disconnect() -> Exception {
+    Exception::new("DisconnectException", String::new())
+}
+
 pub(super) fn topic_authorization(topic: &str) -> Exception {
     Exception::new("TopicAuthorizationException", format!("Not authorized to access topics: [{topic}]"))
 }

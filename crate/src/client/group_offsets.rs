@@ -63,6 +63,18 @@ pub(super) fn commit_request(member: GroupMetadata, offsets: &Offsets) -> Offset
     }
 }
 
+/// Formats offsets like a Java map.
+pub(super) fn display(offsets: &Offsets) -> String {
+    let entries = offsets
+        .iter()
+        .map(|(partition, OffsetAndMetadata { offset, leader_epoch, metadata })| {
+            let partition = topics::display(partition);
+            let epoch = leader_epoch.map_or("null".to_owned(), |epoch| epoch.to_string());
+            format!("{partition}=OffsetAndMetadata{{offset={offset}, leaderEpoch={epoch}, metadata='{metadata}'}}")
+        });
+    format!("{{{}}}", entries.collect::<Vec<_>>().join(", "))
+}
+
 /// The result of an OffsetCommit request. It fails with the first error of any partition.
 pub(super) fn commit_result(done: &Completion) -> Result<(), ErrorCode> {
     let response: OffsetCommitResponse = done.response()?;

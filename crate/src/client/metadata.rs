@@ -595,6 +595,26 @@ impl Metadata {
         }
     }
 
+    /// Takes note of the leader epoch of an offset. If it is newer than the cached one, the partition has no known
+    /// leader until a response has at least that epoch.
+    pub fn observe_leader_epoch(&mut self, partition: &TopicPartition, epoch: Option<i32>) {
+        let Some(epoch) = epoch else { return };
+        let Some(seen) = self
+            .last_seen_leader_epochs
+            .get_mut(partition)
+            .filter(|seen| **seen < epoch)
+        else {
+            return;
+        };
+        *seen = epoch;
+        self.need_full = true;
+
+        let topic = self.topics.get_mut(&partition.topic);
+        if let Some(cached) = topic.and_then(|topic| topic.partitions.get_mut(&partition.partition)) {
+            *cached = PartitionMetadata { leader: None, leader_epoch: Some(epoch) };
+        }
+    }
+
     /// Applies the leaders reported in a Produce or Fetch response, if their epochs are newer (KIP-951).
     pub fn update_leadership(&mut self, leaders: Vec<NewLeader>, nodes: Vec<(i32, Address)>, event: EventId) {
         for new in leaders {

@@ -98,6 +98,8 @@ pub enum ExtendedCommand {
     },
     /// Ends the current `auto.commit.interval.ms`, so that the next poll commits. No reply.
     ExpireAutoCommit,
+    /// Asks for the details of the last LogTruncationException. Reply: `Truncations`.
+    Truncations,
 }
 
 impl Command {
@@ -240,6 +242,8 @@ pub enum ExtendedReply {
     },
     PartitionErrors(Vec<(TopicPartition, Exception)>),
     Log(LogEvent),
+    /// For each partition, its position and the first offset that is known to diverge.
+    Truncations(Vec<(TopicPartition, (i64, Option<OffsetAndMetadata>))>),
 }
 
 /// What Kafka's client logs.

@@ -234,7 +234,7 @@ impl Consumer {
         {
             return Err(no_assignment(partition));
         }
-        if let FetchState::Fetching(Position { offset, .. }) = state {
+        if let Some(Position { offset, .. }) = state.position() {
             outbox.note(&[], Note::PositionSet { partition: partition.clone(), offset });
         }
         Ok(Some(Reply::Done))

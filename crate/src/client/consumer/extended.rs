@@ -46,7 +46,16 @@ impl Consumer {
                 Ok(Some(ExtendedReply::Offsets(self.subscription.positions().into_iter().collect()).into()))
             }
             ExtendedCommand::Seek { partition, to } => {
-                self.set_fetch_state(&partition, FetchState::Fetching((&to).into()), outbox)
+                self.network
+                    .metadata
+                    .observe_leader_epoch(&partition, to.leader_epoch);
+                self.set_fetch_state(&partition, FetchState::unvalidated((&to).into()), outbox)
+            }
+            ExtendedCommand::Truncations => {
+                let truncations = self.truncations.iter().cloned();
+                let fields =
+                    truncations.map(|truncation| (truncation.partition, (truncation.offset, truncation.divergent)));
+                Ok(Some(ExtendedReply::Truncations(fields.collect()).into()))
             }
             ExtendedCommand::Unread { positions, batches } => self.unread(&positions, &batches, outbox),
             ExtendedCommand::Commit { offsets, is_async } => {
@@ -96,7 +105,7 @@ impl Consumer {
             .get(&partition)
             .ok_or_else(|| no_assignment(&partition))?;
         let end = assigned.end_offset;
-        let position = self.subscription.position(&partition);
+        let position = assigned.state.position();
         let lag = end
             .zip(position)
             .map(|(end, position)| end.saturating_sub(position.offset));

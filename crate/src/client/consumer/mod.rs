@@ -1,7 +1,7 @@
 //! The consumer (KafkaConsumer).
 //!
 //! It owns the fetch positions and the records that have been fetched but not yet polled. It handles the calls in
-//! `commands`, sends ListOffsets and Fetch requests, and sends coordinator requests through `group`. As in Kafka,
+//! `commands`, sends its requests to the leaders, and sends coordinator requests through `group`. As in Kafka,
 //! fetches are sent during `poll()`, and the next ones are sent before it returns.
 
 mod assignor;
@@ -18,6 +18,7 @@ mod share;
 mod state;
 mod subscription;
 mod topic_metadata;
+mod validation;
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -36,6 +37,8 @@ pub(crate) use self::state::ConsumerState;
 pub(crate) use self::subscription::StartCause;
 use self::subscription::Subscription;
 use self::topic_metadata::MetadataCall;
+use self::validation::Truncation;
+pub(super) use self::validation::Validation;
 use super::config::{ConsumerConfig, ConsumerSettings, GroupConfig, GroupProtocol};
 use super::coordinator::{Coordinator, CoordinatorKey};
 use super::drive::Driven;
@@ -98,6 +101,8 @@ pub(super) struct Consumer {
     metadata_calls: Vec<MetadataCall>,
     /// What the next `poll()` throws.
     failure: Option<Exception>,
+    /// The details of the last LogTruncationException.
+    truncations: Vec<Truncation>,
     /// Whether the consumer uses the network only inside a call, as Kafka's classic consumer does before its first
     /// `poll()`. `SuspendNetwork` sets this, and the first `poll()` clears it.
     defers_network: bool,
@@ -135,6 +140,7 @@ impl Driven for Consumer {
             Request::ListOffsets { lookup, partitions } => {
                 self.on_list_offsets_response(lookup, partitions, done, outbox)
             }
+            Request::Validate(validations) => self.on_validation_response(validations, &done, outbox),
             Request::TopicMetadata(call) => self.on_metadata_response(call, &done, outbox),
             _ => {
                 self.with_group(outbox, |group, cx| group.on_response(&done, cx));
@@ -196,6 +202,7 @@ impl Consumer {
             partitions_for: Vec::new(),
             metadata_calls: Vec::new(),
             failure: None,
+            truncations: Vec::new(),
             defers_network: false,
             closed: false,
         }

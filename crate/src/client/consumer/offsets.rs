@@ -121,7 +121,6 @@ impl Consumer {
     /// Sends ListOffsets for partitions that await a reset. Returns true if a request was sent.
     pub(super) fn reset_positions(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let due = self.subscription.resets_due(outbox.now_ms());
-        self.network.wake_at(self.subscription.next_reset_ms(outbox.now_ms()));
         self.look_up(due, Lookup::Reset, outbox)
     }
 
@@ -337,11 +336,15 @@ impl Consumer {
         sent_by: EventId,
         outbox: &mut Outbox<'_>,
     ) {
-        let position = Position { offset: found.offset, offset_epoch: found.leader_epoch };
+        // The leader itself has named the offset, so the position gets no epoch, and needs no validation.
+        let position = Position { offset: found.offset, offset_epoch: None };
+        self.network
+            .metadata
+            .observe_leader_epoch(&partition, found.leader_epoch);
         self.subscription
             .set(&partition, FetchState::Fetching(position), outbox.event());
 
-        let logged = Position { offset_epoch: None, ..position }.describe(&partition, &self.network.metadata);
+        let logged = position.describe(&partition, &self.network.metadata);
         let name = topics::display(&partition);
         Logger::SUBSCRIPTION.info(outbox, format_args!("Resetting offset for partition {name} to position {logged}."));
         outbox.note(&[sent_by], Note::PositionSet { partition, offset: found.offset });

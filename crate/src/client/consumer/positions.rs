@@ -20,7 +20,7 @@ pub(super) struct PositionCall {
 }
 
 impl Consumer {
-    /// Requests the missing positions. Returns whether a ListOffsets request was sent, or what the caller throws.
+    /// Requests the missing positions, and validates the others. Returns whether a request was sent to a leader, or what the caller throws.
     pub(super) fn update_positions(&mut self, outbox: &mut Outbox<'_>) -> Result<bool, Exception> {
         self.check_failures()?;
         let has_group = self
@@ -51,7 +51,10 @@ impl Consumer {
             return Err(Exception::new("NoOffsetForPartitionException", message));
         }
 
-        Ok(self.reset_positions(outbox))
+        let has_validated = self.validate_positions(outbox);
+        let has_reset = self.reset_positions(outbox);
+        self.network.wake_at(self.subscription.next_retry_ms(outbox.now_ms()));
+        Ok(has_validated || has_reset)
     }
 
     /// The ListOffsets timestamp for `auto.offset.reset`, unless that is `none`.

@@ -53,8 +53,11 @@ impl Consumer {
     pub fn state(&self) -> ConsumerState {
         let group = self.group().filter(|group| group.is_subscribed());
         let positions = self.subscription.partitions().into_iter().map(|partition| {
-            let offset = self.subscription.position(&partition).map(|position| position.offset);
-            (partition, offset)
+            let position = self
+                .subscription
+                .get(&partition)
+                .and_then(|assigned| assigned.state.position());
+            (partition, position.map(|position| position.offset))
         });
         let starts = self.subscription.in_order().iter().filter_map(|partition| {
             let assigned = self.subscription.get(partition)?;

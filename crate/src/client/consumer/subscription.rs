@@ -1,7 +1,8 @@
 //! The consumer's assigned partitions and their fetch positions (Kafka's SubscriptionState).
 
+use super::validation::Validation;
 use crate::client::group_offsets::Offsets;
-use crate::client::metadata::Metadata;
+use crate::client::metadata::{Metadata, PartitionMetadata};
 use crate::node::{Address, EventId, OffsetAndMetadata, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 
@@ -49,6 +50,12 @@ impl From<&OffsetAndMetadata> for Position {
     }
 }
 
+impl From<Position> for OffsetAndMetadata {
+    fn from(position: Position) -> OffsetAndMetadata {
+        OffsetAndMetadata { leader_epoch: position.offset_epoch, ..position.offset.into() }
+    }
+}
+
 /// Whether a partition can be fetched.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum FetchState {
@@ -62,12 +69,34 @@ pub(super) enum FetchState {
         not_before_ms: i64,
         in_flight: bool,
     },
+    /// The leader must confirm that its log has the position. It is not asked before `not_before_ms`.
+    AwaitValidation {
+        position: Position,
+        not_before_ms: i64,
+        in_flight: bool,
+    },
     Fetching(Position),
 }
 
 impl FetchState {
     pub fn reset_to(timestamp: i64) -> FetchState {
         FetchState::AwaitReset { timestamp, not_before_ms: i64::MIN, in_flight: false }
+    }
+
+    /// The state for a position that the leader may not have. Only one with an epoch can be validated.
+    pub fn unvalidated(position: Position) -> FetchState {
+        match position.offset_epoch {
+            Some(_) => FetchState::AwaitValidation { position, not_before_ms: i64::MIN, in_flight: false },
+            None => FetchState::Fetching(position),
+        }
+    }
+
+    /// The position, whether or not it has been validated.
+    pub fn position(self) -> Option<Position> {
+        match self {
+            FetchState::AwaitValidation { position, .. } | FetchState::Fetching(position) => Some(position),
+            FetchState::Initializing | FetchState::NoCommittedOffset | FetchState::AwaitReset { .. } => None,
+        }
     }
 }
 
@@ -84,6 +113,8 @@ pub(crate) enum StartCause {
     OutOfRange {
         is_latest: bool,
     },
+    /// A new leader lacks the last records that were read, so reading continues where the logs diverge.
+    Truncation,
 }
 
 #[derive(Debug, Clone)]
@@ -96,6 +127,14 @@ pub(super) struct Assigned {
     pub set_by: EventId,
     /// The last known high watermark, or with `read_committed` the last stable offset.
     pub end_offset: Option<i64>,
+    /// The last known leader. When it changes, the position is validated again.
+    leader: Option<PartitionMetadata>,
+}
+
+impl Assigned {
+    fn leader_epoch(&self) -> Option<i32> {
+        self.leader?.leader_epoch
+    }
 }
 
 /// A follower that the leader has named for a partition's fetches (KIP-392).
@@ -122,21 +161,21 @@ impl Subscription {
         self.order.clear();
 
         for partition in partitions {
-            let kept = old.remove(&partition);
+            if self.assigned.contains_key(&partition) {
+                continue;
+            }
+
             let fresh = Assigned {
                 state: FetchState::Initializing,
                 start_cause: None,
                 start_offset: None,
                 set_by: event,
                 end_offset: None,
+                leader: None,
             };
-            let is_first_mention = self
-                .assigned
-                .insert(partition.clone(), kept.unwrap_or(fresh))
-                .is_none();
-            if is_first_mention {
-                self.order.push(partition);
-            }
+            self.assigned
+                .insert(partition.clone(), old.remove(&partition).unwrap_or(fresh));
+            self.order.push(partition);
         }
 
         self.read_replicas
@@ -204,11 +243,10 @@ impl Subscription {
         self.assigned.get(partition)
     }
 
+    /// The position, if it needs no validation.
     pub fn position(&self, partition: &TopicPartition) -> Option<Position> {
-        match self.assigned.get(partition)?.state {
-            FetchState::Fetching(position) => Some(position),
-            FetchState::Initializing | FetchState::NoCommittedOffset | FetchState::AwaitReset { .. } => None,
-        }
+        let FetchState::Fetching(position) = self.assigned.get(partition)?.state else { return None };
+        Some(position)
     }
 
     /// Sets a partition's state. Returns false if the partition is not assigned.
@@ -216,7 +254,7 @@ impl Subscription {
         let Some(assigned) = self.assigned.get_mut(partition) else { return false };
         assigned.state = state;
         assigned.set_by = event;
-        if let FetchState::Fetching(position) = state {
+        if let Some(position) = state.position() {
             assigned.start_offset.get_or_insert(position.offset);
         }
         true
@@ -261,10 +299,7 @@ impl Subscription {
 
     /// The positions of all partitions that have one. A commit without arguments commits these.
     pub fn positions(&self) -> Offsets {
-        let entry = |partition: &TopicPartition| {
-            let Position { offset, offset_epoch } = self.position(partition)?;
-            Some((partition.clone(), OffsetAndMetadata { leader_epoch: offset_epoch, ..offset.into() }))
-        };
+        let entry = |partition: &TopicPartition| Some((partition.clone(), self.position(partition)?.into()));
         self.assigned.keys().filter_map(entry).collect()
     }
 
@@ -279,10 +314,44 @@ impl Subscription {
         self.assigned.iter().filter_map(due).collect()
     }
 
-    /// The earliest time at which a reset's retry backoff ends.
-    pub fn next_reset_ms(&self, now_ms: i64) -> Option<i64> {
+    /// Makes each position whose partition has a new leader await its validation.
+    pub fn observe_leaders(&mut self, metadata: &Metadata) {
+        for (partition, assigned) in &mut self.assigned {
+            let current = metadata.partition(partition).filter(|known| known.leader.is_some());
+            if current.is_none() || current == assigned.leader {
+                continue;
+            }
+
+            assigned.leader = current;
+            self.read_replicas.remove(partition);
+            if let Some(position) = assigned.state.position() {
+                assigned.state = FetchState::unvalidated(position);
+            }
+        }
+    }
+
+    pub fn validations_due(&self, now_ms: i64) -> Vec<Validation> {
+        let due = |(partition, assigned): (&TopicPartition, &Assigned)| match assigned.state {
+            FetchState::AwaitValidation { position, not_before_ms, in_flight: false } if not_before_ms <= now_ms => {
+                Some(Validation { partition: partition.clone(), position, leader_epoch: assigned.leader_epoch() })
+            }
+            _ => None,
+        };
+        self.assigned.iter().filter_map(due).collect()
+    }
+
+    /// Whether the partition still has this position and leader, and waits for their validation.
+    pub fn awaits(&self, validation: &Validation) -> bool {
+        let Some(assigned) = self.assigned.get(&validation.partition) else { return false };
+        matches!(assigned.state, FetchState::AwaitValidation { position, .. } if position == validation.position)
+            && assigned.leader_epoch() == validation.leader_epoch
+    }
+
+    /// The earliest time at which the retry backoff of a reset or a validation ends.
+    pub fn next_retry_ms(&self, now_ms: i64) -> Option<i64> {
         let backoff_end = |assigned: &Assigned| match assigned.state {
-            FetchState::AwaitReset { not_before_ms, in_flight: false, .. } => Some(not_before_ms),
+            FetchState::AwaitReset { not_before_ms, in_flight: false, .. }
+            | FetchState::AwaitValidation { not_before_ms, in_flight: false, .. } => Some(not_before_ms),
             _ => None,
         };
         self.assigned

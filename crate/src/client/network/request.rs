@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use crate::client::consumer::{GroupRequest, Lookup};
+use crate::client::consumer::{GroupRequest, Lookup, Validation};
 use crate::client::coordinator::CoordinatorKey;
 use crate::client::producer::BatchId;
 use crate::node::{CallId, EventId, TopicPartition};
@@ -59,6 +59,8 @@ pub(in crate::client) enum Request {
         lookup: Lookup,
         partitions: Vec<(TopicPartition, i64)>,
     },
+    /// OffsetForLeaderEpoch.
+    Validate(Vec<Validation>),
     /// A Metadata request of the application, not for the cache.
     TopicMetadata(CallId),
     Admin(CallId),

@@ -14,7 +14,7 @@ use crate::client::exceptions;
 use crate::client::network::{SendOptions, UnsupportedVersion};
 use crate::client::outbox::Outbox;
 use crate::disk::Slice;
-use crate::node::{EventId, Note, earliest};
+use crate::node::{EventId, Exception, Note, earliest};
 use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
 use crate::wire::messages::init_producer_id::InitProducerIdRequest;
@@ -24,6 +24,10 @@ use crate::wire::messages::produce::{PartitionProduceData, ProduceRequest, Topic
 const PRODUCE_TOPIC_IDS: i16 = 13;
 /// The last stable version of InitProducerId. Kafka 4.3 does not advertise version 6.
 pub(super) const INIT_PRODUCER_ID_LATEST: i16 = 5;
+
+/// Why a transaction fails if a batch has expired that the broker may have written.
+const UNACKNOWLEDGED: &str = "The client hasn't received acknowledgment for some previously sent messages and can no \
+                              longer retry them. It is safe to abort the transaction and continue.";
 
 impl Producer {
     /// Runs one sender iteration. Returns true if a request was sent or a batch completed.
@@ -113,7 +117,7 @@ impl Producer {
         let Some(node) = ready_node else {
             let has_no_usable_node = candidate.is_none_or(|node| self.network.is_unavailable(node, now_ms));
             if has_no_usable_node {
-                self.set_needs_id(retry_at_ms);
+                // No backoff applies, because a rebootstrap offers a node only until the next metadata arrives.
                 self.network.metadata.request_update();
             }
             self.sender_wakeup_ms = Some(retry_at_ms);
@@ -269,7 +273,9 @@ impl Producer {
 
         let expired = exceptions::timeout(message);
         self.fail_batch(id, &expired, |_| expired.clone(), FailedSequences::Unknown, outbox);
-        self.fail_transaction(&expired, outbox);
+        let for_transaction =
+            if in_retry { Exception::new("KafkaException", UNACKNOWLEDGED.to_owned()) } else { expired };
+        self.fail_transaction(&for_transaction, outbox);
 
         // An earlier attempt may have been written, so the broker's next expected sequence is unknown.
         if in_retry

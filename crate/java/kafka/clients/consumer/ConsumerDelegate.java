@@ -125,7 +125,19 @@ final class ConsumerDelegate<K, V> {
         }
         if (thrown != null) throw thrown;
         if (call.error != null && call.error[0].equals("WakeupException")) throw woken();
+        if (call.error != null && call.error[0].equals("LogTruncationException")) throw truncation();
         return call;
+    }
+    private RuntimeException truncation() {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        Map<TopicPartition, OffsetAndMetadata> divergent = new HashMap<>();
+        for (Object it : (Object[]) channel.call("truncations")) {
+            TopicPartition partition = Wire.partition(Wire.at(it, 0));
+            Object[] details = (Object[]) Wire.at(it, 1);
+            offsets.put(partition, (Long) details[0]);
+            if (details[1] != null) divergent.put(partition, Wire.offset(details[1]));
+        }
+        return new LogTruncationException(offsets, divergent);
     }
     private RuntimeException runListener(Object event, List<TopicPartition> unsorted) {
         Collection<TopicPartition> partitions = new TreeSet<TopicPartition>((a, b) ->
@@ -141,6 +153,7 @@ final class ConsumerDelegate<K, V> {
             repeatsAssigned = event.equals("Assigned") && isClassic();
             boolean isPassedOn = e instanceof WakeupException || e instanceof InterruptException
                 || e instanceof KafkaException && event.equals("Assigned");
+            if (closing && !isClassic()) return e instanceof KafkaException ? e : new KafkaException(e);
             return isPassedOn ? e : new KafkaException("User rebalance callback throws an error", e);
         }
     }
@@ -201,6 +214,13 @@ final class ConsumerDelegate<K, V> {
     }
     private static ByteBuffer wrap(byte[] bytes) { return bytes == null ? null : ByteBuffer.wrap(bytes); }
 
+    /** With the consumer protocol, the wait for the network thread then clears the thread's interrupt status. */
+    private static RuntimeException interruptedClose() {
+        RuntimeException failure = new InterruptException(
+            "Interrupted waiting for results for application event LeaveGroupOnCloseEvent{type=LEAVE_GROUP_ON_CLOSE}");
+        Thread.interrupted();
+        return failure;
+    }
     void close(Duration timeout, List<? extends AutoCloseable> interceptors, String client) {
         if (timeout.toMillis() < 0) throw new IllegalArgumentException("The timeout cannot be negative.");
         acquire();
@@ -209,7 +229,7 @@ final class ConsumerDelegate<K, V> {
             if (closing) return;
             closing = true;
             try { leave("close", timeout.toMillis()); } catch (RuntimeException e) { failure = e; }
-            if (failure == null && hasPolled && mustWake()) failure = woken();
+            if (failure == null && hasPolled && mustWake()) failure = isClassic() ? woken() : interruptedClose();
             closed = true;
             for (AutoCloseable interceptor : interceptors) ClientConfig.close(null, interceptor);
             failure = ClientConfig.close(failure, keyDeserializer, valueDeserializer);

@@ -6,6 +6,7 @@ import java.util.*;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.errors.RecordDeserializationException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.Deserializer;
 import steplog.*;
 
@@ -101,7 +102,8 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
             delegate.await(call, true);
         } catch (RuntimeException e) {
             if (call.value != null) unread((Object[]) call.value, 0);
-            throw e;
+            // With the consumer protocol, Kafka wraps what a callback has thrown.
+            throw delegate.isClassic() || e instanceof KafkaException ? e : new KafkaException(e);
         }
         Object[] fetched = (Object[]) call.result();
         if (fetched.length == 0) return ConsumerRecords.empty();
@@ -144,11 +146,19 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
     }
     private Map<TopicPartition, OffsetAndMetadata> positions() { return Wire.offsets(delegate.call("positions")); }
 
-    public void commitSync() { delegate.block(null, "commitSync"); }
-    public void commitSync(Duration timeout) { delegate.block(timeout, "commitSync"); }
+    public void commitSync() { awaitCommit(null, "commitSync"); }
+    public void commitSync(Duration timeout) { awaitCommit(timeout, "commitSync"); }
     public void commitSync(Map<TopicPartition, OffsetAndMetadata> offsets) { commitSync(offsets, null); }
     public void commitSync(Map<TopicPartition, OffsetAndMetadata> offsets, Duration timeout) {
-        delegate.block(timeout, "commit", Wire.ofOffsets(offsets), false);
+        awaitCommit(timeout, "commit", Wire.ofOffsets(offsets), false);
+    }
+    private void awaitCommit(Duration timeout, String command, Object... arguments) {
+        try {
+            delegate.block(timeout, command, arguments);
+        } catch (TimeoutException e) {
+            // With the consumer protocol, Kafka passes on the timeout of a future.
+            throw delegate.isClassic() ? e : new TimeoutException(new java.util.concurrent.TimeoutException());
+        }
     }
     public void commitAsync() { startCommit(null, null, "commitAsync"); }
     public void commitAsync(OffsetCommitCallback callback) { startCommit(positions(), callback, "commitAsync"); }
@@ -161,7 +171,10 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
             Call call = delegate.channel.start(null, command, arguments);
             call.hasCallback = true;
             ArrayDeque<Runnable> due = delegate.commitCallbacks;
-            if (callback != null) call.onResult = () -> due.add(() -> callback.onComplete(offsets, call.failure()));
+            if (callback != null) call.onResult = () -> due.add(() -> {
+                // With the consumer protocol, the callback of a failed commit gets no offsets.
+                callback.onComplete(call.error == null || delegate.isClassic() ? offsets : null, call.failure());
+            });
             delegate.channel.awaitUninterruptibly(() -> call.returned);
             if (call.threw) throw call.failure();
             while (!delegate.callbacks.isEmpty()) delegate.callbacks.poll().run();

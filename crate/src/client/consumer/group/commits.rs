@@ -6,11 +6,10 @@
 
 use super::membership::Membership;
 use super::{Context, GroupRequest};
-use crate::client::exceptions::{exception, timeout};
+use crate::client::exceptions::{disconnect, exception, timeout};
 use crate::client::group_offsets::{self, LAST_VERSION_BY_NAME, Offsets};
 use crate::client::network::{Completion, SendOptions};
 use crate::client::outbox::Outbox;
-use crate::client::topics;
 use crate::node::{CallId, EventId, Exception, ExtendedReply, GroupMetadata, Reply};
 use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
@@ -174,6 +173,7 @@ impl Commits {
 
         let failure = match member.on_commit_error(error, sent_generation) {
             Some(failure) => failure,
+            None if error == ErrorCode::NETWORK_EXCEPTION => retriable(disconnect()),
             None if error.is_retriable() => retriable(exception(error)),
             None => exception(error),
         };
@@ -255,19 +255,9 @@ impl Commit {
             return retriable(exception(ErrorCode::REQUEST_TIMED_OUT));
         }
 
-        let offsets = self.offsets.iter().map(|(partition, position)| {
-            let partition = topics::display(partition);
-            let offset = position.offset;
-            let metadata = &position.metadata;
-            let epoch = position
-                .leader_epoch
-                .map_or("null".to_owned(), |epoch| epoch.to_string());
-            format!("{partition}=OffsetAndMetadata{{offset={offset}, leaderEpoch={epoch}, metadata='{metadata}'}}")
-        });
-
-        let offsets = offsets.collect::<Vec<_>>().join(", ");
+        let offsets = group_offsets::display(&self.offsets);
         let timeout_ms = self.timeout_ms;
-        timeout(format!("Timeout of {timeout_ms}ms expired before successfully committing offsets {{{offsets}}}"))
+        timeout(format!("Timeout of {timeout_ms}ms expired before successfully committing offsets {offsets}"))
     }
 }
 

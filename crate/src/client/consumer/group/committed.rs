@@ -145,7 +145,10 @@ fn set_positions(partitions: Vec<TopicPartition>, committed: &Offsets, sent_by: 
         }
 
         let position = committed.get(&partition).map(Position::from);
-        let state = position.map_or(FetchState::NoCommittedOffset, FetchState::Fetching);
+        let epoch = position.and_then(|position| position.offset_epoch);
+        cx.network.metadata.observe_leader_epoch(&partition, epoch);
+
+        let state = position.map_or(FetchState::NoCommittedOffset, FetchState::unvalidated);
         cx.subscription
             .start(&partition, state, StartCause::Commit, cx.outbox.event());
         let name = topics::display(&partition);

@@ -8,6 +8,9 @@ use crate::wire::ErrorCode;
 use crate::wire::messages::consumer_group_heartbeat::{ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse};
 use crate::wire::messages::share::heartbeat::{ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse};
 
+const CONSUMER_DISABLED: &str = "The cluster does not support the new CONSUMER group protocol. Set \
+                                 group.protocol=classic on the consumer configs to revert to the CLASSIC protocol \
+                                 until the cluster is upgraded.";
 const SHARE_DISABLED: &str = "The cluster does not support the share group protocol. To use share groups, the cluster \
                               must have the share group protocol enabled.";
 const SHARE_API_MISSING: &str = "The cluster does not support the share group protocol using ShareGroupHeartbeat API \
@@ -35,15 +38,21 @@ pub(super) fn send(
 }
 
 pub(super) fn response(done: &Completion, cx: &Context<'_, '_>) -> Result<ConsumerGroupHeartbeatResponse, ErrorCode> {
-    if cx.config.protocol != GroupProtocol::Share {
-        return done.response();
-    }
-
     let unsupported = |message: &str| ConsumerGroupHeartbeatResponse {
         error_code: ErrorCode::UNSUPPORTED_VERSION.0,
         error_message: Some(message.to_owned()),
         ..Default::default()
     };
+    if cx.config.protocol != GroupProtocol::Share {
+        return match done.response::<ConsumerGroupHeartbeatResponse>() {
+            Err(ErrorCode::UNSUPPORTED_VERSION) => Ok(unsupported(CONSUMER_DISABLED)),
+            Ok(response) if response.error_code == ErrorCode::UNSUPPORTED_VERSION.0 => {
+                Ok(unsupported(CONSUMER_DISABLED))
+            }
+            response => response,
+        };
+    }
+
     match done.response::<ShareGroupHeartbeatResponse>() {
         Err(ErrorCode::UNSUPPORTED_VERSION) => Ok(unsupported(SHARE_API_MISSING)),
         Ok(response) if response.error_code == ErrorCode::UNSUPPORTED_VERSION.0 => Ok(unsupported(SHARE_DISABLED)),

@@ -73,6 +73,8 @@ pub(super) struct Leaving {
 struct ListenerCall {
     /// The partitions to remove from the assignment when the listener returns.
     released: Vec<TopicPartition>,
+    /// Whether the member was in the group when the call began.
+    was_member: bool,
 }
 
 #[derive(Debug, Clone)]
@@ -151,6 +153,12 @@ impl Group {
         self.listener_call.is_some()
     }
 
+    fn has_listener(&self) -> bool {
+        self.subscribed
+            .as_ref()
+            .is_some_and(|subscribed| subscribed.has_listener)
+    }
+
     /// Whether `poll()` must return no records: positions must not advance between the commit before a rebalance and
     /// the revocation.
     pub fn holds_records(&self) -> bool {
@@ -225,6 +233,8 @@ impl Group {
     pub fn commit(&mut self, kind: CommitKind, offsets: Offsets, sync_timeout_ms: i64, cx: &mut Context<'_, '_>) {
         let timeout_ms = match kind {
             CommitKind::Sync(_) => sync_timeout_ms,
+            // It waits for a coordinator for as long as that takes.
+            _ if cx.config.protocol == GroupProtocol::Consumer => i64::MAX,
             _ => cx.consumer.connection.request_timeout_ms,
         };
 
@@ -254,8 +264,10 @@ impl Group {
 
     /// Ends the call of the rebalance listener, if there is one, and unassigns the partitions that it has released.
     pub fn listener_returned(&mut self, cx: &mut Context<'_, '_>) {
-        let Some(ListenerCall { released }) = self.listener_call.take() else { return };
-        if !released.is_empty() {
+        let Some(ListenerCall { released, was_member }) = self.listener_call.take() else { return };
+        // With the consumer protocol, a member that is expelled during a revocation also loses those partitions.
+        let is_overtaken = was_member && !self.member.is_active() && cx.config.protocol == GroupProtocol::Consumer;
+        if !released.is_empty() && !is_overtaken {
             cx.subscription
                 .assign(cx.subscription.partitions_except(&released), cx.outbox.event());
             self.offset_fetches.on_assignment_changed();
@@ -353,6 +365,11 @@ impl Group {
             self.changed_by = cx.outbox.event();
         }
 
+        if cx.config.protocol == GroupProtocol::Consumer {
+            self.drop_lost_partitions(cx);
+            self.fail_commits_without_coordinator(cx);
+        }
+
         let member = if self.is_subscribed() { Some(&*self.member) } else { None };
         self.commits.send(member, cx);
         self.send_leave(cx);
@@ -364,6 +381,26 @@ impl Group {
         }
 
         self.offset_fetches.send(cx);
+    }
+
+    /// Without a listener, the consumer protocol's background thread gives up lost partitions at once. A later
+    /// `commitSync()` then has no position to commit, and succeeds.
+    fn drop_lost_partitions(&mut self, cx: &mut Context<'_, '_>) {
+        let has_lost = self.is_subscribed() && !self.member.is_active() && !cx.subscription.is_empty();
+        if has_lost && !self.has_listener() {
+            cx.subscription.assign(Vec::new(), cx.outbox.event());
+            self.offset_fetches.on_assignment_changed();
+        }
+    }
+
+    /// After its automatic commit, the consumer protocol's `close()` no longer looks for a coordinator.
+    fn fail_commits_without_coordinator(&mut self, cx: &mut Context<'_, '_>) {
+        let is_closing = self.leaving.is_some_and(|leaving| leaving.kind == LeaveKind::Close);
+        if is_closing && !cx.coordinator.is_known() && !self.commits.has(CommitKind::BeforeRelease) {
+            let message = "Failed to commit offsets: Coordinator unknown and consumer is closing".to_owned();
+            self.commits
+                .fail_all(&Exception::new("CommitFailedException", message), cx.outbox);
+        }
     }
 
     /// Sends the pending request to leave the group. Without a known coordinator, the request is dropped.
@@ -445,12 +482,9 @@ impl Group {
             RebalanceEvent::Revoked | RebalanceEvent::Lost => partitions.clone(),
             RebalanceEvent::Assigned => Vec::new(),
         };
-        self.listener_call = Some(ListenerCall { released });
+        self.listener_call = Some(ListenerCall { released, was_member: self.member.is_active() });
 
-        let has_listener = self
-            .subscribed
-            .as_ref()
-            .is_some_and(|subscribed| subscribed.has_listener);
+        let has_listener = self.has_listener();
         if has_listener || cx.config.protocol == GroupProtocol::Classic {
             log_rebalance(event, &partitions, cx);
         }

@@ -32,6 +32,7 @@ pub(super) fn convert(reply: &Reply) -> Option<(&'static str, Data)> {
         Reply::Extended(ExtendedReply::Topics(topics)) => topics.to_data(),
         Reply::Extended(ExtendedReply::Offsets(offsets)) => offsets.to_data(),
         Reply::Extended(ExtendedReply::Timestamps(offsets)) => offsets.to_data(),
+        Reply::Extended(ExtendedReply::Truncations(truncations)) => truncations.to_data(),
         Reply::Extended(ExtendedReply::Metadata(cluster)) => cluster.to_data(),
         Reply::Extended(ExtendedReply::Configs(configs)) => configs.to_data(),
         Reply::Extended(ExtendedReply::Groups(groups)) => groups.to_data(),
