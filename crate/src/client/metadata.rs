@@ -196,6 +196,12 @@ impl Metadata {
         self.errors.clear();
     }
 
+    /// Whether the client has returned to bootstrap.servers, and has had no response since.
+    pub fn has_rebootstrapped(&self) -> bool {
+        // The first bootstrap has made the version 1.
+        self.response_version.is_none() && self.update_version > 1
+    }
+
     pub fn nodes(&self) -> &BTreeMap<i32, Address> {
         &self.nodes
     }

@@ -102,7 +102,8 @@ impl Producer {
     /// found that the node does not support it.
     fn request_producer_id(&mut self, not_before_ms: i64, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
-        if now_ms < not_before_ms {
+        // The bootstrap servers are known only until the next metadata arrives, and may be the only nodes that work.
+        if now_ms < not_before_ms && !self.network.metadata.has_rebootstrapped() {
             self.sender_wakeup_ms = Some(not_before_ms);
             return false;
         }
@@ -117,7 +118,7 @@ impl Producer {
         let Some(node) = ready_node else {
             let has_no_usable_node = candidate.is_none_or(|node| self.network.is_unavailable(node, now_ms));
             if has_no_usable_node {
-                // No backoff applies, because a rebootstrap offers a node only until the next metadata arrives.
+                self.set_needs_id(retry_at_ms);
                 self.network.metadata.request_update();
             }
             self.sender_wakeup_ms = Some(retry_at_ms);
