@@ -139,6 +139,7 @@ const REST: Parts = {
   package: [packageTests("npm package", "--rest", published)],
   wasm: [nodeTests("wasm under Node", filesIn("tests/wasm"), published, native)],
   simulation: quick.simulation,
+  cases: [nodeTests("our clients against the recordings of Apache's", "tests/oracle/cases.test.ts", native)],
   exercises: [
     nodeTests("the exercises' verdicts", "tests/exercises/checker.test.ts", published),
     nodeTests("steplog grade", "tests/exercises/grade.test.ts", published, native),

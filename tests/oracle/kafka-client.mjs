@@ -96,7 +96,7 @@ export async function runPrograms(experiment, { port, address, proxies }) {
   const file = join(directory, `${experiment.name}.json`);
   const [command, options] = (runner ??= compiled(directory));
   const clients = experiment.clients.map((client) =>
-    javaOf(client) ? { ...client, jvm: compiledClient(experiment.name, client) } : client,
+    javaOf(client) ? { ...client, jvm: compiledClient(experiment, client) } : client,
   );
   writeFileSync(file, JSON.stringify({ ...experiment, clients }));
   const child = spawn(command, [...options, address, file], {
@@ -152,9 +152,9 @@ function compiled(directory) {
 /** The directory and main class of a client's Java program. */
 function compiledClient(experiment, client) {
   const own = mkdtempSync(join(directory, "client-"));
-  const files = writeJava(experiment, client, own);
+  const { files, isProbed } = writeJava(experiment.args, client, own);
   javac(files, own);
-  return { directory: own, main: basename(files[0], ".java") };
+  return { directory: own, main: basename(files[0], ".java"), is_probed: isProbed };
 }
 
 function javac(sources, out) {

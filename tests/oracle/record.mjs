@@ -1,12 +1,13 @@
 // Records a file of tests/oracle/facts with Apache Kafka's own client. For an experiment, the file holds its programs
-// and the measurements of each run. The four outages predate experiments: their file's `setup` describes the run and
+// and the measurements of each run, and for a case all that it has printed. The four outages predate experiments: their file's `setup` describes the run and
 // its prose is kept, while `observed`, `stable`, `varying` and `texts` are measured again.
 import { spawn } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../../www/scripts/root.mjs";
-import { experiments, listed } from "../support/experiments.mjs";
+import { experiments, listed, listedFile } from "../support/experiments.mjs";
 import { javaCommand, oracle, oracleHome } from "../support/processes.mjs";
+import { caseNames, recordingPath, variantsNamed, withRun } from "./cases.ts";
 import { definition, hook, runWithKafkaClient } from "./kafka-client.mjs";
 import { shareClusters } from "./shared-cluster.ts";
 
@@ -23,19 +24,36 @@ const path = (name) => join(FACTS, `${name}.json`);
 const read = (name) => JSON.parse(readFileSync(path(name), "utf8"));
 const isOutage = (name) => existsSync(path(name)) && read(name).setup?.sends !== undefined;
 
-/** Every experiment, and the outage files, whose `setup` gives the number and interval of sends. */
+const isCase = (name) => caseNames.includes(name.split("+")[0]);
+
+/** Every experiment and case, and the outage files, whose `setup` gives the number and interval of sends. */
 export function recordable() {
   const names = readdirSync(FACTS).flatMap((file) => /^(.+)\.json$/.exec(file)?.[1] ?? []);
-  return [...new Set([...experiments, ...names.filter(isOutage)])].sort();
+  return [...new Set([...experiments, ...caseNames, ...names.filter(isOutage)])].sort();
 }
 
 /** Runs each `RUNS` times on fresh clusters and writes its file. Returns whether all succeeded. */
 export async function record(names, port) {
   for (const name of names.filter(isOutage)) await recordOutage(name, port);
-  const experiments = names.filter((name) => !isOutage(name)).map(listed);
+  for (const variant of names.filter(isCase).flatMap(variantsNamed)) await recordCase(variant, port);
+
+  const experiments = names.filter((name) => !isOutage(name) && !isCase(name)).map(listed);
   let written = 0;
   for (const set of shareClusters(experiments)) written += await recordExperiments(set, port);
   return written === experiments.length;
+}
+
+/** Adds the runs to those that the variant has, so that a rare outcome of a race is kept. */
+async function recordCase(variant, port) {
+  const experiment = listedFile(variant.write(), variant.name);
+  for (let run = 1; run <= RUNS; run += 1) {
+    const result = (await runWithKafkaClient([experiment], port)).get(variant.name);
+    if (result instanceof Error) throw result;
+
+    const recording = withRun(variant, result.printed);
+    writeFileSync(recordingPath(variant), `${JSON.stringify(recording, null, 1)}\n`);
+    console.log(`${variant.name}, run ${recording.runs}: ${result.elapsed_ms} ms`);
+  }
 }
 
 /** Returns how many files it wrote. An experiment that fails in any run keeps its old file. */

@@ -54,8 +54,11 @@ export function variantArguments(name) {
   return [experiment, ...knobs.flatMap((knob) => ["--knob", knob])];
 }
 
-/** An experiment's entry in `steplog list --json`: its nodes, topics and clients with Kafka's keys. */
-export const listed = (name) => ({ ...list(...variantArguments(name))[0], name });
+/** An experiment's entry in `steplog list --json`: its nodes, topics and clients with Kafka's keys. `args` select it. */
+export const listed = (name) => ({ ...list(...variantArguments(name))[0], name, args: variantArguments(name) });
+
+/** Like `listed`, for an experiment file. */
+export const listedFile = (path, name) => ({ ...list(path)[0], name, args: [path] });
 
 /** The Java program of a listed client, or undefined if it has none. */
 export const javaOf = ({ steps }) => steps?.[0]?.what.Java;

@@ -35,8 +35,13 @@ final class JavaClient implements Runnable {
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(List.of(
             "-cp", System.getProperty("java.class.path") + ":" + client.at("/jvm/directory").asText(), "Probe", bootstrap,
-            experiment.at("/topics/0/name").asText(), client.at("/jvm/main").asText(), program.get("processing").toString()));
+            isProbed() ? experiment.at("/topics/0/name").asText() : "", client.at("/jvm/main").asText(), program.get("processing").toString()));
         while (waiting.size() <= kills.size() + program.get("restart_after").size()) waiting.add(new Jvm(command, waiting.size()));
+    }
+
+    /** Whether its clients report to the probe. Otherwise only its output is known, and it does its own waiting. */
+    boolean isProbed() {
+        return client.at("/jvm/is_probed").asBoolean();
     }
 
     boolean isEndless() {
@@ -76,7 +81,7 @@ final class JavaClient implements Runnable {
 
     /** Otherwise a slow machine could record that a consumer had nothing to read. */
     private void requireFetch() {
-        if (client.get("kind").asText().equals("Consumer") && !current.hasFetched)
+        if (isProbed() && client.get("kind").asText().equals("Consumer") && !current.hasFetched)
             throw new IllegalStateException(name + " ended before its first fetch: record on an idle machine");
     }
 

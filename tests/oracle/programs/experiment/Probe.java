@@ -13,11 +13,12 @@ import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.metrics.*;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Utils;
+import org.slf4j.LoggerFactory;
 
 /**
  * The main class of a {@link JavaClient}'s process. It runs the program, and reports what that prints, polls, handles
  * and sends: one JSON array per line. Each report waits for a reply, so that a kill can come right after it.
- * Arguments: bootstrap, a topic, the program's class, and the times of `handle` in microseconds as a JSON array.
+ * Arguments: bootstrap, a topic to warm up with or "", the program's class, and the times of `handle` in microseconds as a JSON array.
  */
 public final class Probe implements ConsumerInterceptor<Object, Object>, ProducerInterceptor<Object, Object>, MetricsReporter {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -31,7 +32,10 @@ public final class Probe implements ConsumerInterceptor<Object, Object>, Produce
     public static void main(String[] args) throws Throwable {
         bootstrap = args[0];
         processing = JSON.readTree(args[3]);
-        warmUp(args[1]);
+        System.setProperty("bootstrap.servers", bootstrap);
+        if (!args[1].isEmpty()) warmUp(args[1]);
+        // The log keeps the standard error that it finds at its start, so its lines are not reported.
+        LoggerFactory.getLogger(Probe.class);
         System.setOut(reportedLines());
         System.setErr(reportedLines());
         report("ready");
