@@ -79,6 +79,7 @@ public final class KafkaErrors {
             case "KafkaStorageException": return new KafkaStorageException(m);
             case "LeaderNotAvailableException": return new LeaderNotAvailableException(m);
             case "NetworkException": return new NetworkException(m);
+            case "NoReassignmentInProgressException": return new NoReassignmentInProgressException(m);
             case "NotCoordinatorException": return new NotCoordinatorException(m);
             case "NotEnoughReplicasAfterAppendException": return new NotEnoughReplicasAfterAppendException(m);
             case "NotEnoughReplicasException": return new NotEnoughReplicasException(m);
@@ -99,6 +100,7 @@ public final class KafkaErrors {
             case "TransactionAbortableException": return new TransactionAbortableException(m);
             case "TransactionAbortedException": return new TransactionAbortedException(m);
             case "TransactionalIdAuthorizationException": return new TransactionalIdAuthorizationException(m);
+            case "TransactionalIdNotFoundException": return new TransactionalIdNotFoundException(m);
             case "UnknownMemberIdException": return new UnknownMemberIdException(m);
             case "UnknownProducerIdException": return new UnknownProducerIdException(m);
             case "UnknownServerException": return new UnknownServerException(m);

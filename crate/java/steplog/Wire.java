@@ -39,6 +39,9 @@ public final class Wire {
         for (Object pair : (Object[]) pairs) map.put(partition(at(pair, 0)), value.apply(at(pair, 1)));
         return map;
     }
+    static OptionalLong optionalLong(Object it) {
+        return it == null ? OptionalLong.empty() : OptionalLong.of((Long) it);
+    }
     static Optional<Integer> epoch(Object offset) { return Optional.ofNullable((Integer) at(offset, 1)); }
     static Map<TopicPartition, OffsetAndMetadata> offsets(Object pairs) {
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();

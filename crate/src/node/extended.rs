@@ -183,6 +183,22 @@ pub enum ExtendedAdminCommand {
         group: String,
         offsets: Vec<(TopicPartition, OffsetAndMetadata)>,
     },
+    /// Starts to move a partition to `replicas`, or with `None` cancels its reassignment.
+    #[non_exhaustive]
+    Reassign {
+        partition: TopicPartition,
+        replicas: Option<Vec<i32>>,
+    },
+    /// Lists the ongoing reassignments, of all partitions if `partitions` is `None`. Reply: `Reassignments`.
+    #[non_exhaustive]
+    ListReassignments {
+        partitions: Option<Vec<TopicPartition>>,
+    },
+    /// Asks a partition's leader for its active producers. Reply: `Producers`.
+    #[non_exhaustive]
+    DescribeProducers {
+        partition: TopicPartition,
+    },
 }
 
 impl ExtendedAdminCommand {
@@ -204,6 +220,9 @@ impl ExtendedAdminCommand {
             ExtendedAdminCommand::CreateTopic { .. } => "createTopics",
             ExtendedAdminCommand::CreatePartitions { .. } => "createPartitions",
             ExtendedAdminCommand::AlterConfigs { .. } => "incrementalAlterConfigs",
+            ExtendedAdminCommand::Reassign { .. } => "alterPartitionReassignments",
+            ExtendedAdminCommand::ListReassignments { .. } => "listPartitionReassignments",
+            ExtendedAdminCommand::DescribeProducers { .. } => "describeProducers",
         }
     }
 }
@@ -244,6 +263,8 @@ pub enum ExtendedReply {
     Log(LogEvent),
     /// For each partition, its position and the first offset that is known to diverge.
     Truncations(Vec<(TopicPartition, (i64, Option<OffsetAndMetadata>))>),
+    Reassignments(Vec<(TopicPartition, PartitionReassignment)>),
+    Producers(Vec<ActiveProducer>),
 }
 
 /// What Kafka's client logs.
@@ -334,4 +355,25 @@ pub struct GroupListing {
     pub group_type: String,
     pub protocol: String,
     pub state: String,
+}
+
+/// Kafka's PartitionReassignment.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct PartitionReassignment {
+    pub(crate) replicas: Vec<i32>,
+    pub(crate) adding: Vec<i32>,
+    pub(crate) removing: Vec<i32>,
+}
+
+/// Kafka's ProducerState, as the admin client returns it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct ActiveProducer {
+    pub(crate) id: i64,
+    pub(crate) epoch: i32,
+    pub(crate) last_sequence: i32,
+    pub(crate) last_timestamp: i64,
+    /// The epoch of the coordinator that wrote its last marker.
+    pub(crate) coordinator_epoch: Option<i32>,
+    /// The first offset of its open transaction.
+    pub(crate) transaction_start_offset: Option<i64>,
 }

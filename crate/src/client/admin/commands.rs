@@ -71,7 +71,7 @@ pub(super) fn run(command: AdminCommand, attempt: &mut Attempt<'_>) -> Attempted
         }
         AdminCommand::ElectLeaders { partition, unclean } => elect_leader(partition, unclean, attempt),
         AdminCommand::DeleteRecords { partition, offset } => delete_records(partition, offset, attempt),
-        AdminCommand::Reassign { partition, replicas } => reassign(partition, replicas, attempt),
+        AdminCommand::Reassign { partition, replicas } => reassign(partition, Some(replicas), attempt),
         AdminCommand::DescribePartition { partition } => describe_partition(partition, attempt),
         AdminCommand::CountPartitions { topic } => count_partitions(topic, attempt),
         AdminCommand::DescribeQuorum => describe_quorum(attempt),
@@ -100,7 +100,7 @@ pub(super) fn run(command: AdminCommand, attempt: &mut Attempt<'_>) -> Attempted
 
 /// Sends a request and decodes its response. Retries if the response is lost or malformed. `build` makes the request
 /// from the API version and the milliseconds left until the call's deadline.
-fn send<M: Message, R: Message>(
+pub(super) fn send<M: Message, R: Message>(
     attempt: &mut Attempt<'_>,
     route: Route,
     build: impl Fn(i16, i32) -> M + Send + Sync + 'static,
@@ -109,7 +109,7 @@ fn send<M: Message, R: Message>(
 }
 
 /// The first entry of a response. Retries if there is none.
-fn first<T>(entries: Vec<T>) -> Attempted<T> {
+pub(super) fn first<T>(entries: Vec<T>) -> Attempted<T> {
     entries.into_iter().next().ok_or(Failure::Retry)
 }
 
@@ -305,8 +305,12 @@ fn delete_records(partition: TopicPartition, offset: i64, attempt: &mut Attempt<
     Ok(Reply::Done)
 }
 
-fn reassign(partition: TopicPartition, replicas: Vec<i32>, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
-    let build = move |_, timeout_ms| requests::reassign(&[(&partition, Some(&replicas))], timeout_ms);
+pub(super) fn reassign(
+    partition: TopicPartition,
+    replicas: Option<Vec<i32>>,
+    attempt: &mut Attempt<'_>,
+) -> Attempted<Reply> {
+    let build = move |_, timeout_ms| requests::reassign(&[(&partition, replicas.as_ref())], timeout_ms);
     let response: AlterPartitionReassignmentsResponse = send(attempt, Route::AnyBroker, build)?;
 
     let topic = response.responses.into_iter().next();

@@ -119,9 +119,14 @@ pub(super) fn alter_offsets(
 pub(super) fn describe_transaction(id: &str, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     let request = DescribeTransactionsRequest { transactional_ids: vec![id.to_owned()], ..Default::default() };
     let done = attempt.send_to(Route::Coordinator(CoordinatorKey::Transaction(id.to_owned())), request)?;
-    read_transaction(done)
-        .map(Reply::Transaction)
-        .map_err(|error| resend_or_fail(error, not_found_message(error, id)))
+    read_transaction(done).map(Reply::Transaction).map_err(|error| {
+        let reason = match error {
+            ErrorCode::TRANSACTIONAL_ID_NOT_FOUND => "because the ID could not be found",
+            ErrorCode::TRANSACTIONAL_ID_AUTHORIZATION_FAILED => "due to authorization failure",
+            _ => "due to unexpected error",
+        };
+        resend_or_fail(error, Some(format!("DescribeTransactions request for transactionalId `{id}` failed {reason}")))
+    })
 }
 
 fn group_route(group: &str) -> Route {
@@ -226,6 +231,7 @@ fn read_transaction(done: &Completion) -> Result<TransactionDescription, ErrorCo
         producer_id: state.producer_id,
         producer_epoch: state.producer_epoch,
         timeout_ms: state.transaction_timeout_ms,
+        start_time_ms: Some(state.transaction_start_time_ms).filter(|ms| *ms >= 0),
         partitions: topics::flatten(state.topics.into_iter().map(|topic| (topic.topic, topic.partitions))),
     })
 }

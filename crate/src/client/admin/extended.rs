@@ -3,18 +3,23 @@
 use super::attempt::{Attempt, Attempted, Failure, check, result};
 use super::commands::{
     READ_COMMITTED, READ_UNCOMMITTED, alter_configs, create_partitions, create_topics, describe_configs,
-    describe_whole_topic, list_offset, partition_state,
+    describe_whole_topic, first, list_offset, partition_state, reassign, send,
 };
-use super::coordinated;
+use super::outgoing::Route;
+use super::{coordinated, requests};
 use crate::client::metadata::describe_response;
 use crate::client::topics;
 use crate::node::{
-    ClusterMetadata, ConfigEntry, DescribedConfig, ExtendedAdminCommand, ExtendedReply, GroupListing, NewTopic,
-    PartitionInfo, Reply, TopicDescription, TopicPartition,
+    ActiveProducer, ClusterMetadata, ConfigEntry, DescribedConfig, ExtendedAdminCommand, ExtendedReply, GroupListing,
+    NewTopic, PartitionInfo, PartitionReassignment, Reply, TopicDescription, TopicPartition,
 };
 use crate::ordered::BTreeSet;
+use crate::wire::messages::administration::describe_producers::{
+    DescribeProducersRequest, DescribeProducersResponse, TopicRequest,
+};
 use crate::wire::messages::delete_groups::{DeleteGroupsRequest, DeleteGroupsResponse};
 use crate::wire::messages::list_groups::{ListGroupsRequest, ListGroupsResponse};
+use crate::wire::messages::reassignments::ListPartitionReassignmentsResponse;
 
 pub(super) fn run(command: ExtendedAdminCommand, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     let reply = match command {
@@ -52,6 +57,9 @@ pub(super) fn run(command: ExtendedAdminCommand, attempt: &mut Attempt<'_>) -> A
         ExtendedAdminCommand::AlterConfigs { resource, changes, operations, validate_only } => {
             return alter_configs(resource, changes, operations, validate_only, attempt);
         }
+        ExtendedAdminCommand::Reassign { partition, replicas } => return reassign(partition, replicas, attempt),
+        ExtendedAdminCommand::ListReassignments { partitions } => list_reassignments(partitions, attempt)?,
+        ExtendedAdminCommand::DescribeProducers { partition } => describe_producers(partition, attempt)?,
     };
     Ok(reply.into())
 }
@@ -135,4 +143,44 @@ fn delete_group(group: String, attempt: &mut Attempt<'_>) -> Attempted<Reply> {
     let deletion = response.results.first().ok_or(Failure::Retry)?;
     check(deletion.error_code, None)?;
     Ok(Reply::Done)
+}
+
+fn list_reassignments(partitions: Option<Vec<TopicPartition>>, attempt: &mut Attempt<'_>) -> Attempted<ExtendedReply> {
+    let build = move |_, timeout_ms| requests::list_reassignments(partitions.as_deref(), timeout_ms);
+    let response: ListPartitionReassignmentsResponse = send(attempt, Route::AnyBroker, build)?;
+    check(response.error_code, response.error_message.as_deref())?;
+
+    let mut reassignments = Vec::new();
+    for topic in response.topics {
+        for ongoing in topic.partitions {
+            let partition = TopicPartition { topic: topic.name.clone(), partition: ongoing.partition_index };
+            let reassignment = PartitionReassignment {
+                replicas: ongoing.replicas,
+                adding: ongoing.adding_replicas,
+                removing: ongoing.removing_replicas,
+            };
+            reassignments.push((partition, reassignment));
+        }
+    }
+    Ok(ExtendedReply::Reassignments(reassignments))
+}
+
+fn describe_producers(partition: TopicPartition, attempt: &mut Attempt<'_>) -> Attempted<ExtendedReply> {
+    let name = partition.topic.clone();
+    let topic = TopicRequest { name, partition_indexes: vec![partition.partition], ..Default::default() };
+    let request = DescribeProducersRequest { topics: vec![topic], ..Default::default() };
+    let response: DescribeProducersResponse = send(attempt, Route::Leader(partition), move |_, _| request.clone())?;
+
+    let described = first(first(response.topics)?.partitions)?;
+    check(described.error_code, described.error_message.as_deref())?;
+
+    let producers = described.active_producers.into_iter().map(|producer| ActiveProducer {
+        id: producer.producer_id,
+        epoch: producer.producer_epoch,
+        last_sequence: producer.last_sequence,
+        last_timestamp: producer.last_timestamp,
+        coordinator_epoch: Some(producer.coordinator_epoch).filter(|epoch| *epoch >= 0),
+        transaction_start_offset: Some(producer.current_txn_start_offset).filter(|offset| *offset >= 0),
+    });
+    Ok(ExtendedReply::Producers(producers.collect()))
 }

@@ -18,7 +18,8 @@ use crate::wire::messages::elect_leaders::{ElectLeadersRequest, TopicPartitions}
 use crate::wire::messages::list_offsets::{ListOffsetsPartition, ListOffsetsRequest, ListOffsetsTopic};
 use crate::wire::messages::offset_commit::OffsetCommitRequest;
 use crate::wire::messages::reassignments::{
-    AlterPartitionReassignmentsRequest, ReassignablePartition, ReassignableTopic,
+    AlterPartitionReassignmentsRequest, ListPartitionReassignmentsRequest, ListPartitionReassignmentsTopics,
+    ReassignablePartition, ReassignableTopic,
 };
 
 /// Timestamps of ListOffsets.
@@ -138,6 +139,22 @@ pub fn reassign(
     });
     let topics = by_topic(entries, |name, partitions| ReassignableTopic { name, partitions, ..Default::default() });
     AlterPartitionReassignmentsRequest { topics, timeout_ms, ..Default::default() }
+}
+
+/// Asks for the reassignments of these partitions, or with `None` of all.
+pub(super) fn list_reassignments(
+    partitions: Option<&[TopicPartition]>,
+    timeout_ms: i32,
+) -> ListPartitionReassignmentsRequest {
+    let topics = partitions.map(|partitions| {
+        let entries = partitions.iter().map(|partition| (partition, partition.partition));
+        by_topic(entries, |name, partition_indexes| ListPartitionReassignmentsTopics {
+            name,
+            partition_indexes,
+            ..Default::default()
+        })
+    });
+    ListPartitionReassignmentsRequest { topics, timeout_ms, ..Default::default() }
 }
 
 /// Builds a ListOffsets request as a `read_uncommitted` consumer sends it.

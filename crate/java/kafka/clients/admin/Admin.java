@@ -92,6 +92,35 @@ public interface Admin extends AutoCloseable {
     }
     AlterConsumerGroupOffsetsResult alterConsumerGroupOffsets(
         String group, Map<TopicPartition, OffsetAndMetadata> offsets, AlterConsumerGroupOffsetsOptions options);
+    default AlterPartitionReassignmentsResult alterPartitionReassignments(
+        Map<TopicPartition, Optional<NewPartitionReassignment>> targets) {
+        return alterPartitionReassignments(targets, new AlterPartitionReassignmentsOptions());
+    }
+    AlterPartitionReassignmentsResult alterPartitionReassignments(
+        Map<TopicPartition, Optional<NewPartitionReassignment>> targets, AlterPartitionReassignmentsOptions options);
+    default ListPartitionReassignmentsResult listPartitionReassignments() {
+        return listPartitionReassignments(new ListPartitionReassignmentsOptions());
+    }
+    default ListPartitionReassignmentsResult listPartitionReassignments(ListPartitionReassignmentsOptions options) {
+        return listPartitionReassignments(Optional.<Set<TopicPartition>>empty(), options);
+    }
+    default ListPartitionReassignmentsResult listPartitionReassignments(Set<TopicPartition> partitions) {
+        return listPartitionReassignments(partitions, new ListPartitionReassignmentsOptions());
+    }
+    default ListPartitionReassignmentsResult listPartitionReassignments(
+        Set<TopicPartition> partitions, ListPartitionReassignmentsOptions options) {
+        return listPartitionReassignments(Optional.of(partitions), options);
+    }
+    ListPartitionReassignmentsResult listPartitionReassignments(
+        Optional<Set<TopicPartition>> partitions, ListPartitionReassignmentsOptions options);
+    default DescribeProducersResult describeProducers(Collection<TopicPartition> partitions) {
+        return describeProducers(partitions, new DescribeProducersOptions());
+    }
+    DescribeProducersResult describeProducers(Collection<TopicPartition> partitions, DescribeProducersOptions options);
+    default DescribeTransactionsResult describeTransactions(Collection<String> ids) {
+        return describeTransactions(ids, new DescribeTransactionsOptions());
+    }
+    DescribeTransactionsResult describeTransactions(Collection<String> ids, DescribeTransactionsOptions options);
     default void close() { close(Duration.ofMillis(Long.MAX_VALUE)); }
     void close(Duration timeout);
     @Removed("close(Duration.ofMillis($2.toMillis($1)))")

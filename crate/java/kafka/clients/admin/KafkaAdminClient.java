@@ -4,6 +4,7 @@ package org.apache.kafka.clients.admin;
 import java.time.Duration;
 import java.util.*;
 import java.util.function.Function;
+import org.apache.kafka.clients.admin.DescribeProducersResult.PartitionProducerState;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.*;
@@ -202,6 +203,34 @@ public class KafkaAdminClient extends AdminClient {
         String group, Map<TopicPartition, OffsetAndMetadata> offsets, AlterConsumerGroupOffsetsOptions options) {
         return new AlterConsumerGroupOffsetsResult(offsets.keySet(),
             submit(options, "alterGroupOffsets", group, Wire.ofOffsets(offsets)));
+    }
+
+    public AlterPartitionReassignmentsResult alterPartitionReassignments(
+        Map<TopicPartition, Optional<NewPartitionReassignment>> targets, AlterPartitionReassignmentsOptions options) {
+        return new AlterPartitionReassignmentsResult(each(targets.keySet(), partition -> {
+            Optional<NewPartitionReassignment> target = targets.get(partition);
+            Object replicas = target.isPresent() ? target.get().targetReplicas().toArray() : null;
+            return execute(options, "reassign", Wire.of(partition), replicas);
+        }));
+    }
+    public ListPartitionReassignmentsResult listPartitionReassignments(
+        Optional<Set<TopicPartition>> partitions, ListPartitionReassignmentsOptions options) {
+        Object wanted = partitions.isPresent() ? Wire.ofPartitions(partitions.get()) : null;
+        return new ListPartitionReassignmentsResult(map(submit(options, "listReassignments", wanted), pairs ->
+            Wire.byPartition(pairs, new HashMap<TopicPartition, PartitionReassignment>(),
+                it -> new PartitionReassignment((Object[]) it))));
+    }
+
+    public DescribeProducersResult describeProducers(
+        Collection<TopicPartition> partitions, DescribeProducersOptions options) {
+        return new DescribeProducersResult(each(partitions, partition -> map(
+            submit(options, "describeProducers", (Object) Wire.of(partition)),
+            producers -> new PartitionProducerState(Wire.read(producers, it -> new ProducerState(it))))));
+    }
+    public DescribeTransactionsResult describeTransactions(
+        Collection<String> ids, DescribeTransactionsOptions options) {
+        return new DescribeTransactionsResult(each(ids, id ->
+            map(submit(options, "describeTransaction", id), it -> new TransactionDescription((Object[]) it))));
     }
 
     public void close(Duration timeout) {

@@ -76,6 +76,7 @@ fn admin(name: &str, args: &mut Arguments) -> Option<AdminCommand> {
         "deleteTopic" => AdminCommand::DeleteTopics { topics: vec![args.take()?] },
         "deleteRecords" => AdminCommand::DeleteRecords { partition: args.take()?, offset: args.take()? },
         "describeGroup" => AdminCommand::DescribeGroup { group: args.take()? },
+        "describeTransaction" => AdminCommand::DescribeTransaction { transactional_id: args.take()? },
         _ => AdminCommand::Extended(extended_admin(name, args)?),
     })
 }
@@ -91,6 +92,9 @@ fn extended_admin(name: &str, args: &mut Arguments) -> Option<ExtendedAdminComma
             timestamp: args.take()?,
             read_committed: args.take()?,
         },
+        "reassign" => ExtendedAdminCommand::Reassign { partition: args.take()?, replicas: args.take()? },
+        "listReassignments" => ExtendedAdminCommand::ListReassignments { partitions: args.take()? },
+        "describeProducers" => ExtendedAdminCommand::DescribeProducers { partition: args.take()? },
         "listGroups" => ExtendedAdminCommand::ListGroups,
         "deleteGroup" => ExtendedAdminCommand::DeleteGroup { group: args.take()? },
         "listGroupOffsets" => ExtendedAdminCommand::FetchGroupOffsets {

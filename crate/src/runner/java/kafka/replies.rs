@@ -2,9 +2,10 @@
 
 use crate::java::Data;
 use crate::node::{
-    ClusterMetadata, ClusterNode, ConsumerRecord, DescribedConfig, ExtendedReply, FetchedBatch, GroupDescription,
-    GroupListing, GroupMetadata, MemberDescription, MemberDetails, OffsetAndMetadata, OffsetAndTimestamp,
-    PartitionInfo, RebalanceEvent, RecordMetadata, Reply, TopicDescription, TopicPartition,
+    ActiveProducer, ClusterMetadata, ClusterNode, ConsumerRecord, DescribedConfig, ExtendedReply, FetchedBatch,
+    GroupDescription, GroupListing, GroupMetadata, MemberDescription, MemberDetails, OffsetAndMetadata,
+    OffsetAndTimestamp, PartitionInfo, PartitionReassignment, RebalanceEvent, RecordMetadata, Reply, TopicDescription,
+    TopicPartition, TransactionDescription,
 };
 use crate::record::{Batch, TimestampType};
 use crate::runner::java::data::{ToData, list, to_data};
@@ -29,6 +30,9 @@ pub(super) fn convert(reply: &Reply) -> Option<(&'static str, Data)> {
         Reply::Assignment(partitions) => partitions.to_data(),
         Reply::GroupMetadata(group) => group.to_data(),
         Reply::Group(group) => group.to_data(),
+        Reply::Transaction(transaction) => transaction.to_data(),
+        Reply::Extended(ExtendedReply::Reassignments(reassignments)) => reassignments.to_data(),
+        Reply::Extended(ExtendedReply::Producers(producers)) => producers.to_data(),
         Reply::Extended(ExtendedReply::Topics(topics)) => topics.to_data(),
         Reply::Extended(ExtendedReply::Offsets(offsets)) => offsets.to_data(),
         Reply::Extended(ExtendedReply::Timestamps(offsets)) => offsets.to_data(),
@@ -108,6 +112,24 @@ to_data! {
         group.members,
         group.is_simple,
         group.target_assignment_epoch,
+    ];
+    ongoing: PartitionReassignment => list![ongoing.replicas, ongoing.adding, ongoing.removing];
+    producer: ActiveProducer => list![
+        producer.id,
+        producer.epoch,
+        producer.last_sequence,
+        producer.last_timestamp,
+        producer.coordinator_epoch,
+        producer.transaction_start_offset,
+    ];
+    transaction: TransactionDescription => list![
+        transaction.coordinator,
+        transaction.state,
+        transaction.producer_id,
+        i32::from(transaction.producer_epoch),
+        transaction.timeout_ms,
+        transaction.start_time_ms,
+        transaction.partitions,
     ];
     member: MemberDescription => {
         list![member.member_id, member.group_instance_id, member.client_id, member.assignment, member.details]

@@ -1,0 +1,3 @@
+package org.apache.kafka.clients.admin;
+
+public class DescribeProducersOptions extends AbstractOptions<DescribeProducersOptions> {}

@@ -1,0 +1,3 @@
+package org.apache.kafka.clients.admin;
+
+public class DescribeTransactionsOptions extends AbstractOptions<DescribeTransactionsOptions> {}

@@ -1,0 +1,5 @@
+package org.apache.kafka.common.errors;
+
+public class NoReassignmentInProgressException extends ApiException {
+    public NoReassignmentInProgressException(String m) { super(m); }
+}

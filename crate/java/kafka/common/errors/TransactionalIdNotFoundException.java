@@ -1,0 +1,5 @@
+package org.apache.kafka.common.errors;
+
+public class TransactionalIdNotFoundException extends ApiException {
+    public TransactionalIdNotFoundException(String m) { super(m); }
+}
