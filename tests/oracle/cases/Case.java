@@ -140,6 +140,26 @@ class Case {
         return new KafkaConsumer<>(config(defaults, pairs), new StringDeserializer(), new StringDeserializer());
     }
 
+    static KafkaShareConsumer<String, String> shareConsumer(Object... pairs) {
+        List<Object> defaults = List.of("group.id", name, "fetch.max.wait.ms", 100);
+        return new KafkaShareConsumer<>(config(defaults, pairs), new StringDeserializer(), new StringDeserializer());
+    }
+
+    /** A share consumer that acknowledges explicitly, in a group that starts at the first record. */
+    static KafkaShareConsumer<String, String> explicitMember(Object... pairs) throws Exception {
+        List<Object> all = new ArrayList<>(List.of("share.acknowledgement.mode", "explicit"));
+        all.addAll(Arrays.asList(pairs));
+        return member(all.toArray());
+    }
+
+    /** A share consumer that has subscribed, in a group that starts at the first record. */
+    static KafkaShareConsumer<String, String> member(Object... pairs) throws Exception {
+        setGroupConfig("share.auto.offset.reset", "earliest");
+        var consumer = shareConsumer(pairs);
+        consumer.subscribe(List.of(name));
+        return consumer;
+    }
+
     // ---- topics and records ----
 
     static TopicPartition partition(int index) { return new TopicPartition(name, index); }
@@ -193,6 +213,30 @@ class Case {
         long end = System.currentTimeMillis() + millis;
         until(() -> System.currentTimeMillis() >= end, () -> consumer.poll(ms(100)).forEach(record -> records.add(text(record))));
         return records;
+    }
+
+    /** Polls until one poll returns records, and prints them with their delivery counts. */
+    static List<ConsumerRecord<String, String>> receive(ShareConsumer<String, String> consumer) throws Exception {
+        List<ConsumerRecord<String, String>> records = new ArrayList<>();
+        until(() -> !records.isEmpty(), () -> consumer.poll(ms(100)).forEach(records::add));
+        print(records.stream().map(record -> text(record) + "#" + record.deliveryCount().get()).toList());
+        return records;
+    }
+
+    /** Polls for a second, and prints how many records it has received. */
+    static void receiveNothing(ShareConsumer<String, String> consumer) {
+        int count = 0;
+        for (int i = 0; i < 10; i++) count += consumer.poll(ms(100)).count();
+        print(count + " more");
+    }
+
+    /** Commits the acknowledgements, and prints the result for each partition. */
+    static void commit(ShareConsumer<String, String> consumer) {
+        show("commitSync", () -> {
+            List<String> results = new ArrayList<>();
+            consumer.commitSync().forEach((part, e) -> results.add(part.topicPartition() + " " + describe(e.orElse(null))));
+            return sorted(results);
+        });
     }
 
     /** Polls until it has this many partitions. */

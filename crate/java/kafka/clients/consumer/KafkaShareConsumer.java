@@ -4,6 +4,7 @@ package org.apache.kafka.clients.consumer;
 import java.time.Duration;
 import java.util.*;
 import org.apache.kafka.common.*;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RecordDeserializationException;
 import org.apache.kafka.common.serialization.Deserializer;
 import steplog.*;
@@ -14,6 +15,7 @@ public class KafkaShareConsumer<K, V> implements ShareConsumer<K, V> {
     /** Those of the latest commitSync(). */
     private Map<TopicIdPartition, Optional<KafkaException>> results = new HashMap<>();
     private Call commit;
+    private boolean isInCallback;
 
     public KafkaShareConsumer(Map<String, Object> configs) { this(configs, null, null); }
     public KafkaShareConsumer(Properties properties) { this(properties, null, null); }
@@ -43,16 +45,36 @@ public class KafkaShareConsumer<K, V> implements ShareConsumer<K, V> {
         for (Object offset : (Object[]) it[2]) offsets.add((Long) offset);
         AcknowledgementCommitCallback current = callback;
         if (current != null) delegate.callbacks.add(() -> {
+            isInCallback = true;
             try {
                 current.onComplete(Map.of(partition, Collections.unmodifiableSet(offsets)), failure);
-            } catch (Exception e) { ClientConfig.warn(current, e); }
+            } catch (Exception e) {
+                ClientConfig.warn(current, e);
+            } finally {
+                isInCallback = false;
+            }
         });
     }
 
-    public Set<String> subscription() { return delegate.subscription(); }
-    public void subscribe(Collection<String> topics) { delegate.subscribe(topics, null); }
-    public void unsubscribe() { delegate.leave("unsubscribe"); }
-    public ConsumerRecords<K, V> poll(Duration timeout) { return delegate.locked(() -> pollLocked(timeout)); }
+    /** The callback may call only wakeup(). */
+    private ConsumerDelegate<K, V> accessible() {
+        if (isInCallback) {
+            throw new IllegalStateException(
+                "KafkaShareConsumer methods are not accessible from user-defined acknowledgement commit callback.");
+        }
+        return delegate;
+    }
+
+    public Set<String> subscription() { return accessible().subscription(); }
+    public void subscribe(Collection<String> topics) { accessible().subscribe(topics, null); }
+    public void unsubscribe() { accessible().leave("unsubscribe"); }
+    public ConsumerRecords<K, V> poll(Duration timeout) {
+        try {
+            return accessible().locked(() -> pollLocked(timeout));
+        } catch (InterruptException e) {
+            throw new InterruptException("Timeout waiting for results from fetching records");
+        }
+    }
     private ConsumerRecords<K, V> pollLocked(Duration timeout) {
         Map<TopicPartition, List<ConsumerRecord<K, V>>> records = new LinkedHashMap<>();
         for (Object fetched : (Object[]) delegate.await(delegate.startPoll(timeout), true).result()) {
@@ -68,11 +90,11 @@ public class KafkaShareConsumer<K, V> implements ShareConsumer<K, V> {
     }
     public void acknowledge(ConsumerRecord<K, V> record) { acknowledge(record, AcknowledgeType.ACCEPT); }
     public void acknowledge(ConsumerRecord<K, V> record, AcknowledgeType type) {
-        delegate.call("acknowledge", Wire.list(record.topic(), record.partition()), record.offset(), (int) type.id);
+        accessible().call("acknowledge", Wire.list(record.topic(), record.partition()), record.offset(), (int) type.id);
     }
     public Map<TopicIdPartition, Optional<KafkaException>> commitSync() { return commitSync(null); }
     public Map<TopicIdPartition, Optional<KafkaException>> commitSync(Duration timeout) {
-        return delegate.locked(() -> {
+        return accessible().locked(() -> {
             results = new HashMap<>();
             commit = delegate.channel.start(timeout, "commitSync");
             delegate.await(commit, true);
@@ -82,7 +104,7 @@ public class KafkaShareConsumer<K, V> implements ShareConsumer<K, V> {
         });
     }
     public void commitAsync() {
-        delegate.locked(() -> {
+        accessible().locked(() -> {
             Call call = delegate.channel.start(null, "commitAsync");
             delegate.channel.awaitUninterruptibly(() -> call.returned);
             delegate.channel.forget(call);
@@ -90,9 +112,11 @@ public class KafkaShareConsumer<K, V> implements ShareConsumer<K, V> {
         });
     }
     public void setAcknowledgementCommitCallback(AcknowledgementCommitCallback callback) {
-        delegate.locked(() -> this.callback = callback);
+        accessible().locked(() -> this.callback = callback);
     }
     public void wakeup() { delegate.wakeup(); }
     public void close() { close(Duration.ofSeconds(30)); }
-    public void close(Duration timeout) { delegate.close(timeout, List.<AutoCloseable>of(), "Kafka share consumer"); }
+    public void close(Duration timeout) {
+        accessible().close(timeout, List.<AutoCloseable>of(), "Kafka share consumer");
+    }
 }
