@@ -138,14 +138,15 @@ test("no correction is written that would change what a block means", async () =
   const seeks =
     'consumer.subscribe(List.of("orders"));\nconsumer.poll(0);\nconsumer.seekToBeginning(consumer.assignment());';
   const joins = 'consumer.subscribe(List.of("refunds"));\nconsumer.poll(1);';
+  const waits = 'consumer.subscribe(List.of("payments"));\nconsumer.poll(0L);';
   const list = `kafka-console-consumer.sh ${NEW} --whitelist 'orders,refunds'`;
-  const chapter = fence(seeks, "java") + fence(joins, "java") + fence(list);
+  const chapter = fence(seeks, "java") + fence(joins, "java") + fence(waits, "java") + fence(list);
 
   const { stdout, stderr, text } = await fix(chapter);
   expect(text).toBe(chapter);
   expect(stderr).toContain("would then receive nothing");
   expect(stdout).toContain("--include 'orders|refunds'");
-  expect(stdout).toContain("no longer waits for the partitions");
+  expect(stdout.match(/no longer waits for the partitions/g)).toHaveLength(2);
 });
 
 test("PowerShell keeps its line continuation", async () => {

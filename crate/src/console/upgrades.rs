@@ -92,13 +92,13 @@ impl<'a> Command<'a> {
         (!next.starts_with('-')).then_some(next)
     }
 
+    /// The position in the line of a range of `source`.
+    fn in_line(&self, range: &Range<usize>) -> Range<usize> {
+        self.start + range.start..self.start + range.end
+    }
+
     fn edit(&mut self, range: Range<usize>, text: &str) {
-        self.edits.push(Edit {
-            start: self.start + range.start,
-            end: self.start + range.end,
-            text: text.to_owned(),
-            repair: None,
-        });
+        self.edits.push(Edit::new(self.in_line(&range), text));
     }
 
     fn replace(&mut self, index: usize, text: &str) {
@@ -156,7 +156,8 @@ impl<'a> Command<'a> {
             self.remove_flag(index);
         } else if self.value_of(index).is_some() {
             self.replace(index, flag);
-            self.replace(index + 1, address);
+            let old_address = self.in_line(&self.words[index + 1].range);
+            self.edits.push(Edit { guesses_address: true, ..Edit::new(old_address, address) });
         }
     }
 

@@ -10,6 +10,9 @@ use crate::message::{Message, message};
 /// The limit for the calls that one correction rewrites. The text is parsed again for each.
 const CALLS_MAX: usize = 40;
 
+/// The consumer's methods that do nothing, or fail, until it has its partitions.
+const NEED_PARTITIONS: [&str; 5] = ["assignment", "position", "seek", "seekToBeginning", "seekToEnd"];
+
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
@@ -48,6 +51,17 @@ fn replace_call(text: &mut String, at: Position, replacement: &str) -> Option<St
     let code = fill(replacement, &arguments)?;
     text.replace_range(bytes, &code);
     Some(code)
+}
+
+/// Whether a listing may rely on having its partitions after one of the polls at `calls`. `poll(long)` waited for them
+/// beyond its timeout, and `poll(Duration)` does not (KIP-266). `poll(0)` was the idiom for that wait.
+pub(super) fn relies_on_waiting(listing: &Listing<'_>, calls: &[Position]) -> bool {
+    let text = &listing.source.text;
+    let mentions = |name: &str| words(text).any(|word| word == name);
+    let has_no_timeout = |at: &Position| matches!(syntax::last_argument(text, *at), Some("0" | "0L" | "0l"));
+
+    let needs_partitions = NEED_PARTITIONS.into_iter().any(mentions);
+    mentions("subscribe") && (needs_partitions || calls.iter().take(CALLS_MAX).any(has_no_timeout))
 }
 
 /// A correction that adds all missing imports to a whole file, if the name at `at` is a class that needs an import.

@@ -14,9 +14,9 @@ use std::rc::Rc;
 use serde::Serialize;
 
 use super::compiler::{self, CommonCode, Declarations, Error, Generation, Unresolved, Usage};
-use super::correction::{Correction, add_imports, correct};
-use super::fragment::{Completed, Context, Listing, split_public_classes, words};
-use super::syntax::tree::{Access, Position, Unit};
+use super::correction::{Correction, add_imports, correct, relies_on_waiting};
+use super::fragment::{Completed, Context, Listing, split_public_classes};
+use super::syntax::tree::{Access, Position, Removal, Unit};
 use super::syntax::{self, Outline, SyntaxError};
 use super::{Bytecode, INTERNAL_PACKAGE, Source, dependencies};
 use crate::message::{Message, message};
@@ -164,7 +164,7 @@ impl Library {
             .collect();
 
         for first_call in 0..reported.len() {
-            let calls = calls_with_same_replacement(&errors, first_call);
+            let calls = calls_of_same_method(&errors, first_call);
             // Each group of calls is treated once, at its first call.
             if calls.first() == Some(&first_call) {
                 offer_replacement(&errors, &calls, listings, &mut reported);
@@ -197,32 +197,31 @@ impl Library {
     }
 }
 
-/// The indexes of the errors about calls of a removed method that have the source and the replacement of
-/// `errors[index]`. The list is empty if that error has no replacement.
-fn calls_with_same_replacement(errors: &[Error], index: usize) -> Vec<usize> {
-    let Error { unit, replacement, .. } = &errors[index];
-    if replacement.is_none() {
+/// The indexes of the errors about calls of the same removed method as `errors[index]`, in the same source. The list is
+/// empty if that error is about something else.
+fn calls_of_same_method(errors: &[Error], index: usize) -> Vec<usize> {
+    let Error { unit, removal, .. } = &errors[index];
+    if removal.is_none() {
         return Vec::new();
     }
 
     (0..errors.len())
-        .filter(|other| errors[*other].unit == *unit && errors[*other].replacement == *replacement)
+        .filter(|other| errors[*other].unit == *unit && errors[*other].removal == *removal)
         .collect()
 }
 
 /// Gives the errors about the `calls` of a removed method one correction, which rewrites them all.
 ///
-/// `calls` are indexes into `errors`, and `reported[i]` is the user's form of `errors[i]`. The replacement is a
-/// template for the new call, in which `$1` stands for the first argument.
+/// `calls` are indexes into `errors`, and `reported[i]` is the user's form of `errors[i]`.
 fn offer_replacement(errors: &[Error], calls: &[usize], listings: &[Listing<'_>], reported: &mut [CompileError]) {
     let first_call = calls[0];
-    let Some(replacement) = &errors[first_call].replacement else { return };
+    let Some(Removal { replacement, waited_for_partitions }) = &errors[first_call].removal else { return };
     let Some(listing) = listings.get(reported[first_call].source) else { return };
 
     let positions: Vec<Position> = calls.iter().map(|index| errors[*index].at).collect();
     // `text` is the whole corrected listing, and `new_calls` has the new code of each call that could be rewritten.
     let (text, new_calls) = correct(listing, replacement, &positions);
-    let needs_edit = replacement.starts_with("poll(") && awaits_partitions(listing, &new_calls);
+    let needs_edit = *waited_for_partitions && relies_on_waiting(listing, &positions);
     for (&index, new_call) in calls.iter().zip(new_calls) {
         // The errors past `ERRORS_MAX` are not reported.
         let Some(error) = reported.get_mut(index) else { continue };
@@ -235,17 +234,6 @@ fn offer_replacement(errors: &[Error], calls: &[usize], listings: &[Listing<'_>]
             error.message = message!("java-poll-does-not-wait", message = error.message);
         }
     }
-}
-
-/// Whether a listing may rely on having its partitions after a poll. `poll(long)` waited for them beyond its timeout,
-/// and `poll(Duration)` does not (KIP-266). `poll(0)` was the idiom for that wait.
-fn awaits_partitions(listing: &Listing<'_>, new_calls: &[Option<String>]) -> bool {
-    let has = |name: &str| words(&listing.source.text).any(|word| word == name);
-    let has_no_timeout = new_calls.iter().flatten().any(|call| call.ends_with("(0))"));
-    let needs_partitions = ["assignment", "position", "seek", "seekToBeginning", "seekToEnd"]
-        .into_iter()
-        .any(has);
-    has("subscribe") && (has_no_timeout || needs_partitions)
 }
 
 impl Listings<'_> {

@@ -42,6 +42,7 @@ pub enum Repair {
 /// A span of a line, and its replacement. The positions count the bytes of the line without its prompt.
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
 pub struct Edit {
     pub start: usize,
     pub end: usize,
@@ -49,6 +50,14 @@ pub struct Edit {
     /// The repair that it makes. An upgrade to Kafka 4 has none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub repair: Option<Repair>,
+    /// Whether `text` is the default address of a broker, in place of an address that does not tell where one is.
+    pub guesses_address: bool,
+}
+
+impl Edit {
+    pub(crate) fn new(range: Range<usize>, text: &str) -> Edit {
+        Edit { start: range.start, end: range.end, text: text.to_owned(), repair: None, guesses_address: false }
+    }
 }
 
 #[derive(Debug, Default)]
@@ -67,7 +76,7 @@ impl Repairs {
     }
 
     pub(super) fn edit(&mut self, kind: Repair, range: Range<usize>, replacement: &str) {
-        let edit = Edit { start: range.start, end: range.end, text: replacement.to_owned(), repair: Some(kind) };
+        let edit = Edit { repair: Some(kind), ..Edit::new(range, replacement) };
         let index = self.edits.partition_point(|earlier| earlier.start <= edit.start);
         self.edits.insert(index, edit);
     }

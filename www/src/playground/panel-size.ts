@@ -35,8 +35,9 @@ export class PanelSize implements ReactiveController {
     return this.#chosen.share ?? this.#styled.share;
   }
 
+  /** It is null for the picture of a code block, which has no panel. Reading its style would lay it out for nothing. */
   get #stage(): HTMLElement | null {
-    return this.#host.renderRoot.querySelector(".stage");
+    return this.#host.renderRoot.querySelector(".stage:has(> .panel)");
   }
 
   fold(): void {

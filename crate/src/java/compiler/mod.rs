@@ -40,7 +40,7 @@ use self::translate::{Findings, Translator};
 use self::typing::{CLASS_WORK, Inference, Variables};
 use super::Source;
 use super::completion::Completion;
-use super::syntax::tree::{ClassDeclaration, Name, Position, Unit};
+use super::syntax::tree::{ClassDeclaration, Position, Removal, Unit};
 use crate::message::{Message, message};
 use crate::sorting::SharedSort;
 
@@ -109,8 +109,8 @@ pub(super) struct Error {
     pub unit: usize,
     pub at: Position,
     pub message: Message,
-    /// The call that replaces a call of a removed method, with `$1` for the first argument.
-    pub replacement: Option<Name>,
+    /// What the library says about the method, if the error is about a call of a removed one.
+    pub removal: Option<Removal>,
     /// How the name is used, if the error is about a name that nothing declares.
     pub unresolved: Option<Box<Unresolved>>,
 }
@@ -119,7 +119,7 @@ type Checked<T> = Result<T, Error>;
 
 impl Error {
     pub fn new(unit: usize, at: Position, message: Message) -> Error {
-        Error { unit, at, message, replacement: None, unresolved: None }
+        Error { unit, at, message, removal: None, unresolved: None }
     }
 
     fn missing_in_library(name: &str) -> Error {

@@ -43,8 +43,16 @@ pub struct Modifiers {
     /// Whether the member is implied, and so has no source lines.
     pub is_implied: bool,
     pub annotations: Vec<TypeName>,
-    /// The call that replaces a library method marked `@steplog.Removed`, with `$1` for the first argument.
-    pub replacement: Option<Name>,
+    pub removal: Option<Removal>,
+}
+
+/// What `@steplog.Removed` says about a method of the library.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Removal {
+    /// The call to write instead, with `$1` for the first argument.
+    pub replacement: Name,
+    /// Whether the method waited for the consumer's partitions beyond its timeout, which its replacement does not.
+    pub waited_for_partitions: bool,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -2,7 +2,7 @@
 //!
 //! The parser's `next` is the index of the next token, and `peek(n)` is the text of the token `n` places after that.
 
-use super::tree::{Access, Modifiers, Name, TypeName, TypeParameter, primitive_named};
+use super::tree::{Access, Modifiers, Name, Removal, TypeName, TypeParameter, primitive_named};
 use super::{DEPTH_MAX, Parsed, Parser};
 use crate::message::message;
 
@@ -156,12 +156,22 @@ impl Parser<'_> {
         modifiers.annotations.push(annotation);
 
         if self.peek(0) == "(" {
-            // The library marks a removed method with `@Removed("replacement")`.
+            let end = self.after_parentheses(self.next);
             if self.token(self.next - 1).text == "Removed" {
-                modifiers.replacement = Some(self.peek(1).trim_matches('"').into());
+                modifiers.removal = self.removal(end);
             }
-            self.next = self.after_parentheses(self.next);
+            self.next = end;
         }
         Ok(())
+    }
+
+    /// Reads the arguments of the library's `@Removed`, which are the tokens before the index `end`.
+    fn removal(&self, end: usize) -> Option<Removal> {
+        let arguments: Vec<&str> = (self.next..end).map(|index| self.token(index).text).collect();
+        let literal = arguments.iter().find(|text| text.starts_with('"'))?;
+        Some(Removal {
+            replacement: literal.trim_matches('"').into(),
+            waited_for_partitions: arguments.contains(&"waitedForPartitions"),
+        })
     }
 }

@@ -13,6 +13,12 @@ import type { Edit, JavaCheck } from "../../engine/index.js";
 import { withoutShellPrompt } from "../../run/prompt.js";
 import type { JudgedBlock } from "./report.js";
 
+export interface CorrectedCode {
+  code: string;
+  /** Whether it has the default address of a broker in place of ZooKeeper's. */
+  guessesAddress: boolean;
+}
+
 /** A comment with its text. The console's repair of a wrapped command would delete one. */
 const COMMENT = /(#|\/\/)./;
 
@@ -71,7 +77,7 @@ function withEdits(code: string, edits: Edit[]): string {
   return edited + code.slice(position);
 }
 
-function correctedCommands({ block, verdict }: JudgedBlock, commands: CommandOutcome[]): string {
+function correctedCommands({ block, verdict }: JudgedBlock, commands: CommandOutcome[]): CorrectedCode {
   // The error of any other command is one that the marked output shows, or one of steplog's limits.
   const failedLines = [...verdict.problems, ...verdict.repairs].map(({ line }) => line);
   const failed = commands.filter(({ line }) => failedLines.includes(line));
@@ -79,26 +85,27 @@ function correctedCommands({ block, verdict }: JudgedBlock, commands: CommandOut
   const isWanted = ({ start, end, repair }: Edit): boolean =>
     repair === undefined || !(isHarmless(repair, block) || COMMENT.test(block.text.slice(start, end)));
   const edits = failed.flatMap((command) => placedEdits(command, block.text)).filter(isWanted);
-  return withEdits(block.text, edits);
+  return { code: withEdits(block.text, edits), guessesAddress: edits.some((edit) => edit.guessesAddress) };
 }
 
 /**
  * The listing itself is source 0. An error in another listing is corrected when that one is the block.
  * A correction that needs an edit would change what the listing means.
  */
-function correctedListing({ errors, causes }: JavaCheck): string | undefined {
+function correctedListing({ errors, causes }: JavaCheck): CorrectedCode | undefined {
   const call = errors.find(
     ({ source, correction }, index) => source === 0 && causes[index] === "removed" && correction,
   );
-  return call?.correction?.needsEdit ? undefined : call?.correction?.text;
+  if (!call?.correction || call.correction.needsEdit) return undefined;
+  return { code: call.correction.text, guessesAddress: false };
 }
 
 /** Returns undefined if there is nothing to correct. The result may need further corrections. */
-export function correctedCode(judged: JudgedBlock): string | undefined {
+export function correctedCode(judged: JudgedBlock): CorrectedCode | undefined {
   const { block, verdict } = judged;
   if (verdict.status !== "failed" || block.mustFail) return undefined;
 
   const { check, commands = [] } = outcomeOf(judged);
-  const code = check ? correctedListing(check) : correctedCommands(judged, commands);
-  return code === block.text ? undefined : code;
+  const corrected = check ? correctedListing(check) : correctedCommands(judged, commands);
+  return corrected?.code === block.text ? undefined : corrected;
 }

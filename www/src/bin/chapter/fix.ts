@@ -8,7 +8,7 @@ import { ADDRESS } from "../../chapter/plan/cluster-file.js";
 import type { Verdict } from "../../chapter/verdict.js";
 import { FENCE } from "../markdown/fences.js";
 import { printable } from "../output.js";
-import { correctedCode } from "./corrected-code.js";
+import { type CorrectedCode, correctedCode } from "./corrected-code.js";
 import { type Proposal, type Update, updateFile } from "./edit-file.js";
 import { FileLabs } from "./file-labs.js";
 import { type MarkdownFile, lineOf, placeIn } from "./markdown.js";
@@ -29,7 +29,7 @@ interface Options extends ReadOptions {
 type Refusal = keyof ChapterMessages["notFixed"];
 
 /** The drafts, each by the `<pre>` of its block. */
-type Drafts = Map<Tag, string>;
+type Drafts = Map<Tag, CorrectedCode>;
 
 /** The line of the chapter's own file with this number. */
 const lineAt = ({ source }: MarkdownFile, number: number): string =>
@@ -68,11 +68,6 @@ function updateOf(file: MarkdownFile, block: Block, draft: string): Update {
   return { line: lineOf(block), written: indented(block.text), revised: indented(draft) };
 }
 
-const addressCount = (lines: string[]): number => lines.join("\n").split(ADDRESS).length - 1;
-
-/** Only the replacement for `--zookeeper` adds the default address. */
-const guessesAddress = ({ written, revised }: Update): boolean => addressCount(revised) > addressCount(written);
-
 class ChapterFix {
   readonly #labs: FileLabs;
   /** All chapters that are being checked. */
@@ -98,7 +93,7 @@ class ChapterFix {
   async #run(): Promise<JudgedBlock[]> {
     const { file, language } = this.#labs;
     const parts = file.parts.map((part) =>
-      "tags" in part ? { ...part, text: this.#drafts.get(part.tags[0]) ?? part.text } : part,
+      "tags" in part ? { ...part, text: this.#drafts.get(part.tags[0])?.code ?? part.text } : part,
     );
 
     const { judged } = await runBlocks(new FileLabs(file, chapterOf(parts, this.#options), language));
@@ -109,15 +104,16 @@ class ChapterFix {
   #addDrafts(judged: JudgedBlock[]): boolean {
     let hasChanged = false;
     for (const result of judged) {
-      const code = correctedCode(result);
-      if (code === undefined) continue;
+      const corrected = correctedCode(result);
+      if (!corrected) continue;
 
       const [pre] = result.block.tags;
-      const refusal = this.#drafts.has(pre) ? undefined : refusalOf(this.#labs.file, result.block, this.#files);
+      const earlier = this.#drafts.get(pre);
+      const refusal = earlier ? undefined : refusalOf(this.#labs.file, result.block, this.#files);
       if (refusal) {
         this.#refusals.set(pre, refusal);
       } else {
-        this.#drafts.set(pre, code);
+        this.#drafts.set(pre, earlier?.guessesAddress ? { ...corrected, guessesAddress: true } : corrected);
         hasChanged = true;
       }
     }
@@ -156,7 +152,7 @@ class ChapterFix {
     for (const block of chapter.blocks) {
       const draft = this.#drafts.get(block.tags[0]);
       const refusal = this.#refusals.get(block.tags[0]);
-      if (draft !== undefined) proposals.push(updateOf(file, block, draft));
+      if (draft) proposals.push(updateOf(file, block, draft.code));
       else if (refusal) proposals.push({ ...updateOf(file, block, block.text), refusal });
     }
 
@@ -167,7 +163,8 @@ class ChapterFix {
       console.error(printable(`${file.path}:${line}: ${result}`));
     }
 
-    if (results.some((result) => !result.refusal && guessesAddress(result)))
+    const isWritten = results.some(({ refusal }) => !refusal);
+    if (isWritten && [...this.#drafts.values()].some((draft) => draft.guessesAddress))
       console.error(printable(`${file.path}: ${say.addressGuessed(ADDRESS)}`));
   }
 }

@@ -55,7 +55,7 @@ public interface Consumer<K, V> extends Closeable {
     void close(CloseOptions options);
     void wakeup();
 
-    @steplog.Removed("poll(Duration.ofMillis($1))")
+    @steplog.Removed(value = "poll(Duration.ofMillis($1))", waitedForPartitions = true)
     ConsumerRecords<K, V> poll(long timeout);
     @steplog.Removed("committed(Set.of($1)).get($1)")
     OffsetAndMetadata committed(TopicPartition partition);

@@ -152,7 +152,7 @@ impl Method<'_> {
 
     /// Whether Kafka has removed the method. The library still declares it, so that a call of it can be corrected.
     pub fn is_removed(&self) -> bool {
-        self.declaration.modifiers.replacement.is_some()
+        self.declaration.modifiers.removal.is_some()
     }
 }
 

@@ -55,15 +55,9 @@ fn check_callable(
         return Ok(());
     };
 
-    let replacement = cx
-        .symbols
-        .method(selected.method)
-        .declaration
-        .modifiers
-        .replacement
-        .clone();
-    let error = Error { replacement, ..place.error(at, message) };
-    if error.replacement.is_none() {
+    let removal = cx.symbols.method(selected.method).declaration.modifiers.removal.clone();
+    let error = Error { removal, ..place.error(at, message) };
+    if error.removal.is_none() {
         return Err(error);
     }
     cx.findings.errors.push(error);
