@@ -3,8 +3,8 @@ package steplog;
 
 import java.util.*;
 import org.apache.kafka.clients.consumer.CommitFailedException;
-import org.apache.kafka.clients.consumer.NoOffsetForPartitionException;
 import org.apache.kafka.clients.consumer.RetriableCommitFailedException;
+import org.apache.kafka.clients.consumer.internals.NoAvailableBrokersException;
 import org.apache.kafka.clients.producer.BufferExhaustedException;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.config.ConfigException;
@@ -16,27 +16,8 @@ public final class KafkaErrors {
         if (error[2] != null) exception.initCause(of((Object[]) error[2]));
         return exception;
     }
-    private static TopicPartition partition(String text) {
-        int dash = text.lastIndexOf('-');
-        return new TopicPartition(text.substring(0, dash), Integer.parseInt(text.substring(dash + 1)));
-    }
-    // These two have fields, which only Kafka's message carries.
-    private static RuntimeException noOffset(String message) {
-        Set<TopicPartition> partitions = new HashSet<>();
-        String list = message.substring(message.indexOf('[') + 1, message.length() - 1);
-        for (String text : list.split(", ")) partitions.add(partition(text));
-        return new NoOffsetForPartitionException(partitions);
-    }
-    private static RuntimeException outOfRange(String message) {
-        if (!message.startsWith("Fetch position")) return new OffsetOutOfRangeException(message);
-        long offset = Long.parseLong(message.substring(message.indexOf('=') + 1, message.indexOf(',')));
-        TopicPartition partition = partition(message.substring(message.lastIndexOf(' ') + 1));
-        return new org.apache.kafka.clients.consumer.OffsetOutOfRangeException(message, Map.of(partition, offset));
-    }
     private static RuntimeException create(String name, String m) {
         switch (name) {
-            case "NoOffsetForPartitionException": return noOffset(m);
-            case "OffsetOutOfRangeException": return outOfRange(m);
             case "BrokerNotAvailableException": return new BrokerNotAvailableException(m);
             case "BufferExhaustedException": return new BufferExhaustedException(m);
             case "ClusterAuthorizationException": return new ClusterAuthorizationException(m);
@@ -79,12 +60,14 @@ public final class KafkaErrors {
             case "KafkaStorageException": return new KafkaStorageException(m);
             case "LeaderNotAvailableException": return new LeaderNotAvailableException(m);
             case "NetworkException": return new NetworkException(m);
+            case "NoAvailableBrokersException": return new NoAvailableBrokersException();
             case "NoReassignmentInProgressException": return new NoReassignmentInProgressException(m);
             case "NotCoordinatorException": return new NotCoordinatorException(m);
             case "NotEnoughReplicasAfterAppendException": return new NotEnoughReplicasAfterAppendException(m);
             case "NotEnoughReplicasException": return new NotEnoughReplicasException(m);
             case "NotLeaderOrFollowerException": return new NotLeaderOrFollowerException(m);
             case "OffsetMetadataTooLarge": return new OffsetMetadataTooLarge(m);
+            case "OffsetOutOfRangeException": return new OffsetOutOfRangeException(m);
             case "OutOfOrderSequenceException": return new OutOfOrderSequenceException(m);
             case "PolicyViolationException": return new PolicyViolationException(m);
             case "ProducerFencedException": return new ProducerFencedException(m);

@@ -84,6 +84,7 @@ activity-none = It printed nothing, and sent and received no records.
 activity-unsent = It exited with { $records } for `{ $subject }` unacknowledged
 activity-unsent-advice = Records that were still in the producer's buffer are lost, as on a JVM. Call `close()` or `flush()` before the program ends.
 activity-open-transaction = It ended without a successful `commitTransaction()`. A `read_committed` consumer gets no record of an uncommitted transaction.
+activity-address-replaced = Its `bootstrap.servers` names port { $port }, which this cluster does not have, so steplog replaced the address with the cluster's own.
 activity-security-ignored = Its SSL and SASL settings were ignored, because it connects to steplog's cluster, which needs no login.
 activity-times-modelled = The time that sends take is modelled. It shows which setting is faster, not how fast Kafka is.
 activity-rebalance-delay = On Kafka's defaults the result differs: a new group gets its partitions only after 3 s (`group.initial.rebalance.delay.ms`), and this program does not poll for that long. This cluster assigns them sooner. Poll until `assignment()` is not empty, or seek in `onPartitionsAssigned`.

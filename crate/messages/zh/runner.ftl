@@ -73,6 +73,7 @@ activity-none = 没有输出，也没有发送或收到消息。
 activity-unsent = 程序退出时，发往 `{ $subject }` 的 { $records }还没有得到确认
 activity-unsent-advice = 仍在生产者缓冲区中的消息会丢失，在 JVM 上也是如此。请在程序结束前调用 `close()` 或 `flush()`。
 activity-open-transaction = 程序结束时，有一个事务没有成功调用 `commitTransaction()`。`read_committed` 的消费者读不到未提交事务中的消息。
+activity-address-replaced = `bootstrap.servers` 中的端口 { $port } 在这个集群上不存在，steplog 已把地址换成集群自己的地址。
 activity-security-ignored = 已忽略 SSL 和 SASL 配置：程序连接的是 steplog 的集群，不需要认证。
 activity-times-modelled = 发送耗时来自模型：可以比较哪种配置更快，但不代表 Kafka 的实际性能。
 activity-rebalance-delay = 在 Kafka 的默认配置下结果会不同：新的消费组要等 3 秒（`group.initial.rebalance.delay.ms`）才能分到分区，而这个程序没有 poll 这么久。这里的集群分配得更快。请循环 poll 直到 `assignment()` 不为空，或者在 `onPartitionsAssigned` 里调用 seek。

@@ -36,11 +36,19 @@ pub(super) struct Coordinator {
     own_connection: bool,
     state: State,
     next_lookup_ms: i64,
+    /// Why the last lookup has failed, although a retry may help.
+    lookup_failure: Option<Exception>,
 }
 
 impl Coordinator {
     pub fn new(key: CoordinatorKey) -> Coordinator {
-        Coordinator { key, own_connection: false, state: State::Unknown, next_lookup_ms: i64::MIN }
+        Coordinator {
+            key,
+            own_connection: false,
+            state: State::Unknown,
+            next_lookup_ms: i64::MIN,
+            lookup_failure: None,
+        }
     }
 
     /// Uses a second connection to the broker, so that heartbeats and commits do not queue behind a long fetch.
@@ -50,6 +58,11 @@ impl Coordinator {
 
     pub fn is_known(&self) -> bool {
         matches!(self.state, State::Known { .. })
+    }
+
+    /// The reason why a lookup has failed since this was last called, if one has. It will be retried.
+    pub fn take_lookup_failure(&mut self) -> Option<Exception> {
+        self.lookup_failure.take()
     }
 
     /// Returns the coordinator's node id if a request can be sent to it now. Otherwise starts the lookup or the
@@ -74,6 +87,7 @@ impl Coordinator {
 
     fn look_up(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) {
         let Some(node) = network.least_loaded_node(outbox.now_ms()) else {
+            self.lookup_failure = Some(Exception::new("NoAvailableBrokersException", String::new()));
             return network.wake_at(Some(network.retry_at_ms(outbox)));
         };
         if !network.ready_or_wake(node, outbox) {
@@ -107,7 +121,10 @@ impl Coordinator {
                 self.state = State::Known { node, contacted: false };
                 Ok(())
             }
-            Err(error) if error.is_retriable() => Ok(()),
+            Err(error) if error.is_retriable() => {
+                self.lookup_failure = Some(exceptions::of_consumer_request(error));
+                Ok(())
+            }
             Err(error) => Err(exceptions::exception(error)),
         }
     }

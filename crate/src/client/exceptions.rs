@@ -36,9 +36,13 @@ pub(super) fn wakeup() -> Exception {
     Exception::new("WakeupException", String::new())
 }
 
-/// A DisconnectException, with which a consumer fails a request that has got no response. It has no message.
-pub(super) fn disconnect() -> Exception {
-    Exception::new("DisconnectException", String::new())
+/// The exception with which a consumer's request fails. One that has got no response has a DisconnectException, which
+/// has no message.
+pub(super) fn of_consumer_request(error: ErrorCode) -> Exception {
+    match error {
+        ErrorCode::NETWORK_EXCEPTION => Exception::new("DisconnectException", String::new()),
+        error => exception(error),
+    }
 }
 
 pub(super) fn topic_authorization(topic: &str) -> Exception {

@@ -157,7 +157,8 @@ impl<'a> Command<'a> {
         } else if self.value_of(index).is_some() {
             self.replace(index, flag);
             let old_address = self.in_line(&self.words[index + 1].range);
-            self.edits.push(Edit { guesses_address: true, ..Edit::new(old_address, address) });
+            self.edits
+                .push(Edit { guesses_address: true, ..Edit::new(old_address, address) });
         }
     }
 

@@ -20,7 +20,7 @@ use crate::ordered::BTreeMap;
 use crate::script::program::Program;
 
 /// All simulated brokers use the same port, because each node has its own host.
-const BROKER_PORT: u16 = 9092;
+pub(crate) const BROKER_PORT: u16 = 9092;
 const CONTROLLER_PORT: u16 = 9093;
 
 pub(crate) const INITIAL_REBALANCE_DELAY_KEY: &str = "group.initial.rebalance.delay.ms";

@@ -28,7 +28,8 @@ mod schema;
 pub(crate) mod writer;
 
 pub(crate) use self::config::{
-    INITIAL_REBALANCE_DELAY_KEY, INTERNAL_TOPIC_KEYS, InvalidConfig, KAFKA_INITIAL_REBALANCE_DELAY, simulated_address,
+    BROKER_PORT, INITIAL_REBALANCE_DELAY_KEY, INTERNAL_TOPIC_KEYS, InvalidConfig, KAFKA_INITIAL_REBALANCE_DELAY,
+    simulated_address,
 };
 pub(crate) use self::control::CONTROL_TOKEN;
 pub(crate) use self::lesson::{Detail, FrameFocus};

@@ -98,8 +98,9 @@ pub enum ExtendedCommand {
     },
     /// Ends the current `auto.commit.interval.ms`, so that the next poll commits. No reply.
     ExpireAutoCommit,
-    /// Asks for the details of the last LogTruncationException. Reply: `Truncations`.
-    Truncations,
+    /// Asks for the fields of the consumer's last InvalidOffsetException, for which [`Exception`] has no room. Reply:
+    /// `InvalidOffsets`.
+    InvalidOffsets,
 }
 
 impl Command {
@@ -261,8 +262,7 @@ pub enum ExtendedReply {
     },
     PartitionErrors(Vec<(TopicPartition, Exception)>),
     Log(LogEvent),
-    /// For each partition, its position and the first offset that is known to diverge.
-    Truncations(Vec<(TopicPartition, (i64, Option<OffsetAndMetadata>))>),
+    InvalidOffsets(Vec<InvalidOffset>),
     Reassignments(Vec<(TopicPartition, PartitionReassignment)>),
     Producers(Vec<ActiveProducer>),
 }
@@ -355,6 +355,16 @@ pub struct GroupListing {
     pub group_type: String,
     pub protocol: String,
     pub state: String,
+}
+
+/// A partition that a consumer cannot read until the application seeks, because it has no reset policy.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct InvalidOffset {
+    pub(crate) partition: TopicPartition,
+    /// It is `None` if the partition has no position.
+    pub(crate) position: Option<i64>,
+    /// The first offset at which a truncated log is known to differ from what the consumer has read.
+    pub(crate) divergent: Option<OffsetAndMetadata>,
 }
 
 /// Kafka's PartitionReassignment.

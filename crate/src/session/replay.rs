@@ -62,7 +62,7 @@ fn horizon_for(placement: &Placement, run: &Run) -> TimePosition {
         return end_of_instant(VERSION_1_RUN_US_MAX);
     };
     let affects_frame = matches!(action, UserAction::FrameFault { .. } | UserAction::FrameError { .. });
-    // With a Java program, a frame may be sent somewhat later than the time in its name, so look further ahead.
+    // A frame may be sent somewhat later than the time in its name, so look further ahead.
     if affects_frame && let Some(drift_us) = run.frame_drift_us() {
         return end_of_instant(position.us + drift_us);
     }
@@ -184,10 +184,20 @@ impl Replay {
                     self.update_horizon();
                 }
             }
-            Stage::Running(run) => match self.remaining.pop_if(|next| is_due(next, run)) {
-                Some(next) => self.take_due_action(&next),
-                None => self.compute_event()?,
-            },
+            Stage::Running(run) => {
+                // The frames up to the horizon may have shown that the next action's frame has drifted beyond it.
+                if let Some(next) = self.remaining.last()
+                    && run.is_live()
+                    && run.is_computed()
+                {
+                    run.set_horizon(horizon_for(next, run));
+                }
+
+                match self.remaining.pop_if(|next| is_due(next, run)) {
+                    Some(next) => self.take_due_action(&next),
+                    None => self.compute_event()?,
+                }
+            }
         }
         Ok(())
     }

@@ -11,7 +11,7 @@ use crate::client::metadata::describe_response;
 use crate::client::topics;
 use crate::node::{
     ActiveProducer, ClusterMetadata, ConfigEntry, DescribedConfig, ExtendedAdminCommand, ExtendedReply, GroupListing,
-    NewTopic, PartitionInfo, PartitionReassignment, Reply, TopicDescription, TopicPartition,
+    NewTopic, PartitionInfo, Reply, TopicDescription, TopicPartition,
 };
 use crate::ordered::BTreeSet;
 use crate::wire::messages::administration::describe_producers::{
@@ -149,20 +149,7 @@ fn list_reassignments(partitions: Option<Vec<TopicPartition>>, attempt: &mut Att
     let build = move |_, timeout_ms| requests::list_reassignments(partitions.as_deref(), timeout_ms);
     let response: ListPartitionReassignmentsResponse = send(attempt, Route::AnyBroker, build)?;
     check(response.error_code, response.error_message.as_deref())?;
-
-    let mut reassignments = Vec::new();
-    for topic in response.topics {
-        for ongoing in topic.partitions {
-            let partition = TopicPartition { topic: topic.name.clone(), partition: ongoing.partition_index };
-            let reassignment = PartitionReassignment {
-                replicas: ongoing.replicas,
-                adding: ongoing.adding_replicas,
-                removing: ongoing.removing_replicas,
-            };
-            reassignments.push((partition, reassignment));
-        }
-    }
-    Ok(ExtendedReply::Reassignments(reassignments))
+    Ok(ExtendedReply::Reassignments(requests::ongoing_reassignments(response)))
 }
 
 fn describe_producers(partition: TopicPartition, attempt: &mut Attempt<'_>) -> Attempted<ExtendedReply> {

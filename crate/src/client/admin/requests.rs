@@ -1,8 +1,8 @@
-//! Builds the requests that both admin commands and the tools send.
+//! Builds the requests that both admin commands and the tools send, and reads the responses that both need.
 
 use crate::client::group_offsets;
 use crate::client::topics::{by_topic, indexes_by_topic};
-use crate::node::{GroupMetadata, NewTopic, TopicPartition};
+use crate::node::{GroupMetadata, NewTopic, PartitionReassignment, TopicPartition};
 use crate::wire::messages::configs::{
     DescribeConfigsRequest, DescribeConfigsResource, IncrementalAlterConfigsRequest, IncrementalAlterConfigsResource,
     IncrementalAlterableConfig,
@@ -18,8 +18,8 @@ use crate::wire::messages::elect_leaders::{ElectLeadersRequest, TopicPartitions}
 use crate::wire::messages::list_offsets::{ListOffsetsPartition, ListOffsetsRequest, ListOffsetsTopic};
 use crate::wire::messages::offset_commit::OffsetCommitRequest;
 use crate::wire::messages::reassignments::{
-    AlterPartitionReassignmentsRequest, ListPartitionReassignmentsRequest, ListPartitionReassignmentsTopics,
-    ReassignablePartition, ReassignableTopic,
+    AlterPartitionReassignmentsRequest, ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse,
+    ListPartitionReassignmentsTopics, ReassignablePartition, ReassignableTopic,
 };
 
 /// Timestamps of ListOffsets.
@@ -155,6 +155,24 @@ pub(super) fn list_reassignments(
         })
     });
     ListPartitionReassignmentsRequest { topics, timeout_ms, ..Default::default() }
+}
+
+pub fn ongoing_reassignments(
+    response: ListPartitionReassignmentsResponse,
+) -> Vec<(TopicPartition, PartitionReassignment)> {
+    let mut reassignments = Vec::new();
+    for topic in response.topics {
+        for ongoing in topic.partitions {
+            let partition = TopicPartition { topic: topic.name.clone(), partition: ongoing.partition_index };
+            let reassignment = PartitionReassignment {
+                replicas: ongoing.replicas,
+                adding: ongoing.adding_replicas,
+                removing: ongoing.removing_replicas,
+            };
+            reassignments.push((partition, reassignment));
+        }
+    }
+    reassignments
 }
 
 /// Builds a ListOffsets request as a `read_uncommitted` consumer sends it.

@@ -51,11 +51,8 @@ impl Consumer {
                     .observe_leader_epoch(&partition, to.leader_epoch);
                 self.set_fetch_state(&partition, FetchState::unvalidated((&to).into()), outbox)
             }
-            ExtendedCommand::Truncations => {
-                let truncations = self.truncations.iter().cloned();
-                let fields =
-                    truncations.map(|truncation| (truncation.partition, (truncation.offset, truncation.divergent)));
-                Ok(Some(ExtendedReply::Truncations(fields.collect()).into()))
+            ExtendedCommand::InvalidOffsets => {
+                Ok(Some(ExtendedReply::InvalidOffsets(self.invalid_offsets.clone()).into()))
             }
             ExtendedCommand::Unread { positions, batches } => self.unread(&positions, &batches, outbox),
             ExtendedCommand::Commit { offsets, is_async } => {

@@ -19,7 +19,7 @@ use crate::client::network::{Completion, Outcome, SendOptions};
 use crate::client::outbox::Outbox;
 use crate::client::{drive, topics};
 use crate::disk::Slice;
-use crate::node::{ConsumerRecord, EventId, Exception, FetchedBatch, Note, TopicPartition};
+use crate::node::{ConsumerRecord, EventId, Exception, FetchedBatch, InvalidOffset, Note, TopicPartition};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::ErrorCode;
 use crate::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, PartitionData};
@@ -392,6 +392,8 @@ impl Consumer {
         let name = topics::display(partition);
         let message = format!("Fetch position {described} is out of range for partition {name}");
         let Some(timestamp) = self.reset_timestamp(outbox) else {
+            self.invalid_offsets =
+                vec![InvalidOffset { partition: partition.clone(), position: Some(position.offset), divergent: None }];
             return Err(Exception::new("OffsetOutOfRangeException", message));
         };
 

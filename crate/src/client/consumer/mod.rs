@@ -37,7 +37,6 @@ pub(crate) use self::state::ConsumerState;
 pub(crate) use self::subscription::StartCause;
 use self::subscription::Subscription;
 use self::topic_metadata::MetadataCall;
-use self::validation::Truncation;
 pub(super) use self::validation::Validation;
 use super::config::{ConsumerConfig, ConsumerSettings, GroupConfig, GroupProtocol};
 use super::coordinator::{Coordinator, CoordinatorKey};
@@ -47,7 +46,7 @@ use super::metadata::{Metadata, TopicPolicy};
 use super::network::{Completion, Network, Request};
 use super::outbox::Outbox;
 use super::plugins::ConsumerPlugins;
-use crate::node::{CallId, Command, EventId, Exception, Input, Reply, Rng};
+use crate::node::{CallId, Command, EventId, Exception, Input, InvalidOffset, Reply, Rng};
 use crate::ordered::{BTreeMap, BTreeSet};
 
 /// The limit of Kafka's consumer. It is generous because each kind of request waits for its previous response.
@@ -101,8 +100,8 @@ pub(super) struct Consumer {
     metadata_calls: Vec<MetadataCall>,
     /// What the next `poll()` throws.
     failure: Option<Exception>,
-    /// The details of the last LogTruncationException.
-    truncations: Vec<Truncation>,
+    /// What the last NoOffsetForPartitionException, OffsetOutOfRangeException or LogTruncationException was about.
+    invalid_offsets: Vec<InvalidOffset>,
     /// Whether the consumer uses the network only inside a call, as Kafka's classic consumer does before its first
     /// `poll()`. `SuspendNetwork` sets this, and the first `poll()` clears it.
     defers_network: bool,
@@ -202,7 +201,7 @@ impl Consumer {
             partitions_for: Vec::new(),
             metadata_calls: Vec::new(),
             failure: None,
-            truncations: Vec::new(),
+            invalid_offsets: Vec::new(),
             defers_network: false,
             closed: false,
         }

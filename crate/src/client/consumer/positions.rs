@@ -7,7 +7,7 @@ use crate::client::config::OffsetReset;
 use crate::client::exceptions::{illegal_state, timeout};
 use crate::client::outbox::Outbox;
 use crate::client::topics;
-use crate::node::{CallId, EventId, Exception, Reply, TopicPartition};
+use crate::node::{CallId, EventId, Exception, InvalidOffset, Reply, TopicPartition};
 
 /// A `position()` that has not returned.
 #[derive(Debug, Clone)]
@@ -20,7 +20,8 @@ pub(super) struct PositionCall {
 }
 
 impl Consumer {
-    /// Requests the missing positions, and validates the others. Returns whether a request was sent to a leader, or what the caller throws.
+    /// Requests the missing positions, and validates the others. Returns whether a request was sent to a leader, or
+    /// what the caller throws.
     pub(super) fn update_positions(&mut self, outbox: &mut Outbox<'_>) -> Result<bool, Exception> {
         self.check_failures()?;
         let has_group = self
@@ -48,6 +49,8 @@ impl Consumer {
         if timestamp.is_none() && !missing.is_empty() {
             let message =
                 format!("Undefined offset with no reset policy for partitions: {}", topics::display_all(&missing));
+            let without_position = |partition| InvalidOffset { partition, position: None, divergent: None };
+            self.invalid_offsets = missing.into_iter().map(without_position).collect();
             return Err(Exception::new("NoOffsetForPartitionException", message));
         }
 

@@ -12,7 +12,7 @@ use crate::client::logger::Logger;
 use crate::client::network::{Completion, SendOptions};
 use crate::client::outbox::Outbox;
 use crate::client::topics;
-use crate::node::{EventId, Exception, Note, OffsetAndMetadata, TopicPartition};
+use crate::node::{EventId, Exception, InvalidOffset, Note, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
 use crate::wire::messages::offset_for_leader_epoch::{
@@ -28,15 +28,6 @@ pub(in crate::client) struct Validation {
     pub(super) partition: TopicPartition,
     pub(super) position: Position,
     pub(super) leader_epoch: Option<i32>,
-}
-
-/// A position beyond the end of its epoch, which `poll()` has reported.
-#[derive(Debug, Clone)]
-pub(super) struct Truncation {
-    pub partition: TopicPartition,
-    pub offset: i64,
-    /// The first offset at which the logs are known to differ. It is `None` if the leader does not know the epoch.
-    pub divergent: Option<OffsetAndMetadata>,
 }
 
 impl Consumer {
@@ -123,7 +114,7 @@ impl Consumer {
 
         if !truncations.is_empty() {
             self.failure = Some(truncation_exception(&truncations));
-            self.truncations = truncations;
+            self.invalid_offsets = truncations;
         }
     }
 
@@ -152,7 +143,7 @@ impl Consumer {
         end: &EpochEndOffset,
         sent_by: EventId,
         outbox: &mut Outbox<'_>,
-    ) -> Option<Truncation> {
+    ) -> Option<InvalidOffset> {
         let is_epoch_known = end.leader_epoch >= 0 && end.end_offset >= 0;
         let divergent =
             is_epoch_known.then_some(Position { offset: end.end_offset, offset_epoch: Some(end.leader_epoch) });
@@ -164,7 +155,11 @@ impl Consumer {
                 .saturating_add(self.config.connection.request_timeout_ms);
             let state = FetchState::AwaitValidation { position, not_before_ms, in_flight: false };
             self.subscription.set(&partition, state, outbox.event());
-            return Some(Truncation { partition, offset: position.offset, divergent: divergent.map(Into::into) });
+            return Some(InvalidOffset {
+                partition,
+                position: Some(position.offset),
+                divergent: divergent.map(Into::into),
+            });
         };
 
         let metadata = &self.network.metadata;
@@ -203,7 +198,7 @@ fn end_of_epoch<'a>(
     if end.error_code == 0 { Ok(end) } else { Err(ErrorCode(end.error_code)) }
 }
 
-fn truncation_exception(truncations: &[Truncation]) -> Exception {
+fn truncation_exception(truncations: &[InvalidOffset]) -> Exception {
     let divergent = truncations
         .iter()
         .filter_map(|truncation| Some((truncation.partition.clone(), truncation.divergent.clone()?)));

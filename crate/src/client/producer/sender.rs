@@ -76,11 +76,9 @@ impl Producer {
         transactions.send_request(has_batches, &mut self.network, outbox);
         transactions.reply(&mut self.network, outbox);
 
+        // As in Kafka, batches do not even expire meanwhile.
         if transactions.holds_batches() {
-            // No batch may be sent now, but batches can still expire.
-            let expired = self.expire(outbox.now_ms(), outbox);
-            self.sender_wakeup_ms = self.next_expiry_ms();
-            return expired || discarded;
+            return discarded;
         }
         self.send_producer_data(outbox) || discarded
     }
@@ -102,7 +100,8 @@ impl Producer {
     /// found that the node does not support it.
     fn request_producer_id(&mut self, not_before_ms: i64, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
-        // The bootstrap servers are known only until the next metadata arrives, and may be the only nodes that work.
+        // Kafka's sender ends this wait at any network event. That matters only after a return to the bootstrap servers,
+        // which are known only until the next metadata arrives, and may be the only nodes that work.
         if now_ms < not_before_ms && !self.network.metadata.has_rebootstrapped() {
             self.sender_wakeup_ms = Some(not_before_ms);
             return false;
@@ -152,10 +151,14 @@ impl Producer {
         self.set_state(State::NeedsId { not_before_ms });
     }
 
-    /// Drains the ready batches into one Produce request per node, and expires old batches. Returns true if it has
+    /// Expires old batches, or else drains the ready ones into one Produce request per node. Returns true if it has
     /// done either.
     fn send_producer_data(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
+        if self.expire(now_ms, outbox) {
+            return true;
+        }
+
         // Lingering would only delay a send that waits for memory, or the end of a transaction.
         let is_urgent = self.waits_for_memory() || self.transactions.as_ref().is_some_and(Transactions::is_ending);
         let ready = self.accumulator.ready(&self.network.metadata, is_urgent, now_ms);
@@ -189,9 +192,7 @@ impl Producer {
             self.add_in_flight(*id);
         }
 
-        // The drained batches count as in flight by now, so they can expire here before they are sent.
-        let has_expired = self.expire(now_ms, outbox);
-        let made_progress = has_expired || !drained.is_empty();
+        let made_progress = !drained.is_empty();
         for (node, batches) in drained {
             self.send_produce_request(node, batches, outbox);
         }
@@ -292,11 +293,6 @@ impl Producer {
         let mut by_topic: BTreeMap<String, Vec<PartitionProduceData>> = BTreeMap::new();
         for id in ids {
             let Some(batch) = self.accumulator.batch_mut(*id) else { continue };
-            // The batch has expired between being drained and being sent.
-            if batch.done {
-                continue;
-            }
-
             batch.in_flight = true;
             batch.correlation_id = self.network.next_correlation_id();
             causes.extend([batch.created_by, batch.moved_by]);
@@ -323,9 +319,6 @@ impl Producer {
     fn send_produce_request(&mut self, node: i32, ids: Vec<BatchId>, outbox: &mut Outbox<'_>) {
         let mut earlier = vec![self.network.metadata.changed_by];
         let topic_data = self.start_attempts(&ids, &mut earlier);
-        if topic_data.is_empty() {
-            return;
-        }
 
         // If a topic id is unknown, use a version that identifies topics by name.
         let has_ids = topic_data.iter().all(|topic| !topic.topic_id.is_zero());

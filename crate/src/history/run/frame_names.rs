@@ -7,8 +7,8 @@
 //!
 //! A live run discards old frames, so it cannot count them. Its *timed* names are `FROM.TO.API.atUS.N`, such as
 //! `producer.1.Produce.at52000.1`: the n-th frame between those two lanes with that API that was sent in this
-//! microsecond. In a run with Java, the times can *drift* between releases, so a timed name also matches a frame
-//! nearby.
+//! microsecond. The times can *drift* between releases, in a run with Java or with a consumer that validates its
+//! position, so a timed name then also matches a frame nearby.
 //!
 //! A *lane* is a process in the sequence diagram, and a *write* is the effect that sent a frame in this particular run.
 
@@ -19,8 +19,9 @@ use crate::sim::{Events, WriteId};
 use crate::wire::messages::fetch::FetchRequest;
 use crate::wire::{ApiKey, RequestFrame, Uuid};
 
-/// Java's instructions take virtual time, so its frames move slightly when a release changes the class library.
-const JAVA_DRIFT_US_MAX: i64 = 2_000;
+/// Java's instructions take virtual time, so its frames move slightly when a release changes the class library. The
+/// same margin covers the jitter of a validation's round trip.
+const DRIFT_US_MAX: i64 = 2_000;
 
 /// The counted name of every frame that a fault can affect.
 #[derive(Clone, Default)]
@@ -123,9 +124,39 @@ fn timed_write(story: &Story, name: &str) -> Option<WriteId> {
     WriteId::of(frame.write()?)
 }
 
+/// The OffsetForLeaderEpoch requests with which consumers have validated their positions. Up to release 0.5, a consumer
+/// sent its Fetch in place of such a request.
+fn validations(story: &Story) -> impl Iterator<Item = &FrameRow> {
+    let is_validation = |frame: &&FrameRow| {
+        frame.kind == FrameKind::Request && ApiKey(frame.api_key) == ApiKey::OFFSET_FOR_LEADER_EPOCH
+    };
+    story.frames.iter().filter(is_validation)
+}
+
+/// An estimate from the request alone, since its response may not have been sent yet. It grows while the request is in
+/// flight.
+fn round_trip_us(request: &FrameRow) -> i64 {
+    2 * (request.end - request.sent)
+}
+
+/// How much later this frame was sent than in a release without validation. Each Fetch follows the response to the
+/// previous one, so the delay stays.
+fn validation_delay_us(validations: &[&FrameRow], frame: &FrameRow) -> i64 {
+    if ApiKey(frame.api_key) != ApiKey::FETCH {
+        return 0;
+    }
+
+    let has_lanes =
+        |request: &FrameRow| [(frame.from, frame.to), (frame.to, frame.from)].contains(&(request.from, request.to));
+    let earlier = validations
+        .iter()
+        .filter(|request| request.sent < frame.sent && has_lanes(request));
+    earlier.map(|request| round_trip_us(request)).sum()
+}
+
 /// The frame that a timed name meant before its time drifted. It must be the only frame with the name's lanes and API
-/// that was sent within `drift_us` of the name's time.
-fn drifted_write(story: &Story, name: &str, drift_us: i64) -> Option<WriteId> {
+/// that was sent within [`DRIFT_US_MAX`] of the name's time, apart from the delay of validations.
+fn drifted_write(story: &Story, name: &str) -> Option<WriteId> {
     // The route is the `FROM.TO.API` of the name. Only the first frame of a microsecond, with N = 1, can be found.
     let (route, sent) = name.strip_suffix(".1")?.rsplit_once(".at")?;
     let sent: i64 = sent.parse().ok()?;
@@ -134,11 +165,15 @@ fn drifted_write(story: &Story, name: &str, drift_us: i64) -> Option<WriteId> {
             .rsplit_once(".at")
             .is_some_and(|(other_route, _)| other_route == route)
     };
-    let mut near = story.numbered_frames().filter(|(id, frame)| {
-        frame.sent.abs_diff(sent) <= drift_us.unsigned_abs() && timed_name(story, *id).is_some_and(has_route)
-    });
+
+    let validations: Vec<&FrameRow> = validations(story).collect();
+    let is_near =
+        |frame: &FrameRow| (frame.sent - validation_delay_us(&validations, frame) - sent).abs() <= DRIFT_US_MAX;
+    let mut near = story
+        .numbered_frames()
+        .filter(|(id, frame)| is_near(frame) && timed_name(story, *id).is_some_and(has_route));
     let (_, frame) = near.next()?;
-    if near.next().is_some() || may_be_neighbour(story, frame, drift_us) {
+    if near.next().is_some() || may_be_neighbour(story, frame) {
         return None;
     }
     WriteId::of(frame.write()?)
@@ -146,14 +181,14 @@ fn drifted_write(story: &Story, name: &str, drift_us: i64) -> Option<WriteId> {
 
 /// Whether a name that is close to this frame's time may have meant a neighbour of the frame.
 ///
-/// In a loop, each earlier frame on the same route adds up to `drift_us` to the drift. The frame is ambiguous if that
+/// In a loop, each earlier frame on the same route adds up to [`DRIFT_US_MAX`] to the drift. The frame is ambiguous if that
 /// sum can reach the gap to the previous frame. For example, after 5 earlier frames that each drift by 2 ms, the frame
 /// must be more than 10 ms after the previous one.
-fn may_be_neighbour(story: &Story, frame: &FrameRow, drift_us: i64) -> bool {
+fn may_be_neighbour(story: &Story, frame: &FrameRow) -> bool {
     let is_earlier = |other: &&FrameRow| other.sent < frame.sent && has_same_route(other, frame);
     let earlier: Vec<_> = story.frames.iter().filter(is_earlier).collect();
     let Some(previous) = earlier.last() else { return false };
-    frame.sent - previous.sent <= drift_us * earlier.len() as i64
+    frame.sent - previous.sent <= DRIFT_US_MAX * earlier.len() as i64
 }
 
 /// Whether two frames have the same sender, receiver and API.
@@ -162,9 +197,11 @@ fn has_same_route(a: &FrameRow, b: &FrameRow) -> bool {
 }
 
 impl Run {
-    /// How far a frame can be from the time in its name.
+    /// How much later a frame can be than the time in its name. It is `None` if the names of this run are exact.
     pub(crate) fn frame_drift_us(&self) -> Option<i64> {
-        self.frontier().experiment().has_java().then_some(JAVA_DRIFT_US_MAX)
+        let delay_us: i64 = validations(self.story()).map(round_trip_us).sum();
+        let can_drift = delay_us > 0 || self.frontier().experiment().has_java();
+        can_drift.then_some(delay_us + DRIFT_US_MAX)
     }
 
     /// Names the frames that the story has gained, unless it has discarded any.
@@ -190,8 +227,8 @@ impl Run {
         if let Some(write) = timed_write(self.story(), name) {
             return Some(write);
         }
-        if let Some(drift_us) = self.frame_drift_us()
-            && let Some(write) = drifted_write(self.story(), name, drift_us)
+        if self.frame_drift_us().is_some()
+            && let Some(write) = drifted_write(self.story(), name)
         {
             return Some(write);
         }

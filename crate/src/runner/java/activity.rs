@@ -40,6 +40,8 @@ pub(crate) struct Activity {
     /// The first rebalance of each consumer, by the client's index.
     pub(super) first_rebalances: BTreeMap<usize, FirstRebalance>,
     pub(super) has_ignored_security: bool,
+    /// A port of the program's `bootstrap.servers` that the cluster does not have.
+    pub(super) replaced_port: Option<u16>,
     /// Whether the program has read the clock, and has printed something.
     pub(super) may_print_times: bool,
     /// The first thread besides `main` that an exception has ended, and the exception's class.
@@ -261,6 +263,9 @@ impl Activity {
         let mut lines = Vec::new();
         if self.has_ignored_security {
             lines.push(message!("activity-security-ignored"));
+        }
+        if let Some(port) = self.replaced_port {
+            lines.push(message!("activity-address-replaced", port = port.to_string()));
         }
         if self.may_print_times && self.sent > 0 {
             lines.push(message!("activity-times-modelled"));

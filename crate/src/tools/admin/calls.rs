@@ -4,7 +4,7 @@ use regex_lite::Regex;
 
 use super::{Admin, ConfigChange, PartitionResults, REQUEST_TIMEOUT_MS, check, requests};
 use crate::node::pattern::whole_name_regex;
-use crate::node::{ClusterNode, Exception, TopicPartition};
+use crate::node::{ClusterNode, Exception, PartitionReassignment, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::tools::console::{Step, Stop, rethrow};
 use crate::wire::messages::administration::log_dirs::{
@@ -17,13 +17,10 @@ use crate::wire::messages::describe_cluster::{DescribeClusterRequest, DescribeCl
 use crate::wire::messages::list_groups::{ListGroupsRequest, ListGroupsResponse, ListedGroup};
 use crate::wire::messages::list_offsets::ListOffsetsResponse;
 use crate::wire::messages::metadata::{MetadataResponsePartition, MetadataResponseTopic};
-use crate::wire::messages::reassignments::{
-    ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse, OngoingPartitionReassignment,
-};
+use crate::wire::messages::reassignments::{ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse};
 use crate::wire::{ErrorCode, Uuid};
 
-/// The ongoing reassignments, by topic and partition.
-pub type Reassignments = BTreeMap<(String, i32), OngoingPartitionReassignment>;
+pub type Reassignments = BTreeMap<TopicPartition, PartitionReassignment>;
 
 #[derive(Debug, Clone)]
 pub struct Topic {
@@ -171,14 +168,7 @@ impl Admin<'_> {
             if ErrorCode(response.error_code) != ErrorCode::CLUSTER_AUTHORIZATION_FAILED {
                 check(response.error_code, response.error_message.as_deref())?;
             }
-
-            let mut reassignments = Reassignments::new();
-            for topic in response.topics {
-                for ongoing in topic.partitions {
-                    reassignments.insert((topic.name.clone(), ongoing.partition_index), ongoing);
-                }
-            }
-            Ok(reassignments)
+            Ok(requests::ongoing_reassignments(response).into_iter().collect())
         })
     }
 

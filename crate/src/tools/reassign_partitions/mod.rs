@@ -13,17 +13,15 @@ pub use self::generate::PROPOSED_HEADING;
 
 use self::log_dirs::Locations;
 use self::plan::Assignment;
-use super::admin::{Admin, REQUEST_TIMEOUT_MS, Reassignments, check, requests, result};
+use super::admin::{Admin, REQUEST_TIMEOUT_MS, check, requests, result};
 use super::console::{Invocation, Step, Stop, rethrow};
 use super::java;
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, JSON, Options, Usage};
 use super::table::join;
 use crate::client::topics::display;
-use crate::node::{Exception, TopicPartition};
+use crate::node::Exception;
 use crate::ordered::BTreeSet;
-use crate::wire::messages::reassignments::{
-    AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse, OngoingPartitionReassignment,
-};
+use crate::wire::messages::reassignments::{AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse};
 
 pub const USAGE: Usage = Usage {
     name: "reassign-partitions",
@@ -142,10 +140,6 @@ fn partition_names(plan: &[Assignment]) -> String {
     join(plan.iter().map(|target| display(&target.partition)), ",")
 }
 
-fn ongoing<'a>(active: &'a Reassignments, partition: &TopicPartition) -> Option<&'a OngoingPartitionReassignment> {
-    active.get(&(partition.topic.clone(), partition.partition))
-}
-
 /// The replicas of every partition of the topics, sorted. Fails if a topic does not exist.
 fn current_assignment(topics: &BTreeSet<String>, admin: &mut Admin<'_>) -> Step<Vec<Assignment>> {
     let mut all = cluster_assignment(admin)?;
@@ -177,10 +171,9 @@ fn list(_: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     }
     admin.console.println("Current partition reassignments:");
 
-    for ((topic, index), entry) in &active {
-        let mut line = format!("{topic}-{index}:");
-        let lists =
-            [("replicas", &entry.replicas), ("adding", &entry.adding_replicas), ("removing", &entry.removing_replicas)];
+    for (partition, entry) in &active {
+        let mut line = format!("{}:", display(partition));
+        let lists = [("replicas", &entry.replicas), ("adding", &entry.adding), ("removing", &entry.removing)];
         for (label, ids) in lists.into_iter().filter(|(_, ids)| !ids.is_empty()) {
             line += &format!(" {label}: {}.", join(ids, ","));
         }
@@ -301,7 +294,7 @@ fn verify(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     for target in &plan {
         let name = display(&target.partition);
         let replicas = plan::find(&current, &target.partition).map_or(&[][..], |current| &current.replicas);
-        let status = if ongoing(&active, &target.partition).is_some() {
+        let status = if active.contains_key(&target.partition) {
             format!("Reassignment of partition {name} is still in progress.")
         } else if replicas == target.replicas {
             format!("Reassignment of partition {name} is completed.")
@@ -359,7 +352,7 @@ fn cancel_reassignments(plan: &[Assignment], admin: &mut Admin<'_>) -> Step<()> 
     // An empty list of replicas cancels a reassignment.
     let mut cancellations = Vec::new();
     for target in plan {
-        if ongoing(&active, &target.partition).is_some() {
+        if active.contains_key(&target.partition) {
             cancellations.push(Assignment::new(target.partition.clone(), Vec::new()));
         }
     }

@@ -2,7 +2,7 @@
 
 use super::log_dirs::{self, Move};
 use super::plan::{self, Assignment};
-use super::{ongoing, plural};
+use super::plural;
 use crate::metadata::{BROKER_RESOURCE, TOPIC_RESOURCE};
 use crate::ordered::BTreeSet;
 use crate::tools::admin::{Admin, ConfigChange, Reassignments};
@@ -28,19 +28,17 @@ struct Transfer<'a> {
 fn transfers<'a>(plan: &'a [Assignment], current: &[Assignment], active: &'a Reassignments) -> Vec<Transfer<'a>> {
     let mut transfers = Vec::new();
     // For an active reassignment, the plan may name new target replicas.
-    for ((topic, partition), entry) in active {
+    for (partition, entry) in active {
         let mut sources = entry.replicas.clone();
-        sources.retain(|id| !entry.adding_replicas.contains(id));
-        let target = plan
-            .iter()
-            .find(|target| (&target.partition.topic, &target.partition.partition) == (topic, partition));
+        sources.retain(|id| !entry.adding.contains(id));
+        let target = plan.iter().find(|target| target.partition == *partition);
         let replicas = target.map_or(&entry.replicas, |target| &target.replicas);
-        transfers.push(Transfer { topic, partition: *partition, sources, replicas });
+        transfers.push(Transfer { topic: &partition.topic, partition: partition.partition, sources, replicas });
     }
 
     // The partitions that only the plan moves.
     for (Assignment { partition, replicas, .. }, current) in plan.iter().zip(current) {
-        if ongoing(active, partition).is_none() {
+        if !active.contains_key(partition) {
             let sources = current.replicas.clone();
             transfers.push(Transfer { topic: &partition.topic, partition: partition.partition, sources, replicas });
         }
@@ -61,7 +59,7 @@ pub fn set_between_brokers(
     // Each topic lists its throttled replicas as `PARTITION:BROKER`: the sources as leaders, and the new ones as
     // followers.
     let mut topics = plan::topics(plan);
-    topics.extend(active.keys().map(|(topic, _)| topic.clone()));
+    topics.extend(active.keys().map(|partition| partition.topic.clone()));
     let mut brokers = BTreeSet::new();
     for topic in &topics {
         let mut leaders = BTreeSet::new();

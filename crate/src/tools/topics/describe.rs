@@ -3,7 +3,7 @@
 use crate::client::exceptions::illegal_argument;
 use crate::config::ConfigSource;
 use crate::metadata::TOPIC_RESOURCE;
-use crate::node::ClusterNode;
+use crate::node::{ClusterNode, PartitionReassignment, TopicPartition};
 use crate::ordered::BTreeMap;
 use crate::sorting::SharedSort;
 use crate::tools::admin::{Admin, Reassignments, Topic, check, requests};
@@ -17,7 +17,6 @@ use crate::wire::messages::describe_topic_partitions::DescribeTopicPartitionsRes
 use crate::wire::messages::describe_topic_partitions::{
     DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse,
 };
-use crate::wire::messages::reassignments::OngoingPartitionReassignment;
 
 /// The flags that select partitions. If several are given, a partition is shown if any of them selects it.
 pub const FILTERS: [&str; 4] =
@@ -83,10 +82,13 @@ impl TopicPrinter {
         console: &mut Console,
     ) {
         let name = &topic.name;
-        let reassignment = |partition: &Partition| self.reassignments.get(&(name.clone(), partition.partition_index));
+        let reassignment = |partition: &Partition| {
+            self.reassignments
+                .get(&TopicPartition { topic: name.clone(), partition: partition.partition_index })
+        };
         // The replicas that a reassignment is adding do not count yet.
         let replication_factor = |partition: &Partition| {
-            let adding = reassignment(partition).map_or(0, |ongoing| ongoing.adding_replicas.len());
+            let adding = reassignment(partition).map_or(0, |ongoing| ongoing.adding.len());
             partition.replica_nodes.len().saturating_sub(adding)
         };
 
@@ -152,16 +154,12 @@ fn partition_line(
     topic: &str,
     partition: &Partition,
     has_leader: bool,
-    reassignment: Option<&OngoingPartitionReassignment>,
+    reassignment: Option<&PartitionReassignment>,
 ) -> String {
     let ids = |ids: &Vec<i32>| join(ids, ",");
     let optional = |list: &Option<Vec<i32>>| list.as_ref().map_or("N/A".to_owned(), ids);
     let reassignment = reassignment.map(|ongoing| {
-        format!(
-            "\tAdding Replicas: {}\tRemoving Replicas: {}",
-            ids(&ongoing.adding_replicas),
-            ids(&ongoing.removing_replicas)
-        )
+        format!("\tAdding Replicas: {}\tRemoving Replicas: {}", ids(&ongoing.adding), ids(&ongoing.removing))
     });
 
     format!(

@@ -16,6 +16,10 @@ import org.apache.kafka.common.serialization.Deserializer;
 import steplog.*;
 
 final class ConsumerDelegate<K, V> {
+    /** The indexes of the fields of an invalid offset. */
+    private static final int POSITION = 1;
+    private static final int DIVERGENT = 2;
+
     private static int created;
     private final String className;
     final ClientConfig config;
@@ -124,20 +128,40 @@ final class ConsumerDelegate<K, V> {
             isCancelled = true;
         }
         if (thrown != null) throw thrown;
-        if (call.error != null && call.error[0].equals("WakeupException")) throw woken();
-        if (call.error != null && call.error[0].equals("LogTruncationException")) throw truncation();
+        if (call.error == null) return call;
+
+        switch ((String) call.error[0]) {
+            case "WakeupException" -> throw woken();
+            case "NoOffsetForPartitionException" -> throw new NoOffsetForPartitionException(invalid(POSITION).keySet());
+            case "OffsetOutOfRangeException" -> throw new OffsetOutOfRangeException((String) call.error[1], positions());
+            case "LogTruncationException" -> throw new LogTruncationException(positions(), divergentOffsets());
+        }
         return call;
     }
-    private RuntimeException truncation() {
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        Map<TopicPartition, OffsetAndMetadata> divergent = new HashMap<>();
-        for (Object it : (Object[]) channel.call("truncations")) {
-            TopicPartition partition = Wire.partition(Wire.at(it, 0));
-            Object[] details = (Object[]) Wire.at(it, 1);
-            offsets.put(partition, (Long) details[0]);
-            if (details[1] != null) divergent.put(partition, Wire.offset(details[1]));
+    /** One field of each partition that the client's last InvalidOffsetException was about. */
+    private Map<TopicPartition, Object> invalid(int field) {
+        Map<TopicPartition, Object> values = new HashMap<>();
+        for (Object it : (Object[]) channel.call("invalidOffsets")) {
+            values.put(Wire.partition(Wire.at(it, 0)), Wire.at(it, field));
         }
-        return new LogTruncationException(offsets, divergent);
+        return values;
+    }
+    private Map<TopicPartition, Long> positions() {
+        Map<TopicPartition, Long> positions = new HashMap<>();
+        invalid(POSITION).forEach((partition, offset) -> positions.put(partition, (Long) offset));
+        return positions;
+    }
+    private Map<TopicPartition, OffsetAndMetadata> divergentOffsets() {
+        Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
+        invalid(DIVERGENT).forEach((partition, offset) -> {
+            if (offset != null) offsets.put(partition, Wire.offset(offset));
+        });
+        return offsets;
+    }
+
+    /** What a call throws if a callback has thrown. The consumer protocol passes on only a KafkaException as it is. */
+    RuntimeException ofCallback(RuntimeException thrown) {
+        return isClassic() || thrown instanceof KafkaException ? thrown : new KafkaException(thrown);
     }
     private RuntimeException runListener(Object event, List<TopicPartition> unsorted) {
         Collection<TopicPartition> partitions = new TreeSet<TopicPartition>((a, b) ->
@@ -153,7 +177,7 @@ final class ConsumerDelegate<K, V> {
             repeatsAssigned = event.equals("Assigned") && isClassic();
             boolean isPassedOn = e instanceof WakeupException || e instanceof InterruptException
                 || e instanceof KafkaException && event.equals("Assigned");
-            if (closing && !isClassic()) return e instanceof KafkaException ? e : new KafkaException(e);
+            if (closing && !isClassic()) return ofCallback(e);
             return isPassedOn ? e : new KafkaException("User rebalance callback throws an error", e);
         }
     }

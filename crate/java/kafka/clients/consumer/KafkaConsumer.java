@@ -102,8 +102,7 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
             delegate.await(call, true);
         } catch (RuntimeException e) {
             if (call.value != null) unread((Object[]) call.value, 0);
-            // With the consumer protocol, Kafka wraps what a callback has thrown.
-            throw delegate.isClassic() || e instanceof KafkaException ? e : new KafkaException(e);
+            throw delegate.ofCallback(e);
         }
         Object[] fetched = (Object[]) call.result();
         if (fetched.length == 0) return ConsumerRecords.empty();

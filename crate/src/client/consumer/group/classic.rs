@@ -18,6 +18,7 @@
 //! | `poll()` takes the new assignment                        | `Idle`             | `Stable`           |
 
 use super::membership::{LeaveRequest, Membership, Step};
+use super::metadata_snapshot::MetadataSnapshot;
 use super::protocol::{self, LastAssignment};
 use super::subscribed::Subscribed;
 use super::{Context, GroupRequest};
@@ -25,11 +26,10 @@ use crate::client::config::Assignor;
 use crate::client::consumer::assignor::{self, Member, Partitions};
 use crate::client::exceptions::{check, exception, exception_with, illegal_state};
 use crate::client::logger::Logger;
-use crate::client::metadata::Metadata;
 use crate::client::network::{Completion, SendOptions};
 use crate::client::topics;
 use crate::node::{Exception, GroupMetadata, RebalanceEvent, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::ordered::BTreeSet;
 use crate::wire::messages::heartbeat::{HeartbeatRequest, HeartbeatResponse};
 use crate::wire::messages::join_group::{JoinGroupRequest, JoinGroupRequestProtocol, JoinGroupResponse};
 use crate::wire::messages::leave_group::{LeaveGroupRequest, MemberIdentity};
@@ -37,9 +37,20 @@ use crate::wire::messages::sync_group::{SyncGroupRequest, SyncGroupRequestAssign
 use crate::wire::{ErrorCode, WireError};
 
 const PROTOCOL_TYPE: &str = "consumer";
+const JOIN_GROUP: &str = "JOIN_GROUP";
+const SYNC_GROUP: &str = "SYNC_GROUP";
 const NO_GENERATION: i32 = -1;
 /// The coordinator may hold a JoinGroup for the whole rebalance timeout. The request times out this much later.
 const JOIN_TIMEOUT_MARGIN_MS: i64 = 5000;
+
+/// The errors of JoinGroup and SyncGroup that `poll()` throws as they are.
+const EXPECTED_ERRORS: [ErrorCode; 5] = [
+    ErrorCode::INCONSISTENT_GROUP_PROTOCOL,
+    ErrorCode::INVALID_SESSION_TIMEOUT,
+    ErrorCode::INVALID_GROUP_ID,
+    ErrorCode::FENCED_INSTANCE_ID,
+    ErrorCode::UNSUPPORTED_VERSION,
+];
 
 const NOT_A_MEMBER: &str = "Offset commit cannot be completed since the consumer is not part of an active group for \
     auto partition assignment; it is likely that the consumer was kicked out of the group.";
@@ -108,8 +119,8 @@ pub(super) struct ClassicMember {
     unlogged_reason: Option<String>,
     /// The subscription that the last JoinGroup carried.
     joined_topics: BTreeSet<String>,
-    /// The partition counts that the leader's assignment was based on. Empty on other members.
-    assigned_counts: BTreeMap<String, Option<i32>>,
+    /// What the leader's assignment was based on. It is `None` on other members.
+    assigned_from: Option<MetadataSnapshot>,
     last_assignment: Option<LastAssignment>,
     next_join_ms: i64,
     next_heartbeat_ms: i64,
@@ -121,7 +132,7 @@ impl Membership for ClassicMember {
         // The phase is moved out, because two phases own data. It is `Idle` until the next one is stored.
         let (next_phase, step) = match std::mem::replace(&mut self.phase, Phase::Idle) {
             Phase::Idle => {
-                self.request_rejoin_if_outdated(subscribed, &cx.network.metadata);
+                self.request_rejoin_if_outdated(subscribed, cx);
                 if self.rejoin_reason.is_none() {
                     return Ok(None);
                 }
@@ -231,7 +242,7 @@ impl ClassicMember {
             rejoin_reason: Some(String::new()),
             unlogged_reason: None,
             joined_topics: BTreeSet::new(),
-            assigned_counts: BTreeMap::new(),
+            assigned_from: None,
             last_assignment: None,
             next_join_ms: i64::MIN,
             next_heartbeat_ms: i64::MIN,
@@ -275,17 +286,20 @@ impl ClassicMember {
         self.reset(&format!("encountered {} from {api} response", error.name()));
     }
 
-    /// Requests a rejoin if the subscription has changed, or on the leader if the partition count of an assigned topic
-    /// has changed. A rejoin that is already requested keeps its reason.
-    fn request_rejoin_if_outdated(&mut self, subscribed: &Subscribed, metadata: &Metadata) {
+    /// Requests a rejoin if the subscription has changed, or on the leader if the partitions of an assigned topic
+    /// have changed. A rejoin that is already requested keeps its reason.
+    fn request_rejoin_if_outdated(&mut self, subscribed: &Subscribed, cx: &Context<'_, '_>) {
         if self.rejoin_reason.is_some() {
             return;
         }
 
-        let has_changed = |(topic, count): (&String, &Option<i32>)| metadata.partition_count(topic) != *count;
         if self.joined_topics != subscribed.topics {
             self.request_rejoin("subscription has changed");
-        } else if metadata.is_current() && self.assigned_counts.iter().any(has_changed) {
+        } else if self
+            .assigned_from
+            .as_mut()
+            .is_some_and(|snapshot| snapshot.is_outdated(cx))
+        {
             self.request_rejoin("cached metadata has changed");
         }
     }
@@ -395,7 +409,7 @@ impl ClassicMember {
                 self.member_id = response.member_id;
                 return Ok(());
             }
-            error => return self.on_rebalance_error(error, "JOIN_GROUP", done.node, cx),
+            error => return self.on_rebalance_error(error, JOIN_GROUP, done.node, cx),
         }
 
         self.member_id = response.member_id;
@@ -435,22 +449,12 @@ impl ClassicMember {
         }
         let Some(node) = cx.ready_coordinator() else { return Ok(()) };
 
-        let metadata = &cx.network.metadata;
-        let topics = members.iter().flat_map(|member| &member.topics);
-        self.assigned_counts = topics
-            .map(|topic| (topic.clone(), metadata.partition_count(topic)))
-            .collect();
-
-        let assignments = if *skip_assignment {
-            // A static leader that restarts keeps the group's assignment (KIP-814).
-            Vec::new()
-        } else {
-            let subscribed_topics = self.assigned_counts.keys();
-            let partitions: Partitions = subscribed_topics
-                .flat_map(|topic| metadata.replica_racks(topic))
-                .collect();
-            assign_partitions(*assignor, members, &partitions)?
-        };
+        let topics = members.iter().flat_map(|member| &member.topics).cloned();
+        let snapshot = MetadataSnapshot::of(topics.collect(), &cx.network.metadata);
+        // A static leader that restarts keeps the group's assignment (KIP-814).
+        let assignments =
+            if *skip_assignment { Vec::new() } else { assign_partitions(*assignor, members, &snapshot.partitions)? };
+        self.assigned_from = is_leader.then_some(snapshot);
 
         let body = SyncGroupRequest {
             group_id: cx.config.group_id.clone(),
@@ -480,7 +484,7 @@ impl ClassicMember {
             .and_then(|response: SyncGroupResponse| check(response.error_code).map(|()| response));
         let partitions = match result {
             Ok(response) => protocol::decode_assignment(&response.assignment).map_err(malformed)?,
-            Err(error) => return self.on_rebalance_error(error, "SYNC_GROUP", done.node, cx),
+            Err(error) => return self.on_rebalance_error(error, SYNC_GROUP, done.node, cx),
         };
 
         self.state = State::Stable { heartbeat_in_flight: false };
@@ -515,7 +519,10 @@ impl ClassicMember {
                 return Err(exception_with(error, Some(&message)));
             }
             error if error.is_retriable() => self.next_join_ms = cx.retry_at_ms(),
-            error => return Err(exception(error)),
+            error => {
+                let source = if api == JOIN_GROUP { "in join group response" } else { "from SyncGroup" };
+                return Err(cx.fatal_exception(error, &EXPECTED_ERRORS, source));
+            }
         }
         Ok(())
     }

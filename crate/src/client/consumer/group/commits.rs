@@ -6,13 +6,21 @@
 
 use super::membership::Membership;
 use super::{Context, GroupRequest};
-use crate::client::exceptions::{disconnect, exception, timeout};
+use crate::client::exceptions::{exception, of_consumer_request, timeout};
 use crate::client::group_offsets::{self, LAST_VERSION_BY_NAME, Offsets};
 use crate::client::network::{Completion, SendOptions};
 use crate::client::outbox::Outbox;
 use crate::node::{CallId, EventId, Exception, ExtendedReply, GroupMetadata, Reply};
 use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
+
+/// The errors that a commit throws as they are, although they are not retriable.
+const EXPECTED_ERRORS: [ErrorCode; 4] = [
+    ErrorCode::OFFSET_METADATA_TOO_LARGE,
+    ErrorCode::INVALID_COMMIT_OFFSET_SIZE,
+    ErrorCode::FENCED_INSTANCE_ID,
+    ErrorCode::TOPIC_AUTHORIZATION_FAILED,
+];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::client::consumer) enum CommitKind {
@@ -76,10 +84,10 @@ impl Commits {
         self.next_id += 1;
     }
 
-    /// Returns whether `call` was a pending `commitSync()`.
-    pub fn cancel(&mut self, call: CallId) -> bool {
-        let was_pending = self.has(CommitKind::Sync(call));
-        self.pending.retain(|_, commit| commit.kind != CommitKind::Sync(call));
+    /// Forgets the commits of one kind, and returns whether there were any. A request that was sent still takes effect.
+    pub fn cancel(&mut self, kind: CommitKind) -> bool {
+        let was_pending = self.has(kind);
+        self.pending.retain(|_, commit| commit.kind != kind);
         was_pending
     }
 
@@ -173,11 +181,23 @@ impl Commits {
 
         let failure = match member.on_commit_error(error, sent_generation) {
             Some(failure) => failure,
-            None if error == ErrorCode::NETWORK_EXCEPTION => retriable(disconnect()),
-            None if error.is_retriable() => retriable(exception(error)),
-            None => exception(error),
+            None if error.is_retriable() => retriable(of_consumer_request(error)),
+            None => cx.fatal_exception(error, &EXPECTED_ERRORS, "in commit"),
         };
         self.finish(id, Err(failure), cx.outbox);
+    }
+
+    /// Fails each `commitAsync()` that has waited for a lookup of the coordinator.
+    pub fn fail_unsent_async(&mut self, lookup_failure: &Exception, outbox: &mut Outbox<'_>) {
+        let is_unsent_async = |commit: &Commit| {
+            matches!(commit.kind, CommitKind::Async(_))
+                && commit.sent_generation.is_none()
+                && !commit.offsets.is_empty()
+        };
+        let unsent = self.pending.iter().filter(|(_, commit)| is_unsent_async(commit));
+        for id in unsent.map(|(id, _)| *id).collect::<Vec<_>>() {
+            self.finish(id, Err(retriable(lookup_failure.clone())), outbox);
+        }
     }
 
     pub fn fail_all(&mut self, failure: &Exception, outbox: &mut Outbox<'_>) {

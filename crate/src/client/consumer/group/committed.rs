@@ -5,7 +5,7 @@
 use super::{Context, GroupRequest};
 use crate::client::config::GroupProtocol;
 use crate::client::consumer::subscription::{FetchState, Position, StartCause};
-use crate::client::exceptions::{exception, timeout};
+use crate::client::exceptions::timeout;
 use crate::client::group_offsets::{self, LAST_VERSION_BY_NAME, Offsets};
 use crate::client::logger::Logger;
 use crate::client::network::{Completion, SendOptions};
@@ -13,6 +13,10 @@ use crate::client::outbox::Outbox;
 use crate::client::topics;
 use crate::node::{CallId, EventId, Exception, ExtendedReply, Note, Reply, TopicPartition};
 use crate::ordered::BTreeMap;
+use crate::wire::ErrorCode;
+
+/// The errors that are thrown as they are, although they are not retriable.
+const EXPECTED_ERRORS: [ErrorCode; 2] = [ErrorCode::TOPIC_AUTHORIZATION_FAILED, ErrorCode::UNSUPPORTED_VERSION];
 
 /// A `committed()` that has not returned.
 #[derive(Debug, Clone, Copy)]
@@ -108,6 +112,7 @@ impl OffsetFetches {
     pub fn on_response(&mut self, id: u64, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
         let Some(fetch) = self.pending.remove(&id) else { return Ok(()) };
 
+        let fatal_exception = |error| cx.fatal_exception(error, &EXPECTED_ERRORS, "in fetch offset response");
         match (group_offsets::fetch_result(done), fetch.call) {
             (Err(error), _) if error.is_retriable() => {
                 cx.coordinator.on_error(done.node, error);
@@ -118,11 +123,11 @@ impl OffsetFetches {
                 let reply = match result {
                     Ok(offsets) if is_extended => ExtendedReply::Offsets(offsets.into_iter().collect()).into(),
                     Ok(offsets) => group_offsets::reply(offsets),
-                    Err(error) => Reply::Failed(exception(error)),
+                    Err(error) => Reply::Failed(fatal_exception(error)),
                 };
                 cx.outbox.reply(&[fetch.called_by], call, reply);
             }
-            (result, None) => set_positions(fetch.partitions, &result.map_err(exception)?, done.sent_by, cx),
+            (result, None) => set_positions(fetch.partitions, &result.map_err(fatal_exception)?, done.sent_by, cx),
         }
         Ok(())
     }

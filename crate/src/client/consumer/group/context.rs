@@ -4,10 +4,11 @@ use super::GroupRequest;
 use crate::client::config::{ConsumerConfig, GroupConfig};
 use crate::client::consumer::subscription::Subscription;
 use crate::client::coordinator::Coordinator;
+use crate::client::exceptions::{exception, exception_with};
 use crate::client::network::{Network, Request, SendOptions};
 use crate::client::outbox::Outbox;
-use crate::node::EventId;
-use crate::wire::Message;
+use crate::node::{EventId, Exception};
+use crate::wire::{ErrorCode, Message};
 
 pub(in crate::client::consumer) struct Context<'a, 'o> {
     pub config: &'a GroupConfig,
@@ -48,6 +49,18 @@ impl Context<'_, '_> {
     pub fn send(&mut self, options: SendOptions<'_>, request: GroupRequest, body: impl Message) {
         self.network
             .submit(options, Request::Group(request), body, self.outbox);
+    }
+
+    /// What a call throws for an error of the coordinator that is not retried. Kafka reports any but the `expected`
+    /// ones as a KafkaException, whose message has `source`.
+    pub fn fatal_exception(&self, error: ErrorCode, expected: &[ErrorCode], source: &str) -> Exception {
+        if error == ErrorCode::GROUP_AUTHORIZATION_FAILED {
+            return exception_with(error, Some(&format!("Not authorized to access group: {}", self.config.group_id)));
+        }
+        if expected.contains(&error) {
+            return exception(error);
+        }
+        Exception::new("KafkaException", format!("Unexpected error {source}: {}", error.message()))
     }
 
     pub fn rack(&self) -> Option<String> {

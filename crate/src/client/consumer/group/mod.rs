@@ -15,6 +15,7 @@ mod consumer_protocol;
 mod context;
 mod heartbeat;
 mod membership;
+mod metadata_snapshot;
 mod protocol;
 mod subscribed;
 
@@ -250,7 +251,7 @@ impl Group {
 
     /// Forgets a `commitSync()` or `committed()`. Returns whether it was pending.
     pub fn cancel(&mut self, call: CallId) -> bool {
-        self.commits.cancel(call) || self.offset_fetches.cancel(call)
+        self.commits.cancel(CommitKind::Sync(call)) || self.offset_fetches.cancel(call)
     }
 
     pub fn committed(&mut self, call: CommittedCall, partitions: Vec<TopicPartition>, cx: &Context<'_, '_>) {
@@ -281,13 +282,15 @@ impl Group {
         }
     }
 
-    /// Starts an `unsubscribe()` or `close()`. Only `close()` auto-commits first.
+    /// Starts an `unsubscribe()` or `close()`. Only `close()` auto-commits first, and waits for the pending commits.
     pub fn begin_leave(&mut self, call: CallId, kind: LeaveKind, timeout_ms: i64, cx: &mut Context<'_, '_>) {
         let deadline_ms = cx.after(timeout_ms.min(cx.consumer.connection.request_timeout_ms));
         // Leaving does not wait for a listener that is still running.
         self.listener_returned(cx);
         if kind == LeaveKind::Close {
             self.commits.auto_commit(CommitKind::BeforeRelease, deadline_ms, cx);
+        } else {
+            self.commits.cancel(CommitKind::BeforeRelease);
         }
 
         self.changed_by = cx.outbox.event();
@@ -342,7 +345,7 @@ impl Group {
 
             let made_progress = if let Some(leaving) = self.leaving {
                 if self.has_left(leaving, cx) {
-                    return self.finish_leave(cx);
+                    return self.finish_leave(leaving, cx);
                 }
                 self.leave_step(leaving, cx)
             } else if let Some(call) = poll {
@@ -381,6 +384,13 @@ impl Group {
         }
 
         self.offset_fetches.send(cx);
+
+        // A classic `commitAsync()` waits for only one lookup, because a retry could overwrite a later commit.
+        if let Some(failure) = cx.coordinator.take_lookup_failure()
+            && cx.config.protocol == GroupProtocol::Classic
+        {
+            self.commits.fail_unsent_async(&failure, cx.outbox);
+        }
     }
 
     /// Without a listener, the consumer protocol's background thread gives up lost partitions at once. A later
@@ -503,8 +513,7 @@ impl Group {
         if !self.is_subscribed() {
             return false;
         }
-        let awaits_commits = !self.commits.is_empty() && !cx.reached(leaving.deadline_ms);
-        if awaits_commits {
+        if self.awaits_commits(leaving) && !cx.reached(leaving.deadline_ms) {
             return false;
         }
 
@@ -514,7 +523,7 @@ impl Group {
             return true;
         }
 
-        self.abandon_commits(cx);
+        self.abandon_commits(leaving, cx);
         let reason = match leaving.kind {
             LeaveKind::Close => "the consumer is being closed",
             LeaveKind::Unsubscribe => "the consumer unsubscribed from all topics",
@@ -533,20 +542,27 @@ impl Group {
         // A classic `unsubscribe()` does not wait for the response.
         let awaits_response = self.leaves_in_flight > 0
             && (leaving.kind == LeaveKind::Close || cx.config.protocol != GroupProtocol::Classic);
-        let idle = self.commits.is_empty() && self.unsent_leave.is_none() && !awaits_response;
+        let idle = !self.awaits_commits(leaving) && self.unsent_leave.is_none() && !awaits_response;
         !self.is_subscribed() && (idle || cx.reached(leaving.deadline_ms))
     }
 
-    fn finish_leave(&mut self, cx: &mut Context<'_, '_>) -> Option<Leaving> {
-        self.abandon_commits(cx);
+    fn awaits_commits(&self, leaving: Leaving) -> bool {
+        leaving.kind == LeaveKind::Close && !self.commits.is_empty()
+    }
+
+    fn finish_leave(&mut self, leaving: Leaving, cx: &mut Context<'_, '_>) -> Option<Leaving> {
+        self.abandon_commits(leaving, cx);
         self.offset_fetches.on_assignment_changed();
         self.failure = None;
         self.leaving.take()
     }
 
-    fn abandon_commits(&mut self, cx: &mut Context<'_, '_>) {
-        self.commits
-            .fail_all(&commits::retriable(exception(ErrorCode::REQUEST_TIMED_OUT)), cx.outbox);
+    /// Fails the commits that a `close()` has waited for in vain, and reports those that have finished.
+    fn abandon_commits(&mut self, leaving: Leaving, cx: &mut Context<'_, '_>) {
+        if self.awaits_commits(leaving) {
+            self.commits
+                .fail_all(&commits::retriable(exception(ErrorCode::REQUEST_TIMED_OUT)), cx.outbox);
+        }
         self.commits.run_callbacks(cx.outbox);
     }
 }

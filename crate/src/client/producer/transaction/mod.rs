@@ -328,7 +328,7 @@ impl Transactions {
 
     /// Handles a `send()` that has failed with an ApiException before its record reached a batch.
     pub fn on_record_rejected(&mut self, failure: &Exception, outbox: &mut Outbox<'_>) {
-        if self.state == State::InTransaction {
+        if matches!(self.state, State::InTransaction | State::AbortableError(_)) {
             self.on_batch_failed(failure, outbox);
         }
     }
@@ -346,11 +346,10 @@ impl Transactions {
         }
     }
 
-    /// Enters the abortable error state. The first error is kept: later ones are usually its consequences.
+    /// Enters the abortable error state. As in Kafka, a later error replaces an earlier one.
     fn fail_abortably(&mut self, error: Exception, outbox: &mut Outbox<'_>) {
         self.fail_offsets(&error, outbox);
-        if matches!(self.state, State::InTransaction | State::Committing) {
-            self.finish_operation(Err(error.clone()));
+        if matches!(self.state, State::InTransaction | State::Committing | State::AbortableError(_)) {
             self.state = State::AbortableError(error);
         }
     }

@@ -33,6 +33,16 @@ const LAST_VERSION_V1: i16 = 4;
 /// time (KAFKA-5477).
 const CONCURRENT_TRANSACTIONS_BACKOFF_MS: i64 = 20;
 
+/// Any other error of AddPartitionsToTxn is retriable or abortable.
+const FATAL_FOR_ADD_PARTITIONS: [ErrorCode; 6] = [
+    ErrorCode::INVALID_PRODUCER_EPOCH,
+    ErrorCode::PRODUCER_FENCED,
+    ErrorCode::TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+    ErrorCode::INVALID_TXN_STATE,
+    ErrorCode::INVALID_PRODUCER_ID_MAPPING,
+    ErrorCode::UNSUPPORTED_VERSION,
+];
+
 #[derive(Debug, Clone)]
 pub(super) enum TxnRequest {
     Init,
@@ -49,9 +59,12 @@ impl Transactions {
             return;
         }
 
-        // A failed transaction sends nothing until the application aborts it.
-        if self.error().is_some() {
+        // A failed transaction sends nothing until the application aborts it. Its commit fails when EndTxn would be due.
+        if let Some(error) = self.error().cloned() {
             self.request = None;
+            if !has_batches {
+                self.finish_operation(Err(error));
+            }
         } else if self.request.is_none() {
             self.request = self.next_request(has_batches, network);
         }
@@ -345,6 +358,14 @@ impl TxnRequest {
                 | ErrorCode::GROUP_AUTHORIZATION_FAILED
                 | ErrorCode::TOPIC_AUTHORIZATION_FAILED,
             ) => Some(exception(error)),
+            (TxnRequest::AddPartitions(partitions), _) if !FATAL_FOR_ADD_PARTITIONS.contains(&error) => {
+                let errors = partitions
+                    .iter()
+                    .map(|partition| format!("{}={}", topics::display(partition), error.name()));
+                let errors = errors.collect::<Vec<_>>().join(", ");
+                let message = format!("Could not add partitions to transaction due to errors: {{{errors}}}");
+                Some(Exception::new("KafkaException", message))
+            }
             _ => None,
         }
     }
@@ -369,7 +390,7 @@ impl TxnRequest {
             }
             (TxnRequest::End { .. }, _) => "Unhandled error in EndTxnResponse:",
             (TxnRequest::AddOffsets { .. }, _) => "Unexpected error in AddOffsetsToTxnResponse:",
-            (TxnRequest::AddPartitions(_), _) => "Could not add partitions to transaction due to errors:",
+            (TxnRequest::AddPartitions(_), _) => return exception(error),
         };
         Exception::new("KafkaException", format!("{prefix} {}", exception(error).message))
     }

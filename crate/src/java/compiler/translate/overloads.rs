@@ -55,7 +55,13 @@ fn check_callable(
         return Ok(());
     };
 
-    let removal = cx.symbols.method(selected.method).declaration.modifiers.removal.clone();
+    let removal = cx
+        .symbols
+        .method(selected.method)
+        .declaration
+        .modifiers
+        .removal
+        .clone();
     let error = Error { removal, ..place.error(at, message) };
     if error.removal.is_none() {
         return Err(error);

@@ -55,7 +55,7 @@ fn extended(name: &str, args: &mut Arguments, batches: &[FetchedBatch]) -> Optio
         "paused" => ExtendedCommand::Paused,
         "subscription" => ExtendedCommand::Subscription,
         "positions" => ExtendedCommand::Positions,
-        "truncations" => ExtendedCommand::Truncations,
+        "invalidOffsets" => ExtendedCommand::InvalidOffsets,
         "seekWithEpoch" => ExtendedCommand::Seek { partition: args.take()?, to: args.take()? },
         "unread" => ExtendedCommand::Unread { positions: args.take()?, batches: batches.to_vec() },
         "commit" => ExtendedCommand::Commit { offsets: args.take()?, is_async: args.take()? },

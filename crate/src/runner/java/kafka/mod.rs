@@ -14,10 +14,10 @@ pub(crate) use self::log::ClientLogLine;
 use self::log::LogContext;
 use super::activity::{Activity, Deserializers};
 use super::data::{Arguments, ToData};
-use crate::experiment::ClientKind;
+use crate::experiment::{BROKER_PORT, ClientKind};
 use crate::java::{Caller, Data};
 use crate::message::{Message, message};
-use crate::node::{CallId, Command, Duration, ExtendedCommand, FetchedBatch, LogEvent, Reply};
+use crate::node::{Address, CallId, Command, Duration, ExtendedCommand, FetchedBatch, LogEvent, Reply};
 use crate::ordered::{BTreeMap, BTreeSet};
 
 /// What the Kafka classes need from the run.
@@ -77,10 +77,13 @@ impl KafkaCalls {
             "create" => {
                 let kind = arguments.take()?;
                 let pairs: Vec<(String, String)> = arguments.take()?;
-                let config = pairs
-                    .into_iter()
-                    .filter(|(key, _)| key != "bootstrap.servers")
-                    .collect();
+                let mut config: BTreeMap<String, String> = pairs.into_iter().collect();
+                let servers = config.remove("bootstrap.servers").unwrap_or_default();
+                if clients.is_own_cluster()
+                    && let Some(port) = unknown_port(&servers)
+                {
+                    clients.activity().replaced_port.get_or_insert(port);
+                }
                 clients.create(kind, config).map(|client| Data::Long(client as i64))
             }
             "order" => Ok(self.order(arguments, clients)?.to_data()),
@@ -161,4 +164,14 @@ impl KafkaCalls {
             .push_back(Data::List(vec![call.to_data(), kind.to_data(), value]));
         std::mem::take(&mut mailbox.waiting).into_iter().collect()
     }
+}
+
+/// The first port in a list of `bootstrap.servers` that the simulator's brokers do not listen on.
+fn unknown_port(servers: &str) -> Option<u16> {
+    let addresses = servers
+        .split(',')
+        .filter_map(|server| Address::parse(server.trim()).ok());
+    addresses
+        .map(|address| address.port)
+        .find(|port| *port != BROKER_PORT)
 }

@@ -3,7 +3,7 @@
 use crate::java::Data;
 use crate::node::{
     ActiveProducer, ClusterMetadata, ClusterNode, ConsumerRecord, DescribedConfig, ExtendedReply, FetchedBatch,
-    GroupDescription, GroupListing, GroupMetadata, MemberDescription, MemberDetails, OffsetAndMetadata,
+    GroupDescription, GroupListing, GroupMetadata, InvalidOffset, MemberDescription, MemberDetails, OffsetAndMetadata,
     OffsetAndTimestamp, PartitionInfo, PartitionReassignment, RebalanceEvent, RecordMetadata, Reply, TopicDescription,
     TopicPartition, TransactionDescription,
 };
@@ -36,7 +36,7 @@ pub(super) fn convert(reply: &Reply) -> Option<(&'static str, Data)> {
         Reply::Extended(ExtendedReply::Topics(topics)) => topics.to_data(),
         Reply::Extended(ExtendedReply::Offsets(offsets)) => offsets.to_data(),
         Reply::Extended(ExtendedReply::Timestamps(offsets)) => offsets.to_data(),
-        Reply::Extended(ExtendedReply::Truncations(truncations)) => truncations.to_data(),
+        Reply::Extended(ExtendedReply::InvalidOffsets(offsets)) => offsets.to_data(),
         Reply::Extended(ExtendedReply::Metadata(cluster)) => cluster.to_data(),
         Reply::Extended(ExtendedReply::Configs(configs)) => configs.to_data(),
         Reply::Extended(ExtendedReply::Groups(groups)) => groups.to_data(),
@@ -113,6 +113,7 @@ to_data! {
         group.is_simple,
         group.target_assignment_epoch,
     ];
+    invalid: InvalidOffset => list![invalid.partition, invalid.position, invalid.divergent];
     ongoing: PartitionReassignment => list![ongoing.replicas, ongoing.adding, ongoing.removing];
     producer: ActiveProducer => list![
         producer.id,
