@@ -107,6 +107,27 @@ test("the cluster has what the text assumes", () =>
     [CREATE.replace("kafka", `${ACLS}\nkafka`), /^Created topic t.$/],
   ]));
 
+test("a producer without input gets the lines of the next code block, or else samples", () => {
+  const keyed = `${PRODUCE} --reader-property parse.key=true --reader-property key.separator=:`;
+  const read = tool("console-consumer", "--topic t --from-beginning --formatter-property print.key=true");
+  return expectLast("passed", [
+    [sh(keyed) + fence(">ann:1\n>bob:2\n^C", "text") + sh(read), /^ann\t1\nbob\t2$/m],
+    [sh(keyed) + fence("no key here", "text") + sh(read), /key-a\tsample-1\nkey-b\tsample-2\nkey-a\tsample-3/],
+    [sh(PRODUCE) + sh("cd /tmp") + sh(read), /^null\tsample-1/m],
+    [sh(`${PRODUCE}\n${keyed}\n${read}`), /null\tsample-3\nkey-a\tsample-1/],
+  ]);
+});
+
+test("no key of the sample records is in two partitions", async () => {
+  const create = sh(tool("topics", "--create --topic t --partitions 2"));
+  const read = tool("console-consumer", "--topic t --from-beginning --formatter-property print.key=true");
+  const [block] = await lastBlocks([create + sh(TAIL) + sh(read)]);
+
+  const keys = block?.output.flatMap((line) => /^key-\d+/.exec(line) ?? []) ?? [];
+  expect(keys).toHaveLength(9);
+  expect(new Set(keys).size).toBe(9);
+});
+
 test("a text's first blocks find a broker to start, and a group to list", async () => {
   const start = sh("kafka-server-start.sh config/server.properties");
   const list = sh(tool("consumer-groups", "--list"));

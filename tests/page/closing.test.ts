@@ -69,6 +69,15 @@ const group = (committed: number, lag = 0): object => ({
   offsets: [{ partition: { topic: "t", partition: 0 }, committed, lag }],
 });
 
+const BLOCK = {
+  lanes: [LISTING, TERMINAL],
+  hasEnded: true,
+  commands: "succeeded" as const,
+  isSilent: false,
+  words: ["t", "g"],
+  sendingCommands: 1,
+};
+
 /** The facts of a block that has ended. The rows are added in two overlapping parts, as a page adds them. */
 function factsOf(rows: (MarkView | FrameView)[], now: ClusterState, changes: Partial<RunFacts> = {}): RunFacts {
   const collected = new RunEvents(0);
@@ -86,7 +95,7 @@ function factsOf(rows: (MarkView | FrameView)[], now: ClusterState, changes: Par
     before: state(),
     now,
     nowUs: END_US,
-    block: { lanes: [LISTING, TERMINAL], hasEnded: true, commands: "succeeded", isSilent: false },
+    block: BLOCK,
     ...changes,
   };
 }
@@ -196,12 +205,25 @@ test("a new topic's settings are named, and so is the lack of any", () => {
     ...plain,
     topics: plain.topics.map((topic) => ({ ...topic, config: [["cleanup.policy", "compact"]] })),
   } as ClusterState;
-  const described = (cluster: ClusterState): string =>
-    told(factsOf([response(5, TERMINAL, "DescribeConfigs")], cluster, { before: cluster })).join();
+  const described = (cluster: ClusterState, block = BLOCK): string =>
+    told(factsOf([response(5, TERMINAL, "DescribeConfigs")], cluster, { before: cluster, block })).join();
 
   assert.match(told(factsOf([response(5, TERMINAL, "CreateTopics")], compacted)).join(), /`cleanup.policy=compact`/);
   assert.match(described(plain), /No topic overrides a setting/);
   assert.doesNotMatch(described(compacted), /No topic overrides/);
+  assert.doesNotMatch(described(plain, { ...BLOCK, words: ["--entity-type", "brokers"] }), /No topic overrides/);
+});
+
+test("the description of a group gives its lag, or says why it has none", () => {
+  const described = (lag: number, members: object[]): string => {
+    const cluster = state({ groups: [{ ...group(1, lag), members }] });
+    return told(factsOf([response(5, TERMINAL, "OffsetFetch")], cluster, { before: cluster })).join();
+  };
+
+  assert.match(described(2, []), /Group g has a lag of 2: .* 2 records behind .* no member/);
+  assert.doesNotMatch(described(2, [{}]), /no member/);
+  assert.match(described(0, [{}]), /no lag, because it still has a running consumer/);
+  assert.doesNotMatch(described(0, []), /running/);
 });
 
 test("a request is called accepted only if its command has succeeded", () => {
@@ -265,10 +287,11 @@ test("a terminal's lane has the name of its tool's card, and without a card that
   assert.equal(laneName(TIMELINE, SAMPLES, "zh"), "示例消息");
 });
 
-test("the producers of one terminal are counted together, since each card has only its own records", () => {
-  const clients = ["terminal-1/producer", "terminal-1/producer-2"].map((name) => card(name, "producer"));
+test("the producers of one terminal are counted together, since their card has only the records of the last", () => {
+  const clients = [card("terminal-1/producer", "producer")];
+  const block = { ...BLOCK, sendingCommands: 2 };
   const rows = [...write(10, TERMINAL, 0, 1), ...write(20, TERMINAL, 1, 1)];
-  assert.deepEqual(told(factsOf(rows, state({ clients }))), ["20 The 2 producers wrote 2 records to t."]);
+  assert.deepEqual(told(factsOf(rows, state({ clients }), { block })), ["20 The 2 producers wrote 2 records to t."]);
 });
 
 test("a changed setting is named, and so is a removed one", () => {

@@ -79,6 +79,9 @@ export interface Chapter {
   unused: { fence: Fence; reason: "setup" | "output" | "second" }[];
 }
 
+/** Whether a code block may have commands. One without a language may. */
+export const isShell = ({ language = "sh" }: Fence): boolean => SHELL.test(language);
+
 export const textOf = ({ edited, text }: Fence): string => edited ?? text;
 
 const attribute = ({ tags }: Fence, name: string): string | undefined =>
@@ -95,7 +98,7 @@ function kafkaCommands(fences: Fence[]): Set<Fence> {
   const readLater = new Set<string>();
 
   // From the last block to the first, so that each block knows what the later ones read.
-  const shellFences = fences.filter(({ language = "sh" }) => SHELL.test(language));
+  const shellFences = fences.filter(isShell);
   for (const fence of shellFences.reverse()) {
     const { text } = fence;
     const variables = Array.from(text.matchAll(ASSIGNMENT), ([, name]) => `$${name}`);

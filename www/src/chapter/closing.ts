@@ -148,6 +148,8 @@ export class JobClosing implements Watcher {
         hasEnded: !job.isRunning,
         commands: commonResult(job.outcome.commands),
         isSilent: !job.isRunning && job.printed.length === 0,
+        words: subject.words,
+        sendingCommands: job.outcome.commands?.filter(({ sent }) => sent > 0).length ?? 0,
       },
     };
   }

@@ -45,6 +45,8 @@ export interface Outcome {
   hasAddedWait?: boolean | undefined;
   /** Its producer has got sample lines. */
   hasSamples?: boolean;
+  /** Its producer has got the lines of the next code block. */
+  hasGivenLines?: boolean | undefined;
   /** The sample records that its consumers have got while they ran. */
   supplies?: Supply[];
   /** Its consumers read sample records, whether those were sent before or while they ran. */

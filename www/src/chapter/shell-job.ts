@@ -59,7 +59,7 @@ export class ShellJob extends Job {
     this.#beforeLine = beforeLine;
     this.#view = run.session.terminal(terminal);
     this.#planned = textOf(block) === block.text ? block.plan?.commands : undefined;
-    this.samples = block.plan?.samples ?? [];
+    this.samples = block.plan?.commands?.offeredLines ?? [];
     this.#queue.add(QUEUE_INDEX, this.#view, this.#planned?.lines ?? textOf(block), "block");
   }
 
@@ -148,8 +148,9 @@ export class ShellJob extends Job {
   }
 
   protected get ownOutcome(): Outcome {
-    const { leftOut, addresses, hasAddedWait } = this.#planned ?? {};
-    return { commands: this.#outcomes, leftOut, addresses, hasAddedWait, hasSamples: this.#hasSentSamples };
+    const { leftOut, addresses, hasAddedWait, hasGivenLines, hasSampleLines = false } = this.#planned ?? {};
+    const hasSamples = hasSampleLines || this.#hasSentSamples;
+    return { commands: this.#outcomes, leftOut, addresses, hasAddedWait, hasGivenLines, hasSamples };
   }
 
   /** Updates the latest command's outcome. Returns the values whose change counts as progress. */

@@ -15,10 +15,11 @@ function topicsOf(client: ClientView): string[] {
   return [...client.assignment, ...partitions].map(({ topic }) => topic);
 }
 
-/** Whether a client uses at least one topic, and none of `topics`. */
-function usesOnlyOtherTopics(client: ClientView, topics: string[]): boolean {
+/** Whether a client uses one of `topics`. A consumer that has no partitions yet may be about to. */
+function mayUse(client: ClientView, topics: string[]): boolean {
   const usedTopics = topicsOf(client);
-  return usedTopics.length > 0 && !usedTopics.some((topic) => topics.includes(topic));
+  if (usedTopics.length === 0) return client.role !== "producer";
+  return usedTopics.some((topic) => topics.includes(topic));
 }
 
 /** The words of a block that may name topics and groups. A scenario gets none, because it is about its whole lab. */
@@ -46,13 +47,13 @@ export class BlockSubject {
     this.omitsTopics = this.topics.length > 0 && this.topics.length < allTopics.length;
   }
 
-  /** A client is left out if it is not the block's, and uses only other topics. */
+  /** A client is left out if it is not the block's, and does not use its topics. */
   includes(client: ClientView): boolean {
     const job = this.#job;
     if (!this.omitsTopics || job.owns(client.name)) return true;
 
     const hasSuppliedJob = job.supplies.length > 0 && belongsTo(client.name, SAMPLES_PROGRAM);
     const isInNamedGroup = this.words.includes(client.group ?? "");
-    return hasSuppliedJob || isInNamedGroup || !usesOnlyOtherTopics(client, this.topics);
+    return hasSuppliedJob || isInNamedGroup || mayUse(client, this.topics);
   }
 }

@@ -269,11 +269,12 @@ function isUnjudged({ facts, failures }: Checks): boolean {
 }
 
 function notesOf(outcome: Outcome, caveats: Caveat[], language: Language): string[] {
-  const { check, commands = [], program, checks, stop, hasSamples } = outcome;
+  const { check, commands = [], program, checks, stop, hasSamples, hasGivenLines } = outcome;
   const text = verdictMessages[language];
 
   const notes = changesOf(outcome, language);
   if (hasSamples) notes.push(planMessages[language].sentSamples);
+  if (hasGivenLines) notes.push(planMessages[language].sentGivenLines);
   notes.push(...supplyNotes(outcome, language));
   if (check) notes.push(...compileNotes(check, language));
   if (caveats.includes("onlyCompiled")) notes.push(text.onlyCompiled);

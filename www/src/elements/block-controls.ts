@@ -459,8 +459,13 @@ export abstract class BlockControls extends LitElement {
     loadEngine().catch(() => undefined);
     const run = await this.waitFor(this.#startAndShowStage({ chapter, block }, choices));
 
-    if (!choices.isStepped) void this.updateComplete.then(() => this.#layout.follow());
+    if (!choices.isStepped) this.followResult();
     return run;
+  }
+
+  /** Keeps the result in view while it grows, until the reader's next input. */
+  protected followResult(): void {
+    void this.updateComplete.then(() => this.#layout.follow());
   }
 
   async #startAndShowStage({ chapter, block }: LocatedBlock, choices: Choices): Promise<ShownRun> {

@@ -151,7 +151,10 @@ export class ShellControls extends BlockControls {
     this.renderRoot.querySelector(".entry")?.scrollIntoView({ block: "nearest" });
   }
 
-  readonly #sendSamples = (): Promise<void> => this.#act((job) => job.sendSamples());
+  readonly #sendSamples = async (): Promise<void> => {
+    await this.#act((job) => job.sendSamples());
+    this.followResult();
+  };
 
   readonly #stop = (): Promise<void> => this.#act((job) => job.interrupt({ reason: "reader" }));
 

@@ -115,6 +115,12 @@ const en = {
     `${partition} was reassigned to ${nounFor(brokers.length, "broker")} ${listEn(brokers.map(String))}.`,
   accepted: (node: string, apis: string[]): string =>
     `${node} accepted the ${listEn(apis)} ${nounFor(apis.length, "request")}.`,
+  settingsAccepted: (node: string): string =>
+    `${node} accepted the change of settings. It is stored in the cluster's metadata, and needs no restart.`,
+  lagging: (group: string, lag: number, members: number): string =>
+    `Group ${group} has a lag of ${lag}: its committed offsets are ${counted(lag, "record")} behind the end of the log${members > 0 ? "" : ", and it has no member that could catch up"}.`,
+  caughtUp: (group: string, members: number): string =>
+    `Group ${group} has no lag, because ${members > 0 ? "it still has a running consumer, which has committed" : "it has committed"} the end of the log.`,
   responded: (node: string, apis: string[]): string => `${node} responded to ${listEn(apis)}.`,
   failedAfter: (node: string, apis: string[]): string =>
     `The command failed after ${node} had responded to ${listEn(apis)}.`,
@@ -203,6 +209,11 @@ const zh: typeof en = {
   logStart: (partition, offset) => `${partition} 的日志起始位移变为 ${offset}。`,
   reassigned: (partition, brokers) => `${partition} 被重新分配到 broker ${brokers.join("、")}。`,
   accepted: (node, apis) => `${node} 接受了 ${apis.join("、")} 请求。`,
+  settingsAccepted: (node) => `${node} 接受了配置变更。变更保存在集群元数据中，不需要重启。`,
+  lagging: (group, lag, members) =>
+    `消费组 ${group} 积压 ${lag} 条：已提交的位移比日志末尾落后 ${lag} 条消息${members > 0 ? "" : "，而且没有成员在消费"}。`,
+  caughtUp: (group, members) =>
+    `消费组 ${group} 没有积压，因为${members > 0 ? "它的消费者仍在运行，已读完全部消息并提交了位移" : "它提交的位移已到日志末尾"}。`,
   responded: (node, apis) => `${node} 响应了 ${apis.join("、")} 请求。`,
   failedAfter: (node, apis) => `${node} 响应 ${apis.join("、")} 请求之后，命令失败。`,
   topicBack: "仍在运行的客户端请求了这个 topic，因此它又被自动创建。",

@@ -27,6 +27,7 @@ const en = {
   brokers: (ids: number[]): string => `${ids.length === 1 ? "Broker" : "Brokers"} ${ids.join(", ")}`,
   sendSamples: "Send sample lines",
   sentSamples: "The text gives its producer no lines, so it got samples.",
+  sentGivenLines: "Its producer got the lines of the next code block.",
   supplied: (count: number, topics: string[], whySkipped: string | undefined): string => {
     const sent = `steplog sent ${counted(count, "sample record")} to ${quoted(topics, " and to ")}`;
     if (!whySkipped) return `The consumer had nothing to read, so ${sent}.`;
@@ -68,6 +69,7 @@ const zh: typeof en = {
   brokers: (ids) => `broker ${ids.join("、")}`,
   sendSamples: "发送示例消息",
   sentSamples: "正文没有给出生产者的输入，已输入示例消息。",
+  sentGivenLines: "生产者的输入取自下一个代码块。",
   supplied: (count, topics, whySkipped) => {
     const sent = `steplog 向 ${quoted(topics, "、")} ${topics.length > 1 ? "各" : ""}发送了 ${count} 条示例消息`;
     if (!whySkipped) return `消费者没有消息可读，因此 ${sent}。`;

@@ -112,7 +112,7 @@ function promptTestFor(lines: string[]): PromptTest {
 const isCommand = (line: string, hasPrompt: PromptTest): boolean => callsKafka(line) || hasPrompt(line);
 
 /** Whether a line is surely a command. Below a consumer, any other line is one that it has printed. */
-export function looksLikeCommand({ kind, line }: PastedLine): boolean {
+export function looksLikeCommand({ kind, line }: Pick<PastedLine, "kind" | "line">): boolean {
   if (kind === "command") return !COMMENT.test(line);
   return kind === "input" && OTHER_COMMAND.test(line);
 }

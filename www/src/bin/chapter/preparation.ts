@@ -55,10 +55,10 @@ function needsLeniency(result: JudgedBlock): boolean {
 
 /** The attributes that give a block what it has had in the trial. `written` is the block as the chapter has it. */
 function attributesFor(result: JudgedBlock, written: Block): string[] {
-  const { hasSamples, supplies = [], readsSamples, hasAddedWait } = outcomeOf(result);
+  const { hasSamples, hasGivenLines, supplies = [], readsSamples, hasAddedWait } = outcomeOf(result);
   // A listing that cannot parse the sample records is skipped only if they are known to be samples.
   const isSkippedForSamples = readsSamples && result.verdict.status === "skipped";
-  const needsSamples = hasSamples || supplies.length > 0 || isSkippedForSamples;
+  const needsSamples = hasSamples || hasGivenLines || supplies.length > 0 || isSkippedForSamples;
 
   const attributes = [];
   if (needsSamples && !written.getsSamples) attributes.push(WRAPPER.samples);

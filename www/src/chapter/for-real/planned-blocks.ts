@@ -43,10 +43,11 @@ export async function plannedBlocks(
   return planned;
 }
 
-function plannedCode(block: Block, { commands, samples }: BlockPlan, corrections?: Map<string, string>): string {
+function plannedCode(block: Block, { commands }: BlockPlan, corrections?: Map<string, string>): string {
   const isEdited = textOf(block) !== block.text;
   if (isEdited || !commands?.lines.length) return textOf(block);
 
   const lines = commands.lines.map(({ line }) => corrections?.get(line) ?? line);
-  return [...lines, ...samples.map((line) => `>${line}`)].join("\n");
+  const samples = commands.offeredLines?.map((line) => `>${line}`) ?? [];
+  return [...lines, ...samples].join("\n");
 }

@@ -33,7 +33,12 @@ export interface Call extends ListedCall {
   hasRecords: boolean;
   /** Whether no further Kafka command follows in the block. */
   isLast: boolean;
+  /** The index in the block's `lines` at which its command has ended. */
+  linesEnd: number;
 }
+
+/** Whether a call is a producer that reads the terminal, and has no input lines in its block. */
+export const lacksInput = ({ readsTerminal, hasRecords }: Call): boolean => readsTerminal && !hasRecords;
 
 export interface LeftOut {
   /** The first line of the command. */
@@ -54,6 +59,11 @@ export interface Commands {
   isAdapted: boolean;
   /** Whether the plan has added a last line that waits. */
   hasAddedWait?: boolean | undefined;
+  /** Whether the plan has added lines for a producer: samples, or those of the next code block. */
+  hasSampleLines?: boolean | undefined;
+  hasGivenLines?: boolean | undefined;
+  /** The sample lines that the reader may send to the producer with which the block ends. */
+  offeredLines?: string[] | undefined;
   /** Why none of it can run. */
   limit?: Message | undefined;
 }
@@ -89,7 +99,7 @@ function leaveOut(commands: Commands, first: PastedLine, isForKafka: boolean, wh
   if (followsPrintingTool && !looksLikeCommand(first) && !isForKafka) return;
 
   const [command = ""] = first.line.trim().split("\n");
-  commands.leftOut.push({ command, why });
+  commands.leftOut.push({ command: command.replace(/\\$/, "…"), why });
 }
 
 /** Whether a command has a mistake that a Run should show, even if the block calls no tool. */
@@ -180,8 +190,8 @@ export class CommandReader {
     const hasRecords = unread.find(({ kind }) => kind !== "output")?.kind === "record";
     const isLast = !unread.some((line) => isCommand(line) && callsKafka(line.line));
     const runnableCalls = entered.calls.filter((call) => !this.#limitOfCall(call));
-    commands.calls.push(...runnableCalls.map((call) => ({ ...call, command, hasRecords, isLast })));
-    commands.lines.push(...entered.lines);
+    const linesEnd = commands.lines.push(...entered.lines);
+    commands.calls.push(...runnableCalls.map((call) => ({ ...call, command, hasRecords, isLast, linesEnd })));
     return { isWorthRunning: runnableCalls.some(isKafkaTool) || showsMistake(entered, first, isForKafka) };
   }
 

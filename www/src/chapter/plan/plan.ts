@@ -25,8 +25,9 @@ import { emptyCluster } from "./cluster-file.js";
 import { CommandReader, type Call, type Commands } from "./commands.js";
 import { listingLimit, splitTransactionLimit, transactionHalf } from "./listing-limit.js";
 import { preparationOf, type BlockPreparation, type Preparation } from "./preparation.js";
+import { withProducerInput } from "./producer-input.js";
 import { AWAIT_NODES, type Step } from "./steps.js";
-import { commandUses, listingUses, sampleLines, takesEffectLater, topicsDeletedBy, type Use } from "./uses.js";
+import { commandUses, listingUses, takesEffectLater, topicsDeletedBy, type Use } from "./uses.js";
 
 /** A listing without any of these words has none of the calls that uses.ts looks for, and need not be compiled. */
 const MAY_USE_CLUSTER = /Topic|Partition|ProducerRecord|send|subscribe|poll|ConsumerGroup|ConfigResource|partitionsFor/;
@@ -56,15 +57,12 @@ export interface BlockPlan extends Assumed, Omit<BlockPreparation, "steps"> {
   commands?: Commands | undefined;
   /** The topics that the plan or a set-up deletes before the block. A running client would create them again. */
   vacatedTopics: string[];
-  /** Sample lines for the first producer to which the text gives none. */
-  samples: string[];
 }
 
 const NOTHING_PLANNED: BlockPlan = {
   brokers: [1],
   start: [],
   own: [],
-  samples: [],
   topics: [],
   deletedTopics: [],
   vacatedTopics: [],
@@ -76,10 +74,6 @@ const NOTHING_PLANNED: BlockPlan = {
 
 /** A fence's identity. Reading the page again makes new objects for its fences, but keeps their `<pre>` elements. */
 const preOf = ({ tags }: Fence): Tag => tags[0];
-
-/** The first producer that reads the terminal, but has no input lines in the text. */
-const waitingProducer = (commands: Commands | undefined): Call | undefined =>
-  commands?.calls.find(({ readsTerminal, hasRecords }) => readsTerminal && !hasRecords);
 
 /**
  * Whether a block ends by starting or stopping a broker, or by moving replicas. The run is paused between
@@ -157,14 +151,12 @@ class Plan {
 
     // A required block on a cluster without preparation is entered as it is written, and so need not be read.
     const isCompleted = this.isPrepared || block.isOptional || block.getsSamples || block.waits;
-    const commands = isCompleted && block.language !== "java" ? await this.#commandsOf(block) : undefined;
-    const producer = this.isPrepared || block.getsSamples ? waitingProducer(commands) : undefined;
+    const commands = isCompleted && block.language !== "java" ? await this.#commandsWithInput(block) : undefined;
     const waits = block.waits || (this.isPrepared && needsWait(commands));
     return {
       ...plan,
       commands: commands && waits ? withWait(commands) : commands,
       getsSamples: plan.getsSamples || block.getsSamples,
-      samples: producer ? sampleLines(producer) : [],
     };
   }
 
@@ -184,15 +176,19 @@ class Plan {
   async #writtenFor(block: Block): Promise<BlockPlan> {
     if (this.#listedBrokers === undefined) return NOTHING_PLANNED;
 
-    const setupCalls = [];
-    for (const setup of block.shellSetup) setupCalls.push(...((await this.#commandsOf(setup))?.calls ?? []));
     return {
       ...NOTHING_PLANNED,
       brokers: parseBrokers(this.#listedBrokers),
       areBrokersListed: true,
       topics: (await this.#usesOf(block)).flatMap((use) => ("topic" in use ? use.topic : [])),
-      vacatedTopics: setupCalls.flatMap(topicsDeletedBy),
+      vacatedTopics: (await this.#setupCalls(block)).flatMap(topicsDeletedBy),
     };
+  }
+
+  async #setupCalls({ shellSetup }: Block): Promise<Call[]> {
+    const calls = [];
+    for (const setup of shellSetup) calls.push(...((await this.#commandsOf(setup))?.calls ?? []));
+    return calls;
   }
 
   #indexOf(block: Block): number {
@@ -229,6 +225,13 @@ class Plan {
     return this.#commandsByPre.get(preOf(fence));
   }
 
+  /** The commands of a block, in which no producer lacks input, unless markup has switched that off. */
+  async #commandsWithInput(block: Block): Promise<Commands | undefined> {
+    const commands = await this.#commandsOf(block);
+    const getsInput = this.isPrepared || block.getsSamples;
+    return commands && getsInput ? withProducerInput(commands, block, this.#chapter.fences) : commands;
+  }
+
   #readCommands(engine: Engine): Map<Tag, Commands> {
     const brokerIds = [1];
     const console = new engine.DryRun(emptyCluster(engine, brokerIds));
@@ -249,16 +252,10 @@ class Plan {
     return preparationOf(usesByBlock, (await this.#host.loadEngine()).isTypo);
   }
 
-  async #commandUsesOf(fence: Fence): Promise<Use[]> {
-    const commands = await this.#commandsOf(fence);
-    const producerWithSamples = waitingProducer(commands);
-    return commands?.calls.flatMap((call) => commandUses(call, { getsSamples: call === producerWithSamples })) ?? [];
-  }
-
   /** What a block and its set-ups do with the cluster. */
   async #usesOf(block: Block): Promise<Use[]> {
-    const uses: Use[] = [];
-    for (const fence of [...block.shellSetup, block]) uses.push(...(await this.#commandUsesOf(fence)));
+    const calls = [...(await this.#setupCalls(block)), ...((await this.#commandsWithInput(block))?.calls ?? [])];
+    const uses = calls.flatMap(commandUses);
 
     if (block.language === "java" && MAY_USE_CLUSTER.test(block.text))
       uses.push(...listingUses(await this.#compile(block)));

@@ -232,7 +232,15 @@ class Builder {
     this.#addBefore(needTopic, createTopic(creation));
 
     const readers = usesWithoutRecords(uses).filter(isInOtherBlock);
-    this.#addBefore(readers, writeSamples(creation.topic, creation.partitions, recordsWanted(readers)));
+    if (readers.length === 0) return;
+
+    // Records that a consumer gets while it runs are numbered after these. Otherwise their keys would repeat these keys,
+    // in other partitions.
+    const consumers = uses.filter((use) => use.kind === "consume" && isInOtherBlock(use) && !uses.some(isWrite));
+    this.#addBefore(
+      [...readers, ...consumers],
+      writeSamples(creation.topic, creation.partitions, recordsWanted(readers)),
+    );
   }
 
   /** Decides whether the consumers of a block get sample records while they run. */

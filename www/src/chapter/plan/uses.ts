@@ -3,7 +3,7 @@
 // preparation.ts works out from all uses what must exist beforehand. A call is one start of a tool by a command.
 
 import type { JavaCheck } from "../../engine/index.js";
-import { type Call, isBootstrapOption } from "./commands.js";
+import { type Call, isBootstrapOption, lacksInput } from "./commands.js";
 import { entriesOf } from "./given-files.js";
 
 export interface TopicUse extends Reading {
@@ -125,21 +125,23 @@ function settingOf({ options, properties }: Call, key: string): string[] {
   return [...inOptions, ...inFile];
 }
 
-/** What to enter into a console producer, in the format that it expects. */
-export function sampleLines(call?: Call): string[] {
-  const setting = (key: string): string | undefined => call && settingOf(call, key)[0];
+/** What a console producer expects in a line, besides the value. */
+export interface InputFormat {
+  keySeparator: string | undefined;
+  /** The start of a line with one header. It is empty if the producer reads no headers. */
+  sampleHeaders: string;
+}
+
+export function inputFormatOf(producer: Call): InputFormat {
+  const setting = (key: string): string | undefined => settingOf(producer, key)[0];
   const isOn = (key: string): boolean => setting(key)?.toLowerCase() === "true";
 
-  const headers = isOn("parse.headers")
-    ? `source${setting("headers.key.separator") ?? ":"}sample${setting("headers.delimiter") ?? "\t"}`
-    : "";
-  const kcatSeparator = call && valuesOf(call, "K")[0];
-  const separator = isOn("parse.key") ? (setting("key.separator") ?? "\t") : kcatSeparator;
-
-  return [1, 2, 3].map((number) => {
-    const key = separator ? `key${number}${separator}` : "";
-    return `${headers}${key}sample-${number}`;
-  });
+  const header = `source${setting("headers.key.separator") ?? ":"}sample${setting("headers.delimiter") ?? "\t"}`;
+  const [kcatSeparator] = valuesOf(producer, "K");
+  return {
+    keySeparator: isOn("parse.key") ? (setting("key.separator") ?? "\t") : kcatSeparator,
+    sampleHeaders: isOn("parse.headers") ? header : "",
+  };
 }
 
 function groupToolUses(call: Call): Use[] {
@@ -182,7 +184,7 @@ export function takesEffectLater(call: Call): boolean {
   const movesReplicas = call.program === "kafka-reassign-partitions" && hasOption(call, "execute");
   // A text that throttles a reassignment goes on to look at it while it lasts.
   if (movesReplicas) return !hasOption(call, "throttle");
-  return commandUses(call, { getsSamples: false }).some(isNodeChange);
+  return commandUses(call).some(isNodeChange);
 }
 
 /** The uses of the topics that a tool's options name. A value may be a list with commas. */
@@ -190,9 +192,8 @@ function namedTopicUses(call: Call, kind: TopicUse["kind"], names = valuesOf(cal
   return topicUses(kind, names.join().split(","), partitionsFor(valuesOf(call, "partition", "p")));
 }
 
-function producerUses(call: Call, getsSamples: boolean): Use[] {
-  const sendsNothing = call.readsTerminal && !call.hasRecords && !getsSamples;
-  return sendsNothing ? [] : namedTopicUses(call, "write").map((use) => ({ ...use, isSample: getsSamples }));
+function producerUses(call: Call): Use[] {
+  return namedTopicUses(call, "write").map((use) => ({ ...use, isSample: lacksInput(call) }));
 }
 
 /** With `-G`, kcat's topics are those of its operands that are not the value of an option. */
@@ -269,20 +270,20 @@ function otherToolUses(call: Call): Use[] {
   return [brokers(idLists), ...namedTopicUses(call, "inspect")];
 }
 
-function toolUses(call: Call, getsSamples: boolean): Use[] {
+function toolUses(call: Call): Use[] {
   switch (call.program) {
     case "kafka-topics":
       return topicToolUses(call);
     case "kafka-console-producer":
     case "kafka-producer-perf-test":
-      return producerUses(call, getsSamples);
+      return producerUses(call);
     case "kafka-console-consumer":
     case "kafka-console-share-consumer":
     case "kafka-consumer-perf-test":
       return consumerUses(call);
     case "kcat":
       // kcat produces with -P, lists metadata with -L, and queries offsets with -Q.
-      if (hasOption(call, "P") || call.readsTerminal) return producerUses(call, getsSamples);
+      if (hasOption(call, "P") || call.readsTerminal) return producerUses(call);
       return hasOption(call, "L", "Q") ? namedTopicUses(call, "inspect") : consumerUses(call);
     case "kafka-consumer-groups":
       return groupToolUses(call);
@@ -301,11 +302,11 @@ function toolUses(call: Call, getsSamples: boolean): Use[] {
   }
 }
 
-/** What a command does with the cluster. `getsSamples` says that it is a producer that gets sample lines. */
-export function commandUses(call: Call, { getsSamples }: { getsSamples: boolean }): Use[] {
+/** What a command does with the cluster. */
+export function commandUses(call: Call): Use[] {
   const uses: Use[] = [];
   if (call.options.some(isBootstrapOption)) uses.push(ANY_BROKER);
-  uses.push(...toolUses(call, getsSamples));
+  uses.push(...toolUses(call));
 
   // The topics and brokers in the call's JSON files. An entry with an offset needs records, as for
   // kafka-delete-records.

@@ -2,7 +2,7 @@
 
 import { partitionName } from "../../basics/partition-name.js";
 import { sum } from "../../basics/sum.js";
-import type { PartitionView, TopicSummary } from "../../engine/index.js";
+import type { GroupView, PartitionView, TopicSummary } from "../../engine/index.js";
 import { topicOf } from "./effects.js";
 import { latestUs, unique, type Account, type ClusterState, type Sentence } from "./facts.js";
 
@@ -160,7 +160,11 @@ function emptiness(account: Account, apis: string[]): string | undefined {
 
   const { topics } = facts.now;
   const overridesNothing = topics.length > 0 && topics.every(({ config }) => config.length === 0);
-  if (apis.join() === "DescribeConfigs" && overridesNothing) return text.noOverrides;
+  // The same request describes the settings of a broker or a group.
+  const isAboutTopics = facts.block?.words.some(
+    (word) => word === "topics" || topics.some(({ name }) => name === word),
+  );
+  if (apis.join() === "DescribeConfigs" && isAboutTopics && overridesNothing) return text.noOverrides;
 
   const isElection = apis.includes("ElectLeaders");
   // A description that prints nothing has a filter, such as `--under-replicated-partitions`.
@@ -171,6 +175,26 @@ function emptiness(account: Account, apis: string[]): string | undefined {
   if (isElection && holdsForAll(account, hasPreferredLeader)) return text.leadersArePreferred;
   const hasDescribed = account.responseOf("DescribeTopicPartitions") !== undefined;
   return isFiltered && hasDescribed && holdsForAll(account, isInSync) ? text.allInSync : undefined;
+}
+
+function lagOf({ text }: Account, { id, offsets, members }: GroupView): string {
+  const lag = sum(offsets.map((offset) => offset.lag ?? 0));
+  return lag > 0 ? text.lagging(id, lag, members.length) : text.caughtUp(id, members.length);
+}
+
+/** The lag of each group whose offsets the block has looked up. */
+function lags(account: Account): string[] {
+  if (!account.responseOf("OffsetFetch")) return [];
+
+  const named = account.scene.groups.filter(({ id }) => account.facts.block?.words.includes(id));
+  const hasCommitted = ({ offsets }: GroupView): boolean => offsets.some(({ committed }) => committed !== undefined);
+  return named.filter(hasCommitted).map((group) => lagOf(account, group));
+}
+
+/** What the requests have found, if they have changed nothing. */
+function findings(account: Account, nodes: string, apis: string[]): string[] {
+  const ofGroups = lags(account);
+  return ofGroups.length > 0 ? ofGroups : [emptiness(account, apis) ?? account.text.onlyRead(nodes, apis)];
 }
 
 /** Whether a topic was deleted, and yet none is missing, because a client of another block still uses it. */
@@ -200,8 +224,10 @@ export function requestSentences(account: Account): Sentence[] {
   const commands = facts.block?.hasEnded ? facts.block.commands : undefined;
   if (commands === "failed") return [{ text: text.failedAfter(nodes, apis), us }];
 
-  if (hasOnlyRead) return [{ text: emptiness(account, apis) ?? text.onlyRead(nodes, apis), us }];
+  if (hasOnlyRead) return findings(account, nodes, apis).map((finding) => ({ text: finding, us }));
   if (commands !== "succeeded") return [{ text: text.responded(nodes, apis), us }];
+
+  if (apis.join() === "IncrementalAlterConfigs") return [{ text: text.settingsAccepted(nodes), us }];
 
   const accepted = { text: text.accepted(nodes, apis), us };
   const whyUnchanged = isTopicBack(account) ? text.topicBack : emptiness(account, apis);

@@ -21,10 +21,9 @@ function writes(account: Account): Sentence[] {
     const events = appended.filter(({ origin }) => origin === lane);
     const topics = unique(events.map(({ last }) => topicOf(last)));
     const partitions = unique(events.flatMap(({ last }) => last.partition ?? []));
-    // The commands of one terminal share a lane, but each of its producers has a card.
-    const producers = account.cards.filter((card) => card.role === "producer" && account.laneOf(card) === lane);
-    const isShared = account.facts.block !== undefined && producers.length > 1;
-    const who = isShared ? account.text.producers(producers.length) : account.clientName(lane, "producer");
+    // The commands of one terminal share a lane.
+    const producers = account.facts.block?.sendingCommands ?? 0;
+    const who = producers > 1 ? account.text.producers(producers) : account.clientName(lane, "producer");
 
     const text = account.text.wrote(who, account.amount(events), topics, partitions);
     return { text, us: latestUs(events) };

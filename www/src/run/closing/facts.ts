@@ -44,6 +44,10 @@ export interface RunFacts {
     commands: "succeeded" | "failed" | undefined;
     /** Whether it has ended without printing anything. */
     isSilent: boolean;
+    /** The words of its code, which may name topics and groups. */
+    words: string[];
+    /** How many of its commands have sent records. Their producers share one card. */
+    sendingCommands: number;
   };
 }
 
