@@ -111,8 +111,8 @@ test("a producer without input gets the lines of the next code block, or else sa
   const keyed = `${PRODUCE} --reader-property parse.key=true --reader-property key.separator=:`;
   const read = tool("console-consumer", "--topic t --from-beginning --formatter-property print.key=true");
   return expectLast("passed", [
-    [sh(keyed) + fence(">ann:1\n>bob:2\n^C", "text") + sh(read), /^ann\t1\nbob\t2$/m],
-    [sh(keyed) + fence("no key here", "text") + sh(read), /key-a\tsample-1\nkey-b\tsample-2\nkey-a\tsample-3/],
+    [sh(keyed) + fence("text", ">ann:1\n>bob:2\n^C") + sh(read), /^ann\t1\nbob\t2$/m],
+    [sh(keyed) + fence("text", "no key here") + sh(read), /key-a\tsample-1\nkey-b\tsample-2\nkey-a\tsample-3/],
     [sh(PRODUCE) + sh("cd /tmp") + sh(read), /^null\tsample-1/m],
     [sh(`${PRODUCE}\n${keyed}\n${read}`), /null\tsample-3\nkey-a\tsample-1/],
   ]);

@@ -137,7 +137,7 @@ test("a fault is called harmless only once the run has ended with records writte
   const pause = fault(5, BROKER, "pause", "dying");
   const isHarmless = (facts: RunFacts): boolean => told(facts).includes("100 No record was lost or duplicated.");
   const rows = [pause, ...write(10, LISTING, 0, 1)];
-  const running = { lanes: [LISTING], hasEnded: false, commands: undefined, isSilent: false };
+  const running = { ...BLOCK, lanes: [LISTING], hasEnded: false, commands: undefined };
 
   assert.ok(isHarmless(factsOf(rows, state())));
   assert.ok(!isHarmless(factsOf([pause], state())));
@@ -228,7 +228,7 @@ test("the description of a group gives its lag, or says why it has none", () => 
 
 test("a request is called accepted only if its command has succeeded", () => {
   const rows = [response(5, TERMINAL, "Metadata"), response(7, TERMINAL, "CreateTopics")];
-  const failed = { lanes: [TERMINAL], hasEnded: true, commands: "failed" as const, isSilent: false };
+  const failed = { ...BLOCK, lanes: [TERMINAL], commands: "failed" as const };
 
   assert.deepEqual(told(factsOf(rows, state({}, {}, ["t"]))), [
     "8 Topic t was created with 1 partition and replication factor 1.",
@@ -311,7 +311,7 @@ test("a changed setting is named, and so is a removed one", () => {
 test("a command that finds nothing gets a reason only if the state proves it", () => {
   const last = (api: string, partitions: object[]): string | undefined => {
     const cluster = state({ partitions }, {}, ["t"]);
-    const block = { lanes: [TERMINAL], hasEnded: true, commands: "succeeded" as const, isSilent: true };
+    const block = { ...BLOCK, lanes: [TERMINAL], isSilent: true };
     return told(factsOf([response(5, TERMINAL, api)], cluster, { before: cluster, block })).at(-1);
   };
   const healthy = { topic: "t", partition: 0, leader: 2, isr: [1, 2], replicas: [{ node: 2 }, { node: 1 }] };

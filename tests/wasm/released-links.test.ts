@@ -69,6 +69,20 @@ test("a fault finds a Java program's request that has moved, unless it is far aw
   for (const us of ["280000", "283000", "286000"]) expect(() => open(us, loop)).toThrow(`Produce.at${us}`);
 });
 
+test("a fault finds a Fetch that the validation of a position has delayed", () => {
+  const open = (us: number, frame: string): Released["outcome"] => {
+    const act = `cut-before.0.${us}_0.${frame}`;
+    return outcomeOf(new URLSearchParams(`lab=acks-and-failover&seed=1&mode=playground&at=9000000&act=${act}`));
+  };
+
+  // The names and the totals are those of release 0.5.0, whose consumer sent these frames 20 ms earlier.
+  const released = { totals: { acknowledged: 7, lost: 3, received: 4 } };
+  expect(open(5_590_000, "Consumer.2.Fetch.at5586283.1")).toMatchObject(released);
+  expect(open(5_600_000, "2.Consumer.Fetch.at5596289.1")).toMatchObject(released);
+  expect(open(7_680_000, "2.Consumer.Fetch.at7676482.1")).toMatchObject(released);
+  expect(() => open(7_680_000, "2.Consumer.Fetch.at7670000.1")).toThrow("Fetch.at7670000");
+});
+
 // Otherwise the engine could place only the first action of a version 1 link: see crate/src/session/link/version_1.rs.
 test("every experiment of release 0.1.0 still has the event numbers that its links use", () => {
   const files = readdirSync(inRepository("www/public/links-v1"));

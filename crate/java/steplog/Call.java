@@ -5,6 +5,12 @@ public final class Call {
     boolean done, returned, threw;
     /** A call with a callback also replies when it returns. A watch replies any number of times. */
     boolean hasCallback, isWatch;
+    /** Whether an interrupt ends the wait for it, although it goes on. */
+    boolean canBeAbandoned;
+    /** Whether it closes a consumer. An interrupt makes such a call time out. */
+    boolean isClose;
+    /** The message of its InterruptException, if that has one of its own. */
+    String ifInterrupted;
     Object value;
     Object[] error, rebalance;
     /** Of a record: known if it has failed in a batch. */
@@ -28,6 +34,8 @@ public final class Call {
         }
         return done && !isWatch && (returned || !hasCallback);
     }
+    /** Whether the command "wakeup" has ended it. */
+    boolean isWoken() { return error != null && error[0].equals("WakeupException"); }
     RuntimeException failure() { return error == null ? null : KafkaErrors.of(error); }
     Object result() { if (error != null) throw failure(); return value; }
 }

@@ -87,7 +87,11 @@ impl Coordinator {
 
     fn look_up(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) {
         let Some(node) = network.least_loaded_node(outbox.now_ms()) else {
-            self.lookup_failure = Some(Exception::new("NoAvailableBrokersException", String::new()));
+            // A node that is only busy writing another request is still available.
+            let mut nodes = network.metadata.nodes().keys();
+            if nodes.all(|node| network.is_unavailable(*node, outbox.now_ms())) {
+                self.lookup_failure = Some(Exception::new("NoAvailableBrokersException", String::new()));
+            }
             return network.wake_at(Some(network.retry_at_ms(outbox)));
         };
         if !network.ready_or_wake(node, outbox) {

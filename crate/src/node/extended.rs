@@ -61,6 +61,9 @@ pub enum ExtendedCommand {
     /// Replies from now on: `Offsets` for each successful commit, automatic ones included. A share consumer replies
     /// `Acknowledged`.
     WatchCommits,
+    /// Replies from now on, just before a poll returns: `Offsets` with the positions of the partitions in which it has
+    /// passed only markers and aborted records, if there are any.
+    WatchSkips,
     /// Reply: `Timestamps`.
     OffsetsForTimes {
         timestamps: Vec<(TopicPartition, i64)>,
@@ -107,8 +110,8 @@ impl Command {
     /// Whether the command is one that steplog uses to drive a Java program's client, and not a call of the
     /// application.
     pub(crate) fn is_internal(&self) -> bool {
-        use ExtendedCommand::{ExpireAutoCommit, SuspendNetwork, WatchLog};
-        matches!(self, Command::Extended(WatchLog | SuspendNetwork(_) | ExpireAutoCommit))
+        use ExtendedCommand::{ExpireAutoCommit, SuspendNetwork, WatchLog, WatchSkips};
+        matches!(self, Command::Extended(WatchLog | WatchSkips | SuspendNetwork(_) | ExpireAutoCommit))
     }
 }
 

@@ -170,7 +170,7 @@ fn check_protocol_keys(protocol: GroupProtocol, keys: &Reader<'_>) -> Result<(),
         GroupProtocol::Classic => (&["group.remote.assignor"], "CLASSIC"),
         GroupProtocol::Share => return Ok(()),
     };
-    let set: Vec<&str> = refused.iter().copied().filter(|key| keys.is_given(key)).collect();
+    let set: Vec<&str> = refused.iter().copied().filter(|key| keys.has_text(key)).collect();
 
     if set.is_empty() {
         return Ok(());

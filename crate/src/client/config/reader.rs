@@ -32,6 +32,11 @@ impl<'a> Reader<'a> {
         self.given.contains_key(name)
     }
 
+    /// Whether the key is given, with a value that is not blank.
+    pub fn has_text(&self, name: &str) -> bool {
+        self.given.get(name).is_some_and(|value| !value.trim().is_empty())
+    }
+
     /// Records the key as known, and returns its value if it was given.
     fn take(&mut self, name: &'static str, default: Option<String>) -> Option<&'a str> {
         self.known.push(KnownKey { name, default, acts: true });

@@ -152,7 +152,14 @@ impl Consumer {
 
     /// Starts an `unsubscribe()` or `close()`.
     fn leave(&mut self, call: CallId, kind: LeaveKind, timeout_ms: i64, outbox: &mut Outbox<'_>) -> Started {
-        self.check_idle()?;
+        // A listener may unsubscribe inside the `poll()` that has called it.
+        let is_in_poll_listener = self.poll.is_some()
+            && self
+                .group()
+                .is_some_and(|group| group.in_listener() && !group.is_leaving());
+        if !is_in_poll_listener {
+            self.check_idle()?;
+        }
 
         if self.group().is_some() {
             // The call returns once the consumer has left its group.

@@ -4,6 +4,7 @@
 use super::Consumer;
 use super::commands::{Started, millis, no_assignment, no_group};
 use super::completed_fetch::CompletedFetch;
+use super::fetcher::Collected;
 use super::group::{CommitKind, CommittedCall, Group};
 use super::subscription::{FetchState, LATEST_TIMESTAMP};
 use crate::client::exceptions::{illegal_state, wakeup};
@@ -27,6 +28,7 @@ impl Consumer {
                 if self.cancel(blocked, outbox) {
                     outbox.reply(&[], blocked, Reply::Failed(wakeup()));
                 }
+                self.with_group(outbox, |group, cx| group.cut_close_short(blocked, cx));
                 Ok(None)
             }
             ExtendedCommand::SetPaused { partitions, paused } => {
@@ -67,6 +69,10 @@ impl Consumer {
                     .ok_or_else(no_group)?;
                 Ok(None)
             }
+            ExtendedCommand::WatchSkips => {
+                self.skip_watcher = Some(call);
+                Ok(None)
+            }
             ExtendedCommand::OffsetsForTimes { timestamps } => {
                 // Start the ordinary call, then mark it so that its reply includes timestamps and leader epochs.
                 self.offsets_for_times(call, timestamps, timeout_ms, outbox)?;
@@ -95,6 +101,22 @@ impl Consumer {
         }
     }
 
+    /// Replies to `WatchSkips` if a poll has advanced in a partition of which it returns no record.
+    pub(super) fn report_skips(&self, Collected { records, advanced, .. }: &Collected, outbox: &mut Outbox<'_>) {
+        let Some(watcher) = self.skip_watcher else { return };
+
+        let mut skipped_to = Vec::new();
+        for partition in advanced {
+            let has_records = records.iter().any(|record| record.partition == *partition);
+            if !has_records && let Some(position) = self.subscription.position(partition) {
+                skipped_to.push((partition.clone(), position.into()));
+            }
+        }
+        if !skipped_to.is_empty() {
+            outbox.reply(&[], watcher, ExtendedReply::Offsets(skipped_to).into());
+        }
+    }
+
     /// `currentLag()`. If the end offset is unknown, it requests the offset so that a later call can use it.
     fn current_lag(&mut self, partition: TopicPartition, timeout_ms: i64, outbox: &Outbox<'_>) -> Started {
         let assigned = self
@@ -108,9 +130,11 @@ impl Consumer {
             .map(|(end, position)| end.saturating_sub(position.offset));
 
         // No call waits for this lookup. Its response only stores the end offset in the subscription.
+        // The classic consumer tries only once, and so does nothing while it does not know the leader.
+        let can_request = !self.is_single_threaded() || self.network.metadata.leader(&partition).is_some();
         let wanted = vec![(partition, LATEST_TIMESTAMP)];
         let is_requested = self.offsets_calls.iter().any(|query| query.timestamps == wanted);
-        if end.is_none() && !is_requested {
+        if end.is_none() && can_request && !is_requested {
             self.list_offsets(CallId::NONE, wanted, timeout_ms, outbox)?;
         }
         Ok(Some(lag.map_or(Reply::Done, Reply::Offset)))

@@ -32,10 +32,16 @@ const FETCH_TOPIC_IDS: i16 = 13;
 pub(super) struct Collected {
     pub records: Vec<ConsumerRecord>,
     pub batches: Vec<FetchedBatch>,
-    /// Whether a position advanced, possibly only past control records. That is enough for `poll()` to return.
-    pub advanced: bool,
+    /// The partitions whose position advanced, possibly only past markers. That is enough for `poll()` to return.
+    pub advanced: Vec<TopicPartition>,
     /// The events of the fetches that returned the records.
     pub causes: Vec<EventId>,
+}
+
+impl Collected {
+    pub fn is_empty(&self) -> bool {
+        self.records.is_empty() && self.advanced.is_empty()
+    }
 }
 
 /// One partition of a Fetch response, with the offset from which it was requested.
@@ -280,8 +286,7 @@ impl Consumer {
                         self.buffer.push_front(fetch);
                     }
 
-                    let has_result = !collected.records.is_empty() || collected.advanced;
-                    if !has_result {
+                    if collected.is_empty() {
                         return Err(exception);
                     }
                     break;
@@ -328,7 +333,7 @@ impl Consumer {
                 .set(&fetch.partition, FetchState::Fetching(position), outbox.event());
             let note = Note::PositionSet { partition: fetch.partition.clone(), offset: position.offset };
             outbox.note(&fetch.causes, note);
-            collected.advanced = true;
+            collected.advanced.push(fetch.partition.clone());
         }
         Ok(())
     }

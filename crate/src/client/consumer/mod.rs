@@ -94,6 +94,8 @@ pub(super) struct Consumer {
     buffer: VecDeque<CompletedFetch>,
     poll: Option<Poll>,
     has_polled: bool,
+    /// The `WatchSkips` call.
+    skip_watcher: Option<CallId>,
     offsets_calls: Vec<OffsetsCall>,
     position_calls: Vec<PositionCall>,
     partitions_for: Vec<PartitionsFor>,
@@ -196,6 +198,7 @@ impl Consumer {
             buffer: VecDeque::new(),
             poll: None,
             has_polled: false,
+            skip_watcher: None,
             offsets_calls: Vec::new(),
             position_calls: Vec::new(),
             partitions_for: Vec::new(),
@@ -246,11 +249,13 @@ impl Consumer {
     /// Whether Kafka's consumer would handle the input in the application's thread. Only its classic implementation
     /// does any work there, and only during a call.
     pub fn handles_in_call(&self, input: &Input) -> bool {
-        let is_single_threaded = self
-            .group
+        self.is_single_threaded() && (matches!(input, Input::Command(..)) || self.is_in_call())
+    }
+
+    fn is_single_threaded(&self) -> bool {
+        self.group
             .as_ref()
-            .is_none_or(|parts| parts.config.protocol == GroupProtocol::Classic);
-        is_single_threaded && (matches!(input, Input::Command(..)) || self.is_in_call())
+            .is_none_or(|parts| parts.config.protocol == GroupProtocol::Classic)
     }
 
     fn is_in_call(&self) -> bool {
@@ -332,7 +337,7 @@ impl Consumer {
         // If there are records, this prefetches while the application processes them.
         made_progress |= self.send_fetches(outbox);
 
-        if !collected.records.is_empty() || collected.advanced {
+        if !collected.is_empty() {
             self.end_poll_with(poll, collected, outbox);
             return Ok(true);
         }
@@ -345,6 +350,8 @@ impl Consumer {
 
     fn end_poll_with(&mut self, poll: &Poll, collected: Collected, outbox: &mut Outbox<'_>) {
         self.poll = None;
+        self.report_skips(&collected, outbox);
+
         let mut causes = collected.causes;
         causes.push(poll.called_by);
         let records = self.plugins.on_consume(collected.records, poll.call, outbox);

@@ -30,7 +30,7 @@ use self::idempotence::Idempotence;
 pub(crate) use self::partitioner::key_hash;
 pub use self::partitioner::{murmur2, partition_for_key};
 pub use self::round_robin::RoundRobinPartitioner;
-use self::send::{BlockedCall, CallKind, Waiting};
+use self::send::{BlockedCall, CallKind};
 pub(crate) use self::stall::{BatchStage, Stall, UnacknowledgedBatch};
 pub(crate) use self::state::ProducerState;
 use self::transaction::Transactions;
@@ -142,6 +142,7 @@ impl Driven for Producer {
             Command::Extended(ExtendedCommand::PrepareSend { topic, partition, known_version }) => {
                 self.start_call(call, CallKind::PrepareSend { topic, partition, known_version }, outbox);
             }
+            Command::Extended(ExtendedCommand::Wakeup { call: blocked }) => self.cancel(blocked, outbox),
             Command::Extended(ExtendedCommand::SuspendNetwork(suspends)) => self.network.is_suspended = suspends,
             _ => outbox.reply(&[], call, Reply::Failed(illegal_state("Not a command for a producer"))),
         }
@@ -261,11 +262,7 @@ impl Producer {
         self.accumulator.closed = true;
 
         for blocked in std::mem::take(&mut self.blocked) {
-            let message = match blocked.waiting {
-                Waiting::Metadata { .. } => "Producer closed while send in progress",
-                Waiting::Memory { .. } => "Producer closed while allocating memory",
-            };
-            self.fail_call(&blocked, Exception::new("KafkaException", message.to_owned()), outbox);
+            self.fail_call(&blocked, blocked.closed_exception(), outbox);
         }
         self.close_if_done(outbox);
     }

@@ -82,7 +82,33 @@ pub(super) struct BlockedCall {
     called_by: EventId,
 }
 
+impl BlockedCall {
+    /// What the call throws if another thread closes the producer.
+    pub(super) fn closed_exception(&self) -> Exception {
+        let exception = |message: &str| Exception::new("KafkaException", message.to_owned());
+        if matches!(self.waiting, Waiting::Memory { .. }) {
+            return exception("Producer closed while allocating memory");
+        }
+
+        let cause = exception("Requested metadata update after close");
+        match self.kind {
+            CallKind::PartitionsFor { .. } | CallKind::TopicMetadata { .. } => cause,
+            CallKind::Send(_) | CallKind::PrepareSend { .. } => {
+                exception("Producer closed while send in progress").caused_by(cause)
+            }
+        }
+    }
+}
+
 impl Producer {
+    /// Ends a call whose thread is interrupted, if it is blocked.
+    pub(super) fn cancel(&mut self, call: CallId, outbox: &mut Outbox<'_>) {
+        let index = self.blocked.iter().position(|blocked| blocked.call == call);
+        if let Some(blocked) = index.and_then(|index| self.blocked.remove(index)) {
+            outbox.reply(&[blocked.called_by], call, Reply::Threw(exceptions::wakeup()));
+        }
+    }
+
     /// Handles `send()`. Interceptors do not see a record that ProducerRecord's constructor would reject, but they do
     /// see one that is sent to a closed producer.
     pub(super) fn send(&mut self, call: CallId, record: ProducerRecord, outbox: &mut Outbox<'_>) {

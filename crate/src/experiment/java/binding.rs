@@ -8,7 +8,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::compiler::{can_be_drawn_as, executable};
+use super::compiler::executable;
 use crate::experiment::{ADMIN, Experiment, Lesson};
 use crate::java::Source;
 use crate::message::{Message, message};
@@ -85,7 +85,7 @@ impl Experiment {
         let fixed = &config;
         let compiled = executable(&files, &config, fixed)
             .map_err(|errors| Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n"))?;
-        if !can_be_drawn_as(compiled.kind, client.kind) {
+        if !compiled.can_be_drawn_as(client.kind) {
             return Err(message!("file-java-kind", kind = client.kind.name(), found = compiled.kind.name()));
         }
 

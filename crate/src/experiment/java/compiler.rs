@@ -50,6 +50,7 @@ pub(crate) struct Compilation {
     pub can_run: bool,
     /// The kind of client that the program is drawn as. Without a producer or consumer, it counts as an admin client.
     pub kind: ClientKind,
+    creates_share_consumer: bool,
     /// The program uses the supplied `handle(record)`.
     pub calls_handle: bool,
     pub has_tests: bool,
@@ -118,6 +119,7 @@ impl Compilation {
         Ok(Arc::new(Compilation {
             can_run: analysis.can_run(),
             kind: KINDS.into_iter().find(creates).unwrap_or(ClientKind::Admin),
+            creates_share_consumer: creates(&ClientKind::ShareConsumer),
             calls_handle: analysis.calls_handle(),
             has_tests: analysis.tests.is_some(),
             takes_arguments: analysis.can_run() && (usage.reads_arguments || customs.names.contains(&"args")),
@@ -134,6 +136,18 @@ impl Compilation {
             input: Arc::clone(input),
             code: OnceLock::new(),
         }))
+    }
+
+    /// Whether the program may belong to a client that is declared with this kind.
+    ///
+    /// A program with several clients has the first of their [`KINDS`], but may be declared with a later one. Any
+    /// consumer is accepted as a producer.
+    pub fn can_be_drawn_as(&self, declared: ClientKind) -> bool {
+        match declared {
+            ClientKind::Producer => self.kind == declared || self.kind.is_consumer(),
+            ClientKind::ShareConsumer => self.creates_share_consumer,
+            _ => self.kind == declared,
+        }
     }
 
     /// The same program for a shared cluster, on which a supplied consumer reads only these topics.
@@ -303,12 +317,4 @@ pub(crate) fn library_classes() -> Result<BTreeMap<String, BTreeSet<String>>, Me
         }
         packages
     })
-}
-
-/// Whether a program of the kind `found` may belong to a client of the kind `declared`.
-///
-/// A program that both consumes and produces is found to be a consumer, but may be declared as a producer. `found` does
-/// not show whether the program also produces, so any consumer is accepted as a producer.
-pub(crate) fn can_be_drawn_as(found: ClientKind, declared: ClientKind) -> bool {
-    found == declared || (found.is_consumer() && declared == ClientKind::Producer)
 }

@@ -26,7 +26,7 @@ use self::compiler::compile;
 pub(crate) use self::compiler::completions;
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) use self::compiler::library_classes;
-pub(crate) use self::compiler::{Compilation, can_be_drawn_as, executable, jvm_files};
+pub(crate) use self::compiler::{Compilation, executable, jvm_files};
 #[cfg(target_arch = "wasm32")]
 pub(crate) use self::library::prepare_library;
 pub use self::listing::JavaCheck;

@@ -14,7 +14,7 @@ use std::sync::Arc;
 use super::section::Section;
 use super::source::{At, Source};
 use crate::experiment::Client;
-use crate::experiment::java::{Compilation, can_be_drawn_as, executable};
+use crate::experiment::java::{Compilation, executable};
 use crate::java::{self, CompileError};
 use crate::message::message;
 use crate::node::Duration;
@@ -284,7 +284,7 @@ fn compile(
     };
 
     // A program must suit the declared kind, because the views draw it as that kind of client.
-    if !can_be_drawn_as(compilation.kind, client.kind) {
+    if !compilation.can_be_drawn_as(client.kind) {
         let message = message!("file-java-kind", kind = client.kind.name(), found = compilation.kind.name());
         section.source.report_at(section.byte_of("kind"), message);
         return None;

@@ -22,6 +22,8 @@ use crate::wire::{ApiKey, RequestFrame, Uuid};
 /// Java's instructions take virtual time, so its frames move slightly when a release changes the class library. The
 /// same margin covers the jitter of a validation's round trip.
 const DRIFT_US_MAX: i64 = 2_000;
+/// What is assumed of a validation whose request has not arrived yet.
+const ROUND_TRIP_US_MAX: i64 = 1_000_000;
 
 /// The counted name of every frame that a fault can affect.
 #[derive(Clone, Default)]
@@ -133,10 +135,9 @@ fn validations(story: &Story) -> impl Iterator<Item = &FrameRow> {
     story.frames.iter().filter(is_validation)
 }
 
-/// An estimate from the request alone, since its response may not have been sent yet. It grows while the request is in
-/// flight.
+/// An estimate from the request alone, since its response may not have been sent yet.
 fn round_trip_us(request: &FrameRow) -> i64 {
-    2 * (request.end - request.sent)
+    if request.ended.is_some() { 2 * (request.end - request.sent) } else { ROUND_TRIP_US_MAX }
 }
 
 /// How much later this frame was sent than in a release without validation. Each Fetch follows the response to the

@@ -32,12 +32,18 @@ final class ConsumerDelegate<K, V> {
     private Thread owner;
     private int depth;
     private boolean wakeup, closing, closed, hasPolled;
-    /** The classic consumer repeats an onPartitionsAssigned that has thrown, without partitions, in the next poll. */
+    /** An onPartitionsAssigned that has thrown is repeated, without partitions, in the next poll. */
     private boolean repeatsAssigned;
+    private final boolean isShare;
+    private final boolean hasNetworkThread;
+    /** An unsubscribe that an interrupt has left unfinished. The next call waits for it. */
+    private Call abandoned;
 
     ConsumerDelegate(String className, ClientConfig config) {
         this.className = className;
         this.config = config;
+        isShare = className.equals("KafkaShareConsumer");
+        hasNetworkThread = isShare || !isClassic();
         String id = config.get("client.id"), instance = config.get("group.instance.id");
         if (id != null && !id.isEmpty()) return;
         config.setClientId("consumer-" + config.get("group.id") + "-" + (instance != null ? instance : "" + ++created));
@@ -47,7 +53,6 @@ final class ConsumerDelegate<K, V> {
         valueDeserializer = forValue != null ? forValue : (Deserializer<V>) deserializer("value.deserializer", false);
         channel = config.open(ConsumerConfig.class);
         channel.reportDeserializers(keyDeserializer, valueDeserializer);
-        boolean isShare = className.equals("KafkaShareConsumer"), hasNetworkThread = isShare || !isClassic();
         if (!hasNetworkThread) channel.post("suspendNetwork", true);
         String group = config.get("group.id"), instance = config.get("group.instance.id");
         String context = (isShare ? "ShareConsumer " : "Consumer ")
@@ -80,20 +85,43 @@ final class ConsumerDelegate<K, V> {
         acquire();
         try {
             if (closed) throw new IllegalStateException("This consumer has already been closed.");
+            if (abandoned != null) finishAbandoned();
             return action.get();
         } finally {
             depth--;
         }
     }
+    private void finishAbandoned() {
+        Call call = abandoned;
+        abandoned = null;
+        call.canBeAbandoned = false;
+        await(call, false);
+    }
+    private Call start(Duration timeout, String command, Object[] arguments) {
+        Call call = channel.start(timeout, command, arguments);
+        String event = hasNetworkThread && isInterrupted() ? ApplicationEvents.of(command, arguments, isShare) : null;
+        if (event == null) return call;
+
+        channel.post("wakeup", call.id);
+        throw ApplicationEvents.interrupted(event);
+    }
     /** For a command that returns at once. */
-    Object call(String command, Object... arguments) { return locked(() -> channel.call(command, arguments)); }
+    Object call(String command, Object... arguments) {
+        return locked(() -> channel.finish(start(null, command, arguments)).result());
+    }
     Object block(Duration timeout, String command, Object... arguments) {
-        return locked(() -> await(channel.start(timeout, command, arguments), true).result());
+        return locked(() -> await(start(timeout, command, arguments), true).result());
     }
     void wakeup() { wakeup = true; Threads.signal(); }
+    private static boolean isInterrupted() { return Thread.currentThread().isInterrupted(); }
+    /** Ends a call that has had its effect. Kafka's goes on to use the network, and only then notices an interrupt. */
+    void throwIfInterrupted() { if (isInterrupted()) throw interrupted(null); }
+    private static RuntimeException interrupted(String message) {
+        return message == null ? new InterruptException(new InterruptedException()) : new InterruptException(message);
+    }
     private boolean mustWake() { return wakeup && !closing || Thread.currentThread().isInterrupted(); }
-    private RuntimeException woken() {
-        if (!wakeup || closing) return new InterruptException(new InterruptedException());
+    private RuntimeException woken(String ifInterrupted) {
+        if (!wakeup || closing) return interrupted(ifInterrupted);
         wakeup = false;
         return new WakeupException();
     }
@@ -108,30 +136,33 @@ final class ConsumerDelegate<K, V> {
         Supplier<ArrayDeque<Runnable>> due =
             () -> callbacks.isEmpty() && runsCommitCallbacks ? commitCallbacks : callbacks;
         while (true) {
-            boolean mayWake = isWakeable && !isCancelled, mayCall = thrown == null;
-            channel.awaitUninterruptibly(() ->
-                call.done || call.rebalance != null || mayCall && !due.get().isEmpty() || mayWake && mustWake());
-            if (mayCall && !due.get().isEmpty()) {
+            boolean mayWake = (isWakeable || call.isClose) && !isCancelled, mayCall = thrown == null;
+            channel.awaitUninterruptibly(() -> call.done || call.rebalance != null || mayCall && !due.get().isEmpty()
+                || mayWake && mustWake() || call.canBeAbandoned && isInterrupted());
+            if (call.canBeAbandoned && isInterrupted()) {
+                abandoned = call;
+                throw interrupted(null);
+            } else if (mayCall && !due.get().isEmpty()) {
                 try { due.get().poll().run(); continue; } catch (RuntimeException e) { thrown = e; }
             } else if (call.rebalance != null) {
                 Object[] rebalance = call.rebalance;
                 call.rebalance = null;
                 RuntimeException failure = runListener(rebalance[0], Wire.partitions(rebalance[1]));
-                if (failure != null) channel.post("wakeup", call.id);
+                if (failure != null && !call.isClose) channel.post("wakeup", call.id);
                 if (thrown == null) thrown = failure;
                 channel.post("listenerReturned");
                 continue;
             } else if (call.done) {
                 break;
             }
-            channel.post("wakeup", call.id);
+            if (thrown == null || !call.isClose) channel.post("wakeup", call.id);
             isCancelled = true;
         }
         if (thrown != null) throw thrown;
         if (call.error == null) return call;
 
         switch ((String) call.error[0]) {
-            case "WakeupException" -> throw woken();
+            case "WakeupException" -> throw woken(call.ifInterrupted);
             case "NoOffsetForPartitionException" -> throw new NoOffsetForPartitionException(invalid(POSITION).keySet());
             case "OffsetOutOfRangeException" -> throw new OffsetOutOfRangeException((String) call.error[1], positions());
             case "LogTruncationException" -> throw new LogTruncationException(positions(), divergentOffsets());
@@ -168,13 +199,15 @@ final class ConsumerDelegate<K, V> {
             a.topic().equals(b.topic()) ? a.partition() - b.partition() : a.topic().compareTo(b.topic()));
         partitions.addAll(unsorted);
         repeatsAssigned = false;
+        if (listener == null) return null;
+
         try {
             if (event.equals("Assigned")) listener.onPartitionsAssigned(partitions);
             else if (event.equals("Revoked")) listener.onPartitionsRevoked(partitions);
             else listener.onPartitionsLost(partitions);
             return null;
         } catch (RuntimeException e) {
-            repeatsAssigned = event.equals("Assigned") && isClassic();
+            repeatsAssigned = event.equals("Assigned");
             boolean isPassedOn = e instanceof WakeupException || e instanceof InterruptException
                 || e instanceof KafkaException && event.equals("Assigned");
             if (closing && !isClassic()) return ofCallback(e);
@@ -187,12 +220,32 @@ final class ConsumerDelegate<K, V> {
         subscribe("subscribe", Wire.each(topics, topic -> topic == null ? "" : topic), listener);
     }
     void subscribe(String command, Object to, ConsumerRebalanceListener listener) {
-        leave(command, to, listener != null);
+        try {
+            leave(command, to, listener != null);
+        } catch (IllegalStateException | InterruptException e) {
+            // Kafka has taken the listener by then.
+            this.listener = listener;
+            throw e;
+        }
         this.listener = listener;
     }
     /** For a command that may revoke the partitions. */
     void leave(String command, Object... arguments) {
-        locked(() -> await(channel.start(null, command, arguments), false).result());
+        locked(() -> await(start(null, command, arguments), false).result());
+    }
+    void unsubscribe() {
+        locked(() -> {
+            Call call = channel.start(null, "unsubscribe");
+            if (isShare && isInterrupted()) {
+                abandoned = call;
+                throw ApplicationEvents.interrupted("ShareUnsubscribeEvent");
+            }
+
+            call.canBeAbandoned = hasNetworkThread;
+            await(call, false).result();
+            if (hasPolled) throwIfInterrupted();
+            return null;
+        });
     }
     Set<String> subscription() {
         Set<String> topics = new HashSet<>();
@@ -201,11 +254,15 @@ final class ConsumerDelegate<K, V> {
     }
     Call startPoll(Duration timeout) {
         long millis = Channel.millis(timeout);
-        if (mustWake()) throw woken();
-        RuntimeException failure = repeatsAssigned && listener != null ? runListener("Assigned", List.of()) : null;
+        if (mustWake()) throw woken(isShare ? "Timeout waiting for results from fetching records" : null);
+        RuntimeException failure = repeatsAssigned ? runListener("Assigned", List.of()) : null;
         if (failure != null) throw failure;
         hasPolled = true;
-        return channel.start(null, "poll", millis);
+
+        Call call = channel.start(null, "poll", millis);
+        if (isShare) call.ifInterrupted = "Thread interrupted.";
+        else if (hasNetworkThread) call.ifInterrupted = "Interrupted waiting for results from fetching records";
+        return call;
     }
 
     ConsumerRecord<K, V> deserialize(Object[] it) {
@@ -238,10 +295,17 @@ final class ConsumerDelegate<K, V> {
     }
     private static ByteBuffer wrap(byte[] bytes) { return bytes == null ? null : ByteBuffer.wrap(bytes); }
 
-    /** With the consumer protocol, the wait for the network thread then clears the thread's interrupt status. */
-    private static RuntimeException interruptedClose() {
-        RuntimeException failure = new InterruptException(
-            "Interrupted waiting for results for application event LeaveGroupOnCloseEvent{type=LEAVE_GROUP_ON_CLOSE}");
+    private Object awaitClose(Duration timeout) {
+        Call call = channel.start(null, "close", timeout.toMillis());
+        call.isClose = true;
+        return await(call, false).result();
+    }
+    private RuntimeException interruptedClose(boolean wasInterruptedBefore) {
+        if (!hasNetworkThread) return interrupted(null);
+
+        String event = isShare ? "ShareAcknowledgeOnCloseEvent" : "LeaveGroupOnCloseEvent";
+        RuntimeException failure = wasInterruptedBefore ? ApplicationEvents.interrupted(event) : interrupted(null);
+        // The wait for the network thread then clears the thread's interrupt status.
         Thread.interrupted();
         return failure;
     }
@@ -252,8 +316,9 @@ final class ConsumerDelegate<K, V> {
         try {
             if (closing) return;
             closing = true;
-            try { leave("close", timeout.toMillis()); } catch (RuntimeException e) { failure = e; }
-            if (failure == null && hasPolled && mustWake()) failure = isClassic() ? woken() : interruptedClose();
+            boolean wasInterrupted = isInterrupted();
+            try { locked(() -> awaitClose(timeout)); } catch (RuntimeException e) { failure = e; }
+            if (failure == null && hasPolled && isInterrupted()) failure = interruptedClose(wasInterrupted);
             closed = true;
             for (AutoCloseable interceptor : interceptors) ClientConfig.close(null, interceptor);
             failure = ClientConfig.close(failure, keyDeserializer, valueDeserializer);

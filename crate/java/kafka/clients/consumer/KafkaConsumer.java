@@ -14,6 +14,8 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
     private final ConsumerDelegate<K, V> delegate;
     private final List<ConsumerInterceptor> interceptors;
     private final PartitionCache lastPartitions = new PartitionCache();
+    /** The positions of the partitions in which the current poll has passed only markers and aborted records. */
+    private Map<TopicPartition, OffsetAndMetadata> skippedTo;
 
     public KafkaConsumer(Map<String, Object> configs) { this(configs, null, null); }
     public KafkaConsumer(Properties properties) { this(properties, null, null); }
@@ -31,6 +33,10 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
         } catch (Throwable e) {
             throw ClientConfig.constructionFailed("consumer", e);
         }
+        Call skips = delegate.channel.start(null, "watchSkips");
+        skips.isWatch = true;
+        skips.onResult = () -> skippedTo = Wire.offsets(skips.value);
+
         if (interceptors.isEmpty() || config.get("group.id") == null) return;
         Call watch = delegate.channel.start(null, "watchCommits");
         watch.isWatch = true;
@@ -71,11 +77,12 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
         }
         delegate.subscribe("subscribeOnBroker", pattern.pattern(), listener);
     }
-    public void unsubscribe() { delegate.leave("unsubscribe"); }
+    public void unsubscribe() { delegate.unsubscribe(); }
     public Set<String> subscription() { return delegate.subscription(); }
     public void assign(Collection<TopicPartition> partitions) {
         if (partitions == null) {
-            throw new IllegalArgumentException("Topic partition collection to assign to cannot be null");
+            String what = delegate.isClassic() ? "partition" : "partitions";
+            throw new IllegalArgumentException("Topic " + what + " collection to assign to cannot be null");
         }
         for (TopicPartition partition : partitions) {
             if (partition != null && partition.topic() != null && !partition.topic().isBlank()) continue;
@@ -97,6 +104,7 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
 
     public ConsumerRecords<K, V> poll(Duration timeout) { return delegate.locked(() -> pollLocked(timeout)); }
     private ConsumerRecords<K, V> pollLocked(Duration timeout) {
+        skippedTo = null;
         Call call = delegate.startPoll(timeout);
         try {
             delegate.await(call, true);
@@ -105,10 +113,11 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
             throw delegate.ofCallback(e);
         }
         Object[] fetched = (Object[]) call.result();
-        if (fetched.length == 0) return ConsumerRecords.empty();
+        if (fetched.length == 0 && skippedTo == null) return ConsumerRecords.empty();
         Map<TopicPartition, List<ConsumerRecord<K, V>>> records = deserialize(fetched);
         Map<TopicPartition, OffsetAndMetadata> next = positions();
         next.keySet().retainAll(records.keySet());
+        if (skippedTo != null) next.putAll(skippedTo);
         ConsumerRecords<K, V> result = new ConsumerRecords<K, V>(Collections.unmodifiableMap(records), next);
         for (ConsumerInterceptor<K, V> interceptor : interceptors) {
             try { result = interceptor.onConsume(result); } catch (Exception e) { ClientConfig.warn(interceptor, e); }
@@ -179,6 +188,7 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
             while (!delegate.callbacks.isEmpty()) delegate.callbacks.poll().run();
             // Those of earlier commits. An empty commit completes at once, but its callback waits for the next call.
             while (due.size() > (call.done && callback != null ? 1 : 0)) due.poll().run();
+            delegate.throwIfInterrupted();
             return null;
         });
     }
@@ -257,6 +267,7 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
     }
     public void enforceRebalance() { enforceRebalance(null); }
     public void enforceRebalance(String reason) {
+        if (!delegate.isClassic() && delegate.config.get("group.id") == null) return;
         delegate.call("enforceRebalance", reason == null || reason.isEmpty() ? "rebalance enforced by user" : reason);
     }
 

@@ -4,8 +4,8 @@ package org.apache.kafka.clients.consumer;
 import java.time.Duration;
 import java.util.*;
 import org.apache.kafka.common.*;
-import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RecordDeserializationException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.Deserializer;
 import steplog.*;
 
@@ -67,14 +67,8 @@ public class KafkaShareConsumer<K, V> implements ShareConsumer<K, V> {
 
     public Set<String> subscription() { return accessible().subscription(); }
     public void subscribe(Collection<String> topics) { accessible().subscribe(topics, null); }
-    public void unsubscribe() { accessible().leave("unsubscribe"); }
-    public ConsumerRecords<K, V> poll(Duration timeout) {
-        try {
-            return accessible().locked(() -> pollLocked(timeout));
-        } catch (InterruptException e) {
-            throw new InterruptException("Timeout waiting for results from fetching records");
-        }
-    }
+    public void unsubscribe() { accessible().unsubscribe(); }
+    public ConsumerRecords<K, V> poll(Duration timeout) { return accessible().locked(() -> pollLocked(timeout)); }
     private ConsumerRecords<K, V> pollLocked(Duration timeout) {
         Map<TopicPartition, List<ConsumerRecord<K, V>>> records = new LinkedHashMap<>();
         for (Object fetched : (Object[]) delegate.await(delegate.startPoll(timeout), true).result()) {
@@ -99,7 +93,7 @@ public class KafkaShareConsumer<K, V> implements ShareConsumer<K, V> {
             commit = delegate.channel.start(timeout, "commitSync");
             delegate.await(commit, true);
             // The failure of a partition is only returned.
-            if (results.isEmpty()) commit.result();
+            if (results.isEmpty() || commit.failure() instanceof TimeoutException) commit.result();
             return results;
         });
     }

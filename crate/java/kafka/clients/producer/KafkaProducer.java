@@ -4,6 +4,7 @@ package org.apache.kafka.clients.producer;
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.*;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.errors.ApiException;
@@ -138,7 +139,7 @@ public class KafkaProducer<K, V> implements Producer<K, V> {
                 }
             });
         };
-        channel.awaitUninterruptibly(() -> call.returned);
+        awaitReturn(call, () -> call.returned);
         if (!call.threw && !isRejected[0]) return;
         RuntimeException failure = call.failure();
         if (failure instanceof BufferExhaustedException && partition != null) future.partition = partition;
@@ -160,8 +161,7 @@ public class KafkaProducer<K, V> implements Producer<K, V> {
         int count = cluster == null ? 0 : cluster.partitionsForTopic(topic).size();
         boolean isKnown = count > (partition == null ? 0 : partition);
         if (isKnown && partitioner == null) return;
-        Call call = channel.start(null, "prepareSend", topic, partition, isKnown ? clusterVersion : null);
-        Object metadata = isKnown ? channel.finish(call).result() : await(call);
+        Object metadata = await(channel.start(null, "prepareSend", topic, partition, isKnown ? clusterVersion : null));
         if (metadata == null) return;
         cluster = Wire.cluster(metadata);
         clusterVersion = Wire.at(metadata, 0);
@@ -185,8 +185,19 @@ public class KafkaProducer<K, V> implements Producer<K, V> {
     }
 
     private Object await(Call call) {
-        try { channel.await(() -> call.done); } catch (InterruptedException e) { throw new InterruptException(e); }
+        awaitReturn(call, () -> call.done);
         return call.result();
+    }
+    /** An interrupt ends a call only if that has to wait for metadata or memory. */
+    private void awaitReturn(Call call, BooleanSupplier hasReturned) {
+        try {
+            channel.await(hasReturned);
+        } catch (InterruptedException e) {
+            channel.post("wakeup", call.id);
+            channel.awaitUninterruptibly(hasReturned);
+            if (call.isWoken()) throw new InterruptException(e);
+            Thread.currentThread().interrupt();
+        }
     }
     /** Also waits for the callbacks of the records that completed before. */
     private void awaitWithCallbacks(Call call, String ifInterrupted) {
@@ -244,16 +255,21 @@ public class KafkaProducer<K, V> implements Producer<K, V> {
         if (closing == null) {
             // In a callback, Kafka closes with a timeout of 0, since the sender cannot wait for itself.
             boolean mayWait = !sender.isCurrent() && !Thread.currentThread().isInterrupted();
-            closing = channel.start(null, "close", mayWait ? timeout.toMillis() : 0L);
-            closing.onResult = () -> sender.stop();
+            startClose(mayWait ? timeout.toMillis() : 0L);
         }
         Throwable failure = null;
         try {
             if (!sender.isCurrent()) sender.thread.join();
         } catch (InterruptedException e) {
             failure = new InterruptException(e);
+            if (!closing.done) startClose(0L);
         }
         ClientConfig.throwIfCloseFailed(closePlugins(failure), "kafka producer");
+    }
+    /** A second close replaces the timeout of the first. */
+    private void startClose(long timeoutMs) {
+        closing = channel.start(null, "close", timeoutMs);
+        closing.onResult = () -> sender.stop();
     }
     private Throwable closePlugins(Throwable failure) {
         for (ProducerInterceptor<K, V> interceptor : interceptors) ClientConfig.close(null, interceptor);

@@ -6,6 +6,7 @@
 
 use super::membership::Membership;
 use super::{Context, GroupRequest};
+use crate::client::config::GroupProtocol;
 use crate::client::exceptions::{exception, of_consumer_request, timeout};
 use crate::client::group_offsets::{self, LAST_VERSION_BY_NAME, Offsets};
 use crate::client::network::{Completion, SendOptions};
@@ -109,6 +110,21 @@ impl Commits {
         }
     }
 
+    /// Like `auto_commit`. The classic consumer does this with `commitAsync()`, which calls the interceptors even
+    /// without offsets.
+    pub fn auto_commit_in_poll(&mut self, kind: CommitKind, deadline_ms: i64, cx: &mut Context<'_, '_>) {
+        self.auto_commit(kind, deadline_ms, cx);
+
+        let is_empty = cx.config.enable_auto_commit && !self.has(kind);
+        if is_empty
+            && cx.config.protocol == GroupProtocol::Classic
+            && let Some(watcher) = self.watcher
+        {
+            cx.outbox
+                .reply(&[], watcher, ExtendedReply::Offsets(Vec::new()).into());
+        }
+    }
+
     pub fn restart_interval(&mut self, cx: &Context<'_, '_>) {
         self.next_periodic_ms = cx.after(cx.config.auto_commit_interval_ms);
     }
@@ -118,7 +134,7 @@ impl Commits {
         let due = cx.config.enable_auto_commit && !self.has(CommitKind::Periodic) && cx.reached(self.next_periodic_ms);
         if due {
             self.restart_interval(cx);
-            self.auto_commit(CommitKind::Periodic, cx.after(cx.consumer.connection.request_timeout_ms), cx);
+            self.auto_commit_in_poll(CommitKind::Periodic, cx.after(cx.consumer.connection.request_timeout_ms), cx);
         }
         due
     }

@@ -9,6 +9,7 @@
 use super::membership::{LeaveRequest, Membership, Step};
 use super::subscribed::Subscribed;
 use super::{Context, GroupRequest, heartbeat};
+use crate::client::config::GroupProtocol;
 use crate::client::exceptions::{exception, exception_with};
 use crate::client::logger::Logger;
 use crate::client::metadata::Metadata;
@@ -159,6 +160,14 @@ impl Membership for ConsumerMember {
         self.end_session(State::Unjoined);
         let epoch = if cx.config.instance_id.is_some() { STATIC_LEAVE_EPOCH } else { LEAVE_EPOCH };
         Some(LeaveRequest::Consumer(self.identity_heartbeat(epoch)))
+    }
+
+    fn on_unsubscribed(&mut self, cx: &Context<'_, '_>) {
+        // A share consumer still needs its member id, to send acknowledgements and to end its sessions.
+        if cx.config.protocol == GroupProtocol::Consumer {
+            self.metadata.generation_id = -1;
+            self.metadata.member_id.clear();
+        }
     }
 
     fn metadata(&self) -> &GroupMetadata {

@@ -53,6 +53,9 @@ pub(super) trait Membership: Debug + Send + Sync {
     /// Ends the membership. Partitions that are still assigned are lost at the next `poll()`.
     fn leave(&mut self, reason: &str, cx: &Context<'_, '_>) -> Option<LeaveRequest>;
 
+    /// Called when `unsubscribe()` has ended the membership.
+    fn on_unsubscribed(&mut self, _: &Context<'_, '_>) {}
+
     /// What `groupMetadata()` returns. It outlives the membership, so that the coordinator can fence a transaction.
     fn metadata(&self) -> &GroupMetadata;
 

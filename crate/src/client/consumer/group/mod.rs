@@ -254,6 +254,16 @@ impl Group {
         self.commits.cancel(CommitKind::Sync(call)) || self.offset_fetches.cancel(call)
     }
 
+    /// Makes `call` time out now, if it is a `close()`. It still calls the listener.
+    pub fn cut_close_short(&mut self, call: CallId, cx: &Context<'_, '_>) {
+        if let Some(leaving) = &mut self.leaving
+            && leaving.call == call
+            && leaving.kind == LeaveKind::Close
+        {
+            leaving.deadline_ms = cx.outbox.now_ms();
+        }
+    }
+
     pub fn committed(&mut self, call: CommittedCall, partitions: Vec<TopicPartition>, cx: &Context<'_, '_>) {
         self.offset_fetches.add(Some(call), partitions, cx);
     }
@@ -463,7 +473,8 @@ impl Group {
             Step::Continue => {}
             Step::AutoCommit => {
                 let deadline_ms = cx.after(cx.config.max_poll_interval_ms);
-                self.commits.auto_commit(CommitKind::BeforeRelease, deadline_ms, cx);
+                self.commits
+                    .auto_commit_in_poll(CommitKind::BeforeRelease, deadline_ms, cx);
             }
             Step::Release(event, partitions) => self.invoke_listener(event, partitions, call, cx),
             Step::Assign(partitions) => {
@@ -531,6 +542,9 @@ impl Group {
         // A member that has already left returns no request, but its earlier request may still be unsent.
         if let Some(request) = self.member.leave(reason, cx) {
             self.unsent_leave = Some(request);
+        }
+        if leaving.kind == LeaveKind::Unsubscribe {
+            self.member.on_unsubscribed(cx);
         }
         self.subscribed = None;
         true

@@ -37,7 +37,7 @@ impl Subscribed {
             SubscribeTo::Pattern(pattern) | SubscribeTo::ClientPattern(pattern) => (BTreeSet::new(), Some(pattern)),
         };
 
-        if config.assignors.is_empty() {
+        if config.protocol == GroupProtocol::Classic && config.assignors.is_empty() {
             return Err(illegal_state(
                 "Must configure at least one partition assigner class name to partition.assignment.strategy \
                  configuration property",

@@ -14,14 +14,14 @@
 use super::ShareConsumer;
 use super::acquisition::Acquisition;
 use super::session::{FINAL_EPOCH, add_partition, session_with};
-use crate::client::exceptions::exception;
+use crate::client::exceptions::{exception, exception_with};
 use crate::client::network::{Completion, Request, SendOptions};
 use crate::client::outbox::Outbox;
-use crate::node::{CallId, EventId, ExtendedReply, Reply};
+use crate::node::{CallId, EventId, Exception, ExtendedReply, Reply};
 use crate::wire::messages::share::fetch::{FetchTopic, ShareAcknowledgeRequest, ShareAcknowledgeResponse};
 use crate::wire::{ErrorCode, Uuid};
 
-/// Kafka's DisconnectException has no error code, so its client reports this one.
+/// Kafka's DisconnectException has no error code, so a ShareAcknowledge without a response reports this one.
 const DISCONNECTED: ErrorCode = ErrorCode::UNKNOWN_SERVER_ERROR;
 
 /// How acknowledgements are sent.
@@ -60,7 +60,7 @@ impl Pending {
     }
 
     /// The reply that reports the outcome of these acknowledgements to the watcher.
-    pub fn result(&self, error: ErrorCode) -> Reply {
+    pub fn result(&self, failure: Option<Exception>) -> Reply {
         Reply::Extended(ExtendedReply::Acknowledged {
             partition: self.acquisition.source.partition.clone(),
             topic_id: self.acquisition.source.topic_id,
@@ -69,7 +69,7 @@ impl Pending {
                 .deliveries()
                 .map(|(record, _)| record.offset)
                 .collect(),
-            failure: error.is_error().then(|| exception(error)),
+            failure,
             commit: if let CommitKind::Sync(call) = self.kind { Some(call) } else { None },
         })
     }
@@ -133,7 +133,7 @@ impl ShareConsumer {
         for pending in std::mem::take(&mut self.pending) {
             match self.check_sendable(&pending, outbox) {
                 Ok(()) => self.pending.push(pending),
-                Err(error) => self.finish(pending, error, outbox),
+                Err(error) => self.finish(pending, Some(exception(error)), outbox),
             }
         }
         self.pending.len() < before
@@ -154,6 +154,8 @@ impl ShareConsumer {
         } else if has_moved || !has_session {
             Err(ErrorCode::NOT_LEADER_OR_FOLLOWER)
         } else if network.is_unavailable(source.node, outbox.now_ms()) {
+            // Kafka sends the request, whose failure ends the session.
+            session.reset();
             Err(DISCONNECTED)
         } else if pending.needs_own_request() && network.reached(pending.deadline_ms, outbox) {
             Err(ErrorCode::REQUEST_TIMED_OUT)
@@ -173,17 +175,17 @@ impl ShareConsumer {
 
     /// Handles the outcome of acknowledgements: queues it for the watcher, and keeps renewed records for the next
     /// `poll()`, or records the failure of a `commitSync()`.
-    fn finish(&mut self, pending: Pending, error: ErrorCode, outbox: &Outbox<'_>) {
+    fn finish(&mut self, pending: Pending, failure: Option<Exception>, outbox: &Outbox<'_>) {
         if let Some(watcher) = &mut self.watcher {
-            watcher.unreported.push(pending.result(error));
+            watcher.unreported.push(pending.result(failure.clone()));
         }
 
-        if !error.is_error() {
+        if failure.is_none() {
             self.renewed.extend(pending.acquisition.into_renewed(outbox.event()));
         } else if let Some(commit) = &mut self.commit
             && pending.kind == CommitKind::Sync(commit.call)
         {
-            commit.failure.get_or_insert_with(|| exception(error));
+            commit.failure = commit.failure.take().or(failure);
         }
     }
 
@@ -268,15 +270,20 @@ impl ShareConsumer {
         self.consumer
             .network
             .throttle(node, throttle_time_ms, outbox.now_ms());
-        session_with(&mut self.sessions, node).on_response(error);
+        let session = session_with(&mut self.sessions, node);
+        let has_closed = session.epoch == FINAL_EPOCH;
+        session.on_response(error);
 
         // Whatever is still in flight got no result of its own. Without a top-level error, that is a failure too.
-        let reported_error = match error {
-            ErrorCode::NONE => ErrorCode::INVALID_RECORD_STATE,
-            ErrorCode::NETWORK_EXCEPTION => DISCONNECTED,
-            error => error,
-        };
-        self.on_result(node, None, reported_error, outbox);
+        // Kafka does not look at the top-level error of the response that ends a session.
+        if error == ErrorCode::NETWORK_EXCEPTION {
+            self.on_result(node, None, DISCONNECTED, outbox);
+        } else if error.is_error() && !has_closed {
+            self.on_result(node, None, error, outbox);
+        } else {
+            let message = "Acknowledgement not successful due to invalid response from broker";
+            self.fail_in_flight(node, &exception_with(ErrorCode::INVALID_RECORD_STATE, Some(message)), outbox);
+        }
     }
 
     /// Finishes or retries the acknowledgements in flight to a node: those of `partition`, which is a topic id and an
@@ -309,8 +316,16 @@ impl ShareConsumer {
                 self.pending.push(Pending { in_flight: false, ..pending });
                 self.back_off(node, outbox);
             } else {
-                self.finish(pending, error, outbox);
+                self.finish(pending, error.is_error().then(|| exception(error)), outbox);
             }
+        }
+    }
+
+    /// Fails all acknowledgements in flight to a node, without a retry.
+    pub(super) fn fail_in_flight(&mut self, node: i32, failure: &Exception, outbox: &Outbox<'_>) {
+        let is_affected = |pending: &mut Pending| pending.in_flight && pending.acquisition.source.node == node;
+        for pending in self.pending.extract_if(.., is_affected).collect::<Vec<_>>() {
+            self.finish(pending, Some(failure.clone()), outbox);
         }
     }
 }

@@ -9,12 +9,11 @@ use super::acknowledgements::{CommitKind, Watcher};
 use super::acquisition::Acquisition;
 use crate::client::consumer::commands::{Started, millis};
 use crate::client::consumer::group::{Group, LeaveKind};
-use crate::client::exceptions::{exception, illegal_state, wakeup};
+use crate::client::exceptions::{illegal_state, timeout, wakeup};
 use crate::client::outbox::Outbox;
 use crate::node::{
     AcknowledgeType, CallId, Command, Duration, EventId, Exception, ExtendedCommand, Reply, SubscribeTo, TopicPartition,
 };
-use crate::wire::ErrorCode;
 
 /// A `commitSync()` or `close()` that has not returned.
 #[derive(Debug, Clone)]
@@ -49,6 +48,9 @@ impl ShareConsumer {
                 // A blocked `commitSync()` is cancelled here, and a blocked `poll()` by the inner consumer.
                 if self.commit.take_if(|commit| commit.call == blocked).is_some() {
                     outbox.reply(&[], blocked, Reply::Failed(wakeup()));
+                }
+                if let Some(close) = self.close.as_mut().filter(|close| close.call == blocked) {
+                    close.deadline_ms = outbox.now_ms();
                 }
                 self.consumer.start_call(call, command, outbox)
             }
@@ -223,15 +225,10 @@ impl ShareConsumer {
                 return;
             }
 
-            // The call has timed out. The watcher gets that outcome for each unfinished partition.
-            commit
-                .failure
-                .get_or_insert_with(|| exception(ErrorCode::REQUEST_TIMED_OUT));
-            if let Some(watcher) = &self.watcher {
-                for pending in self.pending.iter().filter(|pending| pending.kind == kind) {
-                    outbox.reply(&[commit.called_by], watcher.call, pending.result(ErrorCode::REQUEST_TIMED_OUT));
-                }
-            }
+            // Only the call has timed out. The watcher gets the outcome of its acknowledgements later.
+            let now_ms = outbox.at.now.wall_ms;
+            let message = format!("ShareAcknowledgeSyncEvent was 0 ms past its expiration of {now_ms}");
+            commit.failure = Some(timeout(message));
         }
 
         outbox.reply(&[commit.called_by], commit.call, commit.failure.take().map_or(Reply::Done, Reply::Failed));

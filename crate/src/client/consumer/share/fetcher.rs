@@ -11,7 +11,7 @@ use super::acquisition::{Acquisition, Source};
 use super::session::session_with;
 use crate::client::consumer::fetch_errors::{STALE_METADATA_ERRORS, fetch_exception};
 use crate::client::consumer::group::Group;
-use crate::client::exceptions::exception;
+use crate::client::exceptions::{exception, of_consumer_request};
 use crate::client::metadata::{NewLeader, node_address};
 use crate::client::network::{Completion, Request, SendOptions};
 use crate::client::outbox::Outbox;
@@ -144,6 +144,9 @@ impl ShareConsumer {
             }
         }
 
+        if error == ErrorCode::NETWORK_EXCEPTION {
+            self.fail_in_flight(node, &of_consumer_request(error), outbox);
+        }
         self.end_request(node, error, response.throttle_time_ms, outbox);
         match error {
             ErrorCode::UNKNOWN_TOPIC_ID => self.consumer.network.metadata.request_update(),

@@ -60,6 +60,7 @@ fn extended(name: &str, args: &mut Arguments, batches: &[FetchedBatch]) -> Optio
         "unread" => ExtendedCommand::Unread { positions: args.take()?, batches: batches.to_vec() },
         "commit" => ExtendedCommand::Commit { offsets: args.take()?, is_async: args.take()? },
         "committed" => ExtendedCommand::Committed { partitions: args.take()? },
+        "watchSkips" => ExtendedCommand::WatchSkips,
         "watchCommits" => ExtendedCommand::WatchCommits,
         "offsetsForTimes" => ExtendedCommand::OffsetsForTimes { timestamps: args.take()? },
         "topicMetadata" => ExtendedCommand::TopicMetadata { topic: args.take()? },
