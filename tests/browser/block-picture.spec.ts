@@ -44,6 +44,25 @@ test("console tools are drawn, and looking back changes nothing", async ({ host,
   await expect(page.locator(".card.consumer .received .chip")).toHaveText(["a", "b", "c"]);
 });
 
+test("the picture has the block's own tool, and only the two latest of other blocks", async ({ host, page }) => {
+  const read = sh(tool("console-consumer", "--topic t --from-beginning"));
+  await host.open(chapter(sh(create(), PRODUCE), read, read, read, read));
+  await run(page, 0);
+  for (const index of [1, 2, 3]) await run(page, index, "running");
+
+  const block = await run(page, 4, "running");
+  await expect(block.locator(".closing")).toContainText("Console consumer 3 received 3 records");
+  await expect(page.locator(".card.consumer")).toHaveCount(3);
+});
+
+test("a card has the records of a topic that its listing reads but does not name", async ({ host, page }) => {
+  const listing = pre('consumer.partitionsFor("other");\nconsumer.poll(Duration.ofSeconds(5));', "java");
+  await host.open(chapter(sh(create(), PRODUCE, tool("topics", "--create --topic other")), listing));
+  await run(page, 0);
+  await run(page, 1);
+  await expect(page.locator(".card.consumer .received .chip").filter({ hasText: /^[abc]$/ })).toHaveCount(3);
+});
+
 test("the picture says why a client or a log waits", async ({ host, page }) => {
   const expire = tool("configs", "--alter --topic t --add-config retention.ms=1");
   const grow = tool("topics", "--alter --topic t --partitions 3");

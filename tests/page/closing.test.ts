@@ -226,6 +226,29 @@ test("the description of a group gives its lag, or says why it has none", () => 
   assert.doesNotMatch(described(0, []), /running/);
 });
 
+test("the description of a topic gives its leaders, and whether its replicas are in sync", () => {
+  const described = (isr: number[]): string[] => {
+    const partitions = [{ topic: "t", partition: 0, leader: 2, isr, replicas: [{ node: 2 }, { node: 1 }] }];
+    const topics = [{ name: "t", partitions: 1, replicationFactor: 2, config: [] }];
+    const cluster = { ...state({ partitions }), topics };
+    return told(factsOf([response(5, TERMINAL, "DescribeTopicPartitions")], cluster, { before: cluster }));
+  };
+
+  const topic = "6 Topic t has 1 partition with 2 replicas, led by broker 2.";
+  assert.deepEqual(described([2, 1]), [topic, "6 All replicas are in sync, so each ISR lists them all."]);
+  assert.deepEqual(described([2]), [topic, "6 Not all replicas of t-0 are in sync with a leader."]);
+});
+
+test("a reset of offsets says what it has changed", () => {
+  const rows = [request(4, TERMINAL, "OffsetCommit"), ...commit(5, 3).slice(0, 1)];
+  const reset = (before: object, now: object): string =>
+    told(factsOf(rows, state({ groups: [now] }), { before: state({ groups: [before] }) })).join();
+
+  assert.match(reset(group(1, 2), group(3)), /committed offset 3 for t-0\.,5 Before that, its lag was 2\.$/);
+  assert.match(reset(group(3), group(3)), /offsets that it already had\.$/);
+  assert.match(reset(group(1), group(3, -2)), /beyond the end of the log/);
+});
+
 test("a request is called accepted only if its command has succeeded", () => {
   const rows = [response(5, TERMINAL, "Metadata"), response(7, TERMINAL, "CreateTopics")];
   const failed = { ...BLOCK, lanes: [TERMINAL], commands: "failed" as const };

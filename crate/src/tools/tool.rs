@@ -59,6 +59,10 @@ pub struct Tool {
 }
 
 impl Tool {
+    pub(crate) fn is_kcat(&self) -> bool {
+        self.kind == ToolKind::Kcat
+    }
+
     /// Creates the tool without checking the arguments. Errors in them are printed when it starts.
     pub fn new(kind: ToolKind, args: &[String], environment: Environment) -> Tool {
         let pasted_note = note_on_arguments(args).or_else(|| note_on_files(&environment));

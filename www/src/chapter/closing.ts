@@ -131,8 +131,8 @@ export class JobClosing implements Watcher {
     const { session, state, nowUs } = this.#cluster.run;
     const whole = session.scene({ columns: 1, chips: CHIPS, withoutCells: true, toolsSinceUs: job.beginUs });
     // Console tools are numbered among the cards that the block's picture has.
-    const subject = new BlockSubject(job);
-    const scene = { ...whole, clients: whole.clients.filter((card) => subject.includes(card)) };
+    const subject = new BlockSubject(job, whole.clients);
+    const scene = { ...whole, clients: subject.clients };
     const timeline = withToolLabels(state.timeline, scene.clients);
 
     return {

@@ -3,10 +3,13 @@
 
 import { LIST_NAMES } from "../basics/record-lists.js";
 import type { ClientView } from "../engine/index.js";
-import { SAMPLES_PROGRAM, belongsTo } from "../messages/client-labels.js";
+import { SAMPLES_PROGRAM, belongsTo, isConsoleTool } from "../messages/client-labels.js";
 import { textOf } from "./blocks.js";
 import type { Job } from "./job.js";
 import { ProgramJob } from "./program-job.js";
+
+/** Of the console tools that other blocks have left running, only the latest are drawn, so that the block's own fit. */
+const OTHER_TOOLS_MAX = 2;
 
 /** The topics that a client has assigned, or of which its card lists a record. */
 function topicsOf(client: ClientView): string[] {
@@ -34,26 +37,33 @@ function wordsOf(job: Job): string[] {
 
 export class BlockSubject {
   readonly words: string[];
-  /** The cluster's topics that the block names. If it names none, it is about all of them. */
+  /** The cluster's topics that the block names, and those that its clients use. If it names none, it is about all. */
   readonly topics: string[];
-  readonly omitsTopics: boolean;
+  /** The cards that the block is about. */
+  readonly clients: ClientView[];
   readonly #job: Job;
 
-  constructor(job: Job) {
-    const allTopics = job.run.controls.topics.map(({ name }) => name);
+  /** `cards` are those of a scene with all topics. */
+  constructor(job: Job, cards: ClientView[]) {
     this.#job = job;
     this.words = wordsOf(job);
-    this.topics = allTopics.filter((name) => this.words.includes(name));
-    this.omitsTopics = this.topics.length > 0 && this.topics.length < allTopics.length;
+
+    const allTopics = job.run.controls.topics.map(({ name }) => name);
+    const named = allTopics.filter((name) => this.words.includes(name));
+    const used = named.length > 0 ? cards.filter(({ name }) => job.owns(name)).flatMap(topicsOf) : [];
+    this.topics = allTopics.filter((name) => named.includes(name) || used.includes(name));
+
+    const omitsTopics = this.topics.length > 0 && this.topics.length < allTopics.length;
+    const related = cards.filter((card) => !omitsTopics || this.#isInvolved(card) || mayUse(card, this.topics));
+    const otherTools = related.filter((card) => isConsoleTool(card.name) && !this.#isInvolved(card));
+    const surplus = otherTools.slice(0, -OTHER_TOOLS_MAX);
+    this.clients = related.filter((card) => !surplus.includes(card));
   }
 
-  /** A client is left out if it is not the block's, and does not use its topics. */
-  includes(client: ClientView): boolean {
+  /** Whether a client is the block's, has sent it sample records, or is in a group that the block names. */
+  #isInvolved({ name, group = "" }: ClientView): boolean {
     const job = this.#job;
-    if (!this.omitsTopics || job.owns(client.name)) return true;
-
-    const hasSuppliedJob = job.supplies.length > 0 && belongsTo(client.name, SAMPLES_PROGRAM);
-    const isInNamedGroup = this.words.includes(client.group ?? "");
-    return hasSuppliedJob || isInNamedGroup || mayUse(client, this.topics);
+    const hasSuppliedJob = job.supplies.length > 0 && belongsTo(name, SAMPLES_PROGRAM);
+    return job.owns(name) || hasSuppliedJob || this.words.includes(group);
   }
 }

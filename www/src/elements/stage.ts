@@ -255,19 +255,19 @@ export class Stage extends Viewer<LiveRun> {
 
   /** Chooses what to draw: the block's subject, without the clients of the programs that had ended before it. */
   #selectPart({ session }: LiveRun): ShownPart {
-    const subject = new BlockSubject(this.job);
-    // Any word of the block may be a group's id. A console tool that has ended is drawn only if it began in this job.
-    const filter = { topics: subject.topics, groups: subject.words, toolsSinceUs: this.job.beginUs };
-    const mayOmitClients = subject.omitsTopics || this.#endedPrograms.length > 0;
-    if (!mayOmitClients) return filter;
+    // This scene is read only for its clients, so its logs get a single column. A console tool that has ended is drawn
+    // only if it began in this job.
+    const toolsSinceUs = this.job.beginUs;
+    const { clients } = session.scene({ columns: 1, chips: RECORDS_FOR_TOPICS, withoutCells: true, toolsSinceUs });
+    const subject = new BlockSubject(this.job, clients);
 
     // The sample producer may have run for an earlier block too.
     const ended = this.#endedPrograms.filter((name) => name !== SAMPLES_PROGRAM || this.job.supplies.length === 0);
     const hasEnded = ({ name }: ClientView): boolean => ended.some((program) => belongsTo(name, program));
+    const drawn = subject.clients.filter((client) => !hasEnded(client));
 
-    // This scene is read only for its clients, so its logs get a single column.
-    const { clients } = session.scene({ columns: 1, chips: RECORDS_FOR_TOPICS, ...filter });
-    const drawn = clients.filter((client) => subject.includes(client) && !hasEnded(client));
+    // Any word of the block may be a group's id.
+    const filter = { topics: subject.topics, groups: subject.words, toolsSinceUs };
     return drawn.length < clients.length ? { ...filter, cards: drawn.map(({ name }) => name) } : filter;
   }
 

@@ -32,6 +32,8 @@ function toolRole(name: string): "producer" | "consumer" | undefined {
   return undefined;
 }
 
+export const isConsoleTool = (name: string): boolean => toolRole(name) !== undefined;
+
 /** The label of a console tool. Tools with the same role are numbered, from the second one on. */
 function toolLabel(name: string, cards: { name: string }[], language: Language): string | undefined {
   const role = toolRole(name);

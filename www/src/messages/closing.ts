@@ -76,6 +76,10 @@ const en = {
     const what = offsets.length > NAMES_MAX ? `offsets for ${offsets.length} partitions` : `offset ${listEn(each)}`;
     return `Group ${group} has now committed ${what}${lag > 0 ? `, and its lag is ${lag}` : ""}.`;
   },
+  lagBefore: (lag: number): string => (lag > 0 ? `Before that, its lag was ${lag}.` : "Before that, it had no lag."),
+  offsetsUnchanged: "Those are the offsets that it already had.",
+  beyondEnd: (partitions: string[]): string =>
+    `The offset for ${namesEn(partitions, "partition")} is beyond the end of the log, so \`auto.offset.reset\` decides where the next consumer starts.`,
   offsetsDeleted: (partitions: string[]): string =>
     `The group's offsets for ${namesEn(partitions, "partition")} were deleted.`,
   assigned: (group: string, members: [who: string, partitions: string[]][]): string => {
@@ -117,6 +121,11 @@ const en = {
     `${node} accepted the ${listEn(apis)} ${nounFor(apis.length, "request")}.`,
   settingsAccepted: (node: string): string =>
     `${node} accepted the change of settings. It is stored in the cluster's metadata, and needs no restart.`,
+  topicDescribed: (topic: string, partitions: number, replicas: number, leaders: number[]): string =>
+    `Topic ${topic} has ${counted(partitions, "partition")} with ${counted(replicas, "replica")}${partitions > 1 ? " each" : ""}, led by ${nounFor(leaders.length, "broker")} ${listEn(leaders.map(String))}.`,
+  inSync: "All replicas are in sync, so each ISR lists them all.",
+  outOfSync: (partitions: string[]): string =>
+    `Not all replicas of ${namesEn(partitions, "partition")} are in sync with a leader.`,
   lagging: (group: string, lag: number, members: number): string =>
     `Group ${group} has a lag of ${lag}: its committed offsets are ${counted(lag, "record")} behind the end of the log${members > 0 ? "" : ", and it has no member that could catch up"}.`,
   caughtUp: (group: string, members: number): string =>
@@ -180,6 +189,10 @@ const zh: typeof en = {
     const what = offsets.length > NAMES_MAX ? `${offsets.length} 个分区的位移` : each.join("、");
     return `消费组 ${group} 现已提交 ${what}${lag > 0 ? `，积压 ${lag} 条` : ""}。`;
   },
+  lagBefore: (lag) => (lag > 0 ? `此前它积压 ${lag} 条。` : "此前它没有积压。"),
+  offsetsUnchanged: "这些位移与原来相同。",
+  beyondEnd: (partitions) =>
+    `${namesZh(partitions, "分区")} 的位移超出了日志末尾，因此下一个消费者从哪里开始由 \`auto.offset.reset\` 决定。`,
   offsetsDeleted: (partitions) => `消费组在 ${namesZh(partitions, "分区")} 上的位移已删除。`,
   assigned: (group, members) => {
     if (members.length > NAMES_MAX) return `消费组 ${group} 把分区分配给了 ${members.length} 个成员。`;
@@ -210,6 +223,10 @@ const zh: typeof en = {
   reassigned: (partition, brokers) => `${partition} 被重新分配到 broker ${brokers.join("、")}。`,
   accepted: (node, apis) => `${node} 接受了 ${apis.join("、")} 请求。`,
   settingsAccepted: (node) => `${node} 接受了配置变更。变更保存在集群元数据中，不需要重启。`,
+  topicDescribed: (topic, partitions, replicas, leaders) =>
+    `topic ${topic} 有 ${partitions} 个分区，副本数为 ${replicas}，leader 在 broker ${leaders.join("、")} 上。`,
+  inSync: "所有副本都保持同步，因此都在 ISR 中。",
+  outOfSync: (partitions) => `${namesZh(partitions, "分区")} 有副本没有与 leader 保持同步。`,
   lagging: (group, lag, members) =>
     `消费组 ${group} 积压 ${lag} 条：已提交的位移比日志末尾落后 ${lag} 条消息${members > 0 ? "" : "，而且没有成员在消费"}。`,
   caughtUp: (group, members) =>

@@ -129,7 +129,7 @@ impl<'a> Observer<'a> {
         self.running_tool(sender)?.client()
     }
 
-    fn running_tool(&self, sender: Sender) -> Option<&'a Tool> {
+    pub fn running_tool(&self, sender: Sender) -> Option<&'a Tool> {
         let tool = self
             .history
             .tools

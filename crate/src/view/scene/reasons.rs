@@ -16,6 +16,7 @@ use crate::history::state::{latest_leader, servers};
 use crate::history::status::Status;
 use crate::message::{Message, message};
 use crate::node::{GroupState, Instant, TopicPartition};
+use crate::tools::Tool;
 
 /// A metadata refresh that is due sooner than this gets no reason, because the wait is about to end.
 const REFRESH_MS_MIN: i64 = 1_000;
@@ -209,7 +210,9 @@ impl Finder<'_, '_> {
         // The sticky partitioner needs no explanation if it has no choice, or if the producer has no sticky partition.
         let has_choice = partition_count > 1;
         let lacks_sticky_partition = producer.is_some_and(|producer| producer.sticky.is_none());
-        if !has_choice || lacks_sticky_partition {
+        // The real kcat changes its partition by time, and so the explanation would be false.
+        let is_kcat = observer.running_tool(sender).is_some_and(Tool::is_kcat);
+        if !has_choice || lacks_sticky_partition || is_kcat {
             return None;
         }
 

@@ -5,7 +5,6 @@
 
 import type { Block, Tag } from "../../chapter/blocks.js";
 import { ADDRESS } from "../../chapter/plan/cluster-file.js";
-import type { Verdict } from "../../chapter/verdict.js";
 import { FENCE } from "../markdown/fences.js";
 import { printable } from "../output.js";
 import { type CorrectedCode, correctedCode } from "./corrected-code.js";
@@ -123,9 +122,9 @@ class ChapterFix {
   /** Returns whether it has dropped any. */
   #dropFailingDrafts(judged: JudgedBlock[]): boolean {
     const countBefore = this.#drafts.size;
-    for (const { block, verdict } of judged) {
-      const [pre] = block.tags;
-      const refusal = this.#drafts.has(pre) ? this.#refusalFor(verdict) : undefined;
+    for (const result of judged) {
+      const [pre] = result.block.tags;
+      const refusal = this.#drafts.has(pre) ? this.#refusalFor(result) : undefined;
       if (!refusal) continue;
 
       this.#drafts.delete(pre);
@@ -134,12 +133,12 @@ class ChapterFix {
     return this.#drafts.size < countBefore;
   }
 
-  /** Why a draft with this verdict is dropped. Undefined if it is kept. */
-  #refusalFor({ problems, repairs, caveats, hasOtherOutput }: Verdict): Refusal | undefined {
+  /** Why a draft with this result is dropped. Undefined if it is kept. */
+  #refusalFor({ block, verdict }: JudgedBlock): Refusal | undefined {
+    const { problems, repairs, caveats, hasOtherOutput } = verdict;
     if (problems.length > 0 || repairs.length > 0) return "failed";
-    // A consumer without records does not show that it still means the same. `poll(long)`, for one, used to wait for
-    // its partitions.
-    if (caveats.includes("noData")) return "noData";
+    // A listing without records does not show that it still means the same: `poll(long)` used to wait for its partitions.
+    if (block.language === "java" && caveats.includes("noData")) return "noData";
     return hasOtherOutput && !this.#options.update ? "otherOutput" : undefined;
   }
 

@@ -15,6 +15,8 @@ export const isConsumer = ({ role }: ClientView): boolean => role === "consumer"
 export const topicOf = ({ partition = "", partitionNumber }: MarkView): string =>
   partition.slice(0, -`-${partitionNumber}`.length);
 
+export const lagOf = ({ offsets }: GroupView): number => sum(offsets.map(({ lag }) => lag ?? 0));
+
 function writes(account: Account): Sentence[] {
   const appended = account.own("appended");
   return unique(appended.map(({ origin }) => origin)).map((lane) => {
@@ -83,8 +85,8 @@ function reads(account: Account): Sentence[] {
 
 /** The offsets that the described clients have committed, and that their groups still have. */
 function commits(account: Account): Sentence[] {
-  const { scene, cards } = account;
-  const { before } = account.facts;
+  const { scene, cards, text } = account;
+  const { before, block } = account.facts;
   const events = account.own("offset-committed", "offset-pending");
   const mayCommitFor = (lane: number, group: string): boolean => {
     const groups = cards.filter((card) => account.laneOf(card) === lane).flatMap((card) => card.group ?? []);
@@ -103,17 +105,27 @@ function commits(account: Account): Sentence[] {
   // A mark does not name its group. A tool that resets offsets has no card, so its group is found by the offsets.
   const ownGroups = cards.flatMap(({ group }) => group ?? []);
   const offsetsOf = (group?: GroupView): string => String(group?.offsets.flatMap(({ committed }) => committed ?? []));
+  const earlier = (group: GroupView): GroupView | undefined => before?.scene.groups.find(({ id }) => id === group.id);
   const hasChanged = (group: GroupView): boolean =>
-    before !== undefined && offsetsOf(before.scene.groups.find(({ id }) => id === group.id)) !== offsetsOf(group);
-  const groups = scene.groups.filter((group) => ownGroups.includes(group.id) || hasChanged(group));
+    before !== undefined && offsetsOf(earlier(group)) !== offsetsOf(group);
+  const isNamed = ({ id }: GroupView): boolean => block?.words.includes(id) ?? false;
+  const groups = scene.groups.filter((group) => ownGroups.includes(group.id) || hasChanged(group) || isNamed(group));
 
   return groups.flatMap((group) => {
     const held = heldBy(group);
     if (held.length === 0) return [];
 
     const offsets = new Map(held.map(({ what }) => [what.partition, what.committedOffset]));
-    const lag = sum(group.offsets.map((offset) => offset.lag ?? 0));
-    return { text: account.text.committed(group.id, [...offsets].sort(), lag), us: latestUs(held) };
+    const sentences = [text.committed(group.id, [...offsets].sort(), lagOf(group))];
+
+    // Offsets that are set from outside the group matter for what they make it read again, or skip.
+    const previous = earlier(group);
+    const isReset = !ownGroups.includes(group.id) && previous !== undefined;
+    if (isReset) sentences.push(hasChanged(group) ? text.lagBefore(lagOf(previous)) : text.offsetsUnchanged);
+
+    const beyondEnd = group.offsets.filter(({ lag = 0 }) => lag < 0).map(({ partition }) => partitionName(partition));
+    if (beyondEnd.length > 0) sentences.push(text.beyondEnd(beyondEnd));
+    return sentences.map((sentence) => ({ text: sentence, us: latestUs(held) }));
   });
 }
 

@@ -3,15 +3,16 @@
 //
 // 1. A fault, and what came of it (faults.ts).
 // 2. Why something that the reader expected did not happen (reasons.ts).
-// 3. The effect (effects.ts and changes.ts).
+// 3. The effect (effects.ts and changes.ts), or else what was found (requests.ts).
 
 import { fixSpacing } from "../../messages/client-labels.js";
 import type { Language } from "../../messages/language.js";
-import { automaticTopics, changeSentences, requestSentences } from "./changes.js";
+import { automaticTopics, changeSentences } from "./changes.js";
 import { effectSentences } from "./effects.js";
 import { Account, type RunFacts, type Sentence } from "./facts.js";
 import { elections, faultSentences, retries } from "./faults.js";
 import { reasonSentences, spareReasons } from "./reasons.js";
+import { requestSentences } from "./requests.js";
 
 const SENTENCES_MAX = 3;
 
