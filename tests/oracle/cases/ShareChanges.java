@@ -1,7 +1,11 @@
 // Share consumers on a healthy broker, while their subscriptions, topics, members and group settings change.
 /*
 kind = "consumer"
-cluster.config = { "auto.create.topics.enable" = false, "group.share.max.size" = 2, "group.share.min.partition.max.record.locks" = 100 }
+[cluster.config]
+"auto.create.topics.enable" = false
+"group.share.max.size" = 2
+"group.share.min.partition.max.record.locks" = 100
+"group.share.min.record.lock.duration.ms" = 1000
 */
 class ShareChanges extends Case {
     static void printCommits(ShareConsumer<String, String> consumer) {
@@ -81,6 +85,7 @@ class ShareChanges extends Case {
 
     static void topics() {
         behaviour("one of two topics is deleted", 1, () -> {
+            setGroupConfig("share.record.lock.duration.ms", "4000");
             var other = otherTopic();
             write("a");
             try (var consumer = member()) {
