@@ -110,6 +110,25 @@ class Case {
 
     static void until(Callable<Boolean> condition) throws Exception { until(condition, () -> sleep(50)); }
 
+    static void interruptBefore(String label, Action call) {
+        title(label + " in an interrupted thread");
+        Thread.currentThread().interrupt();
+        attempt(label, call);
+        print("interrupted: " + Thread.interrupted());
+    }
+
+    static void interruptDuring(String label, Action call) throws Exception {
+        title(label + " is interrupted");
+        var caller = new Thread(() -> {
+            attempt(label, call);
+            print("interrupted: " + Thread.interrupted());
+        });
+        caller.start();
+        sleep(400);
+        caller.interrupt();
+        caller.join();
+    }
+
     // ---- clients ----
 
     /** A null value removes a key that an earlier pair has set. */

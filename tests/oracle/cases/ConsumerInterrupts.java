@@ -5,25 +5,6 @@ variants.protocol = ["classic", "consumer"]
 fault.paused = { kind = "pause", node = 1 }
 */
 class ConsumerInterrupts extends Case {
-    static void interruptBefore(String label, Action call) {
-        title(label + " in an interrupted thread");
-        Thread.currentThread().interrupt();
-        attempt(label, call);
-        print("interrupted: " + Thread.interrupted());
-    }
-
-    static void interruptDuring(String label, Action call) throws Exception {
-        title(label + " is interrupted");
-        var caller = new Thread(() -> {
-            attempt(label, call);
-            print("interrupted: " + Thread.interrupted());
-        });
-        caller.start();
-        sleep(400);
-        caller.interrupt();
-        caller.join();
-    }
-
     /** A member that has read both records. */
     static KafkaConsumer<String, String> reader(String group) throws Exception {
         var consumer = consumer("group.id", group, "default.api.timeout.ms", 5000);
@@ -56,7 +37,7 @@ class ConsumerInterrupts extends Case {
         var leaving = reader("leaving");
         var closing = reader("closing");
 
-        requests(first).forEach(ConsumerInterrupts::interruptBefore);
+        requests(first).forEach(Case::interruptBefore);
         interruptBefore("a known position", () -> first.position(partition(0)));
         interruptBefore("commitAsync", () -> first.commitAsync());
         interruptBefore("seek", () -> first.seek(partition(0), 1));

@@ -4,25 +4,6 @@ kind = "producer"
 fault.paused = { kind = "pause", node = 1 }
 */
 class ProducerInterrupts extends Case {
-    static void interruptBefore(String label, Action call) {
-        title(label + " in an interrupted thread");
-        Thread.currentThread().interrupt();
-        attempt(label, call);
-        print("interrupted: " + Thread.interrupted());
-    }
-
-    static void interruptDuring(String label, Action call) throws Exception {
-        title(label + " is interrupted");
-        var caller = new Thread(() -> {
-            attempt(label, call);
-            print("interrupted: " + Thread.interrupted());
-        });
-        caller.start();
-        sleep(400);
-        caller.interrupt();
-        caller.join();
-    }
-
     static ProducerRecord<String, String> record(String value) { return new ProducerRecord<>(name, value); }
 
     static Callback printing(String label) { return (metadata, e) -> print(label + " " + describe(e)); }

@@ -1,6 +1,6 @@
 // A share consumer's connection closes in place of a request or a response.
 /*
-kind = "consumer"
+kind = "share-consumer"
 [fault]
 sync-commit = { kind = "frame", client = "subject", node = 1, api = "ShareAcknowledge", action = "cut-after" }
 async-commit = { kind = "frame", client = "subject", node = 1, api = "ShareAcknowledge", action = "cut-after" }

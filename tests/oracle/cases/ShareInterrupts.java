@@ -4,25 +4,6 @@ kind = "consumer"
 fault.paused = { kind = "pause", node = 1 }
 */
 class ShareInterrupts extends Case {
-    static void interruptBefore(String label, Action call) {
-        title(label + " in an interrupted thread");
-        Thread.currentThread().interrupt();
-        attempt(label, call);
-        print("interrupted: " + Thread.interrupted());
-    }
-
-    static void interruptDuring(String label, Action call) throws Exception {
-        title(label + " is interrupted");
-        var caller = new Thread(() -> {
-            attempt(label, call);
-            print("interrupted: " + Thread.interrupted());
-        });
-        caller.start();
-        sleep(400);
-        caller.interrupt();
-        caller.join();
-    }
-
     /** The only member of a new group. It has acknowledged a record, but has not committed. */
     static KafkaShareConsumer<String, String> acknowledging(String group) throws Exception {
         name = group;

@@ -1,6 +1,6 @@
 // A share consumer's calls while only the partition's leader, or only the coordinators, do not respond.
 /*
-kind = "consumer"
+kind = "share-consumer"
 variants.state = ["dead-leader", "paused-leader", "cut-off-leader", "dead-coordinator", "paused-coordinator", "cut-off-coordinator"]
 cluster.node = [{ roles = ["broker"] }, { roles = ["broker"] }, { id = 100, roles = ["controller"] }]
 cluster.config = { "broker.session.timeout.ms" = 20000, "group.share.record.lock.duration.ms" = 60000 }
