@@ -206,6 +206,23 @@ fn ways_of_sending_rank_as_on_kafka() {
 }
 
 #[test]
+fn a_note_says_that_an_unknown_port_was_replaced() {
+    let files = Files::new();
+    let notes_for = |servers: &str| {
+        let text = format!(
+            r#"props.put("bootstrap.servers", "{servers}");
+            System.out.print(producer.send(new ProducerRecord<>("t", "v")).get());"#
+        );
+        let (code, stdout, stderr) = run(&[&files.write("A.java", text)]);
+        assert_eq!((code, stdout.as_str()), (0, "t-0@0"), "{stderr}");
+        stderr
+    };
+
+    assert!(notes_for("localhost:9092, localhost:9999").contains("names port 9999, which this cluster does not have"));
+    assert!(!notes_for("kafka:9092").contains("bootstrap.servers"));
+}
+
+#[test]
 fn a_login_is_ignored_except_on_an_existing_cluster() {
     let files = Files::new();
     let text = r#"props.put("security.protocol", "sasl_ssl");

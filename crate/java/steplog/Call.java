@@ -34,8 +34,6 @@ public final class Call {
         }
         return done && !isWatch && (returned || !hasCallback);
     }
-    /** Whether the command "wakeup" has ended it. */
-    boolean isWoken() { return error != null && error[0].equals("WakeupException"); }
     RuntimeException failure() { return error == null ? null : KafkaErrors.of(error); }
     Object result() { if (error != null) throw failure(); return value; }
 }

@@ -100,8 +100,8 @@ impl Producer {
     /// found that the node does not support it.
     fn request_producer_id(&mut self, not_before_ms: i64, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
-        // Kafka's sender ends this wait at any network event. That matters only after a return to the bootstrap servers,
-        // which are known only until the next metadata arrives, and may be the only nodes that work.
+        // Kafka's sender ends this wait at any network event. That matters only after a return to the bootstrap
+        // servers, which are known only until the next metadata arrives, and may be the only nodes that work.
         if now_ms < not_before_ms && !self.network.metadata.has_rebootstrapped() {
             self.sender_wakeup_ms = Some(not_before_ms);
             return false;

@@ -156,7 +156,7 @@ fn validation_delay_us(validations: &[&FrameRow], frame: &FrameRow) -> i64 {
 }
 
 /// The frame that a timed name meant before its time drifted. It must be the only frame with the name's lanes and API
-/// that was sent within [`DRIFT_US_MAX`] of the name's time, apart from the delay of validations.
+/// that was sent within [`DRIFT_US_MAX`] of the name's time, with or without the delay of validations.
 fn drifted_write(story: &Story, name: &str) -> Option<WriteId> {
     // The route is the `FROM.TO.API` of the name. Only the first frame of a microsecond, with N = 1, can be found.
     let (route, sent) = name.strip_suffix(".1")?.rsplit_once(".at")?;
@@ -168,8 +168,12 @@ fn drifted_write(story: &Story, name: &str) -> Option<WriteId> {
     };
 
     let validations: Vec<&FrameRow> = validations(story).collect();
-    let is_near =
-        |frame: &FrameRow| (frame.sent - validation_delay_us(&validations, frame) - sent).abs() <= DRIFT_US_MAX;
+    let is_near = |frame: &FrameRow| {
+        let delays_us = [0, validation_delay_us(&validations, frame)];
+        delays_us
+            .iter()
+            .any(|delay_us| (frame.sent - delay_us - sent).abs() <= DRIFT_US_MAX)
+    };
     let mut near = story
         .numbered_frames()
         .filter(|(id, frame)| is_near(frame) && timed_name(story, *id).is_some_and(has_route));
@@ -182,9 +186,9 @@ fn drifted_write(story: &Story, name: &str) -> Option<WriteId> {
 
 /// Whether a name that is close to this frame's time may have meant a neighbour of the frame.
 ///
-/// In a loop, each earlier frame on the same route adds up to [`DRIFT_US_MAX`] to the drift. The frame is ambiguous if that
-/// sum can reach the gap to the previous frame. For example, after 5 earlier frames that each drift by 2 ms, the frame
-/// must be more than 10 ms after the previous one.
+/// In a loop, each earlier frame on the same route adds up to [`DRIFT_US_MAX`] to the drift. The frame is ambiguous if
+/// that sum can reach the gap to the previous frame. For example, after 5 earlier frames that each drift by 2 ms, the
+/// frame must be more than 10 ms after the previous one.
 fn may_be_neighbour(story: &Story, frame: &FrameRow) -> bool {
     let is_earlier = |other: &&FrameRow| other.sent < frame.sent && has_same_route(other, frame);
     let earlier: Vec<_> = story.frames.iter().filter(is_earlier).collect();

@@ -137,7 +137,7 @@ class ChapterFix {
   #refusalFor({ block, verdict }: JudgedBlock): Refusal | undefined {
     const { problems, repairs, caveats, hasOtherOutput } = verdict;
     if (problems.length > 0 || repairs.length > 0) return "failed";
-    // A listing without records does not show that it still means the same: `poll(long)` used to wait for its partitions.
+    // A listing without records may no longer mean the same, since `poll(long)` used to wait for its partitions.
     if (block.language === "java" && caveats.includes("noData")) return "noData";
     return hasOtherOutput && !this.#options.update ? "otherOutput" : undefined;
   }

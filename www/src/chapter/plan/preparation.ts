@@ -234,8 +234,8 @@ class Builder {
     const readers = usesWithoutRecords(uses).filter(isInOtherBlock);
     if (readers.length === 0) return;
 
-    // Records that a consumer gets while it runs are numbered after these. Otherwise their keys would repeat these keys,
-    // in other partitions.
+    // Records that a consumer gets while it runs are numbered after these. Otherwise they would repeat these keys, in
+    // other partitions.
     const consumers = uses.filter((use) => use.kind === "consume" && isInOtherBlock(use) && !uses.some(isWrite));
     this.#addBefore(
       [...readers, ...consumers],

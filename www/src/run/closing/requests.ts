@@ -65,7 +65,7 @@ function lags(account: Account): string[] {
   return named.filter(hasCommitted).map((group) => lagSentence(account, group));
 }
 
-/** A topic's size, its leaders, and whether its replicas are in sync. A scene that omits partitions cannot show that. */
+/** A topic's size and leaders, and whether it is in sync. A scene that omits partitions cannot show that. */
 function topicSentences({ text, scene }: Account, { name, partitions, replicationFactor }: TopicSummary): string[] {
   const shown = scene.partitions.filter(({ topic }) => topic === name);
   const leaders = unique(shown.flatMap(({ leader }) => leader ?? [])).sort((a, b) => a - b);

@@ -11,6 +11,7 @@ final class ApplicationEvents {
             case "subscribe" -> isShare ? "ShareSubscriptionChangeEvent" : "TopicSubscriptionChangeEvent";
             case "subscribePattern" -> "TopicPatternSubscriptionChangeEvent";
             case "subscribeOnBroker" -> "TopicRe2JPatternSubscriptionChangeEvent";
+            case "unsubscribe" -> isShare ? "ShareUnsubscribeEvent" : null;
             case "assign" -> "AssignmentChangeEvent";
             case "seek", "seekWithEpoch" -> "SeekUnvalidatedEvent";
             case "seekToBeginning", "seekToEnd" -> "ResetOffsetEvent";

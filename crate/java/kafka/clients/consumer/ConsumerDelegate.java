@@ -36,7 +36,7 @@ final class ConsumerDelegate<K, V> {
     private boolean repeatsAssigned;
     private final boolean isShare;
     private final boolean hasNetworkThread;
-    /** An unsubscribe that an interrupt has left unfinished. The next call waits for it. */
+    /** A call that an interrupt has left unfinished. It may still have to run the listener, in the next call. */
     private Call abandoned;
 
     ConsumerDelegate(String className, ClientConfig config) {
@@ -95,14 +95,15 @@ final class ConsumerDelegate<K, V> {
         Call call = abandoned;
         abandoned = null;
         call.canBeAbandoned = false;
-        await(call, false);
+        runCallbacksUntilDone(call, false);
     }
-    private Call start(Duration timeout, String command, Object[] arguments) {
+    private Call start(Duration timeout, String command, Object... arguments) {
         Call call = channel.start(timeout, command, arguments);
         String event = hasNetworkThread && isInterrupted() ? ApplicationEvents.of(command, arguments, isShare) : null;
         if (event == null) return call;
 
         channel.post("wakeup", call.id);
+        abandoned = call;
         throw ApplicationEvents.interrupted(event);
     }
     /** For a command that returns at once. */
@@ -126,8 +127,22 @@ final class ConsumerDelegate<K, V> {
         return new WakeupException();
     }
 
-    /** Runs callbacks and the listener meanwhile. Their exception ends the call, which may have a result by then. */
+    /** Waits for a call, and throws those of its errors that need more than their message. */
     Call await(Call call, boolean isWakeable) {
+        runCallbacksUntilDone(call, isWakeable);
+        if (call.error == null) return call;
+
+        switch ((String) call.error[0]) {
+            case "WakeupException" -> throw woken(call.ifInterrupted);
+            case "NoOffsetForPartitionException" -> throw new NoOffsetForPartitionException(invalid(POSITION).keySet());
+            case "OffsetOutOfRangeException" ->
+                throw new OffsetOutOfRangeException((String) call.error[1], positions());
+            case "LogTruncationException" -> throw new LogTruncationException(positions(), divergentOffsets());
+        }
+        return call;
+    }
+    /** The exception of a callback or of the listener ends the call, which may have a result by then. */
+    private void runCallbacksUntilDone(Call call, boolean isWakeable) {
         RuntimeException thrown = null;
         boolean isCancelled = false;
         // While the classic consumer leaves, only its last automatic commit runs those of commitAsync.
@@ -135,40 +150,42 @@ final class ConsumerDelegate<K, V> {
             || closing && !"false".equalsIgnoreCase(config.get("enable.auto.commit"));
         Supplier<ArrayDeque<Runnable>> due =
             () -> callbacks.isEmpty() && runsCommitCallbacks ? commitCallbacks : callbacks;
+
         while (true) {
-            boolean mayWake = (isWakeable || call.isClose) && !isCancelled, mayCall = thrown == null;
+            boolean mayCall = thrown == null;
+            boolean mayWake = (isWakeable || call.isClose) && !isCancelled;
             channel.awaitUninterruptibly(() -> call.done || call.rebalance != null || mayCall && !due.get().isEmpty()
                 || mayWake && mustWake() || call.canBeAbandoned && isInterrupted());
+
             if (call.canBeAbandoned && isInterrupted()) {
                 abandoned = call;
                 throw interrupted(null);
             } else if (mayCall && !due.get().isEmpty()) {
-                try { due.get().poll().run(); continue; } catch (RuntimeException e) { thrown = e; }
+                try {
+                    due.get().poll().run();
+                } catch (RuntimeException e) {
+                    thrown = e;
+                    endAfterException(call);
+                }
             } else if (call.rebalance != null) {
                 Object[] rebalance = call.rebalance;
                 call.rebalance = null;
                 RuntimeException failure = runListener(rebalance[0], Wire.partitions(rebalance[1]));
-                if (failure != null && !call.isClose) channel.post("wakeup", call.id);
+                if (failure != null) endAfterException(call);
                 if (thrown == null) thrown = failure;
                 channel.post("listenerReturned");
-                continue;
             } else if (call.done) {
                 break;
+            } else {
+                channel.post("wakeup", call.id);
+                isCancelled = true;
             }
-            if (thrown == null || !call.isClose) channel.post("wakeup", call.id);
-            isCancelled = true;
         }
         if (thrown != null) throw thrown;
-        if (call.error == null) return call;
-
-        switch ((String) call.error[0]) {
-            case "WakeupException" -> throw woken(call.ifInterrupted);
-            case "NoOffsetForPartitionException" -> throw new NoOffsetForPartitionException(invalid(POSITION).keySet());
-            case "OffsetOutOfRangeException" -> throw new OffsetOutOfRangeException((String) call.error[1], positions());
-            case "LogTruncationException" -> throw new LogTruncationException(positions(), divergentOffsets());
-        }
-        return call;
     }
+    /** A close still has its whole timeout. */
+    private void endAfterException(Call call) { if (!call.isClose) channel.post("wakeup", call.id); }
+
     /** One field of each partition that the client's last InvalidOffsetException was about. */
     private Map<TopicPartition, Object> invalid(int field) {
         Map<TopicPartition, Object> values = new HashMap<>();
@@ -235,12 +252,7 @@ final class ConsumerDelegate<K, V> {
     }
     void unsubscribe() {
         locked(() -> {
-            Call call = channel.start(null, "unsubscribe");
-            if (isShare && isInterrupted()) {
-                abandoned = call;
-                throw ApplicationEvents.interrupted("ShareUnsubscribeEvent");
-            }
-
+            Call call = start(null, "unsubscribe");
             call.canBeAbandoned = hasNetworkThread;
             await(call, false).result();
             if (hasPolled) throwIfInterrupted();

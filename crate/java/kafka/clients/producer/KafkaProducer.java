@@ -195,7 +195,7 @@ public class KafkaProducer<K, V> implements Producer<K, V> {
         } catch (InterruptedException e) {
             channel.post("wakeup", call.id);
             channel.awaitUninterruptibly(hasReturned);
-            if (call.isWoken()) throw new InterruptException(e);
+            if (call.error != null && call.error[0].equals("WakeupException")) throw new InterruptException(e);
             Thread.currentThread().interrupt();
         }
     }

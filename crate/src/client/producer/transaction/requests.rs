@@ -59,7 +59,7 @@ impl Transactions {
             return;
         }
 
-        // A failed transaction sends nothing until the application aborts it. Its commit fails when EndTxn would be due.
+        // A failed transaction sends nothing until the application aborts it. Its commit fails in place of EndTxn.
         if let Some(error) = self.error().cloned() {
             self.request = None;
             if !has_batches {
