@@ -1,5 +1,5 @@
 package org.apache.kafka.clients.consumer.internals;
 
-import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.InvalidMetadataException;
 
-public class NoAvailableBrokersException extends RetriableException {}
+public class NoAvailableBrokersException extends InvalidMetadataException {}
