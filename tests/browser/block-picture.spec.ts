@@ -137,7 +137,7 @@ test("a reader types several lines, and the producer's card has only those", asy
     await page.keyboard.type(`${lines.at(-1)}\n`);
     await expect(page.locator(".card.producer .acknowledged .chip")).toHaveText(lines);
   }
-  await expect(page.locator(".counters")).toContainText(/8 in the log\s*\(all topics\)/);
+  await expect(page.locator("step-stage .counters p")).toHaveCount(0);
 });
 
 test("Sequence leaves out an idle quorum, and a log says why it exceeds retention.bytes", async ({ host, page }) => {

@@ -226,6 +226,18 @@ test("the description of a group gives its lag, or says why it has none", () => 
   assert.doesNotMatch(described(0, []), /running/);
 });
 
+test("a reset that changes nothing says why", () => {
+  const cluster = state();
+  const reset = (api: string, ...flags: string[]): string => {
+    const block = { ...BLOCK, words: ["--reset-offsets", ...flags] };
+    return told(factsOf([response(5, TERMINAL, api)], cluster, { block })).join();
+  };
+
+  assert.match(reset("ListOffsets", "--dry-run"), /dry run.*`--execute`/);
+  assert.match(reset("OffsetCommit", "--execute"), /already had those offsets/);
+  assert.doesNotMatch(reset("ListOffsets", "--execute"), /dry run/);
+});
+
 test("the description of a topic gives its leaders, and whether its replicas are in sync", () => {
   const described = (isr: number[]): string[] => {
     const partitions = [{ topic: "t", partition: 0, leader: 2, isr, replicas: [{ node: 2 }, { node: 1 }] }];
@@ -245,7 +257,7 @@ test("a reset of offsets says what it has changed", () => {
     told(factsOf(rows, state({ groups: [now] }), { before: state({ groups: [before] }) })).join();
 
   assert.match(reset(group(1, 2), group(3)), /committed offset 3 for t-0\.,5 Before that, its lag was 2\.$/);
-  assert.match(reset(group(3), group(3)), /offsets that it already had\.$/);
+  assert.match(reset(group(3), group(3)), /already had those offsets\.$/);
   assert.match(reset(group(1), group(3, -2)), /beyond the end of the log/);
 });
 

@@ -386,6 +386,8 @@ export class Stage extends Viewer<LiveRun> {
         <button class="link" @click=${() => listener.close()}>${text.backToLab}</button>`,
       bars: html`${isScenario && offered.length > 0 ? knobs({ ...state, lesson: { ...lesson, knobs: offered } }, language) : nothing}`,
       counters: isScenario ? scene.counters : [],
+      // The totals count the records of all blocks, including those of topics that were deleted since.
+      showsOnlyAlarms: !isScenario,
       activity: this.#activity(run, scene),
       picture:
         panel === "cluster"

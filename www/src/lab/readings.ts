@@ -2,7 +2,7 @@
 // An experiment can define its own counters. Otherwise they are chosen from the run's "totals", which the engine always
 // keeps, such as the number of acknowledged or lost records.
 
-import type { Outcome as EngineOutcome, Reading, Totals } from "../engine/index.js";
+import type { Outcome as EngineOutcome, Reading } from "../engine/index.js";
 import { clusterMessages } from "../messages/cluster.js";
 import { labMessages, type LabMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
@@ -18,6 +18,8 @@ interface LabeledReading {
 export interface Outcome extends EngineOutcome {
   /** With real clients, duplicates are only inferred from equal content, and their label says so. */
   hasRealClients?: boolean;
+  /** Whether the only totals to show are those that indicate a problem. */
+  showsOnlyAlarms?: boolean | undefined;
 }
 
 type Total = keyof LabMessages["totals"];
@@ -25,8 +27,9 @@ type Total = keyof LabMessages["totals"];
 const ALARMS: Total[] = ["lost", "lostWithAcksAll", "duplicates", "skipped", "missed", "repeated", "failed"];
 
 /** The totals to show, in order. If there are too many, alarms replace the usual totals, of which one always stays. */
-function totalsShown(totals: Totals): Total[] {
+function totalsShown({ totals, showsOnlyAlarms }: Outcome): Total[] {
   const alarms = ALARMS.filter((name) => (totals[name] ?? 0) > 0);
+  if (showsOnlyAlarms) return alarms.slice(0, COUNTERS_MAX);
 
   const usual: Total[] = [];
   if (totals.sent > 0) {
@@ -43,11 +46,8 @@ function totalsShown(totals: Totals): Total[] {
 }
 
 /** The counters of an outcome. If `comparedWith` is given, they include each total that this other outcome shows. */
-export function readingsOf(
-  { counters, totals, hasRealClients }: Outcome,
-  language: Language,
-  comparedWith?: Outcome,
-): LabeledReading[] {
+export function readingsOf(outcome: Outcome, language: Language, comparedWith?: Outcome): LabeledReading[] {
+  const { counters, totals, hasRealClients } = outcome;
   const text = labMessages[language];
 
   // With acks=0 nothing is acknowledged, so the label "acknowledged" becomes "reported as sent". A reader can set
@@ -63,7 +63,7 @@ export function readingsOf(
       alarm: alarm && typeof value === "number" && value > 0,
     }));
 
-  const names = new Set([...totalsShown(totals), ...(comparedWith ? totalsShown(comparedWith.totals) : [])]);
+  const names = new Set([...totalsShown(outcome), ...(comparedWith ? totalsShown(comparedWith) : [])]);
   return [...names].map((name) => ({
     label: hasRealClients && name === "duplicates" ? text.possiblyDuplicated : corrected(text.totals[name]),
     value: totals[name],

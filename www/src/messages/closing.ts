@@ -77,7 +77,8 @@ const en = {
     return `Group ${group} has now committed ${what}${lag > 0 ? `, and its lag is ${lag}` : ""}.`;
   },
   lagBefore: (lag: number): string => (lag > 0 ? `Before that, its lag was ${lag}.` : "Before that, it had no lag."),
-  offsetsUnchanged: "Those are the offsets that it already had.",
+  offsetsUnchanged: "The group already had those offsets.",
+  dryRun: "This was a dry run, so the group's offsets have not changed. `--execute` applies the new ones.",
   beyondEnd: (partitions: string[]): string =>
     `The offset for ${namesEn(partitions, "partition")} is beyond the end of the log, so \`auto.offset.reset\` decides where the next consumer starts.`,
   offsetsDeleted: (partitions: string[]): string =>
@@ -190,7 +191,8 @@ const zh: typeof en = {
     return `消费组 ${group} 现已提交 ${what}${lag > 0 ? `，积压 ${lag} 条` : ""}。`;
   },
   lagBefore: (lag) => (lag > 0 ? `此前它积压 ${lag} 条。` : "此前它没有积压。"),
-  offsetsUnchanged: "这些位移与原来相同。",
+  offsetsUnchanged: "消费组的位移原本就是这些值。",
+  dryRun: "这只是试运行，消费组的位移没有改变。加上 `--execute` 才会应用新的位移。",
   beyondEnd: (partitions) =>
     `${namesZh(partitions, "分区")} 的位移超出了日志末尾，因此下一个消费者从哪里开始由 \`auto.offset.reset\` 决定。`,
   offsetsDeleted: (partitions) => `消费组在 ${namesZh(partitions, "分区")} 上的位移已删除。`,

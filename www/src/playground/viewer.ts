@@ -17,7 +17,7 @@ import { property, state } from "lit/decorators.js";
 
 import { shared } from "../dom/theme.js";
 import type { Reason, Scene, Scope, ShownTraffic, UserAction } from "../engine/index.js";
-import { counters } from "../lab/counters.js";
+import { counters, countersOf } from "../lab/counters.js";
 import { DetailsView } from "../lab/details.js";
 import { labFrame } from "../lab/lab-frame.js";
 import { frameStyles } from "../lab/lab.css.js";
@@ -61,6 +61,8 @@ export interface Parts {
   picture?: TemplateResult | undefined;
   /** Counters that replace the totals, if there are any. */
   counters?: Scene["counters"];
+  /** Whether the only totals to show are those that indicate a problem. */
+  showsOnlyAlarms?: boolean;
   /** The text below the picture, unless the cluster's state needs one. */
   activity: string | TemplateResult;
   /** A reason for waiting that replaces those of the scene. */
@@ -441,14 +443,15 @@ export abstract class Viewer<Run extends LiveRun> extends LitElement {
     // The totals cover the whole cluster, so they are left out while the views are limited to a scope.
     if (scope) return nothing;
 
+    const hasRealClients = run.state.timeline.lanes.some(({ real }) => real);
+    const outcome = { counters: parts.counters ?? [], totals, hasRealClients, showsOnlyAlarms: parts.showsOnlyAlarms };
+
     // If only the picture's topics are limited, the totals stay, with a note that they count all topics.
     const omitsTopics = topics.length > 0 && topics.length < run.controls.topics.length;
-    const showsTotals = !parts.counters?.length;
-    const countsHiddenTopics = omitsTopics && showsTotals && totals.sent > 0;
+    const showsTotals = outcome.counters.length === 0 && countersOf(outcome, this.language).length > 0;
+    const countsHiddenTopics = omitsTopics && showsTotals;
     const note = countsHiddenTopics ? html`<p><span>${labMessages[this.language].inAllTopics}</span></p>` : undefined;
-
-    const hasRealClients = run.state.timeline.lanes.some(({ real }) => real);
-    return counters({ counters: parts.counters ?? [], totals, hasRealClients }, this.language, note);
+    return counters(outcome, this.language, note);
   }
 
   #noticeView(run: Run): unknown {

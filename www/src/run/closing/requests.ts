@@ -31,6 +31,9 @@ function emptiness(account: Account, apis: string[]): string | undefined {
   const { text, facts } = account;
   if (apis.includes("ListGroups")) return facts.now.scene.groups.length === 0 ? text.noGroups : undefined;
 
+  // Only a commit that moves an offset leaves an event.
+  if (apis.join() === "OffsetCommit" && account.all("offset-committed").length === 0) return text.offsetsUnchanged;
+
   const { topics } = facts.now;
   const overridesNothing = topics.length > 0 && topics.every(({ config }) => config.length === 0);
   // The same request describes the settings of a broker or a group.
@@ -91,7 +94,11 @@ function descriptions(account: Account): string[] {
 /** What the requests have found, if they have changed nothing. */
 function findings(account: Account, nodes: string, apis: string[]): string[] {
   const whyEmpty = emptiness(account, apis);
+  const words = account.facts.block?.words ?? [];
+  const isDryRun = words.includes("--reset-offsets") && !words.includes("--execute");
+
   const found = [...lags(account), ...(whyEmpty ? [whyEmpty] : descriptions(account))];
+  if (isDryRun) found.unshift(account.text.dryRun);
   return found.length > 0 ? found : [account.text.onlyRead(nodes, apis)];
 }
 
