@@ -141,6 +141,24 @@ class TransactionErrors extends Case {
                 abortAndCommitNext(producer);
             }
         });
+        behaviour("the batches in flight behind a refused one are still written", 0, () -> {
+            limitedTopic();
+            try (var producer = inTransaction("batch.size", 1)) {
+                // The callback holds the sender thread, which then sends the three batches without waiting.
+                var isHeld = new java.util.concurrent.CountDownLatch(1);
+                producer.send(record("before"), (metadata, e) -> {
+                    isHeld.countDown();
+                    sleep(500);
+                });
+                isHeld.await();
+
+                for (String value : List.of(LARGE, "second", "third")) {
+                    producer.send(record(value), (metadata, e) -> print("callback " + classes(e) + " " + metadata.offset()));
+                }
+                attempt("commit", producer::commitTransaction);
+                abortAndCommitNext(producer);
+            }
+        });
         behaviour("other calls after a failed send", 0, () -> {
             limitedTopic();
             try (var producer = inTransaction(); var consumer = consumer()) {

@@ -35,6 +35,8 @@ fn auto_commit_happens_only_in_poll_and_close() {
 fn async_commits_keep_their_order_and_call_back_during_a_later_call() {
     let mut cluster = Cluster::new(1);
     let consumer = cluster.assigned(&[MANUAL]);
+    // The first lookup of the coordinator fails, and would fail the commits.
+    cluster.call(consumer, Command::Committed { partitions: vec![t(0)] });
     let calls =
         [7, 3].map(|offset| cluster.submit(consumer, Command::CommitAsync { offsets: Some(vec![(t(0), offset)]) }));
     cluster.run(2000);

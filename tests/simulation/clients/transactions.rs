@@ -172,7 +172,8 @@ fn a_rejected_batch_fails_the_commit_and_the_next_transaction_has_a_new_epoch() 
         cluster.ok(producer, ABORT);
         assert_eq!(cluster.transaction("id").producer_epoch, 1);
         cluster.all_ok(producer, [BEGIN, send(0), COMMIT]);
-        assert_eq!(cluster.read("read_committed"), [2]);
+        // The record after the rejected one was still written, and aborted.
+        assert_eq!(cluster.read("read_committed"), [3]);
     }
 }
 

@@ -325,9 +325,7 @@ impl Producer {
 
         match (&mut self.idempotence, &self.transactions) {
             (None, _) => result.error.is_retriable(),
-            (Some(idempotence), Some(transactions)) => {
-                idempotence.can_retry_in_transaction(batch, result.error, transactions.has_failed_send())
-            }
+            (Some(idempotence), Some(_)) => idempotence.can_retry_in_transaction(batch, result.error),
             (Some(idempotence), None) => idempotence.can_retry(batch, result.error, result.log_start_offset),
         }
     }
@@ -414,6 +412,12 @@ impl Producer {
         };
         self.fail_batch(id, &failure, |index| result.record_exception(index, &failure), sequences, outbox);
         self.fail_transaction(&failure, outbox);
+        if sequences == FailedSequences::Gap
+            && self.transactions.is_some()
+            && let Some(idempotence) = &mut self.idempotence
+        {
+            idempotence.close_gap(id, &mut self.accumulator);
+        }
         self.accumulator.remove(id);
     }
 

@@ -30,7 +30,7 @@ impl ProducerIdAndEpoch {
 /// What the producer assumes about the sequences of a batch that has failed permanently.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum FailedSequences {
-    /// The broker has not written them, so an epoch bump is required.
+    /// The broker has not written them, so the later batches need new sequences.
     Gap,
     /// The broker may have written them. An epoch bump follows only if the exception itself shows a gap.
     Unknown,
@@ -221,6 +221,24 @@ impl Idempotence {
         }
     }
 
+    /// Moves the later sequences down into the gap of a failed batch, since a transaction cannot bump its epoch
+    /// (TxnPartitionEntry.adjustSequencesDueToFailedBatch).
+    pub fn close_gap(&mut self, failed: BatchId, accumulator: &mut Accumulator) {
+        let Some(failed) = accumulator.batch(failed) else { return };
+        let gap_start = key(failed);
+        let count = failed.record_count();
+        let moved_down = |sequence: i32| sequence.wrapping_sub_unsigned(count) & i32::MAX;
+
+        let entry = self.entry(&failed.partition);
+        entry.next_sequence = moved_down(entry.next_sequence);
+        for id in entry.in_flight.split_off(&gap_start).into_values() {
+            let Some(batch) = accumulator.batch_mut(id) else { continue };
+            let base_sequence = moved_down(batch.producer.base_sequence);
+            batch.set_producer(ProducerIdentity { base_sequence, ..batch.producer });
+            entry.in_flight.insert(key(batch), id);
+        }
+    }
+
     fn request_bump(&mut self, partition: &TopicPartition) {
         self.bump_required = true;
         self.to_rewrite.insert(partition.clone());
@@ -323,12 +341,14 @@ impl Idempotence {
         }
     }
 
-    /// Like `can_retry`, but never bumps the epoch locally. `has_gap` means that an earlier batch failed permanently.
-    pub fn can_retry_in_transaction(&self, batch: &ProducerBatch, error: ErrorCode, has_gap: bool) -> bool {
+    /// Like `can_retry`, but never bumps the epoch locally.
+    pub fn can_retry_in_transaction(&self, batch: &ProducerBatch, error: ErrorCode) -> bool {
+        let partition = &batch.partition;
         match error {
-            // A retry can succeed only if an earlier batch is unacknowledged, and may still be written.
+            // A retry can succeed only with a new sequence, or if an earlier batch may still be written.
             ErrorCode::OUT_OF_ORDER_SEQUENCE_NUMBER => {
-                !has_gap && !self.is_next_sequence(&batch.partition, batch.producer.base_sequence)
+                !self.unresolved.contains_key(partition)
+                    && (batch.sequence_was_reset || !self.is_next_sequence(partition, batch.producer.base_sequence))
             }
             _ => error.is_retriable(),
         }

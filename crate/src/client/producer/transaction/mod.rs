@@ -145,10 +145,6 @@ impl Transactions {
         matches!(self.state, State::FatalError(_))
     }
 
-    pub fn has_failed_send(&self) -> bool {
-        self.send_failed
-    }
-
     /// No batch is sent while a coordinator request is pending: its partition may not be in the transaction yet.
     pub fn holds_batches(&self) -> bool {
         self.request.is_some()
