@@ -79,8 +79,9 @@ const RESULTS: Record<string, (page: Page, reader: Reader, language: Language) =
 test.use({ deviceScaleFactor: 2 });
 
 const manual = filesBelow(join(root, "docs")).filter((file) => file.endsWith(".md"));
+const firstChapters = ["book/en/src/first-steps.md", "book/zh/src/first-steps.md"];
 
-for (const file of ["README.md", "README.zh.md", ...manual.map((file) => `docs/${file}`)]) {
+for (const file of ["README.md", "README.zh.md", ...firstChapters, ...manual.map((file) => `docs/${file}`)]) {
   const steps = stepsOf(file);
   if (steps.every(({ kind }) => kind === "save")) continue;
   const language = /\bzh\b/.test(file) ? "zh" : "en";
