@@ -19,7 +19,7 @@ const RESULTS: Record<string, RegExp | number> = {
   "process-first": /^((payments-0@[0-3] v\d\n){4}payments-0@4 v4\n?){2}$/,
   "finished-offsets": /^(payments-0@\d .*\n?){3}$/,
   "processed-ids": /^p1: balance 10\np2: balance 20\np1: balance 20$/,
-  transfer: 2,
+  transfer: /^committed$/,
   transform: /^paying for tea\npaying for milk$/,
   "stored-offsets": /^tea \{orders-0=1\}\nmilk \{orders-0=2\}$/,
   "outbox-table": /^to be sent: \{order-1=tea\}$/,

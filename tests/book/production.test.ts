@@ -84,22 +84,31 @@ test("the rebalances end a loop that does not catch a refused commit", () => {
 });
 
 /** The transfer waits for 8 s after `call`. On Kafka 4.3.0, its abort then fails. */
-const stalledTransfer = (call: string, changes: Partial<Scenario>): Scenario => ({
+const stalledTransfer = (call: string, changes: Partial<Scenario>): Scenario =>
+  endedTransfer(call, "producer.flush(); try { Thread.sleep(8000); } catch (InterruptedException e) {}", changes);
+
+/** Runs `insertion` after `call`. The transfer must then throw, and close its producer. */
+const endedTransfer = (call: string, insertion: string, changes: Partial<Scenario> = {}): Scenario => ({
   ...TRANSFER,
   tables: ["outcome"],
-  complete: (code) => `try {
-      ${code.replace(call, "$& producer.flush(); Thread.sleep(8000);")}
-    } catch (KafkaException e) {
-      db.put("outcome", "failed", "");
-    }
-    try {
-      producer.send(debit);
-    } catch (RuntimeException e) {
-      db.put("outcome", e.getMessage(), "");
-    }`,
+  complete: (code) =>
+    code.replace(call, `$& ${insertion}`).replace(
+      /^try \{$.*?^\}$/ms,
+      `try {
+        $&
+      } catch (KafkaException e) {
+        db.put("outcome", "failed", "");
+      }
+      try {
+        producer.send(debit);
+      } catch (RuntimeException e) {
+        db.put("outcome", e.getMessage(), "");
+      }`,
+    ),
   faults: [],
   requirements: [
     allIn({ values: ["failed", "Cannot perform operation after producer has been closed"] }, { table: "outcome" }),
+    { kind: "none-in", items: { values: ["20"] }, in: { topic: ["debits", "credits"] } },
   ],
   ...changes,
 });
@@ -117,4 +126,34 @@ test("transfer closes its producer after the transactional id has expired", () =
     "transaction.remove.expired.transaction.cleanup.interval.ms": 1000,
   };
   assertPasses(stalledTransfer("producer.initTransactions();", { broker }), transfer);
+});
+
+test("transfer closes its producer after a second instance has taken over", () => {
+  const takeOver = `producer.flush();
+    props.put("transactional.id", "billing-1");
+    try (var second = new KafkaProducer<String, String>(props)) { second.initTransactions(); }`;
+  assertPasses(endedTransfer("producer.send(credit);", takeOver), transfer);
+});
+
+/** The transfer must be committed once, whatever the fault. */
+const committedTransfer = (changes: Partial<Scenario>): Scenario => ({
+  ...TRANSFER,
+  requirements: [
+    ...TRANSFER.requirements,
+    allIn({ values: ["20"] }, { table: "committed" }),
+    { kind: "no-duplicates", items: { topic: "debits" } },
+  ],
+  ...changes,
+});
+
+test("transfer learns the outcome of a commit that has timed out", () => {
+  const scenario = committedTransfer({ overrides: { "max.block.ms": 5000 }, faults: ["slow"] });
+  assertPasses(scenario, transfer);
+  assert.throws(() => assertPasses(scenario, transfer.replace("if (!running) throw e;", "if (running) throw e;")));
+});
+
+test("transfer can use its producer again after an abort", () => {
+  const invalid = 'new ProducerRecord<>("no such topic", "+20")';
+  const first = `if (transfer(producer, debit, ${invalid})) throw new IllegalStateException();`;
+  assertPasses(committedTransfer({ faults: [] }), transfer.replace("producer.initTransactions();", `$& ${first}`));
 });

@@ -65,7 +65,7 @@ const BOOK_CHECKS: Checks = {
     const ends = (await shell(sample)).map((line) => Number(line.split(":")[2]));
     assert.deepEqual([ends.length, ends.reduce((sum, end) => sum + end)], [3, 4]);
   },
-  "new KafkaProducer": async (sample) => assert.deepEqual(await java(sample, "alone"), []),
+  "try (var producer = new KafkaProducer": async (sample) => assert.deepEqual(await java(sample, "alone"), []),
   failedOrders: async (sample) =>
     assert.deepEqual(await java(sample, "send"), ["0 failed", "1 failed", "failed [large]", "stored [tea]"]),
   "--topic single": async (sample) =>
@@ -99,11 +99,7 @@ const BOOK_CHECKS: Checks = {
   "process);\ntry {": async (sample) =>
     assert.deepEqual(await java(sample, "process"), ["committed 2", "threw", "committed 2"]),
   "send(debit)": async (sample) =>
-    assert.deepEqual(await java(sample, "transfer"), [
-      "threw RecordTooLargeException",
-      "returned",
-      "stored [debit, credit]",
-    ]),
+    assert.deepEqual(await java(sample, "transfer"), ["aborted", "committed", "stored [debit, credit]"]),
   sendOffsetsToTransaction: async (sample) =>
     assert.deepEqual(await java(sample, "transform"), ["stored [paid a, paid b]", "committed 2"]),
   "steplog broker --memory": checkOneBroker,

@@ -21,6 +21,7 @@ abstract class Sample {
     String address;
     volatile boolean running = true;
     final Duration timeout = Duration.ofMinutes(1);
+    final String instance = "1";
     KafkaProducer<String, String> producer;
     KafkaConsumer<String, String> consumer;
     ProducerRecord<String, String> record, debit, credit;
@@ -142,16 +143,9 @@ abstract class Sample {
     private void transfer() throws Exception {
         createTopic(name);
         for (String value : List.of(TOO_LARGE, "credit")) {
-            producer = newProducer(Map.of("transactional.id", name));
             debit = new ProducerRecord<>(name, "debit");
             credit = new ProducerRecord<>(name, value);
-            try {
-                run();
-                System.out.println("returned");
-            } catch (KafkaException e) {
-                System.out.println("threw " + e.getCause().getClass().getSimpleName());
-            }
-            producer.close();
+            run();
         }
         System.out.println("stored " + readCommitted(name));
     }

@@ -27,6 +27,9 @@ const IMPORTS = [
 const directory = temporaryDirectory("book");
 export const logDirectory = join(directory, "kafka-logs");
 
+/** A method that a sample declares after its statements. */
+const METHOD = /^(?:void|boolean) \w+\(.*?^\}\n/gms;
+
 const classNames = new Map<Sample, string>();
 
 async function linesOf(command: string, args: string[]): Promise<string[]> {
@@ -42,7 +45,9 @@ export function compileJava(samples: Sample[]): void {
     const name = `Sample${index}`;
     const file = join(directory, `${name}.java`);
     const code = splitListing(sample.code).body.replaceAll('"localhost:9092"', "address");
-    writeFileSync(file, `${imports} class ${name} extends Sample { void run() {\n${code}}}\n`);
+    const statements = code.replaceAll(METHOD, "");
+    const methods = code.match(METHOD)?.join("") ?? "";
+    writeFileSync(file, `${imports} class ${name} extends Sample { void run() {\n${statements}}\n${methods}}\n`);
     classNames.set(sample, name);
     return file;
   });
