@@ -90,7 +90,7 @@ const stalledTransfer = (call: string, changes: Partial<Scenario>): Scenario =>
 /** Runs `insertion` after `call`. The transfer must then throw, and close its producer. */
 const endedTransfer = (call: string, insertion: string, changes: Partial<Scenario> = {}): Scenario => ({
   ...TRANSFER,
-  tables: ["outcome"],
+  tables: ["outcome", "committed"],
   complete: (code) =>
     code.replace(call, `$& ${insertion}`).replace(
       /^try \{$.*?^\}$/ms,
@@ -108,7 +108,7 @@ const endedTransfer = (call: string, insertion: string, changes: Partial<Scenari
   faults: [],
   requirements: [
     allIn({ values: ["failed", "Cannot perform operation after producer has been closed"] }, { table: "outcome" }),
-    { kind: "none-in", items: { values: ["20"] }, in: { topic: ["debits", "credits"] } },
+    allIn({ topic: ["debits", "credits"] }, { table: "committed" }),
   ],
   ...changes,
 });
@@ -138,18 +138,16 @@ test("transfer closes its producer after a second instance has taken over", () =
 /** The transfer must be committed once, whatever the fault. */
 const committedTransfer = (changes: Partial<Scenario>): Scenario => ({
   ...TRANSFER,
-  requirements: [
-    ...TRANSFER.requirements,
-    allIn({ values: ["20"] }, { table: "committed" }),
-    { kind: "no-duplicates", items: { topic: "debits" } },
-  ],
+  requirements: [...TRANSFER.requirements, allIn({ values: ["committed"] }, { table: "printed" })],
   ...changes,
 });
 
 test("transfer learns the outcome of a commit that has timed out", () => {
   const scenario = committedTransfer({ overrides: { "max.block.ms": 5000 }, faults: ["slow"] });
   assertPasses(scenario, transfer);
-  assert.throws(() => assertPasses(scenario, transfer.replace("if (!running) throw e;", "if (running) throw e;")));
+
+  const withoutRetry = transfer.replace("if (!running) throw e;", "if (running) throw e;");
+  assert.throws(() => assertPasses(scenario, withoutRetry), /committed violates all-in/);
 });
 
 test("transfer can use its producer again after an abort", () => {

@@ -113,22 +113,22 @@ const shareGroup = (input: string, changes: Partial<Scenario>): Scenario => ({
   ...changes,
 });
 
-/** The tables have the outcome that the listing prints. */
+/** Each process has a transfer of its own, and stores its id in the table that the printed outcome names. */
 export const TRANSFER = job({
   outputs: ["debits", "credits"],
-  tables: ["committed", "aborted"],
-  setup: `var debit = new ProducerRecord<>("debits", "card-1", "20");
-    var credit = new ProducerRecord<>("credits", "card-2", "20");
+  tables: ["committed", "aborted", "printed"],
+  setup: `String id = UUID.randomUUID().toString();
+    var debit = new ProducerRecord<>("debits", "card-1", id);
+    var credit = new ProducerRecord<>("credits", "card-2", id);
     String instance = "1";`,
-  complete: (code) => code.replace(/System\.out\.println\((.+)\);/, 'db.put($1, "20", "");'),
+  complete: (code) => code.replace(/System\.out\.println\((.+)\);/, 'db.put($1, id, ""); db.put("printed", $1, "");'),
   faults: [...OF_PROCESS, ...OF_REQUESTS, ...OF_SENDS],
   requirements: [
     ...same({ topic: "debits" }, { topic: "credits" }),
+    once({ topic: "debits" }),
     allIn({ table: "committed" }, { topic: "debits" }),
-    { ...allIn({ values: ["20"] }, { table: "committed" }), without_faults: true },
-    { ...allIn({ values: ["20"] }, { table: ["committed", "aborted"] }), unless_error: true },
-    // A second instance repeats the transfer.
-    { ...noneIn({ table: "aborted" }, { topic: "debits" }), without_faults: ["rebalance", "pause"] },
+    noneIn({ table: "aborted" }, { topic: "debits" }),
+    { ...allIn({ values: ["committed"] }, { table: "printed" }), without_faults: true },
   ],
 });
 
