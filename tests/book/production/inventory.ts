@@ -113,15 +113,22 @@ const shareGroup = (input: string, changes: Partial<Scenario>): Scenario => ({
   ...changes,
 });
 
+/** Each process has a transfer of its own, and stores its id in the table that the printed outcome names. */
 export const TRANSFER = job({
   outputs: ["debits", "credits"],
-  setup: `var debit = new ProducerRecord<>("debits", "card-1", "20");
-    var credit = new ProducerRecord<>("credits", "card-2", "20");
+  tables: ["committed", "aborted", "printed"],
+  setup: `String id = UUID.randomUUID().toString();
+    var debit = new ProducerRecord<>("debits", "card-1", id);
+    var credit = new ProducerRecord<>("credits", "card-2", id);
     String instance = "1";`,
+  complete: (code) => code.replace(/System\.out\.println\((.+)\);/, 'db.put($1, id, ""); db.put("printed", $1, "");'),
   faults: [...OF_PROCESS, ...OF_REQUESTS, ...OF_SENDS],
   requirements: [
     ...same({ topic: "debits" }, { topic: "credits" }),
-    ...doneOrFailed(allIn({ values: ["20"] }, { topic: "debits" })),
+    once({ topic: "debits" }),
+    allIn({ table: "committed" }, { topic: "debits" }),
+    noneIn({ table: "aborted" }, { topic: "debits" }),
+    { ...allIn({ values: ["committed"] }, { table: "printed" }), without_faults: true },
   ],
 });
 
