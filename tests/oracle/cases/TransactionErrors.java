@@ -152,9 +152,9 @@ class TransactionErrors extends Case {
                 });
                 isHeld.await();
 
-                for (String value : List.of(LARGE, "second", "third")) {
-                    producer.send(record(value), (metadata, e) -> print("callback " + classes(e) + " " + metadata.offset()));
-                }
+                // A short record would fit into the spare bytes of the previous batch.
+                Callback callback = (metadata, e) -> print("callback " + classes(e) + " " + metadata.offset());
+                for (String value : List.of(LARGE, "y".repeat(100), "z".repeat(100))) producer.send(record(value), callback);
                 attempt("commit", producer::commitTransaction);
                 abortAndCommitNext(producer);
             }
