@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { COMMITS, REBALANCES } from "./production/group-trials.ts";
-import { LESSONS, LISTINGS, SOLUTIONS, TRANSFER, allIn, atLeastOnce } from "./production/inventory.ts";
+import { LESSONS, LISTINGS, SOLUTIONS, TRANSFER, allIn, atLeastOnce, once } from "./production/inventory.ts";
 import { isKafkaDefault, settingsIn, settingsInBook } from "./production/named-settings.ts";
 import { lessonPrograms, listings, solutions } from "./production/programs.ts";
 import { NOT_RUN, RECOMMENDED, nameOf, recommended } from "./production/recommended.ts";
@@ -81,6 +81,21 @@ test("the rebalances end a loop that does not catch a refused commit", () => {
       if (!records.isEmpty()) consumer.commitSync();
     }`;
   assert.throws(() => assertPasses(scenario, loop, COOPERATIVE), /RebalanceInProgressException/);
+});
+
+const [, completeConsumer] = listings.find(([name]) => name === "first-poll") ?? assert.fail();
+
+const SHUTDOWN: Scenario = {
+  ...(LISTINGS["first-poll"] as Scenario),
+  faults: ["shutdown"],
+  requirements: [...atLeastOnce("orders").requirements, once({ handled: true })],
+};
+
+test("the complete consumer repeats no record after a shutdown", () => assertPasses(SHUTDOWN, completeConsumer));
+
+test("a shutdown repeats records if the hook does not wait", () => {
+  const changed = completeConsumer.replace("!closed.await(20, TimeUnit.SECONDS)", "false");
+  assert.throws(() => assertPasses(SHUTDOWN, changed), /violates no-duplicates/);
 });
 
 /** The transfer waits for 8 s after `call`. On Kafka 4.3.0, its abort then fails. */

@@ -11,7 +11,7 @@ const OF_SENDS = ["reject", "outage"];
 const HANDLED = { handled: true };
 export const allIn = (items: object, where: object): Requirement => ({ kind: "all-in", items, in: where });
 const noneIn = (items: object, where: object): Requirement => ({ kind: "none-in", items, in: where });
-const once = (items: object): Requirement => ({ kind: "no-duplicates", items });
+export const once = (items: object): Requirement => ({ kind: "no-duplicates", items });
 const same = (one: object, other: object): Requirement[] => [allIn(one, other), allIn(other, one)];
 const committed = (topic: string): Requirement => ({ kind: "committed", group: GROUP, topic });
 

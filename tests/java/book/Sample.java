@@ -74,7 +74,7 @@ abstract class Sample {
         System.out.println("stored " + readCommitted(name));
     }
 
-    /** Runs a poll loop until the group billing has no lag on the topic orders. */
+    /** Runs a poll loop until the group billing has no lag on the topic orders, and then runs its shutdown hook. */
     private void consume() {
         Thread watcher = new Thread(() -> {
             try {
@@ -82,7 +82,7 @@ abstract class Sample {
             } catch (InterruptedException | ExecutionException e) {
                 e.printStackTrace();
             }
-            running = false;
+            System.exit(0);
         });
         watcher.setDaemon(true);
         watcher.start();

@@ -14,15 +14,19 @@ import { type Sample, splitListing } from "./samples.js";
 /** Ends a sample that hangs. */
 const SAMPLE_MS_MAX = 180_000;
 
-const IMPORTS = [
+const PACKAGES = [
   "java.time",
   "java.util",
+  "java.util.concurrent.atomic",
   "org.apache.kafka.clients.consumer",
   "org.apache.kafka.clients.producer",
   "org.apache.kafka.common",
   "org.apache.kafka.common.errors",
   "org.apache.kafka.common.serialization",
 ];
+
+/** Their package also has a `TimeoutException`, which would conflict with Kafka's. */
+const CLASSES = ["java.util.concurrent.CountDownLatch", "java.util.concurrent.TimeUnit"];
 
 const directory = temporaryDirectory("book");
 export const logDirectory = join(directory, "kafka-logs");
@@ -37,7 +41,7 @@ async function linesOf(command: string, args: string[]): Promise<string[]> {
 
 /** Makes each sample the `run` method of a subclass of Sample.java, which prepares the clients itself. */
 export function compileJava(samples: Sample[]): void {
-  const imports = IMPORTS.map((name) => `import ${name}.*;`).join(" ");
+  const imports = [...PACKAGES.map((name) => `${name}.*`), ...CLASSES].map((name) => `import ${name};`).join(" ");
   const files = samples.map((sample, index) => {
     const name = `Sample${index}`;
     const file = join(directory, `${name}.java`);
