@@ -75,7 +75,7 @@ abstract class Sample {
         System.out.println("stored " + readCommitted(name));
     }
 
-    /** Runs a poll loop until the group billing has no lag on the topic orders. */
+    /** Runs a poll loop until the group billing has no lag on the topic orders, and then runs its shutdown hook. */
     private void consume() {
         Thread watcher = new Thread(() -> {
             try {
@@ -83,7 +83,7 @@ abstract class Sample {
             } catch (InterruptedException | ExecutionException e) {
                 e.printStackTrace();
             }
-            running = false;
+            System.exit(0);
         });
         watcher.setDaemon(true);
         watcher.start();
