@@ -124,6 +124,7 @@ const BOOK_CHECKS: Checks = {
 const ELSEWHERE: Record<string, string> = {
   "TimeoutException: Topic": "an error message, not code",
   "--only efficiency": "tests/bench/efficiency.test.ts runs it",
+  "$ steplog run": "tests/package/guide.spec.ts runs it, and compares its output",
   "steplog lab --listen": "tests/browser/live.spec.ts follows these steps",
   embedding: "the package's tests and tests/browser/embedding.spec.ts embed labs",
 };

@@ -38,7 +38,12 @@ function printedAfter(api: string, errorCode: number): string {
   assert.deepEqual(session.work(Infinity).unapplied, []);
 
   session.seekEnd();
-  return session.javaProcess("Reader")?.output.map(({ text }) => text).join("\n") ?? "";
+  return (
+    session
+      .javaProcess("Reader")
+      ?.output.map(({ text }) => text)
+      .join("\n") ?? ""
+  );
 }
 
 for (const [api, source] of [
