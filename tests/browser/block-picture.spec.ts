@@ -56,7 +56,10 @@ test("the picture has the block's own tool, and only the two latest of other blo
 });
 
 test("a card has the records of a topic that its listing reads but does not name", async ({ host, page }) => {
-  const listing = pre('consumer.partitionsFor("other");\nconsumer.poll(Duration.ofSeconds(5));', "java");
+  const code = `consumer.subscribe(Pattern.compile("[a-z]"));
+consumer.partitionsFor("other");
+consumer.poll(Duration.ofSeconds(10));`;
+  const listing = pre(code, "java");
   await host.open(chapter(sh(create(), PRODUCE, tool("topics", "--create --topic other")), listing));
   await run(page, 0);
   await run(page, 1);
