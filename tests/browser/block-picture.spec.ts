@@ -63,7 +63,7 @@ consumer.poll(Duration.ofSeconds(10));`;
   await host.open(chapter(sh(create(), PRODUCE, tool("topics", "--create --topic other")), listing));
   await run(page, 0);
   await run(page, 1);
-  await expect(page.locator(".card.consumer .received .chip").filter({ hasText: /^[abc]$/ })).toHaveCount(3);
+  await expect(page.locator(".card.consumer .received .chip")).toHaveText(["a", "b", "c"]);
 });
 
 test("the picture says why a client or a log waits", async ({ host, page }) => {

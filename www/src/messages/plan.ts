@@ -33,7 +33,7 @@ const en = {
     if (!whySkipped) return `The consumer had nothing to read, so ${sent}.`;
     return `The consumer received none of the earlier records. ${whySkipped} To show it at work, ${sent}.`;
   },
-  readsSamples: "These are sample records that steplog has supplied.",
+  readsSamples: "The sample records, such as `sample-1`, were supplied by steplog.",
   onlySetsUp: "These commands print nothing. Later blocks can use the files and variables that they have set.",
   otherFormat: (exception: string): string =>
     `no block sends it records, and it may expect another format than that of the sample records: ${exception}`,
@@ -75,7 +75,7 @@ const zh: typeof en = {
     if (!whySkipped) return `消费者没有消息可读，因此 ${sent}。`;
     return `消费者没有收到之前的消息。${whySkipped}为了展示它的运行，${sent}。`;
   },
-  readsSamples: "这些是 steplog 提供的示例消息。",
+  readsSamples: "`sample-1` 等示例消息由 steplog 提供。",
   onlySetsUp: "这些命令没有输出。它们写入的文件和设置的变量可供后面的代码块使用。",
   otherFormat: (exception) => `没有代码块向它发送消息，而它需要的格式可能与示例消息不同：${exception}`,
   deleted: (topic) =>
