@@ -164,6 +164,22 @@ test("a Java listing runs with its hidden set-up, and its lesson stays beside it
   await expect(page.locator(".with-lab", { has: listing })).toHaveCSS("display", "grid");
 });
 
+test("in the exercise on flush.ms, only the flushed order survives a power cut", async ({ page }) => {
+  await page.goto("/book/en/log.html");
+  const write = page.locator("step-command", { hasText: "--config flush.ms" });
+  const read = page.locator("step-command", { hasText: "cached|flushed" });
+  const lab = page.locator('step-lab[mode="playground"]');
+  await button(write, "Run").click();
+  await expect(write.getByRole("log")).toContainText("Created topic flushed.");
+  await expect(button(write, "Run")).toBeEnabled({ timeout: 20_000 });
+  for (const action of ["Cut power", "Start"]) {
+    await button(lab, "Actions for Broker 1").click();
+    await lab.getByRole("dialog").getByRole("button", { name: action }).click();
+  }
+  await button(read, "Run").click();
+  await expect(read.getByRole("log")).toContainText(/cached:0:0\s*flushed:0:1/, { timeout: 20_000 });
+});
+
 test("an exercise's page opens its starter, and the search finds it", async ({ page }) => {
   await page.goto("/book/en/index.html");
   await button(page, "Search").click();

@@ -72,6 +72,10 @@ const BOOK_CHECKS: Checks = {
     assert.equal((await shell(sample)).at(-1), `single:0:${recorded.stable.min_insync_above_replicas.end_offset}`),
   // A header of 61 bytes, 7 for the record's fields, and 6 for its key and value.
   "--topic sizes": async (sample) => assert.match((await shell(sample)).join("\n"), / size: 74 .*payload: tea$/s),
+  "--config flush.ms": async (sample) =>
+    assert.deepEqual(await shell(sample), ["Created topic cached.", "Created topic flushed."]),
+  // tests/browser/book.spec.ts cuts the power before this sample.
+  "'cached|flushed'": async (sample) => assert.deepEqual(await shell(sample), ["cached:0:1", "flushed:0:1"]),
   "kafka-reassign-partitions.sh": async ({ code }) => {
     const args = ["--topic", "orders:1:3"];
     const cluster = await startCluster({ binary: steplog, nodes: 4, directory: undefined, args });
