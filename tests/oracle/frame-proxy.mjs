@@ -1,5 +1,5 @@
 // A frame-aware proxy between Kafka's client and broker, for recording the effect of frame faults on Kafka itself:
-// hold, cut before, cut after and send again, as defined in docs/reference/faults.md. It also cuts a client's link.
+// hold, cut before, cut after and send again, as defined in docs/reference/faults.md. It also cuts links.
 import { connect, createServer } from "node:net";
 import { setTimeout as wait } from "node:timers/promises";
 
@@ -10,11 +10,14 @@ const CLIENT_ID = 12;
 /** The position of a response's correlation id. */
 const ANSWERED_ID = 4;
 
+/** The client ids with which a node connects to others, such as `broker-2-fetcher-0`, `raft-client-2` and `2`. */
+const NODE_CLIENT_ID = /^(?:broker-|raft-client-)?(\d+)(?:-|$)/;
+
 /**
- * Starts a proxy for each port in `brokers`. `faults` are the values of `Frame` in `steplog list --json`, each with a
+ * Starts a proxy for each port in `nodes`. `faults` are the values of `Frame` in `steplog list --json`, each with a
  * unique `index`. A fault counts frames once `begin(index)` is called.
  */
-export async function frameProxies(faults, brokers) {
+export async function frameProxies(faults, nodes) {
   const traps = faults.map((fault) => ({ ...fault, seen: 0, isCounting: false }));
   if (traps.some(({ client }) => client.Client === undefined))
     throw new Error("a fault of frames between nodes cannot be recorded");
@@ -36,10 +39,13 @@ export async function frameProxies(faults, brokers) {
       const [[name, us]] = Object.entries(action);
       return [name, us / 1000];
     };
-  /** By node and client: a promise that resolves when the link is restored, and its `resolve`. */
+  /** By node and peer, which is a client or another node: a promise that resolves when the link is restored, and its `resolve`. */
   const cutLinks = new Map();
-  const whenLinked = (node) => (client) => cutLinks.get(`${node}/${client}`)?.restored;
-  const servers = [...brokers].map(([node, port]) => [
+  const whenLinked = (node) => (clientId) => {
+    const peer = NODE_CLIENT_ID.exec(clientId)?.[1] ?? clientId;
+    return cutLinks.get(`${node}/${peer}`)?.restored;
+  };
+  const servers = [...nodes].map(([node, port]) => [
     node,
     createServer((client) => carry(client, connect(port, "127.0.0.1"), faultFor(node), whenLinked(node))),
   ]);
@@ -47,12 +53,12 @@ export async function frameProxies(faults, brokers) {
   return {
     ports: new Map(servers.map(([node, server]) => [node, server.address().port])),
     begin: (index) => traps.filter((trap) => trap.index === index).forEach((trap) => (trap.isCounting = true)),
-    cutLink(node, client) {
+    cutLink(node, peer) {
       const link = {};
       link.restored = new Promise((resolve) => (link.restore = resolve));
-      cutLinks.set(`${node}/${client}`, link);
+      cutLinks.set(`${node}/${peer}`, link);
     },
-    restoreLink: (node, client) => cutLinks.get(`${node}/${client}`).restore(),
+    restoreLink: (node, peer) => cutLinks.get(`${node}/${peer}`).restore(),
     close: () => servers.forEach(([, server]) => server.close()),
   };
 }

@@ -13,6 +13,8 @@ import { javaCommand, oracle, oracleHome, temporaryDirectory } from "../support/
 const PROGRAM = "tests/oracle/programs/experiment";
 /** The node that `kafka up --controller` starts beside the brokers. */
 const CONTROLLER = 100;
+/** Its port is this much above the first broker's. */
+const CONTROLLER_PORT_OFFSET = 500;
 /** Faster startup for several short-lived, mostly idle JVMs on one machine. */
 const LIGHT_JVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 /** Experiments that run on one cluster at a time. Each is a JVM that mostly waits. */
@@ -56,15 +58,21 @@ export async function runWithKafkaClient(experiments, port) {
   const frameFaults = experiments.flatMap(({ name, faults }) =>
     faults.flatMap(({ what }, index) => (what.Frame ? [{ ...what.Frame, index: `${name}/${index}` }] : [])),
   );
-  const brokers = experiment.nodes.filter(({ roles }) => roles.includes("broker")).map(({ id }) => id);
-  const ports = new Map(brokers.map((id) => [id, port + 10 * (id - 1)]));
+  const portOf = (id) => port + (id === CONTROLLER ? CONTROLLER_PORT_OFFSET : 10 * (id - 1));
+  const ports = new Map(experiment.nodes.map(({ id }) => [id, portOf(id)]));
   const cutsLinks = experiments.some(({ faults }) => faults.some(({ what }) => what.CutLink));
+  const separatesNodes = experiment.faults.some(({ what }) => what.CutLink?.between.every((end) => "Node" in end));
+  if (separatesNodes && !ports.has(CONTROLLER))
+    throw new Error(`${experiment.name}: a link between nodes can be cut only if node ${CONTROLLER} is the controller`);
+
   const proxies = frameFaults.length > 0 || cutsLinks ? await frameProxies(frameFaults, ports) : undefined;
-  const advertised = brokers.flatMap((id) =>
-    proxies ? [`${id}:advertised.listeners=PLAINTEXT://127.0.0.1:${proxies.ports.get(id)}`] : [],
-  );
-  const listening = oracle(oracleHome(), port, "up", ...cluster(experiment), ...advertised);
-  const address = proxies ? [...proxies.ports.values()].map((port) => `127.0.0.1:${port}`).join() : listening;
+  const addressOf = (id) => `127.0.0.1:${(proxies?.ports ?? ports).get(id)}`;
+  const listeners = experiment.nodes.flatMap((node) => listenerSettings(node, addressOf));
+  // The brokers start only once they have reached the controller, so its proxy must run meanwhile.
+  await hook(port, "up", ...cluster(experiment), ...listeners);
+
+  const brokers = experiment.nodes.filter(({ roles }) => roles.includes("broker"));
+  const address = brokers.map(({ id }) => addressOf(id)).join();
   const results = new Map();
   const queue = experiments.values();
   const worker = async () => {
@@ -75,6 +83,21 @@ export async function runWithKafkaClient(experiments, port) {
   proxies?.close();
   oracle(oracleHome(), port, "down");
   return results;
+}
+
+/**
+ * The settings of `kafka up` with which others connect to a node at `addressOf` its id. As with `--real`, a broker that
+ * advertises anything but its simulated address cannot be reached.
+ */
+function listenerSettings({ id, config }, addressOf) {
+  if (id === CONTROLLER) {
+    const address = addressOf(id);
+    return [`controller.quorum.voters=${id}@${address}`, `${id}:advertised.listeners=CONTROLLER://${address}`];
+  }
+
+  const simulated = `PLAINTEXT://broker-${id}:9092`;
+  const isReachable = (config["advertised.listeners"] ?? simulated) === simulated;
+  return [`${id}:advertised.listeners=PLAINTEXT://${isReachable ? addressOf(id) : "127.0.0.1:1"}`];
 }
 
 /** What a recording stores of its experiment. tests/simulation/experiments.rs fails if that changes. */
@@ -166,10 +189,14 @@ function javac(sources, out) {
 }
 
 function setLink({ between, one_way }, phase, proxies) {
-  const { Node: node, Client: client } = Object.assign({}, ...between);
-  if (one_way || client === undefined) throw new Error("only a client's link can be cut, in both directions");
-  if (phase === "begins") proxies.cutLink(node, client);
-  else proxies.restoreLink(node, client);
+  if (one_way) throw new Error("a link can be cut only in both directions");
+
+  // Either end may open a connection, but only a node has a proxy in front of it.
+  for (const [{ Node: node }, peer] of [between, between.toReversed()]) {
+    if (node === undefined) continue;
+    if (phase === "begins") proxies.cutLink(node, peer.Node ?? peer.Client);
+    else proxies.restoreLink(node, peer.Node ?? peer.Client);
+  }
 }
 
 /** Applies a fault to a node, when the fault `begins` or `ends`. */
