@@ -12,7 +12,8 @@ use tokio::sync::mpsc;
 
 use super::{NodeChange, NodeEvent, RealNodes, RunError, node_faults};
 use crate::config::properties;
-use crate::experiment::{Experiment, Party, Role, ServerNode};
+use crate::experiment::{Experiment, Party, Role, ServerNode, simulated_address};
+use crate::gateway::LOOPBACK;
 use crate::log::LOG_SUFFIX;
 use crate::message::message;
 use crate::native::file_disk::remove_directory;
@@ -123,6 +124,27 @@ impl Processes {
         let _ = tokio::time::timeout(EXIT_TIMEOUT, all_gone).await;
         drop(self.directory);
     }
+}
+
+/// Translates a list of listeners from the simulated network, in which only the experiment's nodes can be reached.
+///
+/// A node's address, such as `broker-1:9092`, becomes its real one. Any other becomes a privileged port that is not in
+/// use, so that `localhost:9092` does not lead the clients to the user's own Kafka.
+fn on_loopback(listeners: &str, experiment: &Experiment, ports: &Ports) -> String {
+    let mut real_addresses = BTreeMap::new();
+    for node in &experiment.cluster.nodes {
+        for role in &node.roles {
+            real_addresses.insert(simulated_address(node, *role).to_string(), ports.address(node.id, *role));
+        }
+    }
+
+    let mut translated = Vec::new();
+    for (unused_port, listener) in (1..).zip(listeners.split(',')) {
+        let Some((name, address)) = listener.trim().split_once("://") else { continue };
+        let unreachable = Address { host: LOOPBACK.to_owned(), port: unused_port };
+        translated.push(format!("{name}://{}", real_addresses.get(address).unwrap_or(&unreachable)));
+    }
+    translated.join(",")
 }
 
 /// Forwards the events of a node's process to the director.
@@ -286,6 +308,10 @@ impl Node {
         let log_dir = directory.join(format!("node-{}", node.id));
         let mut keys = node.properties(experiment, |node, role| ports.address(node.id, role));
         keys.insert("log.dirs".to_owned(), log_dir.display().to_string());
+        if let Some(listeners) = keys.get_mut("advertised.listeners") {
+            *listeners = on_loopback(listeners, experiment, ports);
+        }
+
         let file = directory.join(format!("node-{}.properties", node.id));
         std::fs::write(&file, properties::write(&keys))
             .map_err(|error| RunError::failed(file.display().to_string(), error))?;
