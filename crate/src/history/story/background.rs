@@ -20,7 +20,7 @@ impl StoryBuilder {
     pub(super) fn is_background(&self, request: &Frame, response: Option<&Frame>, events: &dyn Events) -> bool {
         let Some(header) = request.header else { return false };
         let is_from_tool = self.is_terminal(request.from);
-        let in_focus = |key: ApiKey| is_from_tool || self.experiment.focus.apis.iter().any(|api| api == key.name());
+        let in_focus = |key: ApiKey| is_from_tool || self.is_in_focus(key);
         // The first three arms are for APIs that also count as in focus when a related API is.
         match ApiKey(header.api_key) {
             // A heartbeat error makes the member rejoin, so it is shown.
@@ -49,6 +49,10 @@ impl StoryBuilder {
         }
     }
 
+    pub(super) fn is_in_focus(&self, key: ApiKey) -> bool {
+        self.experiment.focus.apis.iter().any(|api| api == key.name())
+    }
+
     /// Whether a fetch has returned neither records nor an error.
     fn is_idle_fetch(&self, request: &Frame, response: Option<&Frame>, events: &dyn Events) -> bool {
         // An experiment that configures long polling needs its empty responses shown.
@@ -62,8 +66,7 @@ impl StoryBuilder {
 
         // An idle quorum replicates a no-op record twice a second. A live run ignores those records, unless the
         // experiment is about the quorum.
-        let focus = &self.experiment.focus.apis;
-        let shows_quorum = !self.is_live || focus.iter().any(|api| api == ApiKey::VOTE.name());
+        let shows_quorum = !self.is_live || self.is_in_focus(ApiKey::VOTE);
         let topics = response.responses.iter();
         let shown = topics.filter(|topic| shows_quorum || topic.topic_id != wire::Uuid::METADATA_TOPIC);
         shown.flat_map(|topic| &topic.partitions).all(|partition| {

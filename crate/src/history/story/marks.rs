@@ -12,6 +12,7 @@ use crate::history::state::MarkerView;
 use crate::lab::Lab;
 use crate::node::{CallId, Command, Effect, EffectKind, Input, Note, Reply, TopicPartition};
 use crate::sim::{Event, EventKind, Fault, WriteId};
+use crate::wire::ApiKey;
 
 impl StoryBuilder {
     pub(super) fn observe_marks(&mut self, event: &Event, lab: &Lab) {
@@ -168,6 +169,10 @@ impl StoryBuilder {
             }
             Note::Rebootstrapped => Label::shown(MarkEvent::Rebootstrapped),
             Note::Disconnected { .. } => Label::hidden(MarkEvent::Disconnected),
+            // A lesson that shows Metadata requests is about where clients connect.
+            Note::ConnectionFailed { node_id, .. } if self.is_in_focus(ApiKey::METADATA) => {
+                Label::shown(MarkEvent::ConnectionFailed { node_id })
+            }
             Note::ConnectionFailed { node_id, .. } => Label::hidden(MarkEvent::ConnectionFailed { node_id }),
             Note::TopicCreated { ref topic, partitions } if self.shows_topic(topic) => {
                 Label::hidden(MarkEvent::TopicCreated { partitions })
