@@ -49,7 +49,7 @@ const en = {
   repeatedText: "Repeated text",
   storedOnce: " is compressed to a reference",
   lagChart: "lag over time",
-  sequenceLegend: "sequence number: a repeat under the same producer id is discarded",
+  sequenceLegend: "sequence number: a repeat with the same producer id and partition is discarded",
   rejected: (sequence: number, isDuplicate: boolean): string =>
     `#${sequence} ${isDuplicate ? "arrived again" : "arrived out of order"}, and was not written`,
   settingsOf: (name: string): string => `Settings of ${name}`,
@@ -228,7 +228,7 @@ const zh: ClusterMessages = {
   repeatedText: "重复的内容",
   storedOnce: "压缩后只保存引用",
   lagChart: "积压变化",
-  sequenceLegend: "序列号：同一生产者 ID 下重复的会被丢弃",
+  sequenceLegend: "序列号：生产者 ID 和分区都相同时，重复的会被丢弃",
   rejected: (sequence, isDuplicate) => `#${sequence} ${isDuplicate ? "再次到达" : "乱序到达"}，没有写入`,
   actionsOf: (name) => `操作 ${name}`,
   settingsOf: (name) => `${name} 的配置`,

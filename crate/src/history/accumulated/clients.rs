@@ -236,6 +236,7 @@ impl History {
             Note::PositionSet { partition, offset } => {
                 let log_start = self.partitions.get(partition).and_then(PartitionHistory::log_start);
                 client.set_position(partition, *offset, log_start.unwrap_or(0), next_effect.ordinal);
+                client.error = None;
             }
             _ => {}
         }
