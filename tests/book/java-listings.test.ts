@@ -11,6 +11,8 @@ import { type Sample, samples } from "../java/book/samples.ts";
 const RESULTS: Record<string, RegExp | number> = {
   "first-send": 1,
   callback: /^1 failed$/,
+  "explicit-partition":
+    /^orders-0@0\n.*TimeoutException: Partition 7 of topic orders with partition count 1 is not present/,
   partitioner: /^vip: partition 0\nbob: partition 1\nkim: partition 2$/,
   interceptor: /^written to orders-0@0$/,
   "first-poll": /^0@0 tea$/,

@@ -76,6 +76,7 @@ const BOOK_CHECKS: Checks = {
     assert.deepEqual(await shell(sample), ["Created topic cached.", "Created topic flushed."]),
   // tests/browser/book.spec.ts cuts the power before this sample.
   "'cached|flushed'": async (sample) => assert.deepEqual(await shell(sample), ["cached:0:1", "flushed:0:1"]),
+  "--topic refunds": (sample) => assert.rejects(shell(sample), /replication factor of 4 cannot be reached/),
   "kafka-reassign-partitions.sh": async ({ code }) => {
     const args = ["--topic", "orders:1:3"];
     const cluster = await startCluster({ binary: steplog, nodes: 4, directory: undefined, args });
@@ -127,6 +128,7 @@ const BOOK_CHECKS: Checks = {
 /** Samples that this test does not run: by page or by a part of their text, with the reason. */
 const ELSEWHERE: Record<string, string> = {
   "TimeoutException: Topic": "an error message, not code",
+  "advertised.listeners=": "lines of a file; the lesson advertised-listeners runs with that address",
   "--only efficiency": "tests/bench/efficiency.test.ts runs it",
   "$ steplog run": "tests/package/guide.spec.ts runs it, and compares its output",
   "steplog lab --listen": "tests/browser/live.spec.ts follows these steps",

@@ -145,6 +145,7 @@ export const LISTINGS: Inventory = {
       noneIn({ table: "failed" }, { acknowledged: true }),
     ],
   }),
+  "explicit-partition": IGNORES_RESULT,
   partitioner: job({
     partitions: 1,
     tables: ["jobs"],

@@ -129,6 +129,7 @@ export const NOT_RUN: Record<string, string[]> = {
     "offsets.retention.minutes",
     "producer.id.expiration.ms",
   ],
+  "It describes the machines of a real cluster. A lesson shows its effect.": ["advertised.listeners", "broker.rack"],
   "It only changes when a leader is replaced.": [
     "replica.lag.time.max.ms",
     "broker.session.timeout.ms",
