@@ -31,7 +31,8 @@ public class Experiment {
             if (client.has("jvm")) javaClients.add(new JavaClient(client, experiment, bootstrap));
             else if (!client.get("steps").isNull()) all.add(new Program(client, experiment.get("clients"), bootstrap));
         for (Program program : all) program.learnTopics();
-        if (javaClients.stream().anyMatch(JavaClient::isProbed) || experiment.has("warm_up")) warmUpProducer(bootstrap);
+        boolean mixesJavaAndScripts = !all.isEmpty() && javaClients.stream().anyMatch(JavaClient::isProbed);
+        if (mixesJavaAndScripts || experiment.has("warm_up")) warmUpProducer(bootstrap);
         Measured.begin();
         System.out.println("begin " + System.currentTimeMillis());
         Faults.start(experiment.get("faults"));
