@@ -32,7 +32,9 @@ pub fn measures(experiment: &Experiment, run: &Json) -> Measures {
             .collect()
     };
     let polled = array(&run["polled"]).iter().filter_map(|value| {
-        let sent = |((_, name), _): &(&(String, String), &i64)| *name == text(value);
+        // A tombstone has no value by which to find its send.
+        let value = value.as_str()?;
+        let sent = |((_, name), _): &(&(String, String), &i64)| name == value;
         ids.iter().find(sent).map(|(_, id)| *id)
     });
     Measures {
