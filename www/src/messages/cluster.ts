@@ -77,6 +77,7 @@ const en = {
   shuttingDown: "shutting down",
   isolated: "isolated",
   cutOff: (peers: string): string => `no link to ${peers}`,
+  staleLeader: "still acts as leader",
   roles: {
     leader: "leader",
     inSync: "in sync",
@@ -254,6 +255,7 @@ const zh: ClusterMessages = {
   shuttingDown: "正在关闭",
   isolated: "已隔离",
   cutOff: (peers) => `与 ${peers} 断连`,
+  staleLeader: "仍自认是 leader",
   roles: {
     leader: "leader",
     inSync: "在 ISR 中",

@@ -227,14 +227,15 @@ impl History {
             Note::BecameLeader { partition: name, leader_epoch, .. } => {
                 let partition = user_partition(&mut self.partitions, name)?;
                 let leaders_replica = partition.replicas.entry(node).or_default();
+                leaders_replica.acts_as_leader = true;
                 if partition.last_leader.is_none_or(|last| last.epoch < *leader_epoch) {
                     partition.last_leader = Some(LastLeader { node, epoch: *leader_epoch, lost_data: false });
                     partition.end = leaders_replica.end;
                 }
             }
             Note::BecameFollower { partition, .. } => {
-                // This adds the replica, so that it is listed before its first append.
-                self.replica_or_default(partition, node)?;
+                // This also adds the replica, so that it is listed before its first append.
+                self.replica_or_default(partition, node)?.acts_as_leader = false;
             }
             Note::LogCreated { partition } => {
                 *self.partitions.get_mut(partition)?.replicas.get_mut(&node)? = ReplicaHistory::default();
@@ -244,6 +245,7 @@ impl History {
                 let replica = self.replica_or_default(partition, node)?;
                 replica.start = *log_start;
                 replica.truncated_bytes = *truncated;
+                replica.acts_as_leader = false;
                 replica.set_end(*log_end);
             }
             Note::CleaningStarted { partition, .. } => self.partitions.get_mut(partition)?.is_compacted = true,

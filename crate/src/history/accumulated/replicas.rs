@@ -17,6 +17,8 @@ pub(crate) struct ReplicaHistory {
     pub truncated_bytes: u64,
     /// Whether it has truncated its log as a follower, until the next append.
     pub is_truncated: bool,
+    /// Whether its broker has taken up the leadership, and has neither become a follower nor restarted since.
+    pub acts_as_leader: bool,
     pub(super) end: i64,
     /// Where each leader epoch begins in the log, ascending.
     epochs: Vec<EpochStart>,

@@ -447,13 +447,19 @@ impl<'a> CopyTracker<'_, 'a> {
     }
 
     /// Why the leader before an election was replaced. That is the last fault of its process, or else the last cut
-    /// between it and another node. Without either, the controller has moved the leadership.
+    /// between it and its successor, or any other node. Without any, the controller has moved the leadership.
     fn failover_fault(&self, election: &Election<'_>) -> Option<Link> {
         let previous = election.previous?;
         let outages = self.outages();
         let process = self.process(previous);
+        let ends = process.zip(self.process(election.leader));
+
         let fault_of_process = outages.iter().rfind(|(fault, _)| fault.process() == process);
-        match fault_of_process.or_else(|| outages.iter().rfind(|(fault, _)| self.affects(fault, previous))) {
+        let cut_from_successor = outages
+            .iter()
+            .rfind(|(fault, _)| ends.is_some_and(|(old, new)| cuts(fault, old, new)));
+        let any_cut = outages.iter().rfind(|(fault, _)| self.affects(fault, previous));
+        match fault_of_process.or(cut_from_successor).or(any_cut) {
             Some((_, event)) => self.past.fault(event),
             None => Some(self.past.link_of(process?, election.event, LinkEvent::LeaderMoved)),
         }

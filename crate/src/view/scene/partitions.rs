@@ -332,7 +332,20 @@ impl Partition<'_> {
         let ReplicaLog { node, start: log_start, end: log_end, high_watermark, .. } = *replica;
         let replica_history = self.history.replicas.get(&node);
         let is_truncated = replica_history.is_some_and(|history| history.is_truncated);
-        ReplicaView { node, log_start, log_end, high_watermark, is_truncated, flushed_offset: None, cells, gap_marks }
+        let acts_as_leader = replica_history.is_some_and(|history| history.acts_as_leader);
+        let is_stale_leader = acts_as_leader && self.log.metadata.leadership.leader != Some(node);
+
+        ReplicaView {
+            node,
+            log_start,
+            log_end,
+            high_watermark,
+            is_truncated,
+            is_stale_leader,
+            flushed_offset: None,
+            cells,
+            gap_marks,
+        }
     }
 }
 

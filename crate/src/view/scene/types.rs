@@ -301,6 +301,10 @@ pub struct ReplicaView {
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) is_truncated: bool,
+    /// Whether it has been replaced as the leader, and its broker has not learned that.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    pub(crate) is_stale_leader: bool,
     /// The first offset that a power cut would lose, if the lesson shows it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) flushed_offset: Option<i64>,

@@ -10,7 +10,7 @@ import { partitionName } from "../../basics/partition-name.js";
 import { icon } from "../../dom/icons.js";
 import { shortName, shortNamesIn } from "../../dom/short-name.js";
 import type { ClientView, NodeView, PartitionView, ReplicaView, TransactionView } from "../../engine/index.js";
-import { cardAction, cardHeader, cutPill, isCut, pill, statusPill } from "./card.js";
+import { cardAction, cardHeader, cutPill, isCut, isCutFromClient, pill, statusPill } from "./card.js";
 import { hasQuorum, placeholder } from "./cards.js";
 import type { Picture } from "./cluster-view.js";
 import { partitionNames } from "./labels.js";
@@ -122,7 +122,7 @@ function nodeCard(node: NodeView, picture: Picture): TemplateResult {
     title=${action.title}
     @click=${action.click}
   >
-    ${action.mark} ${isCut(id, picture) ? html`<span class="wire broken">${icon("close")}</span>` : nothing}
+    ${action.mark} ${isCutFromClient(id, picture) ? html`<span class="wire broken">${icon("close")}</span>` : nothing}
     ${cardHeader("broker", name, nodePills(node, onlyLog, picture), { node: node.id }, picture)} ${strips}
     ${tiled.length > 0 ? tiles(tiled, picture) : nothing}
   </div>`;
@@ -137,13 +137,21 @@ function nodePills(node: NodeView, onlyLog: Log | undefined, picture: Picture): 
     ${layout.tiles ? html`<span class="note">${onlyTopic(picture)}</span>` : nothing}
     ${onlyLog?.partition.replicas.length === 1 ? partitionNote(onlyLog.partition, picture) : nothing}
     ${scene.partitions.length === 0 ? html`<span class="note">${text.noTopics}</span>` : nothing}
-    ${onlyLog?.role ? pill(text.roles[onlyLog.role], ROLE_TONES[onlyLog.role]) : nothing} ${processPill(node, picture)}
+    ${onlyLog ? rolePill(node, onlyLog, picture) : nothing} ${processPill(node, picture)}
     ${onlyLog?.replica.isTruncated ? pill(text.truncatedTo(onlyLog.replica.logEnd), "warn") : nothing}
     ${isActiveController ? pill(text.activeController, scene.voters ? "violet" : "plain") : nothing}
     ${voterPill(node, picture)} ${cutPill(String(node.id), picture)} ${metadataLog(node, picture)}
     ${node.responsesToLose ? pill(text.losesResponses(node.responsesToLose), "warn") : nothing}
     ${expiringSession(node, picture)}
   `;
+}
+
+function rolePill({ id, status }: NodeView, { replica, role }: Log, picture: Picture): unknown {
+  // Every leader learns of its replacement a moment late. Behind a cut link, that lasts long enough to matter.
+  const keepsLeading = replica.isStaleLeader && status === "running" && isCut(String(id), picture);
+  if (keepsLeading) return pill(picture.text.staleLeader, "warn");
+
+  return role ? pill(picture.text.roles[role], ROLE_TONES[role]) : nothing;
 }
 
 function partitionNote(partition: PartitionView, { details }: Picture): TemplateResult {

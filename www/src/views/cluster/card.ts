@@ -59,8 +59,12 @@ function markedPeers(name: string, picture: Picture): string[] {
   return cutPeers(name, picture).filter((peer) => marksCut(name, peer, picture));
 }
 
-/** Whether a card has the cross of a cut link. */
+/** Whether a card has the mark of a cut link. */
 export const isCut = (name: string, picture: Picture): boolean => markedPeers(name, picture).length > 0;
+
+/** Whether a node has the mark of a cut link to a client. Only then does a cross belong on the clients' side. */
+export const isCutFromClient = (name: string, picture: Picture): boolean =>
+  markedPeers(name, picture).some((peer) => isClient(peer, picture));
 
 /** The pill on a card with cut links. It says "isolated" if all links are cut, and otherwise names the other ends. */
 export function cutPill(name: string, picture: Picture): TemplateResult | typeof nothing {

@@ -85,12 +85,11 @@ export function clientCard(client: ClientView, picture: Picture): TemplateResult
   const hasEnded = live && status === "closed" && !client.real;
   const isOutsideGroup = !hasEnded && group !== undefined && !isMember;
   const groupText = shareText(client, picture) ?? text;
-  const runsAgain = client.restarts > 0 && !troubleOf(status) && status !== "closed";
   const pills = html`
     ${live || client.role === "admin" ? nothing : html`<span class="kind">${text.kinds[kind]}</span>`}
     ${hasEnded ? pill(text.ended, "plain") : nothing}
     ${status === "crashed" ? pill(text.clientCrashed, "bad") : statusPill(status, picture)}
-    ${runsAgain ? pill(text.restarted, "accent") : nothing} ${cutPill(name, picture)}
+    ${client.restarts > 0 && !troubleOf(status) ? pill(text.restarted, "accent") : nothing} ${cutPill(name, picture)}
   `;
 
   return html`<div
