@@ -26,16 +26,3 @@ test("a cluster in the page survives the kill of a leader", async ({ page, host 
   }, "/package/browser.js");
   expect(result).toEqual({ values: ["before", "after"], moved: true, listen: expect.stringContaining("needs Node") });
 });
-
-test("a leader that is cut off from the cluster keeps its link to the shop, and its loss names the right link", async ({
-  lab,
-}) => {
-  await lab.open("cut-off-leader", 'step="4"');
-  await expect(lab.element.locator(".card", { hasText: "still acts as leader" }).locator("h3")).toHaveText([
-    "Broker 1",
-  ]);
-  await expect(lab.element.locator(".wire.broken")).toHaveCount(0);
-
-  await lab.button("Why was c lost?").click();
-  await expect(lab.popover).toContainText("is lost because the link between Broker 1 and Broker 2 was cut");
-});

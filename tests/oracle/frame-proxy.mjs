@@ -39,7 +39,7 @@ export async function frameProxies(faults, nodes) {
       const [[name, us]] = Object.entries(action);
       return [name, us / 1000];
     };
-  /** By node and peer, which is a client or another node: a promise that resolves when the link is restored, and its `resolve`. */
+  /** By node and peer (a client or a node): a promise that resolves when the link is restored, and its `resolve`. */
   const cutLinks = new Map();
   const whenLinked = (node) => (clientId) => {
     const peer = NODE_CLIENT_ID.exec(clientId)?.[1] ?? clientId;

@@ -18,3 +18,14 @@ test("acks-1-loss --real --knob acks=all: nothing is lost", async () => {
   const { value, holds } = report.facts.find(({ name }) => name === "lost");
   assert.deepEqual({ value, holds }, { value: 0, holds: true });
 });
+
+test("advertised-listeners --real: the simulated address leads to the broker's real port", async () => {
+  const { code, report, stderr } = await run(
+    "advertised-listeners",
+    "--real",
+    "--knob",
+    "advertised.listeners=broker-1",
+  );
+  assert.equal(code, 0, stderr);
+  assert.equal(report.facts.find(({ name }) => name === "acknowledged").value, 1);
+});
