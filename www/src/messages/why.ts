@@ -251,7 +251,7 @@ const zh: WhyMessages = {
   cause: {
     "never-appended": (facts) => `${lostZh(facts)}，而 \`acks=0\` 的生产者不等响应就报告成功，也不会重试。`,
     "not-replicated": (facts) =>
-      `${lostZh(facts)}时，${facts.leader == null ? "还没有任何 follower 复制它" : `下一任 leader（broker ${facts.leader}）还没有复制它`}，而 \`acks=${facts.acks}\` 时确认不等待 follower 复制。`,
+      `${lostZh(facts)}时，${facts.leader == null ? "还没有任何 follower 复制它" : `下一任 leader（broker ${facts.leader}）还没有复制它`}，而 \`acks=${facts.acks}\` 时，leader 不等 follower 复制就确认。`,
     "alone-in-isr": (facts) =>
       `${lostZh(facts)}，而 \`min.insync.replicas=1\` 允许它在只有自己这一份数据时就确认写入。`,
     "single-replica": (facts) =>

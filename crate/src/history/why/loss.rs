@@ -250,9 +250,11 @@ impl<'a> CopyTracker<'_, 'a> {
     }
 
     /// Handles a broker that takes up the leadership. If it is the first leader without the record, its election is the
-    /// loss. A leader that has the record, or that was elected before the append, cancels an earlier loss.
+    /// loss. A leader that has the record, or that is no newer than the append, cancels an earlier loss.
+    ///
+    /// Epochs decide that, and not time: a leader that is cut off goes on appending after it has been replaced.
     fn handle_new_leader(&mut self, election: Election<'a>, event: &Event, leader_epoch: i32) {
-        if event.id.ordinal < self.append.event || self.has_copy(election.leader) {
+        if leader_epoch <= self.append.leader_epoch || self.has_copy(election.leader) {
             self.loss = None;
         } else if self.loss.is_none()
             && let Some(leader) = self.process(election.leader)
