@@ -247,6 +247,15 @@ test("an update never replaces the author's output with samples or an assumed gr
   expect(stdout.match(/that the text does not provide/g)).toHaveLength(3);
 });
 
+test("the samples of a later block do not keep an update from correcting a block that reads none", async () => {
+  const anyTopic = java("for (var record : consumer.poll(Duration.ofSeconds(5))) System.out.println(record.value());");
+  const folder = folderWith(java("System.out.println(ProducerConfig.ACKS_CONFIG);") + prints("old") + anyTopic);
+  const { status } = await folder.run("--update");
+
+  expect(status).toBe(0);
+  expect(folder.texts[0]).toMatch(/^acks$/m);
+});
+
 test("an update keeps the fields of a row that the author has abridged", async () => {
   const abridged = "Topic: t PartitionCount: 1\nTopic: t Partition: 0 Leader: 7";
   const folder = folderWith(

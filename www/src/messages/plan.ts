@@ -31,7 +31,7 @@ const en = {
   supplied: (count: number, topics: string[], whySkipped: string | undefined): string => {
     const sent = `steplog sent ${counted(count, "sample record")} to ${quoted(topics, " and to ")}`;
     if (!whySkipped) return `The consumer had nothing to read, so ${sent}.`;
-    return `The consumer received none of the earlier records. ${whySkipped} To show it at work, ${sent}.`;
+    return `At first the consumer received none of the earlier records. ${whySkipped} To show it at work, ${sent}.`;
   },
   readsSamples: "The sample records, such as `sample-1`, were supplied by steplog.",
   onlySetsUp: "These commands print nothing. Later blocks can use the files and variables that they have set.",
@@ -73,7 +73,7 @@ const zh: typeof en = {
   supplied: (count, topics, whySkipped) => {
     const sent = `steplog 向 ${quoted(topics, "、")} ${topics.length > 1 ? "各" : ""}发送了 ${count} 条示例消息`;
     if (!whySkipped) return `消费者没有消息可读，因此 ${sent}。`;
-    return `消费者没有收到之前的消息。${whySkipped}为了展示它的运行，${sent}。`;
+    return `消费者起初没有收到之前的消息。${whySkipped}为了展示它的运行，${sent}。`;
   },
   readsSamples: "`sample-1` 等示例消息由 steplog 提供。",
   onlySetsUp: "这些命令没有输出。它们写入的文件和设置的变量可供后面的代码块使用。",

@@ -3,6 +3,8 @@
 // A trial run prepares the chapter in spite of its marks. What it has supplied becomes markup that readers do not see:
 // the list of brokers, set-ups, and attributes around the blocks. The list also shows that this has been done.
 
+import { isDeepStrictEqual } from "node:util";
+
 import { WRAPPER } from "../../chapter/attributes.js";
 import type { Block, Chapter, Tag } from "../../chapter/blocks.js";
 import { brokersMarkup, setupMarkup } from "../../chapter/markup.js";
@@ -71,7 +73,11 @@ function attributesFor(result: JudgedBlock, written: Block): string[] {
  * Whether the author has written an output for a block, which in the trial shows samples or an assumed group instead.
  * The text then has a mistake, such as a wrong topic, or lacks a step. Neither must be hidden.
  */
-export function isContradicted(trial: JudgedBlock): boolean {
+export function isContradicted(trial: JudgedBlock, unprepared: JudgedBlock[]): boolean {
+  // A cluster's first block also has the steps that later ones need. They may not affect what it prints.
+  const before = unprepared.find(({ block }) => lineOf(block) === lineOf(trial.block));
+  if (before && isDeepStrictEqual(outcomeOf(before).outputs, outcomeOf(trial).outputs)) return false;
+
   const { supplies = [], readsSamples } = outcomeOf(trial);
   const hasInventedData = supplies.length > 0 || readsSamples || trial.prepared?.own?.some((step) => step.inventsData);
   return Boolean(hasInventedData) && trial.verdict.hasOtherOutput && !hasEmptyMark(trial);

@@ -38,7 +38,7 @@ export async function missingPreparation(
   for (const block of trial.chapter.blocks) block.isOptional = isOptionalUnmarked(block);
   const prepared = await runBlocks(trial);
 
-  const contradicted = prepared.judged.find(isContradicted);
+  const contradicted = prepared.judged.find((result) => isContradicted(result, judged));
   if (contradicted) return { additions: [], contradictedLine: lineOf(contradicted.block) };
 
   const additions = clusters.flatMap((blocks) => preparationMarkup(labs.chapter, blocks, prepared.judged));
