@@ -139,6 +139,8 @@ class Book {
   #preloads(page: string, top: string): string {
     const preloads = [
       `<link rel="preload" as="style" href="${top}/${STYLESHEET}">`,
+      // This one styles nothing. site/book/printed-labs.ts reads its rules.
+      `<link rel="stylesheet" media="not all" id="picture-styles" href="${top}/${STYLESHEET}">`,
       ...this.#chunks.map((chunk) => `<link rel="modulepreload" href="${top}/${chunk}">`),
     ];
 

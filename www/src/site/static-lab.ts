@@ -26,7 +26,7 @@ import { OpeningPicture, openingTemplate } from "../playground/opening-picture.j
 import { parseKnobs, parseSeed, parseStep, parseView } from "../run/attributes.js";
 import type { Space } from "../views/cluster/layout.js";
 import { loadShares } from "../views/cluster/load-shares.js";
-import { staticSequence } from "./static-sequence.js";
+import { staticSequence, staticSequenceStyles } from "./static-sequence.js";
 import { windowWide } from "./step-index.css.js";
 
 export { Facts } from "../elements/facts.js";
@@ -79,6 +79,7 @@ function cssOf(styles: CSSResultGroup): string {
 /** The stylesheet that all pictures of lessons share. */
 export const stylesheet = cssOf([
   labStyles,
+  staticSequenceStyles,
   widths,
   css`
     .overlaid {

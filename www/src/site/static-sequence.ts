@@ -1,15 +1,13 @@
 // The Sequence tab of a static lab. Like static-lab.ts, it runs only under Node.
 
 import { css, html, type TemplateResult } from "lit";
-import { unsafeHTML } from "lit/directives/unsafe-html.js";
 
 import type { Player } from "../lab/player.js";
 import type { Language } from "../messages/language.js";
 import { sequenceStyles } from "../views/sequence/sequence-view.css.js";
 import { StepSequence } from "../views/sequence/sequence-view.js";
 
-/** These styles are part of the picture, because a printed copy of it gets only the styles of the live lab. */
-const styles = css`
+export const staticSequenceStyles = css`
   .static-sequence {
     display: flex;
     flex-direction: column;
@@ -57,6 +55,6 @@ export function staticSequence(
     stepFrame: step?.frame,
     scene: shots?.at(-1)?.scene,
   };
-  return html`${unsafeHTML(`<style>${styles.cssText}</style>`)}
-    <div class="static-sequence">${Object.assign(new StepSequence(), properties).renderStatic(width)}</div>`;
+  const diagram = Object.assign(new StepSequence(), properties).renderStatic(width);
+  return html`<div class="static-sequence">${diagram}</div>`;
 }
