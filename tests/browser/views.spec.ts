@@ -194,6 +194,6 @@ test("a leader that is cut off from the cluster keeps its link to the shop, and 
   await expect(lab.popover).toContainText("is lost because the link between Broker 1 and Broker 2 was cut");
 
   // Broker 1 appends d only after the election.
-  await broker(lab, 1).locator(".cell", { hasText: "d" }).click();
+  await lab.button("d, lost without an error").click();
   await expect(lab.popover).toContainText("“d” is lost because the link between Broker 1 and Broker 2 was cut");
 });

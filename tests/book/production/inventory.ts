@@ -240,6 +240,8 @@ const PARSE = `void parse(${RECORD}) { Integer.parseInt(record.value()); }`;
 
 /** By the lesson, the client and the knob values. */
 export const LESSONS: Inventory = {
+  "advertised-listeners Shop localhost": "It is the same program as with broker-1, and only the broker differs.",
+  "advertised-listeners Shop broker-1": IGNORES_RESULT,
   "at-least-once Consumer partial": MISTAKE,
   "at-least-once Consumer each": atLeastOnce("payments"),
   "at-least-once Consumer batch": atLeastOnce("payments"),
