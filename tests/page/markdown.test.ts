@@ -260,6 +260,7 @@ test("the page has the author's prose", () => {
     ["a Deque<ProducerBatch>", /Deque&lt;ProducerBatch&gt;/],
     [fence("text,hidelines=~", "~a", "b"), /<span hidden="">a\n<\/span>b\n/],
     [fence("text", "# highlight-next-line", "a", "b"), /<mark>a<\/mark>\nb\n/],
+    ["| a | b |\n| - | -: |\n| c | d |", /<td>c<\/td>\s*<td data-align="right">d</],
     ["- [x] a", /checkbox.*checked/],
     ["$a*b*c \\{$", /\$a\*b\*c \\\{\$/],
     ["kafka-topics.sh https://example.org", /<p>kafka-topics.sh <a /],

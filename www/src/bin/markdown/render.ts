@@ -23,6 +23,14 @@ function taskLists({ tokens }: StateCore): void {
       token.content = token.content.replace(/^\[([ x])\] /i, checkbox);
 }
 
+/** Moves a cell's alignment out of its `style` attribute, which a strict Content Security Policy ignores. */
+function cellAlignment({ tokens }: StateCore): void {
+  for (const cell of tokens.filter(({ type }) => type === "th_open" || type === "td_open")) {
+    const style = cell.attrGet("style");
+    if (style) cell.attrs = [["data-align", String(style).replace("text-align:", "")]];
+  }
+}
+
 /** Puts each table into an element that scrolls if the table is wider than the text. */
 function tableWrappers({ renderer }: MarkdownIt): void {
   renderer.rules["table_open"] = () => '<div class="table-wrapper"><table>\n';
@@ -45,6 +53,7 @@ export function render(source: Source, highlight: Highlight): { html: string; pl
 
   if (hasJsx) markdown.use(mdx);
   markdown.core.ruler.after("block", "task_lists", taskLists);
+  markdown.core.ruler.push("cell_alignment", cellAlignment);
   // Names such as `kafka-topics.sh` and `group.id` must not become links.
   markdown.linkify.set({ fuzzyLink: false });
   // Accept every address, since the author's HTML can have any too. The default refuses an SVG in a `data:` URL.
