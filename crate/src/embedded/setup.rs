@@ -85,14 +85,13 @@ impl Setup {
 
         let nodes = std::iter::once(controller).chain(brokers).collect();
 
-        let no_text = || Text { en: String::new(), zh: String::new() };
         Ok(Experiment {
             name: String::new(),
-            title: no_text(),
-            about: no_text(),
+            title: Text::default(),
+            about: Text::default(),
             seed: self.seed,
             focus: Focus { apis: DEFAULT_APIS.map(str::to_owned).into(), ..Focus::default() },
-            opening: Opening { at: Duration::ZERO, question: no_text(), asks: Vec::new() },
+            opening: Opening::default(),
             cluster: Cluster { nodes, features: BTreeMap::new(), rules_off: Vec::new() },
             topics: Vec::new(),
             links: Links { delay: LINK.delay, jitter: LINK.jitter, bytes_per_second: LINK.bytes_per_second },

@@ -14,7 +14,7 @@ use crate::script::program::{Program, StatementKind};
 use crate::script::{Client, Topic};
 
 /// A text in both of the book's languages.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub struct Text {
     pub en: String,
@@ -92,7 +92,7 @@ pub struct Focus {
 }
 
 /// The position at which the page opens, and the question that it asks there.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Opening {
     pub at: Duration,
     pub question: Text,

@@ -4,7 +4,7 @@ use steplog::experiment::ClientCommand::{Crash, Restart};
 use steplog::experiment::NodeCommand::{Isolate, Kill, Reconnect, Start};
 use steplog::experiment::TransactionControl::{Abort, Begin, Commit};
 use steplog::experiment::expression::Value;
-use steplog::experiment::{Experiment, RunMode};
+use steplog::experiment::{Experiment, RunMode, Text};
 
 use super::*;
 
@@ -98,6 +98,19 @@ fn an_exported_scenario_writes_the_same_records() {
     // An exported file can be changed and exported again.
     let mut copy = copy;
     compile(&copy.act(send("Producer", "orders", "again")).0.export_toml().unwrap());
+}
+
+#[test]
+fn a_changed_lesson_is_exported_without_its_question() {
+    for lesson in crate::all_lessons() {
+        let mut playground = Playground::of(lesson.clone());
+        playground.act(create_topic("one-more", 1, 1));
+
+        let exported = compile(&playground.0.export_toml().unwrap());
+        let opening = &exported.variants[0].experiment.opening;
+        assert_eq!(opening.question, Text::default(), "{}", lesson.name);
+        assert_eq!(opening.asks, [], "{}", lesson.name);
+    }
 }
 
 #[test]

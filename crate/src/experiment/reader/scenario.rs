@@ -19,7 +19,6 @@ use crate::experiment::{
     Topic, Variant,
 };
 use crate::message::message;
-use crate::node::Duration;
 use crate::ordered::BTreeMap;
 use crate::script::Names;
 use crate::script::program::Program;
@@ -175,7 +174,7 @@ impl<'a> Reader<'a> {
 
     /// Reads `[opening]`, which has the time at which the page opens, and the question that it asks there.
     fn opening(&self, root: &mut Section<'a>, facts: &[Fact]) -> Opening {
-        let mut opening = Opening { at: Duration::ZERO, question: untranslated(""), asks: Vec::new() };
+        let mut opening = Opening::default();
         let Some(mut section) = root.given("opening", |root, key| root.section(key, "[opening]")) else {
             return opening;
         };

@@ -27,7 +27,7 @@ use super::added_clients::consumer_source;
 use crate::experiment::writer::{duration, word};
 use crate::experiment::{
     Client, ClientKind, Control, Expected, Experiment, Fact, FactKind, Focus, INTERNAL_TOPIC_KEYS, NodeCommand,
-    Presentation, Source, Stream, Target, Text, Topic,
+    Opening, Presentation, Source, Stream, Target, Text, Topic,
 };
 use crate::node::{ConfigResource, Duration};
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -465,7 +465,8 @@ impl<'a> Export<'a> {
         self.declare_topics();
 
         let Export { mut experiment, scripts, operator, clock, faults, comments, .. } = self;
-        experiment.opening.question.en.clear();
+        // The opening question is about the experiment's facts, which are replaced below.
+        experiment.opening = Opening { at: experiment.opening.at, ..Opening::default() };
         // An empty focus shows every topic and node, including those that the reader has added.
         experiment.focus = Focus { apis: experiment.focus.apis, ..Focus::default() };
 
