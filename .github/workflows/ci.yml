@@ -23,8 +23,12 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 26
           cache: npm
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       # Keeps the compiled dependencies, and wasm-pack with its test runner.
       - uses: Swatinem/rust-cache@v2
       # The checkout belongs to another user than the container's.

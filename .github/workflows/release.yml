@@ -29,7 +29,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 26
       - run: npm run release -- ${{ matrix.asset }} ${{ matrix.options }} --tag "$GITHUB_REF_NAME"
         shell: bash
       - uses: actions/upload-artifact@v7

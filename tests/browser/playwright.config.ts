@@ -29,7 +29,8 @@ export default defineConfig({
     launchOptions: chromium ? { executablePath: chromium } : {},
   },
   webServer: {
-    command: `npx vite preview www --host 127.0.0.1 --port ${port} --strictPort`,
+    // Several checks serve the site at once, each on its own port.
+    command: `npx vite preview www --host 127.0.0.1 --port ${port} --strictPort --bypass-lock`,
     cwd: join(import.meta.dirname, "../.."),
     url: `http://127.0.0.1:${port}/`,
     reuseExistingServer: false,

@@ -35,7 +35,8 @@ const tests: typeof check = (...args) => ({ ...check(...args), counts: true });
 const nodeTests: typeof check = (name, files, ...needs) =>
   tests(name, `${typescript} --test --test-reporter=tap ${files}`, ...needs);
 const withEnv = (env: Record<string, string>, test: Check): Check => ({ ...test, env });
-const using = (tool: () => unknown, test: Check): Check => ({ ...test, tools: [tool] });
+const using = (tool: () => unknown, test: Check): Check => ({ ...test, tools: [tool, ...(test.tools ?? [])] });
+const usingBothJdks = (test: Check): Check => using(install.java, using(install.jdk17, test));
 const atLowPriority = (test: Check): Check => ({ ...test, hasLowPriority: true });
 const waiting = (test: Check): Check => ({ ...test, waits: true });
 const browserTests = (name: string, args: string, port: number, site: Check, env = {}): Check =>
@@ -132,7 +133,7 @@ const REST: Parts = {
   ].map(atLowPriority),
   browser: [browserTests("browser", "--project=rest", 4791, published)],
   // One file at a time: the first run fetches the jars.
-  java: [using(install.java, nodeTests("Java programs", `--test-concurrency=1 ${filesIn("tests/java")}`, native))].map(
+  java: [usingBothJdks(nodeTests("Java programs", `--test-concurrency=1 ${filesIn("tests/java")}`, native))].map(
     waiting,
   ),
   real: [...quick.real, nodeTests("cleanup after signals", "tests/support/signals.test.mjs")].map(waiting),
@@ -184,8 +185,7 @@ const RELEASE: Parts = {
     check("wasm with the standard maps", "cargo check --lib --target wasm32-unknown-unknown"),
   ].map((one) => using(install.crossTargets, one)),
   "random-java": [
-    using(
-      install.java,
+    usingBothJdks(
       tests(
         "300 random Java programs",
         `${typescript} --test-reporter=tap tests/java/compiler.test.ts 300 1000`,

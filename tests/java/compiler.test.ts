@@ -8,6 +8,7 @@ import { describe, test } from "node:test";
 
 import { root } from "../../www/scripts/root.mjs";
 import { steplog } from "../support/binary.mjs";
+import { jdk17 } from "../support/install.mjs";
 import { temporaryDirectory } from "../support/processes.mjs";
 import { QUICK_JVM, libraries } from "./libraries.js";
 import { mutate } from "./mutation.js";
@@ -17,8 +18,9 @@ const [count = 10, firstSeed = 0] = process.argv.slice(2).map(Number);
 const seeds = Array.from({ length: count }, (_, index) => firstSeed + index);
 const directory = temporaryDirectory("compiler");
 const read = (path: string): string => readFileSync(join(root, "tests/java", path), "utf8");
+const jdk = jdk17();
 const java = (...args: string[]): string =>
-  execFileSync("java", [...QUICK_JVM, "-Dfile.encoding=UTF-8", ...args], { encoding: "utf8", maxBuffer: 1 << 28 });
+  execFileSync(jdk.java, [...QUICK_JVM, "-Dfile.encoding=UTF-8", ...args], { encoding: "utf8", maxBuffer: 1 << 28 });
 
 /** From the catalog, so that a new wording cannot hide it. */
 const INTERPRETER_FAILED =
@@ -75,7 +77,7 @@ test("javac accepts the whole file of each fragment", () => {
   const out = join(directory, "fragments");
   for (const name of readdirSync(fragments)) execFileSync(steplog, ["java", join(fragments, name), "--out", out]);
   assert.deepEqual(readdirSync(out), ["ConsumerMain.java", "FirstPartition.java", "Send.java", "Transaction.java"]);
-  execFileSync("javac", ["-encoding", "UTF-8", "-cp", libraries, ...readdirSync(out).map((name) => join(out, name))]);
+  execFileSync(jdk.javac, ["-encoding", "UTF-8", "-cp", libraries, ...readdirSync(out).map((name) => join(out, name))]);
 });
 
 test("random programs print what they print on a JVM", async () => {

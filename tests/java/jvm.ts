@@ -1,4 +1,4 @@
-// Runs the programs of tests/java/programs on a real JVM, which is the oracle of our interpreter.
+// Runs the programs of tests/java/programs on a real JVM of Java 17, which is the oracle of our interpreter.
 import assert from "node:assert/strict";
 import { execFile, execFileSync } from "node:child_process";
 import { readdirSync } from "node:fs";
@@ -6,10 +6,12 @@ import { basename, join } from "node:path";
 import { promisify } from "node:util";
 
 import { root } from "../../www/scripts/root.mjs";
+import { jdk17 } from "../support/install.mjs";
 import { temporaryDirectory } from "../support/processes.mjs";
 import { QUICK_JVM, libraries } from "./libraries.js";
 
 const PROGRAM_MS_MAX = 180_000;
+const { java } = jdk17();
 const sources = join(root, "tests/java/programs");
 const classes = temporaryDirectory("jvm");
 
@@ -31,12 +33,12 @@ export function compileEach(names: string[]): void {
   // javac finds Checks.java on the class path.
   const classPath = `${libraries}:${join(root, "tests/java")}`;
   const args = [...QUICK_JVM, join(root, "tests/java/CompileEach.java"), classPath, ...pairs];
-  execFileSync("java", args, { stdio: "inherit" });
+  execFileSync(java, args, { stdio: "inherit" });
 }
 
 /** The standard output of a compiled program. Only a Kafka program uses `address`. */
 export async function run(name: string, address = ""): Promise<string> {
   const properties = ["-Dfile.encoding=UTF-8", "-Duser.timezone=UTC", `-Dbootstrap.servers=${address}`];
   const args = [...QUICK_JVM, ...properties, "-cp", `${join(classes, name)}:${libraries}`, basename(name)];
-  return (await promisify(execFile)("java", args, { timeout: PROGRAM_MS_MAX })).stdout;
+  return (await promisify(execFile)(java, args, { timeout: PROGRAM_MS_MAX })).stdout;
 }

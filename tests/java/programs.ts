@@ -68,11 +68,11 @@ export function generate(experiment: string, knobs: string[] = []): Program[] {
     });
 }
 
-/** One run of javac. A warning fails too. */
+/** One run of javac, for the oldest Java that the programs promise to run on. A warning fails too. */
 export function compile(programs: Pick<Program, "file">[]): void {
   const list = join(directory, "sources.txt");
   writeFileSync(list, programs.map(({ file }) => JSON.stringify(file)).join("\n"));
-  const options = ["-encoding", "UTF-8", "-proc:none", "-Xlint:deprecation,removal,unchecked", "-Werror"];
+  const options = ["--release", "17", "-proc:none", "-Xlint:deprecation,removal,unchecked", "-Werror"];
   const jvm = QUICK_JVM.map((flag) => `-J${flag}`);
   const javac = spawnSync("javac", [...jvm, ...options, "-cp", libraries, "-d", classes, `@${list}`], {
     encoding: "utf8",

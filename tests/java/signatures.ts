@@ -5,6 +5,7 @@ import { join } from "node:path";
 
 import { root } from "../../www/scripts/root.mjs";
 import { mavenJar } from "../clients/installed.mjs";
+import { jdk17 } from "../support/install.mjs";
 import { oracleHome, temporaryDirectory } from "../support/processes.mjs";
 import { QUICK_JVM, libraries } from "./libraries.js";
 
@@ -24,15 +25,16 @@ const sources = readdirSync(library, { recursive: true, encoding: "utf8" })
   .filter((file) => file.endsWith(".java"))
   .map((file) => join(library, file));
 
+const jdk = jdk17();
 const here = join(root, "tests/java");
 const classes = temporaryDirectory("signatures");
 const programs = ["Signatures.java", "Absent.java"].map((name) => join(here, name));
 const jvm = QUICK_JVM.map((flag) => `-J${flag}`);
-execFileSync("javac", [...jvm, "-encoding", "UTF-8", "-cp", libraries, "-d", classes, ...programs]);
+execFileSync(jdk.javac, [...jvm, "-encoding", "UTF-8", "-cp", libraries, "-d", classes, ...programs]);
 
 function java(...args: string[]): string {
   const classPath = [classes, libraries, join(oracleHome(), "libs/kafka_2.13-4.3.0.jar")].join(":");
-  return execFileSync("java", [...QUICK_JVM, "-cp", classPath, ...args, ...sources], { encoding: "utf8" });
+  return execFileSync(jdk.java, [...QUICK_JVM, "-cp", classPath, ...args, ...sources], { encoding: "utf8" });
 }
 
 /** Of the library with these further files. */

@@ -69,7 +69,7 @@ export async function run(cwd: string, program: string, ...args: string[]): Prom
 export const npm = (cwd: string, ...args: string[]): Promise<string> => run(cwd, "npm", ...args);
 
 export const tsc = (cwd: string, ...args: string[]): Promise<string> =>
-  run(cwd, "node", join(root, "node_modules/typescript/bin/tsc"), "--skipDefaultLibCheck", ...args);
+  run(cwd, "node", join(root, "node_modules/@typescript/native/bin/tsc"), "--skipDefaultLibCheck", ...args);
 
 export const steplog = (cwd: string, ...args: string[]): Promise<Result> => start(cwd, "node", bin, ...args).ended;
 

@@ -90,7 +90,7 @@ export const SITES: Site[] = [
   },
   {
     name: "Starlight",
-    packages: ["@astrojs/starlight@0.37.7", "astro@5.18.2"],
+    packages: ["@astrojs/starlight@0.43.3", "astro@7.5.8"],
     files: ({ chapter, experiment }) => ({
       "src/content.config.mjs": `import { docsLoader } from "@astrojs/starlight/loaders";
         import { docsSchema } from "@astrojs/starlight/schema";
@@ -105,7 +105,7 @@ export const SITES: Site[] = [
   },
   {
     name: "Next.js",
-    packages: ["next@16.5.3", "@next/mdx@16.5.3", "@mdx-js/loader@3.1.1", ...REACT],
+    packages: ["next@16.5.3", "@next/mdx@16.5.3", "@mdx-js/loader@3.2.1", ...REACT],
     files: ({ chapter, experiment }) => ({
       "next.config.mjs": `import mdx from "@next/mdx";
         export default mdx()({ output: "export", pageExtensions: ["jsx", "mdx"] });`,
@@ -119,7 +119,7 @@ export const SITES: Site[] = [
   {
     name: "Vite with React",
     heading: "Vite and webpack",
-    packages: ["vite@8.3.4", ...REACT],
+    packages: ["vite@8.4.6", ...REACT],
     files: ({ chapter, experiment, snippet }) => ({
       "index.html": `${HEAD}<script type="module" src="main.jsx"></script>${snippet("html")}`,
       "main.jsx": `${snippet("js")}
@@ -135,7 +135,7 @@ export const SITES: Site[] = [
   {
     name: "webpack",
     heading: "Vite and webpack",
-    packages: ["webpack@5.114.3", "webpack-cli@7.3.4"],
+    packages: ["webpack@5.114.6", "webpack-cli@8.1.0"],
     files: ({ chapter, experiment, snippet }) => ({
       "src/index.js": `${snippet("js")}document.querySelector("main").innerHTML = ${JSON.stringify(htmlOf(chapter))};`,
       "dist/index.html": `${HEAD}<script defer src="main.js"></script>${snippet("html")}`,

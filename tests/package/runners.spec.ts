@@ -35,9 +35,9 @@ for (const version of [29, 30])
     for (const environment of ["node", "jsdom"]) await expectJestPasses(directory, `--env=${environment}`);
   });
 
-for (const version of [3, 4])
+for (const version of [3, 5])
   test(`Vitest ${version} runs a cluster under Node and jsdom, also with fake timers @long`, async () => {
-    const directory = await projectWith(`vitest@${version}`, "jsdom@26");
+    const directory = await projectWith(`vitest@${version}`, "jsdom@31");
     for (const environment of ["node", "jsdom"])
       for (const when of ["none", ...ORDERS]) {
         writeFileSync(join(directory, ".env"), `FAKE_TIMERS=${when}`);
@@ -65,7 +65,7 @@ test("CommonJS TypeScript compiles and runs", async () => {
   cpSync(join(import.meta.dirname, "consumer/commonjs.ts"), join(directory, "use.ts"));
   for (const module of ["preserve --noEmit", "node16 --noEmit", "commonjs"])
     expect(await tsc(directory, ...`use.ts --strict --target es2022 --module ${module}`.split(" ")), module).toBe("");
-  // As Node 22.11 and earlier, which cannot require an ES module.
+  // As in a test runner that cannot require an ES module.
   expect(await run(directory, "node", "--no-experimental-require-module", "use.js")).toBe("first\n");
 });
 

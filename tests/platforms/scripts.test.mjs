@@ -62,7 +62,8 @@ test("without apt, the message says what to install", () => {
     ["kcat", /^Missing: kcat\. .*brew install kcat/],
     ["chromedriver", /^Missing: ChromeDriver\. .*set CHROMEDRIVER/],
     ["chromium", /^Missing: Chromium.* set CHROME_BIN/, { platform: "win32" }],
-    ["java", /^Missing: a JDK\. Install JDK 17/, { platform: "linux" }],
+    ["java", /^Missing: a JDK\. Install JDK 25/, { platform: "linux" }],
+    ["jdk17", /^JDK_17_HOME=\/nowhere has no javac of JDK 17/, { JDK_17_HOME: "/nowhere" }],
   ]) {
     const { status, stderr } = call("install.mjs", `${tool}()`, options);
     assert.equal(status, 3, stderr);

@@ -197,8 +197,8 @@ proptest! {
         for (operation, key, value) in steps {
             prop_assert_eq!(apply!(map, set, operation, key, value), apply!(std_map, std_set, operation, key, value));
         }
-        let bytes = postcard::to_allocvec(&std_map).unwrap();
-        prop_assert_eq!(&postcard::to_allocvec(&map).unwrap(), &bytes);
+        let bytes = postcard::to_vec(&std_map).unwrap();
+        prop_assert_eq!(&postcard::to_vec(&map).unwrap(), &bytes);
         prop_assert_eq!(postcard::from_bytes::<sorted::BTreeMap<u8, u16>>(&bytes).unwrap(), map);
         prop_assert_eq!(std_set.into_iter().rev().collect::<sorted::BTreeSet<u8>>(), set);
     }

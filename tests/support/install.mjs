@@ -1,4 +1,5 @@
 // Installs the tools that only tests need. Each function installs only what is missing.
+import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 
 import { root } from "../../www/scripts/root.mjs";
@@ -6,7 +7,7 @@ import { install, rustTargets, version } from "../../www/scripts/toolchain.mjs";
 import { findChromedriver, findChromium, findFirefox, findWebKitDriver } from "./browsers.mjs";
 import { exitUnsupported, findOnPath, isLinux, isRoot, requireLinux } from "./platform.mjs";
 
-const WASM_BINDGEN = "0.2.130"; // the same as in Cargo.toml: the runner and the library must agree
+const WASM_BINDGEN = "0.2.132"; // the same as in Cargo.toml: the runner and the library must agree
 
 /** `elsewhere` says how to install it on a system without apt. */
 function apt(what, packages, elsewhere) {
@@ -59,7 +60,7 @@ export function otherBrowsers() {
 }
 
 /** Pinned, because a newer release can need crates that a registry's mirror lacks. */
-const WASM_PACK = "0.15.1";
+const WASM_PACK = "0.15.2";
 
 /** Optimizing the tools would take longer than it saves. */
 const CARGO_INSTALL = "cargo install --debug --config profile.dev.debug=false --target-dir target/tools".split(" ");
@@ -120,7 +121,25 @@ export function strace() {
 /** A JDK and Maven: for Apache Kafka and its Java client. */
 export function java() {
   requireLinux("This suite", "tests/oracle/kafka, the shell script that runs Apache Kafka");
-  if (!version("javac", "-version"))
-    apt("a JDK", ["openjdk-17-jdk-headless"], "Install JDK 17 or later, with javac on PATH.");
+  if (javaReleaseOf("javac") < 25)
+    apt("a JDK", ["openjdk-25-jdk-headless"], "Install JDK 25 or later, with javac on PATH.");
   if (!version("mvn")) apt("Maven", ["maven"], "Install Maven, with mvn on PATH.");
+}
+
+/** Returns the programs of JDK 17. The interpreter implements that release, and later ones print some values otherwise. */
+export function jdk17() {
+  const debianHome = `/usr/lib/jvm/java-17-openjdk-${process.arch === "x64" ? "amd64" : process.arch}`;
+  const home = process.env.JDK_17_HOME ?? debianHome;
+  const programs = { java: join(home, "bin/java"), javac: join(home, "bin/javac") };
+  if (javaReleaseOf(programs.javac) === 17) return programs;
+
+  if (home !== debianHome) exitUnsupported(`JDK_17_HOME=${home} has no javac of JDK 17. Correct it, or unset it.`);
+  apt("JDK 17", ["openjdk-17-jdk-headless"], "Install it, and set JDK_17_HOME to its directory.");
+  return programs;
+}
+
+/** 0 if there is no such program. */
+function javaReleaseOf(javac) {
+  const [, release = 0] = /^javac (\d+)/m.exec(spawnSync(javac, ["-version"], { encoding: "utf8" }).stdout) ?? [];
+  return Number(release);
 }

@@ -2,7 +2,7 @@
 import { readFileSync, readdirSync } from "node:fs";
 import { test } from "node:test";
 import { gunzipSync, inflateRawSync } from "node:zlib";
-// Node 20 has no assertion like `toMatchObject`.
+// Unlike `assert.partialDeepStrictEqual`, `toMatchObject` notices an extra element of an array.
 import { expect } from "@playwright/test";
 
 import * as engine from "../../www/pkg/steplog.js";

@@ -1,12 +1,13 @@
 //! The style of the command line's tables: space-separated columns, a rule below the headings, no trailing spaces.
 
-use comfy_table::{ColumnConstraint, ContentArrangement, Table, Width};
+use comfy_table::{ColumnConstraint, ContentArrangement, LineStyle, Table, TableStyle, Width};
+
+const STYLE: TableStyle = TableStyle::new().header_separator(LineStyle::none().fill('─').junction('─'));
 
 pub(crate) fn new(headings: &[&str]) -> Table {
-    // A preset has one character for each kind of border. Only those of the rule below the headings are set.
     let mut table = Table::new();
     table
-        .load_preset("     ──            ")
+        .load_style(STYLE)
         .set_content_arrangement(ContentArrangement::Dynamic)
         .set_header(headings);
     table

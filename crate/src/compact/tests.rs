@@ -58,8 +58,8 @@ proptest! {
             assert_same!(maps, |map| (map.len(), map.get(&key), map.last_key_value(), Vec::from_iter(map.iter())));
             assert_same!(maps, |map| (Vec::from_iter(map.range(range)), Vec::from_iter(map.range(range).rev())));
         }
-        assert_same!(maps, |map| (format!("{map:?}"), postcard::to_allocvec(map).unwrap()));
-        prop_assert_eq!(postcard::from_bytes(&postcard::to_allocvec(&maps.1).unwrap()), Ok(maps.0));
+        assert_same!(maps, |map| (format!("{map:?}"), postcard::to_vec(map).unwrap()));
+        prop_assert_eq!(postcard::from_bytes(&postcard::to_vec(&maps.1).unwrap()), Ok(maps.0));
     }
 
     #[test]
@@ -68,7 +68,7 @@ proptest! {
         for item in items {
             assert_same!(sets, |set| (set.insert(item), set.remove(&(item / 4)), set.range(item..).nth(1)));
         }
-        assert_same!(sets, |set| (format!("{set:?}"), postcard::to_allocvec(set).unwrap()));
-        prop_assert_eq!(postcard::from_bytes(&postcard::to_allocvec(&sets.1).unwrap()), Ok(sets.0));
+        assert_same!(sets, |set| (format!("{set:?}"), postcard::to_vec(set).unwrap()));
+        prop_assert_eq!(postcard::from_bytes(&postcard::to_vec(&sets.1).unwrap()), Ok(sets.0));
     }
 }

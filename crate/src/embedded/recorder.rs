@@ -80,7 +80,7 @@ pub(super) fn active_recorder(recorder: &mut Option<Recorder>) -> Option<&mut Re
 
 /// Serializes plain data, which cannot fail.
 fn encode(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_allocvec(value).unwrap_or_default()
+    postcard::to_vec(value).unwrap_or_default()
 }
 
 impl Recorder {

@@ -380,13 +380,13 @@ impl Lesson {
     /// The compiled form: a magic number, the format version, and the lesson in postcard's encoding. The Chinese texts
     /// of its warnings may follow.
     pub fn to_bytes(&self) -> Vec<u8> {
-        let header = [MAGIC.as_slice(), &FORMAT_VERSION.to_be_bytes()].concat();
+        let mut bytes = [MAGIC.as_slice(), &FORMAT_VERSION.to_be_bytes()].concat();
         // postcard fails only on sequences of unknown length, and no field is one.
-        let bytes = postcard::to_extend(self, header).unwrap_or_default();
-        if self.chinese_warnings.is_empty() {
-            return bytes;
+        postcard::to_extend(self, &mut bytes).unwrap_or_default();
+        if !self.chinese_warnings.is_empty() {
+            postcard::to_extend(&self.chinese_warnings, &mut bytes).unwrap_or_default();
         }
-        postcard::to_extend(&self.chinese_warnings, bytes).unwrap_or_default()
+        bytes
     }
 
     pub fn from_bytes(bytes: &[u8]) -> Result<Lesson, DecodeLessonError> {

@@ -257,7 +257,7 @@ impl Experiment {
     /// The compiled form, which the page fetches.
     pub fn to_bytes(&self) -> Vec<u8> {
         // postcard fails only on sequences of unknown length, and no field is one.
-        postcard::to_allocvec(self).unwrap_or_default()
+        postcard::to_vec(self).unwrap_or_default()
     }
 
     pub fn from_bytes(bytes: &[u8]) -> Result<Experiment, NotAnExperiment> {

@@ -180,7 +180,9 @@ pub(crate) fn decode(bytes: &[u8]) -> Option<Vec<(i64, ProducerState)>> {
     if !is_valid {
         return None;
     }
-    entries.chunks_exact(ENTRY_BYTES).map(decode_entry).collect()
+
+    let (entries, _) = entries.as_chunks::<ENTRY_BYTES>();
+    entries.iter().map(|entry| decode_entry(entry)).collect()
 }
 
 /// Decodes one producer's id and state.

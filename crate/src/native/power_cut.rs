@@ -38,10 +38,10 @@ impl FlushLog {
         };
 
         let number = |bytes: &[u8]| bytes.first_chunk().map_or(0, |bytes| u64::from_le_bytes(*bytes));
-        let entries = bytes
-            .chunks_exact(ENTRY_BYTES)
-            .map(|entry| entry.split_at(ENTRY_BYTES / 2));
+        let (entries, _) = bytes.as_chunks::<ENTRY_BYTES>();
         Ok(entries
+            .iter()
+            .map(|entry| entry.split_at(ENTRY_BYTES / 2))
             .map(|(inode, flushed)| (number(inode), number(flushed)))
             .collect())
     }

@@ -255,18 +255,20 @@ struct HashFlavor<'h>(&'h mut TraceHash);
 
 impl postcard::ser_flavors::Flavor for HashFlavor<'_> {
     type Output = ();
+    type PushError = !;
+    type FinalizeError = !;
 
-    fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
+    fn try_push(&mut self, byte: u8) -> Result<(), !> {
         self.0.word(u64::from(byte));
         Ok(())
     }
 
-    fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
+    fn try_extend(&mut self, bytes: &[u8]) -> Result<(), !> {
         self.0.bytes(bytes);
         Ok(())
     }
 
-    fn finalize(self) -> postcard::Result<()> {
+    fn finalize(self) -> Result<(), !> {
         Ok(())
     }
 }

@@ -230,7 +230,7 @@ pub fn is_path_query(query: &str, exists: bool) -> bool {
 #[wasm_bindgen]
 pub fn summarize(sources: Ts<BuiltInSources>) -> Result<Vec<u8>> {
     let summaries = Catalog { experiments: &sources.to_rust()?.0 }.summaries()?;
-    Ok(postcard::to_allocvec(&summaries).map_err(Message::verbatim)?)
+    Ok(postcard::to_vec(&summaries).map_err(Message::verbatim)?)
 }
 
 /// Runs `steplog list`. `words_file` is the text of book/search.toml. If `query` is a path, `compiled` is its lesson.

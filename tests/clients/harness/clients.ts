@@ -1,6 +1,6 @@
 // The client matrix: how to start each client's group member and transactional pipeline.
 import { join } from "node:path";
-import { CONFLUENT_KAFKA_WITH_SHARE, VERSIONS, goProgram, javaClientClassPath, pythonWith } from "../installed.mjs";
+import { VERSIONS, goProgram, javaClientClassPath, pythonWith } from "../installed.mjs";
 import { compile, java, mavenClassPath } from "./java.ts";
 import type { Command } from "./program.ts";
 
@@ -59,11 +59,7 @@ export const ROUND_TRIPS: Record<string, () => Command> = {
 
 export const SHARE_MEMBERS: Record<string, () => Command> = {
   "kafka-clients 4.3.0": () => java(compile("java-share", javaClientClassPath("4.3.0")), "ShareMember"),
-  "confluent-kafka": () => [
-    pythonWith("confluent-kafka", CONFLUENT_KAFKA_WITH_SHARE),
-    "-u",
-    source("python/share_member.py"),
-  ],
+  "confluent-kafka": () => [pythonWith("confluent-kafka"), "-u", source("python/share_member.py")],
   "franz-go": () => [goProgram("franz"), "share-member"],
 };
 

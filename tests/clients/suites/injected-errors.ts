@@ -6,12 +6,12 @@ import { compile, java } from "../harness/java.ts";
 import { type Command, Program, killPrograms, run } from "../harness/program.ts";
 import type { Context } from "../harness/suite.ts";
 import { produce } from "../harness/topics.ts";
-import { CONFLUENT_KAFKA_WITH_SHARE, javaClientClassPath, pythonWith } from "../installed.mjs";
+import { javaClientClassPath, pythonWith } from "../installed.mjs";
 
 export const APPLICATIONS = {
   "kafka-clients 4.3.0": (): Command => java(compile("java-errors", javaClientClassPath("4.3.0")), "Application"),
   "confluent-kafka": (): Command => [
-    pythonWith("confluent-kafka", CONFLUENT_KAFKA_WITH_SHARE),
+    pythonWith("confluent-kafka"),
     "-u",
     join(import.meta.dirname, "../python/application.py"),
   ],

@@ -151,10 +151,10 @@ fn another_implementation_agrees_on_random_messages_of_every_version_it_knows() 
         agree::<configs::ListConfigResourcesRequest, theirs::ListConfigResourcesRequest>(rng),
         agree::<configs::ListConfigResourcesResponse, theirs::ListConfigResourcesResponse>(rng),
     ];
-    // All of ours but ListOffsets 11, InitProducerIdRequest 6 and BrokerHeartbeat 2, which it does not know.
+    // All of ours but InitProducerIdRequest 6, which it does not know.
     assert_eq!(
         versions,
-        [11, 11, 15, 15, 10, 10, 14, 14, 5, 5, 6, 6, 6, 7, 5, 5, 2, 2, 1, 1, 6, 6, 4, 4, 4, 4, 3, 3, 2, 2, 2, 2]
+        [11, 11, 15, 15, 11, 11, 14, 14, 5, 5, 6, 6, 6, 7, 5, 5, 3, 3, 1, 1, 6, 6, 4, 4, 4, 4, 3, 3, 2, 2, 2, 2]
     );
 }
 
@@ -227,10 +227,10 @@ fn another_implementation_agrees_on_admin_messages() {
             rng,
         ),
     ];
-    // All of ours but DescribeLogDirs 5 and AddRaftVoter 1, which it does not know.
+    // It knows all of ours.
     let expected = [
-        7, 7, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 2, 2, 4, 4, 3, 3, 3, 3, 2, 2, 2, 2, 3, 3, 3, 3, 2, 2, 1, 1, 2, 2, 2,
-        2, 1, 1, 1, 1, 3, 3, 3, 3, 3, 3, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1,
+        7, 7, 2, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 2, 2, 5, 5, 3, 3, 3, 3, 2, 2, 2, 2, 3, 3, 3, 3, 2, 2, 1, 1, 2, 2, 2,
+        2, 1, 1, 1, 1, 3, 3, 3, 3, 3, 3, 1, 1, 2, 2, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1,
     ];
     assert_eq!(versions, expected);
 }

@@ -10,9 +10,9 @@ const en = {
   invalidAddress: "This page's data-step-download is ignored: it must be an http(s) or relative address.",
 
   install:
-    "You need Node 20.19 or later, and bash. In a new folder, install steplog and its native broker. Install it only from this address: it is not on the npm registry.",
+    "You need Node 26 or later, and bash. In a new folder, install steplog and its native broker. Install it only from this address: it is not on the npm registry.",
   installFiles:
-    "You need Node 20.19 or later, and bash. From this address, download steplog and the native package for your system into a new folder, and install both. It is not on the npm registry.",
+    "You need Node 26 or later, and bash. From this address, download steplog and the native package for your system into a new folder, and install both. It is not on the npm registry.",
   saveFiles: "Save these files in that folder.",
   checkChapter:
     "Save the following in that folder. It has this block and what comes before it, with your edits. The command runs them on real broker processes, and says whether each has passed. Add `--json` to see their output.",
@@ -56,9 +56,9 @@ const zh: typeof en = {
   invalidAddress: "本页的 data-step-download 已被忽略：它必须是 http(s) 地址或相对地址。",
 
   install:
-    "需要 Node 20.19 或更高版本，以及 bash。在一个新目录中安装 steplog 和它的原生 broker。请只从这个地址安装：它没有发布到 npm 仓库。",
+    "需要 Node 26 或更高版本，以及 bash。在一个新目录中安装 steplog 和它的原生 broker。请只从这个地址安装：它没有发布到 npm 仓库。",
   installFiles:
-    "需要 Node 20.19 或更高版本，以及 bash。从下面的地址把 steplog 和适合你系统的原生包下载到一个新目录，然后安装。它没有发布到 npm 仓库。",
+    "需要 Node 26 或更高版本，以及 bash。从下面的地址把 steplog 和适合你系统的原生包下载到一个新目录，然后安装。它没有发布到 npm 仓库。",
   saveFiles: "把这些文件保存到该目录。",
   checkChapter:
     "把下面的文件保存到该目录，其中有这个代码块、它之前的内容和你的修改。命令会在真实的 broker 进程上运行它们，并报告每个代码块是否通过。加上 `--json` 可以查看输出。",

@@ -1,6 +1,5 @@
 //! `steplog lab`: serves the site, runs the page's scenarios on real processes, and with `--listen` serves a cluster.
 
-use std::convert::Infallible;
 use std::io::{ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
@@ -76,7 +75,7 @@ pub fn execute(
 
         let result = tokio::select! {
             result = server.serve(listener, signals) => result,
-            Some(never) = serve_brokers(host) => match never {},
+            never = serve_brokers(host) => never,
         };
         result.map_err(|error| Outcome::failed("cannot accept connections", error))
     })
@@ -102,13 +101,14 @@ fn start_brokers(addresses: &AddressOptions, set: &[String], topics: Vec<NewTopi
     })
 }
 
-/// Prints the brokers' addresses and serves them for ever. Without a host, it returns at once.
-async fn serve_brokers(host: Option<Host>) -> Option<Infallible> {
-    let host = host?;
+/// Prints the brokers' addresses and serves them for ever. Without a host, it only waits.
+async fn serve_brokers(host: Option<Host>) -> ! {
+    let Some(host) = host else { std::future::pending().await };
+
     let addresses: Vec<String> = host.addresses().values().map(ToString::to_string).collect();
     let _ = writeln!(std::io::stderr(), "{LIVE_NOTICE}");
     print(&format!("ready {}\n", addresses.join(",")));
-    Some(host.run().await)
+    host.run().await
 }
 
 /// The directory of the built site: the one given with `--site`, or else the one in the source tree of this build.

@@ -8,7 +8,6 @@ mod files;
 pub(super) mod live;
 mod runs;
 
-use std::convert::Infallible;
 use std::io;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -98,7 +97,7 @@ impl LabServer {
             let server = Arc::clone(self);
             let service = service_fn(move |request| {
                 let server = server.clone();
-                async move { Ok::<_, Infallible>(server.respond(request).await) }
+                async move { Ok::<_, !>(server.respond(request).await) }
             });
             let connection = http1::Builder::new()
                 .timer(TokioTimer::new())

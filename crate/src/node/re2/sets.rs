@@ -59,10 +59,8 @@ impl CharacterSet {
 
     /// Reads a set in which each two ASCII characters are the first and the last of a range, such as `09AZ`.
     pub fn of_pairs(pairs: &str) -> CharacterSet {
-        let ranges = pairs
-            .as_bytes()
-            .chunks_exact(2)
-            .map(|pair| (pair[0].into(), pair[1].into()));
+        let (pairs, _) = pairs.as_bytes().as_chunks();
+        let ranges = pairs.iter().map(|&[first, last]| (first.into(), last.into()));
         CharacterSet(ranges.collect())
     }
 

@@ -11,7 +11,6 @@ mod socket;
 mod startup;
 
 use std::collections::BTreeMap;
-use std::convert::Infallible;
 use std::io::{self, Write};
 use std::sync::Arc;
 
@@ -117,7 +116,7 @@ impl Host {
         Endpoints(self.sender.clone())
     }
 
-    pub async fn run(mut self) -> Infallible {
+    pub async fn run(mut self) -> ! {
         let mut messages = Vec::new();
         loop {
             let now = self.follow_clocks();
