@@ -135,7 +135,13 @@ test("the list has the lessons in learning order, then the exercises and every o
 
 test("only one stylesheet blocks a chapter's rendering, and its own script is small", async ({ page, request }) => {
   await page.goto("/book/en/acks.html");
-  await expect(page.locator('head link[rel="stylesheet"]')).toHaveCount(1);
+  const blocking = await page.evaluate(() =>
+    performance
+      .getEntriesByType("resource")
+      .filter((entry) => "renderBlockingStatus" in entry && entry.renderBlockingStatus === "blocking")
+      .map(({ name }) => name),
+  );
+  expect(blocking).toEqual([expect.stringMatching(/\.css$/)]);
   await expect(page.locator('script:not([type="module"])')).toHaveCount(0);
   const script = await page.locator('script[src*="book-"]').evaluate((script: HTMLScriptElement) => script.src);
   expect((await (await request.get(script)).body()).length).toBeLessThan(6000);

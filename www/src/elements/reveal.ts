@@ -13,6 +13,8 @@ const GAP_PX = 8;
 const STILL_FRAMES = 4;
 /** Ends the wait on a page that never comes to rest. */
 const FRAMES_MAX = 120;
+/** Ends the scrolling on a page that keeps growing. */
+const SCROLLS_MAX = 3;
 export const READER_INPUTS = ["wheel", "touchstart", "pointerdown", "keydown"];
 
 /** The lab that was last asked to be revealed. */
@@ -23,14 +25,23 @@ export async function revealIfLinked(lab: StepLab): Promise<void> {
   await documentParsed();
   if (!lab.isConnected || labsAround(lab).find(isLinked) !== lab) return;
 
+  const isUndisturbed = await withoutReaderInput(Promise.all([reveal(lab, "instant"), lab.loadNow()]));
+  // Meanwhile a router may have scrolled to the top, and the content above may have grown.
+  if (isUndisturbed) await reveal(lab, "instant");
+}
+
+/** Waits for `task`. Returns whether the reader has left the page alone in that time. */
+async function withoutReaderInput(task: Promise<unknown>): Promise<boolean> {
   const watching = new AbortController();
   for (const type of READER_INPUTS)
     addEventListener(type, () => watching.abort(), { signal: watching.signal, capture: true, passive: true });
 
-  await Promise.all([reveal(lab, "instant"), lab.loadNow()]);
-  // Meanwhile a router may have scrolled to the top, and the content above may have grown.
-  if (!watching.signal.aborted) await reveal(lab, "instant");
-  watching.abort();
+  try {
+    await task;
+    return !watching.signal.aborted;
+  } finally {
+    watching.abort();
+  }
 }
 
 function isLinked(lab: StepLab): boolean {
@@ -44,13 +55,10 @@ function isLinked(lab: StepLab): boolean {
 
 /** Brings the lab into view, with its top below the host's header. */
 export async function reveal(lab: Element, behavior: ScrollBehavior): Promise<void> {
-  const { top, bottom } = lab.getBoundingClientRect();
   latest = lab;
-  // A lab that is in view is left alone, because inside an iframe `scrollIntoView` also scrolls the parent page.
-  if (top < 0 || bottom > innerHeight + 1) lab.scrollIntoView({ block: "nearest", behavior });
+  await scrollTo(lab, behavior);
 
   // Some headers appear only once the page has scrolled.
-  await scrollingEnded(lab);
   const headerEdge = headerBottom(lab);
   const scrolled = lab.getBoundingClientRect();
   const coveredPx = headerEdge - scrolled.top;
@@ -60,6 +68,20 @@ export async function reveal(lab: Element, behavior: ScrollBehavior): Promise<vo
 
   const gapPx = headerEdge > 0 ? GAP_PX : 0;
   scrollerOf(lab).scrollBy({ top: -coveredPx - gapPx, behavior });
+}
+
+/** Text that is laid out only when it comes into view moves the lab during a scroll, so one may not be enough. */
+async function scrollTo(lab: Element, behavior: ScrollBehavior): Promise<void> {
+  for (let scrolls = 0; scrolls < SCROLLS_MAX; scrolls++) {
+    const { top, bottom } = lab.getBoundingClientRect();
+    // A lab that is in view is left alone, because inside an iframe `scrollIntoView` also scrolls the parent page.
+    if (top < 0 || bottom > innerHeight + 1) lab.scrollIntoView({ block: "nearest", behavior });
+
+    const pageHeight = document.documentElement.scrollHeight;
+    const isUndisturbed = await withoutReaderInput(scrollingEnded(lab));
+    const hasPageChanged = document.documentElement.scrollHeight !== pageHeight;
+    if (!hasPageChanged || !isUndisturbed || latest !== lab) return;
+  }
 }
 
 async function scrollingEnded(element: Element): Promise<void> {
