@@ -117,7 +117,7 @@ async function* linesOf(socket: Socket): AsyncGenerator<string> {
   const lines = createInterface({ input: socket });
   let lineBytes = 0;
   socket.on("error", () => {}).on("close", () => lines.close());
-  socket.on("data", (bytes) => {
+  socket.on("data", (bytes: Buffer) => {
     lineBytes = bytes.includes(LINE_FEED) ? 0 : lineBytes + bytes.length;
     if (lineBytes > LINE_BYTES_MAX) socket.destroy();
   });

@@ -213,7 +213,7 @@ class TcpListeners implements Listeners {
     };
 
     this.#inputIfOpen(id, (engine) => engine.openSocket(id, broker));
-    socket.on("data", (bytes) => {
+    socket.on("data", (bytes: Buffer) => {
       this.#inputIfOpen(id, (engine) => engine.writeSocket(id, bytes));
       connection.received += bytes.length;
       if (isBacklogFull(connection)) socket.pause();
