@@ -183,7 +183,7 @@ export class StepRecords extends LitElement {
     return html`<tr class="row" @click=${() => this.#setOpened(opened ? undefined : row)}>
         <td class="time">${seconds(us)}</td>
         <td class="position">
-          <button aria-expanded=${opened !== undefined} aria-label=${position} title=${position}>
+          <button aria-expanded=${opened !== undefined} title=${position}>
             <span>${shortName(partitionName(partition), END_CHARACTERS.partition)}</span> <small>${offset}</small>
           </button>
         </td>
