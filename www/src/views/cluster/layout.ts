@@ -173,6 +173,7 @@ interface Contents {
   partitions: number;
   replicatedPartitions: number;
   replicas: number;
+  hasRecords: boolean;
   /** The rows below the logs that show the records' states in a share group. */
   shareRows: number;
   transactionalIds: number;
@@ -196,6 +197,9 @@ function contentsOf(scenes: Scene[], cards: Cards): Contents {
     partitions: most(({ partitions }) => partitions.length),
     replicatedPartitions: most(({ partitions }) => partitions.filter(({ replicas }) => replicas.length > 1).length),
     replicas: most(({ partitions }) => partitions.flatMap(({ replicas }) => replicas).length),
+    hasRecords: scenes.some(({ partitions }) =>
+      partitions.some(({ replicas }) => replicas.some(({ logEnd }) => logEnd > 0)),
+    ),
     shareRows: most(({ partitions }) => partitions.flatMap(({ shares = [] }) => shares).length),
     transactionalIds: new Set(transactionalIds).size,
     hasGroup: cards.namedGroups.length > 0 || hasMember,
@@ -245,7 +249,8 @@ export function layoutOf(
   const candidates = allowsHuge(contents, compact, runKind) ? DENSITIES : DENSITIES.slice(1);
   const density = fittingDensity(candidates, spareAt);
   // `spareAt` leaves out the taller headers of the density "huge", so they are subtracted here.
-  const spare = spareAt(density) - (density.name === "huge" ? contents.brokers * HUGE_HEADER_HEIGHT : 0);
+  const spareWithStrips = spareAt(density) - (density.name === "huge" ? contents.brokers * HUGE_HEADER_HEIGHT : 0);
+  const spare = tiles ? room - contents.brokers * TILE_HEIGHT : spareWithStrips;
 
   const { columns, ...cells } = cellSize(density, stripWidth, labels, cellWidthMin(contents, lesson));
   return {
@@ -271,17 +276,18 @@ export function layoutOf(
 
 /** Decides which replicas are tiles: all of them, only the followers, or none. `room` is the height for the logs. */
 function tilingOf(
-  { replicas, replicatedPartitions, shareRows }: Contents,
+  { replicas, hasRecords, replicatedPartitions, shareRows }: Contents,
   heights: LogHeights,
   room: number,
   runKind: RunKind,
 ): Pick<Layout, "tiles" | "followerTiles"> {
-  if (replicas > LOGS_MAX) return { tiles: true, followerTiles: false };
+  const overflows = heights.allStrips(DENSEST) > room;
+  const staysEmpty = runKind === "lesson" && !hasRecords;
+  if (replicas > LOGS_MAX || (overflows && staysEmpty)) return { tiles: true, followerTiles: false };
 
   // A lesson's text may refer to the records of followers, so only a live run can hide them.
   const canHideFollowers = runKind === "live" && replicatedPartitions > 0;
   const mayScroll = replicas <= SCROLLED_LOGS_MAX && shareRows === 0;
-  const overflows = heights.allStrips(DENSEST) > room;
   return { tiles: false, followerTiles: canHideFollowers && overflows && !mayScroll };
 }
 
