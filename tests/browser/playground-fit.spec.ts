@@ -55,9 +55,14 @@ async function expectCheckWithVerdict(lab: Lab, check: Locator): Promise<void> {
   await expect(check).toBeInViewport(WHOLE);
   await expect(lab.element.locator(".task")).toBeInViewport(WHOLE);
   await check.click();
-  for (const part of [".verdict.failed b", ".cm-line", ".faults"])
+  for (const part of [".verdict.failed b", ".faults"])
     await expect(lab.element.locator(part).first()).toBeInViewport(WHOLE);
   await expect(check).toBeInViewport(WHOLE);
+
+  // The editor scrolls to the line that the verdict's button names.
+  const buttons = await lab.element.locator(".verdict.failed button").allInnerTexts();
+  const [, line = "1"] = /(?:line|第) (\d+)/.exec(buttons.join("\n")) ?? [];
+  await expect(lab.element.locator(".cm-line").nth(Number(line) - 1)).toBeInViewport(WHOLE);
 }
 
 for (const [row, { name, isExercise }] of selected.entries())

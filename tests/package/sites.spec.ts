@@ -46,7 +46,12 @@ const SITES: Site[] = [
     ownFile: LESSON,
     policy: POLICY,
   },
-  { name: "Starlight", server: "node_modules/astro/astro.js dev --host 127.0.0.1", output: "dist", ownFile: LESSON },
+  {
+    name: "Starlight",
+    server: "node_modules/astro/bin/astro.mjs dev --host 127.0.0.1",
+    output: "dist",
+    ownFile: LESSON,
+  },
 ];
 
 process.env["ASTRO_TELEMETRY_DISABLED"] = "1";
