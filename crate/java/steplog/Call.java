@@ -9,6 +9,8 @@ public final class Call {
     boolean canBeAbandoned;
     /** Whether it closes a consumer. An interrupt makes such a call time out. */
     boolean isClose;
+    /** Whether only an interrupt ends it early. A wakeup then waits for a later call. */
+    boolean ignoresWakeup;
     /** The message of its InterruptException, if that has one of its own. */
     String ifInterrupted;
     Object value;

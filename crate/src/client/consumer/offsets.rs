@@ -12,7 +12,7 @@ use super::subscription::{FetchState, LATEST_TIMESTAMP, Position};
 use super::{Consumer, Request};
 use crate::client::admin::found_offset;
 use crate::client::config::IsolationLevel;
-use crate::client::exceptions::{timeout, topic_authorization};
+use crate::client::exceptions::{of_consumer_request, timeout, topic_authorization};
 use crate::client::logger::Logger;
 use crate::client::network::{Completion, Outcome, SendOptions};
 use crate::client::outbox::Outbox;
@@ -241,6 +241,17 @@ impl Consumer {
         done: Completion,
         outbox: &mut Outbox<'_>,
     ) {
+        // With `group.protocol=consumer`, Kafka does not repeat a call's request that got no response.
+        let is_lost = matches!(done.outcome, Outcome::Disconnected | Outcome::TimedOut);
+        let is_pending_call = self
+            .offsets_calls
+            .iter()
+            .any(|query| lookup == Lookup::Call(query.call));
+        if is_lost && is_pending_call && !self.is_single_threaded() {
+            self.lookup_failed(&lookup, of_consumer_request(ErrorCode::NETWORK_EXCEPTION), outbox);
+            return;
+        }
+
         let results = self.read_results(&done, outbox);
         for (partition, timestamp) in partitions {
             let Some(&PartitionResult { error, found }) = results.get(&partition) else {

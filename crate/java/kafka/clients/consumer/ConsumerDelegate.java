@@ -113,6 +113,14 @@ final class ConsumerDelegate<K, V> {
     Object block(Duration timeout, String command, Object... arguments) {
         return locked(() -> await(start(timeout, command, arguments), true).result());
     }
+    /** With group.protocol=consumer, Kafka's lookups of offsets do not notice a wakeup. */
+    Object lookUpOffsets(Duration timeout, String command, Object wanted) {
+        return locked(() -> {
+            Call call = start(timeout, command, wanted);
+            call.ignoresWakeup = hasNetworkThread;
+            return await(call, true).result();
+        });
+    }
     void wakeup() { wakeup = true; Threads.signal(); }
     private static boolean isInterrupted() { return Thread.currentThread().isInterrupted(); }
     /** Ends a call that has had its effect. Kafka's goes on to use the network, and only then notices an interrupt. */
@@ -133,7 +141,7 @@ final class ConsumerDelegate<K, V> {
         if (call.error == null) return call;
 
         switch ((String) call.error[0]) {
-            case "WakeupException" -> throw woken(call.ifInterrupted);
+            case "WakeupException" -> throw call.ignoresWakeup ? interrupted(null) : woken(call.ifInterrupted);
             case "NoOffsetForPartitionException" -> throw new NoOffsetForPartitionException(invalid(POSITION).keySet());
             case "OffsetOutOfRangeException" ->
                 throw new OffsetOutOfRangeException((String) call.error[1], positions());
@@ -155,7 +163,8 @@ final class ConsumerDelegate<K, V> {
             boolean mayCall = thrown == null;
             boolean mayWake = (isWakeable || call.isClose) && !isCancelled;
             channel.awaitUninterruptibly(() -> call.done || call.rebalance != null || mayCall && !due.get().isEmpty()
-                || mayWake && mustWake() || call.canBeAbandoned && isInterrupted());
+                || mayWake && (call.ignoresWakeup ? isInterrupted() : mustWake())
+                || call.canBeAbandoned && isInterrupted());
 
             if (call.canBeAbandoned && isInterrupted()) {
                 abandoned = call;

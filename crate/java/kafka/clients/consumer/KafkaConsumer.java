@@ -230,7 +230,7 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
         return listOffsets("endOffsets", partitions, timeout);
     }
     private Map<TopicPartition, Long> listOffsets(String command, Collection<TopicPartition> wanted, Duration timeout) {
-        Object found = delegate.block(timeout, command, (Object) Wire.ofPartitions(wanted));
+        Object found = delegate.lookUpOffsets(timeout, command, Wire.ofPartitions(wanted));
         return Wire.byPartition(found, new HashMap<TopicPartition, Long>(), offset -> (Long) offset);
     }
     public Map<TopicPartition, OffsetAndTimestamp> offsetsForTimes(Map<TopicPartition, Long> times) {
@@ -239,7 +239,7 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
     public Map<TopicPartition, OffsetAndTimestamp> offsetsForTimes(Map<TopicPartition, Long> times, Duration timeout) {
         Object wanted = Wire.each(times.entrySet(), it -> Wire.list(Wire.of(it.getKey()), it.getValue().longValue()));
         Map<TopicPartition, OffsetAndTimestamp> offsets = new HashMap<>(times.size());
-        return Wire.byPartition(delegate.block(timeout, "offsetsForTimes", wanted), offsets, it -> {
+        return Wire.byPartition(delegate.lookUpOffsets(timeout, "offsetsForTimes", wanted), offsets, it -> {
             long offset = (Long) Wire.at(it, 0);
             return offset < 0 ? null : new OffsetAndTimestamp(offset, (Long) Wire.at(it, 2), Wire.epoch(it));
         });
