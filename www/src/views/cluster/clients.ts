@@ -21,7 +21,7 @@ import type { Picture } from "./cluster-view.js";
 import { gauge } from "./gauge.js";
 import { keyPaths } from "./key-paths.js";
 import { keyClass } from "./keys.js";
-import { consumes, identity, partitionNames, recordLabel, shortLabel } from "./labels.js";
+import { accessibleLabel, consumes, identity, partitionNames, shortLabel } from "./labels.js";
 import { shares } from "./load-shares.js";
 import { Hop } from "./motion.js";
 import { shape } from "./shapes.js";
@@ -260,17 +260,18 @@ export function chips(
 /** `place` and `hop` tell motion.ts where this record is drawn, and how far along its way that is. */
 function chip(record: RecordView, place: string, hop: Hop, picture: Picture): TemplateResult {
   const { cells, scene, text } = picture;
-  const label = recordLabel(record, cells);
+  const label = shortLabel(record, cells, scene);
+  const name = accessibleLabel(record, cells, label);
   return html`<button
     class="record chip ${record.mark ?? ""} ${keyClass(record, picture)}"
     tabindex="-1"
-    aria-label=${record.mark ? `${label}, ${text.marks[record.mark]}` : label}
+    aria-label=${record.mark ? `${name}, ${text.marks[record.mark]}` : name}
     data-shape=${shape.record(record)}
     data-record=${identity(record)}
     data-place=${place}
     data-hop=${hop}
     @click=${opens({ show: "record", record })}
   >
-    ${shortLabel(record, cells, scene)}
+    ${label}
   </button>`;
 }

@@ -98,6 +98,13 @@ export function shortLabel(record: RecordView, cells: CellText, scene?: Scene, c
   return label;
 }
 
+/** A record's accessible name: its whole label, and the text that is drawn, which is what voice control expects. */
+export function accessibleLabel(record: RecordView, cells: CellText, drawn: string): string {
+  const whole = recordLabel(record, cells);
+  if (isMarker(record)) return whole;
+  return drawn.startsWith(whole) ? drawn : `${whole}, ${drawn}`;
+}
+
 /** A key that is equal for a record in its producer, in every replica and in its consumers. */
 export function identity({ record: recordId, partition, offset }: RecordView): string {
   if (recordId === undefined && partition) return `${partitionName(partition)}@${offset}`;

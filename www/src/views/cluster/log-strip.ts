@@ -18,7 +18,7 @@ import { boundariesOf, placeBoundaries, type PlacedBoundary } from "./boundaries
 import type { Picture } from "./cluster-view.js";
 import { backlogs, cursors } from "./cursors.js";
 import { keyClass, keyLabel } from "./keys.js";
-import { identity, isMarker, recordLabel, recordsOf, shortLabel } from "./labels.js";
+import { accessibleLabel, identity, isMarker, recordsOf, shortLabel } from "./labels.js";
 import { CELL_GAP, LABEL_LINE, RULER_CHARACTER, RULER_PADDING, fontSizeOf, type Layout } from "./layout.js";
 import { shares } from "./load-shares.js";
 import { Hop } from "./motion.js";
@@ -244,9 +244,10 @@ function cell(record: RecordView, partition: PartitionView, replica: ReplicaView
   const { layout, cells, text } = picture;
   const { cellWidth: width, cellHeight: height } = layout;
   const state = cellState(record, partition, replica, picture);
-  const name = text.cell(record.offset ?? 0, recordLabel(record, cells));
   const label = cellLabel(record, picture);
   const sequence = sequenceOf(record, picture);
+  const drawn = sequence ? `${label} ${sequence}` : label;
+  const name = text.cell(record.offset ?? 0, accessibleLabel(record, cells, drawn));
   // The leader has rejected a retried batch as a duplicate of this record.
   const isRepeated = record.offset === partition.rejection?.duplicateOf;
 
