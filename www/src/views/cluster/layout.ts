@@ -242,19 +242,18 @@ export function layoutOf(
 
   const heights = new LogHeights(contents, lesson, names);
   const room = roomForLogs(contents, lesson, space);
-  const { tiles, followerTiles } = tilingOf(contents, heights, room, runKind);
+  const tiling = tilingOf(contents, heights, room, runKind);
 
-  const spareAt = (density: Density): number =>
-    room - (followerTiles ? heights.withFollowerTiles(density) : heights.allStrips(density));
+  const spareAt = (density: Density): number => room - heights.total(tiling, density);
   const candidates = allowsHuge(contents, compact, runKind) ? DENSITIES : DENSITIES.slice(1);
-  const density = fittingDensity(candidates, spareAt);
+  const density = tiling.tiles ? DENSEST : fittingDensity(candidates, spareAt);
   // `spareAt` leaves out the taller headers of the density "huge", so they are subtracted here.
-  const spareWithStrips = spareAt(density) - (density.name === "huge" ? contents.brokers * HUGE_HEADER_HEIGHT : 0);
-  const spare = tiles ? room - contents.brokers * TILE_HEIGHT : spareWithStrips;
+  const spare = spareAt(density) - (density.name === "huge" ? contents.brokers * HUGE_HEADER_HEIGHT : 0);
 
   const { columns, ...cells } = cellSize(density, stripWidth, labels, cellWidthMin(contents, lesson));
   return {
     ...cells,
+    ...tiling,
     cards,
     compact,
     density: density.name,
@@ -265,14 +264,14 @@ export function layoutOf(
     nameWidth,
     names,
     stripWidth,
-    columns: tiles ? COLUMNS_MIN : columns,
+    columns: tiling.tiles ? COLUMNS_MIN : columns,
     chips: chipsPerList(cards, space, labels),
-    tiles,
-    followerTiles,
     height: space.height - spare + LEGEND_HEIGHT,
     spare,
   };
 }
+
+type Tiling = Pick<Layout, "tiles" | "followerTiles">;
 
 /** Decides which replicas are tiles: all of them, only the followers, or none. `room` is the height for the logs. */
 function tilingOf(
@@ -280,7 +279,7 @@ function tilingOf(
   heights: LogHeights,
   room: number,
   runKind: RunKind,
-): Pick<Layout, "tiles" | "followerTiles"> {
+): Tiling {
   const overflows = heights.allStrips(DENSEST) > room;
   const staysEmpty = runKind === "lesson" && !hasRecords;
   if (replicas > LOGS_MAX || (overflows && staysEmpty)) return { tiles: true, followerTiles: false };
@@ -324,10 +323,11 @@ class LogHeights {
     return summaries * SUMMARY_HEIGHT + replicas * this.#oneStrip(density) - saving;
   }
 
-  /** The total height if only the leaders are strips. */
-  withFollowerTiles(density: Density): number {
+  total({ tiles, followerTiles }: Tiling, density: Density): number {
     const { brokers, partitions } = this.#contents;
-    return SUMMARY_HEIGHT + brokers * TILE_HEIGHT + partitions * this.#oneStrip(density);
+    if (tiles) return brokers * TILE_HEIGHT;
+    if (followerTiles) return SUMMARY_HEIGHT + brokers * TILE_HEIGHT + partitions * this.#oneStrip(density);
+    return this.allStrips(density);
   }
 
   #oneStrip(density: Density): number {
