@@ -35,17 +35,16 @@ const tests: typeof check = (...args) => ({ ...check(...args), counts: true });
 const nodeTests: typeof check = (name, files, ...needs) =>
   tests(name, `${typescript} --test --test-reporter=tap ${files}`, ...needs);
 const withEnv = (env: Record<string, string>, test: Check): Check => ({ ...test, env });
-const using = (tool: () => unknown, test: Check): Check => ({ ...test, tools: [tool, ...(test.tools ?? [])] });
-const usingBothJdks = (test: Check): Check => using(install.java, using(install.jdk17, test));
+const using = (tools: (() => unknown)[], test: Check): Check => ({ ...test, tools });
 const atLowPriority = (test: Check): Check => ({ ...test, hasLowPriority: true });
 const waiting = (test: Check): Check => ({ ...test, waits: true });
 const browserTests = (name: string, args: string, port: number, site: Check, env = {}): Check =>
   using(
-    install.chromium,
+    [install.chromium],
     withEnv({ PORT: String(port), ...env }, tests(name, `npx playwright test -c tests/browser ${args}`, site)),
   );
 const packageTests = (name: string, option: string, build: Check): Check =>
-  using(install.chromium, tests(name, `${typescript} tests/package/run.ts ${option}`, build, native));
+  using([install.chromium], tests(name, `${typescript} tests/package/run.ts ${option}`, build, native));
 /** A suite with timeouts or CPU limits of its own. */
 const suite: typeof check = (name, script, ...needs) => ({
   ...tests(name, `npm run ${script}`, ...needs),
@@ -102,10 +101,10 @@ const MAIN: Parts = {
     tests("documentation tests", "cargo test --profile quick --doc", native),
   ],
   wasm: [
-    {
-      ...tests("wasm-pack test", `${typescript} tests/wasm/wasm-pack.ts`, localSite, wasmPack),
-      tools: [install.chromium, install.chromedriver],
-    },
+    using(
+      [install.chromium, install.chromedriver],
+      tests("wasm-pack test", `${typescript} tests/wasm/wasm-pack.ts`, localSite, wasmPack),
+    ),
   ],
   browser: [browserTests("main paths of the page", "--project=main", 4794, localSite)],
   package: [packageTests("main paths of the npm package", "--main", localPackage)],
@@ -133,9 +132,12 @@ const REST: Parts = {
   ].map(atLowPriority),
   browser: [browserTests("browser", "--project=rest", 4791, published)],
   // One file at a time: the first run fetches the jars.
-  java: [usingBothJdks(nodeTests("Java programs", `--test-concurrency=1 ${filesIn("tests/java")}`, native))].map(
-    waiting,
-  ),
+  java: [
+    using(
+      [install.java, install.jdk17],
+      nodeTests("Java programs", `--test-concurrency=1 ${filesIn("tests/java")}`, native),
+    ),
+  ].map(waiting),
   real: [...quick.real, nodeTests("cleanup after signals", "tests/support/signals.test.mjs")].map(waiting),
   package: [packageTests("npm package", "--rest", published)],
   wasm: [nodeTests("wasm under Node", filesIn("tests/wasm"), published, native)],
@@ -149,7 +151,7 @@ const REST: Parts = {
   ],
   book: [nodeTests("the book", filesIn("tests/book"), published)],
   damage: [damagedChapters],
-  codecs: [using(install.referenceCodecs, nodeTests("reference codecs", filesIn("tests/codecs"), native, published))],
+  codecs: [using([install.referenceCodecs], nodeTests("reference codecs", filesIn("tests/codecs"), native, published))],
   page: [nodeTests("the page's logic", filesIn("tests/page"), published)],
   scripts: [
     nodeTests("portability of the scripts", "tests/platforms/scripts.test.mjs"),
@@ -164,7 +166,7 @@ const REST: Parts = {
 const installed = check("cargo install", "cargo install --locked --path . --root target/installed");
 
 const RELEASE: Parts = {
-  workflows: [using(install.actionlint, check("actionlint", "actionlint"))],
+  workflows: [using([install.actionlint], check("actionlint", "actionlint"))],
   "rust-docs": [nodeTests("documented API", "tests/ci/documented-api.test.ts")],
   installed: Object.values(binaryChecks(built("installed", "bin/steplog"), installed))
     .flat()
@@ -175,7 +177,7 @@ const RELEASE: Parts = {
   walks: [browserTests("random walks over the controls", "walk", 4793, published, { WALKS: "20" })],
   chapters: [
     browserTests("every chapter in the page and in check", "same-outcome", 4795, published, { CHAPTERS: "all" }),
-    using(install.java, withEnv({ CHAPTERS: "all" }, { ...damagedChapters, name: "damaged chapters in bash" })),
+    using([install.java], withEnv({ CHAPTERS: "all" }, { ...damagedChapters, name: "damaged chapters in bash" })),
   ],
   tarball: [packageTests("npm package in other projects", "--all", published)],
   platforms: [
@@ -183,9 +185,10 @@ const RELEASE: Parts = {
     check("Windows", "cargo clippy --lib --bins --target x86_64-pc-windows-gnu -- -D warnings"),
     check("macOS", "cargo check --lib --bins --target aarch64-apple-darwin"),
     check("wasm with the standard maps", "cargo check --lib --target wasm32-unknown-unknown"),
-  ].map((one) => using(install.crossTargets, one)),
+  ].map((one) => using([install.crossTargets], one)),
   "random-java": [
-    usingBothJdks(
+    using(
+      [install.java, install.jdk17],
       tests(
         "300 random Java programs",
         `${typescript} --test-reporter=tap tests/java/compiler.test.ts 300 1000`,
@@ -195,7 +198,7 @@ const RELEASE: Parts = {
   ],
   listings: [
     using(
-      install.java,
+      [install.java],
       nodeTests("completed listings on a JVM", "tests/java/release/listings.test.ts", published, native),
     ),
   ],
@@ -205,7 +208,7 @@ const RELEASE: Parts = {
     nodeTests("the book's Java with each recommended setting", "tests/book/production/settings.test.ts", published),
   ],
   "exercises-on-kafka": [
-    using(install.java, {
+    using([install.java], {
       ...nodeTests("the exercises on Apache Kafka", "tests/exercises/jvm.test.ts", published),
       isExclusive: true,
     }),
@@ -219,7 +222,7 @@ const RELEASE: Parts = {
 const BY_NAME_ONLY: Parts = {
   browsers: [
     using(
-      install.otherBrowsers,
+      [install.otherBrowsers],
       tests("Firefox and WebKitGTK", "npx playwright test -c tests/browser/smoke", published),
     ),
   ],

@@ -3,6 +3,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import * as install from "../support/install.mjs";
 import { oracle, oracleHome } from "../support/processes.mjs";
 
 export const home = process.env.CLIENTS_HOME ?? join(homedir(), ".cache/steplog-clients");
@@ -60,6 +61,7 @@ export function pythonWith(library) {
 
 /** Builds the program in this folder of go/, unless Go finds it up to date. */
 export function goProgram(folder) {
+  install.go();
   const program = join(home, "go", folder);
   execFileSync("go", ["build", "-buildvcs=false", "-o", program], {
     cwd: join(here, "go", folder),

@@ -171,6 +171,7 @@ const parts: Record<string, () => void | Promise<void>> = {
   },
 
   async go() {
+    install.go();
     const project = withPackage(copyOf("go"));
     // Go would not run a test again that has passed.
     const go = ["go", "test", "-count=1"];

@@ -35,7 +35,7 @@ for (const version of [29, 30])
     for (const environment of ["node", "jsdom"]) await expectJestPasses(directory, `--env=${environment}`);
   });
 
-for (const version of [3, 5])
+for (const version of [3, 4, 5])
   test(`Vitest ${version} runs a cluster under Node and jsdom, also with fake timers @long`, async () => {
     const directory = await projectWith(`vitest@${version}`, "jsdom@31");
     for (const environment of ["node", "jsdom"])

@@ -63,6 +63,7 @@ test("without apt, the message says what to install", () => {
     ["chromedriver", /^Missing: ChromeDriver\. .*set CHROMEDRIVER/],
     ["chromium", /^Missing: Chromium.* set CHROME_BIN/, { platform: "win32" }],
     ["java", /^Missing: a JDK\. Install JDK 25/, { platform: "linux" }],
+    ["go", /^Missing: Go\. Install Go 1\.27/],
     ["jdk17", /^JDK_17_HOME=\/nowhere has no javac of JDK 17/, { JDK_17_HOME: "/nowhere" }],
   ]) {
     const { status, stderr } = call("install.mjs", `${tool}()`, options);

@@ -1,5 +1,4 @@
 // Installs the tools that only tests need. Each function installs only what is missing.
-import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 
 import { root } from "../../www/scripts/root.mjs";
@@ -118,6 +117,11 @@ export function strace() {
   if (!version("strace", "-V")) apt("strace", ["strace"], "Install it with your package manager.");
 }
 
+/** Debian's is too old for our modules. */
+export function go() {
+  if (!version("go", "version")) exitUnsupported("Missing: Go. Install Go 1.27 from https://go.dev/dl, on PATH.");
+}
+
 /** A JDK and Maven: for Apache Kafka and its Java client. */
 export function java() {
   requireLinux("This suite", "tests/oracle/kafka, the shell script that runs Apache Kafka");
@@ -126,7 +130,7 @@ export function java() {
   if (!version("mvn")) apt("Maven", ["maven"], "Install Maven, with mvn on PATH.");
 }
 
-/** Returns the programs of JDK 17. The interpreter implements that release, and later ones print some values otherwise. */
+/** Returns the programs of JDK 17, the release that the interpreter implements. */
 export function jdk17() {
   const debianHome = `/usr/lib/jvm/java-17-openjdk-${process.arch === "x64" ? "amd64" : process.arch}`;
   const home = process.env.JDK_17_HOME ?? debianHome;
@@ -140,6 +144,6 @@ export function jdk17() {
 
 /** 0 if there is no such program. */
 function javaReleaseOf(javac) {
-  const [, release = 0] = /^javac (\d+)/m.exec(spawnSync(javac, ["-version"], { encoding: "utf8" }).stdout) ?? [];
+  const [, release = 0] = /^javac (\d+)/.exec(version(javac, "-version") ?? "") ?? [];
   return Number(release);
 }
