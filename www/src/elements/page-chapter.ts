@@ -12,8 +12,8 @@ export const preOf = ({ tags }: Block): HTMLElement => tags[0] as HTMLElement;
 
 function fenceOf(pre: HTMLElement, withEdits: boolean): Fence | undefined {
   const { text, language, code } = new CodeBlock(pre);
-  // A highlighter may have a `<pre>` with only line numbers.
-  if (text.trim() === "" && pre.textContent.trim() !== "") return undefined;
+  // A highlighter may have a `<pre>` with only line numbers. An empty block with a Copy button is not one of those.
+  if (text.trim() === "" && /\d/.test(pre.textContent)) return undefined;
 
   const tags: Fence["tags"] = [pre];
   for (let tag = pre.parentElement; tag; tag = tag.parentElement) tags.push(tag);
