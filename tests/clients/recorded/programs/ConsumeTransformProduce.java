@@ -85,8 +85,9 @@ public class ConsumeTransformProduce {
         o.put("describe", g.lines().filter(l -> l.startsWith(G)).map(l -> l.trim().replaceAll(" +", " ")).collect(Collectors.toList()));
         o.put("out_read_committed", Lab.readAll(OUT, 0, "read_committed"));
         o.put("out_read_uncommitted", Lab.readAll(OUT, 0, "read_uncommitted"));
-        Lab.save("console-consumer.out.read_committed", Lab.tool("consumer.ConsoleConsumer", "--bootstrap-server", Lab.boot, "--topic", OUT, "--from-beginning", "--timeout-ms", "2500", "--isolation-level", "read_committed", "--formatter-property", "print.offset=true"));
-        Lab.save("console-consumer.out.read_uncommitted", Lab.tool("consumer.ConsoleConsumer", "--bootstrap-server", Lab.boot, "--topic", OUT, "--from-beginning", "--timeout-ms", "2500", "--formatter-property", "print.offset=true"));
+        // A random group id could share the partition of __consumer_offsets that is dumped below.
+        Lab.save("console-consumer.out.read_committed", Lab.tool("consumer.ConsoleConsumer", "--bootstrap-server", Lab.boot, "--group", "reader-1", "--topic", OUT, "--from-beginning", "--timeout-ms", "2500", "--isolation-level", "read_committed", "--formatter-property", "print.offset=true"));
+        Lab.save("console-consumer.out.read_uncommitted", Lab.tool("consumer.ConsoleConsumer", "--bootstrap-server", Lab.boot, "--group", "reader-2", "--topic", OUT, "--from-beginning", "--timeout-ms", "2500", "--formatter-property", "print.offset=true"));
         // the same group again starts at the committed offset
         KafkaConsumer<String, String> c2 = Lab.consumer("group.id", G, "isolation.level", "read_committed");
         c2.subscribe(List.of(IN));
