@@ -307,8 +307,9 @@ impl ClientConfig {
             }
             ClientKind::Consumer => {
                 let plugins = program.map(Program::consumer_plugins).unwrap_or_default();
+                let is_extended = given.contains_key("group.id") || given.contains_key("group.protocol");
                 match ConsumerConfig::parse(&given) {
-                    Ok(config) if !given.contains_key("group.id") => ClientConfig::Consumer(config, plugins),
+                    Ok(config) if !is_extended => ClientConfig::Consumer(config, plugins),
                     _ => ClientConfig::ExtendedConsumer(ConsumerSettings::parse(&given)?, plugins),
                 }
             }

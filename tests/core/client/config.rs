@@ -146,3 +146,11 @@ fn the_plain_configs_do_not_drop_group_or_transaction_keys_silently() {
     let transactional = ProducerConfig::parse(&with_bootstrap("transactional.id", "t"));
     assert!(matches!(transactional, Err(ConfigError::NotServed { key: "transactional.id", .. })));
 }
+
+#[test]
+fn group_protocol_has_an_effect_without_a_group() {
+    let keys = with_bootstrap("group.protocol", "consumer");
+
+    assert!(ConsumerSettings::parse(&keys).unwrap().consumer.no_effect.is_empty());
+    assert_eq!(ConsumerConfig::parse(&keys).unwrap().no_effect, ["group.protocol"]);
+}

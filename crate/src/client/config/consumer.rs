@@ -1,6 +1,6 @@
 //! A consumer's configuration (Kafka's ConsumerConfig).
 
-use super::group::{GROUP_KEYS, GroupConfig, GroupKeys};
+use super::group::{GROUP_KEYS, GroupConfig, GroupKeys, GroupProtocol};
 use super::reader::Reader;
 use super::{CONNECTIONS_MAX_IDLE_MS, ConfigError, ConnectionConfig, KnownKey, no_effect};
 pub(crate) use crate::config::duration_ms;
@@ -71,6 +71,8 @@ pub struct ConsumerSettings {
     pub group: Option<GroupConfig>,
     /// `auto.offset.reset=by_duration:…` (KIP-1106). Overrides [`ConsumerConfig::auto_offset_reset`].
     pub reset_by_duration_ms: Option<i64>,
+    /// The `group.protocol` that applies if `group` is absent.
+    pub(crate) protocol_without_group: GroupProtocol,
 }
 
 impl ConsumerSettings {
@@ -87,11 +89,23 @@ impl ConsumerSettings {
             .map(|(_, known)| known)
             .unwrap_or_default()
     }
+
+    /// Kafka has a consumer class for each `group.protocol`, and selects it even if there is no group.
+    pub(crate) fn protocol(&self) -> GroupProtocol {
+        self.group
+            .as_ref()
+            .map_or(self.protocol_without_group, |group| group.protocol)
+    }
 }
 
 impl From<ConsumerConfig> for ConsumerSettings {
     fn from(consumer: ConsumerConfig) -> ConsumerSettings {
-        ConsumerSettings { consumer, group: None, reset_by_duration_ms: None }
+        ConsumerSettings {
+            consumer,
+            group: None,
+            reset_by_duration_ms: None,
+            protocol_without_group: GroupProtocol::Classic,
+        }
     }
 }
 
@@ -127,18 +141,21 @@ fn read(
         no_effect: Vec::new(),
     };
 
-    let group = GroupConfig::read(&mut keys, group_keys)?;
+    let protocol = GroupProtocol::read(&mut keys)?;
+    let group = GroupConfig::read(&mut keys, protocol, group_keys)?;
     super::reject_interceptor_classes("consumer", &interceptors)?;
 
     let (no_effect, known) = keys.finish(&[no_effect::ALL_CLIENTS, no_effect::CONSUMER])?;
     config.no_effect = no_effect;
     if group.is_none() {
-        config
-            .no_effect
-            .extend(GROUP_KEYS.iter().filter(|key| given.contains_key(**key)));
+        let acts_without_group = |key: &str| key == "group.protocol" && group_keys == GroupKeys::Used;
+        let is_unused = |key: &&str| given.contains_key(*key) && !acts_without_group(key);
+        config.no_effect.extend(GROUP_KEYS.iter().copied().filter(is_unused));
     }
     config.no_effect.shared_sort();
-    Ok((ConsumerSettings { consumer: config, group, reset_by_duration_ms }, known))
+
+    let settings = ConsumerSettings { consumer: config, group, reset_by_duration_ms, protocol_without_group: protocol };
+    Ok((settings, known))
 }
 
 fn offset_reset(value: &str) -> Result<OffsetReset, ConfigError> {

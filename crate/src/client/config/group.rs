@@ -5,7 +5,7 @@ use super::reader::Reader;
 use crate::controller::check_topic_name;
 use crate::node::Exception;
 
-/// The keys that [`GroupConfig::read`] takes.
+/// The keys that [`GroupProtocol::read`] and [`GroupConfig::read`] take.
 pub(super) const GROUP_KEYS: &[&str] = &[
     "auto.commit.interval.ms",
     "enable.auto.commit",
@@ -40,6 +40,13 @@ pub enum GroupProtocol {
     Consumer,
     /// KIP-932. The kind of client selects it, not the key.
     Share,
+}
+
+impl GroupProtocol {
+    pub(super) fn read(keys: &mut Reader<'_>) -> Result<GroupProtocol, ConfigError> {
+        let name = keys.one_of_any_case("group.protocol", "classic", &["CONSUMER", "CLASSIC"])?;
+        Ok(if name.eq_ignore_ascii_case("classic") { GroupProtocol::Classic } else { GroupProtocol::Consumer })
+    }
 }
 
 /// An entry of `partition.assignment.strategy`.
@@ -95,17 +102,16 @@ pub struct GroupConfig {
 
 impl GroupConfig {
     /// Validates the group keys. Returns the config if they are used and include a `group.id`.
-    pub(super) fn read(keys: &mut Reader<'_>, group_keys: GroupKeys) -> Result<Option<GroupConfig>, ConfigError> {
-        let protocol = keys.one_of_any_case("group.protocol", "classic", &["CONSUMER", "CLASSIC"])?;
+    pub(super) fn read(
+        keys: &mut Reader<'_>,
+        protocol: GroupProtocol,
+        group_keys: GroupKeys,
+    ) -> Result<Option<GroupConfig>, ConfigError> {
         let strategy = keys.string("partition.assignment.strategy", DEFAULT_ASSIGNORS);
         let config = GroupConfig {
             group_id: keys.optional("group.id").unwrap_or_default(),
             instance_id: keys.non_empty("group.instance.id")?,
-            protocol: if protocol.eq_ignore_ascii_case("classic") {
-                GroupProtocol::Classic
-            } else {
-                GroupProtocol::Consumer
-            },
+            protocol,
             // `strategy` is parsed last, and only if the group is used.
             assignors: Vec::new(),
             session_timeout_ms: keys.int("session.timeout.ms", 45_000, i32::MIN..=i32::MAX)?,

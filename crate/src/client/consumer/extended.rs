@@ -131,7 +131,7 @@ impl Consumer {
 
         // No call waits for this lookup. Its response only stores the end offset in the subscription.
         // The classic consumer tries only once, and so does nothing while it does not know the leader.
-        let can_request = !self.is_single_threaded() || self.network.metadata.leader(&partition).is_some();
+        let can_request = !self.is_single_threaded || self.network.metadata.leader(&partition).is_some();
         let wanted = vec![(partition, LATEST_TIMESTAMP)];
         let is_requested = self.offsets_calls.iter().any(|query| query.timestamps == wanted);
         if end.is_none() && can_request && !is_requested {

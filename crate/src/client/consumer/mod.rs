@@ -82,6 +82,8 @@ pub(super) struct Consumer {
     config: Arc<ConsumerConfig>,
     /// The duration of `auto.offset.reset=by_duration:…`, if that is set.
     reset_by_duration_ms: Option<i64>,
+    /// Whether it behaves as Kafka's classic consumer, which has no thread of its own for the network.
+    is_single_threaded: bool,
     group: Option<GroupParts>,
     plugins: ConsumerPlugins,
     network: Network,
@@ -176,6 +178,7 @@ impl Consumer {
         plugins: ConsumerPlugins,
         rng: &Rng,
     ) -> Consumer {
+        let is_single_threaded = settings.protocol() == GroupProtocol::Classic;
         let config = settings.consumer;
         let group = settings.group.map(|config| GroupParts {
             coordinator: Coordinator::with_own_connection(CoordinatorKey::Group(config.group_id.clone())),
@@ -189,6 +192,7 @@ impl Consumer {
         Consumer {
             config: Arc::new(config),
             reset_by_duration_ms: settings.reset_by_duration_ms,
+            is_single_threaded,
             group,
             plugins,
             network,
@@ -249,13 +253,7 @@ impl Consumer {
     /// Whether Kafka's consumer would handle the input in the application's thread. Only its classic implementation
     /// does any work there, and only during a call.
     pub fn handles_in_call(&self, input: &Input) -> bool {
-        self.is_single_threaded() && (matches!(input, Input::Command(..)) || self.is_in_call())
-    }
-
-    fn is_single_threaded(&self) -> bool {
-        self.group
-            .as_ref()
-            .is_none_or(|parts| parts.config.protocol == GroupProtocol::Classic)
+        self.is_single_threaded && (matches!(input, Input::Command(..)) || self.is_in_call())
     }
 
     fn is_in_call(&self) -> bool {

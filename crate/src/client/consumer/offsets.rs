@@ -6,7 +6,8 @@
 //! - A *call* of the application asks for offsets. Its progress is an [`OffsetsCall`], named `query` in the code to
 //!   distinguish it from its `call` id.
 //!
-//! A partition whose lookup fails is requested again after a backoff, with fresh metadata.
+//! A partition whose lookup fails is requested again after a backoff, with fresh metadata. But with
+//! `group.protocol=consumer`, a call fails if its request is lost, or if a leader is disconnected.
 
 use super::subscription::{FetchState, LATEST_TIMESTAMP, Position};
 use super::{Consumer, Request};
@@ -14,7 +15,7 @@ use crate::client::admin::found_offset;
 use crate::client::config::IsolationLevel;
 use crate::client::exceptions::{of_consumer_request, timeout, topic_authorization};
 use crate::client::logger::Logger;
-use crate::client::network::{Completion, Outcome, SendOptions};
+use crate::client::network::{Completion, Network, Outcome, SendOptions};
 use crate::client::outbox::Outbox;
 use crate::client::{drive, topics};
 use crate::node::{CallId, EventId, Exception, ExtendedReply, Note, OffsetAndTimestamp, Reply, TopicPartition};
@@ -79,6 +80,14 @@ impl OffsetsCall {
             .filter(|(partition, _)| !is_requested(partition))
             .cloned()
             .collect()
+    }
+
+    /// Whether a request that is still to be sent has a leader that is in its reconnect backoff.
+    fn needs_unavailable_leader(&self, network: &Network, now_ms: i64) -> bool {
+        self.unrequested()
+            .iter()
+            .filter_map(|(partition, _)| network.metadata.leader(partition))
+            .any(|leader| network.is_unavailable(leader, now_ms))
     }
 
     /// The call's reply, once every partition has a result.
@@ -241,14 +250,13 @@ impl Consumer {
         done: Completion,
         outbox: &mut Outbox<'_>,
     ) {
-        // With `group.protocol=consumer`, Kafka does not repeat a call's request that got no response.
         let is_lost = matches!(done.outcome, Outcome::Disconnected | Outcome::TimedOut);
         let is_pending_call = self
             .offsets_calls
             .iter()
             .any(|query| lookup == Lookup::Call(query.call));
-        if is_lost && is_pending_call && !self.is_single_threaded() {
-            self.lookup_failed(&lookup, of_consumer_request(ErrorCode::NETWORK_EXCEPTION), outbox);
+        if is_lost && is_pending_call && !self.is_single_threaded {
+            self.lookup_failed(&lookup, disconnected(), outbox);
             return;
         }
 
@@ -388,14 +396,19 @@ impl Consumer {
         }
     }
 
-    /// Completes the calls that have all their offsets, and fails those that have timed out. Returns whether there were
-    /// any. `sent_by` is the event that the trace names as a cause of the replies.
+    /// Completes the calls that have all their offsets, and fails those that cannot get them. Returns whether there
+    /// were any. `sent_by` is the event that the trace names as a cause of the replies.
     pub(super) fn finish_offsets_calls(&mut self, sent_by: EventId, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
         let before = self.offsets_calls.len();
         self.offsets_calls.retain(|query| {
             if let Some(reply) = query.reply() {
                 outbox.reply(&[query.called_by, sent_by], query.call, reply);
+                return false;
+            }
+
+            if !self.is_single_threaded && query.needs_unavailable_leader(&self.network, now_ms) {
+                outbox.reply(&[query.called_by], query.call, Reply::Failed(disconnected()));
                 return false;
             }
 
@@ -409,4 +422,8 @@ impl Consumer {
         });
         self.offsets_calls.len() < before
     }
+}
+
+fn disconnected() -> Exception {
+    of_consumer_request(ErrorCode::NETWORK_EXCEPTION)
 }

@@ -128,9 +128,13 @@ final class ConsumerDelegate<K, V> {
     private static RuntimeException interrupted(String message) {
         return message == null ? new InterruptException(new InterruptedException()) : new InterruptException(message);
     }
-    private boolean mustWake() { return wakeup && !closing || Thread.currentThread().isInterrupted(); }
-    private RuntimeException woken(String ifInterrupted) {
-        if (!wakeup || closing) return interrupted(ifInterrupted);
+    private boolean isWakeupPending() { return wakeup && !closing; }
+    private boolean noticesWakeup(Call call) { return isWakeupPending() && !call.ignoresWakeup; }
+    private boolean mustWake(Call call) { return noticesWakeup(call) || isInterrupted(); }
+    private RuntimeException woken(Call call) {
+        return noticesWakeup(call) ? takeWakeup() : interrupted(call.ifInterrupted);
+    }
+    private WakeupException takeWakeup() {
         wakeup = false;
         return new WakeupException();
     }
@@ -141,7 +145,7 @@ final class ConsumerDelegate<K, V> {
         if (call.error == null) return call;
 
         switch ((String) call.error[0]) {
-            case "WakeupException" -> throw call.ignoresWakeup ? interrupted(null) : woken(call.ifInterrupted);
+            case "WakeupException" -> throw woken(call);
             case "NoOffsetForPartitionException" -> throw new NoOffsetForPartitionException(invalid(POSITION).keySet());
             case "OffsetOutOfRangeException" ->
                 throw new OffsetOutOfRangeException((String) call.error[1], positions());
@@ -163,8 +167,7 @@ final class ConsumerDelegate<K, V> {
             boolean mayCall = thrown == null;
             boolean mayWake = (isWakeable || call.isClose) && !isCancelled;
             channel.awaitUninterruptibly(() -> call.done || call.rebalance != null || mayCall && !due.get().isEmpty()
-                || mayWake && (call.ignoresWakeup ? isInterrupted() : mustWake())
-                || call.canBeAbandoned && isInterrupted());
+                || mayWake && mustWake(call) || call.canBeAbandoned && isInterrupted());
 
             if (call.canBeAbandoned && isInterrupted()) {
                 abandoned = call;
@@ -275,7 +278,8 @@ final class ConsumerDelegate<K, V> {
     }
     Call startPoll(Duration timeout) {
         long millis = Channel.millis(timeout);
-        if (mustWake()) throw woken(isShare ? "Timeout waiting for results from fetching records" : null);
+        if (isWakeupPending()) throw takeWakeup();
+        if (isInterrupted()) throw interrupted(isShare ? "Timeout waiting for results from fetching records" : null);
         RuntimeException failure = repeatsAssigned ? runListener("Assigned", List.of()) : null;
         if (failure != null) throw failure;
         hasPolled = true;
