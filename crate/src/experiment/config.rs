@@ -286,8 +286,7 @@ pub(super) fn misplaced_group_key(client: &DeclaredClient) -> Option<(&str, Mess
 impl ClientConfig {
     /// Parses the settings of a declared client, which connects to `bootstrap`.
     ///
-    /// A producer or a consumer is first parsed into the basic config type. If that type cannot hold the settings, they
-    /// are parsed again into the extended type. Only an error of that second parse is reported.
+    /// A producer or a consumer gets the extended variant only if the basic config type cannot hold its settings.
     pub fn read(
         experiment: &Experiment,
         client: &DeclaredClient,
@@ -300,17 +299,21 @@ impl ClientConfig {
         Ok(match client.kind {
             ClientKind::Producer => {
                 let plugins = program.map(Program::producer_plugins).unwrap_or_default();
-                match ProducerConfig::parse(&given) {
-                    Ok(config) if !given.contains_key("transactional.id") => ClientConfig::Producer(config, plugins),
-                    _ => ClientConfig::ExtendedProducer(ProducerSettings::parse(&given)?, plugins),
+                let settings = ProducerSettings::parse(&given)?;
+                if settings.transaction.is_none() {
+                    ClientConfig::Producer(settings.producer, plugins)
+                } else {
+                    ClientConfig::ExtendedProducer(settings, plugins)
                 }
             }
             ClientKind::Consumer => {
                 let plugins = program.map(Program::consumer_plugins).unwrap_or_default();
-                let is_extended = given.contains_key("group.id") || given.contains_key("group.protocol");
-                match ConsumerConfig::parse(&given) {
-                    Ok(config) if !is_extended => ClientConfig::Consumer(config, plugins),
-                    _ => ClientConfig::ExtendedConsumer(ConsumerSettings::parse(&given)?, plugins),
+                let settings = ConsumerSettings::parse(&given)?;
+                let is_plain = settings == ConsumerSettings::from(settings.consumer.clone());
+                if is_plain {
+                    ClientConfig::Consumer(settings.consumer, plugins)
+                } else {
+                    ClientConfig::ExtendedConsumer(settings, plugins)
                 }
             }
             ClientKind::ShareConsumer => ClientConfig::ShareConsumer(ShareConsumerSettings::parse(&given)?),
