@@ -70,12 +70,17 @@ class WithoutGroup extends Case {
         end("paused");
 
         title("lookups at a leader that is dead");
+        var eager = consumer("group.id", null, "metadata.recovery.strategy", "none", "reconnect.backoff.ms", 0);
+        print(eager.endOffsets(List.of(partition(0))));
         begin("dead");
         show("endOffsets", () -> consumer.endOffsets(List.of(partition(0)), ms(3000)));
         show("offsetsForTimes", () -> consumer.offsetsForTimes(Map.of(partition(0), 0L), ms(3000)));
         show("without any time", () -> consumer.beginningOffsets(List.of(partition(0)), ms(0)));
         consumer.seekToEnd(List.of());
         show("position", () -> consumer.position(partition(0), ms(1000)));
+
+        title("a lookup at a dead leader without a reconnect backoff");
+        show("endOffsets", () -> eager.endOffsets(List.of(partition(0)), ms(1000)));
         exit();
     }
 }

@@ -152,6 +152,8 @@ impl Driven for Consumer {
     }
 
     fn advance(&mut self, outbox: &mut Outbox<'_>) -> bool {
+        self.fail_disconnected_calls(outbox);
+
         if self.advance_group(outbox) {
             return true;
         }

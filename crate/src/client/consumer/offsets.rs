@@ -82,12 +82,12 @@ impl OffsetsCall {
             .collect()
     }
 
-    /// Whether a request that is still to be sent has a leader that is in its reconnect backoff.
+    /// Whether a request that is still to be sent has a leader that is in its reconnect backoff, or has just failed.
     fn needs_unavailable_leader(&self, network: &Network, now_ms: i64) -> bool {
         self.unrequested()
             .iter()
             .filter_map(|(partition, _)| network.metadata.leader(partition))
-            .any(|leader| network.is_unavailable(leader, now_ms))
+            .any(|leader| network.is_unavailable(leader, now_ms) || network.has_failed_since(leader, self.since_ms))
     }
 
     /// The call's reply, once every partition has a result.
@@ -131,6 +131,20 @@ impl Consumer {
     pub(super) fn reset_positions(&mut self, outbox: &mut Outbox<'_>) -> bool {
         let due = self.subscription.resets_due(outbox.now_ms());
         self.look_up(due, Lookup::Reset, outbox)
+    }
+
+    /// Fails the calls whose leader is disconnected. It must run before a new attempt to connect hides that.
+    pub(super) fn fail_disconnected_calls(&mut self, outbox: &mut Outbox<'_>) {
+        if self.is_single_threaded {
+            return;
+        }
+
+        let now_ms = outbox.now_ms();
+        let must_fail =
+            |query: &mut OffsetsCall| query.timeout_ms > 0 && query.needs_unavailable_leader(&self.network, now_ms);
+        for query in self.offsets_calls.extract_if(.., must_fail) {
+            outbox.reply(&[query.called_by], query.call, Reply::Failed(disconnected()));
+        }
     }
 
     /// Sends ListOffsets for the partitions that calls still need. Returns true if a request was sent.
@@ -396,19 +410,14 @@ impl Consumer {
         }
     }
 
-    /// Completes the calls that have all their offsets, and fails those that cannot get them. Returns whether there
-    /// were any. `sent_by` is the event that the trace names as a cause of the replies.
+    /// Completes the calls that have all their offsets, and fails those that have timed out. Returns whether there were
+    /// any. `sent_by` is the event that the trace names as a cause of the replies.
     pub(super) fn finish_offsets_calls(&mut self, sent_by: EventId, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
         let before = self.offsets_calls.len();
         self.offsets_calls.retain(|query| {
             if let Some(reply) = query.reply() {
                 outbox.reply(&[query.called_by, sent_by], query.call, reply);
-                return false;
-            }
-
-            if !self.is_single_threaded && query.needs_unavailable_leader(&self.network, now_ms) {
-                outbox.reply(&[query.called_by], query.call, Reply::Failed(disconnected()));
                 return false;
             }
 

@@ -188,6 +188,13 @@ impl Network {
             .is_some_and(|c| c.is_disconnected() && !c.can_connect(now_ms))
     }
 
+    /// Whether the node is disconnected, and its connection closed or failed after `since_ms`.
+    pub fn has_failed_since(&self, node: i32, since_ms: i64) -> bool {
+        self.connections
+            .get(&node)
+            .is_some_and(|c| c.is_disconnected() && c.last_attempt_ms > since_ms)
+    }
+
     pub fn is_disconnected(&self, node: i32) -> bool {
         self.connections.get(&node).is_none_or(Connection::is_disconnected)
     }
