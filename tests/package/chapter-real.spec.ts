@@ -9,11 +9,22 @@ import { expect, test } from "./fixtures.ts";
 import { projectWithNative } from "./native-project.ts";
 import { newDirectory, steplog } from "./project.ts";
 
-function checkForReal(chapter: string) {
+/** A module that makes each broker go on serving for two seconds after SIGTERM, as it may on a busy machine. */
+const SLOW_SHUTDOWN = `
+  import { ChildProcess } from "node:child_process";
+
+  const { kill } = ChildProcess.prototype;
+  ChildProcess.prototype.kill = function (signal) {
+    if (signal === "SIGTERM") setTimeout(() => kill.call(this, signal), 2000);
+    else kill.call(this, signal);
+  };`;
+
+function checkForReal(chapter: string, preload = "") {
   const cwd = projectWithNative();
   const temporary = newDirectory();
   writeFileSync(join(cwd, "a.md"), chapter);
-  const args = ["node_modules/steplog/dist/bin.js", "check", "a.md", "--real", "--json"];
+  writeFileSync(join(cwd, "preload.mjs"), preload);
+  const args = ["--import=./preload.mjs", "node_modules/steplog/dist/bin.js", "check", "a.md", "--real", "--json"];
   const env = { ...process.env, PATH: "", TMPDIR: temporary };
   const { status, stdout } = spawnSync(process.execPath, args, { cwd, env, encoding: "utf8" });
   expect(readdirSync(temporary).filter((name) => name.startsWith("steplog"))).toEqual([]);
@@ -24,9 +35,17 @@ test("a record outlasts its broker's process, and is in that broker's files", ()
   const dump = sh("kafka-dump-log.sh --print-data-log --files /tmp/kafka-logs/t-0/00000000000000000000.log");
   const chapter =
     java(SEND) + sh("docker restart kafka") + sh(`${CONSUME} --partition 0 --max-messages 1`) + prints("v");
-  expect(checkForReal(chapter + dump + prints("...\n... payload: v"))).toMatchObject({
+  expect(checkForReal(chapter + dump + prints("...\n... payload: v"), SLOW_SHUTDOWN)).toMatchObject({
     status: 0,
     passed: 4,
+    real: { processes: 2 },
+  });
+});
+
+test("a command on the line of a restart reaches the new process", () => {
+  const line = sh(`docker restart kafka && ${CONSUME} --partition 0 --max-messages 1`);
+  expect(checkForReal(java(SEND) + line + prints("kafka\nv"), SLOW_SHUTDOWN)).toMatchObject({
+    status: 0,
     real: { processes: 2 },
   });
 });

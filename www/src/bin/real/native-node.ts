@@ -43,6 +43,11 @@ export class NativeNode {
     this.#owner = owner;
   }
 
+  /** Whether the process has got SIGTERM, and has not yet exited. */
+  get isShuttingDown(): boolean {
+    return this.#child !== undefined && this.#stoppedBy === "SIGTERM";
+  }
+
   execute(effect: RealEffect): void {
     switch (effect.kind) {
       case "start":

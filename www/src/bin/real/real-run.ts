@@ -25,6 +25,8 @@ import { RealWaits } from "./waits.js";
 const STEP_MS_MAX = 100;
 /** The longest pause between two steps. */
 const IDLE_MS_MAX = 20;
+/** How long the session waits for a node's shutdown, as `docker stop` does. Without a controller it takes minutes. */
+const SHUTDOWN_MS_MAX = 10_000;
 
 export interface RunOwner extends Pick<NodeOwner, "binary" | "onStart"> {
   /** The same block's job in the simulator. */
@@ -45,6 +47,8 @@ export class RealRun extends LiveRun implements ChapterRun {
   /** Whether a call of `#step` is already scheduled. */
   #isStepDue = false;
   #steppedAtMs = 0;
+  /** When a node has last got SIGTERM. */
+  #shutdownBeganMs = -Infinity;
   /** Whether the session has reached t = 0. Before that, the nodes start and the lab's topics are created. */
   #hasBegun = false;
   /** The first error. It ends the loop of steps. */
@@ -123,12 +127,21 @@ export class RealRun extends LiveRun implements ChapterRun {
     if (this.closed || this.#failure) return;
 
     try {
-      const idleMs = this.isReadable ? this.#exchange() : IDLE_MS_MAX;
+      const idleMs = this.isReadable && !this.#awaitsShutdown ? this.#exchange() : IDLE_MS_MAX;
       if (idleMs < 1) this.#stepSoon();
       else this.#timer = setTimeout(() => this.#stepSoon(), Math.min(idleMs, IDLE_MS_MAX));
     } catch (error) {
       this.#fail(error);
     }
+  }
+
+  /**
+   * Whether the session must stand still until a process has exited. The console starts the next command at once, and
+   * that must not be answered by the process that the chapter has just stopped.
+   */
+  get #awaitsShutdown(): boolean {
+    const isOverdue = performance.now() - this.#shutdownBeganMs >= SHUTDOWN_MS_MAX;
+    return !isOverdue && [...this.#nodes.values()].some(({ isShuttingDown }) => isShuttingDown);
   }
 
   /** Exchanges inputs and effects with the session. Returns the milliseconds until the session has more to do. */
@@ -155,6 +168,7 @@ export class RealRun extends LiveRun implements ChapterRun {
     // A signal or a later start may cause a failover, during which blocks get longer waits.
     const changesNode = effect.kind === "signal" || (effect.kind === "start" && this.#hasBegun);
     if (changesNode) this.#waits.onNodeChange(this.us);
+    if (effect.kind === "signal" && effect.signal === "SIGTERM") this.#shutdownBeganMs = performance.now();
 
     const node = this.#nodes.get(id) ?? this.#addNode(id);
     node.execute(effect);
