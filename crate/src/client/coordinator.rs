@@ -20,6 +20,10 @@ pub(super) enum CoordinatorKey {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum State {
     Unknown,
+    /// The lookup waits for the connection to this node.
+    Connecting {
+        node: i32,
+    },
     LookingUp,
     Known {
         node: i32,
@@ -36,7 +40,7 @@ pub(super) struct Coordinator {
     own_connection: bool,
     state: State,
     next_lookup_ms: i64,
-    /// Why the last lookup has failed, although a retry may help.
+    /// Why a lookup has failed, although a retry may help.
     lookup_failure: Option<Exception>,
 }
 
@@ -79,6 +83,13 @@ impl Coordinator {
                 self.state = State::Known { node, contacted: !network.is_disconnected(node) };
                 return ready.then_some(node);
             }
+            State::Connecting { node } => {
+                if network.fails_unsent_requests(node, outbox.now_ms()) {
+                    self.lookup_failure = Some(exceptions::of_consumer_request(ErrorCode::NETWORK_EXCEPTION));
+                }
+                self.state = State::Unknown;
+                self.look_up(network, outbox);
+            }
             State::Unknown if network.reached(self.next_lookup_ms, outbox) => self.look_up(network, outbox),
             State::Unknown | State::LookingUp => {}
         }
@@ -90,11 +101,13 @@ impl Coordinator {
             // A node that is only busy writing another request is still available.
             let mut nodes = network.metadata.nodes().keys();
             if nodes.all(|node| network.is_unavailable(*node, outbox.now_ms())) {
-                self.lookup_failure = Some(Exception::new("NoAvailableBrokersException", String::new()));
+                self.lookup_failure
+                    .get_or_insert_with(|| Exception::new("NoAvailableBrokersException", String::new()));
             }
             return network.wake_at(Some(network.retry_at_ms(outbox)));
         };
         if !network.ready_or_wake(node, outbox) {
+            self.state = State::Connecting { node };
             return;
         }
 

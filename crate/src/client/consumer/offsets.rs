@@ -87,7 +87,7 @@ impl OffsetsCall {
         self.unrequested()
             .iter()
             .filter_map(|(partition, _)| network.metadata.leader(partition))
-            .any(|leader| network.is_unavailable(leader, now_ms) || network.has_failed_since(leader, self.since_ms))
+            .any(|leader| network.fails_unsent_requests(leader, now_ms))
     }
 
     /// The call's reply, once every partition has a result.

@@ -188,11 +188,12 @@ impl Network {
             .is_some_and(|c| c.is_disconnected() && !c.can_connect(now_ms))
     }
 
-    /// Whether the node is disconnected, and its connection closed or failed after `since_ms`.
-    pub fn has_failed_since(&self, node: i32, since_ms: i64) -> bool {
+    /// Whether a request that waits for the node fails. That is so during the reconnect backoff, and at the moment at
+    /// which the connection fails, even if the backoff is 0.
+    pub fn fails_unsent_requests(&self, node: i32, now_ms: i64) -> bool {
         self.connections
             .get(&node)
-            .is_some_and(|c| c.is_disconnected() && c.last_attempt_ms > since_ms)
+            .is_some_and(|c| c.is_disconnected() && (c.last_attempt_ms == now_ms || !c.can_connect(now_ms)))
     }
 
     pub fn is_disconnected(&self, node: i32) -> bool {

@@ -109,20 +109,17 @@ impl Producer {
 
         let retry_at_ms = now_ms.saturating_add(self.config.connection.retry_backoff_ms.max(1));
         let candidate = self.network.least_loaded_node(now_ms);
-        // If the node is not ready, `ready` begins to connect if it can.
-        let ready_node = match candidate {
-            Some(node) if self.network.ready(node, outbox) => Some(node),
-            _ => None,
-        };
-        let Some(node) = ready_node else {
-            let has_no_usable_node = candidate.is_none_or(|node| self.network.is_unavailable(node, now_ms));
-            if has_no_usable_node {
-                self.set_needs_id(retry_at_ms);
-                self.network.metadata.request_update();
-            }
+        let Some(node) = candidate.filter(|node| !self.network.fails_unsent_requests(*node, now_ms)) else {
+            self.set_needs_id(retry_at_ms);
+            self.network.metadata.request_update();
             self.sender_wakeup_ms = Some(retry_at_ms);
             return false;
         };
+        // If the node is not ready, `ready` begins to connect.
+        if !self.network.ready(node, outbox) {
+            self.sender_wakeup_ms = Some(retry_at_ms);
+            return false;
+        }
 
         let earlier = [self.network.metadata.changed_by];
         let options = SendOptions { latest: INIT_PRODUCER_ID_LATEST, earlier: &earlier, ..SendOptions::to(node) };

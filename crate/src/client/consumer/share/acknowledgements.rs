@@ -153,7 +153,7 @@ impl ShareConsumer {
             Ok(())
         } else if has_moved || !has_session {
             Err(ErrorCode::NOT_LEADER_OR_FOLLOWER)
-        } else if network.is_unavailable(source.node, outbox.now_ms()) {
+        } else if network.fails_unsent_requests(source.node, outbox.now_ms()) {
             // Kafka sends the request, whose failure ends the session.
             session.reset();
             Err(DISCONNECTED)

@@ -82,11 +82,14 @@ impl Driven for ShareConsumer {
     }
 
     fn advance(&mut self, outbox: &mut Outbox<'_>) -> bool {
+        // The group's lookups may reconnect to a node, which would hide that its connection has just failed.
+        self.fail_unsendable(outbox);
         self.report_acknowledgements(outbox);
         if self.consumer.advance_group(outbox) {
             return true;
         }
 
+        // A poll may queue further acknowledgements.
         self.advance_poll(outbox);
         let has_failed = self.fail_unsendable(outbox);
         self.send_acknowledgements(outbox);
