@@ -61,6 +61,18 @@ test("a released page has its reader's saved edits, and its listing is a lab's c
   }
 });
 
+test("a page of release 0.6.0 has its reader's saved edits", async ({ page, host }) => {
+  await page.addInitScript(`Object.assign(localStorage, ${fixture("0.6.0/page/block-edits.json").toString()})`);
+  await host.open(fixture("0.6.0/page/post.html").toString());
+
+  const blocks = page.locator("step-command");
+  await button(blocks.first(), "Restore my edit").click();
+  for (const [index, output] of ["Created topic bills.", "茶 & 50% a+b"].entries()) {
+    await button(blocks.nth(index), "Run").click();
+    await expect(blocks.nth(index).locator(".stdout")).toHaveText(output);
+  }
+});
+
 test("an edit of a book's listing can be restored after the listing has gained its settings", async ({ page }) => {
   const released = "var records = consumer.poll(timeout); consumer.commitSync(); records.forEach(this::process);";
   const saved = { [`steplog:/book/en/delivery.html:block:${released}`]: "0=int+mine%3B" };

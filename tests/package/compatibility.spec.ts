@@ -1,4 +1,4 @@
-// Programs and command lines that were written for earlier releases.
+// Programs, command lines and chapters that were written for earlier releases.
 import { cpSync, existsSync, mkdtempSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
@@ -8,7 +8,7 @@ import { expect, test } from "./fixtures.ts";
 import { jsonFields } from "./json-fields.ts";
 import { bin, project, run, steplog, tsc } from "./project.ts";
 
-const RELEASES = ["0.2.0", "0.2.0-be55118", "0.3.0", "0.4.0", "0.5.0"];
+const RELEASES = ["0.2.0", "0.2.0-be55118", "0.3.0", "0.4.0", "0.5.0", "0.6.0"];
 
 interface Released {
   /** By command. */
@@ -57,6 +57,8 @@ for (const release of RELEASES) {
       for (const file of files) expect(existsSync(join(directory, file)), `${line}: ${file}`).toBe(true);
     }
   });
+
+  if (released.servers.length === 0) continue;
 
   test(`the servers of release ${release} print their address, respond, and end at Ctrl-C`, async ({ servers }) => {
     const directory = copyOf(fixtures);

@@ -18,7 +18,7 @@ interface SavedWork {
   finished?: number;
 }
 
-export const RELEASES = ["0.2.0", "0.2.0-be55118", "0.3.0", "0.4.0", "0.5.0"].map((release) => {
+export const RELEASES = ["0.2.0", "0.2.0-be55118", "0.3.0", "0.4.0", "0.5.0", "0.6.0"].map((release) => {
   const fixture = (name: string): string =>
     readFileSync(new URL(`../fixtures/release-${release}/page/${name}`, import.meta.url), "utf8");
   const lines = fixture("links.jsonl").trim().split("\n");
