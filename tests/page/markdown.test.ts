@@ -153,7 +153,7 @@ test("an update rewrites the chapter's own output below an include, and never an
   const included = `<!--@include: parts/part.md#one-->\n<<< lines.txt\n${fence("text", "{{#include brace.txt}}")}`;
   const { file, fences } = read(included + fence("text", "old"));
   const updates = fences.map((block) => ({ line: lineOf(block), written: linesOf(block.text), revised: ["new"] }));
-  const refusals = (await updateFile(file.path, updates)).map(({ refusal }) => refusal);
+  const refusals = (await updateFile(file.source, updates)).map(({ refusal }) => refusal);
   assert.deepEqual(refusals, ["included", "included", "included", undefined]);
   assert.equal(readFileSync(file.path, "utf8"), included + fence("text", "new"));
 });

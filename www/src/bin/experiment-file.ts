@@ -10,6 +10,12 @@ import { type CommandMessages, commandMessages } from "./messages.js";
 
 const FILE_MIB_MAX = 4;
 
+/** What one reading of a file has found. */
+export interface TextFile {
+  bytes: Buffer;
+  text: string;
+}
+
 export const isChapter = (path: string): boolean => /\.(mdx?|markdown)$/i.test(path);
 
 /** A directory stands for its experiment.toml. */
@@ -28,13 +34,17 @@ function decodeUnicode(bytes: Buffer): string {
   return new TextDecoder(encoding, { fatal: true }).decode(bytes);
 }
 
-export const readExperiment = (file: string): string => read(file, decodeUnicode);
+export const readExperiment = (file: string): string => read(file, decodeUnicode).text;
 
 /**
  * Reads a Java file, or other text such as Markdown. Unlike an experiment, it may also be in GBK, which is the default
  * of Java 17 on Chinese Windows. A warning then says so.
  */
 export function readTextFile(file: string | Buffer, language: Language): string {
+  return readTextWithBytes(file, language).text;
+}
+
+export function readTextWithBytes(file: string | Buffer, language: Language): TextFile {
   return read(file, (bytes) => {
     try {
       return decodeUnicode(bytes);
@@ -48,7 +58,7 @@ export function readTextFile(file: string | Buffer, language: Language): string 
   });
 }
 
-function read(file: string | Buffer, decode: (bytes: Buffer) => string): string {
+function read(file: string | Buffer, decode: (bytes: Buffer) => string): TextFile {
   const unreadable = (why: (say: CommandMessages) => string): UsageError =>
     new UsageError((say) => say.unreadable(String(file), why(say)));
 
@@ -57,7 +67,8 @@ function read(file: string | Buffer, decode: (bytes: Buffer) => string): string 
   if (!stats.isFile()) throw unreadable((say) => say.notRegularFile);
   if (stats.size > FILE_MIB_MAX << 20) throw unreadable((say) => say.tooLarge(FILE_MIB_MAX));
   try {
-    return decode(readFileSync(file));
+    const bytes = readFileSync(file);
+    return { bytes, text: decode(bytes) };
   } catch (error) {
     throw unreadable((say) => (error instanceof TypeError ? say.notUtf8 : messageOf(error)));
   }

@@ -1,14 +1,14 @@
 // Edits a chapter for `--update` and `--fix`: it rewrites lines of code blocks and adds markup, and leaves every other
-// byte of the file as it is.
+// byte of the file as it is. It edits the text that has run, and throws if the file no longer has that text.
 
 import { isUtf8 } from "node:buffer";
-import { readFileSync } from "node:fs";
 import { diffArrays } from "diff";
 
 import { replaceFile } from "../../files/replace-file.js";
 import { printable } from "../output.js";
 import { FENCE, START_TAG } from "../markdown/fences.js";
 import { INCLUDE } from "../markdown/includes.js";
+import { Source } from "./source.js";
 
 export interface Update {
   /** The line of the opening fence, from 1. */
@@ -56,7 +56,7 @@ function rewrite(lines: string[], { line, written, revised }: Update): string[] 
   const isSnippet = /^[\s>]*<<</.test(opening);
   if (isSnippet || lines.slice(line - 1, end).some((text) => INCLUDE.test(text))) return "included";
 
-  // The file may have changed since it was read. It must still have the same lines, followed by the closing fence.
+  // A plain fenced block has the very lines that have run, followed by the closing fence.
   const old = lines.slice(line, line + written.length);
   const after = lines.slice(line + old.length);
   const isAsRead = old.every((text, index) => compact(text) === compact(written[index]));
@@ -103,14 +103,17 @@ function add(lines: string[], { line, before, wrapper }: Addition): string[] | u
 }
 
 /** The lines of a file, each with its own line break. Undefined if the file is not UTF-8. */
-function readLines(path: string): string[] | undefined {
-  const bytes = readFileSync(path);
+function fileLines({ content: { bytes } }: Source): string[] | undefined {
   return isUtf8(bytes) ? bytes.toString().split(/(?<=\n|\r(?!\n))/) : undefined;
 }
 
+function writeLines({ path, content }: Source, lines: string[]): Promise<void> {
+  return replaceFile(path, lines.join(""), content.bytes);
+}
+
 /** Makes all additions, which must be in the order of the file, or none. Resolves to the first one that is refused. */
-export async function addToFile(path: string, additions: Addition[]): Promise<Addition | undefined> {
-  let lines = readLines(path);
+export async function addToFile(source: Source, additions: Addition[]): Promise<Addition | undefined> {
+  let lines = fileLines(source);
   if (!lines) return additions[0];
 
   // From the last to the first, so that no addition moves the line of another.
@@ -119,7 +122,7 @@ export async function addToFile(path: string, additions: Addition[]): Promise<Ad
     if (!lines) return addition;
   }
 
-  await replaceFile(path, lines.join(""));
+  await writeLines(source, lines);
   return undefined;
 }
 
@@ -128,10 +131,11 @@ export async function addToFile(path: string, additions: Addition[]): Promise<Ad
  * Resolves to all of them, each with its line in the new file, and with a refusal if it was not made.
  */
 export async function updateFile<Reason extends string>(
-  path: string,
+  file: Source | string,
   proposals: Proposal<Reason>[],
 ): Promise<Proposal<Reason | Refusal>[]> {
-  let lines = readLines(path);
+  const source = typeof file === "string" ? new Source(file, "en") : file;
+  let lines = fileLines(source);
   let addedLines = 0;
 
   const results: Proposal<Reason | Refusal>[] = [];
@@ -147,6 +151,6 @@ export async function updateFile<Reason extends string>(
     }
   }
 
-  if (lines && results.some(({ refusal }) => !refusal)) await replaceFile(path, lines.join(""));
+  if (lines && results.some(({ refusal }) => !refusal)) await writeLines(source, lines);
   return results;
 }

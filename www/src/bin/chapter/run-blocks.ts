@@ -27,9 +27,13 @@ export function readLabs(file: MarkdownFile, options: ReadOptions, trial?: Trial
   return labs;
 }
 
-/** Reads a chapter from its file once more. A plan belongs to the objects of one reading. */
+/**
+ * Reads a chapter once more, because a plan belongs to the objects of one reading. A trial is compared with the first
+ * run, so it has that run's text. Without a trial, the text comes from the file, which has been rewritten.
+ */
 export function readAgain({ file, language }: FileLabs, options: ReadOptions, trial?: Trial): FileLabs {
-  return readLabs(new MarkdownFile(file.path, language, [file.project.root]), options, trial);
+  const markdown = trial && file.source.content.text;
+  return readLabs(new MarkdownFile(file.path, language, [file.project.root], undefined, markdown), options, trial);
 }
 
 /** The result of running one chapter's blocks. */

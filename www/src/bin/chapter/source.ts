@@ -6,7 +6,7 @@ import { dirname } from "node:path";
 
 import { messageOf } from "../../messages/error-message.js";
 import type { Language } from "../../messages/language.js";
-import { isChapter, readTextFile } from "../experiment-file.js";
+import { type TextFile, isChapter, readTextWithBytes } from "../experiment-file.js";
 import { type FrontMatter, readFrontMatter } from "./front-matter.js";
 import { type ChapterMessages, chapterMessages } from "./messages.js";
 import { Project } from "./project.js";
@@ -32,6 +32,8 @@ const withLineFeeds = (text: string): string => text.replace(/\r\n?/g, "\n");
 export class Source {
   readonly path: string;
   readonly language: Language;
+  /** The file as it was read. It may have been saved since. */
+  readonly content: TextFile;
   readonly project: Project;
   readonly frontMatter: FrontMatter | undefined;
   readonly lines: Line[];
@@ -47,10 +49,12 @@ export class Source {
    * `given` are the paths of the command line. A folder among them can be the chapter's project.
    * `markdown` takes the place of the file's text, and the file then need not exist.
    */
-  constructor(path: string, language: Language, given?: string[], markdown = readTextFile(path, language)) {
+  constructor(path: string, language: Language, given?: string[], markdown?: string) {
     this.path = path;
     this.language = language;
-    const text = withLineFeeds(markdown);
+    this.content =
+      markdown === undefined ? readTextWithBytes(path, language) : { bytes: Buffer.from(markdown), text: markdown };
+    const text = withLineFeeds(this.content.text);
     this.project = new Project(dirname(path), given);
     this.frontMatter = this.#readFrontMatter(text, { line: 1 });
 

@@ -49,7 +49,7 @@ export async function missingPreparation(
 export async function writePreparation({ path, source }: MarkdownFile, additions: Addition[]): Promise<boolean> {
   const print = (line: number, text: string): void => console.error(printable(`${path}:${line}: ${text}`));
 
-  const refused = await addToFile(path, additions);
+  const refused = await addToFile(source, additions);
   if (refused) print(refused.line, source.say.preparationRefused);
   else print(additions[0]?.line ?? 1, source.say.preparationWritten);
 
@@ -120,7 +120,7 @@ export async function updateOutputs(
 
   const { path, source } = labs.file;
   const proposals = proposalsOf(labs, judged, await otherResults(labs, options), files);
-  const results = await updateFile(path, proposals);
+  const results = await updateFile(source, proposals);
 
   for (const { line, revised, refusal } of results) {
     const updated = matchesAnything(revised) ? source.say.updatedToAnything : source.say.updated;
