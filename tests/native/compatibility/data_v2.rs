@@ -1,4 +1,5 @@
-//! Data directories written by release 0.2.0 open with their groups, transactions, compacted logs and retention marker.
+//! Data directories written by releases 0.2.0 and 0.6.0 open with their groups, transactions, compacted logs and
+//! retention marker.
 
 use super::{consume, extract, produce_in_transaction, start, tool};
 use crate::broker_process::{Broker, wait_until};
@@ -22,8 +23,14 @@ fn committed_offset(broker: &Broker, group: &str) -> String {
 
 #[test]
 fn a_released_directory_keeps_its_groups_transactions_and_compacted_records() {
-    for name in ["data-clean-shutdown", "data-killed"] {
-        let directory = extract("0.2.0", name);
+    for (release, archive) in [
+        ("0.2.0", "data-clean-shutdown"),
+        ("0.2.0", "data-killed"),
+        ("0.6.0", "data-clean-shutdown"),
+        ("0.6.0", "data-killed"),
+    ] {
+        let name = format!("{release} {archive}");
+        let directory = extract(release, archive);
         let broker = start(&directory, &SETTINGS);
         let read = |topic, level| consume(&broker, &["-C", "-t", topic, "-X", &format!("isolation.level={level}")]);
 

@@ -1,8 +1,9 @@
-//! Data directories written by release be55118 open with their share group, its settings and the state of each record.
+//! Data directories written by releases be55118 and 0.6.0 open with their share group, its settings and the state of
+//! each record.
 
 use super::{extract, start, tool};
 
-/// The first two are those of the release's broker. The others shorten the wait for an assignment.
+/// The first two are those of the releases' brokers. The others shorten the wait for an assignment.
 const SETTINGS: [&str; 4] = [
     "offsets.topic.num.partitions=2",
     "share.coordinator.state.topic.num.partitions=2",
@@ -12,8 +13,14 @@ const SETTINGS: [&str; 4] = [
 
 #[test]
 fn a_released_directory_delivers_only_the_unfinished_records_of_its_share_group() {
-    for name in ["data-clean-shutdown", "data-killed"] {
-        let directory = extract("0.2.0-be55118", name);
+    for (release, archive) in [
+        ("0.2.0-be55118", "data-clean-shutdown"),
+        ("0.2.0-be55118", "data-killed"),
+        ("0.6.0", "data-clean-shutdown"),
+        ("0.6.0", "data-killed"),
+    ] {
+        let name = format!("{release} {archive}");
+        let directory = extract(release, archive);
         let broker = start(&directory, &SETTINGS);
         let offsets = tool(&broker, "share-groups --describe --group workers");
         let row: Vec<_> = offsets

@@ -28,12 +28,22 @@ struct CommandLine {
 }
 
 /// Each release, with the number of its experiments.
-const RELEASES: [(&str, usize); 6] =
-    [("0.1.0", 58), ("0.2.0", 134), ("0.2.0-be55118", 157), ("0.3.0", 167), ("0.4.0", 167), ("0.5.0", 168)];
+const RELEASES: [(&str, usize); 7] = [
+    ("0.1.0", 58),
+    ("0.2.0", 134),
+    ("0.2.0-be55118", 157),
+    ("0.3.0", 167),
+    ("0.4.0", 167),
+    ("0.5.0", 168),
+    ("0.6.0", 173),
+];
+/// The fixtures of this release and of later ones have stored data, but no command lines.
+const FIRST_WITHOUT_PROGRAMS: &str = "0.6.0";
 
 fn released() -> impl Iterator<Item = Released> {
     let files = RELEASES
         .into_iter()
+        .take_while(|(release, _)| *release != FIRST_WITHOUT_PROGRAMS)
         .map(|(release, _)| std::fs::read(fixture(release, "command-lines.json")).unwrap());
     files.map(|file| serde_json::from_slice(&file).unwrap())
 }
