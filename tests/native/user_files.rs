@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fs::{self, Permissions};
-use std::os::unix::fs::{PermissionsExt, symlink};
+use std::os::unix::fs::{MetadataExt, PermissionsExt, chown, symlink};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
@@ -99,6 +99,21 @@ fn a_replaced_file_keeps_its_symbolic_link_and_its_mode() {
         assert!(link.is_symlink() && metadata.len() > 0, "{name}");
         assert_eq!(metadata.permissions().mode() & 0o777, 0o640, "{name}");
     }
+}
+
+#[test]
+fn a_replaced_file_keeps_its_owner_and_its_group() {
+    let directory = tempfile::tempdir().unwrap();
+    let file = directory.path().join("Billing.java");
+    succeed(directory.path(), JAVA);
+    if chown(&file, Some(4001), Some(4000)).is_err() {
+        eprintln!("skipped: only root can give a file to another user");
+        return;
+    }
+
+    succeed(directory.path(), JAVA);
+    let metadata = file.metadata().unwrap();
+    assert_eq!((metadata.uid(), metadata.gid()), (4001, 4000));
 }
 
 #[test]

@@ -1,6 +1,6 @@
 //! Writes a file of the user's, so that a failure leaves it as it was.
 
-use std::fs::{self, File, Permissions};
+use std::fs::{self, File, Metadata};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
@@ -10,7 +10,10 @@ use super::{os, random_seed};
 const LINKS_MAX: usize = 40;
 
 /// Writes a complete new file in the same directory, and then renames it to `path`. If `path` is a symbolic link, its
-/// target is replaced. An existing file keeps its mode. An error says what has become of the file, but not its name.
+/// target is replaced. An existing file keeps its mode, owner and group. An error says what has become of the file, but
+/// not its name.
+///
+/// Install [`os::StopSignals`] first, so that Ctrl-C cannot leave the new file behind.
 pub(super) fn write(path: &Path, contents: &[u8]) -> io::Result<()> {
     write_and_rename(path, contents).map_err(|error| with_outcome(&error, path))
 }
@@ -31,11 +34,11 @@ fn with_outcome(error: &io::Error, path: &Path) -> io::Error {
 
 fn write_and_rename(path: &Path, contents: &[u8]) -> io::Result<()> {
     let target = follow_links(path)?;
-    let permissions = permissions_to_keep(&target)?;
+    let replaced = replaced_file(&target)?;
 
     let temporary = target.with_file_name(format!(".steplog-{:016x}.tmp", random_seed()));
     let file = File::create_new(&temporary)?;
-    fill(file, contents, permissions)
+    fill(file, contents, replaced.as_ref())
         .and_then(|()| os::rename(&temporary, &target))
         .inspect_err(|_| discard(&temporary))
 }
@@ -59,8 +62,8 @@ fn follow_links(path: &Path) -> io::Result<PathBuf> {
     Err(io::Error::other("too many levels of symbolic links"))
 }
 
-/// The permissions of the file that is replaced, or `None` if there is no file yet.
-fn permissions_to_keep(path: &Path) -> io::Result<Option<Permissions>> {
+/// The metadata of the file that is replaced, or `None` if there is no file yet.
+fn replaced_file(path: &Path) -> io::Result<Option<Metadata>> {
     if !path.try_exists()? {
         return Ok(None);
     }
@@ -69,12 +72,13 @@ fn permissions_to_keep(path: &Path) -> io::Result<Option<Permissions>> {
     }
     // A rename would replace even a file that the user may not write. Opening it for writing fails in that case.
     let file = File::options().write(true).open(path)?;
-    Ok(Some(file.metadata()?.permissions()))
+    Ok(Some(file.metadata()?))
 }
 
-fn fill(mut file: File, contents: &[u8], permissions: Option<Permissions>) -> io::Result<()> {
-    if let Some(permissions) = permissions {
-        file.set_permissions(permissions)?;
+fn fill(mut file: File, contents: &[u8], replaced: Option<&Metadata>) -> io::Result<()> {
+    if let Some(replaced) = replaced {
+        os::copy_owner(replaced, &file);
+        file.set_permissions(replaced.permissions())?;
     }
     file.write_all(contents)?;
     // Some file systems report a full disk only here.

@@ -11,7 +11,8 @@ use crate::experiment::{Client, ClientKind, Experiment};
 use crate::java::Source;
 use crate::message::Language;
 use crate::native::experiment::compile_java;
-use crate::native::user_file;
+use crate::native::os::StopSignals;
+use crate::native::{runtime, user_file};
 use crate::ordered::BTreeMap;
 use crate::spelling::did_you_mean;
 
@@ -121,6 +122,11 @@ fn write(directory: &Path, files: &[Source]) -> Result<(), Outcome> {
             path.display()
         )));
     }
+
+    // The command ends after these short writes, so Ctrl-C need not stop it in the middle of one.
+    let _signals = runtime()
+        .and_then(|runtime| runtime.block_on(async { StopSignals::install() }))
+        .map_err(|error| Outcome::failed("cannot install signal handlers", error))?;
 
     for file in files {
         let path = path_of(file);

@@ -8,8 +8,8 @@ mod platform;
 mod platform;
 
 pub use platform::files::{
-    FileExt, file_identity, is_out_of_descriptors, open_file_limit, preallocate, raise_open_file_limit, rename, space,
-    sync_directory, sync_file_systems, try_lock, write_vectored_at,
+    FileExt, copy_owner, file_identity, is_out_of_descriptors, open_file_limit, preallocate, raise_open_file_limit,
+    rename, space, sync_directory, sync_file_systems, try_lock, write_vectored_at,
 };
 pub use platform::processes::{
     Signaller, exit_with_parent, ignore_console_interrupts, launcher, shell_command, spawn, terminate_lock_holder,

@@ -116,6 +116,8 @@ async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
         }
     }
 
+    let mut signals =
+        StopSignals::install().map_err(|error| Outcome::failed("cannot install signal handlers", error))?;
     let (directory, temporary) = data_directory(directory)?;
     let _lock = file_disk::lock(&directory).map_err(|error| match error {
         DiskError::Locked { path } => {
@@ -138,8 +140,6 @@ async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
 
     let steplog =
         std::env::current_exe().map_err(|error| Outcome::failed("cannot find the steplog executable", error))?;
-    let mut signals =
-        StopSignals::install().map_err(|error| Outcome::failed("cannot install signal handlers", error))?;
     let network = Network::start(&roles, ports, links, intercept).await?;
     let (mut nodes, mut events) = Nodes::new(&steplog, &roles, &properties, memory, log, network);
 

@@ -1,10 +1,10 @@
 //! Files and directories on Unix.
 
-use std::fs::{File, TryLockError};
+use std::fs::{File, Metadata, TryLockError};
 use std::io::{self, IoSlice};
 use std::ops::Range;
 pub use std::os::unix::fs::FileExt;
-use std::os::unix::fs::MetadataExt;
+use std::os::unix::fs::{MetadataExt, fchown};
 use std::path::{Path, PathBuf};
 
 use rustix::fs::{FlockOperation, fcntl_lock};
@@ -91,6 +91,13 @@ pub fn space(directory: &Path) -> io::Result<(u64, u64)> {
 
 pub fn rename(from: &Path, to: &Path) -> io::Result<()> {
     std::fs::rename(from, to)
+}
+
+/// Copies the group and the owner, each where possible. Any member of a group can give a file to that group, but only
+/// root can give it to another user.
+pub fn copy_owner(from: &Metadata, to: &File) {
+    let _ = fchown(to, None, Some(from.gid()));
+    let _ = fchown(to, Some(from.uid()), None);
 }
 
 /// Identifies a file within its volume, across renames.

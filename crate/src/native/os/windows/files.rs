@@ -3,7 +3,7 @@
 //! The standard library opens files with `FILE_SHARE_DELETE`, so an open file can be renamed or deleted. The directory
 //! that contains it cannot be renamed.
 
-use std::fs::{self, File, OpenOptions, TryLockError};
+use std::fs::{self, File, Metadata, OpenOptions, TryLockError};
 use std::io::{self, ErrorKind, IoSlice};
 use std::os::windows::fs::{FileExt as _, OpenOptionsExt};
 use std::path::{Path, PathBuf};
@@ -139,6 +139,9 @@ pub fn space(directory: &Path) -> io::Result<(u64, u64)> {
     winsafe::GetDiskFreeSpaceEx(Some(name), Some(&mut usable), Some(&mut total), None).map_err(os_error)?;
     Ok((total, usable))
 }
+
+/// Does nothing, because a new file inherits the access rights of its directory.
+pub fn copy_owner(_from: &Metadata, _to: &File) {}
 
 /// Identifies a file within its volume, across renames.
 pub fn file_identity(file: &File) -> io::Result<u64> {
