@@ -18,16 +18,17 @@ jobs:
         os: [macos-latest, windows-latest]
         asset: [binary]
         include:
-          # A Linux binary can need the glibc that it was built with, so it is built on an old system.
-          - { os: ubuntu-latest, asset: binary, container: "rust:bullseye", options: --glibc 2.34 }
+          # A Linux binary can need the glibc that it was built with, so it is built on the oldest Debian for which
+          # Rust's image is maintained.
+          - { os: ubuntu-latest, asset: binary, container: "rust:bookworm", options: --glibc 2.34 }
           - { os: ubuntu-latest, asset: tarball }
     runs-on: ${{ matrix.os }}
     container: ${{ matrix.container }}
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: npm run release -- ${{ matrix.asset }} ${{ matrix.options }} --tag "$GITHUB_REF_NAME"
