@@ -30,7 +30,7 @@ test("a listing meets its lab's crash and knobs, with the reader's edit, which t
   page,
 }) => {
   host.files.set("/crash.toml", CRASH_LAB);
-  await host.open(`<p data-step-download="/steplog-0.6.0.tgz"></p>
+  await host.open(`<p data-step-download="/steplog-0.7.0.tgz"></p>
     <step-fact for="crash" name="handled"></step-fact><step-lab src="/crash.toml"></step-lab>
     <step-command for="crash" as="Ledger">${pre(COMMITS_FIRST, "java")}</step-command>
     <step-command for="crash">${pre(tool("consumer-groups", "--describe --group my-group"), "sh")}</step-command>`);

@@ -26,9 +26,9 @@ test("without an address, a block has the steps for Apache Kafka, with what come
 });
 
 test("with an address on the script, the steps install steplog first", async ({ host, page }) => {
-  await host.open(CHAPTER, { script: `${SITE}step-lab.js" data-step-download="steplog-0.6.0.tgz` });
+  await host.open(CHAPTER, { script: `${SITE}step-lab.js" data-step-download="steplog-0.7.0.tgz` });
   await button(page, "Run for real").nth(1).click();
-  await expect(code(page, "bash")).toContainText([`${host.origin}/blog/steplog-0.6.0.tgz`, "check chapter.md --real"]);
+  await expect(code(page, "bash")).toContainText([`${host.origin}/blog/steplog-0.7.0.tgz`, "check chapter.md --real"]);
   await expect(code(page, "chapter.md")).toContainText(/data-step-setup[^]*--create[^]*echo tea[^]*consumer\.poll/);
 });
 

@@ -13,5 +13,5 @@ require (
 	github.com/twmb/franz-go/pkg/kmsg v1.15.3 // indirect
 )
 
-// Run `npm install PATH/steplog-0.6.0.tgz` in this directory first.
+// Run `npm install PATH/steplog-0.7.0.tgz` in this directory first.
 replace steplog => ./node_modules/steplog/testing/go

@@ -29,7 +29,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.7.0</version>
       </plugin>
-      <!-- Run `npm install PATH/steplog-0.6.0.tgz` in this directory first. -->
+      <!-- Run `npm install PATH/steplog-0.7.0.tgz` in this directory first. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>build-helper-maven-plugin</artifactId>

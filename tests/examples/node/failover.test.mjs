@@ -1,4 +1,4 @@
-// Run `npm install path/to/steplog-0.6.0.tgz`, then `npm test`.
+// Run `npm install path/to/steplog-0.7.0.tgz`, then `npm test`.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import kafkajs from "kafkajs";

@@ -43,7 +43,7 @@ const en = {
     "the front matter is not closed, so it is read as text. End it with a line like its first, right below its last key",
   invisibleInFence: (character: string) =>
     `this line has an invisible character, ${character}, which can keep it from beginning or ending a code block. Delete it`,
-  invalidDownload: 'data-step-download must be an http(s) or relative address, such as "/downloads/steplog-0.6.0.tgz"',
+  invalidDownload: 'data-step-download must be an http(s) or relative address, such as "/downloads/steplog-0.7.0.tgz"',
   notIncluded: (why: string) => `nothing is included: ${why}`,
   noRegion: (path: string, name: string) => `${path} has no region or anchor "${name}"`,
   unclosedRegion: (path: string, name: string) =>
@@ -188,7 +188,7 @@ const zh: ChapterMessages = {
   invalidFrontMatter: "front matter 无效，因此没有使用其中的标题。含冒号的值需要加引号",
   unclosedFrontMatter: "front matter 没有结束，已按正文读取。请在最后一个键的下一行，写上与首行相同的结束标记",
   invisibleInFence: (character) => `这一行含有不可见字符 ${character}，可能因此无法开始或结束代码块。请删除它`,
-  invalidDownload: 'data-step-download 必须是 http(s) 地址或相对地址，例如 "/downloads/steplog-0.6.0.tgz"',
+  invalidDownload: 'data-step-download 必须是 http(s) 地址或相对地址，例如 "/downloads/steplog-0.7.0.tgz"',
   notIncluded: (why) => `无法引入：${why}`,
   noRegion: (path, name) => `${path} 中没有名为“${name}”的 region 或锚点`,
   unclosedRegion: (path, name) => `${path} 中的 region“${name}”没有结束：请添加注释 \`#endregion ${name}\``,
