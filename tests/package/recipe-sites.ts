@@ -1,7 +1,7 @@
 // The sites to which recipes.spec.ts adds steplog. Each has a generator and a chapter, and nothing of steplog's set-up.
 import MarkdownIt from "markdown-it";
 
-import { installMdBook, installMkDocs } from "./generators.ts";
+import { installHugo, installMdBook, installMkDocs, installZensical } from "./generators.ts";
 
 export interface Texts {
   /** The tutorial's chapter, in Markdown. */
@@ -56,11 +56,32 @@ export const SITES: Site[] = [
   },
   {
     name: "MkDocs",
+    heading: "MkDocs and Zensical",
     install: installMkDocs,
     files: ({ chapter, experiment }) => ({ "./docs/chapter.md": chapter, "./docs/chapter/crash.toml": experiment }),
     output: "site",
     page: "chapter/",
     hasRelativeUrls: true,
+  },
+  {
+    name: "Zensical",
+    heading: "MkDocs and Zensical",
+    install: installZensical,
+    files: ({ chapter, experiment }) => ({ "./docs/chapter.md": chapter, "./docs/crash.toml": experiment }),
+    output: "site",
+    page: "chapter/",
+    hasRelativeUrls: true,
+  },
+  {
+    name: "Hugo",
+    install: installHugo,
+    files: ({ chapter, experiment, snippet }) => ({
+      "layouts/all.html": `${HEAD}${snippet("html")}{{ .Content }}`,
+      "content/chapter.md": chapter,
+      "static/chapter/crash.toml": experiment,
+    }),
+    output: "public",
+    page: "chapter/",
   },
   {
     name: "mdBook",
