@@ -161,3 +161,23 @@ test("embed.html shows only the lab and posts its events to the parent", async (
   await expect.poll(() => messages[2]).toMatchObject({ type: "step-error" });
   expect(JSON.stringify(messages)).not.toContain("secret");
 });
+
+test("embed.html posts the reader's work only to a parent of its own origin", async ({ page, host, baseURL }) => {
+  const messages: { type: string; detail: object }[] = [];
+  await page.exposeFunction("record", (message: (typeof messages)[number]) => messages.push(message));
+  await page.addInitScript('addEventListener("message", ({ data }) => record(data))');
+  host.policy = `${CSP}; frame-src 'self' ${baseURL}`;
+
+  const postedBy = async (site: string): Promise<string> => {
+    messages.length = 0;
+    const query = "experiment=playground&mode=playground";
+    await host.open(`<iframe src="${site}embed.html?${query}" width=1000 height=800></iframe>`);
+    const field = page.frameLocator("iframe").getByPlaceholder("key: value");
+    await field.fill("bob: plums");
+    await field.press("Enter");
+    await expect.poll(() => messages.at(-1)).toMatchObject({ type: "step-change", detail: { changed: true } });
+    return JSON.stringify(messages);
+  };
+  expect(await postedBy(SITE)).toContain("plums");
+  expect(await postedBy(`${baseURL}/`)).not.toContain("plums");
+});

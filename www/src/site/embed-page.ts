@@ -10,8 +10,30 @@ import { LAB_ATTRIBUTES } from "../run/attributes.js";
 import { watchFile } from "./watch-file.js";
 
 const EVENTS = ["step-ready", "step-change", "step-answer", "step-error"];
-/** The error that the parent gets for a lab with `src`. The real one could quote a file that it may not read. */
-const FILE_ERROR = { message: "The file in src cannot be shown. The frame says why." };
+/** Replaces an error that could quote the reader's saved work, or a file that the parent may not read. */
+const HIDDEN_ERROR = { message: "The lab cannot be shown. The frame says why." };
+
+function hasParentOfSameOrigin(): boolean {
+  try {
+    return parent.origin === origin;
+  } catch {
+    // The browser refuses to read a window of another origin.
+    return false;
+  }
+}
+
+/**
+ * What the parent gets of an event. Any site can frame this page, and only this origin may read the reader's work, which
+ * a status has in its `link`.
+ */
+function postedDetail({ type, detail }: CustomEvent<{ link?: string }>): object {
+  const isTrusted = hasParentOfSameOrigin();
+  if (type === "step-error") return isTrusted && !query.get("src") ? detail : HIDDEN_ERROR;
+
+  const posted = { ...detail };
+  if (!isTrusted) delete posted.link;
+  return posted;
+}
 
 keepLabToken();
 const query = new URLSearchParams(location.search);
@@ -23,8 +45,7 @@ for (const name of LAB_ATTRIBUTES) {
 }
 for (const type of EVENTS)
   lab.addEventListener(type, (event) => {
-    const detail = type === "step-error" && query.get("src") ? FILE_ERROR : (event as CustomEvent<object>).detail;
-    parent.postMessage({ source: "steplog", type, detail }, "*");
+    parent.postMessage({ source: "steplog", type, detail: postedDetail(event as CustomEvent<object>) }, "*");
   });
 
 document.documentElement.lang = query.get("lang") || "en";
