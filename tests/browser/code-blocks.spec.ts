@@ -106,6 +106,25 @@ test("an edit stays with its block after a reload, going back and a reset", asyn
   await expect(listings).toHaveText(["echo new", ...edited], { useInnerText: true });
 });
 
+test("an edit can be restored after the author has rewritten its block and others were edited", async ({
+  host,
+  page,
+}) => {
+  await host.open(block("echo one two three") + block("echo kept"));
+  await button(nth(page, 0), "Edit").click();
+  await page.getByRole("textbox").fill("echo mine");
+
+  await host.open(block("echo kept") + block("echo three pears for you"));
+  await expect(button(page, "Restore my edit")).toHaveCount(1);
+  await button(nth(page, 1), "Edit").click();
+  await page.getByRole("textbox").fill("echo newer");
+  await page.reload();
+  for (const text of ["echo mine", "echo newer"]) {
+    await button(nth(page, 1), "Restore my edit").click();
+    await expect(page.getByRole("textbox")).toHaveText(text);
+  }
+});
+
 test("a correction is no longer offered once the reader has typed more", async ({ host, page }) => {
   await host.open(`<step-command>${pre("consumer.poll(100);", "java")}</step-command>`);
   const correction = page.getByRole("button", { name: "Change it to" });

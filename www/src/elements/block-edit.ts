@@ -1,9 +1,10 @@
 // The reader's edit of a code block in the page that embeds steplog (the "host").
 // Each change is saved in the browser's storage. The host's markup is never changed.
 
-import { normalized, revisionOf } from "../chapter/revised-block.js";
+import { normalized } from "../chapter/revised-block.js";
 import { CodeBlock } from "../dom/code-block.js";
 import { SavedTexts } from "../lab/saved-texts.js";
+import { earlierEdits } from "./earlier-edits.js";
 import { edits } from "./page-chapter.js";
 
 export class BlockEdit {
@@ -11,6 +12,8 @@ export class BlockEdit {
   /** The author's text, normalized. */
   readonly #original: string;
   readonly #saved: SavedTexts;
+  /** Edits of earlier versions of this block. The reader sees the new text, but can restore those. */
+  readonly #earlier: SavedTexts[];
   #occurrence: number | undefined;
 
   constructor(block: CodeBlock) {
@@ -19,32 +22,11 @@ export class BlockEdit {
     // The key has the author's text, so an edit stays with its block when the author adds others.
     const prefix = `steplog:${location.pathname}:block:`;
     this.#saved = new SavedTexts(prefix + this.#original);
-    if (this.#saved.isEmpty) this.#backUpEarlierEdits(prefix);
+    this.#earlier = earlierEdits(prefix, this.#original);
 
     const saved = this.#saved.isEmpty ? undefined : this.#saved.get(this.#name);
     if (saved) edits.set(block.code, saved);
     else edits.delete(block.code);
-  }
-
-  /**
-   * Finds saved edits of earlier versions of this block, and adds them as backups. So after the author has changed the
-   * block, the reader sees the new text, but can still restore an edit of the old one.
-   */
-  #backUpEarlierEdits(prefix: string): void {
-    const earlierTexts = SavedTexts.keysAfter(prefix);
-    if (earlierTexts.size === 0) return;
-
-    const blocks = CodeBlock.inside(document).filter(({ language }) => language === this.block.language);
-    const texts = blocks.map(({ text }) => normalized(text));
-
-    // An earlier text belongs to the block of the page that is most similar to it, which must be this block. The first
-    // test only saves time: if this block is not similar enough, the other blocks need not be compared.
-    const isRevisedHere = (earlier: string): boolean =>
-      revisionOf(earlier, [this.#original]) !== undefined && revisionOf(earlier, texts) === this.#original;
-
-    for (const earlier of earlierTexts)
-      if (earlier !== this.#original && isRevisedHere(earlier))
-        this.#saved.addBackups(this.#name, new SavedTexts(prefix + earlier));
   }
 
   /**
@@ -90,11 +72,14 @@ export class BlockEdit {
   }
 
   get canRestore(): boolean {
+    if (this.#earlier.some(({ isEmpty }) => !isEmpty)) return true;
     return !this.#saved.isEmpty && this.#saved.canRestore(this.#name);
   }
 
-  /** Restores an edit that `reset` or another tab has replaced, and returns its text. */
+  /** Restores an edit that `reset`, another tab or the author has replaced, and returns its text. */
   takeBackup(): string {
+    const earlier = this.#earlier.find(({ isEmpty }) => !isEmpty);
+    if (earlier) this.#saved.takeBackupFrom(earlier, this.#name);
     return this.#saved.restore(this.#name);
   }
 

@@ -78,9 +78,16 @@ export class SavedTexts {
     this.set(name, "");
   }
 
-  /** Adds all texts and backups of `other` to the backups of `name`. */
-  addBackups(name: string, other: SavedTexts): void {
-    for (const text of [...other.#backups.values(), ...other.#texts.values()]) this.#backUp(name, text);
+  /** Moves a text of `other`, or else its newest backup, so that it becomes the newest backup of `name`. */
+  takeBackupFrom(other: SavedTexts, name: string): void {
+    other.#reloadBackups();
+    const [otherName, text] = [...other.#backups, ...other.#texts].at(-1) ?? [];
+    if (otherName === undefined || text === undefined) return;
+
+    this.#backUp(name, text);
+    if (unstored.has(this.#key + BACKUPS)) return;
+    other.set(otherName, "");
+    other.#setBackups(otherName, other.#backupsExcept(otherName, text));
   }
 
   canRestore(name: string): boolean {
