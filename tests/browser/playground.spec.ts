@@ -92,6 +92,27 @@ test("a killed leader is replaced, and the work survives a reload, a link and un
   await expect(card(lab, "Broker 1")).toContainText("茶");
 });
 
+test("Share shows all that the link carries: files, variables and earlier code", async ({ lab }) => {
+  await lab.open("playground-single", PLAYGROUND);
+  await type(lab, "TOKEN=abc; echo host=db1 > mine.properties; echo done");
+  await expect(output(lab).locator(".stdout")).toHaveText("done");
+  await lab.button("+ Java program").click();
+  const panel = lab.element.locator("step-java-panel");
+  for (const word of ["earlier", "later"]) {
+    await replaceText(lab.element.locator(".cm-content"), `System.out.println("${word}");`);
+    await panel.getByRole("button", { name: "Run", exact: true }).click();
+    await expect(panel.locator(".stdout").last()).toHaveText(word);
+    await expect(panel.getByRole("status")).toHaveText("Finished.");
+  }
+
+  await lab.button("Share").click();
+  await expect(lab.popover.getByRole("list", { name: "Anyone with the link" }).getByRole("listitem")).toHaveText([
+    "$ TOKEN=abc; echo host=db1 > mine.properties; echo done",
+    'System.out.println("earlier");',
+    'System.out.println("later");',
+  ]);
+});
+
 test("added topics and clients work, and a refused action says why", async ({ lab }) => {
   await lab.open("playground-single", PLAYGROUND);
   await lab.button("+ Topic").click();

@@ -265,7 +265,7 @@ export class StepLab extends LitElement implements StepLabElement {
 
     // Saved work is stored as a link too. A hidden lab ignores it, because code blocks run on that lab's cluster, and
     // the reader could not see what the saved work has put there.
-    const linkToSavedWork = this.hidden ? undefined : saved.link;
+    const linkToSavedWork = this.hidden ? undefined : saved.scenario.link;
     if (linkToSavedWork) return this.#openPlayground(saved, linkToSavedWork, signal);
 
     const asksForPlayground = this.mode === "playground" || link?.playground;
@@ -441,7 +441,7 @@ export class StepLab extends LitElement implements StepLabElement {
     const { player } = this;
     this.#latestCommand = command;
     if (command.do === "leave-playground") {
-      this.playground?.saved.clearScenario();
+      this.playground?.saved.scenario.save(undefined);
       return this.#leavePlayground();
     }
     if (!player) return;

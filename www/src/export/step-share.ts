@@ -8,6 +8,7 @@ import { copyText } from "../dom/clipboard.js";
 import { customElement } from "../dom/custom-element.js";
 import { download } from "../dom/download.js";
 import { shared } from "../dom/theme.js";
+import type { UserAction } from "../engine/index.js";
 import { loadChunk } from "../engine/load.js";
 import type { Subject } from "../lab/shared-run.js";
 import { messageOf } from "../messages/error-message.js";
@@ -16,17 +17,21 @@ import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { embedTag } from "./embed-tag.js";
 import { holdsPassword } from "./passwords.js";
+import { typedTexts } from "./typed-texts.js";
 
 @customElement("step-share")
 export class StepShare extends LitElement {
   @property({ attribute: false }) subject!: Subject;
+  /** The actions that the subject's link has. */
+  @property({ attribute: false }) actions: UserAction[] = [];
   @property() language: Language = "en";
   /** The text that was copied last. */
   @state() private copied = "";
   /** The progress of a running export, from 0 to 1. */
   @state() private progress: number | undefined;
   @state() private outcome: { saved: string } | { error: string } | undefined;
-  @state() private hasPassword = false;
+  /** What the reader has typed, and the link therefore carries. */
+  @state() private typed: string[] = [];
 
   static override styles = [
     shared,
@@ -64,6 +69,24 @@ export class StepShare extends LitElement {
         background: var(--_panel);
         font: 12px var(--_mono);
       }
+      .typed {
+        max-height: 6.5em;
+        margin: 0 0 6px;
+        padding: 0 8px;
+        overflow: auto;
+        border: 1px solid var(--_line);
+        border-radius: 7px;
+        list-style: none;
+        font: 12px/1.4 var(--_mono);
+        white-space: pre-wrap;
+        overflow-wrap: anywhere;
+      }
+      .typed li {
+        padding: 2px 0;
+      }
+      .typed li + li {
+        border-top: 1px solid var(--_line);
+      }
       [aria-disabled="true"] {
         color: var(--_meta);
         cursor: default;
@@ -78,13 +101,14 @@ export class StepShare extends LitElement {
   ];
 
   protected override willUpdate(changed: PropertyValues<this>): void {
-    if (changed.has("subject")) void holdsPassword(this.subject, this.language).then((has) => (this.hasPassword = has));
+    if (!changed.has("subject")) return;
+    void typedTexts(this.subject, this.actions, this.language).then((typed) => (this.typed = typed));
   }
 
   override render(): TemplateResult {
     const lab = labMessages[this.language];
     const text = exportMessages[this.language];
-    const { outcome, progress } = this;
+    const { outcome, progress, typed } = this;
 
     const row = (label: string, formats: Format[]): TemplateResult =>
       html`<div class="formats" role="group" aria-label=${label}>
@@ -99,7 +123,8 @@ export class StepShare extends LitElement {
 
     return html`<h3>${lab.share}</h3>
       <p>${text.linkHint}</p>
-      ${this.hasPassword ? html`<p role="alert">${text.password}</p>` : nothing}
+      ${typed.length > 0 ? this.#typedList(text.typed(typed.length)) : nothing}
+      ${holdsPassword(this.subject, typed) ? html`<p role="alert">${text.password}</p>` : nothing}
       ${this.#copyable(lab.share, this.subject.url, text.copy, "primary")}
       <h3>${text.embed}</h3>
       ${this.#copyable(text.embed, embedTag(this.subject), text.copyTag, "")}
@@ -111,6 +136,13 @@ export class StepShare extends LitElement {
         ${outcome && "saved" in outcome ? text.saved(outcome.saved) : nothing}
       </p>
       ${outcome && "error" in outcome ? html`<p role="alert">${text.failed} ${outcome.error}</p>` : nothing}`;
+  }
+
+  #typedList(label: string): TemplateResult {
+    const items = this.typed.map((text) => html`<li>${text}</li>`);
+    // The list keeps white space, so its template must have none.
+    // prettier-ignore
+    return html`<p id="typed">${label}</p><ol class="typed" aria-labelledby="typed" tabindex="0">${items}</ol>`;
   }
 
   #copyable(label: string, value: string, action: string, style: string): TemplateResult {

@@ -54,7 +54,10 @@ export class DetailsView {
     const { lesson, timeline, position } = state;
 
     if (details.show === "history") return history(state, language);
-    if (details.show === "share") return html`<step-share .subject=${this.#shared} .language=${language}></step-share>`;
+    if (details.show === "share") {
+      const actions = state.branches.find(({ current }) => current)?.actions ?? [];
+      return html`<step-share .subject=${this.#shared} .actions=${actions} .language=${language}></step-share>`;
+    }
     // Only the two views above work without the engine.
     if (!session) return html``;
 

@@ -1,14 +1,15 @@
-// Keeps a playground's scenario in the browser, as a share link, so that it survives a reload.
+// A reader's work in one playground, as the browser keeps it for the next visit.
 //
 // The "origin" is the share link that the page was opened with, if any. Work on a shared run is kept apart from the
-// reader's own work: its storage keys have `:link` after the experiment's prefix. Then come these suffixes:
+// reader's own work: its storage keys have `:link` after the experiment's prefix. Then come these suffixes, each
+// followed by the text of the origin:
 //
-// - none: the scenario.
-// - `:origin`: the origin with which the scenario was saved.
-// - `:java` and `:files`, followed by the text of the origin: what the reader has typed in the editors.
+// - `:run`: the scenario. The reader's own scenario has no suffix.
+// - `:java` and `:files`: what the reader has typed in the editors.
 
 import { readStored, savedWorkKey, store } from "../dom/storage.js";
 import { parseLink, type Link } from "../run/parse-link.js";
+import { SavedScenario } from "./saved-scenario.js";
 import { SavedTexts } from "./saved-texts.js";
 
 export const FILE_NAME = "experiment.toml";
@@ -19,6 +20,7 @@ export class SavedWork {
    * The share link that the page was opened with. Changes to a shared run are saved apart from the reader's own work.
    */
   readonly origin: Link | undefined;
+  readonly scenario: SavedScenario;
   /** The text in the Java editor, by program. It is kept whether or not it has run, and whatever happens to the run. */
   readonly java: SavedTexts;
   /** The experiment file in the editor, under `FILE_NAME`, until it is run. */
@@ -33,7 +35,9 @@ export class SavedWork {
     const draft = this.#read(":draft");
     if (draft) this.#migrate(":draft", ":files", new URLSearchParams({ [FILE_NAME]: draft }).toString());
     if (origin) this.#migrate(":java", ":java", this.#read(":java"));
+    if (origin) this.#migrateScenario();
 
+    this.scenario = new SavedScenario(origin ? `${this.#key}:run${origin.text}` : this.#key);
     this.java = new SavedTexts(`${this.#key}:java${this.#originText}`);
     this.files = new SavedTexts(`${this.#key}:files${this.#originText}`);
   }
@@ -51,20 +55,13 @@ export class SavedWork {
     if (isCopied) this.#write(oldSuffix, "");
   }
 
-  /** The saved scenario, unless it was saved for another origin. */
-  get link(): Link | undefined {
-    const saved = this.#read("");
-    return saved && this.#read(":origin") === this.#originText ? parseLink(saved) : undefined;
-  }
+  /** Release 0.6.0 and earlier kept one scenario for all links, with its link under `:origin`. */
+  #migrateScenario(): void {
+    const link = this.#read("");
+    if (!link) return;
 
-  /** Returns false if the browser has no room or allows no storage. */
-  save(link: string): boolean {
-    return this.#write(":origin", this.#originText) && this.#write("", link);
-  }
-
-  /** Removes the saved scenario, but not what the reader has typed. */
-  clearScenario(): void {
-    for (const part of ["", ":origin"]) this.#write(part, "");
+    const isCopied = new SavedScenario(`${this.#key}:run${this.#read(":origin")}`).save(parseLink(link));
+    if (isCopied) for (const suffix of ["", ":origin"]) this.#write(suffix, "");
   }
 
   #read(part: string): string {

@@ -299,7 +299,7 @@ class StepLive extends Viewer<RecordedRun> {
           const { session, state, playing } = run;
           return html`${Object.assign(this.#records, { session, position: state.position, playing, topics, groups, language })}`;
         },
-        history: () => historyPanel(run, text.historyHint, language, faultRows),
+        history: () => historyPanel(run, text.historyHint, language, { others: faultRows }),
       },
     };
   }

@@ -5,8 +5,9 @@ import type { Language } from "./language.js";
 
 const en = {
   linkHint: "This link opens the experiment with your changes, at this position.",
+  typed: (count: number): string => `Anyone with the link or tag can read all of this input (${count}):`,
   password:
-    "This run seems to hold a password, which anyone with the link or tag can read. They include earlier versions of the code, so remove it and start a new run.",
+    "This run seems to hold a password. Earlier versions of the code are shared too, so remove it and start a new run.",
   copy: "Copy link",
   embed: "Embed this state in your page",
   copyTag: "Copy tag",
@@ -35,7 +36,8 @@ export type ExportMessages = typeof en;
 
 const zh: ExportMessages = {
   linkHint: "打开这个链接，会带着你的修改回到当前位置。",
-  password: "这次运行中似乎含有密码，拿到链接或标签的人都能看到。其中也包含运行过的旧代码，所以请删除密码后重新开始。",
+  typed: (count) => `拿到链接或标签的人能看到以下全部输入（共 ${count} 项）：`,
+  password: "这次运行中似乎含有密码。运行过的旧代码也会被分享，所以请删除密码后重新开始。",
   copy: "复制链接",
   embed: "把当前状态嵌入你的页面",
   copyTag: "复制标签",

@@ -35,7 +35,7 @@ const en = {
   shownTopics: "Topics in the picture",
   allTopics: "All topics",
   presets: "Scenarios",
-  presetsHint: "This replaces the current scenario and its file. Use Share first to keep them.",
+  presetsHint: "This replaces the current scenario and its file. History keeps them.",
   challenges: "Challenges",
   challenge: {
     hint: "Hint",
@@ -160,6 +160,7 @@ const en = {
   historyHint: "Choose an action to go back to it. Acting in the past starts a new branch.",
   branches: "Branches",
   branch: (actions: number, last: string): string => `${last} (${counted(actions, "action")})`,
+  saved: { heading: "Saved in this browser", unlabelled: "Earlier work", delete: "Delete" },
   charts: {
     throughput: "Records a second",
     produced: "produced",
@@ -207,7 +208,7 @@ const en = {
   },
   editor: {
     run: "Run this file",
-    replaces: "Running the file starts a new scenario, without your history.",
+    replaces: "Running the file starts a new scenario. History keeps the current one.",
     download: "Download",
     refresh: "Update from the scenario",
     discard: "Discard my edits",
@@ -246,7 +247,7 @@ const zh: PlaygroundMessages = {
   shownTopics: "图中显示的 topic",
   allTopics: "全部 topic",
   presets: "场景",
-  presetsHint: "当前场景及其文件会被替换，如需保留请先分享。",
+  presetsHint: "当前场景及其文件会被替换，之后可在“历史”中找回。",
   challenges: "挑战",
   challenge: {
     hint: "提示",
@@ -353,6 +354,7 @@ const zh: PlaygroundMessages = {
   historyHint: "点击一项可回到那个时刻。回到过去再操作，会产生新的分支。",
   branches: "分支",
   branch: (actions, last) => `${last}（共 ${actions} 个操作）`,
+  saved: { heading: "保存在此浏览器中", unlabelled: "以前的操作", delete: "删除" },
   charts: {
     throughput: "每秒消息数",
     produced: "生产",
@@ -400,7 +402,7 @@ const zh: PlaygroundMessages = {
   },
   editor: {
     run: "运行此文件",
-    replaces: "运行文件会开始新的场景，操作历史不会保留。",
+    replaces: "运行文件会开始新的场景，当前场景保留在“历史”中。",
     download: "下载",
     refresh: "同步当前场景",
     discard: "放弃修改",

@@ -80,12 +80,19 @@ interface Row {
   error?: string | undefined;
 }
 
-/** The History panel, in which a click on an action goes to its time. `others` are extra rows, not from the journal. */
+interface Extras {
+  /** Rows that are not from the journal. */
+  others?: Row[];
+  /** What follows the branches. */
+  footer?: TemplateResult | typeof nothing | undefined;
+}
+
+/** The History panel, in which a click on an action goes to its time. */
 export function historyPanel(
   { journal, state, range }: LiveRun,
   hint: string,
   language: Language,
-  others: Row[] = [],
+  { others = [], footer }: Extras,
 ): TemplateResult {
   const text = playgroundMessages[language];
   const { position, branches } = state;
@@ -108,7 +115,7 @@ export function historyPanel(
     <ol>
       ${rows.map(rowItem)}
     </ol>
-    ${branches.length > 1 ? branchList(branches, labelOf, language) : nothing}
+    ${branches.length > 1 ? branchList(branches, labelOf, language) : nothing} ${footer}
   </div>`;
 }
 

@@ -314,6 +314,20 @@ export const playgroundStyles = css`
     color: var(--_soft);
     font-style: italic;
   }
+  .journal .saved li {
+    display: flex;
+  }
+  .journal .saved button + button {
+    flex: none;
+    width: auto;
+    color: var(--_soft);
+  }
+  .journal .saved small {
+    flex: none;
+    margin-inline-start: auto;
+    color: var(--_soft);
+    font-size: inherit;
+  }
   .journal em {
     color: var(--_lost);
   }

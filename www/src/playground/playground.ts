@@ -53,6 +53,7 @@ import { renderTrial } from "./live-cluster.js";
 import { openingNotice } from "./opening-notice.js";
 import { loadStoredOpening } from "./opening-picture.js";
 import { PANEL_MODULES, needsConsole, type Panels } from "./panels.js";
+import { SavedBranches } from "./saved-branches.js";
 import { scenarioMenu } from "./scenario-menus.js";
 import { SlowMotion } from "./slow-motion.js";
 import { startUs } from "./start.js";
@@ -92,6 +93,7 @@ export class StepPlayground extends Viewer<LiveRun> {
   /** The buttons that the reader has clicked in the opening picture. They are clicked again once the run is live. */
   readonly #earlyClicks: Element[] = [];
   #challenge = new ChallengeBanner();
+  #savedBranches: SavedBranches | undefined;
   /** What Undo has removed. It is offered back until the journal changes in another way. */
   #undone: UndoneWork | undefined;
   /** Aborting this cancels the current load. */
@@ -126,10 +128,16 @@ export class StepPlayground extends Viewer<LiveRun> {
     visibility.observe(this);
     signal.addEventListener("abort", () => visibility.disconnect());
 
-    const saveWork = (): void => {
-      if (this.open?.run.journal.length) this.#save();
+    const savePosition = (): void => {
+      if (this.open && !isPrerendering()) this.#savedBranches?.savePosition(parseLink(this.#link()));
     };
-    addEventListener("pagehide", saveWork, { signal });
+    addEventListener("pagehide", savePosition, { signal });
+
+    const showOtherTabsWork = (): void => {
+      this.#savedBranches?.refresh();
+      this.open?.run.redraw();
+    };
+    addEventListener("focus", showOtherTabsWork, { signal });
   }
 
   override disconnectedCallback(): void {
@@ -292,6 +300,7 @@ export class StepPlayground extends Viewer<LiveRun> {
 
     this.open = this.#withJavaAndExercise(loaded);
     const { exercise } = this.open;
+    this.#savedBranches = new SavedBranches(run, saved.scenario, parseLink(this.#link()), this.language);
     this.shownJava = this.#programToShow(loaded);
     this.#choosePanel(run);
     this.toggleAttribute("exercise", exercise !== undefined);
@@ -316,7 +325,7 @@ export class StepPlayground extends Viewer<LiveRun> {
   /** Whether a new run waits for Play. `link` is the link that it was opened from. */
   #opensPaused({ run, exercise }: OpenPlayground, link: Link | undefined): boolean {
     // Saved work is a link too, but it continues. Any other link, also one from a lesson, is about one instant.
-    const showsLinkedInstant = link !== undefined && this.opening.saved.link?.text !== link.text;
+    const showsLinkedInstant = link !== undefined && this.opening.saved.scenario.link?.text !== link.text;
     if (showsLinkedInstant || exercise) return true;
 
     // A timed challenge would otherwise fail before the reader has read it.
@@ -394,7 +403,7 @@ export class StepPlayground extends Viewer<LiveRun> {
   #save(): void {
     // A page that the browser is prerendering must not overwrite work that the reader has saved since.
     if (isPrerendering()) return;
-    const isSaved = this.opening.saved.save(this.#link());
+    const isSaved = this.#savedBranches?.save(parseLink(this.#link()), this.language);
     if (!isSaved) this.notice = playgroundMessages[this.language].notSaved;
   }
 
@@ -428,6 +437,10 @@ export class StepPlayground extends Viewer<LiveRun> {
         return this.#replace({ preset: command.preset });
       case "run-file":
         return this.#replace({ file: await compressFile(command.toml) });
+      case "open-saved":
+        return this.#openSaved(command.link);
+      case "delete-saved":
+        return this.#savedBranches?.delete(command.link);
       case "download-file":
         return downloadExperiment(await this.#currentFile());
       case "show-java":
@@ -527,6 +540,14 @@ export class StepPlayground extends Viewer<LiveRun> {
     await this.#whenLoaded;
   }
 
+  /** Replaces the run with a saved branch, as a reload would open it. The run's own branches stay saved. */
+  async #openSaved(link: Link): Promise<void> {
+    const { source, seed, knobs, saved, isLesson } = this.opening;
+    saved.scenario.save(link);
+    this.opening = { source, seed, knobs, saved, isLesson, link };
+    this.#emit("step-change", this.#status(await this.whenOpen()));
+  }
+
   /** What the Share menu shares or exports. */
   readonly #sharedRun = (): Subject => {
     const link = this.#link();
@@ -581,7 +602,8 @@ export class StepPlayground extends Viewer<LiveRun> {
     const bars =
       exercise?.banner(catalog, language) ??
       html`${toolbar(run, this.shownTopic, language)} ${this.#challenge.render(run, catalog, language)}`;
-    const menuContext = { language, catalog, subject: this.#sharedRun, currentFile: this.#currentFile };
+    const actions = run.state.branches.find(({ current }) => current)?.actions ?? [];
+    const menuContext = { language, catalog, subject: this.#sharedRun, actions, currentFile: this.#currentFile };
 
     return {
       heading: html`<h2 id="title">${run.state.lesson.title[language]}</h2>
@@ -639,7 +661,8 @@ export class StepPlayground extends Viewer<LiveRun> {
         .saved=${this.opening.saved}
         .language=${language}
       ></step-java-panel>`;
-    const history = (): TemplateResult => historyPanel(run, text.historyHint, language);
+    const history = (): TemplateResult =>
+      historyPanel(run, text.historyHint, language, { footer: this.#savedBranches?.render(language) });
     return { labels, own: { editor, java, history } };
   }
 

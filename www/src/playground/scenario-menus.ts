@@ -3,6 +3,7 @@
 import { html, nothing, type TemplateResult } from "lit";
 
 import type { Catalog } from "../catalog/catalog.js";
+import type { UserAction } from "../engine/index.js";
 import "../export/step-share.js";
 import type { Subject } from "../lab/shared-run.js";
 import type { Language } from "../messages/language.js";
@@ -16,6 +17,8 @@ interface Context {
   language: Language;
   catalog: Catalog | undefined;
   subject: () => Subject;
+  /** The actions of the current branch. */
+  actions: UserAction[];
   currentFile: () => Promise<string>;
 }
 
@@ -26,7 +29,11 @@ export function scenarioMenu({ menu }: Menu, context: Context): TemplateResult |
     case "presets":
       return presets(context);
     case "share":
-      return html`<step-share .subject=${context.subject()} .language=${language}></step-share>
+      return html`<step-share
+          .subject=${context.subject()}
+          .actions=${context.actions}
+          .language=${language}
+        ></step-share>
         <div class="items">${item(text.downloadFile, requests({ do: "download-file" }), text.downloadFileHint)}</div>`;
     case "real":
       return html`<step-run-for-real .currentFile=${context.currentFile} .language=${language}></step-run-for-real>`;

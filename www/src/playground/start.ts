@@ -12,7 +12,7 @@ export function startUs(session: Session, opening: Opening | undefined): number 
   const us = linkedUs(opening?.link);
   if (us === undefined) return session.lesson().opening?.us ?? 0;
 
-  const isSavedWork = opening?.saved.link?.text === opening?.link?.text;
+  const isSavedWork = opening?.saved.scenario.link?.text === opening?.link?.text;
   if (!isSavedWork) return us;
 
   const lastActionUs = session.journal().at(-1)?.us ?? 0;

@@ -2,6 +2,7 @@
 // commands.ts, which has the commands that a lesson needs too.
 
 import type { RecordRow } from "../engine/index.js";
+import type { Link } from "../run/parse-link.js";
 import type { Card } from "./cluster/card.js";
 import type { NodeId } from "./flow/graph.js";
 
@@ -33,6 +34,7 @@ export type PlaygroundCommand =
   | { do: "show-picture"; picture: PictureName }
   | { do: "explain-record"; row: RecordRow; anchor: Element }
   | { do: "open-preset"; preset: string }
+  | { do: "open-saved" | "delete-saved"; link: Link }
   | { do: "run-file"; toml: string }
   | { do: "follow" | "save-report" }
   | { do: "inject"; fault: Record<string, string> }
