@@ -24,7 +24,7 @@ const RESULTS: Record<string, RegExp | number> = {
   reconciliation: /^p2: not booked\np3: booked too often$/,
   transfer: /^committed$/,
   transform: /^paying for tea\npaying for milk$/,
-  "stored-offsets": /^tea \{orders-0=1\}\nmilk \{orders-0=2\}$/,
+  "stored-offsets": /^tea \{orders-0=0:1\}\nmilk \{orders-0=0:2\}$/,
   "outbox-table": /^outbox: \[order-1, order-2\]\ntopic: \[order-1, order-1, order-2\]$/,
   lag: /^orders-0: lag 3\norders-1: lag 5$/,
   keys: /^orders by partition: \{0=2, 1=3, 2=25\}$/,

@@ -83,9 +83,10 @@ describe("a verdict", () => {
   });
 
   test("names the step that repeats for ever", () => {
-    const readsAllTopics = (exercise: Exercise): string => solutionOf(exercise).replace(/consumer.subscribe.*/, "");
+    const readsAllTopics = (exercise: Exercise): string =>
+      solutionOf(exercise).replace(/consumer.subscribe.*?^}\);/ms, "");
     const [cause] = failureOf("pass-the-poison", readsAllTopics).causes;
-    assert.match(cause?.en ?? "", /line 14 passed #\?! to the producer at least \d+ times/);
+    assert.match(cause?.en ?? "", /line 15 passed #\?! to the producer at least \d+ times/);
   });
 
   const historyOf = ({ history }: Failure): string[] => history.map(({ en }) => en);

@@ -99,7 +99,7 @@ const BOOK_CHECKS: Checks = {
   },
   OffsetsMessageFormatter: async (sample) =>
     assert.match((await shell(sample)).join("\n"), /"group":"billing","topic":"orders"/),
-  "commitSync();\n    records.forEach": async (sample) =>
+  "containsAll(records.partitions())": async (sample) =>
     assert.deepEqual(await java(sample, "process"), ["committed 2", "threw", "committed 4"]),
   "process);\ntry {": async (sample) =>
     assert.deepEqual(await java(sample, "process"), ["committed 2", "threw", "committed 2"]),

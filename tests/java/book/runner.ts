@@ -31,8 +31,8 @@ const CLASSES = ["java.util.concurrent.CountDownLatch", "java.util.concurrent.Ti
 const directory = temporaryDirectory("book");
 export const logDirectory = join(directory, "kafka-logs");
 
-/** A method that a sample declares after its statements. */
-const METHOD = /^(?:void|boolean) \w+\(.*?^\}\n/gms;
+/** A method or a field that a sample declares after its statements. */
+const MEMBER = /^(?:void|boolean) \w+\(.*?^\}\n|^static .*?;\n/gms;
 
 const classNames = new Map<Sample, string>();
 
@@ -49,9 +49,9 @@ export function compileJava(samples: Sample[]): void {
     const name = `Sample${index}`;
     const file = join(directory, `${name}.java`);
     const code = splitListing(sample.code).body.replaceAll('"localhost:9092"', "address");
-    const statements = code.replaceAll(METHOD, "");
-    const methods = code.match(METHOD)?.join("") ?? "";
-    writeFileSync(file, `${imports} class ${name} extends Sample { void run() {\n${statements}}\n${methods}}\n`);
+    const statements = code.replaceAll(MEMBER, "");
+    const members = code.match(MEMBER)?.join("") ?? "";
+    writeFileSync(file, `${imports} class ${name} extends Sample { void run() {\n${statements}}\n${members}}\n`);
     classNames.set(sample, name);
     return file;
   });
