@@ -5,11 +5,13 @@ import { test } from "node:test";
 import { COMMITS, REBALANCES } from "./production/group-trials.ts";
 import { LESSONS, LISTINGS, SOLUTIONS, TRANSFER, allIn, atLeastOnce, once } from "./production/inventory.ts";
 import { isKafkaDefault, settingsIn, settingsInBook } from "./production/named-settings.ts";
-import { lessonPrograms, listings, solutions } from "./production/programs.ts";
+import { lessonPrograms, listing, listings, solutions } from "./production/programs.ts";
 import { NOT_RUN, RECOMMENDED, nameOf, recommended } from "./production/recommended.ts";
-import { FAULTS, type Scenario, assertPasses, testPrograms } from "./production/scenario.ts";
+import { type Client, FAULTS, RESTARTED, type Scenario, assertPasses, testPrograms } from "./production/scenario.ts";
+import { STALL_ALONE, STALL_REPLACED_BRIEFLY } from "./production/stall-trials.ts";
 
 const COOPERATIVE = [recommended("partition.assignment.strategy=CooperativeStickyAssignor")];
+const CONSUMER_PROTOCOL = [recommended("group.protocol=consumer")];
 
 test("each listing, lesson's program and solution has a scenario, or a reason to have none", () => {
   const names = [...listings, ...lessonPrograms(), ...solutions].map(([name]) => name);
@@ -69,9 +71,20 @@ const sample = listings.filter(([name]) => !WITH_SAME_LOOP.includes(name));
 testPrograms(sample, LISTINGS, FAULTS);
 testPrograms(listings, LISTINGS, COMMITS);
 testPrograms(listings, LISTINGS, REBALANCES, COOPERATIVE);
+testPrograms([...sample, ...solutions], { ...LISTINGS, ...SOLUTIONS }, STALL_ALONE, CONSUMER_PROTOCOL);
+testPrograms([["commit-first", listing("commit-first")]], LISTINGS, STALL_REPLACED_BRIEFLY, CONSUMER_PROTOCOL);
+
+test("a listener defeats the check of a listing that commits first", () => {
+  const subscription = `consumer.subscribe(List.of("orders"), new ConsumerRebalanceListener() {
+    public void onPartitionsAssigned(Collection<TopicPartition> assigned) {}
+    public void onPartitionsRevoked(Collection<TopicPartition> revoked) {}
+  });`.replaceAll("\n", "");
+  const code = listing("commit-first").replace('"earliest");', `$&\n${subscription}`);
+  const scenario = STALL_REPLACED_BRIEFLY.adapt(LISTINGS["commit-first"] as Scenario, CONSUMER_PROTOCOL, code);
+  assert.throws(() => assertPasses(scenario ?? assert.fail(), code, CONSUMER_PROTOCOL), /violates no-duplicates/);
+});
 
 test("the rebalances end a loop that does not catch a refused commit", () => {
-  const scenario = REBALANCES.adapt(atLeastOnce("orders"), COOPERATIVE) ?? assert.fail();
   const loop = `props.put("enable.auto.commit", false);
     props.put("auto.offset.reset", "earliest");
     consumer.subscribe(List.of("orders"));
@@ -80,10 +93,11 @@ test("the rebalances end a loop that does not catch a refused commit", () => {
       records.forEach(record -> handle(record));
       if (!records.isEmpty()) consumer.commitSync();
     }`;
+  const scenario = REBALANCES.adapt(atLeastOnce("orders"), COOPERATIVE, loop) ?? assert.fail();
   assert.throws(() => assertPasses(scenario, loop, COOPERATIVE), /RebalanceInProgressException/);
 });
 
-const [, completeConsumer] = listings.find(([name]) => name === "first-poll") ?? assert.fail();
+const completeConsumer = listing("first-poll");
 
 const SHUTDOWN: Scenario = {
   ...(LISTINGS["first-poll"] as Scenario),
@@ -98,16 +112,18 @@ test("a shutdown repeats records if the hook does not wait", () => {
   assert.throws(() => assertPasses(SHUTDOWN, changed), /violates no-duplicates/);
 });
 
-/** The transfer waits for 8 s after `call`. On Kafka 4.3.0, its abort then fails. */
-const stalledTransfer = (call: string, changes: Partial<Scenario>): Scenario =>
-  endedTransfer(call, "producer.flush(); try { Thread.sleep(8000); } catch (InterruptedException e) {}", changes);
+const WAIT = "producer.flush(); try { Thread.sleep(8000); } catch (InterruptedException e) {}";
+const EXIT_SOON = `new Thread(() -> {
+  try { Thread.sleep(1000); } catch (InterruptedException e) {}
+  System.exit(0);
+}).start();`;
 
-/** Runs `insertion` after `call`. The transfer must then throw, and close its producer. */
-const endedTransfer = (call: string, insertion: string, changes: Partial<Scenario> = {}): Scenario => ({
+/** The transfer waits after `call`. On Kafka 4.3.0, its abort then fails. It must throw, and close its producer. */
+const stalledTransfer = (call: string, changes: Partial<Scenario>): Scenario => ({
   ...TRANSFER,
   tables: ["outcome", "committed"],
   complete: (code) =>
-    code.replace(call, `$& ${insertion}`).replace(
+    code.replace(call, `$& ${WAIT}`).replace(
       /^try \{$.*?^\}$/ms,
       `try {
         $&
@@ -128,7 +144,7 @@ const endedTransfer = (call: string, insertion: string, changes: Partial<Scenari
   ...changes,
 });
 
-const [, transfer] = listings.find(([name]) => name === "transfer") ?? assert.fail();
+const transfer = listing("transfer");
 
 test("transfer closes its producer after the transaction has timed out", () => {
   const overrides = { "transaction.timeout.ms": 3000 };
@@ -143,11 +159,53 @@ test("transfer closes its producer after the transactional id has expired", () =
   assertPasses(stalledTransfer("producer.initTransactions();", { broker }), transfer);
 });
 
-test("transfer closes its producer after a second instance has taken over", () => {
-  const takeOver = `producer.flush();
-    props.put("transactional.id", "billing-1");
-    try (var second = new KafkaProducer<String, String>(props)) { second.initTransactions(); }`;
-  assertPasses(endedTransfer("producer.send(credit);", takeOver), transfer);
+/** It takes the id while the transfer waits, and commits later than a restart of the transfer would take it back. */
+const REPLACEMENT: Client = {
+  name: "Replacement",
+  kind: "producer",
+  start_at: "5 s",
+  java: `props.put("transactional.id", "billing-1");
+    producer.initTransactions();
+    Thread.sleep(15_000);
+    producer.beginTransaction();
+    producer.send(new ProducerRecord<>("debits", "replacement"));
+    producer.commitTransaction();`,
+};
+
+for (const call of ["producer.send(debit);", "producer.send(credit);"])
+  test(`transfer stays down if a second instance takes over after ${call}`, () => {
+    const scenario: Scenario = {
+      ...TRANSFER,
+      client: RESTARTED,
+      others: [REPLACEMENT],
+      complete: (code) => code.replace(call, `$& ${WAIT}`),
+      faults: [],
+      requirements: [
+        allIn({ values: ["replacement"] }, { topic: "debits" }),
+        allIn({ topic: ["debits", "credits"] }, { values: ["replacement"] }),
+      ],
+    };
+    assertPasses(scenario, transfer);
+  });
+
+test("transfer closes its producer before a shutdown in an outage ends the JVM", () => {
+  const scenario: Scenario = {
+    ...TRANSFER,
+    tables: ["outcome"],
+    file: { fault: [{ kind: "pause", node: 1, at: "5 s", lasts: "100 s" }] },
+    // The JVM begins to exit one second into the commit.
+    complete: (code) =>
+      code
+        .replace("producer.send(credit);", `$& ${WAIT} ${EXIT_SOON}`)
+        .replace("} finally {", "} catch (TimeoutException e) { $&")
+        .replace("producer.close(Duration.ofSeconds(10));", '$& db.put("outcome", "closed", "");'),
+    faults: [],
+    requirements: [allIn({ values: ["closed"] }, { table: "outcome" })],
+  };
+  assertPasses(scenario, transfer);
+
+  const blocksForAMinute = transfer.replace('"max.block.ms", 10_000,', "");
+  assert.throws(() => assertPasses(scenario, blocksForAMinute), /closed violates all-in/);
 });
 
 /** The transfer must be committed once, whatever the fault. */
@@ -158,10 +216,12 @@ const committedTransfer = (changes: Partial<Scenario>): Scenario => ({
 });
 
 test("transfer learns the outcome of a commit that has timed out", () => {
-  const scenario = committedTransfer({ overrides: { "max.block.ms": 5000 }, faults: ["slow"] });
-  assertPasses(scenario, transfer);
+  const scenario = committedTransfer({ faults: ["slow"] });
+  // A delayed response would otherwise hold up the second send's metadata, and so abort the transfer.
+  const code = transfer.replace("producer.initTransactions();", '$& producer.partitionsFor("credits");');
+  assertPasses(scenario, code);
 
-  const withoutRetry = transfer.replace("if (!running) throw e;", "if (running) throw e;");
+  const withoutRetry = code.replace("if (!running) throw e;", "if (running) throw e;");
   assert.throws(() => assertPasses(scenario, withoutRetry), /committed violates all-in/);
 });
 

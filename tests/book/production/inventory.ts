@@ -8,9 +8,9 @@ const OF_REQUESTS = ["lost-response", "slow"];
 const OF_HANDLE = ["throw", "hang"];
 const OF_SENDS = ["reject", "outage"];
 
-const HANDLED = { handled: true };
+export const HANDLED = { handled: true };
 export const allIn = (items: object, where: object): Requirement => ({ kind: "all-in", items, in: where });
-const noneIn = (items: object, where: object): Requirement => ({ kind: "none-in", items, in: where });
+export const noneIn = (items: object, where: object): Requirement => ({ kind: "none-in", items, in: where });
 export const once = (items: object): Requirement => ({ kind: "no-duplicates", items });
 const same = (one: object, other: object): Requirement[] => [allIn(one, other), allIn(other, one)];
 const committed = (topic: string): Requirement => ({ kind: "committed", group: GROUP, topic });
@@ -220,12 +220,24 @@ export const LISTINGS: Inventory = {
       ${PROCESS}`,
   }),
   retries: atLeastOnce("parcels-retry"),
-  outage: atLeastOnce("orders", { setup: `${attempt("trySave")} boolean isDatabaseUp() { return true; }` }),
+  outage: atLeastOnce("orders", {
+    setup: `static int attempts;
+      ${attempt("tryHandle")}
+      boolean trySave(${RECORD}) { return ++attempts > 1 && tryHandle(record); }
+      boolean isDatabaseUp() { return true; }`,
+  }),
   photos: "It only demonstrates two settings.",
   packers: shareGroup("parcels", { complete: handling("parcel") }),
   renewal: shareGroup("labels", { setup: `void print(${RECORD}) { handle(record); }` }),
   acknowledgements: shareGroup("payments", {
     records: WITH_INVALID,
+    outputs: ["dead-letters"],
+    faults: [...OF_PROCESS, ...OF_HANDLE, ...OF_SENDS],
+    requirements: [
+      allIn(VALID, HANDLED),
+      ...same(INVALID, { topic: "dead-letters" }),
+      { kind: "copies", topic: "dead-letters", from: "payments" },
+    ],
     setup: `void book(${RECORD}) throws IOException {
       if (Integer.parseInt(record.value()) == 20 && record.deliveryCount().get() == 1) throw new IOException();
       handle(record);
@@ -290,7 +302,12 @@ export const SOLUTIONS: Inventory = {
   outbox: JOB,
   "lose-no-order": atLeastOnce("orders"),
   "bill-once": atLeastOnce("orders", oneRowEach("bills", VALID.values)),
-  "pass-the-poison": atLeastOnce("orders"),
+  "pass-the-poison": forwarding("orders", "dead-letters", {
+    setup: `public static class Amounts implements Deserializer<String> {
+        public String deserialize(String topic, byte[] bytes) { return Integer.valueOf(new String(bytes)).toString(); }
+      }
+      props.put("value.deserializer", Amounts.class);`,
+  }),
   "slow-work": atLeastOnce("orders"),
   "worker-pool": atLeastOnce("orders"),
   "copy-exactly-once": exactlyOnce("invoiceFor"),

@@ -22,6 +22,8 @@ export const listings = samples("en")
   .filter(({ kind }) => kind === "java")
   .map(({ lab, page, code }): Program => [lab ?? page, code]);
 
+export const listing = (lab: string): string => listings.find(([name]) => name === lab)?.[1] ?? assert.fail(lab);
+
 export const solutions = exercises.map(({ name, solution }): Program => [name, solution]);
 
 const combinations = ({ knob = [] }: File): Knobs[] =>

@@ -44,6 +44,10 @@ export interface Scenario {
   overrides?: Config;
   /** Further settings of the brokers. */
   broker?: Config;
+  /** The cluster's nodes, instead of one for each replica. */
+  nodes?: Config[];
+  /** Tables of the experiment's file, such as `fault`. They replace the generated ones. */
+  file?: Config;
   /** It commits each record's offset plus 1, so a transaction's marker remains as lag. */
   commitsEachRecord?: boolean;
   /** Further set-up, which makes the first process throw even without faults. */
@@ -160,11 +164,12 @@ function shareGroupSetup(settings: Setting[]): string {
 /** The checker's second instance has the settings of the first, and two static members must not share an id. */
 const WITH_SECOND_INSTANCE = ["rebalance", "pause"];
 
-function exerciseOf(scenario: Scenario, java: string, settings: Setting[]): { bytes: Uint8Array } {
-  const { input, outputs = [], partitions = 2, tables, setup = "", client, others = [], requirements } = scenario;
+/** The `[[client]]` that runs `java`. */
+export function programOf(scenario: Scenario, java: string, settings: Setting[]): Client {
+  const { input, tables, setup = "", client } = scenario;
   const groupSetup = isShareConsumer(scenario) ? shareGroupSetup(settings) : "";
   const config = { ...scenario.overrides, ...configOf(settings, "producer", "consumer", "share-consumer") };
-  const program = withConfig(
+  return withConfig(
     {
       name: "Listing",
       ...(input ? CONSUMER : { kind: "producer" }),
@@ -175,8 +180,13 @@ function exerciseOf(scenario: Scenario, java: string, settings: Setting[]): { by
     },
     config,
   );
+}
 
-  const isStatic = "group.instance.id" in config;
+function exerciseOf(scenario: Scenario, java: string, settings: Setting[]): { bytes: Uint8Array } {
+  const { input, outputs = [], partitions = 2, others = [], requirements } = scenario;
+  const program = programOf(scenario, java, settings);
+
+  const isStatic = "group.instance.id" in (program.config ?? {});
   const faults = scenario.faults.filter((fault) => !isStatic || !WITH_SECOND_INSTANCE.includes(fault));
   const requirement = requirements.map((one) => ({ ...one, text: `{item} violates ${one.kind}.` }));
 
@@ -187,9 +197,10 @@ function exerciseOf(scenario: Scenario, java: string, settings: Setting[]): { by
 
   const file = {
     exercise: { client: program["name"], task: "Survive the faults.", faults, requirement },
-    cluster: { node, config: broker },
+    cluster: { node: scenario.nodes ?? node, config: broker },
     topic: outputs.concat(input ?? []).map((name) => ({ name, ...topic })),
-    client: input ? [shop(scenario), program, ...others] : [program],
+    client: input ? [shop(scenario), program, ...others] : [program, ...others],
+    ...scenario.file,
   };
   return { bytes: compile("listing", "listing", stringify(file)) };
 }
@@ -208,7 +219,7 @@ export interface Trial {
   /** The end of the test's name. */
   claim: string;
   /** Nothing, if the trial does not apply to that program. */
-  adapt: (scenario: Scenario, settings: Setting[]) => Scenario | undefined;
+  adapt: (scenario: Scenario, settings: Setting[], code: string) => Scenario | undefined;
 }
 
 export const FAULTS: Trial = { claim: "survives its faults", adapt: (scenario) => scenario };
@@ -219,7 +230,7 @@ export function testPrograms(programs: Program[], inventory: Inventory, trial: T
     const own = inventory[name];
     if (typeof own !== "object" || !settings.every(({ target }) => hasTarget(own, target))) continue;
 
-    const scenario = trial.adapt(own, settings);
+    const scenario = trial.adapt(own, settings, code);
     if (!scenario) continue;
 
     const condition = settings.length > 0 ? ` with ${settings.map(nameOf).join(", ")}` : "";

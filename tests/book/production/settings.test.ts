@@ -4,6 +4,7 @@ import { LESSONS, LISTINGS, SOLUTIONS } from "./inventory.ts";
 import { lessonPrograms, listings, solutions } from "./programs.ts";
 import { RECOMMENDED, combinations, recommended } from "./recommended.ts";
 import { FAULTS, testPrograms } from "./scenario.ts";
+import { STALLS } from "./stall-trials.ts";
 
 testPrograms(listings, LISTINGS, FAULTS);
 
@@ -21,3 +22,6 @@ const PROTOCOL = ["group.protocol", "partition.assignment.strategy"];
 
 for (const settings of combinations(PROTOCOL, ["group.instance.id"], ["isolation.level"]))
   for (const trial of [REBALANCES, COMMITS]) testPrograms(programs, inventory, trial, settings);
+
+for (const settings of combinations(["group.protocol"], ["group.instance.id"]))
+  for (const trial of STALLS) testPrograms(programs, inventory, trial, settings);
