@@ -99,7 +99,7 @@ async function start(t: TestContext, options: ClusterOptions = {}) {
   const { engine } = (cluster as unknown as WasmCluster).loop;
   engine.resetTraffic();
   const traffic = () => engine.traffic();
-  return { cluster, kafka, traffic, newProducer, newMember, expectFindings, failOverAfter, log };
+  return { cluster, kafka, clients, traffic, newProducer, newMember, expectFindings, failOverAfter, log };
 }
 
 describe("producers", () => {
@@ -556,6 +556,75 @@ describe("groups", () => {
     // The new leader lacks the deleted topic's records, which are not lost.
     await cluster.restart(1);
     await expectFindings();
+  });
+});
+
+describe("two groups with one client id", () => {
+  /** Both groups have joined before either fetches, so that the order of their connections shows nothing. */
+  async function startBoth(t: TestContext) {
+    const context = await start(t);
+    const { cluster, kafka } = context;
+    await cluster.produce(topic, "a");
+
+    async function join(groupId: string) {
+      const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 20, sessionTimeout: SESSION_MS });
+      context.clients.push(consumer);
+      let values = "";
+      consumer.on(consumer.events.GROUP_JOIN, () => consumer.pause([{ topic }]));
+      await consumer.subscribe({ topic, fromBeginning: true });
+      await consumer.run({
+        autoCommit: false,
+        eachMessage: async ({ message }) => void (values += String(message.value)),
+      });
+      return {
+        /** Resolves once the member has received `expected` in all. Its next fetch is at `offset`. */
+        async reads(expected: string, offset?: number) {
+          if (offset !== undefined) consumer.seek({ topic, partition: 0, offset: String(offset) });
+          consumer.resume([{ topic }]);
+          await until(() => assert.equal(values, expected));
+          consumer.pause([{ topic }]);
+          // The last fetch must not get later records.
+          await until(async () =>
+            assert((await cluster.requests({ api: "Fetch" })).every(({ outcome }) => outcome !== "pending")),
+          );
+        },
+        commit: (offset: number) => consumer.commitOffsets([{ topic, partition: 0, offset: String(offset) }]),
+      };
+    }
+    return { ...context, billing: await join(group), shipping: await join("shipping") };
+  }
+
+  // One of the two orders makes the first guess wrong.
+  for (const order of [
+    ["billing", "shipping"],
+    ["shipping", "billing"],
+  ] as const)
+    for (const skips of [true, false])
+      test(`are told apart by a commit if ${order[0]} fetches first, and billing skips ${Number(skips)}`, async (t) => {
+        const { cluster, expectFindings, ...members } = await startBoth(t);
+        const { billing, shipping } = members;
+        for (const name of order) await members[name].reads("a");
+        for (const name of order) await members[name].commit(1);
+
+        await cluster.produce(topic, [..."bc"]);
+        await shipping.reads("abc");
+        await shipping.commit(3);
+        await (skips ? billing.reads("ac", 2) : billing.reads("abc"));
+        await billing.commit(3);
+        await expectFindings(...(skips ? [{ kind: "skipped", count: 1, group, offset: 1 } as const] : []));
+      });
+
+  test("make the findings incomplete only if one skips, and no frame shows which", async (t) => {
+    const { cluster, billing, shipping, expectFindings } = await startBoth(t);
+    for (const member of [billing, shipping]) await member.reads("a");
+    for (const member of [billing, shipping]) await member.commit(1);
+    await expectFindings();
+
+    await cluster.produce(topic, [..."bc"]);
+    await shipping.reads("abc");
+    await billing.reads("ac", 2);
+    for (const member of [billing, shipping]) await member.commit(3);
+    await assert.rejects(cluster.findings(), /incomplete.*same client\.id/);
   });
 });
 

@@ -162,11 +162,7 @@ fn report_overlap(
     other: &Ranges,
 ) {
     for range in one.within(ALL_OFFSETS).flat_map(|range| other.within(range)) {
-        cx.report(Finding {
-            group: Some(group.to_owned()),
-            partition: Some(partition.clone()),
-            offset: Some(range.start),
-            ..cx.finding(FindingKind::AbortedFetched, Some(reader), range.end - range.start)
-        });
+        let finding = cx.finding(FindingKind::AbortedFetched, Some(reader), range.end - range.start);
+        cx.report_of_fetches(group, partition, Finding { offset: Some(range.start), ..finding });
     }
 }

@@ -56,6 +56,11 @@ impl Commits {
         Some(())
     }
 
+    /// Forgets that a group has fetched records, because they have turned out to be another group's.
+    pub fn forget_fetches(&mut self, group: &str) {
+        self.uncommitted.remove(group);
+    }
+
     pub fn report_due(&mut self, cx: &mut Context<'_>) {
         for Uncommitted { finding, reader, due } in self.uncommitted.values_mut() {
             if cx.take_if_due(due, *reader) {

@@ -70,7 +70,7 @@ pub enum FindingKind {
     ProducerFenced,
     /// Produce requests in quick succession with one record each.
     OneRecordPerRequest,
-    /// A limit was exceeded, so findings may be missing. The cause says which, and the count is 1.
+    /// Findings may be missing. The cause says why, and the count is 1.
     Incomplete,
     /// Records that a broker rejected, and that were not sent again.
     Rejected,
@@ -109,6 +109,8 @@ pub enum FindingCause {
     OtherHeaders,
     /// The producer did not wait for a response.
     AcksZero,
+    /// One of several groups with the same `client.id` has caused harm, and the frames do not show which.
+    SharedClientId,
 }
 
 impl Finding {

@@ -11,6 +11,7 @@ mod aborted;
 mod batching;
 mod burst;
 mod commits;
+mod fetchers;
 mod finding;
 mod groups;
 mod moved_back;
@@ -25,11 +26,14 @@ pub(crate) mod traffic;
 mod transactions;
 mod writes;
 
+use std::borrow::Cow;
+
 pub use finding::{Finding, FindingCause, FindingKind, Severity};
 
 use self::aborted::Aborted;
 use self::batching::Batching;
 use self::commits::Commits;
+use self::fetchers::Fetchers;
 use self::groups::Groups;
 use self::moved_back::MovedBack;
 use self::reads::Reads;
@@ -55,6 +59,7 @@ pub(crate) struct Findings {
     topic_ids: BTreeMap<String, Uuid>,
     writes: Writes,
     batching: Batching,
+    fetchers: Fetchers,
     reads: Reads,
     groups: Groups,
     transactions: Transactions,
@@ -88,12 +93,20 @@ impl Findings {
             });
         }
 
-        let cx = &mut Context { event, us: self.us, process, lab, list: &mut self.list };
+        let mut notes = Vec::new();
+        for note in event.notes() {
+            let attributed = self
+                .fetchers
+                .attribute(event, lab, note, &mut self.reads, &mut self.commits);
+            notes.push(attributed.map_or(Cow::Borrowed(note), Cow::Owned));
+        }
+
+        let cx = &mut Context { event, us: self.us, process, lab, fetchers: &self.fetchers, list: &mut self.list };
         // These two rules look at the event as a whole. Other rules ask `writes` about its batches, so it comes first.
         self.writes.observe(cx);
         self.batching.observe(cx);
 
-        for note in event.notes() {
+        for note in &notes {
             // `reads` comes before `groups`, because it needs the partitions of a member that this note removes.
             self.reads.observe(cx, note, &self.groups);
             self.groups.observe(cx, note);
@@ -174,6 +187,7 @@ struct Context<'a> {
     /// The process in which the event happens.
     process: ProcessId,
     lab: &'a Lab,
+    fetchers: &'a Fetchers,
     list: &'a mut Vec<Finding>,
 }
 
@@ -203,6 +217,17 @@ impl<'a> Context<'a> {
 
     fn report(&mut self, finding: Finding) {
         finding.merge_into(self.list);
+    }
+
+    /// Reports a finding about what a group has fetched. If another group may have made those fetches, harm makes the
+    /// findings incomplete instead, and advice is left out.
+    fn report_of_fetches(&mut self, group: &str, partition: &TopicPartition, finding: Finding) {
+        if !self.fetchers.is_guessed(group, partition) {
+            self.report(Finding { group: Some(group.into()), partition: Some(partition.clone()), ..finding });
+        } else if finding.severity == Severity::Harm && finding.count > 0 {
+            let cause = Some(FindingCause::SharedClientId);
+            self.report(Finding { cause, ..self.finding(FindingKind::Incomplete, None, 1) });
+        }
     }
 
     fn withdraw(&mut self, finding: &Finding) {

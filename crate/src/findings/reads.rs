@@ -55,6 +55,12 @@ struct Progress {
     handover: Option<Handover>,
 }
 
+/// The part of a [`Progress`] that a group's latest fetches have determined.
+struct Fetches {
+    offsets: Vec<Range<i64>>,
+    position: i64,
+}
+
 /// A partition that has passed from one of a group's clients to another.
 struct Handover {
     previous_reader: ClientKey,
@@ -178,7 +184,36 @@ impl Reads {
     }
 
     pub fn committed(&self, group: &str, partition: &TopicPartition) -> Option<i64> {
-        self.partitions.get(partition)?.groups.get(group)?.committed
+        self.progress(group, partition)?.committed
+    }
+
+    /// Whether `offset` is the group's committed offset, or the end of its fetches.
+    pub fn continues_at(&self, group: &str, partition: &TopicPartition, offset: i64) -> bool {
+        self.progress(group, partition)
+            .is_some_and(|progress| progress.committed == Some(offset) || progress.position == offset)
+    }
+
+    /// Whether the group can fetch from `offset` without a seek. A group without a commit can begin anywhere.
+    pub fn may_resume_at(&self, group: &str, partition: &TopicPartition, offset: i64) -> bool {
+        match self.progress(group, partition) {
+            Some(&Progress { committed: Some(committed), position, .. }) => {
+                (committed..=position.max(committed)).contains(&offset)
+            }
+            _ => true,
+        }
+    }
+
+    /// Exchanges what two groups have fetched from the offset `from` on, because each was mistaken for the other.
+    pub fn swap_fetches(&mut self, partition: &TopicPartition, one: &str, other: &str, from: i64) {
+        let groups = &mut self.partition(partition).groups;
+        let fetches = [one, other].map(|group| groups.entry(group.into()).or_default().fetches_from(from));
+        for (group, fetches) in [other, one].into_iter().zip(fetches) {
+            groups.entry(group.into()).or_default().replace_fetches(from, fetches);
+        }
+    }
+
+    fn progress(&self, group: &str, partition: &TopicPartition) -> Option<&Progress> {
+        self.partitions.get(partition)?.groups.get(group)
     }
 
     pub fn forget(&mut self, topic: &str) {
@@ -223,14 +258,13 @@ impl PartitionReads {
         let Some(mut repeated) = progress.take_repeated_by_successor(client, failed_offset) else { return };
 
         repeated.subtract(&self.exempt);
-        cx.report(Finding {
-            group: Some(group.into()),
-            partition: Some(partition.clone()),
+        let finding = Finding {
             offset: repeated.first(),
             cause: Some(FindingCause::CommitFailed),
             severity: progress.severity(),
             ..cx.finding(FindingKind::FetchedAgain, progress.reader, repeated.count())
-        });
+        };
+        cx.report_of_fetches(group, partition, finding);
     }
 
     /// Forgets the offsets from `log_end` on, because after an unclean election other records get them.
@@ -265,6 +299,22 @@ impl Progress {
 
         self.position = self.position.max(offsets.end);
         self.fetched.insert(offsets);
+    }
+
+    fn fetches_from(&self, from: i64) -> Fetches {
+        Fetches { offsets: self.fetched.within(from..i64::MAX).collect(), position: self.position }
+    }
+
+    /// Replaces what the group has fetched from the offset `from` on.
+    fn replace_fetches(&mut self, from: i64, Fetches { offsets, position }: Fetches) {
+        self.fetched.remove(from..i64::MAX);
+        offsets.into_iter().for_each(|range| self.fetched.insert(range));
+        self.position = position;
+
+        // The group's first fetch may have changed. If it has both fetched and committed before, that makes no difference.
+        if self.reader.is_none() || self.committed.is_none() {
+            self.start_at(self.fetched.first().unwrap_or(position));
+        }
     }
 
     /// Handles the group's first fetch, which decides where the check for skipped offsets begins.
@@ -346,14 +396,13 @@ impl Progress {
         let count = repeated - offsets_without_record;
 
         if count > 0 {
-            cx.report(Finding {
-                group: Some(group.into()),
-                partition: Some(partition.clone()),
+            let finding = Finding {
                 offset: self.fetched.first().max(Some(offsets.start)),
                 cause: self.interruption,
                 severity: self.severity(),
                 ..cx.finding(FindingKind::FetchedAgain, Some(client), count)
-            });
+            };
+            cx.report_of_fetches(group, partition, finding);
         }
     }
 
@@ -373,12 +422,8 @@ impl Progress {
         skipped.subtract(exempt);
 
         if skipped.count() > 0 && !groups.has_had_simulated_member(group) {
-            cx.report(Finding {
-                group: Some(group.into()),
-                partition: Some(partition.clone()),
-                offset: skipped.first(),
-                ..cx.finding(FindingKind::Skipped, self.reader, skipped.count())
-            });
+            let finding = cx.finding(FindingKind::Skipped, self.reader, skipped.count());
+            cx.report_of_fetches(group, partition, Finding { offset: skipped.first(), ..finding });
         }
     }
 }

@@ -44,6 +44,12 @@ const limitEn: LimitText = (cause) => {
         evidence: "A batch of more than 64 MiB, decompressed, was not examined.",
         advice: "Send smaller batches.",
       };
+    case "shared-client-id":
+      return {
+        evidence:
+          "Several groups read one partition with the same client.id, and one of them skipped records, fetched them again, or fetched aborted ones. The requests do not show which.",
+        advice: "Give each group's consumers their own client.id.",
+      };
     default:
       return {
         evidence: "The recording stopped at its size limit, and nothing after that was checked.",
@@ -177,6 +183,12 @@ const limitZh: LimitText = (cause) => {
       return { evidence: "一次重试或选举涉及已不再跟踪的消息。", advice: "请减少消息数量。" };
     case "batch-too-large":
       return { evidence: "一个批次解压后超过 64 MiB，没有被检查。", advice: "请减小批次。" };
+    case "shared-client-id":
+      return {
+        evidence:
+          "多个消费组用相同的 client.id 读取同一个分区，其中一个跳过了消息、重复拉取了消息，或拉取了已中止的消息，但从请求中无法确定是哪一个。",
+        advice: "请为每个消费组的消费者设置不同的 client.id。",
+      };
     default:
       return { evidence: "录制达到大小上限后停止，此后的内容没有被检查。", advice: "请减少数据量或副本数。" };
   }

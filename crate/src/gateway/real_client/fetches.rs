@@ -6,7 +6,7 @@
 //! A `client` is an index into the clients that share one `client.id`. An [`Exchange`] is a request with its response.
 //! A method that returns `Option<()>` does so only to return early with `?`.
 
-use super::{Exchange, FrameObserver, batches, for_each_record, kept_prefix};
+use super::{Exchange, FrameObserver, RealClient, batches, for_each_record, kept_prefix};
 use crate::experiment::ClientKind;
 use crate::node::{ConnId, ConsumerRecord, Note, Observation, Outbox, TopicPartition};
 use crate::ordered::BTreeMap;
@@ -68,26 +68,31 @@ impl FrameObserver {
 
     /// The group member that sends the first Fetch on `conn`.
     fn fetching_member(&self, conn: ConnId, partition: &TopicPartition) -> Option<Fetcher> {
-        let members = self
-            .clients
-            .all
-            .iter()
-            .enumerate()
-            .filter(|(_, client)| client.kind == ClientKind::Consumer && client.member_id.is_some());
-
         // A member that has already used this connection for its group's requests is certain.
-        if let Some((client, _)) = members.clone().find(|(_, member)| member.connections.contains(&conn)) {
+        if let Some((client, _)) = self.members().find(|(_, member)| member.connections.contains(&conn)) {
             return Some(Fetcher { client, is_certain: true });
         }
 
         // Otherwise take an owner of the partition that has no fetch connection to this broker yet. Several groups can
         // own the partition, so that is certain only if there is one owner.
-        let owners = members.filter(|(_, member)| !member.has_exited && member.assignment.contains(partition));
+        let owners = self.owners_of(partition);
         let broker = &self.connections.get(&conn)?.broker;
         let (client, _) = owners
             .clone()
             .find(|(owner, _)| !self.has_fetch_connection(*owner, broker))?;
         Some(Fetcher { client, is_certain: owners.count() == 1 })
+    }
+
+    /// The members of consumer groups, each with its index.
+    fn members(&self) -> impl Iterator<Item = (usize, &RealClient)> + Clone {
+        let clients = self.clients.all.iter().enumerate();
+        clients.filter(|(_, client)| client.kind == ClientKind::Consumer && client.member_id.is_some())
+    }
+
+    /// The running members that are assigned this partition. Each group has at most one.
+    pub(crate) fn owners_of(&self, partition: &TopicPartition) -> impl Iterator<Item = (usize, &RealClient)> + Clone {
+        self.members()
+            .filter(move |(_, member)| !member.has_exited && member.assignment.contains(partition))
     }
 
     fn has_fetch_connection(&self, client: usize, broker: &str) -> bool {
@@ -129,7 +134,7 @@ impl FrameObserver {
                 let Fetched { next_offset, records, newest } = read_fetched(&partition, data, fetch_offset);
                 out.note(Note::Observed(Observation::Fetched {
                     client: state.fetcher.client,
-                    // The group is named only if it is certain, because findings compare its fetches with its commits.
+                    // The group is named only if it is certain. Otherwise the findings infer it from later frames.
                     group: if state.fetcher.is_certain { client.group.clone() } else { None },
                     partition,
                     fetch_offset,

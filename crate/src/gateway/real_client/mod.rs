@@ -144,6 +144,10 @@ impl FrameObserver {
         !self.connections.is_empty()
     }
 
+    pub(crate) fn is_open(&self, conn: ConnId) -> bool {
+        self.connections.contains_key(&conn)
+    }
+
     pub(crate) fn on_open(&mut self, conn: ConnId, broker: String) {
         self.connections
             .insert(conn, Connection { broker, ..Connection::default() });
