@@ -26,10 +26,10 @@ const INLINE_LABS = `\n${MARKDOWN_LAB}\n${HTML_LAB.replace("three-records", "scr
 test("Node", async () => {
   const directory = await installExample("node");
   expect(await npm(directory, "test")).toMatch(/pass [1-9].*fail 0/s);
-  expect(existsSync(join(directory, "failure.html"))).toBe(false);
+  expect(existsSync(join(directory, "steplog-reports"))).toBe(false);
   writeFileSync(join(directory, ".env"), "IDEMPOTENT=false");
   await expect(run(directory, "node", "--env-file=.env", "report.test.mjs")).rejects.toThrow("deep-equal");
-  expect(existsSync(join(directory, "failure.html"))).toBe(true);
+  expect(existsSync(join(directory, "steplog-reports/failure.html"))).toBe(true);
 });
 
 test("plain HTML, with an author's file and createCluster", async ({ page, servers }) => {

@@ -1,4 +1,4 @@
-// `IDEMPOTENT=false npm test` makes this test fail, and saves failure.html.
+// `IDEMPOTENT=false npm test` makes this test fail, and saves steplog-reports/failure.html.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import kafkajs from "kafkajs";
@@ -20,7 +20,7 @@ test("an order is written once, although its response is lost", async (t) => {
     const values = (await cluster.consume("orders")).map(({ value }) => value);
     assert.deepEqual(values, ["order 1"]);
   } catch (error) {
-    await cluster.saveReport("failure.html");
+    await cluster.saveReport("steplog-reports/failure.html");
     throw error;
   }
 });

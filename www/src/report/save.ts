@@ -3,6 +3,7 @@
 import { Session } from "../../pkg/steplog.js";
 import { replaceFile } from "../files/replace-file.js";
 import type { Language } from "../messages/language.js";
+import { prepareDirectoryOf } from "./directory.js";
 import { openingStill } from "./opening.js";
 import { readPackagedSite } from "./packaged-site.js";
 import { type Recording, reportHtml } from "./write.js";
@@ -11,6 +12,7 @@ const SLICE_BYTES = 1 << 20;
 
 export async function saveReport(path: string, recording: Recording, language: Language): Promise<void> {
   const html = await reportHtml(readPackagedSite, recording, language, await openingStill(Session, recording));
+  await prepareDirectoryOf(path);
   await replaceFile(path, slices(html));
 }
 
