@@ -4,8 +4,9 @@ import { test } from "node:test";
 import kafkajs from "kafkajs";
 
 import { listeningCluster } from "../../www/src/bin/cluster-options.ts";
-import { Activity } from "../../www/src/bin/sweep/activity.ts";
+import { Activity, UNFINISHED_FACTOR } from "../../www/src/bin/sweep/activity.ts";
 import { eventually } from "../clients/harness/program.ts";
+import { sendOrders } from "./kafkajs.ts";
 
 const SESSION_MS = 300_000;
 
@@ -36,4 +37,30 @@ test("a service is not idle before it joins, or while its group waits for an aba
   await cluster.advance(SESSION_MS);
   await fetched;
   assert.equal(activity.isIdleFor(0), true);
+});
+
+test("a service is not idle while it looks for a coordinator in vain", async (t) => {
+  const IDLE_MS = 10_000;
+  const cluster = await listeningCluster({ topics: ["orders"], record: true });
+  const brokers = [...cluster.addresses];
+  const kafka = new kafkajs.Kafka({ brokers, connectionTimeout: SESSION_MS, logLevel: kafkajs.logLevel.NOTHING });
+  const admin = kafka.admin();
+  const impatient = kafka.admin({ retry: { retries: 0 } });
+  t.after(() => Promise.all([admin.disconnect(), impatient.disconnect()]).finally(() => cluster.close()));
+  const activity = new Activity(cluster);
+
+  // The first lookup creates the offsets topic.
+  await admin.describeGroups(["billing"]);
+  await sendOrders(brokers, ["tea"]);
+  assert.equal(activity.isIdleFor(IDLE_MS), false);
+  const waitMs = (UNFINISHED_FACTOR + 1) * IDLE_MS;
+  const now = performance.now.bind(performance);
+  t.mock.method(performance, "now", () => now() + waitMs);
+  await cluster.advance(waitMs);
+
+  await admin.describeGroups(["billing"]);
+  assert.equal(activity.isIdleFor(IDLE_MS), true, "after a health check");
+  await cluster.inject("error api=FindCoordinator error=COORDINATOR_NOT_AVAILABLE times=Infinity");
+  await assert.rejects(impatient.describeGroups(["billing"]));
+  assert.equal(activity.isIdleFor(IDLE_MS), false);
 });

@@ -61,6 +61,22 @@ if (role === "setup") {
       process.exit();
     },
   });
+} else if (role === "shares-client-id") {
+  // Without the flag, a refused commit blocks one group's handler, and only its heartbeats go on, as in a Java consumer
+  // whose thread has ended. The other group still fetches with the same client id.
+  for (const groupId of ["billing", "audit"]) {
+    const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 50, heartbeatInterval: 100 });
+    await consumer.subscribe({ topic, fromBeginning: true });
+    await consumer.run({
+      autoCommit: false,
+      async eachBatch({ batch: { partition, messages }, heartbeat }) {
+        if (groupId === "billing") writeFileSync("bills", messages.map(({ value }) => `${value}\n`).join(""));
+        const commit = () => consumer.commitOffsets([{ topic, partition, offset: String(orders.length) }]);
+        const block = () => new Promise(() => setInterval(() => heartbeat().catch(() => {}), 100));
+        await commit().catch(flag === "retries" ? commit : block);
+      },
+    });
+  }
 } else if (role === "gives-up") {
   // As librdkafka does, it stays in its group and makes no progress once an OffsetFetch has failed.
   const consumer = kafka.consumer({ groupId: "billing" });
@@ -75,6 +91,8 @@ if (role === "setup") {
   });
 } else {
   assert.match(role, /^(commit-first|not-idempotent|correct|stalls|leaves-batch)$/);
+  // A killed process leaves its lock behind, and no later one starts.
+  if (flag === "locks") writeFileSync("lock", "", { flag: "wx" });
   appendFileSync("instances", process.env.STEPLOG_INSTANCE);
   // The first process keeps its first record until the signal, however late that is.
   const stopping = flag === "stops" && bills().length === 0 && once(process, "SIGTERM");

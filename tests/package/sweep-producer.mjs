@@ -1,5 +1,7 @@
 // The application that sweep.spec.ts sweeps. Its arguments select its behaviour.
+import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import kafkajs from "kafkajs";
 
@@ -10,6 +12,14 @@ const kafka = new kafkajs.Kafka({
   logLevel: kafkajs.logLevel.NOTHING,
   retry: { initialRetryTime: 10, retries: 10 },
 });
+// As a test helper does.
+if (has("test")) {
+  const [port, token] = process.env.STEPLOG_CONTROL.split(":");
+  const control = connect(Number(port), "127.0.0.1");
+  control.write(`${token}\n`);
+  await once(control, "data");
+  control.destroy();
+}
 const producer = kafka.producer({ idempotent: has("idempotent") });
 await producer.connect();
 // As a build tool that caches a passed test.

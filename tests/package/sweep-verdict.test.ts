@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import type { Action, Kind } from "../../www/src/bin/sweep/fault.ts";
-import { type Evidence, type Verdict, judge } from "../../www/src/bin/sweep/verdict.ts";
+import { type Evidence, HARM_KINDS, type Verdict, judge } from "../../www/src/bin/sweep/verdict.ts";
 import type { Finding } from "../../www/src/cluster/types.ts";
 
 /** What differs from a command that copies three records without a check, and exits with 0. */
@@ -48,6 +48,7 @@ function evidence(kind: Kind | "none", row: Row): Evidence {
     isHit: kind !== "none",
     isService: false,
     isStrict: false,
+    allowed: [],
     command: outcome(exit),
     check: check === undefined ? undefined : outcome(check),
     hadError: Boolean(exit),
@@ -58,6 +59,7 @@ function evidence(kind: Kind | "none", row: Row): Evidence {
     incomplete: undefined,
     requests: requests("Produce", "JoinGroup", "Fetch"),
     traffic: { written, uncommitted, dropped, copies, fetched, consumers },
+    wasEnded: false,
     activeGroups: 0,
     stoppedConsumers: 0,
     unrepeatedError: undefined,
@@ -65,9 +67,10 @@ function evidence(kind: Kind | "none", row: Row): Evidence {
   };
 }
 
-const service = { isService: true, activeGroups: 1 };
-const strict = { ...service, isStrict: true, check: 0 };
-const producing = { activeGroups: 0 };
+const service = { isService: true, wasEnded: true, activeGroups: 1 };
+const checked = { ...service, check: 0 };
+const exiting = { ...service, wasEnded: false, activeGroups: 0 };
+const restarted = { check: 0, restarts: 1 };
 const producer = { requests: requests("Produce"), fetched: 0, lag: [] };
 const admin = { ...producer, requests: requests("CreateTopics"), written: 0 };
 const aborts = { uncommitted: 1, dropped: 1 };
@@ -81,25 +84,30 @@ const TABLE: Record<Verdict["status"], [what: string, fault: Kind | "none", run:
     ["a healthy producer", "failover", producer, producer],
     ["a service that restarts", "request", { ...service, hadError: true, restarts: 1 }],
     ["a service that notices a rejection", "reject", { ...service, hadError: true, harm: ["rejected"] }],
-    ["whatever a check accepts", "crash", { check: 0, exit: 1, harm: ["duplicate"], lag: [2] }],
-    ["a limit of the findings, with a check", "request", { check: 0, incomplete: "Too many." }],
+    ["work that a restart repeats, with a check", "crash", { ...restarted, harm: ["duplicate", "reordered"] }],
+    ["a restart after a delay, with a check", "slow", { ...restarted, hadError: true, written: 4, copies: 1 }],
+    ["a restart that repeats nothing, with --strict", "crash", { ...restarted, isStrict: true }],
+    ["allowed harm", "request", { allowed: ["duplicate"], harm: ["duplicate"] }],
+    ["allowed harm without a fault", "none", { allowed: ["never-commits"], harm: ["never-commits"] }],
+    ["allowed copies", "slow", { allowed: ["duplicate"], written: 4, copies: 1 }],
+    ["allowed copies, with --strict", "crash", { ...restarted, isStrict: true, allowed: ["duplicate"], copies: 1 }],
+    ["an allowed loss", "failover", { allowed: ["lost"], harm: ["lost"], written: 2, dropped: 1 }],
+    ["allowed lag", "reject", { ...service, allowed: ["unfinished-work"], lag: [2] }],
+    ["an allowed stop", "none", { ...service, allowed: ["stopped-consumer"], activeGroups: 0 }],
+    ["an instance without an exit code, with a check", "rebalance", { wasEnded: true, check: 0 }],
     ["checked work without records", "request", { ...admin, check: 0 }, admin],
     ["harm that the fault always causes", "crash", { harm: ["open-transaction"] }],
     ["harm that the first run has too", "request", { harm: ["duplicate"] }, { harm: ["duplicate"] }],
-    ["harm without --strict", "none", { ...service, harm: ["never-commits"], lag: [1] }],
     ["a session that a delay ends", "slow", { harm: ["member-timed-out"] }],
     ["copies that the first run has too", "slow", { copies: 3 }, { copies: 3 }],
     ["copies after a lost commit", "slow", { action: "outage", api: "OffsetCommit", written: 6, copies: 3 }],
-    ["a stopped consumer, with a check and without --strict", "reject", { ...service, check: 0, activeGroups: 0 }],
-    ["a running consumer's harm that a check accepts, with --strict", "crash", { ...strict, harm: ["duplicate"] }],
-    ["a service that stops consuming in the first run too", "crash", { ...strict, ...producing }, producing],
-    ["a commit that moved back, with a check and without --strict", "reject", { check: 0, ...movedBack }],
-    ["a delayed commit that arrives after a later one", "slow", { ...strict, ...movedBack }],
-    ["a rewind of a command that could not finish, with a check", "reject", { ...strict, ...movedBack, exit: 1 }],
+    ["a service that exits without a fault", "none", exiting],
+    ["a service that exits in the first run too", "crash", exiting, exiting],
+    ["a delayed commit that arrives after a later one", "slow", movedBack],
     ["a rewind that the first run has too", "reject", movedBack, movedBack],
     ["advice", "request", advice],
-    ["advice with --strict", "none", { ...advice, isStrict: true }],
-    ["a test that reads part of a topic", "none", { isStrict: true, lag: [2] }],
+    ["advice without a fault", "none", advice],
+    ["a test that reads part of a topic", "none", { lag: [2] }],
     ["lag that the first run has too", "request", { lag: [2] }, { lag: [2] }],
     ["a restarted test that reads what it expects", "crash", { written: 6, lag: [3], consumed: 3 }, {}],
     ["a random group that a crash has ended", "crash", { ...service, lag: [3, 0] }, service],
@@ -120,19 +128,31 @@ const TABLE: Record<Verdict["status"], [what: string, fault: Kind | "none", run:
     ["a failed first run, despite its check", "none", { check: 0, exit: 1 }],
     ["a record that is written twice after a delay", "slow", { copies: 1 }],
     ["a record that is written twice after a late response", "slow", { action: "late-response", copies: 1 }],
-    ["a consumer that has left its group, despite a check", "reject", { ...strict, activeGroups: 0 }],
-    ["a member that no longer fetches, despite a check", "reject", { ...strict, stoppedConsumers: 1 }],
-    ["a service that keeps exiting, despite a check", "reject", { ...strict, exit: 1, restarts: 3, activeGroups: 0 }],
+    ["a consumer that has left its group, despite a check", "reject", { ...checked, activeGroups: 0 }],
+    ["a consumer that leaves its group without a fault", "none", { ...checked, activeGroups: 0 }],
+    ["a member that no longer fetches, despite a check", "reject", { ...checked, stoppedConsumers: 1 }],
+    ["a service that exits with 0 after every restart", "reject", { ...exiting, check: 0, restarts: 3 }],
+    ["a failed last restart, despite a check", "crash", { ...restarted, exit: 1 }],
+    ["a failed last restart, whatever is allowed", "crash", { ...restarted, exit: 1, allowed: [...HARM_KINDS] }],
+    ["a failed check, whatever is allowed", "crash", { check: 1, allowed: [...HARM_KINDS] }],
+    ["a duplicate without a restart, despite a check", "request", { check: 0, harm: ["duplicate"] }],
+    ["a copy after a delay, despite a check", "slow", { check: 0, copies: 1 }],
+    ["a duplicate after a restart, without a check", "crash", { restarts: 1, harm: ["duplicate"] }],
+    ["a duplicate after a restart, with --strict", "crash", { ...restarted, isStrict: true, harm: ["duplicate"] }],
+    ["a copy after a restart, with --strict", "crash", { ...restarted, isStrict: true, written: 4, copies: 1 }],
+    ["skipped records after a restart, despite a check", "crash", { ...restarted, harm: ["skipped"] }],
+    ["lag after a restart, despite a check", "crash", { ...restarted, lag: [2] }],
+    ["other harm than is allowed", "request", { allowed: ["duplicate"], harm: ["duplicate", "lost"] }],
     ["a commit that moved back", "reject", movedBack],
-    ["a commit that moved back, despite a check", "reject", { ...strict, ...movedBack }],
+    ["a commit that moved back, despite a check", "reject", { ...checked, ...movedBack }],
     ["a lost record", "failover", { harm: ["lost"] }],
     ["an ignored rejection", "reject", { harm: ["rejected"] }],
     ["other harm than in the first run", "request", { harm: ["lost"] }, { harm: ["duplicate"] }],
     ["harm that only other faults excuse", "request", { harm: ["open-transaction"] }],
     ["more harm than in the first run", "request", { harm: ["duplicate", "duplicate"] }, { harm: ["duplicate"] }],
-    ["harm with --strict", "none", { isStrict: true, harm: ["never-commits"] }],
-    ["harm with --strict, despite a check", "none", { isStrict: true, check: 0, harm: ["never-commits"] }],
-    ["a service's lag with --strict", "none", { ...service, isStrict: true, lag: [1] }],
+    ["harm without a fault", "none", { harm: ["never-commits"] }],
+    ["harm without a fault, despite a check", "none", { check: 0, harm: ["never-commits"] }],
+    ["a service's lag without a fault", "none", { ...service, lag: [1] }],
     ["a stalled service", "reject", { ...service, lag: [2] }],
     ["a service that stalls after duplicates", "crash", { ...service, lag: [2], consumed: 3 }],
     ["one stalled group of two", "reject", { ...service, lag: [0, 2] }, { ...service, lag: [0, 0] }],
@@ -156,7 +176,8 @@ const TABLE: Record<Verdict["status"], [what: string, fault: Kind | "none", run:
     ["a process that ignores SIGTERM", "shutdown", { ignoredSigterm: true, check: 0 }],
     ["a process that survives", "crash", { hasSurvivor: true, lag: [2] }],
     ["a limit of the findings", "request", { incomplete: "Too many.", lag: [2] }],
-    ["a limit of the findings with --strict", "none", { isStrict: true, check: 0, incomplete: "Too many." }],
+    ["a limit of the findings, despite a check", "request", { check: 0, incomplete: "Too many." }],
+    ["an instance without an exit code", "rebalance", { wasEnded: true }],
   ],
 };
 
@@ -170,6 +191,19 @@ for (const [status, rows] of Object.entries(TABLE))
         if (status === "failed") assert.notEqual(verdict.failures.length + verdict.findings.length, 0);
       }
     });
+
+test("a check that passes excuses nothing but the work that a restart repeats", () => {
+  for (const [what, fault, run, first] of TABLE.failed) {
+    if (run.check !== undefined || run.restarts) continue;
+    const verdict = judge(evidence(fault, { ...run, check: 0 }), first && evidence("none", first));
+    assert.equal(verdict.status, "failed", what);
+  }
+});
+
+test("a verdict tells the harm that has failed the run from the harm that is accepted", () => {
+  const { harm, accepted } = judge(evidence("crash", { ...restarted, harm: ["duplicate", "skipped"], lag: [1] }));
+  assert.deepEqual({ harm, accepted }, { harm: ["skipped", "unfinished-work"], accepted: ["duplicate"] });
+});
 
 test("without a first run, a record that a restart may have dropped is incomplete", () =>
   assert.equal(judge(evidence("crash", { dropped: 1, restarts: 1 })).status, "incomplete"));

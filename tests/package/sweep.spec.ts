@@ -70,6 +70,41 @@ test("a crash before a commit convicts a service that is not idempotent, and --o
   expect([status, JSON.parse(stdout).runs.length]).toEqual([1, 1]);
 });
 
+test("with a check, a sweep tries every kind of fault by default", async () => {
+  const { status, stdout, stderr } = await sweepBilling(["--runs", "2", "--api", "OffsetCommit"], "commit-first");
+  expect(stdout).toContain("crash-after api=OffsetCommit\n  The check exited with 1.");
+  expect(stdout).not.toContain("Kinds of fault that were not tried");
+  expect([status, stderr]).toEqual([1, expect.stringContaining("[1/2] cut-after api=OffsetCommit")]);
+});
+
+test("a program that does not start again after a crash fails, although its check passes", async () => {
+  const { status, stdout } = await sweepBilling(["--only=crash-after api=OffsetCommit skip=1"], "correct", "locks");
+  expect([status, stdout]).toEqual([1, expect.stringMatching(/skip=1\n {2}The command exited with 1\.\n {2}1\. /)]);
+});
+
+test("a check accepts what a restart repeats, unless the sweep is strict, but no other duplicate", async () => {
+  const status = async (only: string, ...options: string[]) => {
+    const args = ["--topic=orders:1", "--check=exit 0", `--only=${only} api=Produce`, ...options];
+    return (await steplog(newDirectory(), "sweep", ...args, "--", process.execPath, PRODUCER)).status;
+  };
+  expect(await status("cut-after")).toBe(1);
+  expect(await status("cut-after", "--allow=lost,duplicate")).toBe(0);
+  expect(await status("crash-after")).toBe(0);
+  expect(await status("crash-after", "--strict")).toBe(1);
+});
+
+test("with a check, a program that fails is started again, but a test is not", async () => {
+  const args = ["sweep", "--topic=orders:1", "--check=exit 0", "--only=reject api=Produce", "--", process.execPath];
+  expect(await steplog(newDirectory(), ...args, PRODUCER)).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining("passed: 1 restart"),
+  });
+  expect(await steplog(newDirectory(), ...args, PRODUCER, "test")).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining("failed: 0 restarts"),
+  });
+});
+
 test("a correct consumer survives crashes, a refused commit and a second instance", async () => {
   const options = ["--faults", "crash,reject,rebalance,failover", "--runs", "4", "--idle", "1"];
   const { status, stdout, stderr, directory } = await sweepBilling(options, "correct");
@@ -78,18 +113,30 @@ test("a correct consumer survives crashes, a refused commit and a second instanc
   expect(stderr).toContain("crash-after api=OffsetCommit\n  passed: 1 restart, 0 records written, 3 fetched");
   for (const fault of ["crash-after", "crash-before", "reject", "rebalance"])
     expect(stderr).toContain(`] ${fault} api=`);
-  expect(stdout).toMatch(/^`failover` applies to none of .*\n0 of 4 faults made the check fail\.\nTried 4 of 11 /);
+  expect(stdout).toMatch(/^`failover` applies to none of .*\n0 of 4 faults made a run fail\.\nTried 4 of 11 /);
   expect(status).toBe(0);
 });
 
-test("a strict sweep fails a service that loses one of its two consumers, although its check passes", async () => {
-  const options = ["--strict", "--service", "--idle", "1", "--only", "reject api=OffsetCommit skip=1"];
+test("a service that loses one of its two consumers fails, although its check passes", async () => {
+  const options = ["--service", "--idle", "1", "--only", "reject api=OffsetCommit skip=1"];
   const [wrong, correct] = await Promise.all(
     ["throws", "retries"].map((flag) => sweepBilling(options, "two-members", flag)),
   );
   expect(wrong).toMatchObject({
     status: 1,
     stdout: expect.stringContaining("1 consumer of the service stopped polling"),
+  });
+  expect(correct?.status).toBe(0);
+});
+
+test("a stopped consumer is found although its client id still fetches", async () => {
+  const options = ["--service", "--idle", "1", "--only", "reject api=OffsetCommit skip=1"];
+  const [wrong, correct] = await Promise.all(
+    ["blocks", "retries"].map((flag) => sweepBilling(options, "shares-client-id", flag)),
+  );
+  expect(wrong).toMatchObject({
+    status: 1,
+    stdout: expect.stringMatching(/1 consumer of the service stopped polling.*made the consumers rejoin/s),
   });
   expect(correct?.status).toBe(0);
 });
@@ -177,29 +224,33 @@ test("a sweep that cannot start leaves no earlier XML, and deletes no other file
 test("a sweep finds the duplicates of kafkajs without idempotence", async () => {
   const { status, stdout, directory } = await sweep("--runs 4", PRODUCER);
   expect(stdout.match(/^.*(?=\n {2}duplicate: )/gm)).toEqual(["cut-after api=Produce", "cut-after api=Produce skip=1"]);
-  expect(stdout).toMatch(/^2 of 4 faults caused a finding or a failure\.\nTried 4 of \d+ possible faults/m);
+  expect(stdout).toMatch(/^2 of 4 faults made a run fail\.\nTried 4 of \d+ possible faults/m);
   expect(status).toBe(1);
+  expect(stdout).toContain("Harm: duplicate. If the application accepts a kind, name it with --allow.");
+  expect(readFileSync(join(directory, "steplog-sweep/.gitignore"), "utf8")).toContain("/*.html\n/*.log\n");
   const reports = readdirSync(join(directory, "steplog-sweep")).filter((file) => file.endsWith(".html"));
   expect(reports.sort()).toEqual(["cut-after-produce-skip-1.html", "cut-after-produce.html"]);
 });
 
 test("the same faults cause nothing with idempotence", async () => {
   const { status, stdout, directory } = await sweep("--runs 4", PRODUCER, "idempotent", "--help");
-  expect(stdout).toMatch(/^0 of 4 faults caused a finding or a failure\.\nTried 4 of.*\nNo findings.*cannot see/);
+  expect(stdout).toMatch(/^0 of 4 faults made a run fail\.\nTried 4 of.*\nNo findings.*cannot see/);
   expect(stdout).toMatch(/not tried: crash, shutdown, slow, reject, rebalance, failover\. --faults all .*\n$/);
   expect(status).toBe(0);
   expect(readdirSync(directory)).toEqual([]);
 });
 
-test("a finding that needs no fault is shown once, and fails only a strict sweep", async () => {
+test("harm that needs no fault is shown once, and fails the sweep unless it is allowed", async () => {
   const { status, stdout, directory } = await sweep("--runs 1 --junit junit.xml", PRODUCER, "idempotent", "fenced");
   expect(stdout).toMatch(/^Without a fault\n {2}producer-fenced: .*\n {2}Report.*\n {2}Output.*\n0 of 1 fault/);
-  expect(stdout).toMatch(/\nThe run without a fault has harm: producer-fenced. Pass --strict/);
-  expect(status).toBe(0);
-  const strict = await sweep("--runs 1 --junit junit.xml --strict", PRODUCER, "idempotent", "fenced");
-  expect(strict.status).toBe(1);
-  const xml = [directory, strict.directory].map((one) => readFileSync(join(one, "junit.xml"), "utf8")).join("");
-  expect(xml.match(/failures="\d+"/g)).toEqual(['failures="0"', 'failures="1"']);
+  expect(stdout).toContain("\nThe run without a fault has harm, which fails the sweep.\nHarm: producer-fenced.");
+  expect(status).toBe(1);
+
+  const allowed = await sweep("--runs 1 --junit junit.xml --allow producer-fenced", PRODUCER, "idempotent", "fenced");
+  expect(allowed).toMatchObject({ status: 0, stderr: expect.stringContaining("; accepted harm: producer-fenced") });
+  expect(readdirSync(allowed.directory)).toEqual(["junit.xml"]);
+  const xml = [directory, allowed.directory].map((one) => readFileSync(join(one, "junit.xml"), "utf8")).join("");
+  expect(xml.match(/failures="\d+"/g)).toEqual(['failures="1"', 'failures="0"']);
   expect(new Set(xml.match(/(?<=<testcase .*) name=".*?"/g)).size).toBe(4);
 });
 
@@ -226,6 +277,7 @@ test("a command that cannot be swept gives exit code 2", async () => {
     ["--timeout 1", ["-e", "setInterval(() => {}, 1000)"], "did not end within 1 s"],
     ["--runs 1", ["-e", "0"], "sent no request"],
     ["--faults crash,crush", [PRODUCER], "--faults crush: expected request, crash"],
+    ["--allow duplicates", [PRODUCER], "--allow duplicates: expected lost, duplicate"],
     ["--faults failover --brokers 1", [PRODUCER], "needs a follower"],
     ["--only crash", [PRODUCER], "expected a fault that a sweep has printed"],
     ["--setup absent", [PRODUCER], "--setup exited with"],
@@ -250,7 +302,11 @@ test("a script that exists is not called missing", async () => {
   expect((await steplog(directory, "sweep", "--", "./app.sh")).stderr).toContain("its interpreter is missing");
 });
 
-for (const signal of ["SIGINT", "SIGQUIT"] as const)
+for (const [signal, status] of [
+  ["SIGINT", 130],
+  ["SIGQUIT", 130],
+  ["SIGKILL", null],
+] as const)
   test(`${signal} also ends a child of the command that ignores SIGTERM`, async () => {
     test.skip(isWindows, "Windows has no way to send Ctrl-C to a child");
     const server = createServer();
@@ -271,7 +327,7 @@ for (const signal of ["SIGINT", "SIGQUIT"] as const)
     const [socket] = (await once(server, "connection")) as [Socket];
     server.close();
     const [result] = await Promise.all([running.stop(signal), once(socket.resume(), "close")]);
-    expect(result).toMatchObject({ status: 130, stdout: "" });
+    expect(result).toMatchObject({ status, stdout: "" });
   });
 
 test("a rare topic gets its own rejection, and the summary says what share of the faults was tried", async () => {
@@ -289,12 +345,12 @@ test("a rare topic gets its own rejection, and the summary says what share of th
   expect(stderr).toContain("Tried 2 of 4 possible faults (50%). --runs 4 tries all.");
 });
 
-test("a refused commit that is repeated after a later one fails a strict sweep, although its check passes", async () => {
-  const options = ["--strict", "--only=reject api=OffsetCommit"];
+test("a refused commit that is repeated after a later one fails, although its check passes", async () => {
+  const options = ["--only=reject api=OffsetCommit"];
   const { status, stdout } = await sweepBilling(options, "stale-commit");
   expect(stdout).toContain("commit-moved-back: A committed offset moved back (orders-0).");
   expect(stdout).toMatch(/\d\. Group billing committed offset 1 for orders-0, which moved it back from offset 2\./);
-  expect(stdout).toContain("1 of 1 fault made the check fail or moved a committed offset back.");
+  expect(stdout).toContain("1 of 1 fault made a run fail.\nHarm: commit-moved-back.");
   expect(status).toBe(1);
 });
 

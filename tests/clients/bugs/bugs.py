@@ -104,7 +104,30 @@ def repeats_transaction(bug):
             return producer.commit_transaction(1 if bug else -1)
 
 
+def dead_thread(bug, protocol):
+    """A service that polls on a thread, which a failed commit ends. The twin exits then, so that it is restarted."""
+
+    def work(consumer):
+        while True:
+            message = consumer.poll(0.1)
+            if message is None:
+                continue
+            if message.error():
+                raise KafkaException(message.error())
+            charge(message)
+            consumer.commit(message, asynchronous=False)
+
+    if not bug:
+        threading.excepthook = lambda _: os._exit(1)
+    with subscribe({"enable.auto.commit": False, "group.protocol": protocol}) as consumer:
+        threading.Thread(target=work, args=[consumer]).start()
+        # An HTTP server would run here.
+        threading.Event().wait()
+
+
 APPLICATIONS = {
+    "dead-thread": lambda bug: dead_thread(bug, "classic"),
+    "dead-thread-kip-848": lambda bug: dead_thread(bug, "consumer"),
     "repeats-transaction": repeats_transaction,
     "commit-before-processing": commit_before_processing,
     "background-workers": background_workers,

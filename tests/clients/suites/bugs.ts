@@ -11,7 +11,7 @@ import { javaClientClassPath, pythonWith } from "../installed.mjs";
 
 const TIMEOUT_MS = 600_000;
 /** With these, the default 30 runs must reach the bug by themselves. */
-const DEFAULT_PLAN = "--topic orders:1 --topic invoices:1 --topic dead:1 --faults all --idle 1 --delay 1";
+const DEFAULT_PLAN = "--topic orders:1 --topic invoices:1 --topic dead:1 --idle 1 --delay 1";
 
 const source = (file: string) => join(import.meta.dirname, "../bugs", file);
 const python = (file: string): Command => [pythonWith("confluent-kafka"), "-u", source(file)];
@@ -35,6 +35,15 @@ interface Case {
   isAtLeastOnce?: true;
   evidence: Evidence;
 }
+
+/** The second rejection is at the last commit, after which no lag shows that the consumer has stopped. */
+const DEAD_THREAD: Case = {
+  language: "python",
+  options: "--topic orders:1 --service --idle 1 --faults reject --runs 2",
+  setup: "seed",
+  check: "charged-once",
+  evidence: { fault: "reject", text: /stopped polling/ },
+};
 
 export const BUGS: Record<string, Case> = {
   "acks-1": {
@@ -148,6 +157,8 @@ export const BUGS: Record<string, Case> = {
     check: "charged-once",
     evidence: { fault: "reject", text: /stopped polling/ },
   },
+  "dead-thread": DEAD_THREAD,
+  "dead-thread-kip-848": DEAD_THREAD,
   "commit-off-by-one": {
     language: "node",
     options: "--topic orders:1 --service --idle 1 --faults crash --runs 2",
@@ -216,12 +227,13 @@ const harm = (run: Run) => run.findings.filter(({ severity }) => severity === "h
 const shellLine = (command: Command) => command.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(" ");
 
 /** Runs a sweep, which must be complete. */
-function sweep(name: string, { language, options, setup, check }: Case, variant: "bug" | "twin") {
+function sweep(name: string, { language, options, setup, check, isAtLeastOnce }: Case, variant: "bug" | "twin") {
   const scripts = Object.entries({ setup, check }).flatMap(([option, script]) =>
     script ? [`--${option}`, shellLine([...python("orders.py"), script])] : [],
   );
+  const allowed = isAtLeastOnce ? ["--allow", "duplicate,reordered"] : [];
   const application = [...PROGRAMS[language](), name, variant];
-  const command = [...npmSteplog(), "sweep", "--json", "--strict", ...options.split(" "), ...scripts];
+  const command = [...npmSteplog(), "sweep", "--json", ...options.split(" "), ...allowed, ...scripts];
   const [file = "", ...args] = command;
   const started = performance.now();
   const { status, stdout, stderr, error } = spawnSync(file, [...args, "--", ...application], {
@@ -239,11 +251,8 @@ function sweep(name: string, { language, options, setup, check }: Case, variant:
 
 type Result = ReturnType<typeof sweep>;
 
-function assertPasses({ status, runs, output }: Result, { isAtLeastOnce }: Case) {
+function assertPasses({ status, output }: Result) {
   assert.equal(status, 0, output);
-  const accepted = isAtLeastOnce ? ["duplicate", "reordered"] : [];
-  const unexpected = runs.flatMap(harm).filter((kind) => !accepted.includes(kind));
-  assert.deepEqual(unexpected, [], `harmful findings, and ${output}`);
 }
 
 function assertDetected({ status, runs, output }: Result, evidence: Evidence) {
@@ -259,7 +268,7 @@ function assertDetected({ status, runs, output }: Result, evidence: Evidence) {
 export async function bugs(context: Context) {
   for (const [name, testCase] of Object.entries(BUGS).filter(([name]) => context.selects(name))) {
     const { evidence } = testCase;
-    await context.check(name, "twin passes", async () => assertPasses(sweep(name, testCase, "twin"), testCase));
+    await context.check(name, "twin passes", async () => assertPasses(sweep(name, testCase, "twin")));
     await context.check(name, "bug is detected", async () => assertDetected(sweep(name, testCase, "bug"), evidence));
   }
 }

@@ -37,11 +37,20 @@ interface Control {
   cleanups: Map<Socket, Promise<void>>;
 }
 
+export interface ControlServer {
+  env: Record<string, string>;
+  /** How many helpers have connected so far. */
+  helperCount(): number;
+  close(): void;
+}
+
 /** Call `close` before closing the cluster. Any number of processes can connect, at once or in turn. */
-export async function serveControl(cluster: WasmCluster): Promise<{ env: Record<string, string>; close(): void }> {
+export async function serveControl(cluster: WasmCluster): Promise<ControlServer> {
   const token = newToken();
   const cleanups: Control["cleanups"] = new Map();
+  let helperCount = 0;
   const server = createServer({ noDelay: true }, (socket) => {
+    helperCount++;
     const cleanup = serveHelper({ cluster, token, cleanups }, socket).finally(() => cleanups.delete(socket));
     cleanups.set(socket, cleanup);
   });
@@ -52,6 +61,7 @@ export async function serveControl(cluster: WasmCluster): Promise<{ env: Record<
 
   return {
     env: { STEPLOG_CONTROL: `${(server.address() as AddressInfo).port}:${token}` },
+    helperCount: () => helperCount,
     close() {
       server.close();
       for (const socket of cleanups.keys()) socket.destroy();

@@ -1,6 +1,7 @@
 // Tells from the cluster's side when a service has finished its work.
 
 import type { WasmCluster } from "../../cluster/cluster.js";
+import type { LoggedRequest } from "../../cluster/types.js";
 import { FETCHES, JOINS } from "./fault.js";
 
 /** A service that has lag, or has no group, must be idle for this many times `--idle` before it counts as finished. */
@@ -15,6 +16,12 @@ type Group = ReturnType<WasmCluster["loop"]["engine"]["groups"]>[number];
 /** Whether a group is stable, and has committed all records of the partitions whose lag is known. */
 const hasCaughtUp = ({ state, offsets }: Group): boolean =>
   state === "Stable" && offsets.some(({ lag }) => lag === 0) && offsets.every(({ lag }) => !lag);
+
+/** The group id or transactional id that selects a request's coordinator. */
+function coordinatorKeyOf({ group, request }: LoggedRequest): unknown {
+  const { transactionalId, key, coordinatorKeys } = request ?? {};
+  return group ?? transactionalId ?? key ?? [coordinatorKeys].flat()[0];
+}
 
 export class Activity {
   readonly #cluster: WasmCluster;
@@ -46,7 +53,8 @@ export class Activity {
   }
 
   /**
-   * Whether no record was sent, and no group has changed its members or offsets, for `ms`.
+   * Whether no record was sent, no group has changed its members or offsets, and no client has looked for its
+   * coordinator in vain, for `ms`.
    * It notices changes by comparing the state with that of the previous call, so it must be called often.
    */
   isIdleFor(ms: number): boolean {
@@ -62,8 +70,7 @@ export class Activity {
       this.#state = state;
       this.#changedAt = performance.now();
     }
-    const idleMs = performance.now() - this.#changedAt;
-    if (idleMs < ms) return false;
+    if (performance.now() - this.#changedAt < ms) return false;
 
     const consumers = engine.consumerProgress();
     // A service is not idle while a group with lag is rebalancing. That can take a whole session timeout, if a client
@@ -72,7 +79,29 @@ export class Activity {
     if (rebalancing.some(({ id }) => consumers.find(({ group }) => group === id)?.lag !== 0)) return false;
 
     const isFinished = groups.length > 0 && groups.every(hasCaughtUp) && consumers.every(({ lag }) => lag === 0);
-    return isFinished || idleMs >= UNFINISHED_FACTOR * ms;
+    const neededMs = isFinished ? ms : UNFINISHED_FACTOR * ms;
+    if (performance.now() - this.#changedAt < neededMs) return false;
+
+    // The request log is long, so it is read only when nothing else keeps the service busy.
+    const searchedAt = performance.now() - (this.#cluster.now - this.#lastCoordinatorSearch());
+    this.#changedAt = Math.max(this.#changedAt, searchedAt);
+    return performance.now() - this.#changedAt >= neededMs;
+  }
+
+  /**
+   * The cluster's time of the last FindCoordinator request that has not led its client to the coordinator: the client's
+   * next request for that group or transactional id is another FindCoordinator, or there is none yet.
+   * A lookup that succeeds does not count, because a health check may make one every second.
+   */
+  #lastCoordinatorSearch(): number {
+    const reachedNext = new Set<string>();
+    for (const json of this.#cluster.loop.engine.requests({}).toReversed()) {
+      const logged = JSON.parse(json) as LoggedRequest;
+      const key = JSON.stringify([logged.clientId, coordinatorKeyOf(logged)]);
+      if (logged.api !== "FindCoordinator") reachedNext.add(key);
+      else if (!reachedNext.delete(key)) return logged.time;
+    }
+    return -Infinity;
   }
 
   /** Whether anything has fetched since `reset`. */

@@ -14,6 +14,7 @@ import { Activity, UNFINISHED_FACTOR } from "./activity.js";
 import { Child, type Outcome } from "./child.js";
 import type { Step } from "./history.js";
 import { type Consumers, countMembers, countMissing, pollingConsumers } from "./polling.js";
+import { countNotRejoining, groupsToProbe } from "./rejoin.js";
 import type { Sweep } from "./settings.js";
 
 /** How long the brokers get to handle what a process sent just before its end. */
@@ -42,6 +43,14 @@ interface Intervention {
   causeIfDue(application: Application, sweep: Sweep): Promise<void>;
 }
 
+/** What happens to an instance that exits after the fault. */
+interface RestartPolicy {
+  /** Whether it is restarted. Otherwise an exit with an error fails the run. */
+  mayRestart(): boolean;
+  /** Whether it is restarted even if it exits with 0. */
+  restartsOnSuccess: boolean;
+}
+
 export class Application {
   /** Whether an instance has exited with an error. */
   hadError = false;
@@ -53,9 +62,11 @@ export class Application {
   ignoredSigterm = false;
   /** The fault, and what followed it. */
   readonly steps: Step[] = [];
+  /** Whether an instance was still running in the end, so that the sweep had to end it. */
+  wasEnded = false;
   /** How many groups had members when the sweep ended the application. */
   activeGroups = 0;
-  /** The consumers that still polled at the end. They are counted only in a strict sweep of a service. */
+  /** The consumers that still polled at the end. They are counted only for a service. */
   polling: Consumers | undefined;
   /** How many fewer consumers polled at the end than in the run without a fault. */
   stoppedConsumers = 0;
@@ -72,6 +83,7 @@ export class Application {
   /** The number of group members before the fault. It replaces `#baselineConsumers` if `--only` runs no baseline. */
   #membersBeforeFault = 0;
   #restartsAfterExit = 0;
+  #hasProbed = false;
   /** When `--timeout` expires, on the clock of `performance.now()`. Each start and the fault set it anew. */
   #deadline = 0;
   /** Whether being idle ends the run. This holds for a service, and for any command once it has a second instance. */
@@ -91,16 +103,14 @@ export class Application {
     this.#endsWhenIdle = sweep.isService;
   }
 
-  /**
-   * Runs the command until it has ended or is idle. Rejects if the sweep is interrupted.
-   * With `restartsOnSuccess`, an instance is restarted even if it exits with 0.
-   */
-  async run(fault: Intervention | undefined, { restartsOnSuccess }: { restartsOnSuccess: boolean }): Promise<Outcome> {
+  /** Runs the command until it has ended or is idle. Rejects if the sweep is interrupted. */
+  async run(fault: Intervention | undefined, policy: RestartPolicy): Promise<Outcome> {
     let failure: string | undefined;
     try {
       await this.#start(FIRST_INSTANCE);
-      failure = await this.#supervise(fault, restartsOnSuccess);
-      if (this.#running.size > 0) {
+      failure = await this.#supervise(fault, policy);
+      this.wasEnded = this.#running.size > 0;
+      if (this.wasEnded) {
         this.activeGroups = this.#countActiveGroups();
       } else {
         // Every instance has exited, so all consumers that the baseline had have stopped.
@@ -121,8 +131,8 @@ export class Application {
   }
 
   /** Causes the fault and restarts the instances, until they have ended or are idle. Resolves to any failure. */
-  async #supervise(fault: Intervention | undefined, restartsOnSuccess: boolean): Promise<string | undefined> {
-    const { idleMs, signal, isService, isStrict } = this.#sweep;
+  async #supervise(fault: Intervention | undefined, policy: RestartPolicy): Promise<string | undefined> {
+    const { idleMs, signal, isService } = this.#sweep;
     for (let tick = 0; this.#running.size > 0; tick++) {
       // A crash must follow its request closely, so the fault is checked every millisecond, and the rest less often.
       await sleep(1, undefined, { signal });
@@ -132,7 +142,7 @@ export class Application {
       if (isPollDue && needsMemberCount) this.#membersBeforeFault = countMembers(this.#cluster);
       if (fault) await this.#injectIfDue(fault);
 
-      const failure = await this.#handleExits(fault, restartsOnSuccess);
+      const failure = await this.#handleExits(fault, policy);
       if (failure) return failure;
 
       const isIdle = this.#endsWhenIdle && isPollDue && this.#activity.isIdleFor(idleMs);
@@ -140,7 +150,11 @@ export class Application {
       if (!isIdle && !isTimeUp) continue;
 
       // The run is about to end, so this is the last chance to see which consumers still poll.
-      if (isService && isStrict) await this.#countConsumers();
+      if (isService) await this.#countConsumers();
+      if (isService && isIdle && fault?.isHit) {
+        const haveRejoined = await this.#probeMembers();
+        if (haveRejoined) continue;
+      }
       // An instance may have stopped polling in order to exit, and then needs its restart.
       if ([...this.#running.keys()].some(({ hasExited }) => hasExited)) continue;
 
@@ -161,28 +175,26 @@ export class Application {
   async #injectIfDue(fault: Intervention): Promise<void> {
     const wasHit = fault.isHit;
     await fault.causeIfDue(this, this.#sweep);
-    if (fault.isHit === wasHit) return;
+    if (fault.isHit !== wasHit) this.#restartTimers();
+  }
 
+  #restartTimers(): void {
     this.#deadline = performance.now() + this.#sweep.timeoutMs;
     this.#activity.touch();
   }
 
   /** Restarts the instances that have exited, where that is allowed. Resolves to a failure that ends the run. */
-  async #handleExits(fault: Intervention | undefined, restartsOnSuccess: boolean): Promise<string | undefined> {
-    const { isService, check } = this.#sweep;
+  async #handleExits(fault: Intervention | undefined, policy: RestartPolicy): Promise<string | undefined> {
     const isAfterFault = fault?.isHit ?? false;
-    // Without --service or --check, the exit code is the verdict. A second attempt has no fault, and would hide it.
-    const mayRestart = isAfterFault && (isService || check !== undefined);
-
     const exited = [...this.#running].filter(([child]) => child.hasExited);
     for (const [child, instance] of exited) {
       await this.#end(child);
-      if (!child.failure && !restartsOnSuccess) continue;
+      if (!child.failure && !policy.restartsOnSuccess) continue;
 
       if (child.failure) this.hadError = true;
       if (isAfterFault) this.addStep(`The command ${child.failure ?? "exited with 0"}.`);
 
-      if (mayRestart && this.#restartsAfterExit < RESTARTS_MAX) {
+      if (isAfterFault && policy.mayRestart() && this.#restartsAfterExit < RESTARTS_MAX) {
         this.#restartsAfterExit++;
         await this.#restart(instance);
       } else if (child.failure) {
@@ -192,21 +204,43 @@ export class Application {
     return undefined;
   }
 
-  /** Guesses the consumers of one instance from this run, because `--only` has no run without a fault. */
+  /** Guesses the consumers of one instance from this run, because there is no baseline to compare it with. */
   #guessConsumers(): Consumers {
     // If no member had joined before the fault, one is expected if there is any now.
     const members = this.#membersBeforeFault || Math.min(1, countMembers(this.#cluster));
     return { members, standalone: members === 0 && this.#activity.hasFetched ? 1 : 0 };
   }
 
+  /** The consumers that all instances should have together. */
+  #expectedConsumers(): Consumers {
+    const { members, standalone } = this.#baselineConsumers ?? this.#guessConsumers();
+    return { members: members * this.#running.size, standalone };
+  }
+
   /** Sets `polling` and `stoppedConsumers`, by comparing the consumers that still poll with those of the baseline. */
   async #countConsumers(): Promise<void> {
     const { idleMs, signal } = this.#sweep;
-    const { members, standalone } = this.#baselineConsumers ?? this.#guessConsumers();
-
-    const expected = { members: members * this.#running.size, standalone };
+    const expected = this.#expectedConsumers();
     this.polling = await pollingConsumers(this.#cluster, expected, UNFINISHED_FACTOR * idleMs, signal);
     this.stoppedConsumers = countMissing(expected, this.polling);
+  }
+
+  /**
+   * Makes the members rejoin whose fetches do not prove that they poll, once in a run. Those that do not rejoin have
+   * stopped. Resolves to whether there were such members and all have rejoined, so that the service is busy again.
+   */
+  async #probeMembers(): Promise<boolean> {
+    if (this.#hasProbed || this.stoppedConsumers > 0) return false;
+    const groups = await groupsToProbe(this.#cluster);
+    if (groups.length === 0) return false;
+
+    this.#hasProbed = true;
+    this.addStep("The sweep made the consumers rejoin their groups, to see whether they still poll.");
+    // A group may still have a member that its client has abandoned, and has replaced with a new one.
+    const abandoned = Math.max(0, countMembers(this.#cluster) - this.#expectedConsumers().members);
+    this.stoppedConsumers = Math.max(0, (await countNotRejoining(this.#cluster, groups, this.#sweep)) - abandoned);
+    this.#restartTimers();
+    return this.stoppedConsumers === 0;
   }
 
   get isRunning(): boolean {

@@ -8,6 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { UsageError } from "../command.js";
 import { processGroupsOf, rootsOf, sendSignal } from "./process-groups.js";
+import { startWatchdog } from "./watchdog.js";
 
 const OUTPUT_CHARACTERS_MAX = 1 << 20;
 /** The time from SIGTERM to SIGKILL. */
@@ -36,6 +37,7 @@ export class Child {
   readonly #groups = new Set<number>();
   /** Kills all of its processes. This is also called if the sweep itself fails. */
   readonly #kill = (): void => this.#signalAll("SIGKILL");
+  readonly #stopWatchdog: (() => void) | undefined;
 
   /** Rejects with a `UsageError` that says why it could not start. */
   static async start(command: CommandLine, env: Record<string, string>): Promise<Child> {
@@ -62,6 +64,8 @@ export class Child {
     this.#exited = once(child, "exit");
     this.#closed = once(child, "close");
     process.once("exit", this.#kill);
+    // On Windows, Node puts its children into a job object, which ends them when Node ends.
+    this.#stopWatchdog = isWindows || child.pid === undefined ? undefined : startWatchdog(child.pid);
     for (const stream of [child.stdout, child.stderr])
       stream?.setEncoding("utf8").on("data", (text: string) => {
         this.output += text;
@@ -122,6 +126,7 @@ export class Child {
 
     this.#kill();
     process.off("exit", this.#kill);
+    this.#stopWatchdog?.();
     for (const stream of [this.#process.stdout, this.#process.stderr]) stream?.destroy();
     await this.#exited;
     return isClosed;

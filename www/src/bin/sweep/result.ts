@@ -38,6 +38,10 @@ export interface RunResult {
   problems: string[];
   /** The findings of the first run, or else those that the fault has added. */
   findings: Finding[];
+  /** The kinds of harm that have failed the run. */
+  harm: string[];
+  /** The kinds of harm that `--allow` or the check has accepted. */
+  accepted: string[];
   /** The end of the output of a check that has failed. */
   checkOutput: string | null;
   /** The history of the records around the fault, if the run has not passed. */
@@ -61,28 +65,26 @@ function statusWord({ fault, hit, passed, incomplete }: RunResult): string {
 
 /** A run's line of status, such as "passed: 1 restart, 0 records written, 5 fetched". */
 export function statusOf(run: RunResult): string {
-  const { fault, passed, restarts, written, fetched, findings } = run;
+  const { restarts, written, fetched, accepted } = run;
   const counts = `${counted(restarts, "restart")}, ${counted(written, "record")} written, ${fetched} fetched`;
   const status = `${statusWord(run)}: ${counts}`;
-  if (!passed || fault === null || findings.length === 0) return status;
-
-  const kinds = new Set(findings.map(({ kind }) => kind));
-  return `${status}; the check passed despite these findings: ${[...kinds].join(", ")}`;
+  return accepted.length > 0 ? `${status}; accepted harm: ${accepted.join(", ")}` : status;
 }
 
 /** Makes the result, and saves a report of a run that has not passed, or of a first run with any problem. */
 export async function resultOf(
   sweep: Sweep,
   run: Run,
-  { status, failures, findings, gaps }: Verdict,
+  { status, failures, findings, harm, accepted, gaps }: Verdict,
 ): Promise<RunResult> {
   const { fault, check, restarts, traffic, seconds } = run;
   const passed = status === "passed";
-  const hasDuplicateAfterRestart = restarts > 0 && findings.some(({ kind }) => kind === "duplicate");
+  const hasDuplicateAfterRestart = restarts > 0 && harm.includes("duplicate");
   const caveats = hasDuplicateAfterRestart ? [AFTER_RESTART + (check ? "" : LET_CHECK_JUDGE)] : [];
+  const reported = findings.filter(({ kind }) => !accepted.includes(kind));
   const problems = [
     ...failures,
-    ...findings.map(
+    ...reported.map(
       ({ kind, severity, title, detail }) => `${kind}${severity === "advice" ? " (advice)" : ""}: ${title}. ${detail}`,
     ),
     ...caveats,
@@ -92,7 +94,7 @@ export async function resultOf(
   const heading = { fault: fault?.text ?? null, hit: run.isHit };
   const isReported = fault ? !passed : problems.length > 0;
   // The note lists the titles of the findings, because a long history pushes the findings themselves out of view.
-  const titles = fault ? findings.map(({ title }) => `${title}.`) : [];
+  const titles = fault ? reported.map(({ title }) => `${title}.`) : [];
   const note = isReported ? noteOf(run, headingOf(heading), [...failures, ...titles, ...caveats, ...gaps]) : undefined;
   const path = note && (await save(sweep, note, run));
 
@@ -106,6 +108,8 @@ export async function resultOf(
     fetched: traffic.fetched,
     problems,
     findings,
+    harm,
+    accepted,
     checkOutput: check?.failure ? tailOf(check.output) : null,
     history: note?.history ?? [],
     repeat: fault ? sweep.repeat(fault) : null,

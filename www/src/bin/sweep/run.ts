@@ -6,7 +6,7 @@ import type { WasmCluster } from "../../cluster/cluster.js";
 import { examine } from "../../cluster/recording.js";
 import { listeningCluster } from "../cluster-options.js";
 import { UsageError } from "../command.js";
-import { serveControl } from "../control-socket.js";
+import { type ControlServer, serveControl } from "../control-socket.js";
 import { Application, SETTLE_MS } from "./application.js";
 import { type Outcome, runToEnd } from "./child.js";
 import type { Fault } from "./fault.js";
@@ -25,7 +25,7 @@ export interface Run extends Evidence, Workload {
   command: Outcome;
   check: Outcome | undefined;
   seconds: number;
-  /** The consumers that still polled at its end. Undefined unless the sweep is strict, and the command a service. */
+  /** The consumers that still polled at its end. Undefined unless the command is a service. */
   polling: Consumers | undefined;
   /** The fault, and what followed it. Empty unless the fault has happened. */
   steps: Step[];
@@ -48,8 +48,7 @@ export async function withRun<T>(
   const cluster = await listeningCluster({ ...sweep.cluster, record: true }, sweep.addresses);
   const control = await serveControl(cluster);
   try {
-    const env = { KAFKA_BOOTSTRAP_SERVERS: cluster.addresses.join(","), ...control.env };
-    const run = await execute(sweep, fault, baseline, cluster, env);
+    const run = await execute(sweep, fault, baseline, cluster, control);
     return await inspect({ ...run, fault, cluster, seconds: (performance.now() - begun) / 1000 });
   } finally {
     control.close();
@@ -57,15 +56,16 @@ export async function withRun<T>(
   }
 }
 
-/** Runs the set-up, the command and the check on a cluster. `env` tells their processes how to reach the cluster. */
+/** Runs the set-up, the command and the check on a cluster. */
 async function execute(
   sweep: Sweep,
   fault: Fault | undefined,
   baseline: Run | undefined,
   cluster: WasmCluster,
-  env: Record<string, string>,
+  control: ControlServer,
 ): Promise<Omit<Run, "fault" | "cluster" | "seconds">> {
-  const { timeoutMs, signal, isService, isStrict } = sweep;
+  const { timeoutMs, signal, isService, isStrict, allowed } = sweep;
+  const env = { KAFKA_BOOTSTRAP_SERVERS: cluster.addresses.join(","), ...control.env };
   const { engine } = cluster.loop;
   const application = new Application(sweep, cluster, env, baseline?.polling);
   if (sweep.setup !== undefined) {
@@ -80,7 +80,11 @@ async function execute(
   // A Node service exits with 0 once its consumer has stopped, and a supervisor would start it again.
   // So the sweep does that too, unless the service had no active group at the end of the run without a fault either.
   const restartsOnSuccess = isService && baseline?.activeGroups !== 0;
-  const command = await application.run(injection, { restartsOnSuccess });
+  // The exit code of a test is its verdict. A second attempt would have no fault, and so would hide a failure.
+  const setupHelpers = control.helperCount();
+  const isTest = (): boolean => control.helperCount() > setupHelpers;
+  const mayRestart = (): boolean => isService || (sweep.check !== undefined && !isTest());
+  const command = await application.run(injection, { mayRestart, restartsOnSuccess });
   await cluster.loop.sleep(SETTLE_MS);
   await injection?.disarm(application, sweep);
 
@@ -88,7 +92,7 @@ async function execute(
   const requests = countRequests(cluster, setupRequests);
   const examination = examine(engine);
   const traffic = engine.traffic();
-  const { hadError, restarts, hasSurvivor, ignoredSigterm, activeGroups } = application;
+  const { hadError, restarts, hasSurvivor, ignoredSigterm, wasEnded, activeGroups } = application;
   const beforeCheck = {
     deliveries: engine.deliveries(),
     recordedFindings: engine.findings(),
@@ -116,11 +120,13 @@ async function execute(
     restarts,
     hasSurvivor,
     ignoredSigterm,
+    wasEnded,
     activeGroups,
     polling: application.polling,
     stoppedConsumers: application.stoppedConsumers,
     isService,
     isStrict,
+    allowed,
     hadError,
     isHit: injection?.isHit ?? false,
   };

@@ -26,7 +26,6 @@ const APPLIES_TO: Record<Kind, string> = {
   failover: "a Produce",
 };
 const SUGGEST_CHECK = "To catch lost or repeated work, pass --check with a command that fails if the result is wrong.";
-const SUGGEST_STRICT = "Pass --strict to fail the sweep on that.";
 
 /** The output of `--json`. */
 export interface Summary {
@@ -87,7 +86,7 @@ export async function runSweep(sweep: Sweep, print: Print): Promise<Summary> {
     coverage: sweep.only ? null : { tried: runs.filter(({ hit }) => hit).length, possible: possible.length },
     runs,
   };
-  printSummary(sweep, summary, baseline?.verdict, faultRuns, print);
+  printSummary(sweep, summary, print);
   return summary;
 }
 
@@ -121,78 +120,30 @@ function runOnce(sweep: Sweep, fault: Fault | undefined, baseline: Run | undefin
   });
 }
 
-/** How many runs with a fault had each result. */
-interface Tally {
-  runs: number;
-  failed: number;
-  notHit: number;
-  stoppedConsumer: number;
-  movedCommitBack: number;
-}
-
-function tallyOf(faultRuns: FaultRun[]): Tally {
-  const count = (matches: (run: FaultRun) => boolean): number => faultRuns.filter(matches).length;
-  return {
-    runs: faultRuns.length,
-    failed: count(({ result, verdict }) => result.hit && verdict.status === "failed"),
-    notHit: count(({ result }) => !result.hit),
-    stoppedConsumer: count(({ verdict }) => verdict.hasStoppedConsumer),
-    movedCommitBack: count(({ verdict }) => verdict.harm.includes("commit-moved-back")),
-  };
-}
-
-function printSummary(
-  sweep: Sweep,
-  { passed, incomplete, leftOut, coverage }: Summary,
-  baseline: Verdict | undefined,
-  faultRuns: FaultRun[],
-  print: Print,
-): void {
-  const tally = tallyOf(faultRuns);
-  if (tally.runs > 0) print(describeFailures(sweep, tally));
-  if (tally.notHit > 0 && !sweep.only)
-    print(`${counted(tally.notHit, "fault")} matched no request, because the runs differ.`);
+function printSummary(sweep: Sweep, { passed, incomplete, leftOut, coverage, runs }: Summary, print: Print): void {
+  const faultRuns = runs.filter(({ fault }) => fault !== null);
+  const failed = faultRuns.filter(({ hit, passed, incomplete }) => hit && !passed && !incomplete).length;
+  const notHit = faultRuns.filter(({ hit }) => !hit).length;
+  if (faultRuns.length > 0) print(`${failed} of ${counted(faultRuns.length, "fault")} made a run fail.`);
+  if (notHit > 0 && !sweep.only) print(`${counted(notHit, "fault")} matched no request, because the runs differ.`);
 
   if (coverage && coverage.possible > 0)
     print(describeCoverage(coverage) + (leftOut > 0 ? ` --runs ${coverage.possible} tries all.` : ""));
-  if (incomplete) print(`The sweep is incomplete: ${incomplete}`);
-  if (passed) printAdviceAfterPass(sweep, tally, baseline, print);
+  if (runs.some(({ fault, harm }) => fault === null && harm.length > 0))
+    print("The run without a fault has harm, which fails the sweep.");
 
-  if (baseline && baseline.harm.length > 0) {
-    const consequence = sweep.isStrict ? "That fails the sweep." : SUGGEST_STRICT;
-    print(`The run without a fault has harm: ${baseline.harm.join(", ")}. ${consequence}`);
+  const harm = [...new Set(runs.flatMap((run) => run.harm))];
+  if (harm.length > 0) print(`Harm: ${harm.join(", ")}. If the application accepts a kind, name it with --allow.`);
+  if (incomplete) print(`The sweep is incomplete: ${incomplete}`);
+
+  if (passed && sweep.check === undefined) {
+    if (runs.every(({ findings, accepted }) => findings.length + accepted.length === 0)) print(noFindings.en);
+    print(SUGGEST_CHECK);
   }
 
   const otherKinds = KINDS.filter((kind) => !sweep.kinds.includes(kind));
   if (otherKinds.length > 0 && !sweep.only)
     print(`Kinds of fault that were not tried: ${otherKinds.join(", ")}. --faults all tries every kind that applies.`);
-}
-
-/** A sentence such as "2 of 30 faults made the check fail." */
-function describeFailures({ check, isStrict }: Sweep, tally: Tally): string {
-  const effects = [check === undefined ? "caused a finding or a failure" : "made the check fail"];
-  // In a strict sweep, these two effects fail a run even if its check has passed.
-  if (check !== undefined && isStrict) {
-    if (tally.stoppedConsumer > 0) effects.push("stopped a consumer");
-    if (tally.movedCommitBack > 0) effects.push("moved a committed offset back");
-  }
-  return `${tally.failed} of ${counted(tally.runs, "fault")} ${effects.join(" or ")}.`;
-}
-
-/** Says what a sweep that has passed could still catch with `--check` or `--strict`. */
-function printAdviceAfterPass(
-  { check, isStrict }: Sweep,
-  tally: Tally,
-  baseline: Verdict | undefined,
-  print: Print,
-): void {
-  const { findings = [], harm = [] } = baseline ?? {};
-  if (check === undefined && findings.length + harm.length === 0) print(`${noFindings.en}\n${SUGGEST_CHECK}`);
-
-  if (tally.stoppedConsumer > 0)
-    print(`${counted(tally.stoppedConsumer, "fault")} stopped a consumer of the service. ${SUGGEST_STRICT}`);
-  if (!isStrict && tally.movedCommitBack > 0)
-    print(`${counted(tally.movedCommitBack, "fault")} moved a committed offset back. ${SUGGEST_STRICT}`);
 }
 
 /** The percentage is rounded down, so that only a sweep of all faults says 100%. */
@@ -265,7 +216,7 @@ function describeFaultsNeverHit(faultRuns: FaultRun[], { apis, only }: Sweep): s
   const hitKinds = new Set(hitFaults.map(({ kind }) => kind));
   const missedKind = faults.find(({ kind }) => !hitKinds.has(kind))?.kind;
   if (missedKind === "rebalance")
-    return "no second instance of the command joined a group. Two must be able to run at once: derive ports from STEPLOG_INSTANCE.";
+    return "no second instance of the command joined a group. Two must be able to run at once: derive ports from STEPLOG_INSTANCE, or leave rebalance out of --faults.";
   if (missedKind && hitFaults.length === 0) return `no fault matched a request. ${advice}`;
   if (missedKind) return `no ${missedKind} fault matched a request. ${advice}`;
 

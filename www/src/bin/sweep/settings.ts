@@ -3,6 +3,7 @@
 import type { ListenOptions } from "../../cluster/types.js";
 import type { clusterOptions } from "../cluster-options.js";
 import type { Fault, Kind } from "./fault.js";
+import type { HarmKind } from "./verdict.js";
 
 export interface Sweep {
   command: string[];
@@ -12,11 +13,10 @@ export interface Sweep {
   check: string | undefined;
   /** The command never exits by itself. */
   isService: boolean;
-  /**
-   * With `--strict`, harm also fails the baseline, which is the run without a fault. A later run fails if a consumer
-   * has stopped or a committed offset has moved back, even if its check passes.
-   */
+  /** The command must not write a record again after a restart, whatever the check says. */
   isStrict: boolean;
+  /** The harm that the application accepts. */
+  allowed: HarmKind[];
   idleMs: number;
   timeoutMs: number;
   /** How long a `slow` fault lasts. */

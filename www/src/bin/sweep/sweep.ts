@@ -7,13 +7,14 @@ import { parseArgs } from "node:util";
 
 import { shellQuoted } from "../../basics/shell-words.js";
 import { clusterOptions, listenOptions } from "../cluster-options.js";
-import { type Command, UsageError, integer } from "../command.js";
+import { type Command, UsageError, integer, oneOf } from "../command.js";
 import { interrupted } from "../interrupted.js";
 import { parse } from "../options.js";
 import { type Fault, KINDS, type Kind, parseFault, parseKind } from "./fault.js";
 import { discardJunit, saveJunit } from "./junit.js";
 import { runSweep } from "./runs.js";
 import type { Sweep } from "./settings.js";
+import { HARM_KINDS } from "./verdict.js";
 
 /** The default of `--brokers` in a sweep with failovers. */
 const FAILOVER_BROKERS = "3";
@@ -34,8 +35,8 @@ export const sweep: Command = {
   notes: `Each run has a fresh cluster, whose addresses are in KAFKA_BOOTSTRAP_SERVERS. The first run has no fault, and must succeed.
 STEPLOG_INSTANCE is 0, or 1 in the second instance of a rebalance.
 
-It prints each run that fails, and then exits with 1. So does an incomplete sweep.
-Without --check, a run fails if the command does, or if the fault causes a finding of harm or leaves work unfinished.`,
+A run fails if the command or the check does, or if it shows harm, such as a lost record or a stopped consumer.
+The sweep prints each such run, and then exits with 1. So does an incomplete sweep.`,
 
   async execute(args) {
     // The JUnit file of an earlier sweep is removed before the options are validated, so that an error leaves none.
@@ -80,14 +81,16 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; jun
     throw new UsageError("expected -- and then a command, e.g. steplog sweep -- node producer.js");
 
   const { given, values } = parse("sweep", args.slice(0, end));
-  const { runs, timeout, idle, delay, reports, api = [], setup, check } = values;
+  const { runs, timeout, idle, delay, reports, api = [], allow = [], setup, check } = values;
   if (existsSync(reports) && !statSync(reports).isDirectory())
     throw new UsageError(`--reports ${reports}: it is not a directory`);
   for (const [option, line] of Object.entries({ setup, check }))
     if (line?.trim() === "") throw new UsageError(`--${option} is empty: expected a command`);
 
   const only = values.only === undefined ? undefined : parseFault(values.only);
-  const requested = only ? [only.kind] : parseKinds(values.faults);
+  // Without a check, a sweep could not tell whether a restart has lost or repeated work.
+  const { faults = [check === undefined ? "request" : "all"] } = values;
+  const requested = only ? [only.kind] : namesIn(faults).map(parseKind);
   const kinds = [...new Set(requested.flatMap((name) => (name === "all" ? KINDS : name)))];
   // The default goes into `given`, so that the command that repeats a run has it too.
   if (kinds.includes("failover")) given.brokers ??= FAILOVER_BROKERS;
@@ -107,6 +110,7 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; jun
     check,
     isService: values.service ?? false,
     isStrict: values.strict ?? false,
+    allowed: namesIn(allow).map((name) => oneOf("--allow", name, HARM_KINDS)),
     idleMs: 1000 * integer("--idle", idle, 1, TIMEOUT_SECONDS_MAX),
     timeoutMs: 1000 * integer("--timeout", timeout, 1, TIMEOUT_SECONDS_MAX),
     delayMs: 1000 * integer("--delay", delay, 1, DELAY_SECONDS_MAX),
@@ -125,11 +129,8 @@ function optionsOf(args: string[]): Omit<Sweep, "signal"> & { json: boolean; jun
   };
 }
 
-/** Parses the values of `--faults`, each of which is a list with commas. */
-function parseKinds(lists: string[]): (Kind | "all")[] {
-  const names = lists.flatMap((list) => list.split(","));
-  return names.map((name) => parseKind(name.trim()));
-}
+/** The names in the values of an option, each of which is a list with commas. */
+const namesIn = (lists: string[]): string[] => lists.flatMap((list) => list.split(",")).map((name) => name.trim());
 
 /** The given options that are needed to repeat a run, as arguments. */
 function argumentsToRepeat(given: Record<string, string | string[] | boolean | undefined>): string[] {

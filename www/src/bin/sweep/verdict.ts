@@ -3,7 +3,7 @@
 //
 // - The baseline is the sweep's first run, which has no fault. Later runs are compared with it.
 // - The check is the user's `--check` command, which runs after the command under test.
-// - Harm is a sign that records were lost, repeated or left unprocessed. It can fail a run.
+// - Harm is a sign that records were lost, repeated or left unprocessed. It fails a run, unless it is accepted.
 // - A gap is missing evidence. It makes a run incomplete, unless the run has failed.
 
 import type { Traffic } from "../../../pkg/steplog.js";
@@ -11,6 +11,29 @@ import type { Examination } from "../../cluster/recording.js";
 import type { Finding } from "../../cluster/types.js";
 import { counted } from "../../messages/plural.js";
 import { FETCHES, type Fault, JOINS, type Kind } from "./fault.js";
+
+/** The names for `--allow`: the findings that can be harm, and what only a sweep can see. */
+export const HARM_KINDS = [
+  "lost",
+  "duplicate",
+  "reordered",
+  "rejected",
+  "republished",
+  "skipped",
+  "fetched-again",
+  "never-commits",
+  "commit-moved-back",
+  "aborted-fetched",
+  "member-timed-out",
+  "open-transaction",
+  "producer-fenced",
+  "unfinished-work",
+  "stopped-consumer",
+] as const satisfies (Finding["kind"] | Symptom["kind"])[];
+export type HarmKind = (typeof HARM_KINDS)[number];
+
+/** The harm of a restarted process that sends records again. */
+const REPEATED_WORK: HarmKind[] = ["duplicate", "reordered"];
 
 /**
  * The findings that each kind of fault causes even in a correct application.
@@ -30,6 +53,9 @@ const EXPECTED: Record<Kind, Finding["kind"][]> = {
 const NO_SHUTDOWN =
   "The command did not exit after SIGTERM and was killed, so its shutdown is untested. A wrapper script must forward the signal, or use exec. If it needs longer, raise --timeout.";
 
+const NO_EXIT_CODE =
+  "An instance was still running when both were idle, so it has no exit code. Pass --check to judge its result.";
+
 /** What is known about a run. Its findings, requests and traffic end before the check. */
 export interface Evidence extends Examination {
   /** The run's fault. Undefined in the baseline. */
@@ -38,8 +64,10 @@ export interface Evidence extends Examination {
   isHit: boolean;
   /** `--service`: the command never exits by itself, so the sweep ends it once it is idle. */
   isService: boolean;
-  /** `--strict`: harm also fails the baseline, and some harm fails a run whose check has passed. */
+  /** `--strict`: the command must not write a record again after a restart, whatever the check says. */
   isStrict: boolean;
+  /** `--allow`: the harm that the application accepts. */
+  allowed: HarmKind[];
   /** How the command failed in the end, such as "exited with 1". An exit does not count if the sweep restarted it. */
   command: { failure: string | undefined };
   /** How the check failed. `check` itself is undefined if there was no check. */
@@ -54,9 +82,11 @@ export interface Evidence extends Examination {
   /** How many requests of each API the command has sent. */
   requests: Map<string, number>;
   traffic: Traffic;
+  /** Whether the command was still running in the end, so that the sweep had to end it. */
+  wasEnded: boolean;
   /** How many groups had members when the sweep ended the command. 0 if it exited by itself. */
   activeGroups: number;
-  /** How many consumers had stopped polling at the end. Known only in a strict sweep of a service. */
+  /** How many consumers of a service had stopped polling at the end. */
   stoppedConsumers: number;
   /** The error that the fault injected, if the command sent no later request of that API. */
   unrepeatedError: string | undefined;
@@ -68,131 +98,103 @@ export interface Verdict {
   failures: string[];
   /** All findings of the baseline, or the harmful findings that a fault has added to its run. */
   findings: Finding[];
-  /** The kinds of the harmful findings, and `unfinished-work`. */
+  /** The kinds of harm that have failed the run. */
   harm: string[];
+  /** The kinds of harm that the run has too, but that are accepted. */
+  accepted: string[];
   /** Which evidence is missing, in sentences. */
   gaps: string[];
-  /** Whether the fault has left a service without one of its consumers. */
-  hasStoppedConsumer: boolean;
 }
 
-/** The harm that a run shows. Each message is undefined if the run does not have that kind of harm. */
-interface Harm {
-  findings: Finding[];
-  kinds: Set<string>;
-  /** Describes the consumers that ended with lag. */
-  lagMessage: string | undefined;
-  /** Describes unfinished work: the lag if there is any, or else records that were never written. */
-  unfinishedMessage: string | undefined;
-  /** Describes a consumer of a service that has stopped. */
-  stoppedMessage: string | undefined;
-  /** Describes duplicate records that no finding reports, if the baseline has no duplicates. */
-  copiesMessage: string | undefined;
-  /** Describes such duplicates if the baseline has some too. They then prove nothing, and are only a gap. */
-  doubtfulCopiesMessage: string | undefined;
+/** Harm that no finding reports, because it shows only at the end of a run or in comparison with the baseline. */
+interface Symptom {
+  kind: "unfinished-work" | "stopped-consumer" | "duplicate";
+  text: string;
+  /** Whether a consumer makes no progress, which can also mean that the sweep has not waited long enough. */
+  isStall: boolean;
 }
 
 /** Judges a run. `baseline` is omitted when `run` is the baseline itself, and with `--only`, which runs no baseline. */
 export function judge(run: Evidence, baseline?: Evidence): Verdict {
   if (run.hasSurvivor) {
     const gap = `A process survived its ${run.fault?.kind}, and may still be running. The command must not leave its work to a daemon or a container.`;
-    return { status: "incomplete", failures: [], findings: [], harm: [], gaps: [gap], hasStoppedConsumer: false };
+    return { status: "incomplete", failures: [], findings: [], harm: [], accepted: [], gaps: [gap] };
   }
 
-  const harm = harmOf(run, baseline);
-  const gaps = gapsOf(run, baseline, harm);
+  const findings = run.fault ? addedHarm(run, run.fault.kind, baseline?.findings ?? []) : run.findings;
+  const symptoms = symptomsOf(run, baseline, findings);
+  const kinds = [...new Set([...harmful(findings), ...symptoms].map(({ kind }) => kind))];
+  const harm = kinds.filter((kind) => !isAccepted(kind, run));
+  const failures = failuresOf(run, symptoms);
+  const gaps = gapsOf(run, baseline);
+
   let status: Verdict["status"] = "passed";
-  if (hasFailed(run, harm)) status = "failed";
+  if (failures.length > 0 || harm.length > 0) status = "failed";
   else if (gaps.length > 0) status = "incomplete";
 
   return {
     status,
-    failures: failuresOf(run, harm),
-    findings: harm.findings,
-    harm: [...harm.kinds],
+    failures,
+    findings,
+    harm,
+    accepted: kinds.filter((kind) => isAccepted(kind, run)),
     // If a fault has made the run fail, that explains the missing work.
     gaps: status === "failed" && run.fault ? [] : gaps,
-    hasStoppedConsumer: harm.stoppedMessage !== undefined,
   };
 }
 
-function harmOf(run: Evidence, baseline: Evidence | undefined): Harm {
-  const findings = run.fault ? addedHarm(run, run.fault.kind, baseline?.findings ?? []) : run.findings;
-  const kinds = new Set<string>(findings.filter(({ severity }) => severity === "harm").map(({ kind }) => kind));
+/** Harm is accepted if `--allow` names it. Whether work may repeat after a restart is for the check to say. */
+function isAccepted(kind: string, { allowed, check, restarts, isStrict }: Evidence): boolean {
+  const leftToCheck = check && restarts > 0 && !isStrict ? REPEATED_WORK : [];
+  return [...allowed, ...leftToCheck].some((accepted) => accepted === kind);
+}
 
+function symptomsOf(run: Evidence, baseline: Evidence | undefined, findings: Finding[]): Symptom[] {
+  // A failed command explains its unfinished work.
+  if (run.command.failure) return [];
+
+  const symptoms: Symptom[] = [];
   // A run is `incomplete` if it has exceeded a limit of the findings. Its counts of records may then be out of date.
-  const canCountWork = !run.command.failure && !run.incomplete;
-  const lagMessage = canCountWork ? describeLag(run, baseline) : undefined;
-  const unfinishedMessage = lagMessage ?? (canCountWork ? describeMissingRecords(run, baseline, findings) : undefined);
-  const stoppedMessage = describeStoppedConsumer(run, baseline);
-  if (unfinishedMessage || stoppedMessage) kinds.add("unfinished-work");
+  if (!run.incomplete) {
+    const lag = describeLag(run, baseline);
+    const text = lag ?? describeMissingRecords(run, baseline, findings);
+    if (text) symptoms.push({ kind: "unfinished-work", text, isStall: lag !== undefined });
+  }
+
+  const stopped = describeStoppedConsumer(run, baseline);
+  if (stopped) symptoms.push({ kind: "stopped-consumer", text: stopped, isStall: run.stoppedConsumers > 0 });
 
   // A command may write the same record periodically, such as "I am alive". It then writes more copies just because
   // the fault makes the run longer. So added copies count as harm only if the baseline has none.
-  const message = kinds.has("duplicate") ? undefined : describeAddedCopies(run, baseline);
-  const baselineHasCopies = Boolean(baseline?.traffic.copies);
-  const copiesMessage = baselineHasCopies ? undefined : message;
-  const doubtfulCopiesMessage = baselineHasCopies ? message : undefined;
-  if (copiesMessage) kinds.add("duplicate");
-
-  return { findings, kinds, lagMessage, unfinishedMessage, stoppedMessage, copiesMessage, doubtfulCopiesMessage };
+  const copies = baseline?.traffic.copies ? undefined : describeAddedCopies(run, baseline);
+  if (copies && !findings.some(({ kind }) => kind === "duplicate")) {
+    const advice =
+      run.restarts > 0 ? "" : " A send that timed out can still succeed, so leave retries to the producer.";
+    symptoms.push({ kind: "duplicate", text: copies + advice, isStall: false });
+  }
+  return symptoms;
 }
 
-/** Whether harm of any kind fails the run. */
-function failsOnHarm({ fault, check, isStrict }: Evidence): boolean {
-  // Harm in the baseline is only reported, unless the sweep is strict.
-  if (!fault) return isStrict;
-  // In a run with a fault, the check decides if there is one.
-  return !check;
-}
-
-function hasFailed(run: Evidence, harm: Harm): boolean {
-  const { fault, command, check } = run;
-  if (check?.failure) return true;
-
-  const checkDecides = fault !== undefined && check !== undefined;
-  if (command.failure && !checkDecides) return true;
-  if (failsOnHarm(run) && harm.kinds.size > 0) return true;
-
-  // A commit that moved back does not count if the command has failed: the sweep may have killed it at its timeout,
-  // just before it would have fetched those records again.
-  const hasMovedBack = harm.kinds.has("commit-moved-back") && !command.failure;
-  // A stopped consumer or such a commit harms only the next record or the next start, which a check does not see.
-  return run.isStrict && (harm.stoppedMessage !== undefined || hasMovedBack);
-}
-
-function failuresOf(run: Evidence, { lagMessage, unfinishedMessage, stoppedMessage, copiesMessage }: Harm): string[] {
+function failuresOf(run: Evidence, symptoms: Symptom[]): string[] {
   const { command, check } = run;
-  const failures = [];
-  if (check?.failure) failures.push(`The check ${check.failure}.`);
-  if (command.failure) failures.push(`The command ${command.failure}.`);
-  if (unfinishedMessage) failures.push(unfinishedMessage);
-  if (stoppedMessage) failures.push(stoppedMessage);
-
-  const hasStoppedPolling = stoppedMessage !== undefined && run.stoppedConsumers > 0;
-  const isStalled = lagMessage !== undefined || hasStoppedPolling;
-  const advice = isStalled && !command.failure ? stallAdvice(run) : undefined;
-  if (advice) failures.push(advice);
-
-  if (copiesMessage)
-    failures.push(`${copiesMessage} A send that timed out can still succeed, so leave retries to the producer.`);
-  return failures;
+  const failing = symptoms.filter(({ kind }) => !isAccepted(kind, run));
+  return [
+    check?.failure && `The check ${check.failure}.`,
+    command.failure && `The command ${command.failure}.`,
+    ...failing.map(({ text }) => text),
+    failing.some(({ isStall }) => isStall) ? stallAdvice(run) : undefined,
+  ].filter((failure) => failure !== undefined);
 }
 
-function gapsOf(run: Evidence, baseline: Evidence | undefined, harm: Harm): string[] {
-  const gaps = [describeMissingWork(run)];
-  if (run.ignoredSigterm) gaps.push(NO_SHUTDOWN);
+function gapsOf(run: Evidence, baseline: Evidence | undefined): string[] {
+  // `run.incomplete` says which limit of the findings was exceeded.
+  const gaps = [describeMissingWork(run), run.ignoredSigterm ? NO_SHUTDOWN : undefined, run.incomplete];
 
-  // `run.incomplete` says which limit of the findings was exceeded. That matters only if the verdict needs them.
-  const needsFindings = !run.check || failsOnHarm(run);
-  if (run.incomplete && needsFindings) gaps.push(run.incomplete);
-
-  // If the output differs from the baseline's, only a check can tell whether it is right.
+  // Only a check can tell whether these results are right.
   if (!run.check) {
-    gaps.push(describeShortOutput(run, baseline));
-    if (harm.doubtfulCopiesMessage)
-      gaps.push(`${harm.doubtfulCopiesMessage} It also repeats values without a fault, so pass --check to judge that.`);
-    else if (!harm.copiesMessage) gaps.push(describeAddedOutput(run, baseline));
+    if (run.wasEnded && !run.isService && run.isHit) gaps.push(NO_EXIT_CODE);
+    if (!isAccepted("unfinished-work", run)) gaps.push(describeShortOutput(run, baseline));
+    if (!isAccepted("duplicate", run)) gaps.push(describeAddedOutput(run, baseline));
   }
   return gaps.filter((gap) => gap !== undefined);
 }
@@ -204,12 +206,13 @@ function gapsOf(run: Evidence, baseline: Evidence | undefined, harm: Harm): stri
 export const isExpected = (finding: Finding["kind"], fault: Kind, hadError: boolean): boolean =>
   EXPECTED[fault].includes(finding) || (finding === "rejected" && hadError);
 
+const harmful = (all: Finding[]): Finding[] => all.filter(({ severity }) => severity === "harm");
+
 /**
  * The harmful findings of the kinds that occur more often in this run than in the baseline.
  * Only the counts of each kind are compared, because names and offsets can differ between runs.
  */
 function addedHarm({ findings, hadError }: Evidence, fault: Kind, baselineFindings: Finding[]): Finding[] {
-  const harmful = (all: Finding[]): Finding[] => all.filter(({ severity }) => severity === "harm");
   const countOf = (all: Finding[], kind: string): number =>
     harmful(all).reduce((sum, finding) => sum + (finding.kind === kind ? finding.count : 0), 0);
 
@@ -269,7 +272,8 @@ function stallAdvice({ fault, unrepeatedError, isService }: Evidence): string | 
 
 /** Describes a service that would miss the next record. A check cannot see that if all input came before the fault. */
 function describeStoppedConsumer(run: Evidence, baseline: Evidence | undefined): string | undefined {
-  if (!run.isService || !run.isHit) return undefined;
+  // Without a fault, a command that exits with 0 has finished its work.
+  if (!run.isService || !(run.isHit || run.wasEnded)) return undefined;
 
   const hasJoined = JOINS.some((api) => run.requests.has(api));
   const expectedGroups = baseline?.activeGroups ?? (hasJoined ? 1 : 0);
@@ -279,8 +283,9 @@ function describeStoppedConsumer(run: Evidence, baseline: Evidence | undefined):
     : undefined;
 }
 
-/** Whether a correct application would write no record twice under this run's fault. */
-function mustNotRepeat({ fault }: Evidence): boolean {
+/** Whether the application must write no record twice in this run. */
+function mustNotRepeat({ fault, isStrict, restarts }: Evidence): boolean {
+  if (isStrict && restarts > 0) return true;
   if (fault?.kind !== "slow") return false;
 
   // An outage and a late response both close the connection. If that happens to an OffsetCommit, a correct consumer
@@ -307,12 +312,14 @@ const committedRecords = ({ traffic }: Evidence): number => traffic.written - tr
 
 /**
  * Describes a run that wrote more records than the baseline. They may be duplicates whose values differ, for example in
- * a timestamp. But a producer may also send more just because the run is longer, so this is a gap and not harm.
+ * a timestamp, or that hide among values which the command always repeats. But a producer may also send more just
+ * because the run is longer, so this is a gap and not harm.
  */
 function describeAddedOutput(run: Evidence, baseline: Evidence | undefined): string | undefined {
   if (!baseline || !mustNotRepeat(run)) return undefined;
 
-  const added = committedRecords(run) - committedRecords(baseline);
+  const addedCopies = run.traffic.copies - baseline.traffic.copies;
+  const added = Math.max(addedCopies, committedRecords(run) - committedRecords(baseline));
   if (added <= 0) return undefined;
   return `The command wrote ${counted(added, "record")} more than without a fault. Pass --check to tell whether it sent one again.`;
 }
