@@ -39,7 +39,8 @@ type Cluster struct {
 }
 
 // Start starts a cluster with options of `steplog broker`, such as "--topic=orders:1". Under a sweep it uses the
-// sweep's. If the test fails, it saves a report in steplog-reports. It warns of an injected fault that never happened.
+// sweep's. If the test fails, it saves a report in steplog-reports. An injected fault that never happened, and was not
+// cancelled, fails the test.
 func Start(t testing.TB, brokers int, options ...string) *Cluster {
 	t.Helper()
 	cluster, control := &Cluster{}, os.Getenv("STEPLOG_CONTROL")
@@ -62,9 +63,11 @@ func Start(t testing.TB, brokers int, options ...string) *Cluster {
 		if control != "" {
 			return
 		}
-		cluster.warnOfUnusedFaults(t.Name())
 		if t.Failed() {
 			t.Log(cluster.saveReport(t.Name()))
+		}
+		if !t.Skipped() {
+			cluster.failOnUnusedFaults(t)
 		}
 	})
 	return cluster
@@ -93,7 +96,7 @@ func (c *Cluster) command(line string) (string, error) {
 	return c.readLine()
 }
 
-func (c *Cluster) warnOfUnusedFaults(test string) {
+func (c *Cluster) failOnUnusedFaults(t testing.TB) {
 	var faults []struct {
 		Text   string
 		Hits   int
@@ -105,8 +108,7 @@ func (c *Cluster) warnOfUnusedFaults(test string) {
 	}
 	for _, fault := range faults {
 		if fault.Active && fault.Hits == 0 {
-			// The log of a test that passes is hidden.
-			fmt.Fprintf(os.Stderr, "steplog: warning: %s: The injected fault `%s` never happened.\n", test, fault.Text)
+			t.Errorf("steplog: The injected fault `%s` never happened. Correct it, or cancel it.", fault.Text)
 		}
 	}
 }

@@ -5,9 +5,8 @@ import os
 import re
 import socket
 import subprocess
-import warnings
 import zlib
-from contextlib import ExitStack, nullcontext, suppress
+from contextlib import ExitStack, suppress
 from pathlib import Path
 
 import pytest
@@ -23,6 +22,8 @@ _CLUSTERS = pytest.StashKey()
 # Of one test: the cluster of `kafka`, and the responses to `save-report`.
 _OWN_CLUSTER = pytest.StashKey()
 _SAVED = pytest.StashKey()
+# Whether a test has failed or was skipped, which explains a fault that never happened.
+_HAS_ENDED_EARLY = pytest.StashKey()
 
 
 class Cluster:
@@ -50,15 +51,20 @@ class Cluster:
         return json.loads(self.command(f"requests {conditions}"))
 
     def close(self):
-        """Stops the cluster, and warns of each injected fault that never happened. A sweep's keeps running."""
+        """Stops the cluster, and raises AssertionError if an injected fault never happened. A sweep's keeps running."""
+        if unused := self._stop():
+            raise AssertionError(
+                "\n".join(f"steplog: The injected fault `{text}` never happened. Correct it, or cancel it." for text in unused)
+            )
+
+    def _stop(self):
+        """Stops the cluster, and returns the texts of the faults that never happened and were not cancelled."""
         faults = []
         # A command and closing both flush the input, which fails if steplog has exited.
         with suppress(OSError, RuntimeError, json.JSONDecodeError), self._resources:
             if self._is_own():
                 faults = json.loads(self.command("faults"))
-        for fault in faults:
-            if fault["active"] and not fault["hits"]:
-                warnings.warn(f"steplog: The injected fault `{fault['text']}` never happened.", stacklevel=2)
+        return [fault["text"] for fault in faults if fault["active"] and not fault["hits"]]
 
     def _is_own(self):
         """Whether it is open, and not that of a sweep, which has its own faults and reports."""
@@ -67,8 +73,12 @@ class Cluster:
     def __enter__(self):
         return self
 
-    def __exit__(self, *_):
-        self.close()
+    def __exit__(self, exception_type, *_):
+        # An exception explains a fault that never happened.
+        if exception_type:
+            self._stop()
+        else:
+            self.close()
 
     def _start(self, brokers, options):
         if native := os.environ.get("STEPLOG"):
@@ -137,7 +147,11 @@ def pytest_fixture_setup(fixturedef, request):
 
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_teardown(item):
-    with item.stash.get(_OWN_CLUSTER, nullcontext()):
+    with ExitStack() as cleanup:
+        if cluster := item.stash.get(_OWN_CLUSTER, None):
+            cleanup.enter_context(cluster)
+            if item.stash.get(_HAS_ENDED_EARLY, False):
+                cleanup.callback(cluster._stop)
         try:
             return (yield)
         except (Exception, pytest.fail.Exception):
@@ -148,6 +162,8 @@ def pytest_runtest_teardown(item):
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport(item):
     result = yield
+    if not result.passed:
+        item.stash[_HAS_ENDED_EARLY] = True
     if result.failed:
         saved = item.stash.get(_SAVED, []) if result.when == "teardown" else _save_reports(item)
         result.sections += [("steplog", response) for response in saved]

@@ -15,7 +15,7 @@ import { buildSteplog, steplog } from "../support/binary.mjs";
 import * as install from "../support/install.mjs";
 import { executable, isWindows } from "../support/platform.mjs";
 import { startSteplog, temporaryDirectory } from "../support/processes.mjs";
-import { Project } from "../testing/checks.ts";
+import { Project, UNUSED_FAULT } from "../testing/checks.ts";
 
 const cache = join(root, "target/examples");
 // Cargo takes an unpacked package for a member of our workspace unless it is in a directory named target/package.
@@ -70,6 +70,8 @@ function withPackage(cwd: string) {
 }
 
 const RELEASED = "../fixtures/release-0.3.0/helpers";
+/** The released tests inject this fault and send nothing, which has failed a test since 0.7.0. All else must work. */
+const RELEASED_FAULT = "cut-after api=Produce";
 const JAVA_TESTS = "src/test/java/example";
 const maven = (...args: string[]) => ["mvn", "-B", "-q", "test", "-DfailIfNoTests", ...args];
 
@@ -130,15 +132,16 @@ const parts: Record<string, () => void | Promise<void>> = {
     project.sweep(pytest);
 
     project.add(`${RELEASED}/test_released.py`);
-    project.passes([...pytest, "test_released.py"]);
+    project.passes([...pytest, "test_released.py::test_own_cluster"]);
+    project.failsOnUnusedFault([...pytest, "test_released.py::test_fixture"], RELEASED_FAULT);
 
     project.add("test_checks.py");
-    project.passes(only("bad_input"));
+    project.passes([...only("bad_input"), "test_checks.py::test_skipped"]);
     project.savesReport(only("fails"));
     project.savesReport(only("fixture_fails[setup]"));
     project.savesReport(only("fixture_fails[teardown]"));
-    project.warnsOfUnusedFault(only("unused_fault"));
-    project.warnsOfUnusedFault(only("unused_fault"), binary);
+    project.failsOnUnusedFault(only("unused_fault"), UNUSED_FAULT);
+    project.failsOnUnusedFault(only("unused_fault"), UNUSED_FAULT, binary);
     await project.leavesNoBroker(only("dies"));
     await project.leavesNoBroker(only("dies"), binary);
     assert.match(project.sweep(only("duplicates"), 1), /duplicate: 1 record/);
@@ -152,10 +155,12 @@ const parts: Record<string, () => void | Promise<void>> = {
     project.sweep(maven());
 
     project.add(`${RELEASED}/ReleasedTest.java`, JAVA_TESTS);
-    project.passes(maven("-Dtest=ReleasedTest"));
+    project.failsOnUnusedFault(maven("-Dtest=ReleasedTest"), RELEASED_FAULT);
 
     project.add("ChecksTest.java", JAVA_TESTS);
-    project.warnsOfUnusedFault(maven("-Dtest=ChecksTest#badInput+unusedFault"));
+    project.add("PerClassTest.java", JAVA_TESTS);
+    project.passes(maven("-Dtest=ChecksTest#badInput+skipped,PerClassTest"));
+    project.failsOnUnusedFault(maven("-Dtest=ChecksTest#unusedFault"), UNUSED_FAULT);
     project.savesReport(maven("-Dtest=ChecksTest#fails"));
     await project.leavesNoBroker(maven("-Dtest=ChecksTest#dies"));
   },
@@ -180,10 +185,11 @@ const parts: Record<string, () => void | Promise<void>> = {
     project.sweep(["go", "test", "./..."]);
 
     project.add(`${RELEASED}/released_test.go`);
-    project.passes([...go, "released_test.go"]);
+    project.failsOnUnusedFault([...go, "released_test.go"], RELEASED_FAULT);
 
     project.add("checks_test.go");
-    project.warnsOfUnusedFault([...go, "-run=TestBadInput|TestUnusedFault"]);
+    project.passes([...go, "-run=TestBadInput|TestSkipped"]);
+    project.failsOnUnusedFault([...go, "-run=TestUnusedFault", "./..."], UNUSED_FAULT);
     project.savesReport([...go, "-run=TestFails"]);
     await project.leavesNoBroker([...go, "-run=TestDies"]);
   },

@@ -3,6 +3,7 @@ package example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +26,12 @@ class ChecksTest {
         kafka.command("inject cut-after api=Produce clientId=\"a b\"");
         kafka.command("inject cut-after api=Fetch");
         kafka.command("cancel 2");
+    }
+
+    @Test
+    void skipped() {
+        kafka.command("inject cut-after api=Produce");
+        abort("Its fault does not count.");
     }
 
     @Test

@@ -8,6 +8,8 @@ import { connect } from "node:net";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
+/** The checks inject this fault and one on Fetch, cancel the second, and send no request. */
+export const UNUSED_FAULT = 'cut-after api=Produce clientId="a b"';
 /** Only a broker that never exits reaches it. */
 const EXIT_TIMEOUT_MS = 120_000;
 
@@ -29,17 +31,20 @@ export class Project {
     assert.ok(!existsSync(join(this.#cwd, "steplog-reports")));
   }
 
-  /** The command injects faults on Produce and Fetch, cancels the second, and sends no request. */
-  warnsOfUnusedFault(command: string[], binary = ""): void {
-    const warnings = this.#run(command, 0, binary).match(/The injected fault .* never happened/g);
-    assert.deepEqual(warnings, ['The injected fault `cut-after api=Produce clientId="a b"` never happened']);
+  /** The command leaves one fault that never happens. A test that fails for another reason would not report it. */
+  failsOnUnusedFault(command: string[], fault: string, binary = ""): void {
+    const named = this.#run(command, 1, binary).matchAll(/The injected fault `(.*?)` never happened/g);
+    // A runner may also print the helper's source, with its placeholder.
+    const faults = new Set(named.map(([, text]) => text).filter((text) => text?.includes("api=")));
+    assert.deepEqual([...faults], [fault]);
+    assert.ok(!existsSync(join(this.#cwd, "steplog-reports")));
   }
 
   savesReport(failingCommand: string[]): void {
     const output = this.#run(failingCommand, 1);
     const directory = join(this.#cwd, "steplog-reports");
-    const [report = "", ...others] = readdirSync(directory);
-    assert.deepEqual(others, []);
+    const [ignoreFile, report = "", ...others] = readdirSync(directory).sort();
+    assert.deepEqual([ignoreFile, others], [".gitignore", []]);
     assert.match(output, new RegExp(`saved .*${report}`));
     assert.ok(readFileSync(join(directory, report), "utf8").includes("data-report"));
     rmSync(directory, { recursive: true });

@@ -21,6 +21,11 @@ func TestUnusedFault(t *testing.T) {
 	kafka.Command(t, "cancel 2")
 }
 
+func TestSkipped(t *testing.T) {
+	steplog.Start(t, 1).Command(t, "inject cut-after api=Produce")
+	t.Skip("Its fault does not count.")
+}
+
 func TestDies(t *testing.T) {
 	if err := os.WriteFile("address", []byte(steplog.Start(t, 1).Addresses[0]), 0o600); err != nil {
 		t.Fatal(err)

@@ -27,6 +27,11 @@ def test_unused_fault(kafka):
         kafka.command(line)
 
 
+def test_skipped(kafka):
+    kafka.command("inject cut-after api=Produce")
+    pytest.skip("Its fault does not count.")
+
+
 def test_dies(kafka):
     Path("address").write_text(kafka.bootstrap_servers)
     os._exit(1)

@@ -16,18 +16,22 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.platform.commons.support.AnnotationSupport;
 import org.opentest4j.TestAbortedException;
 
 /**
  * A Kafka cluster for a field with {@code @RegisterExtension}. Under a sweep it is the sweep's cluster.
  *
- * <p>An instance field has a new cluster for each test. A static field has one until {@link #close} or the end of the
- * JVM, because Spring keeps a test's application running for later test classes. docs/test/your-tests.md is the manual.
+ * <p>An instance field has a cluster for as long as its instance is used: for one test, or under
+ * {@code Lifecycle.PER_CLASS} for the class. A static field has one until {@link #close} or the end of the JVM, because
+ * Spring keeps a test's application running for later test classes. docs/test/your-tests.md is the manual.
  */
 public final class SteplogCluster
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, AutoCloseable {
@@ -41,7 +45,8 @@ public final class SteplogCluster
     private final int brokers;
     private final List<String> options;
     private final Set<String> reportedFaultIds = new HashSet<>();
-    private boolean isShared;
+    /** The outermost running class whose tests share the cluster. Null if each test has its own. */
+    private ExtensionContext sharingClass;
     /** Null under a sweep. */
     private Process process;
     private OutputStream input;
@@ -66,7 +71,7 @@ public final class SteplogCluster
                 }
                 bootstrapServers = readLine().substring("ready ".length());
             } catch (RuntimeException error) {
-                close();
+                stop();
                 throw error;
             }
         }
@@ -83,10 +88,17 @@ public final class SteplogCluster
         return readLine();
     }
 
-    /** Stops the cluster, and warns of each injected fault that never happened. A sweep's keeps running. */
+    /** Stops the cluster, and throws an AssertionError if an injected fault never happened. A sweep's keeps running. */
     @Override
     public synchronized void close() {
-        warnOfUnusedFaults();
+        try {
+            failOnUnusedFaults();
+        } finally {
+            stop();
+        }
+    }
+
+    private void stop() {
         reportedFaultIds.clear();
         try {
             if (input != null) {
@@ -106,7 +118,14 @@ public final class SteplogCluster
     /** JUnit calls this only for a static field, or under {@code Lifecycle.PER_CLASS}. */
     @Override
     public synchronized void beforeAll(ExtensionContext context) {
-        isShared = true;
+        // JUnit calls this again for each nested class.
+        if (sharingClass == null) {
+            sharingClass = context;
+        }
+    }
+
+    private boolean isFieldOf(Object testInstance) {
+        return AnnotationSupport.findAnnotatedFieldValues(testInstance, RegisterExtension.class).contains(this);
     }
 
     @Override
@@ -121,27 +140,50 @@ public final class SteplogCluster
         if (hasFailed && process != null) {
             System.err.println(saveReport(context));
         }
-        if (!isShared) {
+        if (context.getExecutionException().isPresent()) {
+            // A test that has failed or was aborted explains the faults that never happened.
+            takeUnusedFaults();
+        }
+        if (sharingClass == null) {
             close();
         }
     }
 
     @Override
     public synchronized void afterAll(ExtensionContext context) {
-        warnOfUnusedFaults();
-    }
-
-    private void warnOfUnusedFaults() {
-        if (process == null || bootstrapServers == null) {
+        if (context != sharingClass) {
             return;
         }
+        sharingClass = null;
+        if (context.getTestInstance().filter(this::isFieldOf).isPresent()) {
+            close();
+        } else {
+            failOnUnusedFaults();
+        }
+    }
+
+    private void failOnUnusedFaults() {
+        String message = takeUnusedFaults().stream()
+                .map(text -> "steplog: The injected fault `" + text + "` never happened. Correct it, or cancel it.")
+                .collect(Collectors.joining("\n"));
+        if (!message.isEmpty()) {
+            throw new AssertionError(message);
+        }
+    }
+
+    /** The texts of the faults that never happened and were not cancelled. Each is returned once. */
+    private List<String> takeUnusedFaults() {
+        if (process == null || bootstrapServers == null) {
+            return List.of();
+        }
         try {
-            UNUSED_FAULT.matcher(command("faults")).results()
+            return UNUSED_FAULT.matcher(command("faults")).results()
                     .filter(fault -> reportedFaultIds.add(fault.group(1)))
                     .map(fault -> fault.group(2).replaceAll("\\\\(.)", "$1"))
-                    .forEach(text -> System.err.println("steplog: warning: The injected fault `" + text + "` never happened."));
+                    .toList();
         } catch (IllegalStateException | UncheckedIOException exited) {
             // Its stderr says why.
+            return List.of();
         }
     }
 
