@@ -106,7 +106,11 @@ const REQUESTS: Record<string, Reply> = {
 
 /** Windows has no such pipes, and lets only some users create a link. */
 const UNIX_REQUESTS: Record<string, Reply> = {
-  "GET /linked/logo.txt": { status: 200, type: TEXT, body: "../assets/logo.txt" },
+  "GET /linked/logo.txt": NOT_FOUND,
+  "GET /outside.txt": NOT_FOUND,
+  "GET /sibling/": NOT_FOUND,
+  "GET /sibling": NOT_FOUND,
+  "GET /inside.txt": { status: 200, type: TEXT, body: "target.txt" },
   "GET /linked/../private.txt": NOT_FOUND,
   "GET /dangling.html": NOT_FOUND,
   "GET /loop": NOT_FOUND,
@@ -121,6 +125,12 @@ function createSite(site: string): void {
   if (isWindows) return;
 
   symlinkSync("../assets", join(site, "linked"));
+  symlinkSync("../private.txt", join(site, "outside.txt"));
+  mkdirSync(`${site}-2`);
+  writeFileSync(`${site}-2/index.html`, "");
+  symlinkSync("../site-2", join(site, "sibling"));
+  writeFileSync(join(site, "target.txt"), "target.txt");
+  symlinkSync("target.txt", join(site, "inside.txt"));
   symlinkSync("absent.html", join(site, "dangling.html"));
   symlinkSync("loop", join(site, "loop"));
   execFileSync("mkfifo", [join(site, "pipe")]);

@@ -1,10 +1,10 @@
 // Serves a built site on loopback, by the same rules as the native command (crate/src/native/lab/files.rs).
 
 import { once } from "node:events";
-import { readFile, stat } from "node:fs/promises";
+import { readFile, realpath, stat } from "node:fs/promises";
 import { createServer, type IncomingMessage, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
-import { extname, join } from "node:path";
+import { extname, join, sep } from "node:path";
 import { unescape } from "node:querystring";
 
 import MEDIA_TYPES from "../../../crate/src/native/lab/media-types.json";
@@ -68,20 +68,23 @@ async function respond(request: IncomingMessage, site: string, routes: Routes): 
   if (/(^|\/)\.|[\\:\0]/.test(name)) return NOT_FOUND;
   const isDirectoryUrl = path === "" || path.endsWith("/");
   // The page's relative links need the slash.
-  if (!isDirectoryUrl && (await isFile(join(site, name, "index.html"))))
+  if (!isDirectoryUrl && (await isFileOf(site, join(site, name, "index.html"))))
     return { status: 302, body: "", location: `/${path}/${url.replace(/^[^?]*/, "")}` };
 
   const file = join(site, name, isDirectoryUrl ? "index.html" : "");
   // Reading a pipe could block. On Windows, names such as CON open a device in every directory.
-  if (!(await isFile(file))) return NOT_FOUND;
+  if (!(await isFileOf(site, file))) return NOT_FOUND;
   return read(file, CONTENT_TYPES[extname(file).toLowerCase()] ?? "application/octet-stream");
 }
 
-function isFile(path: string): Promise<boolean> {
-  return stat(path).then(
-    (stats) => stats.isFile(),
-    () => false,
-  );
+/** Whether `path` is a regular file that is still in the site when its symbolic links are followed. */
+async function isFileOf(site: string, path: string): Promise<boolean> {
+  try {
+    const [directory, file] = await Promise.all([realpath(site), realpath(path)]);
+    return file.startsWith(join(directory, sep)) && (await stat(file)).isFile();
+  } catch {
+    return false;
+  }
 }
 
 export function read(file: string, type: string): Promise<Reply> {

@@ -28,12 +28,12 @@ pub(super) fn of_site(site: &Path, uri: &Uri) -> Response {
 
     if uri.path().ends_with('/') {
         file.push("index.html");
-    } else if file.join("index.html").is_file() {
+    } else if file.join("index.html").is_file() && is_inside(&file, site) {
         // The page's relative links need the slash.
         return redirect(&format!("/{path}/{}", uri.query().map(|query| format!("?{query}")).unwrap_or_default()));
     }
     // Reading a pipe could block. On Windows, names such as CON open a device in every directory.
-    if !file.is_file() {
+    if !file.is_file() || !is_inside(&file, site) {
         return not_found();
     }
 
@@ -42,6 +42,11 @@ pub(super) fn of_site(site: &Path, uri: &Uri) -> Response {
         .get(extension.as_str())
         .unwrap_or(&"application/octet-stream");
     read(&file, media_type)
+}
+
+/// Whether a path stays in the site when its symbolic links are followed.
+fn is_inside(path: &Path, site: &Path) -> bool {
+    matches!((path.canonicalize(), site.canonicalize()), (Ok(path), Ok(site)) if path.starts_with(&site))
 }
 
 /// Decodes a URL's path. A `%` without two hexadecimal digits stands for itself, as in a browser.
