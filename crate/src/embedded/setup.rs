@@ -12,14 +12,12 @@ use crate::ordered::BTreeMap;
 use crate::runner::Programs;
 use crate::sim::{LinkSpec, ProcessSpec, WorldSetup};
 
-/// A cluster that is watched may run for hours, so it keeps only the newest records of each partition.
-const LIVE_RETENTION: [(&str, u32); 5] = [
-    ("log.retention.bytes", 4 << 20),
-    ("log.segment.bytes", 2 << 20),
-    ("log.retention.check.interval.ms", 5_000),
-    ("log.segment.delete.delay.ms", 1_000),
-    ("offsets.topic.segment.bytes", 2 << 20),
-];
+/// A cluster that is watched may run for hours. Small segments let compaction remove the old offset commits.
+const LIVE_OFFSETS_SEGMENT_BYTES: u32 = 2 << 20;
+
+/// The data of all brokers must fit into WebAssembly's 4 GiB, beside the engine and the replication that is in progress.
+/// Up to three brokers each keep the default of `steplog.memory.max.bytes`, which is 1 GiB.
+const CLUSTER_MEMORY_BYTES: u32 = 3 << 30;
 
 /// The keys that the cluster sets itself.
 pub(crate) fn fixed_keys() -> impl Iterator<Item = &'static str> {
@@ -53,7 +51,7 @@ pub struct Setup {
     /// Keeps a journal, and looks for findings.
     #[serde(default)]
     pub record: bool,
-    /// The mode of `steplog lab --listen`. It implies `record`, and limits the size of each partition.
+    /// The mode of `steplog lab --listen`. It implies `record`.
     #[serde(default)]
     pub live: bool,
 }
@@ -120,7 +118,10 @@ impl Setup {
             ("metadata.max.idle.interval.ms", 0),
         ];
         if self.live {
-            numbers.extend(LIVE_RETENTION);
+            numbers.push(("offsets.topic.segment.bytes", LIVE_OFFSETS_SEGMENT_BYTES));
+        }
+        if self.brokers > 3 {
+            numbers.push(("steplog.memory.max.bytes", CLUSTER_MEMORY_BYTES / u32::from(self.brokers)));
         }
 
         let numbers = numbers
@@ -130,5 +131,28 @@ impl Setup {
         let protocols = "PLAINTEXT:PLAINTEXT,EXTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT";
         config.insert("listener.security.protocol.map".to_owned(), protocols.to_owned());
         config
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::config::BROKER_KEYS;
+
+    #[test]
+    fn the_live_view_has_kafkas_retention() {
+        let defaults = Setup { brokers: 3, live: true, ..Setup::default() }.defaults();
+        assert_eq!(defaults.keys().find(|key| key.contains("retention")), None);
+    }
+
+    #[test]
+    fn the_default_memory_limits_of_any_cluster_add_up_to_at_most_3_gib() {
+        const KEY: &str = "steplog.memory.max.bytes";
+        let usual = BROKER_KEYS.find(KEY).unwrap().default.unwrap().to_owned();
+        for brokers in 1..=u8::MAX {
+            let defaults = Setup { brokers, ..Setup::default() }.defaults();
+            let limit: u64 = defaults.get(KEY).unwrap_or(&usual).parse().unwrap();
+            assert!(limit * u64::from(brokers) <= 3 << 30, "{brokers}");
+        }
     }
 }

@@ -9,7 +9,7 @@ import type { Reply, Routes } from "./site-server.js";
 import { isToken, newToken } from "./token.js";
 
 export const LIVE_BROKERS = 3;
-export const LIVE_NOTICE = "Data is kept in memory, and by default only the newest 4 MiB of each partition.";
+export const LIVE_NOTICE = "Data is kept in memory and is lost on exit.";
 
 const ACTION_BYTES_MAX = 64 << 10;
 const ACTION_TOO_LARGE = {

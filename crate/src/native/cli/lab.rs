@@ -16,7 +16,7 @@ const HOW_TO_GET_THE_SITE: &str = "Get it in one of two ways:
   npm install PATH_OR_URL   # steplog's npm package; then: steplog lab --site node_modules/steplog/dist/site
   npm run build             # in a checkout of steplog; then: steplog lab --site CHECKOUT/www/dist";
 
-const LIVE_NOTICE: &str = "Data is kept in memory, and by default only the newest 4 MiB of each partition.";
+const LIVE_NOTICE: &str = "Data is kept in memory and is lost on exit.";
 
 /// The highest port for the first broker, because the other brokers take the ports after it.
 const FIRST_PORT_MAX: i64 = u16::MAX as i64 + 1 - BROKERS as i64;
