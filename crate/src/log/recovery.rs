@@ -66,6 +66,8 @@ pub struct Recovery {
     loaded: Loaded,
     /// A segment had a gap between its batches, which only compaction leaves.
     has_gaps: bool,
+    /// No other replica could restore the records behind a gap.
+    is_last_copy: bool,
     phase: Phase,
 }
 
@@ -124,7 +126,14 @@ impl Recovery {
         }
 
         // `Done` is only a placeholder: both branches below set the first phase.
-        let mut recovery = Recovery { log, options, loaded: Loaded::default(), has_gaps: false, phase: Phase::Done };
+        let mut recovery = Recovery {
+            log,
+            options,
+            loaded: Loaded::default(),
+            has_gaps: false,
+            is_last_copy: false,
+            phase: Phase::Done,
+        };
         match recovery.first_to_recover(disk)? {
             Some(base_offset) => {
                 // Recovering a segment can remove the later ones, but a segment with an old message format must never
@@ -143,6 +152,14 @@ impl Recovery {
     #[must_use]
     pub fn with_first_dirty_offset(mut self, offset: Option<i64>) -> Recovery {
         self.log.first_dirty_offset = offset;
+        self
+    }
+
+    /// Says whether this may be the last replica with the committed records. Like Kafka, its recovery then keeps the
+    /// segments behind a gap. Any other replica ends at the gap, and fetches the rest again.
+    #[must_use]
+    pub(crate) fn with_last_copy(mut self, is_last_copy: bool) -> Recovery {
+        self.is_last_copy = is_last_copy;
         self
     }
 
@@ -341,7 +358,9 @@ impl Recovery {
         let Some(segment) = self.log.segments.get(&base_offset) else { return Ok(()) };
         let is_torn = valid.bytes < segment.size;
         let next_to_recover = match self.log.segment_after(base_offset) {
-            Some(next) if !is_torn && !self.has_lost_batches(valid.next_offset, next.base_offset) => {
+            Some(next)
+                if !is_torn && (self.is_last_copy || !self.has_lost_batches(valid.next_offset, next.base_offset)) =>
+            {
                 Some(next.base_offset)
             }
             _ => None,

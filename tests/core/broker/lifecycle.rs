@@ -9,7 +9,9 @@ use steplog::node::{Duration, EffectKind, ExitReason, Input, ListenerId, Note, T
 use steplog::record::{BatchBuilder, Batches, ControlRecordType, ProducerIdentity};
 use steplog::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
 use steplog::wire::messages::configs::{DescribeConfigsRequest, DescribeConfigsResource, DescribeConfigsResponse};
-use steplog::wire::messages::create_topics::{CreatableTopic, CreateTopicsRequest};
+use steplog::wire::messages::create_topics::{
+    CreatableReplicaAssignment, CreatableTopic, CreateTopicsRequest, CreateTopicsResponse,
+};
 use steplog::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, FetchTopic};
 use steplog::wire::messages::produce::{PartitionProduceData, ProduceRequest, TopicProduceData};
 use steplog::wire::messages::quorum::{VotePartition, VoteRequest, VoteResponse, VoteTopic};
@@ -433,20 +435,36 @@ fn every_listed_behaviour_difference_is_demonstrated() {
             seen == Seen::Closed && shell.now.0 == 60_000_000
         }),
         ("recovery truncates a log at a gap between two segments", || {
-            [("delete", 1), ("compact", 5)].into_iter().all(|(policy, log_end)| {
-                let mut shell = Shell::start(config(&[]));
-                create_topic(&mut shell, "orders");
-                let conn = shell.connect();
-                shell.send(conn, produce(1));
-                let mut disk = shell.kill();
-                disk.open_or_create("orders-0/00000000000000000005.log")
-                    .expect("created");
-                let shell = Shell::start_on(config(&[("log.cleanup.policy", policy)]), disk, 2);
-                shell
-                    .server
-                    .partition_ends("orders", 0)
-                    .is_some_and(|ends| ends.log_end_offset == log_end)
-            })
+            // The sole replica and a compacted log keep the gap, as in Kafka.
+            [(2, "delete", 1), (2, "compact", 5), (1, "delete", 5)]
+                .into_iter()
+                .all(|(replicas, policy, log_end)| {
+                    let mut shell = Shell::start(config(&[]));
+                    shell.register_broker(2, 25093);
+                    let assignment =
+                        CreatableReplicaAssignment { broker_ids: (1..=replicas).collect(), ..Default::default() };
+                    let topic = CreatableTopic {
+                        name: "orders".to_string(),
+                        num_partitions: -1,
+                        replication_factor: -1,
+                        assignments: vec![assignment],
+                        ..Default::default()
+                    };
+                    shell.request::<CreateTopicsResponse>(
+                        7,
+                        &CreateTopicsRequest { topics: vec![topic], ..Default::default() },
+                    );
+                    let conn = shell.connect();
+                    shell.send(conn, produce(1));
+                    let mut disk = shell.kill();
+                    disk.open_or_create("orders-0/00000000000000000005.log")
+                        .expect("created");
+                    let shell = Shell::start_on(config(&[("log.cleanup.policy", policy)]), disk, 2);
+                    shell
+                        .server
+                        .partition_ends("orders", 0)
+                        .is_some_and(|ends| ends.log_end_offset == log_end)
+                })
         }),
         ("reading offsets and describing groups waits for replication", groups::a_read_waits_for_replication),
         ("ties in a group are broken by id or name", groups::the_lowest_member_id_becomes_the_next_leader),

@@ -321,7 +321,13 @@ impl LogManager {
             log_start_offset: log_dir.log_starts.get(&checkpoint_key).copied().unwrap_or(0),
             now_ms: cx.wall_ms(),
         };
+        let registration = topic_id.and_then(|id| image.partition(id, partition));
+        let mut complete_replicas = registration
+            .iter()
+            .flat_map(|known| known.isr.iter().chain(&known.elr));
+        let is_last_copy = complete_replicas.all(|replica| *replica == self.config.node_id);
         let recovery = Log::open(cx.disk, directory, log_config, options)?
+            .with_last_copy(is_last_copy)
             .with_first_dirty_offset(log_dir.first_dirty_offsets.get(&checkpoint_key).copied());
         // A log without a topic id gets the zero id, which matches no partition.
         Ok(Some(Opening { key: (topic_id.unwrap_or_default(), partition), directory: directory.to_owned(), recovery }))
