@@ -231,8 +231,11 @@ impl Broker {
         self.lifecycle.heartbeat_in_flight = false;
         let is_accepted = response.error_code == ErrorCode::NONE.0;
 
-        // A failed log directory counts as acknowledged once the controller accepts a heartbeat that lists it.
-        if is_accepted && self.lifecycle.failure_due.is_some() {
+        // A failed log directory counts as acknowledged once the controller accepts a heartbeat that lists it. A
+        // registration from below `metadata.version` 3.7-IV2 has no directories, so the controller moves no leaders.
+        let registration = self.metadata.image.brokers.get(&self.metadata.config.node_id);
+        let has_registered_dirs = registration.is_some_and(|broker| !broker.log_dirs.is_empty());
+        if is_accepted && has_registered_dirs && self.lifecycle.failure_due.is_some() {
             if self.lifecycle.failures_reported == self.offline_log_dir_ids().len() {
                 self.lifecycle.failure_due = None;
             } else {

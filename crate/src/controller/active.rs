@@ -16,7 +16,8 @@ use bytes::Bytes;
 use crate::config::{ServerConfig, broker_key};
 use crate::disk::Disk;
 use crate::metadata::{
-    BROKER_RESOURCE, ELIGIBLE_LEADER_REPLICAS_VERSION, FINALIZED_AT_FORMAT, MetadataImage, MetadataRecord,
+    BROKER_RESOURCE, ELIGIBLE_LEADER_REPLICAS_VERSION, METADATA_VERSION, MetadataImage, MetadataRecord,
+    MetadataVersion, levels_at_format,
 };
 use crate::node::{EventId, Instant, Outbox, Rng};
 use crate::raft::{Quorum, QuorumError, read_bootstrap_records};
@@ -250,12 +251,21 @@ impl Controller {
         records: Vec<MetadataRecord>,
         now_ms: i64,
     ) -> Result<(), QuorumError> {
+        // A batch that changes the level, such as the bootstrap records, is written at the new level.
+        let version = records
+            .iter()
+            .find_map(new_metadata_version)
+            .unwrap_or_else(|| self.image.metadata_version());
+        let records: Vec<Arc<MetadataRecord>> = records
+            .into_iter()
+            .filter_map(|record| record.restricted_to(version))
+            .map(Arc::new)
+            .collect();
         if records.is_empty() {
             return Ok(());
         }
 
-        let records: Vec<Arc<MetadataRecord>> = records.into_iter().map(Arc::new).collect();
-        let base_offset = quorum.append(disk, &records, now_ms)?;
+        let base_offset = quorum.append_records(disk, &records, version, now_ms)?;
         for (offset, record) in (base_offset..).zip(&records) {
             self.image.replay(offset, record);
         }
@@ -311,14 +321,23 @@ impl Controller {
     }
 }
 
+/// The level that a record sets `metadata.version` to, if it does.
+fn new_metadata_version(record: &MetadataRecord) -> Option<MetadataVersion> {
+    match record {
+        MetadataRecord::FeatureLevel(feature) if feature.name == METADATA_VERSION => {
+            Some(MetadataVersion(feature.feature_level))
+        }
+        _ => None,
+    }
+}
+
 /// What `kafka-storage format` of 4.3.0 would have left in `bootstrap.checkpoint`.
 fn default_bootstrap_records(config: &ServerConfig) -> Vec<MetadataRecord> {
-    let record = |(name, default): (&str, i16)| {
-        let feature_level = config.features.get(name).copied().unwrap_or(default);
+    let record = |(name, feature_level): (&str, i16)| {
         let record = FeatureLevelRecord { name: name.to_string(), feature_level, ..Default::default() };
         (feature_level > 0).then(|| record.into())
     };
-    FINALIZED_AT_FORMAT.into_iter().filter_map(record).collect()
+    levels_at_format(&config.features).filter_map(record).collect()
 }
 
 /// The first transaction of a cluster: the bootstrap records and, if ELR is on, a cluster-wide `min.insync.replicas`

@@ -10,7 +10,9 @@
 //! An incarnation is one run of a broker's process. Each incarnation that registers gets a new broker epoch. A session
 //! belongs to one such registration, and expires after `broker.session.timeout.ms` without a heartbeat.
 
-use crate::metadata::{BrokerRegistration, METADATA_VERSION, MetadataImage, MetadataRecord, directory};
+use crate::metadata::{
+    BrokerRegistration, METADATA_VERSION, MetadataImage, MetadataRecord, MetadataVersion, directory,
+};
 use crate::node::{Duration, Instant};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::messages::broker_lifecycle::{
@@ -288,7 +290,9 @@ fn check_registration(request: &BrokerRegistrationRequest, image: &MetadataImage
     if request.is_migrating_zk_broker {
         return Err(ErrorCode::BROKER_ID_NOT_REGISTERED);
     }
-    check_log_dirs(request, image)?;
+    if image.metadata_version() >= MetadataVersion::DIRECTORY_ASSIGNMENT {
+        check_log_dirs(request, image)?;
+    }
     check_features(request, image)
 }
 

@@ -2,7 +2,8 @@
 
 use crate::config::{ServerConfig, check_client_metrics, check_group_configs, check_topic_configs};
 use crate::metadata::{
-    BROKER_RESOURCE, CLIENT_METRICS_RESOURCE, GROUP_RESOURCE, MetadataImage, MetadataRecord, TOPIC_RESOURCE,
+    BROKER_RESOURCE, CLIENT_METRICS_RESOURCE, GROUP_RESOURCE, MetadataImage, MetadataRecord, MetadataVersion,
+    TOPIC_RESOURCE,
 };
 use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
@@ -74,6 +75,13 @@ impl ConfigControl<'_> {
                 if value.is_none() {
                     return invalid_config(format!("Cluster-level {name} cannot be removed while ELR is enabled."));
                 }
+            }
+
+            let is_cordoning = name == "cordoned.log.dirs" && resource.kind == BROKER_RESOURCE;
+            if is_cordoning && self.image.metadata_version() < MetadataVersion::CORDONED_LOG_DIRS {
+                return invalid_config(format!(
+                    "The {name} configuration value cannot be set because it requires metadata.version >= 4.3-IV0"
+                ));
             }
 
             match &value {

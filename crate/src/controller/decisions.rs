@@ -21,7 +21,7 @@ use bytes::Bytes;
 use serde_json::Value;
 
 use crate::config::ServerConfig;
-use crate::metadata::{MetadataImage, MetadataRecord};
+use crate::metadata::{MetadataImage, MetadataRecord, MetadataVersion};
 use crate::node::{Address, Instant, Now, Rng};
 use crate::ordered::BTreeSet;
 use crate::wire::schema::Kind;
@@ -113,7 +113,10 @@ fn sorted(value: Value) -> Value {
 
 /// The encoded records, sorted for comparison.
 fn bytes_of(records: &[MetadataRecord]) -> Vec<Bytes> {
-    let mut bytes: Vec<Bytes> = records.iter().map(|record| record.encode().expect("valid")).collect();
+    let mut bytes: Vec<Bytes> = records
+        .iter()
+        .map(|record| record.encode_at(MetadataVersion::LATEST).expect("valid"))
+        .collect();
     bytes.sort();
     bytes
 }
@@ -172,7 +175,7 @@ fn handle_request(
     if let (Some(our_id), Some(their_id)) = (created_topic(&ours), created_topic(theirs)) {
         answer = replace_id(&answer, our_id, their_id);
         for record in &mut ours {
-            let bytes = replace_id(&record.encode().expect("valid"), our_id, their_id);
+            let bytes = replace_id(&record.encode_at(MetadataVersion::LATEST).expect("valid"), our_id, their_id);
             *record = MetadataRecord::decode(&bytes).expect("a record");
         }
     }

@@ -1,7 +1,7 @@
 //! The assignment of replicas to log directories (KIP-858), and offline and cordoned directories (KIP-1066). Only
 //! brokers with several directories report these.
 
-use crate::metadata::{BrokerRegistration, MetadataRecord, PartitionRegistration};
+use crate::metadata::{BrokerRegistration, MetadataRecord, MetadataVersion, PartitionRegistration};
 use crate::ordered::BTreeSet;
 use crate::wire::messages::assign_replicas_to_dirs::{
     AssignReplicasToDirsRequest, AssignReplicasToDirsResponse, AssignedDirectory, AssignedPartition, AssignedTopic,
@@ -21,6 +21,10 @@ impl ReplicationControl<'_> {
         body: &AssignReplicasToDirsRequest,
         records: &mut Vec<MetadataRecord>,
     ) -> AssignReplicasToDirsResponse {
+        if self.image.metadata_version() < MetadataVersion::DIRECTORY_ASSIGNMENT {
+            return AssignReplicasToDirsResponse { error_code: ErrorCode::UNSUPPORTED_VERSION.0, ..Default::default() };
+        }
+
         let broker = self.image.brokers.get(&body.broker_id);
         let Some(broker) = broker.filter(|broker| broker.broker_epoch == body.broker_epoch) else {
             return AssignReplicasToDirsResponse { error_code: ErrorCode::STALE_BROKER_EPOCH.0, ..Default::default() };
@@ -102,6 +106,10 @@ impl ReplicationControl<'_> {
             };
             self.update_partitions(event, &is_in_offline_dir, records);
             records.push(BrokerRegistrationChangeRecord { log_dirs: online, ..registration_change(broker) }.into());
+        }
+
+        if self.image.metadata_version() < MetadataVersion::CORDONED_LOG_DIRS {
+            return;
         }
 
         let as_set = |log_dirs: &Vec<Uuid>| log_dirs.iter().copied().collect::<BTreeSet<Uuid>>();

@@ -12,7 +12,8 @@
 //! A field of the record that is `None` means "unchanged". So does the leader `LEADER_UNCHANGED`.
 
 use crate::metadata::{
-    BrokerRegistration, LEADER_UNCHANGED, MetadataImage, NO_LEADER, PartitionRegistration, RecoveryState,
+    BrokerRegistration, LEADER_UNCHANGED, MetadataImage, MetadataVersion, NO_LEADER, PartitionRegistration,
+    RecoveryState,
 };
 use crate::sorting::SharedSort;
 use crate::wire::Uuid;
@@ -100,6 +101,15 @@ impl PartitionChange<'_> {
             record.eligible_leader_replicas = changed(Vec::new(), &partition.elr);
         } else {
             self.set_isr_and_elr(&mut record, target_elr);
+        }
+
+        let has_isr_shrunk = record
+            .isr
+            .as_ref()
+            .is_some_and(|isr| !contains_all(isr, &partition.isr));
+        let shrink_bumps_epoch = self.image.metadata_version() < MetadataVersion::ISR_SHRINK_KEEPS_EPOCH;
+        if record.leader == LEADER_UNCHANGED && has_isr_shrunk && shrink_bumps_epoch {
+            record.leader = partition.leader;
         }
 
         self.update_last_known_leader(&mut record);

@@ -3,7 +3,7 @@
 
 use bytes::Bytes;
 
-use crate::metadata::MetadataRecord;
+use crate::metadata::{MetadataImage, MetadataRecord, MetadataVersion};
 use crate::node::Now;
 use crate::wire::messages::alter_partition::AlterPartitionResponse;
 use crate::wire::messages::assign_replicas_to_dirs::AssignReplicasToDirsResponse;
@@ -50,7 +50,7 @@ impl Controller {
             ApiKey::ASSIGN_REPLICAS_TO_DIRS => {
                 request.serve(|body| self.replication().assign_replicas_to_dirs(body, records))
             }
-            ApiKey::CONTROLLER_REGISTRATION => request.serve(|body| register_controller(body, records)),
+            ApiKey::CONTROLLER_REGISTRATION => request.serve(|body| register_controller(&self.image, body, records)),
             ApiKey::CREATE_TOPICS => {
                 request.serve(|body| collect_records(records, self.topics().create(body, request.version())))
             }
@@ -82,9 +82,18 @@ impl Controller {
 
 /// Registers a controller (`ClusterControlManager.registerController`).
 fn register_controller(
+    image: &MetadataImage,
     body: &ControllerRegistrationRequest,
     records: &mut Vec<MetadataRecord>,
 ) -> ControllerRegistrationResponse {
+    if image.metadata_version() < MetadataVersion::CONTROLLER_REGISTRATION {
+        return ControllerRegistrationResponse {
+            error_code: ErrorCode::UNSUPPORTED_VERSION.0,
+            error_message: Some("The current MetadataVersion is too old to support controller registrations.".into()),
+            ..Default::default()
+        };
+    }
+
     let record = RegisterControllerRecord {
         controller_id: body.controller_id,
         incarnation_id: body.incarnation_id,

@@ -7,14 +7,15 @@ use crate::config::{BrokerConfigs, GroupConfigs, ServerConfig, TopicConfigs};
 use crate::node::Address;
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::Uuid;
+use crate::wire::messages::broker_lifecycle::Feature;
 use crate::wire::messages::metadata_records::{
     BrokerRegistrationChangeRecord, ClientQuotaRecord, ConfigRecord, RegisterBrokerRecord, RegisterControllerRecord,
 };
 
-use super::MetadataRecord;
 use super::acls::AclIds;
-use super::features::ELIGIBLE_LEADER_REPLICAS_VERSION;
+use super::features::{ELIGIBLE_LEADER_REPLICAS_VERSION, METADATA_VERSION};
 use super::registration::{BrokerRegistration, FENCE, PartitionRegistration, UNFENCE, directory};
+use super::{MetadataRecord, MetadataVersion};
 
 /// The types of config resources (`ConfigResource.Type`).
 pub const TOPIC_RESOURCE: i8 = 2;
@@ -54,6 +55,8 @@ pub type QuotaEntityKey = BTreeMap<String, Option<String>>;
 pub struct MetadataImage {
     pub features: BTreeMap<String, i16>,
     pub brokers: BTreeMap<i32, BrokerRegistration>,
+    /// The feature levels that each registered broker supports.
+    pub(crate) broker_features: BTreeMap<i32, Arc<[Feature]>>,
     /// The controllers' registrations (KIP-919).
     pub controllers: BTreeMap<i32, RegisterControllerRecord>,
     /// The topics by id. Snapshots of a simulation share them, and a topic is copied on write.
@@ -144,13 +147,21 @@ impl MetadataImage {
         self.features.get(name).copied().unwrap_or(0)
     }
 
+    /// The cluster's `metadata.version`, or the latest one until the bootstrap records have been replayed.
+    pub fn metadata_version(&self) -> MetadataVersion {
+        self.features
+            .get(METADATA_VERSION)
+            .copied()
+            .map_or(MetadataVersion::LATEST, MetadataVersion)
+    }
+
     pub(crate) fn supports_share_groups(&self) -> bool {
         self.feature_level("share.version") > 0
     }
 
     /// Whether eligible leader replicas are enabled (KIP-966).
     pub fn is_elr_enabled(&self) -> bool {
-        self.feature_level(ELIGIBLE_LEADER_REPLICAS_VERSION) > 0
+        self.feature_level(ELIGIBLE_LEADER_REPLICAS_VERSION) > 0 && self.metadata_version() >= MetadataVersion::ELR
     }
 
     /// The dynamic configs of a resource; `None` if it has none.
@@ -184,6 +195,7 @@ impl MetadataImage {
             MetadataRecord::RegisterBroker(record) => self.register_broker(offset, record),
             MetadataRecord::UnregisterBroker(record) => {
                 self.brokers.remove(&record.broker_id);
+                self.broker_features.remove(&record.broker_id);
                 Change::Broker(record.broker_id)
             }
             MetadataRecord::FenceBroker(record) => self.set_fenced(record.id, true),
@@ -275,6 +287,8 @@ impl MetadataImage {
         };
 
         self.brokers.insert(record.broker_id, registration);
+        self.broker_features
+            .insert(record.broker_id, record.features.as_slice().into());
         Change::Broker(record.broker_id)
     }
 
@@ -480,7 +494,7 @@ mod tests {
     fn record_encoding_round_trips() {
         let record: MetadataRecord =
             TopicRecord { name: "a".into(), topic_id: Uuid([1; 16]), ..Default::default() }.into();
-        let bytes = record.encode().expect("valid");
+        let bytes = record.encode_at(MetadataVersion::LATEST).expect("valid");
         assert_eq!(MetadataRecord::decode(&bytes), Ok(record));
         // Frame version 1, type 2, version 0, as in Kafka's metadata log.
         assert_eq!(&bytes[..3], [1, 2, 0]);

@@ -9,10 +9,14 @@ mod image;
 mod record;
 mod registration;
 mod snapshot;
+mod version;
 
 pub(crate) use acls::AclIds;
 pub(crate) use cleanup_marker::{has_cleanup_marker, with_cleanup_marker};
-pub(crate) use features::{ELIGIBLE_LEADER_REPLICAS_VERSION, METADATA_VERSION, is_feature_served};
+pub(crate) use features::{
+    ELIGIBLE_LEADER_REPLICAS_VERSION, KRAFT_VERSION, METADATA_VERSION, check_dependencies, levels_at_format,
+    served_features,
+};
 pub use features::{FINALIZED_AT_FORMAT, SUPPORTED_FEATURES};
 pub use image::{
     BROKER_LOGGER_RESOURCE, BROKER_RESOURCE, CLIENT_METRICS_RESOURCE, Change, GROUP_RESOURCE, MetadataImage,
@@ -22,3 +26,4 @@ pub use record::MetadataRecord;
 pub use registration::{BrokerRegistration, NO_LEADER, PartitionRegistration, RecoveryState, directory};
 pub(crate) use registration::{FENCE, LEADER_UNCHANGED, UNFENCE};
 pub(crate) use snapshot::SnapshotBuilder;
+pub use version::MetadataVersion;

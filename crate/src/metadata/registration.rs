@@ -126,7 +126,7 @@ pub struct PartitionRegistration {
 
 impl PartitionRegistration {
     pub(crate) fn of(record: &PartitionRecord) -> PartitionRegistration {
-        PartitionRegistration {
+        let mut registration = PartitionRegistration {
             replicas: record.replicas.clone(),
             adding_replicas: record.adding_replicas.clone(),
             removing_replicas: record.removing_replicas.clone(),
@@ -138,6 +138,15 @@ impl PartitionRegistration {
             elr: record.eligible_leader_replicas.clone().unwrap_or_default(),
             last_known_elr: record.last_known_elr.clone().unwrap_or_default(),
             directories: record.directories.clone(),
+        };
+        registration.default_to_migrating();
+        registration
+    }
+
+    /// Gives each replica a directory if the records have named none for it, as below `metadata.version` 3.7-IV2.
+    fn default_to_migrating(&mut self) {
+        if self.directories.len() != self.replicas.len() {
+            self.directories = vec![directory::MIGRATING; self.replicas.len()];
         }
     }
 
@@ -169,6 +178,7 @@ impl PartitionRegistration {
         if let Some(directories) = &record.directories {
             self.directories.clone_from(directories);
         }
+        self.default_to_migrating();
 
         // A negative value means that the state is unchanged.
         if record.leader_recovery_state >= 0 {

@@ -11,12 +11,11 @@ use crate::wire::messages::metadata_records::{
 };
 use crate::wire::messages::metadata_records::{ClientQuotaRecord, QuotaEntityData, UserScramCredentialRecord};
 
+use super::MetadataVersion;
+use super::features::METADATA_VERSION;
 use super::image::{MetadataImage, TopicImage};
 use super::record::MetadataRecord;
 use super::registration::{FENCE, PartitionRegistration, UNFENCE};
-
-/// The feature that is written first, because it determines which records may follow.
-const METADATA_VERSION: &str = "metadata.version";
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct SnapshotBuilder {
@@ -99,6 +98,10 @@ impl SnapshotBuilder {
         }
     }
 
+    pub fn metadata_version(&self) -> MetadataVersion {
+        self.image.metadata_version()
+    }
+
     /// The records of the snapshot, in the order in which they are written.
     pub fn into_records(self) -> Vec<MetadataRecord> {
         let SnapshotBuilder { image, brokers, credentials, unused } = self;
@@ -120,11 +123,17 @@ impl SnapshotBuilder {
 
         records.extend(credentials.into_values().map(MetadataRecord::from));
         records.extend(unused.into_values());
+
+        let version = image.metadata_version();
         records
+            .into_iter()
+            .filter_map(|record| record.restricted_to(version))
+            .collect()
     }
 }
 
 fn add_features(image: &MetadataImage, records: &mut Vec<MetadataRecord>) {
+    // `metadata.version` comes first, because it determines which records may follow.
     let (metadata_version, others): (Vec<_>, Vec<_>) =
         image.features.iter().partition(|(name, _)| *name == METADATA_VERSION);
     for (name, level) in metadata_version.into_iter().chain(others) {
@@ -262,7 +271,10 @@ mod tests {
                     broker.features.sort_by_key(|feature| feature.name.clone());
                 }
             }
-            let mut bytes: Vec<Bytes> = records.iter().map(|record| record.encode().unwrap()).collect();
+            let mut bytes: Vec<Bytes> = records
+                .iter()
+                .map(|record| record.encode_at(MetadataVersion::LATEST).unwrap())
+                .collect();
             bytes.sort();
             bytes
         };

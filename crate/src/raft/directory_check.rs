@@ -1,24 +1,36 @@
 //! Checks a metadata directory at startup, before anything is written to it. Apache Kafka may have set the cluster up
-//! with ACLs, or with a dynamic quorum whose voters differ from the configured ones. steplog supports neither, and
-//! refuses to start.
+//! with ACLs, with a feature level that Kafka 4.3.0 does not have, or with a dynamic quorum whose voters differ from the
+//! configured ones. steplog supports none of these, and refuses to start.
 
 use bytes::Bytes;
 
 use crate::config::ServerConfig;
 use crate::disk::{Disk, FileId, read_file};
 use crate::log::{LOG_SUFFIX, offset_of, segment_file};
-use crate::metadata::AclIds;
+use crate::metadata::{
+    AclIds, METADATA_VERSION, MetadataRecord, MetadataVersion, SUPPORTED_FEATURES, check_dependencies,
+};
+use crate::ordered::BTreeMap;
 use crate::record::{Batch, Batches};
 
 use super::QuorumError;
 use super::log::{BATCH_BYTES_MAX, DIRECTORY, READ_BYTES, decode_batch};
-use super::snapshots::{Snapshot, decode_snapshot};
+use super::snapshots::{Snapshot, decode_snapshot, read_bootstrap_records};
 use super::voter_records::VoterRecords;
 
 /// The reason why the node must not start on this directory, if any.
 pub(crate) fn startup_error(disk: &mut dyn Disk, config: &ServerConfig) -> Result<Option<String>, QuorumError> {
-    let Metadata { acls, voters } = Metadata::read(disk)?;
-    if let Some(refusal) = acls.refusal() {
+    let mut metadata = Metadata::read(disk)?;
+    if metadata.features.is_empty() {
+        for record in read_bootstrap_records(disk)?.unwrap_or_default() {
+            metadata.replay_record(&record);
+        }
+    }
+
+    let Metadata { acls, voters, features } = metadata;
+    let feature_refusal =
+        if features.is_empty() { invalid_format(&config.features) } else { unsupported_level(&features) };
+    if let Some(refusal) = acls.refusal().or(feature_refusal) {
         return Ok(Some(refusal));
     }
 
@@ -35,7 +47,30 @@ pub(crate) fn startup_error(disk: &mut dyn Disk, config: &ServerConfig) -> Resul
     )))
 }
 
+/// The reason why a new cluster cannot have the configured feature levels, if any.
+fn invalid_format(features: &BTreeMap<String, i16>) -> Option<String> {
+    let version = MetadataVersion(*features.get(METADATA_VERSION)?);
+    features
+        .iter()
+        .find_map(|(name, level)| check_dependencies(name, *level, version).err())
+}
+
+/// The reason why steplog cannot write to a cluster with these feature levels, if any.
+fn unsupported_level(features: &BTreeMap<String, i16>) -> Option<String> {
+    features.iter().find_map(|(name, level)| {
+        let supported = SUPPORTED_FEATURES.iter().find(|feature| feature.name == name);
+        let (min, max) = supported.map_or((0, 0), |feature| (feature.min, feature.max));
+        if (min..=max).contains(level) {
+            return None;
+        }
+        Some(format!(
+            "this cluster has {name} {level}. steplog supports only the levels of Kafka 4.3.0, which are {min} to {max}"
+        ))
+    })
+}
+
 struct Metadata {
+    features: BTreeMap<String, i16>,
     acls: AclIds,
     voters: VoterRecords,
 }
@@ -43,14 +78,15 @@ struct Metadata {
 impl Metadata {
     /// Replays the latest snapshot and the segments after it.
     fn read(disk: &mut dyn Disk) -> Result<Metadata, QuorumError> {
-        let mut metadata = Metadata { acls: AclIds::default(), voters: VoterRecords::at_format(disk)? };
+        let mut metadata =
+            Metadata { features: BTreeMap::new(), acls: AclIds::default(), voters: VoterRecords::at_format(disk)? };
         let names = disk.list(DIRECTORY)?;
         let mut from = 0;
         if let Some(snapshot) = names.iter().rev().find_map(|name| Snapshot::from_file_name(name)) {
             from = snapshot.end_offset;
             let file = read_file(disk, &snapshot.path())?;
             for record in decode_snapshot(file.clone(), from)? {
-                metadata.acls.replay(&record);
+                metadata.replay_record(&record);
             }
             metadata.voters.replay_snapshot(file);
         }
@@ -100,9 +136,16 @@ impl Metadata {
         let mut records = Vec::new();
         decode_batch(batch, &mut records)?;
         for (_, record) in &records {
-            self.acls.replay(record);
+            self.replay_record(record);
         }
         self.voters.replay(batch);
         Ok(())
+    }
+
+    fn replay_record(&mut self, record: &MetadataRecord) {
+        self.acls.replay(record);
+        if let MetadataRecord::FeatureLevel(feature) = record {
+            self.features.insert(feature.name.clone(), feature.feature_level);
+        }
     }
 }

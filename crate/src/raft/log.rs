@@ -11,7 +11,7 @@ use bytes::Bytes;
 
 use crate::disk::Disk;
 use crate::log::{EpochEnd, EpochEntry, Log, LogConfig, OpenOptions, PartitionMetadata};
-use crate::metadata::MetadataRecord;
+use crate::metadata::{MetadataRecord, MetadataVersion};
 use crate::node::{EffectKind, FlushToken, Outbox};
 use crate::record::{Batch, BatchBuilder, Batches, ControlRecordType, ProducerIdentity};
 use crate::wire::{Records, Uuid};
@@ -125,12 +125,15 @@ impl MetadataLog {
         disk: &mut dyn Disk,
         epoch: i32,
         records: &[Arc<MetadataRecord>],
+        version: MetadataVersion,
         now_ms: i64,
     ) -> Result<i64, QuorumError> {
         let base_offset = self.end_offset();
         let mut builder = BatchBuilder::at(base_offset, epoch);
         for record in records {
-            let value = record.encode().map_err(|error| corrupt(base_offset, error))?;
+            let value = record
+                .encode_at(version)
+                .map_err(|error| corrupt(base_offset, error))?;
             builder.append(now_ms, None, Some(&value), std::iter::empty());
         }
         self.write(disk, builder, now_ms)?;

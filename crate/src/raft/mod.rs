@@ -35,7 +35,7 @@ use bytes::Bytes;
 
 use crate::disk::{Disk, DiskError};
 use crate::log::{AppendError, LogError, ReadError};
-use crate::metadata::MetadataRecord;
+use crate::metadata::{MetadataRecord, MetadataVersion};
 use crate::node::{EventId, FlushToken, Instant, Now, Outbox, Rng, SliceToken, earliest};
 use crate::wire::{ApiKey, RequestFrame};
 
@@ -305,14 +305,15 @@ impl Quorum {
 
     /// Appends records as one atomic batch and returns its base offset. [`Quorum::request_flush`] starts its
     /// replication. If this node is no longer leader, nothing is written, and the pending events report the change.
-    pub fn append(
+    pub fn append_records(
         &mut self,
         disk: &mut dyn Disk,
         records: &[Arc<MetadataRecord>],
+        version: MetadataVersion,
         now_ms: i64,
     ) -> Result<i64, QuorumError> {
         match self.role {
-            Role::Leader(_) => self.log.append(disk, self.election.epoch, records, now_ms),
+            Role::Leader(_) => self.log.append(disk, self.election.epoch, records, version, now_ms),
             _ => Ok(self.log.end_offset()),
         }
     }

@@ -7,7 +7,7 @@
 use bytes::Bytes;
 
 use crate::disk::{Disk, read_file};
-use crate::metadata::{MetadataRecord, SnapshotBuilder};
+use crate::metadata::{MetadataRecord, MetadataVersion, SnapshotBuilder};
 use crate::node::{EffectKind, Instant, Now, Outbox, SliceToken};
 use crate::record::{BatchBuilder, Batches, ControlRecordType, ProducerIdentity};
 use crate::wire::messages::control_records::{SnapshotFooterRecord, SnapshotHeaderRecord};
@@ -203,8 +203,9 @@ fn encode_snapshot(pending: PendingSnapshot, now_ms: i64) -> Result<Vec<u8>, Quo
     first_batch.extend(voters.into_records());
     file.append_control_batch(&first_batch);
 
+    let version = metadata.metadata_version();
     for records in metadata.into_records().chunks(RECORDS_PER_BATCH) {
-        file.append_batch(records).map_err(failed)?;
+        file.append_batch(records, version).map_err(failed)?;
     }
 
     let footer = encode(&SnapshotFooterRecord::default(), 0).map_err(failed)?;
@@ -229,10 +230,10 @@ impl SnapshotFile {
         self.finish_batch(builder);
     }
 
-    fn append_batch(&mut self, records: &[MetadataRecord]) -> Result<(), WireError> {
+    fn append_batch(&mut self, records: &[MetadataRecord], version: MetadataVersion) -> Result<(), WireError> {
         let mut builder = BatchBuilder::at(self.next_offset, self.epoch);
         for record in records {
-            builder.append(self.now_ms, None, Some(&record.encode()?), std::iter::empty());
+            builder.append(self.now_ms, None, Some(&record.encode_at(version)?), std::iter::empty());
         }
         self.finish_batch(builder);
         Ok(())

@@ -4,7 +4,7 @@
 use crate::broker::lifecycle::{registration_listeners, supported_features};
 use crate::broker::log_manager::random_uuid;
 use crate::config::ServerConfig;
-use crate::metadata::MetadataImage;
+use crate::metadata::{MetadataImage, MetadataVersion};
 use crate::network::controller_channel::{ControllerChannel, encode_controller_request};
 use crate::node::{EventId, Rng};
 use crate::wire::Uuid;
@@ -27,7 +27,7 @@ impl ControllerRegistration {
         }
     }
 
-    /// Sends a registration if the metadata has the cluster's features but not this incarnation.
+    /// Sends a registration if the cluster's `metadata.version` is known and has them, and this incarnation has none.
     pub fn on_metadata_update(&mut self, config: &ServerConfig, image: &MetadataImage, cause: EventId) {
         let known = image.controllers.get(&config.node_id);
         if known.is_some_and(|known| known.incarnation_id == self.incarnation_id) {
@@ -37,7 +37,9 @@ impl ControllerRegistration {
             return;
         }
 
-        if self.is_requested || image.features.is_empty() {
+        let is_supported =
+            !image.features.is_empty() && image.metadata_version() >= MetadataVersion::CONTROLLER_REGISTRATION;
+        if self.is_requested || !is_supported {
             return;
         }
 

@@ -61,11 +61,17 @@ fn responses_to_crafted_requests_match_kafka() {
     differences.finish();
 }
 
-/// A listed difference: steplog does not report streams.version.
+/// Two listed differences: steplog does not report streams.version, and supports only level 0 of kraft.version.
 fn without_unserved_features(mut response: Value) -> Value {
     for list in ["supportedFeatures", "finalizedFeatures"] {
         if let Some(features) = response.get_mut(list).and_then(Value::as_array_mut) {
             features.retain(|feature| feature["name"] != "streams.version");
+            for feature in features
+                .iter_mut()
+                .filter(|feature| feature["name"] == "kraft.version")
+            {
+                feature["maxVersion"] = json!(0);
+            }
         }
     }
     response

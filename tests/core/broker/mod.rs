@@ -10,6 +10,7 @@ mod kafka_directories;
 mod lifecycle;
 mod log_dirs;
 mod many_partitions;
+mod metadata_versions;
 mod produce_replies;
 mod share_coordinator;
 mod share_partitions;

@@ -10,6 +10,7 @@ use steplog::controller::{
 };
 use steplog::disk::{Disk, FileId, MemoryDisk};
 use steplog::log::LogConfig;
+use steplog::metadata::MetadataVersion;
 use steplog::node::{Address, At, Duration, Effect, EffectKind, EventId, FlushToken, Instant, Now, Outbox, Rng};
 use steplog::wire::messages::metadata_records::ProducerIdsRecord;
 use steplog::wire::schema::Message;
@@ -459,7 +460,9 @@ impl Cluster {
         let records = [Arc::new(record(self.next_number))];
         let now_ms = self.at().now.wall_ms;
         let offset = self.with(id, |quorum, disk, out| {
-            let offset = quorum.append(disk, &records, now_ms).unwrap();
+            let offset = quorum
+                .append_records(disk, &records, MetadataVersion::LATEST, now_ms)
+                .unwrap();
             quorum.request_flush(disk, out).unwrap();
             offset
         });

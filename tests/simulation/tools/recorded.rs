@@ -70,7 +70,12 @@ fn assert_matches_kafka(recording: &str, actual: &[(String, Output)]) {
             exit: output.exit,
         }
     };
-    let expected = transcript(&format!("tests/fixtures/tools/{recording}"));
+    let mut expected = transcript(&format!("tests/fixtures/tools/{recording}"));
+    // A listed difference: our quorum is static, so it supports only level 0 of kraft.version.
+    let kraft_version = Regex::new(r"(Feature: kraft\.version .*SupportedMaxVersion: )1").unwrap();
+    for (_, output) in &mut expected {
+        output.stdout = kraft_version.replace(&output.stdout, "${1}0").into_owned();
+    }
     assert!(
         expected
             .iter()

@@ -1,6 +1,6 @@
 //! ApiVersions: what this broker serves (`DefaultApiVersionManager`, KIP-511, KIP-584).
 
-use crate::metadata::{MetadataImage, SUPPORTED_FEATURES, is_feature_served};
+use crate::metadata::{MetadataImage, served_features};
 use crate::network::Context;
 use crate::network::connections::{Connections, RequestId};
 use crate::wire::api::{self, ListenerKind};
@@ -52,19 +52,18 @@ fn api_versions(image: &MetadataImage, version: i16, listener: ListenerKind) -> 
         ..Default::default()
     });
 
-    let readable = SUPPORTED_FEATURES
-        .iter()
-        .filter(|feature| version >= FIRST_WITH_ZERO_MINIMUM || feature.min > 0);
-    let supported_features = readable
-        .filter(|feature| is_feature_served(feature.name))
-        .map(|feature| SupportedFeatureKey {
-            name: feature.name.to_string(),
-            min_version: feature.min,
-            max_version: feature.max,
-            ..Default::default()
-        });
+    let readable = served_features().filter(|feature| version >= FIRST_WITH_ZERO_MINIMUM || feature.min > 0);
+    let supported_features = readable.map(|feature| SupportedFeatureKey {
+        name: feature.name.to_string(),
+        min_version: feature.min,
+        max_version: feature.max,
+        ..Default::default()
+    });
 
-    let finalized = image.features.iter().filter(|(name, _)| is_feature_served(name));
+    let finalized = image
+        .features
+        .iter()
+        .filter(|(name, _)| served_features().any(|feature| feature.name == *name));
     let finalized_features = finalized.map(|(name, level)| FinalizedFeatureKey {
         name: name.clone(),
         max_version_level: *level,

@@ -15,7 +15,7 @@ use std::sync::Arc;
 
 use crate::config::{ServerConfig, TopicConfig, broker_key};
 use crate::log::{Log, LogConfig, LogError, PartitionMetadata, parse_log_directory_name, write_clean_shutdown};
-use crate::metadata::{MetadataImage, directory};
+use crate::metadata::{MetadataImage, MetadataVersion, directory};
 use crate::network::Context;
 use crate::node::{ExitReason, Instant, Note, Rng, TopicPartition};
 use crate::ordered::BTreeMap;
@@ -178,6 +178,10 @@ impl LogManager {
 
     /// Whether a directory is cordoned against new logs (`cordoned.log.dirs`, KIP-1066).
     pub fn is_cordoned(&self, image: &MetadataImage, log_dir: &LogDir) -> bool {
+        if image.metadata_version() < MetadataVersion::CORDONED_LOG_DIRS {
+            return false;
+        }
+
         let cordoned = image
             .broker_configs(&self.config)
             .get(broker_key!("cordoned.log.dirs" as Vec<String>));

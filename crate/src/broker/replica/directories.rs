@@ -2,7 +2,7 @@
 //! `AssignmentsManager`). That happens when the broker chooses among several directories, or after a disk was replaced.
 //! Until the assignment is recorded, this broker is not elected leader of those partitions.
 
-use crate::metadata::MetadataImage;
+use crate::metadata::{MetadataImage, MetadataVersion};
 use crate::network::Context;
 use crate::node::{Duration, Instant};
 use crate::wire::messages::assign_replicas_to_dirs::{
@@ -66,7 +66,7 @@ impl ReplicaManager {
 
     /// Queues a request with all unreported assignments, unless there are none or a request is in flight.
     pub fn send_assignments(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
-        if self.assignments.in_flight {
+        if self.assignments.in_flight || image.metadata_version() < MetadataVersion::DIRECTORY_ASSIGNMENT {
             return;
         }
 

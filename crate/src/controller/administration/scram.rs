@@ -5,7 +5,7 @@ use bytes::Bytes;
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::{Digest, Sha256, Sha512};
 
-use crate::metadata::{MetadataImage, MetadataRecord};
+use crate::metadata::{MetadataImage, MetadataRecord, MetadataVersion};
 use crate::ordered::BTreeMap;
 use crate::wire::ErrorCode;
 use crate::wire::messages::administration::scram::{
@@ -30,7 +30,7 @@ pub(super) fn alter(
 ) -> AlterUserScramCredentialsResponse {
     let mut users: BTreeMap<&str, Result<MetadataRecord, ApiError>> = BTreeMap::new();
     for deletion in &body.deletions {
-        let checked = check_user(&deletion.name, deletion.mechanism).and_then(|()| {
+        let checked = check_user(image, &deletion.name, deletion.mechanism).and_then(|()| {
             let known = image.scram.contains_key(&(deletion.name.clone(), deletion.mechanism));
             let text = "Attempt to delete a user credential that does not exist";
             if known { Ok(()) } else { Err(refused(ErrorCode::RESOURCE_NOT_FOUND, text)) }
@@ -44,7 +44,8 @@ pub(super) fn alter(
     }
 
     for upsertion in &body.upsertions {
-        record_result(&mut users, &upsertion.name, credential(upsertion).map(MetadataRecord::from));
+        let checked = check_user(image, &upsertion.name, upsertion.mechanism).and_then(|()| credential(upsertion));
+        record_result(&mut users, &upsertion.name, checked.map(MetadataRecord::from));
     }
 
     let mut results = Vec::with_capacity(users.len());
@@ -85,7 +86,10 @@ fn record_result<'a>(
     }
 }
 
-fn check_user(name: &str, mechanism: i8) -> Result<(), ApiError> {
+fn check_user(image: &MetadataImage, name: &str, mechanism: i8) -> Result<(), ApiError> {
+    if image.metadata_version() < MetadataVersion::SCRAM {
+        return Err(refused(ErrorCode::UNSUPPORTED_VERSION, "The current metadata.version does not support SCRAM"));
+    }
     if name.is_empty() {
         return Err(refused(ErrorCode::UNACCEPTABLE_CREDENTIAL, "Username must not be empty"));
     }
@@ -97,7 +101,6 @@ fn check_user(name: &str, mechanism: i8) -> Result<(), ApiError> {
 
 /// Derives the stored key and the server key from a salted password (RFC 5802).
 fn credential(upsertion: &ScramCredentialUpsertion) -> Result<UserScramCredentialRecord, ApiError> {
-    check_user(&upsertion.name, upsertion.mechanism)?;
     if upsertion.iterations < ITERATIONS_MIN {
         return Err(refused(ErrorCode::UNACCEPTABLE_CREDENTIAL, "Too few iterations"));
     }

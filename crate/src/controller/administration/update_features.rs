@@ -1,29 +1,30 @@
 //! UpdateFeatures: changes finalized feature levels, atomically per request (`FeatureControlManager`, KIP-584,
 //! KIP-1022).
 
+use std::ops::RangeInclusive;
+
 use crate::config::broker_key;
 use crate::controller::active::Controller;
 use crate::controller::configs::MIN_INSYNC_REPLICAS;
 use crate::metadata::{
-    BROKER_RESOURCE, ELIGIBLE_LEADER_REPLICAS_VERSION, METADATA_VERSION, MetadataRecord, SUPPORTED_FEATURES,
-    is_feature_served,
+    BROKER_RESOURCE, ELIGIBLE_LEADER_REPLICAS_VERSION, KRAFT_VERSION, METADATA_VERSION, MetadataRecord,
+    MetadataVersion, SUPPORTED_FEATURES, check_dependencies, served_features,
 };
 use crate::wire::ErrorCode;
 use crate::wire::messages::administration::update_features::{
     FeatureUpdateKey, UpdatableFeatureResult, UpdateFeaturesRequest, UpdateFeaturesResponse,
 };
+use crate::wire::messages::broker_lifecycle::Feature;
 use crate::wire::messages::metadata_records::{ConfigRecord, FeatureLevelRecord};
 
 /// The first and last of the upgrade types (`FeatureUpdate.UpgradeType`).
 const UPGRADE: i8 = 1;
 const UNSAFE_DOWNGRADE: i8 = 3;
 
-const KRAFT_VERSION: &str = "kraft.version";
+/// The levels of a feature that a node does not support.
+const DISABLED: RangeInclusive<i16> = 0..=0;
 /// The last version of the response that has a result for each feature.
 const LAST_WITH_RESULTS: i16 = 1;
-/// The latest metadata.version levels that changed the record format. A downgrade below one of them would lose metadata
-/// (`MetadataVersion.checkIfMetadataChanged`).
-const CHANGED_METADATA: [i16; 2] = [30, 23];
 
 impl Controller {
     pub(super) fn update_features(
@@ -32,9 +33,16 @@ impl Controller {
         version: i16,
         records: &mut Vec<MetadataRecord>,
     ) -> UpdateFeaturesResponse {
+        let version_update = body
+            .feature_updates
+            .iter()
+            .find(|update| update.feature == METADATA_VERSION);
+        let proposed_version =
+            version_update.map_or(self.image.metadata_version(), |update| MetadataVersion(update.max_version_level));
+
         let mut updates = Vec::new();
         for update in &body.feature_updates {
-            if let Err(text) = self.check_update(&update.feature, update.max_version_level, update.upgrade_type) {
+            if let Err(text) = self.check_update(update, proposed_version) {
                 return UpdateFeaturesResponse {
                     error_code: ErrorCode::INVALID_UPDATE_VERSION.0,
                     error_message: Some(format!(
@@ -104,7 +112,11 @@ impl Controller {
         }
     }
 
-    fn check_update(&self, name: &str, level: i16, upgrade_type: i8) -> Result<(), String> {
+    /// Checks one update of a request. `proposed_version` is the `metadata.version` that the whole request leads to.
+    fn check_update(&self, update: &FeatureUpdateKey, proposed_version: MetadataVersion) -> Result<(), String> {
+        let name = update.feature.as_str();
+        let level = update.max_version_level;
+        let upgrade_type = update.upgrade_type;
         let invalid = |why: String| Err(format!("Invalid update version {level} for feature {name}. {why}"));
         if !(UPGRADE..=UNSAFE_DOWNGRADE).contains(&upgrade_type) {
             return invalid("The controller does not support the given upgrade type.".to_string());
@@ -113,15 +125,8 @@ impl Controller {
             return invalid("A feature version cannot be less than 0.".to_string());
         }
 
-        let controller = format!("Local controller {}", self.config.node_id);
-        // Level 0 disables a feature, so it is allowed even for a feature that steplog does not implement.
-        let may_be_set = level == 0 || is_feature_served(name);
-        let supported = match SUPPORTED_FEATURES.iter().find(|feature| feature.name == name) {
-            Some(supported) if may_be_set => supported,
-            _ => return invalid(format!("{controller} does not support this feature.")),
-        };
-        if !(supported.min..=supported.max).contains(&level) {
-            return invalid(format!("{controller} only supports versions {}-{}", supported.min, supported.max));
+        if let Err(why) = self.check_support(name, level) {
+            return invalid(why);
         }
 
         let current = self.image.feature_level(name);
@@ -137,17 +142,47 @@ impl Controller {
         if name == METADATA_VERSION && level < current {
             return check_metadata_downgrade(current, level, upgrade_type);
         }
-        if name == KRAFT_VERSION && level != current {
-            return invalid("The quorum has static voters.".to_string());
+        check_dependencies(name, level, proposed_version).or_else(invalid)
+    }
+
+    /// Checks that this controller and every registered node support a level (`reasonNotSupported`). A node of an older
+    /// Kafka would stop at a level that it does not know.
+    fn check_support(&self, name: &str, level: i16) -> Result<(), String> {
+        let controller = format!("Local controller {}", self.config.node_id);
+        if !SUPPORTED_FEATURES.iter().any(|feature| feature.name == name) {
+            return Err(format!("{controller} does not support this feature."));
+        }
+        let served = served_features().find(|feature| feature.name == name);
+        check_range(&controller, served.map_or(DISABLED, |feature| feature.min..=feature.max), level)?;
+
+        let range_of = |features: &[Feature]| {
+            let feature = features.iter().find(|feature| feature.name == name);
+            feature.map_or(DISABLED, |feature| feature.min_supported_version..=feature.max_supported_version)
+        };
+        for (id, features) in &self.image.broker_features {
+            check_range(&format!("Broker {id}"), range_of(features), level)?;
+        }
+        for (id, registration) in &self.image.controllers {
+            if *id != self.config.node_id {
+                check_range(&format!("Controller {id}"), range_of(&registration.features), level)?;
+            }
         }
         Ok(())
     }
 }
 
+fn check_range(node: &str, supported: RangeInclusive<i16>, level: i16) -> Result<(), String> {
+    if supported.contains(&level) {
+        Ok(())
+    } else if supported == DISABLED {
+        Err(format!("{node} does not support this feature."))
+    } else {
+        Err(format!("{node} only supports versions {}-{}", supported.start(), supported.end()))
+    }
+}
+
 fn check_metadata_downgrade(current: i16, level: i16, upgrade_type: i8) -> Result<(), String> {
-    let undone_levels = level + 1..=current;
-    let loses_metadata = CHANGED_METADATA.iter().any(|changed| undone_levels.contains(changed));
-    if !loses_metadata {
+    if !MetadataVersion(current).downgrade_loses_metadata(MetadataVersion(level)) {
         return Ok(());
     }
 
