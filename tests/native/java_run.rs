@@ -344,19 +344,112 @@ fn programs_run_on_real_brokers() {
     assert_eq!(run(&[&endless, "--real", "--until", "100ms"]), ended(0, "", notice));
 }
 
+/// A broker whose owner has ten records in `orders`, and offset 3 in the groups `my-group` and `billing`.
+struct SharedCluster(Broker);
+
+impl SharedCluster {
+    fn start(files: &Files) -> SharedCluster {
+        let cluster = SharedCluster(Broker::start(&["--memory", "--set", "group.initial.rebalance.delay.ms=0"]));
+        let text = r#"for (int i = 0; i < 10; i++) producer.send(new ProducerRecord<>("orders", "theirs")).get();
+            for (String id : List.of("my-group", "billing"))
+                admin.alterConsumerGroupOffsets(id, Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(3))).all().get();"#;
+        assert_eq!(cluster.run(&[&files.write("Owner.java", text)]), ended(0, "", ""));
+        cluster
+    }
+
+    fn run(&self, paths: &[&str]) -> (i32, String, String) {
+        run(&[paths, &["--bootstrap", &self.0.address]].concat())
+    }
+
+    fn tool(&self, name: &str, options: &[&str]) -> String {
+        let output = steplog(&[&[name, "--bootstrap-server", &self.0.address], options].concat());
+        String::from_utf8(output.stdout).unwrap()
+    }
+
+    /// The end of `orders`, and the offsets of the owner's groups.
+    fn owners_data(&self) -> String {
+        let groups = self.tool("consumer-groups", &["--describe", "--group", "my-group", "--group", "billing"]);
+        self.tool("get-offsets", &["--topic", "orders"]) + &groups
+    }
+}
+
 #[test]
-fn an_experiment_with_java_runs_for_real_and_leaves_existing_topics_alone() {
+fn an_experiment_with_java_runs_for_real_and_leaves_existing_topics_and_groups_alone() {
     let files = Files::new();
     let text = r#"topic = [{ name = "orders" }]
-        client = [{ name = "p", kind = "producer", java = 'producer.send(new ProducerRecord<>("orders", "v"));' }]
-        fact = [{ is = "count(ok) == 1" }]"#;
+        fact = [{ is = "count(ok) == 2" }]
+        [[client]]
+        name = "p"
+        kind = "producer"
+        java = '''
+        producer.send(new ProducerRecord<>("orders", "ours")).get();
+        props.put("group.id", "billing");
+        props.put("enable.auto.commit", "false");
+        var reader = new KafkaConsumer<String, String>(props);
+        reader.subscribe(Pattern.compile("^ord.*$"));
+        ConsumerRecords<String, String> records;
+        do records = reader.poll(Duration.ofMillis(100)); while (records.isEmpty());
+        for (var record : records) System.out.println(record.topic() + " " + record.value());
+
+        props.put("transactional.id", "payments");
+        try (var writer = new KafkaProducer<String, String>(props); var admin = Admin.create(props)) {
+            writer.initTransactions();
+            writer.beginTransaction();
+            writer.send(new ProducerRecord<>("undeclared", "ours"));
+            writer.sendOffsetsToTransaction(records.nextOffsets(), reader.groupMetadata());
+            writer.commitTransaction();
+            var committed = reader.committed(reader.assignment());
+            System.out.println(reader.groupMetadata().groupId() + " " + committed.get(new TopicPartition("orders", 0)).offset());
+            reader.close();
+            admin.deleteConsumerGroups(List.of("billing")).all().get();
+        }'''"#;
     let file = files.write("mine.toml", text);
     assert_eq!(run(&[&file, "--real"]).0, 0);
-    let broker = Broker::start(&["--memory", "--set", "group.initial.rebalance.delay.ms=0"]);
-    let (code, stdout, stderr) = run(&[&file, "--bootstrap", &broker.address]);
-    assert!(code == 0 && stderr.contains(r#"--delete --topic "orders""#), "{stdout}{stderr}");
-    let (code, _, stderr) = run(&[&file, "--bootstrap", &broker.address]);
-    assert!(code == 3 && stderr.contains("already has orders"), "{stderr}");
+
+    let cluster = SharedCluster::start(&files);
+    let before = cluster.owners_data();
+    assert!(before.contains("orders:0:10") && before.contains("billing"), "{before}");
+    let (code, stdout, stderr) = cluster.run(&[&file]);
+    assert!(code == 0 && stdout.contains("orders ours") && stdout.contains("billing 1"), "{stdout}{stderr}");
+    assert_eq!(cluster.owners_data(), before);
+    assert!(
+        !cluster
+            .tool("transactions", &["list"])
+            .split_whitespace()
+            .any(|word| word == "payments")
+    );
+    assert_eq!(cluster.tool("topics", &["--list", "--exclude-internal"]), "orders\n");
+}
+
+#[test]
+fn on_an_existing_cluster_no_made_up_id_or_value_reaches_its_data() {
+    let files = Files::new();
+    let cluster = SharedCluster::start(&files);
+    let before = cluster.owners_data();
+
+    let made_up = [
+        ("groupId", "admin.deleteConsumerGroups(List.of(groupId)).all().get();"),
+        ("Names", "admin.deleteConsumerGroups(List.of(Names.GROUP)).all().get();"),
+        ("transactionalId", r#"props.put("transactional.id", transactionalId); producer.initTransactions();"#),
+        ("value", r#"producer.send(new ProducerRecord<>("orders", value));"#),
+        ("partition", r#"consumer.assign(List.of(new TopicPartition("orders", partition)));"#),
+    ];
+    for (name, text) in made_up {
+        let (code, _, stderr) = cluster.run(&[&files.write("Fragment.java", text)]);
+        assert!(code == 2 && stderr.contains(&format!("does not declare `{name}`")), "{code}: {stderr}");
+    }
+
+    let text = r#"consumer.subscribe(List.of("orders"));
+        ConsumerRecords<String, String> records;
+        do records = consumer.poll(Duration.ofMillis(100)); while (records.isEmpty());
+        System.out.println(records.iterator().next().offset());
+        producer.beginTransaction();
+        producer.sendOffsetsToTransaction(records.nextOffsets(), consumer.groupMetadata());
+        producer.commitTransaction();"#;
+    assert_eq!(cluster.run(&[&files.write("Fragment.java", text)]), ended(0, "0\n", ""));
+    assert_eq!(cluster.owners_data(), before);
+    let transactions = cluster.tool("transactions", &["list"]);
+    assert!(transactions.contains("steplog-") && transactions.contains(".my-transactional-id"), "{transactions}");
 }
 
 #[test]

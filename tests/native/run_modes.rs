@@ -117,18 +117,21 @@ fn hello_runs_against_any_cluster_with_topics_of_its_own() {
 
         let topics =
             || String::from_utf8(steplog(&["topics", "--bootstrap-server", bootstrap, "--list"]).stdout).unwrap();
-        let left = topics();
-        let remarks = stderr(&output);
-        assert!(remarks.contains(&format!("topics left on the cluster: {}.", left.trim())), "{left}: {remarks}");
-        let delete = remarks
-            .split("to delete the topics: steplog ")
-            .nth(1)
-            .unwrap()
-            .trim()
-            .replace('"', "");
-        assert!(steplog(&delete.split(' ').collect::<Vec<_>>()).status.success());
+        assert_eq!(stderr(&output), "");
         wait_until("the topics are deleted", || topics().trim().is_empty());
     }
+}
+
+#[test]
+fn topics_that_a_run_cannot_delete_are_named() {
+    let broker = Broker::start(&["--memory", "--set", "delete.topic.enable=false"]);
+    let output = steplog(&["run", "hello", "--bootstrap", &broker.address]);
+    let left = String::from_utf8(steplog(&["topics", "--bootstrap-server", &broker.address, "--list"]).stdout).unwrap();
+    let suffix = &left.trim()[left.rfind('.').unwrap()..];
+
+    let remarks = stderr(&output);
+    assert!(remarks.contains(&format!("topics left on the cluster: {}.", left.trim())), "{left}: {remarks}");
+    assert!(remarks.contains(&format!("--delete --topic \".*\\{suffix}\"")), "{remarks}");
 }
 
 #[test]

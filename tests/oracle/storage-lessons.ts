@@ -3,6 +3,7 @@
 // Needs a debug build and strace, and takes about two minutes.
 import { cpSync, readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
 
 import { root } from "../../www/scripts/root.mjs";
 import { run } from "../support/experiments.mjs";
@@ -27,6 +28,9 @@ const LESSONS: [string, string, string[]][] = [
   ["compaction", "delete.retention.ms", ["1000", "86400000"]],
 ];
 
+/** A broker deletes a partition shortly after the controller has confirmed the deletion. */
+const RENAME_WAIT_MS = 1000;
+
 interface Report {
   facts: { name: string; value: unknown }[];
 }
@@ -41,9 +45,11 @@ for (const [lesson, knob, values] of LESSONS)
   for (const value of values) {
     const before = readdirSync(logDir);
     const { report, stderr } = await run(fileOf(lesson), "--knob", `${knob}=${value}`, "--bootstrap", kafka.address);
-    const partition = readdirSync(logDir).find((name) => !before.includes(name) && name.endsWith("-0"));
+    // The run deletes its topic. Kafka renames the partition's directory, and keeps it for `log.segment.delete.delay.ms`.
+    const isDeletedPartition = (name: string): boolean => !before.includes(name) && /-0\.\w+-delete$/.test(name);
+    await setTimeout(RENAME_WAIT_MS);
+    const partition = readdirSync(logDir).find(isDeletedPartition);
     if (!report || !partition) throw new Error(`${lesson} with ${knob}=${value} did not run: ${stderr}`);
-    // Retention goes on deleting.
     const directory = join(copies, `${lesson}-${value}`);
     cpSync(join(logDir, partition), directory, { recursive: true });
     runs.push({ lesson, value, directory, report: report as Report });

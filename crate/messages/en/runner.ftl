@@ -59,8 +59,6 @@ run-mode-topics-left = topics left on the cluster: { $topics }. The run's group 
 run-mode-delete-topics = to delete the topics: { $command }
 run-mode-no-executable = cannot find the steplog executable: { $error }
 runner-java-exit = the program exited with status { $code }
-run-mode-java-topics-exist = the cluster already has { $topics }. An experiment with Java uses its topics' own names, so delete them or use another cluster
-run-mode-plain-topics-left = topics left on the cluster: { $topics }
 
 ## What a Java program has done
 

@@ -51,8 +51,6 @@ run-mode-topics-left = 集群中遗留的 topic：{ $topics }。本次运行的�
 run-mode-delete-topics = 删除这些 topic 的命令：{ $command }
 run-mode-no-executable = 找不到 steplog 可执行文件：{ $error }
 runner-java-exit = 程序以状态 { $code } 退出
-run-mode-java-topics-exist = 集群中已有 { $topics }。含 Java 程序的实验使用 topic 的原名，请先删除它们，或换一个集群
-run-mode-plain-topics-left = 集群中遗留的 topic：{ $topics }
 
 ## What a Java program has done
 

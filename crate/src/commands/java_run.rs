@@ -46,16 +46,16 @@ pub(crate) struct CompiledFile {
     pub compilation: Arc<Compilation>,
     /// The notes to print about the file, such as the names that steplog supplied to it.
     notes: Vec<Message>,
-    /// The first supplied name whose sample declaration contains a made-up topic name.
-    name_with_invented_topic: Option<String>,
+    /// The first supplied name whose sample a client can pass on to the cluster.
+    name_with_invented_data: Option<String>,
 }
 
-/// Fails if a supplied declaration contains a made-up topic name. On an existing cluster, a topic of that name may be
-/// somebody else's.
-pub(crate) fn refuse_invented_topics(files: &[CompiledFile]) -> Result<(), Message> {
+/// Fails if a supplied declaration has such a sample. On an existing cluster, a made-up name may be somebody else's
+/// topic or group, and a made-up offset or record would change real data.
+fn refuse_invented_data(files: &[CompiledFile]) -> Result<(), Message> {
     for file in files {
-        if let Some(name) = &file.name_with_invented_topic {
-            return Err(message!("run-java-invented-topic", path = file.path, name));
+        if let Some(name) = &file.name_with_invented_data {
+            return Err(message!("run-java-invented-data", path = file.path, name));
         }
     }
     Ok(())
@@ -100,9 +100,9 @@ pub(crate) fn compile_files(
         }
 
         if let Some(compilation) = check.compilation {
-            let sample = check.supplied.into_iter().find(|supplied| supplied.invents_topic);
-            let name_with_invented_topic = sample.map(|supplied| supplied.name);
-            compiled.push(CompiledFile { path: path.clone(), sources, compilation, notes, name_with_invented_topic });
+            let sample = check.supplied.into_iter().find(|supplied| supplied.is_invented_data);
+            let name_with_invented_data = sample.map(|supplied| supplied.name);
+            compiled.push(CompiledFile { path: path.clone(), sources, compilation, notes, name_with_invented_data });
         }
     }
 
@@ -316,7 +316,13 @@ impl JavaRun {
             if compilation.has_tests {
                 tests.push(name.to_owned());
             }
-            clients.push(Client { name: name.to_owned(), kind: compilation.kind, config: BTreeMap::new() });
+
+            // On an existing cluster, the usual `my-group` may be somebody else's.
+            let mut config = BTreeMap::new();
+            if options.brokers.is_none() && compilation.takes_config() {
+                config.insert("group.id".to_owned(), format!("steplog-{:016x}", options.seed));
+            }
+            clients.push(Client { name: name.to_owned(), kind: compilation.kind, config });
             let program = JavaProgram { stop_at: options.until, ..JavaProgram::new(sources.clone()) };
             programs.push(program.into_program(name));
         }
@@ -328,9 +334,9 @@ impl JavaRun {
 
         let experiment = Arc::new(options.experiment(clients, programs));
 
-        // Without `brokers`, the programs run on an existing cluster, whose other topics they must not touch.
+        // Without `brokers`, the programs run on an existing cluster, whose other data they must not touch.
         if options.brokers.is_none() {
-            refuse_invented_topics(&files)?;
+            refuse_invented_data(&files)?;
             experiment.check_own_topics()?;
         }
 

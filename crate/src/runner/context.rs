@@ -13,7 +13,7 @@ use crate::message::Message;
 use crate::node::{CallId, Command, ConsumerRecord, Duration, Exception, Instant};
 use crate::ordered::BTreeMap;
 use crate::script::program::HANDLED;
-use crate::script::suffix::{ID_KEYS, Suffix};
+use crate::script::suffix::Suffix;
 
 /// One program's access to the run, at one instant.
 pub(super) struct Context<'a> {
@@ -114,9 +114,9 @@ impl<'a> Context<'a> {
         self.processes.created_count()
     }
 
-    /// Gives a command to a client that the program has created.
+    /// Gives a command to a client that a Java program has created. The command has the program's plain names.
     pub fn order_to(&mut self, client: usize, command: Command) -> CallId {
-        self.processes.order(client, command, self.out)
+        self.processes.order(client, self.suffix.command(command), self.out)
     }
 
     /// Kills the program's clients. Returns false if they are already down.
@@ -218,32 +218,9 @@ impl<'a> Context<'a> {
     pub fn add_processed(&mut self, list: &str, record: ConsumerRecord, delivery_count: i16) {
         self.processes[self.client].add_processed(self.now, list, record, delivery_count, self.recorder);
     }
-
-    pub fn without_suffix(&self, text: &str) -> String {
-        without_suffix(text, self.suffix, self.experiment)
-    }
-}
-
-/// Removes the run's suffix from the topics and ids in a client's text. A run adds a suffix to these names to make them
-/// unique on the cluster, but programs and measures use the plain names.
-pub(super) fn without_suffix(text: &str, suffix: &Suffix, experiment: &Experiment) -> String {
-    let mut text = text.to_string();
-
-    if suffix.0.is_empty() || !text.contains(&suffix.0) {
-        return text;
-    }
-
-    for id in ID_KEYS.iter().flat_map(|key| experiment.client_values(key)) {
-        text = text.replace(&suffix.id(id), id);
-    }
-    for topic in &experiment.topics {
-        text = text.replace(&suffix.topic(&topic.name), &topic.name);
-    }
-
-    text
 }
 
 /// `Class: message`, as Java prints it in every language.
-pub(super) fn exception_message(exception: &Exception, suffix: &Suffix, experiment: &Experiment) -> Message {
-    Message::verbatim(format!("{}: {}", exception.class, without_suffix(&exception.message, suffix, experiment)))
+pub(super) fn exception_message(exception: &Exception, suffix: &Suffix) -> Message {
+    Message::verbatim(format!("{}: {}", exception.class, suffix.remove_from(&exception.message)))
 }

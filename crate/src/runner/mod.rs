@@ -35,6 +35,7 @@ mod program_state;
 mod recorder;
 mod script;
 mod stream;
+mod suffixed_commands;
 mod tally;
 #[cfg(test)]
 mod tests;
@@ -44,7 +45,7 @@ mod workers;
 use std::sync::Arc;
 
 use self::client_faults::ClientFaults;
-use self::context::{Context, exception_message, without_suffix};
+use self::context::{Context, exception_message};
 pub use self::database::DatabaseWrite;
 use self::direct::Actions;
 use self::faults::FaultSchedule;
@@ -235,14 +236,14 @@ impl Programs {
     pub fn reply(&mut self, now: Instant, client: usize, call: CallId, reply: &Reply, out: &mut Vec<Order>) {
         // A client's interceptor or partitioner can print at any time, even during the warm-up.
         if let Reply::Printed(line) = reply {
-            let line = without_suffix(line, &self.suffix, &self.experiment);
+            let line = self.suffix.remove_from(line);
             self.recorder.print(now, line);
             return;
         }
 
         if self.begun().is_none() {
             if let Err(exception) = self.warm_up.reply(client, call, reply, &mut self.processes, out) {
-                let exception = exception_message(exception, &self.suffix, &self.experiment);
+                let exception = exception_message(exception, &self.suffix);
                 self.fail(client, message!("runner-warm-up-failed", exception));
             }
             return;

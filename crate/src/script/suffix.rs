@@ -29,7 +29,13 @@ impl Suffix {
 
     /// A regular expression that matches only this run's topics.
     pub fn pattern(&self, pattern: &str) -> String {
-        if self.0.is_empty() { pattern.to_string() } else { format!("({pattern}){}", self.0.replace('.', "\\.")) }
+        if self.0.is_empty() {
+            return pattern.to_string();
+        }
+
+        // A pattern must match the whole name anyway, and the suffix could not follow a final `$`.
+        let unanchored = pattern.strip_suffix('$').unwrap_or(pattern);
+        format!("({unanchored}){}", self.0.replace('.', "\\."))
     }
 
     /// A group id or transactional id with the suffix. A number follows the suffix, chosen so that the new id hashes to
@@ -47,6 +53,23 @@ impl Suffix {
     /// A topic's name in the experiment.
     pub fn strip<'a>(&self, topic: &'a str) -> &'a str {
         topic.strip_suffix(&self.0).unwrap_or(topic)
+    }
+
+    /// A client's text, such as an exception's message, with the plain names of its topics and ids.
+    pub fn remove_from(&self, text: &str) -> String {
+        if self.0.is_empty() {
+            return text.to_string();
+        }
+
+        let mut parts = text.split(&self.0);
+        let mut plain = parts.next().unwrap_or_default().to_string();
+        for part in parts {
+            // In an id, a dot and a number follow the suffix.
+            let is_digit = |character: char| character.is_ascii_digit();
+            let number = part.strip_prefix('.').filter(|rest| rest.starts_with(is_digit));
+            plain.push_str(number.map_or(part, |number| number.trim_start_matches(is_digit)));
+        }
+        plain
     }
 
     /// `orders-0` for each partition, without the suffix, sorted.

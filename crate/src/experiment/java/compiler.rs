@@ -158,6 +158,11 @@ impl Compilation {
         try_with_library(|library| Compilation::new(library, &input))
     }
 
+    /// Whether the program uses the supplied settings, as `props` or through a supplied client.
+    pub fn takes_config(&self) -> bool {
+        self.customs.takes_config
+    }
+
     /// The program's bytecode, which the first call generates.
     pub fn code(&self) -> Result<Arc<Bytecode>, Vec<CompileError>> {
         self.code.get_or_init(|| finish(self.generate()?)).clone()

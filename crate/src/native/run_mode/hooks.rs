@@ -1,7 +1,7 @@
 //! `--bootstrap`: an external cluster, whose node faults are injected by the user's commands.
 //!
 //! Such a command is a *hook*, for example `--on 'kill=docker kill kafka-{node}'`. A run appends a *suffix* to the
-//! names of its topics, so that it can share the cluster with other runs. A run with Java programs has no suffix.
+//! names of its topics, so that it can share the cluster with other runs.
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -117,14 +117,6 @@ impl ExternalCluster {
         compare_nodes(experiment, &cluster.addresses)?;
         comparison::compare_keys(experiment, bootstrap).await?;
         comparison::compare_features(experiment, bootstrap).await?;
-
-        // A Java program names its topics in its own code, so they get no suffix, and must not exist yet.
-        if experiment.has_java() {
-            let topics = declared_topics(bootstrap, experiment).await?;
-            if !topics.is_empty() {
-                return Err(RunError::CannotDo(message!("run-mode-java-topics-exist", topics = topics.join(", "))));
-            }
-        }
         Ok((cluster, events))
     }
 
@@ -218,56 +210,6 @@ impl RealNodes for ExternalCluster {
         };
         Ok(self.runs.borrow().iter().map(remark).collect())
     }
-}
-
-/// The experiment's topics that exist on the cluster under their declared names, without a run's suffix.
-async fn declared_topics(bootstrap: &str, experiment: &Experiment) -> Result<Vec<String>, RunError> {
-    let unreachable = |error| RunError::Failed(message!("run-mode-unreachable", bootstrap, error));
-    let existing = probe::topics(bootstrap).await.map_err(unreachable)?;
-    Ok(experiment
-        .topics
-        .iter()
-        .map(|topic| topic.name.clone())
-        .filter(|name| existing.contains(name))
-        .collect())
-}
-
-/// Names the topics that a run has left on the cluster, with the command that deletes them. `None` if there are none.
-pub async fn leftovers(bootstrap: &str, experiment: &Experiment, suffix: &str) -> Option<Message> {
-    let delete = |pattern: String| {
-        let command = format!("steplog topics --bootstrap-server {bootstrap} --delete --topic \"{pattern}\"");
-        message!("run-mode-delete-topics", command)
-    };
-
-    // A run with Java programs has no suffix, so its topics are found by their declared names.
-    if suffix.is_empty() {
-        let topics = declared_topics(bootstrap, experiment).await.ok()?;
-        if topics.is_empty() {
-            return None;
-        }
-        let left = message!("run-mode-plain-topics-left", topics = topics.join(", "));
-        // `--topic` takes a regular expression, in which a dot must be escaped.
-        let pattern = topics.join("|").replace('.', "[.]");
-        return Some(Message::joined(vec![left, delete(pattern)], "\n"));
-    }
-
-    let topics = match probe::topics(bootstrap).await {
-        Ok(mut topics) => {
-            topics.retain(|topic| topic.ends_with(suffix));
-            topics.sort();
-            if topics.is_empty() {
-                return None;
-            }
-            topics.join(", ").to_message()
-        }
-        // The cluster cannot be reached, so the message describes the topics by their suffix.
-        Err(_) => message!("run-mode-topics-with-suffix", suffix),
-    };
-
-    // The suffix starts with a dot, which the backslash escapes: `.1a2b` gives the pattern `.*\.1a2b`.
-    let pattern = format!(".*\\{suffix}");
-    let lines = vec![message!("run-mode-topics-left", topics, suffix), delete(pattern)];
-    Some(Message::joined(lines, "\n"))
 }
 
 async fn run_hook(command: &str) -> Result<(), RunError> {

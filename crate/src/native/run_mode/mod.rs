@@ -3,6 +3,7 @@
 //! Both modes use the `director`, which runs the programs and injects the faults. Node faults become signals
 //! (`processes`) or the user's commands (`hooks`). A proxy applies the faults on frames and links.
 
+mod cleanup;
 mod clients;
 mod comparison;
 mod director;
@@ -17,9 +18,9 @@ use std::sync::Arc;
 
 use crate::experiment::{Experiment, Role, RunMode};
 use crate::message::{Message, message};
-use crate::native::os;
 use crate::native::proxy::Proxies;
 use crate::native::shell::Clock;
+use crate::native::{os, random_seed};
 use crate::node::{Address, Duration, Instant};
 use crate::runner::{JavaSetup, Programs, Unfinished};
 use crate::script::Measures;
@@ -147,8 +148,7 @@ pub(crate) fn run_on_cluster(
 ) -> Result<Outcome, RunError> {
     reject_simulator_faults(&experiment)?;
     let progress = Progress::start("connecting to the cluster");
-    // A Java program names its topics in its own code, so they cannot get a suffix.
-    let suffix = if experiment.has_java() { String::new() } else { run_suffix() };
+    let suffix = run_suffix();
 
     block_on(async {
         let clock = Clock::starting_now();
@@ -164,7 +164,7 @@ pub(crate) fn run_on_cluster(
         };
         let ran = director::unless_interrupted(ran).await;
 
-        match (ran, hooks::leftovers(address, &experiment, &suffix).await) {
+        match (ran, cleanup::delete_topics(address, &suffix).await) {
             (ran, None) => ran,
             (Ok(mut outcome), Some(leftovers)) => {
                 outcome
@@ -248,8 +248,7 @@ fn block_on<T>(run: impl Future<Output = Result<T, RunError>>) -> Result<T, RunE
     tokio::task::LocalSet::new().block_on(&runtime, run)
 }
 
-/// A suffix for topic names, made from the current time. It separates a run's topics from those of other runs on the
-/// same cluster.
+/// A suffix of 48 random bits. A topic or an id that has it belongs to this run, and to nothing else on the cluster.
 fn run_suffix() -> String {
-    format!(".{:x}", Clock::starting_now().now().wall_ms)
+    format!(".{:012x}", random_seed() >> 16)
 }

@@ -16,6 +16,7 @@ use crate::node::{CallId, Command};
 use crate::ordered::BTreeMap;
 use crate::runner::context::Context;
 use crate::script::program::JavaProgram;
+use crate::script::suffix::Suffix;
 
 /// The index of the program's own file among its sources.
 const OWN_SOURCE: usize = 0;
@@ -110,12 +111,30 @@ impl Host for RunHost<'_, '_> {
             line,
         };
         match self.state.kafka.call(method, &mut arguments, caller, &mut clients) {
-            Ok(result) => result,
+            Ok(mut result) => {
+                if !self.cx.suffix.0.is_empty() {
+                    remove_suffix(&mut result, self.cx.suffix);
+                }
+                result
+            }
             Err(why) => {
                 self.failure = Some(Exit::Stopped { why, at: caller.line });
                 Data::Null
             }
         }
+    }
+}
+
+/// Removes the run's suffix from the names in a reply. The keys and values of records are bytes, and stay as they are.
+fn remove_suffix(data: &mut Data, suffix: &Suffix) {
+    match data {
+        Data::Text(text) => *text = suffix.remove_from(text),
+        Data::List(items) => {
+            for item in items {
+                remove_suffix(item, suffix);
+            }
+        }
+        _ => {}
     }
 }
 

@@ -43,7 +43,7 @@ impl MeasuredCalls {
                 Ok(Acked { partition, offset, timestamp: metadata.timestamp })
             }
             Reply::Failed(exception) | Reply::Threw(exception) => {
-                Err(Thrown { class: exception.class.to_string(), message: exception.message.clone() })
+                Err(Thrown { class: exception.class.to_string(), message: cx.suffix.remove_from(&exception.message) })
             }
             _ => return,
         };

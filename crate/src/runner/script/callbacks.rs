@@ -117,7 +117,7 @@ impl Callbacks {
 
         let result = result.map_err(|exception| Thrown {
             class: exception.class.to_string(),
-            message: cx.without_suffix(&exception.message),
+            message: cx.suffix.remove_from(&exception.message),
         });
         if self.last_send.is_some_and(|last| last.call == call) {
             self.last_send_error = result.as_ref().err().cloned();
@@ -221,10 +221,14 @@ pub(super) fn exception_words(exception: &Exception, cx: &Context<'_>) -> Words 
     let cause = exception
         .cause
         .as_ref()
-        .map_or_else(String::new, |cause| cx.without_suffix(&cause.to_string()));
+        .map_or_else(String::new, |cause| cx.suffix.remove_from(&cause.to_string()));
     words_with_cause(exception, cause, cx)
 }
 
 pub(super) fn words_with_cause(exception: &Exception, cause: String, cx: &Context<'_>) -> Words {
-    vec![("class", exception.class.to_string()), ("message", cx.without_suffix(&exception.message)), ("cause", cause)]
+    vec![
+        ("class", exception.class.to_string()),
+        ("message", cx.suffix.remove_from(&exception.message)),
+        ("cause", cause),
+    ]
 }

@@ -5,9 +5,7 @@ use bytes::Bytes;
 use super::Source;
 use super::callbacks::InFlight;
 use super::scope::Scope;
-use crate::node::{
-    AdminCommand, CallId, Command, ConfigResource, ProducerRecord, RawField, RawProduce, SeekTo, TopicPartition,
-};
+use crate::node::{CallId, Command, ProducerRecord, RawField, RawProduce, SeekTo, TopicPartition};
 use crate::runner::context::Context;
 use crate::runner::limits::ITEM_BYTES;
 use crate::script::identity::identifying_value;
@@ -96,30 +94,6 @@ pub(super) fn produce_raw(raw: &RawSend, scope: &Scope, cx: &mut Context<'_>) ->
 
     cx.recorder.add_bytes(ITEM_BYTES + usize::try_from(size).unwrap_or(0));
     cx.order(Command::ProduceRaw(RawProduce { partition, fields }))
-}
-
-/// Adds the run's suffix to the command's topics and groups.
-pub(super) fn with_suffix(mut command: AdminCommand, suffix: &Suffix) -> AdminCommand {
-    match &mut command {
-        AdminCommand::CreateTopics { topics } => {
-            for topic in topics {
-                topic.name = suffix.topic(&topic.name);
-            }
-        }
-        AdminCommand::DeleteTopics { topics } => {
-            for topic in topics {
-                *topic = suffix.topic(topic);
-            }
-        }
-        AdminCommand::AlterConfigs { resource: ConfigResource::Topic(topic), .. }
-        | AdminCommand::CreatePartitions { topic, .. } => *topic = suffix.topic(topic),
-        AdminCommand::AlterConfigs { resource: ConfigResource::Group(id), .. } => *id = suffix.id(id),
-        AdminCommand::ElectLeaders { partition, .. }
-        | AdminCommand::DeleteRecords { partition, .. }
-        | AdminCommand::Reassign { partition, .. } => partition.topic = suffix.topic(&partition.topic),
-        _ => {}
-    }
-    command
 }
 
 pub(super) fn seek_to(start: StartAt) -> SeekTo {

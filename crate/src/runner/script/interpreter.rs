@@ -156,7 +156,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
                 ClusterQuery::start(vec![question.clone()], cx).map_or(State::Ready, State::Querying)
             }
             StatementKind::Admin(command) => {
-                State::Calling(cx.order(Command::Admin(commands::with_suffix(command.clone(), cx.suffix))))
+                State::Calling(cx.order(cx.suffix.command(Command::Admin(command.clone()))))
             }
             StatementKind::Assign { topic, partition, from } => {
                 let partition = TopicPartition { topic: cx.suffix.topic(topic), partition: *partition };
@@ -464,7 +464,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
                 let cause = format!("{}: {}", thrown.class, thrown.message);
                 let exception = Exception::new("ExecutionException", cause.clone());
                 let words = words_with_cause(&exception, cause, self.cx);
-                self.catch_or_fail(words, exception_message(&exception, self.cx.suffix, self.cx.experiment))
+                self.catch_or_fail(words, exception_message(&exception, self.cx.suffix))
             }
             _ => State::Ready,
         }
@@ -498,7 +498,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
 
     fn throw(&mut self, exception: &Exception) -> State {
         let words = exception_words(exception, self.cx);
-        self.catch_or_fail(words, exception_message(exception, self.cx.suffix, self.cx.experiment))
+        self.catch_or_fail(words, exception_message(exception, self.cx.suffix))
     }
 
     /// Throws an exception with a translatable message of steplog's. A script that catches it gets the English text.

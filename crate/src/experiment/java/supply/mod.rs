@@ -53,7 +53,8 @@ const KNOWN_CALLS: [&str; 6] = [
 pub(crate) struct SuppliedName {
     pub name: String,
     pub is_from_earlier: bool,
-    pub invents_topic: bool,
+    #[serde(skip)]
+    pub is_invented_data: bool,
     pub code: String,
 }
 
@@ -89,8 +90,8 @@ enum Origin {
     Usual,
     /// A made-up value. It is used only if it does not decide a branch.
     Invented,
-    /// An invented value that contains a topic's name.
-    InventedTopic,
+    /// An invented value that a client can pass on to the cluster, such as a name, an offset or a record's value.
+    InventedData,
     /// A dummy value that only lets the compiler get further. It is never used, only offered to the reader.
     Placeholder,
 }

@@ -22,7 +22,7 @@ impl Declaration {
     fn offer(&self, decides_branch: bool) -> Option<ReportedError> {
         let stays = match self.candidate.origin {
             Origin::Copied { .. } | Origin::Usual => true,
-            Origin::Invented | Origin::InventedTopic => !decides_branch,
+            Origin::Invented | Origin::InventedData => !decides_branch,
             Origin::Placeholder => false,
         };
         if stays {
@@ -39,7 +39,7 @@ impl Declaration {
         SuppliedName {
             name: self.name.clone(),
             is_from_earlier: matches!(self.candidate.origin, Origin::Copied { .. }),
-            invents_topic: self.candidate.origin == Origin::InventedTopic,
+            is_invented_data: self.candidate.origin == Origin::InventedData,
             code: self.candidate.code.clone(),
         }
     }

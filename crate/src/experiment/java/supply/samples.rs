@@ -31,7 +31,7 @@ const SERVICES: &str = "service dao repository repo handler processor mapper sto
 #[derive(Clone, Copy)]
 struct Row {
     /// `client`, `usual` (see [`Origin::Usual`]), `polled` (a statement polls the value), `invented`, `empty` (an empty
-    /// collection) or `topic` (a value with an invented topic name).
+    /// collection) or `data` (see [`Origin::InventedData`]).
     kind: &'static str,
     type_name: &'static str,
     /// The last words of the names that the row suits.
@@ -346,10 +346,10 @@ impl<'a> Samples<'a> {
             _ if *is_method && !type_name.starts_with("ProducerRecord") => return None,
             // A collection that the listing fills itself starts empty, and must not get sample data.
             "empty" if self.is_filled(name) => Origin::Usual,
-            "invented" | "topic" if self.is_filled(name) => return None,
+            "invented" | "data" if self.is_filled(name) => return None,
             // Sample data could make the listing's tests pass.
-            "invented" | "topic" if self.has_tests && !row.is_label() => return None,
-            "topic" => Origin::InventedTopic,
+            "invented" | "data" if self.has_tests && !row.is_label() => return None,
+            "data" => Origin::InventedData,
             "invented" | "empty" => Origin::Invented,
             // A `polled` row whose value cannot be polled here.
             _ => return None,
@@ -451,8 +451,8 @@ impl<'a> Samples<'a> {
             }
 
             let row = rows().find(|row| row.is_label() && is_named(row.words, name))?;
-            if row.kind == "topic" {
-                origin = Origin::InventedTopic;
+            if row.kind == "data" {
+                origin = Origin::InventedData;
             }
             let field = self.expand_variables(&format!("\n    static final String $N = {};", row.value), name);
             if !fields.contains(&field) {

@@ -66,10 +66,10 @@ impl Fragment<'_> {
     fn implied_settings(&self, client: &Client<'_>, all: &[Client<'_>]) -> String {
         let calls = |methods| self.may_call(client, all, methods);
 
+        let transactional_id = self.transactional_id(client);
         let mut settings = Vec::new();
         if client.kind == ClientKind::Producer && calls("initTransactions beginTransaction") {
-            let id = if client.name == "producer" { "my-transactional-id" } else { client.name };
-            settings.push(("transactional.id", id));
+            settings.push(("transactional.id", transactional_id.as_str()));
         }
         if client.kind == ClientKind::Consumer && calls("commitSync commitAsync sendOffsetsToTransaction") {
             settings.push(("enable.auto.commit", "false"));
@@ -85,6 +85,16 @@ impl Fragment<'_> {
             .iter()
             .map(|(key, value)| put("config", key, value))
             .collect()
+    }
+
+    /// The id of a supplied transactional producer. On a cluster that may be shared, it begins with the group id of the
+    /// run, so that it fences nobody else's producer.
+    fn transactional_id(&self, client: &Client<'_>) -> String {
+        let id = if client.name == "producer" { "my-transactional-id" } else { client.name };
+        match (self.topics, self.config.get("group.id")) {
+            (ReadableTopics::Only(_), Some(group)) => format!("{group}.{id}"),
+            _ => id.to_owned(),
+        }
     }
 
     /// The Java statements that make the first calls on the new client, where the fragment leaves them out.
