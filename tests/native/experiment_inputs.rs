@@ -46,8 +46,8 @@ fn each_input_file_gives_its_result() {
         ("equal-values", "", 0, HOLDS),
         ("equal-values", "--real", 0, HOLDS),
         ("expected-as-text", "", 2, ":29:12: `expected` is a string, but `is` gives a number: remove the quotes"),
-        ("fault-after-the-end", "", 0, never_began),
-        ("fault-after-the-end", "--real", 0, never_began),
+        ("fault-after-the-end", "", 1, never_began),
+        ("fault-after-the-end", "--real", 1, never_began),
         ("focus-without-topics", "", 0, HOLDS),
         ("four-spaces", "", 0, HOLDS),
         ("full-width-comma", "", 0, HOLDS),
@@ -71,7 +71,7 @@ fn each_input_file_gives_its_result() {
         ),
         ("wait-never-true", "", 1, waits),
         ("wait-never-true", "--real --time-limit 1s", 1, waits),
-        ("wait-never-true", "--until 1s", 0, waits),
+        ("wait-never-true", "--until 1s", 1, waits),
     ];
     for (name, options, code, expected) in cases {
         assert_result(run(&format!("{INPUTS}/{name}.toml"), options), code, expected);
@@ -85,7 +85,7 @@ fn an_existing_cluster_gets_the_same_reports() {
     let broker = Broker::start(&["--memory"]);
     for (name, limit, code, expected) in [
         ("wait-never-true", "2s", 1, "client P did not finish"),
-        ("fault-after-the-end", "2min", 0, "fault 1 never began"),
+        ("fault-after-the-end", "2min", 1, "fault 1 never began"),
         ("equal-values", "2min", 0, HOLDS),
     ] {
         let options = format!("--bootstrap {} --time-limit {limit} --on kill=true", broker.address);
@@ -108,7 +108,7 @@ fn every_kind_of_fault_is_reported_if_it_never_began() {
     for begins in ["at = '1 min'", "when = 'count(failed) > 0'"] {
         let text = input("smallest") + &faults.map(|fault| format!("[[fault]]\n{fault}\n{begins}\n")).concat();
         let (code, output) = run_bytes(text.as_bytes(), "");
-        assert_eq!((code, output.matches("warning: fault ").count()), (0, faults.len()), "{output}");
+        assert_eq!((code, output.matches("steplog: fault ").count()), (1, faults.len()), "{output}");
         assert!(output.contains("8 of 8 faults never began"), "{output}");
     }
 }

@@ -46,7 +46,7 @@ fn facts_that_do_not_declare_the_chosen_values_are_marked() {
             .any(|line| line.starts_with(" lost ") && line.ends_with("not judged")),
         "{stdout}"
     );
-    assert!(stdout.contains("no structural fact is declared for these knob values"), "{stdout}");
+    assert!(stdout.contains("NOT CHECKED: no structural fact is declared for these knob values"), "{stdout}");
 }
 
 #[test]

@@ -149,8 +149,9 @@ fn an_unsupported_run_mode_exits_3_with_the_reason() {
 #[test]
 fn until_stops_early_and_checks_no_facts() {
     let output = steplog(&["run", "acks-0", "--until", "3.2s", "--json"]);
-    assert_eq!(output.status.code(), Some(0));
+    assert_eq!(output.status.code(), Some(1));
     let report = json(&output);
+    assert_eq!((&report["ok"], &report["verdict"]), (&false.into(), &"incomplete".into()));
     assert!(
         (3_100..=3_200).contains(&report["elapsed_virtual_ms"].as_u64().unwrap()),
         "{}",

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use steplog::experiment::RunVerdict;
 use steplog::native::experiment;
 use steplog::view::session::{ChallengeState, Session};
 
@@ -58,6 +59,57 @@ fn the_page_and_explain_report_a_run_that_the_time_limit_cut_off() {
     assert_eq!(checks.facts[0].holds, None);
     assert_eq!(checks.failures, ["P0: it did not finish within the time limit of 600 s"]);
     assert_exit("explain", &text, 1, "did not finish within the time limit");
+}
+
+#[test]
+fn a_run_whose_fault_never_began_is_incomplete_everywhere() {
+    let lab = |keys: &str| {
+        let fault = format!("fault = [{{ kind = 'kill', node = 1, when = 'count(failed) > 0'{keys} }}]");
+        file(&["await send(t, v)"], &format!("{fault}\n{}", fact("count(ok)", 1)))
+    };
+    let checks = |text: &str| {
+        let mut session = session(text);
+        session.work(&mut || false).unwrap();
+        session.checks().unwrap()
+    };
+
+    let missed = checks(&lab(""));
+    assert_eq!((missed.verdict, missed.facts[0].holds), (Some(RunVerdict::Incomplete), None));
+    assert_eq!(missed.failures, ["fault 1 of the lab never began, so the program has not met it"]);
+    assert_exit("run", &lab(""), 1, "INCOMPLETE: no fact can hold without its faults; 1 of 1 faults never began");
+    assert_exit("run --json", &lab(""), 1, r#""ok":false,"verdict":"incomplete""#);
+    assert_exit("simulate --seeds 2", &lab(""), 1, "0 passed, 0 failed, 2 incomplete");
+
+    let optional = lab(", optional = true");
+    assert_eq!(checks(&optional).verdict, Some(RunVerdict::Passed));
+    assert_exit("run", &optional, 0, "1 of 1 structural facts hold");
+    assert_exit("simulate --seeds 2", &optional, 0, "2 passed, 0 failed\n");
+}
+
+#[test]
+fn until_is_incomplete_only_if_something_was_left_to_check() {
+    assert_exit("run --until 1s", &file(&["wait 2 s"], &fact("count(ok)", 1)), 1, "INCOMPLETE: stopped by --until");
+    assert_exit("run --json --until 1s", &file(&["wait 2 s"], ""), 0, r#""verdict":"not-checked""#);
+}
+
+#[test]
+fn simulate_finds_a_lost_transaction_in_any_file_and_names_what_it_cannot_check() {
+    // With transaction.version 1, an abort that arrives late ends the producer's next transaction.
+    let text = |version: i16| {
+        format!(
+            "cluster.features = {{ 'transaction.version' = {version} }}
+            topic = [{{ name = 'orders' }}]
+            fault = [{{ kind = 'frame', client = 'P', node = 1, api = 'EndTxn', action = 'hold', for = '2 s' }}]
+            [[client]]
+            name = 'P'
+            kind = 'producer'
+            config = {{ 'transactional.id' = 'p', 'request.timeout.ms' = 1000 }}
+            program = '''\ninit_transactions\nbegin_transaction\nawait send(orders, a)\nabort_transaction\n\
+            begin_transaction\nawait send(orders, b)\nwait 2 s\nawait send(orders, c)\ncommit_transaction'''"
+        )
+    };
+    assert_exit("simulate --seeds 1", &text(1), 1, "lost write: P committed offset 2, which cannot be read");
+    assert_exit("simulate --seeds 1", &text(2), 0, "not checked: each input has exactly one output\n1 passed");
 }
 
 #[test]

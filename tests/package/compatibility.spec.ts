@@ -51,7 +51,9 @@ for (const release of RELEASES) {
     }
     for (const { arguments: line, exit, fields, files = [], json } of released.commands) {
       const { status, stdout, stderr } = await steplog(directory, ...words(line));
-      expect(status, `${line}\n${stderr}`).toBe(exit);
+      // This run is incomplete, and so no longer exits with 0. CHANGELOG.md has the change.
+      const isStoppedBeforeItsFacts = line === "run acks-and-failover --until 1ms --json";
+      expect(status, `${line}\n${stderr}`).toBe(isStoppedBeforeItsFacts ? 1 : exit);
       if (fields.length > 0) expect(jsonFields(JSON.parse(stdout)), line).toEqual(expect.arrayContaining(fields));
       if (json) expect(JSON.parse(stdout), line).toMatchObject(json);
       for (const file of files) expect(existsSync(join(directory, file)), `${line}: ${file}`).toBe(true);

@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use crate::experiment::RunVerdict;
 use crate::history::story::numbers::{Numbers, UNUSED, named, optional};
 use crate::session::{self as typed, FactView, Session, SessionError, ViolationEvent};
 
@@ -9,6 +10,9 @@ use crate::session::{self as typed, FactView, Session, SessionError, ViolationEv
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Checks {
+    /// `None` until the run has ended.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub verdict: Option<RunVerdict>,
     pub facts: Vec<FactView>,
     /// The violations in the events computed so far.
     pub violations: Vec<Violation>,
@@ -60,8 +64,9 @@ fn released(typed::Violation { event, us, partition, what, node }: typed::Violat
 
 impl Session {
     pub fn checks(&self) -> Result<Checks, SessionError> {
-        let typed::Checks { facts, violations, failures } = self.check_results()?;
+        let typed::Checks { verdict, facts, violations, failures } = self.check_results()?;
         Ok(Checks {
+            verdict,
             facts,
             violations: violations.into_iter().map(released).collect(),
             failures: failures.iter().map(ToString::to_string).collect(),

@@ -15,11 +15,10 @@ use serde::{Deserialize, Serialize};
 
 use super::exercise::Exercise;
 use super::reader::{FileError, ReadError};
-use super::{Client, ClientKind, Direction, Experiment, Party, Report, Text};
+use super::{Client, ClientKind, Direction, Experiment, Party, Text};
 use crate::message::{Argument, Message, message};
 use crate::node::TopicPartition;
 use crate::ordered::BTreeMap;
-use crate::script::Measures;
 use crate::script::expression::{Expr, Value};
 use crate::script::program::{ConsumerCall, StatementKind};
 
@@ -77,6 +76,8 @@ pub struct Variant {
     pub experiment: Experiment,
     /// The facts whose expected value does not apply to these choices.
     pub unjudged: Vec<String>,
+    /// The indexes of the faults with `optional = true`. A run is complete without them.
+    pub(crate) optional_faults: Vec<usize>,
     pub presentation: Presentation,
 }
 
@@ -422,23 +423,16 @@ impl From<Experiment> for Lesson {
             about: experiment.about.clone(),
             full_size: None,
             knobs: Vec::new(),
-            variants: vec![Variant { choices: BTreeMap::new(), experiment, unjudged: Vec::new(), presentation }],
+            variants: vec![Variant {
+                choices: BTreeMap::new(),
+                experiment,
+                unjudged: Vec::new(),
+                optional_faults: Vec::new(),
+                presentation,
+            }],
             warnings: Vec::new(),
             chinese_warnings: Vec::new(),
         }
-    }
-}
-
-impl Variant {
-    /// The report of a run of this variant, without the verdicts on facts that do not apply to it.
-    pub fn report(&self, mut report: Report, measures: &Measures) -> Report {
-        for fact in &mut report.facts {
-            if self.unjudged.contains(&fact.name) {
-                fact.holds = None;
-            }
-        }
-        report.ok = measures.failures.is_empty() && report.facts.iter().all(|fact| fact.holds != Some(false));
-        report
     }
 }
 

@@ -57,7 +57,7 @@ pub use self::{
         Anchor, Bar, CellText, Challenge, Choice, ConsoleSetup, Counter, DecodeLessonError, FilesFocus, Fragment, Knob,
         KnobValue, Narration, NarrationStep, Prediction, Presentation, Tab,
     },
-    report::Ran,
+    report::{Ran, RunVerdict},
     schema::*,
 };
 

@@ -1,6 +1,8 @@
 //! The result of a run: each fact's value, its expected value, and whether it holds.
 
-use super::{Expected, Experiment, Fact, FactKind, RunMode};
+use serde::Serialize;
+
+use super::{Expected, Experiment, Fact, FactKind, RunMode, Variant};
 use crate::node::Duration;
 use crate::script::Measures;
 use crate::script::expression::{Ids, Value};
@@ -13,7 +15,8 @@ pub struct Report {
     pub seed: u64,
     /// The run mode. The field keeps its released name.
     pub place: RunMode,
-    /// No program failed, and every structural fact that was checked holds.
+    /// No program failed, and every structural fact that was checked holds. After [`Variant::report`], it is also false
+    /// for an incomplete run.
     pub ok: bool,
     /// The hash of the run's trace, or 0 if no trace is kept. One seed gives the same hash in the `page` and `run`
     /// modes.
@@ -47,6 +50,62 @@ pub struct Ran {
     pub elapsed: Duration,
     /// False for a run that was stopped early on purpose. Its facts are not checked.
     pub judged: bool,
+}
+
+/// What a run has shown about its experiment. `steplog run`, `steplog check` and the page all use this one rule.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "kebab-case")]
+#[non_exhaustive]
+pub enum RunVerdict {
+    /// Every fault began, and every structural fact for these knob values holds. There is at least one.
+    Passed,
+    /// A program failed, or a structural fact does not hold.
+    Failed,
+    /// A fault never began, or the run was stopped before its facts could be checked.
+    Incomplete,
+    /// Nothing went wrong, but no structural fact applies to this run.
+    NotChecked,
+}
+
+impl Variant {
+    /// The verdict on a run of this variant. `report` comes from [`Variant::report`].
+    pub(crate) fn verdict(&self, report: &Report, measures: &Measures) -> RunVerdict {
+        let applies = |fact: &&Judged| fact.kind == FactKind::Structural && !self.unjudged.contains(&fact.name);
+        let results: Vec<Option<bool>> = report.facts.iter().filter(applies).map(|fact| fact.holds).collect();
+
+        if !measures.failures.is_empty() || results.contains(&Some(false)) {
+            RunVerdict::Failed
+        } else if !self.missed_faults(measures).is_empty() || results.contains(&None) {
+            RunVerdict::Incomplete
+        } else if results.is_empty() {
+            RunVerdict::NotChecked
+        } else {
+            RunVerdict::Passed
+        }
+    }
+
+    /// The report of a run of this variant, without the verdicts on facts that do not apply to it. If a fault never
+    /// began, no fact counts as holding, because it may hold for that reason alone.
+    pub fn report(&self, mut report: Report, measures: &Measures) -> Report {
+        let lacks_a_fault = !self.missed_faults(measures).is_empty();
+        for fact in &mut report.facts {
+            let is_inconclusive = lacks_a_fault && fact.holds == Some(true);
+            if is_inconclusive || self.unjudged.contains(&fact.name) {
+                fact.holds = None;
+            }
+        }
+        report.ok = matches!(self.verdict(&report, measures), RunVerdict::Passed | RunVerdict::NotChecked);
+        report
+    }
+
+    /// The indexes of the faults that must begin, and have not.
+    pub(crate) fn missed_faults(&self, measures: &Measures) -> Vec<usize> {
+        let required = (0..self.experiment.faults.len()).filter(|index| !self.optional_faults.contains(index));
+        required
+            .filter(|index| !measures.fault_at.contains_key(index))
+            .collect()
+    }
 }
 
 impl Report {

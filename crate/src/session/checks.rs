@@ -7,7 +7,7 @@
 use serde::Serialize;
 
 use super::{Session, SessionError};
-use crate::experiment::{Expected, Fact, FactKind, Judged, RunMode, Text};
+use crate::experiment::{Expected, Fact, FactKind, Judged, RunMode, RunVerdict, Text};
 use crate::history::run::Run;
 use crate::message::{Message, message};
 use crate::script::expression::Value;
@@ -20,11 +20,14 @@ const UNSAFE_INTEGER_MIN: u64 = 1 << 53;
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct Checks {
+    /// `None` until the run has ended. A run that the reader has changed is not checked.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub verdict: Option<RunVerdict>,
     pub facts: Vec<FactView>,
     /// The violations in the events computed so far. `failures` covers the same events.
     pub violations: Vec<Violation>,
-    /// The programs that could not continue, or did not finish in time. In a live run, also the faults that never
-    /// began.
+    /// The programs that could not continue, or did not finish in time. At the end of a scripted run, also the
+    /// faults that never began.
     pub failures: Vec<Message>,
 }
 
@@ -56,7 +59,7 @@ pub struct FactView {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub book: Option<FactValue>,
     /// Whether the fact holds. It is judged only at the end of a scripted run without failures, and only if it is a
-    /// structural fact that applies to the knob values.
+    /// structural fact that applies to the knob values. No fact holds if a fault never began.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub holds: Option<bool>,
     /// Where the expected value was recorded: `FILE#POINTER`.
@@ -127,6 +130,15 @@ impl Session {
         let program_failures = run.failures();
         let is_judged = has_ended && program_failures.is_empty() && self.journal().is_scripted();
         let report = self.variant().report(lab.report(RunMode::Page, is_judged), measures);
+        let verdict = if !program_failures.is_empty() {
+            RunVerdict::Failed
+        } else if is_judged {
+            self.variant().verdict(&report, measures)
+        } else {
+            RunVerdict::NotChecked
+        };
+        let verdict = has_ended.then_some(verdict);
+
         let facts = lab.experiment().facts.iter().zip(report.facts);
         let facts = facts
             .map(|(fact, judged)| fact_view(fact, judged, has_ended))
@@ -137,13 +149,9 @@ impl Session {
             .map(|(client, reason)| Message::verbatim(client).with_detail(reason))
             .collect();
 
-        // In a live run, each of the experiment's faults that never began is a failure too.
-        if is_judged && run.is_live() {
-            for index in 0..lab.experiment().faults.len() {
-                if !measures.fault_at.contains_key(&index) {
-                    failures.push(message!("run-fault-missed", number = index + 1));
-                }
-            }
+        if is_judged {
+            let missed = self.variant().missed_faults(measures).into_iter();
+            failures.extend(missed.map(|index| message!("run-fault-missed", number = index + 1)));
         }
 
         let violations = run
@@ -151,7 +159,7 @@ impl Session {
             .violations()
             .map(|(us, violated)| violation(run, us, violated))
             .collect();
-        Ok(Checks { facts, violations, failures })
+        Ok(Checks { verdict, facts, violations, failures })
     }
 }
 

@@ -229,6 +229,7 @@ fn lesson(setup: &Setup) -> Result<Lesson, RunError> {
             choices: BTreeMap::new(),
             experiment,
             unjudged: Vec::new(),
+            optional_faults: Vec::new(),
             presentation: Presentation::default(),
         }],
     })

@@ -79,7 +79,9 @@ fn every_released_flag_exists() {
 fn released_command_lines_keep_their_exit_codes_and_json_fields() {
     for command in released().flat_map(|released| released.commands) {
         let output = steplog(&command.arguments.split(' ').collect::<Vec<_>>());
-        assert_eq!(output.status.code(), Some(command.exit), "{}: {}", command.arguments, stderr(&output));
+        // This run is incomplete, and so no longer exits with 0. CHANGELOG.md has the change.
+        let exit = if command.arguments == "run acks-0 --until 900ms --json" { 1 } else { command.exit };
+        assert_eq!(output.status.code(), Some(exit), "{}: {}", command.arguments, stderr(&output));
         let documents = serde_json::Deserializer::from_slice(&output.stdout)
             .into_iter()
             .map_while(Result::ok);

@@ -14,8 +14,8 @@ export const run: Command = {
   notes: `After an experiment, CHAPTER.md gives the listings that are its clients.
 
 Exit status:
-  0  every structural fact holds
-  1  a fact does not hold, or a program failed or reached the time limit
+  0  every fault began, and every structural fact for these knob values holds
+  1  a fact does not hold, a program failed or reached the time limit, or the run is incomplete
   2  the command line or the file is invalid
   3  the run mode cannot run this experiment; --real and --bootstrap need the native binary
 A Java program exits with its own status, or with 0 if it gets Ctrl-C at --until [default: 10min].`,

@@ -5,7 +5,7 @@
 //! value. An *unjudged* fact has no expected value for the chosen knobs. A fault *begins* when it is injected, and
 //! `Measures::fault_at` has the time of each that has begun, by the fault's index.
 
-use crate::experiment::{ClientKind, Experiment, Fault, FaultKind, Report, Variant, When};
+use crate::experiment::{ClientKind, Experiment, Fault, FaultKind, Report, RunVerdict, Variant, When};
 use crate::message::{Message, message};
 use crate::node::{AdminCommand, Duration};
 use crate::runner::Unfinished;
@@ -34,7 +34,8 @@ pub struct Run<'a> {
     pub report: Report,
     pub measures: &'a Measures,
     pub ending: Ending,
-    /// Why the run failed, other than by a fact.
+    pub verdict: RunVerdict,
+    /// Why the run failed or is incomplete, other than by a fact.
     pub errors: Vec<Message>,
     /// Likely mistakes. They do not change the exit status.
     pub warnings: Vec<Message>,
@@ -72,11 +73,6 @@ impl<'a> Run<'a> {
             }
         }
 
-        // After `--until`, it is normal that later faults have not begun.
-        if ending != Ending::Stopped {
-            warnings.extend(missed_faults(experiment, measures, report.elapsed));
-        }
-
         // The remaining warnings are only for a run in which every program has finished without an error.
         if ending == Ending::Ended && errors.is_empty() {
             for program in &experiment.programs {
@@ -86,8 +82,14 @@ impl<'a> Run<'a> {
             warnings.extend(fact_warnings(variant, &report, measures));
         }
 
+        let verdict = if errors.is_empty() { variant.verdict(&report, measures) } else { RunVerdict::Failed };
         report.ok &= errors.is_empty();
-        Run { variant, report, measures, ending, errors, warnings }
+
+        // After `--until`, later faults have not begun because the run was stopped.
+        if ending != Ending::Stopped {
+            errors.extend(missed_faults(variant, measures, report.elapsed));
+        }
+        Run { variant, report, measures, ending, verdict, errors, warnings }
     }
 }
 
@@ -97,15 +99,17 @@ fn suggested_limit_s(limit: Duration) -> u64 {
     limit_s.saturating_mul(SUGGESTED_LIMIT_FACTOR)
 }
 
-/// A warning for each fault that never began in a run that lasted for `elapsed`.
-fn missed_faults(experiment: &Experiment, measures: &Measures, elapsed: Duration) -> Vec<Message> {
-    let mut warnings = Vec::new();
-    for (index, fault) in experiment.faults.iter().enumerate() {
-        if !measures.fault_at.contains_key(&index) {
-            warnings.push(message!("report-fault-missed", number = index + 1, why = why_not_begun(fault, elapsed)));
-        }
-    }
-    warnings
+/// A message for each fault that never began in a run that lasted for `elapsed`.
+fn missed_faults(variant: &Variant, measures: &Measures, elapsed: Duration) -> Vec<Message> {
+    let explain = |index: usize| {
+        let why = why_not_begun(variant.experiment.faults.get(index)?, elapsed);
+        Some(message!("report-fault-missed", number = index + 1, why))
+    };
+    variant
+        .missed_faults(measures)
+        .into_iter()
+        .filter_map(explain)
+        .collect()
 }
 
 /// The likely reasons why the `unfinished` programs reached the time limit.

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use super::findings::Run;
 use super::trace_hash;
-use crate::experiment::{Expected, Judged};
+use crate::experiment::{Expected, Judged, RunVerdict};
 use crate::ordered::BTreeMap;
 use crate::script::expression::Value;
 
@@ -15,6 +15,7 @@ struct JsonReport<'a> {
     seed: u64,
     place: &'a str,
     ok: bool,
+    verdict: RunVerdict,
     trace_hash: String,
     elapsed_virtual_ms: u64,
     facts: Vec<JsonFact<'a>>,
@@ -62,6 +63,7 @@ pub(super) fn json(run: &Run<'_>) -> String {
         seed: report.seed,
         place: report.place.name(),
         ok: report.ok,
+        verdict: run.verdict,
         trace_hash: trace_hash(report),
         elapsed_virtual_ms: report.elapsed.as_ms(),
         facts: report.facts.iter().map(fact).collect(),

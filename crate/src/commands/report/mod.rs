@@ -25,7 +25,7 @@ use crate::sim::NoTrace;
 pub(crate) struct RunOptions {
     /// A seed that replaces the experiment's seed.
     pub seed: Option<u64>,
-    /// Stops the run without failing it. It replaces `time_limit`.
+    /// Stops the run, which is then incomplete if it has facts or faults left. It replaces `time_limit`.
     pub until: Option<Duration>,
     pub time_limit: Duration,
     /// Long values and lists are not shortened.

@@ -12,7 +12,7 @@ use super::{Conclusion, trace_hash};
 use crate::commands::file_text::file_text;
 use crate::commands::output::escape_controls;
 use crate::commands::table;
-use crate::experiment::{Expected, Experiment, Fact, FactKind, Judged, RunMode};
+use crate::experiment::{Expected, Experiment, Fact, FactKind, Judged, RunMode, RunVerdict};
 use crate::message::{Language, message};
 use crate::ordered::BTreeMap;
 use crate::script::Measures;
@@ -320,12 +320,19 @@ fn summary(run: &Run<'_>) -> String {
         .filter(|fact| variant.unjudged.contains(&fact.name))
         .count();
 
+    let missed = variant.missed_faults(measures).len();
+    let is_incomplete = run.verdict == RunVerdict::Incomplete;
     let facts = match run.ending {
         Ending::TimedOut(_) => "FAILED: cut off at the time limit, so no fact was checked".to_string(),
+        Ending::Stopped if is_incomplete => "INCOMPLETE: stopped by --until, so no fact was checked".to_string(),
         Ending::Stopped => "stopped by --until, so no fact was checked".to_string(),
+        _ if is_incomplete => "INCOMPLETE: no fact can hold without its faults".to_string(),
+        // Only the facts that do not hold have a result then.
+        _ if missed > 0 && checked > 0 => format!("FAILED: {checked} of the structural facts did not hold"),
+        _ if missed > 0 => "no fact was checked".to_string(),
         _ if report.facts.is_empty() => "this experiment has no facts to check".to_string(),
         _ if checked == 0 && skipped == 0 => "this experiment has only timing facts, which are not checked".to_string(),
-        _ if checked == 0 => "no structural fact is declared for these knob values".to_string(),
+        _ if checked == 0 => "NOT CHECKED: no structural fact is declared for these knob values".to_string(),
         _ if skipped == 0 => format!("{held} of {checked} structural facts hold"),
         _ => format!("{held} of {checked} structural facts hold, {skipped} not judged for these knob values"),
     };
@@ -336,9 +343,8 @@ fn summary(run: &Run<'_>) -> String {
     }
     parts.push(facts);
 
-    let faults = variant.experiment.faults.len();
-    if run.ending == Ending::Ended && measures.fault_at.len() < faults {
-        parts.push(format!("{} of {faults} faults never began", faults - measures.fault_at.len()));
+    if run.ending == Ending::Ended && missed > 0 {
+        parts.push(format!("{missed} of {} faults never began", variant.experiment.faults.len()));
     }
     if report.trace_hash != 0 {
         parts.push(format!("trace {}", trace_hash(report)));

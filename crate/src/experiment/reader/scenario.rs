@@ -86,7 +86,7 @@ impl<'a> Reader<'a> {
         programs.extend(clients.java_programs);
         add_program_outputs(&mut names, &programs, script_count);
 
-        let faults = self.faults(fault_sections, &names, &cluster.nodes, &programs);
+        let (faults, optional_faults) = self.faults(fault_sections, &names, &cluster.nodes, &programs);
         let (facts, unjudged) = self.facts(&mut root, &names);
 
         let (places, left_out) = self.run_modes(&mut root, &cluster);
@@ -127,27 +127,32 @@ impl<'a> Reader<'a> {
         }
 
         let presentation = Presentation { labels: clients.labels, ..present(&experiment, &names) };
-        Variant { choices: self.choices.clone(), experiment, unjudged, presentation }
+        Variant { choices: self.choices.clone(), experiment, unjudged, optional_faults, presentation }
     }
 
-    /// The valid faults. Warns of a condition that cannot become true.
+    /// The valid faults, and the indexes of the optional ones. Warns of a condition that cannot become true.
     fn faults(
         &self,
         sections: Vec<Section<'a>>,
         names: &Names<'_>,
         nodes: &[ServerNode],
         programs: &[Program],
-    ) -> Vec<Fault> {
+    ) -> (Vec<Fault>, Vec<usize>) {
         let mut faults = Vec::new();
-        for section in sections {
+        let mut optional = Vec::new();
+        for mut section in sections {
             let byte = section.byte;
+            let is_optional = self.source.recover(section.boolean("optional", false)) == Some(true);
             let Some(fault) = self.source.recover(self.fault(section, names, nodes, programs)) else { continue };
             if let Some(warning) = conditions_of(&fault).find_map(|condition| condition.never_holds(programs)) {
                 self.source.warn(self.source.error_at(byte, warning));
             }
+            if is_optional {
+                optional.push(faults.len());
+            }
             faults.push(fault);
         }
-        faults
+        (faults, optional)
     }
 
     /// Reads `[focus]`, which has the nodes, topics and APIs that the page shows by default.

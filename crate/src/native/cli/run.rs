@@ -8,7 +8,7 @@ use super::knobs::Knobs;
 use super::run_java::is_java_file;
 use super::{Outcome, print_output, remark};
 use crate::commands::input_kind::InputKind;
-use crate::commands::java_run::{client_listings, refuse_invented_topics};
+use crate::commands::java_run::client_listings;
 use crate::commands::output::escape_controls;
 use crate::commands::report::{self, RunOptions, RunResults};
 use crate::commands::topic_option::parse_topic;
@@ -29,8 +29,8 @@ Examples:
   steplog run Producer.java Consumer.java       Java programs, on a simulated broker
 
 Exit status:
-  0  every structural fact holds
-  1  a fact does not hold, or a program failed or reached the time limit
+  0  every fault began, and every structural fact for these knob values holds
+  1  a fact does not hold, a program failed or reached the time limit, or the run is incomplete
   2  the command line or the file is invalid
   3  the run mode cannot run this experiment
 A Java program exits with its own status, or with 0 if --until stops it.
@@ -96,10 +96,6 @@ impl Arguments {
     /// The chosen variant of the experiment, with the Java files as the programs of its clients.
     fn variant(&self) -> Result<Variant, Message> {
         let files = experiment::compile_java(&self.more, &[], self.lang)?;
-        if self.bootstrap.is_some() {
-            refuse_invented_topics(&files)?;
-        }
-
         let (listings, notes) = if files.is_empty() { Default::default() } else { client_listings(files)? };
         for note in &notes {
             remark(&escape_controls(&note.text(self.lang)));

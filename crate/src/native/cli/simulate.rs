@@ -1,5 +1,6 @@
 //! `steplog simulate`: runs random workloads under random faults for a range of seeds, on all cores.
 
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
@@ -7,9 +8,10 @@ use std::sync::{Arc, Mutex};
 use indicatif::{ProgressBar, ProgressStyle};
 
 use super::{Outcome, print};
+use crate::experiment::Variant;
 use crate::message::Argument;
 use crate::native::experiment;
-use crate::native::simulation::{EventLog, Failure, read, run, watch_and_log, write};
+use crate::native::simulation::{EventLog, Failure, read, run, unchecked_guarantees, watch_and_log, write};
 use crate::node::{Rule, RuleText};
 
 const SEEDS_DEFAULT: u64 = 200;
@@ -52,6 +54,8 @@ fn rule_named(name: &str) -> Result<Rule, String> {
 struct Tally {
     passed: u64,
     failed: u64,
+    /// The seeds in which a fault of the given experiment never began.
+    incomplete: u64,
 }
 
 pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
@@ -62,26 +66,22 @@ pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
 
     let is_disabled = |text: &&RuleText| arguments.each_rule || Some(text.rule) == arguments.without;
     let rules: Vec<&RuleText> = Rule::ALL.iter().filter(is_disabled).collect();
-    let Tally { passed, failed } = if rules.is_empty() || arguments.trace.is_some() {
+    let Tally { passed, failed, incomplete } = if rules.is_empty() || arguments.trace.is_some() {
         run_seeds(&arguments)?
     } else {
         check_rules(&rules, seed_range(arguments.from, arguments.seeds.unwrap_or(SEEDS_PER_RULE))?)
     };
 
-    print(&format!("{passed} passed, {failed} failed\n"));
-    if failed == 0 { Ok(()) } else { Err(Outcome::Failed(String::new())) }
+    let rest = if incomplete > 0 { format!(", {incomplete} incomplete") } else { String::new() };
+    print(&format!("{passed} passed, {failed} failed{rest}\n"));
+    if failed == 0 && incomplete == 0 { Ok(()) } else { Err(Outcome::Failed(String::new())) }
 }
 
 /// Runs the given experiment, or a random workload, with each seed. Prints every failure.
 fn run_seeds(arguments: &Arguments) -> Result<Tally, Outcome> {
     let Arguments { without, trace, .. } = *arguments;
-    let given = match &arguments.experiment {
-        Some(name) => {
-            let found = experiment::find(name).map_err(|error| experiment::explain_failure(name, error.to_message()));
-            Some(Arc::new(found.map_err(Outcome::wrong)?))
-        }
-        None => None,
-    };
+    let variant = arguments.experiment.as_deref().map(default_variant).transpose()?;
+    let given = variant.as_ref().map(|variant| Arc::new(variant.experiment.clone()));
     let is_random = given.is_none() && without.is_none();
 
     let (from, seeds) = match trace {
@@ -93,6 +93,7 @@ fn run_seeds(arguments: &Arguments) -> Result<Tally, Outcome> {
     let progress = if trace.is_some() { ProgressBar::hidden() } else { progress_bar(seeds, String::new()) };
 
     let failed = AtomicU64::new(0);
+    let incomplete = AtomicU64::new(0);
     on_all_cores(range, |seed| {
         let experiment = match &given {
             Some(experiment) => Ok(Arc::clone(experiment)),
@@ -100,20 +101,47 @@ fn run_seeds(arguments: &Arguments) -> Result<Tally, Outcome> {
         };
         let outcome = experiment.and_then(|experiment| watch_and_log(experiment, Some(seed), log));
         progress.inc(1);
-        if let Err(failure) = outcome {
-            progress.suspend(|| print_failure(seed, &failure, is_random));
-            failed.fetch_add(1, Ordering::Relaxed);
+        match outcome {
+            Err(failure) => {
+                progress.suspend(|| print_failure(seed, &failure, is_random));
+                failed.fetch_add(1, Ordering::Relaxed);
+            }
+            Ok(measures) => {
+                // A generated workload has many random faults, and claims nothing about any one of them.
+                let missed = variant
+                    .as_ref()
+                    .map_or_else(Vec::new, |variant| variant.missed_faults(&measures));
+                if !missed.is_empty() {
+                    progress.suspend(|| print_missed_faults(seed, &missed));
+                    incomplete.fetch_add(1, Ordering::Relaxed);
+                }
+            }
         }
     });
     progress.finish_and_clear();
 
+    for guarantee in given.iter().flat_map(|experiment| unchecked_guarantees(experiment)) {
+        print(&format!("not checked: {guarantee}\n"));
+    }
+
     let failed = failed.into_inner();
-    Ok(Tally { passed: seeds.saturating_sub(failed), failed })
+    let incomplete = incomplete.into_inner();
+    Ok(Tally { passed: seeds.saturating_sub(failed + incomplete), failed, incomplete })
+}
+
+/// The experiment with the default value of each knob.
+fn default_variant(name: &str) -> Result<Variant, Outcome> {
+    let wrong = |error: &dyn Argument| Outcome::wrong(experiment::explain_failure(name, error.to_message()));
+    let lesson = experiment::find_lesson(name).map_err(|error| wrong(&error))?;
+    lesson
+        .variant(&BTreeMap::new())
+        .cloned()
+        .map_err(|error| wrong(&error))
 }
 
 /// Disables each rule in turn. A rule passes if one of the seeds then violates its guarantee.
 fn check_rules(rules: &[&RuleText], seeds: RangeInclusive<u64>) -> Tally {
-    let mut tally = Tally { passed: 0, failed: 0 };
+    let mut tally = Tally { passed: 0, failed: 0, incomplete: 0 };
     for rule in rules {
         let violation = first_violation(rule, seeds.clone());
         let RuleText { name, source, meaning, breaks, .. } = rule;
@@ -149,6 +177,12 @@ fn progress_bar(seeds: u64, message: String) -> ProgressBar {
 fn print_failure(seed: u64, failure: &Failure, is_random: bool) {
     let open = if is_random { open_command(&seed.to_string()) } else { String::new() };
     print(&format!("seed {seed}: {failure}\n{open}"));
+}
+
+fn print_missed_faults(seed: u64, indexes: &[usize]) {
+    for index in indexes {
+        print(&format!("seed {seed}: incomplete: fault {} never began\n", index + 1));
+    }
 }
 
 fn open_command(arguments: &str) -> String {

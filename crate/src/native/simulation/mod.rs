@@ -3,6 +3,7 @@
 //! A run may also disable one protocol rule, to show that the checks notice. Its result is the first failure, if any.
 //! The simulator is deterministic, so a failing seed fails again, here and in the page.
 
+mod coverage;
 mod event_log;
 mod history;
 mod in_sync;
@@ -16,11 +17,13 @@ use crate::experiment::{Experiment, RunMode};
 use crate::lab::Lab;
 use crate::node::{Duration, Invariant, Rule, TopicPartition};
 use crate::ordered::BTreeMap;
+use crate::script::Measures;
 use crate::sim::{self, Event, InvariantViolation, Invariants, Replayable};
 
 use history::History;
 use in_sync::{InSync, Unsafe};
 
+pub(crate) use coverage::unchecked_guarantees;
 pub use history::Violation;
 pub use scenario::write;
 
@@ -202,14 +205,15 @@ pub(crate) fn read(seed: u64, text: &str) -> Result<Arc<Experiment>, Failure> {
 
 /// Runs any experiment to its end or to the first violation. `seed` overrides the experiment's own.
 pub fn watch(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<(), Failure> {
-    watch_and_log(experiment, seed, None)
+    watch_and_log(experiment, seed, None).map(|_| ())
 }
 
+/// Like [`watch`]. A run without a violation returns what its programs have measured.
 pub(crate) fn watch_and_log(
     experiment: Arc<Experiment>,
     seed: Option<u64>,
     log: Option<EventLog>,
-) -> Result<(), Failure> {
+) -> Result<Measures, Failure> {
     let stuck = |error: &dyn std::fmt::Display| Failure::Stuck(error.to_string());
     let mut lab = Lab::new(experiment, seed).map_err(|error| stuck(&error))?;
     let mut checker = Checker::new(&lab, log);
@@ -236,7 +240,7 @@ pub(crate) fn watch_and_log(
     let report = lab.report(RunMode::Run, /* judged */ true);
     match report.facts.iter().find(|fact| fact.holds == Some(false)) {
         Some(fact) => Err(Failure::Fact(format!("{} is {:?}", fact.name, fact.value))),
-        None => Ok(()),
+        None => Ok(lab.programs().measures().clone()),
     }
 }
 

@@ -12,6 +12,7 @@
 mod cleanup;
 mod commits;
 mod exactly_once;
+mod markers;
 mod ownership;
 mod polls;
 mod share;
@@ -27,7 +28,7 @@ use crate::lab::Lab;
 use crate::node::{
     CallId, Command, Duration, EffectKind, GroupState, Input, Instant, Invariant, Note, Reply, TopicPartition,
 };
-use crate::ordered::BTreeMap;
+use crate::ordered::{BTreeMap, BTreeSet};
 use crate::server::Server;
 use crate::sim::{EPOCH_MS, Event, EventKind, Invariants, ProcessId, Replayable};
 
@@ -67,6 +68,8 @@ struct Call<'a> {
 
 /// Selects the partitions to which the guarantees apply: those of topics that were never deleted.
 type Scope<'a> = &'a dyn Fn(&TopicPartition) -> bool;
+
+type AbortedOffsets<'a> = BTreeMap<&'a TopicPartition, BTreeSet<i64>>;
 
 #[derive(Default)]
 struct Checkers {
@@ -111,17 +114,20 @@ impl Checkers {
         results.into_iter().filter_map(Result::err)
     }
 
-    /// The checks that need the auditor's complete read.
-    fn audit(&self, scope: Scope<'_>) -> impl Iterator<Item = Violation> + use<> {
+    /// The checks at the end of a run. `aborted` has the offsets that each partition's leader has marked as aborted.
+    fn audit(&self, aborted: &AbortedOffsets<'_>, scope: Scope<'_>) -> impl Iterator<Item = Violation> + use<> {
         let pipeline = self.exactly_once.as_ref().and_then(|pipeline| pipeline.audit().err());
-        self.transactions.audit(scope).err().into_iter().chain(pipeline)
+        self.transactions
+            .audit(aborted, scope)
+            .err()
+            .into_iter()
+            .chain(pipeline)
     }
 }
 
 #[derive(Default)]
 pub(super) struct History {
     checkers: Checkers,
-    has_auditor: bool,
     clients: BTreeMap<ProcessId, Client>,
     /// Each call's command, with the ordinal of the event in which it started.
     calls: BTreeMap<(ProcessId, CallId), (u64, Command)>,
@@ -139,7 +145,7 @@ impl History {
             .map(cleanup::Expiry::new);
 
         let checkers = Checkers { expiry, exactly_once: has_pipeline.then(Default::default), ..Checkers::default() };
-        History { checkers, has_auditor, ..History::default() }
+        History { checkers, ..History::default() }
     }
 
     /// Takes the next event, which `logs` has already observed.
@@ -178,9 +184,20 @@ impl History {
         }
 
         found.extend(self.checkers.table.check_reader().err());
-        if self.has_auditor {
-            found.extend(self.checkers.audit(&|partition| logs.covers(partition)));
-        }
+
+        let aborted = self
+            .checkers
+            .transactions
+            .partitions()
+            .into_iter()
+            .filter_map(|partition| {
+                let leader = server(logs.latest_leader(partition)?, lab)?;
+                Some((partition, markers::aborted_offsets(leader, partition)))
+            });
+        found.extend(
+            self.checkers
+                .audit(&aborted.collect(), &|partition| logs.covers(partition)),
+        );
         found
     }
 

@@ -116,7 +116,7 @@ impl Script {
     fn first_violation(self) -> Option<Invariant> {
         self.found
             .into_iter()
-            .chain(self.checkers.audit(&every_partition))
+            .chain(self.checkers.audit(&Default::default(), &every_partition))
             .next()
             .map(|violation| violation.invariant)
     }

@@ -3,12 +3,12 @@
 //!
 //! A producer commits only after all of its sends are acknowledged, so a committed record is identified by its offset.
 //!
-//! Aborted reads are found at each poll. The other two are found at the end, after the *auditor* has read the topics:
-//! it is a read_committed consumer that starts once every transaction has ended.
+//! Aborted reads are found at each poll. The other two are found at the end, from the markers in the leaders' logs. A
+//! generated run also has an *auditor*: a read_committed consumer that starts once every transaction has ended.
 
 use bytes::Bytes;
 
-use super::{AUDITOR, Call, Check, Client, Scope, violation};
+use super::{AUDITOR, AbortedOffsets, Call, Check, Client, Scope, violation};
 use crate::node::{Command, ConsumerRecord, Invariant, ProducerRecord, Reply, TopicPartition, TransactionCommand};
 use crate::ordered::{BTreeMap, BTreeSet};
 
@@ -99,12 +99,24 @@ impl Transactions {
         Ok(())
     }
 
-    /// Checks that the auditor has read all of every transaction that was committed, or that anyone read a part of.
-    pub fn audit(&self, scope: Scope<'_>) -> Check {
+    /// The partitions to which transactions have written.
+    pub fn partitions(&self) -> BTreeSet<&TopicPartition> {
+        self.by_position.keys().map(|(partition, _)| partition).collect()
+    }
+
+    /// Checks that all of a transaction can be read if it was committed, or if anyone read a part of it.
+    pub fn audit(&self, aborted: &AbortedOffsets<'_>, scope: Scope<'_>) -> Check {
+        let is_missing = |partition: &TopicPartition, offset: i64| {
+            let is_aborted = aborted
+                .get(partition)
+                .is_some_and(|offsets| offsets.contains(&offset));
+            is_aborted || self.has_auditor_missed(partition, offset)
+        };
+
         for Transaction { producer, state, acknowledged, read } in &self.all {
             let missing = acknowledged
                 .iter()
-                .find(|(partition, offset)| scope(partition) && self.has_auditor_missed(partition, *offset));
+                .find(|(partition, offset)| scope(partition) && is_missing(partition, *offset));
             let Some((partition, offset)) = missing else { continue };
 
             if let Some((TopicPartition { topic, partition: index }, visible)) = read {
