@@ -10,11 +10,13 @@
 //! A call comes either from a command-line tool or from an [`AdminCommand`].
 
 use super::attempt::{Attempt, Attempted, Failure};
+use super::expiry::{self, Stage};
 use super::outgoing::{Outgoing, Route};
 use crate::client::coordinator::Coordinator;
 use crate::client::network::{Completion, Network, Request, SendOptions, UnsupportedVersion};
 use crate::client::outbox::Outbox;
 use crate::node::{AdminCommand, At, CallId, Duration, EventId, Exception, ExtendedAdminCommand, Instant};
+use crate::wire::ApiKey;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum State {
@@ -24,7 +26,9 @@ enum State {
     Unsent {
         contacted: bool,
     },
-    InFlight,
+    InFlight {
+        node: i32,
+    },
 }
 
 /// Details of timing and of recorded causes that differ between the calls of tools and of commands. They must not be
@@ -69,6 +73,8 @@ pub(super) struct Call {
     deadline: Instant,
     backoff: Duration,
     state: State,
+    /// The number of the current attempt, from 1.
+    tries: u32,
     /// The latest request, which is kept after it has been sent so that it can be repeated.
     request: Option<Outgoing>,
     /// The responses of the current attempt, in the order of their requests.
@@ -96,6 +102,7 @@ impl Call {
             coordinator: None,
             backoff,
             state: State::Due(Instant::ZERO),
+            tries: 1,
             request: None,
             responses: Vec::new(),
         }
@@ -111,6 +118,47 @@ impl Call {
 
     pub fn is_expired(&self, at: At) -> bool {
         self.deadline <= at.now.mono
+    }
+
+    /// What the call throws at its deadline. `method` is its name in Kafka's client.
+    pub fn timeout_exception(&self, method: &str, network: &Network, at: At) -> Exception {
+        let now_ms = at.now.wall_ms;
+        let next_try_ms = now_ms.saturating_add_unsigned(self.backoff.as_ms());
+        let in_flight = Stage::InFlight { now_ms, next_try_ms, tries: self.tries };
+
+        let lookup = self.pending_lookup(network);
+        let stage = match self.state {
+            State::InFlight { .. } => in_flight,
+            // Kafka's client assigns no request to a bootstrap server.
+            _ if network.metadata.nodes().keys().all(|node| *node < 0) => Stage::Unassigned,
+            // Kafka's client repeats a lookup without a backoff, so one is in flight as long as any broker responds.
+            _ if lookup.is_some() && network.is_connected() => in_flight,
+            State::Unsent { contacted: true } => Stage::Connecting,
+            State::Unsent { contacted: false } | State::Due(_) => Stage::Unassigned,
+        };
+
+        let api = lookup.or_else(|| Some(self.request.as_ref()?.body.api()));
+        expiry::exception(method, api, stage)
+    }
+
+    /// The API with which the call is looking for a leader or a coordinator, if it is.
+    fn pending_lookup(&self, network: &Network) -> Option<ApiKey> {
+        let request = self.request.as_ref()?;
+        match &request.route {
+            Route::Leader(partition) if network.metadata.leader(partition).is_none() => Some(ApiKey::METADATA),
+            Route::Coordinator(_) if !self.coordinator.as_ref().is_some_and(Coordinator::is_known) => {
+                Some(ApiKey::FIND_COORDINATOR)
+            }
+            Route::AnyBroker if request.body.api() == ApiKey::FIND_COORDINATOR => Some(ApiKey::FIND_COORDINATOR),
+            _ => None,
+        }
+    }
+
+    /// Closes the connection on which the call's request is in flight, as Kafka's client does at the deadline.
+    pub fn abandon_request(&self, network: &mut Network, outbox: &mut Outbox<'_>) {
+        if let State::InFlight { node } = self.state {
+            network.disconnect(node, outbox);
+        }
     }
 
     pub fn next_timeout(&self) -> Instant {
@@ -164,6 +212,7 @@ impl Call {
     }
 
     fn back_off(&mut self, at: At) {
+        self.tries = self.tries.saturating_add(1);
         self.state = State::Due(self.policy.now(at) + self.backoff.max(self.policy.backoff_min));
     }
 
@@ -250,7 +299,7 @@ impl Call {
             Ok(()) => {}
         }
 
-        self.state = State::InFlight;
+        self.state = State::InFlight { node };
         Ok(())
     }
 }

@@ -8,6 +8,7 @@ mod attempt;
 mod call;
 mod commands;
 mod coordinated;
+mod expiry;
 mod extended;
 mod outgoing;
 pub(crate) mod requests;
@@ -21,7 +22,7 @@ use self::call::Call;
 use super::config::AdminConfig;
 use super::coordinator::CoordinatorKey;
 use super::drive::{Driven, drive};
-use super::exceptions::{illegal_state, timeout};
+use super::exceptions::illegal_state;
 use super::instant;
 use super::metadata::{Metadata, TopicPolicy};
 use super::network::{Completion, Network, Request, UnsupportedVersion};
@@ -90,7 +91,7 @@ impl AdminClient {
             return Some(result);
         }
         if call.is_expired(at) {
-            return Some(Err(timed_out(name)));
+            return Some(Err(call.timeout_exception(name, &self.network, at)));
         }
 
         self.calls.push(call);
@@ -137,7 +138,9 @@ impl AdminClient {
             }
             let Some(command) = &call.command else { return true };
 
-            outbox.reply(&[call.called_by], call.id, Reply::Failed(timed_out(command.name())));
+            let expired = call.timeout_exception(command.name(), &self.network, at);
+            outbox.reply(&[call.called_by], call.id, Reply::Failed(expired));
+            call.abandon_request(&mut self.network, outbox);
             false
         });
     }
@@ -155,10 +158,6 @@ impl AdminClient {
             false
         });
     }
-}
-
-fn timed_out(name: &str) -> Exception {
-    timeout(format!("Timed out waiting for a node assignment. Call: {name}"))
 }
 
 impl Driven for AdminClient {

@@ -35,6 +35,8 @@ pub(super) enum Route {
 
 /// A function that builds a request when it is sent, from the API version and the milliseconds left until the deadline.
 pub(super) trait Body: Send + Sync {
+    fn api(&self) -> ApiKey;
+
     fn send(
         &self,
         network: &mut Network,
@@ -46,6 +48,10 @@ pub(super) trait Body: Send + Sync {
 }
 
 impl<M: Message, F: Fn(i16, i32) -> M + Send + Sync> Body for F {
+    fn api(&self) -> ApiKey {
+        ApiKey(M::SCHEMA.kind.key())
+    }
+
     fn send(
         &self,
         network: &mut Network,
@@ -55,7 +61,7 @@ impl<M: Message, F: Fn(i16, i32) -> M + Send + Sync> Body for F {
         outbox: &mut Outbox<'_>,
     ) -> Result<(), UnsupportedVersion> {
         // These requests name their topics, so they cannot use the later versions that require topic ids.
-        let latest = match ApiKey(M::SCHEMA.kind.key()) {
+        let latest = match self.api() {
             ApiKey::OFFSET_COMMIT | ApiKey::OFFSET_FETCH => LAST_VERSION_BY_NAME,
             ApiKey::FETCH => LAST_FETCH_BY_NAME,
             _ => i16::MAX,

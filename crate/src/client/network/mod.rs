@@ -200,6 +200,13 @@ impl Network {
         self.connections.get(&node).is_none_or(Connection::is_disconnected)
     }
 
+    /// Whether the connection to any node is established.
+    pub fn is_connected(&self) -> bool {
+        self.connections
+            .values()
+            .any(|connection| connection.conn().is_some())
+    }
+
     pub fn has_transactions_v2(&self) -> bool {
         self.transaction_version.level >= 2
     }
