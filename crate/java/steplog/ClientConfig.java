@@ -11,6 +11,7 @@ import org.apache.kafka.common.errors.InterruptException;
 import org.slf4j.LoggerFactory;
 
 public final class ClientConfig {
+    private static final String ASSIGNORS = "partition.assignment.strategy";
     private final String kind;
     private final Map<String, Object> originals, parsed = new HashMap<>();
     private final Map<String, String> forwarded = new LinkedHashMap<>();
@@ -46,14 +47,22 @@ public final class ClientConfig {
             if (Arrays.asList(pluginKeys).contains(name)) parsed.put(name, value);
             else forwarded.put(name, text(value));
         }
+        // Kafka validates all values before its constructor loads a class. Only that constructor wraps its exceptions.
+        Object[] error = Channel.validate(kind, Wire.ofStrings(withKnownAssignor()));
+        RuntimeException failure = error == null ? null : KafkaErrors.of(error);
+        if (failure != null && failure.getCause() == null) throw failure;
         checkClasses("metric.reporters", "common.metrics.JmxReporter", "Class %s cannot be found");
-        checkClasses("partition.assignment.strategy",
+        checkClasses(ASSIGNORS,
             "clients.consumer.(Range|RoundRobin|(Cooperative)?Sticky)Assignor",
             "%s ClassNotFoundException exception occurred");
-        Object[] error = Channel.validate(kind, Wire.ofStrings(forwarded));
-        if (error == null) return;
-        RuntimeException failure = KafkaErrors.of(error);
-        throw failure.getCause() == null ? failure : constructionFailed(kind, failure.getCause());
+        if (failure != null) throw constructionFailed(kind, failure.getCause());
+    }
+    /** The settings to validate. The Rust client would report an unknown assignor as an invalid value. */
+    private Map<String, String> withKnownAssignor() {
+        if (forwarded.getOrDefault(ASSIGNORS, "").isBlank()) return forwarded;
+        Map<String, String> settings = new HashMap<>(forwarded);
+        settings.put(ASSIGNORS, "org.apache.kafka.clients.consumer.RangeAssignor");
+        return settings;
     }
     /** The library lacks the interfaces of these plugins, so only Kafka's own can exist. */
     private void checkClasses(String key, String kafkas, String ifMissing) {
