@@ -69,6 +69,16 @@ impl Coordinator {
         self.lookup_failure.take()
     }
 
+    /// Why a request that waits for the known coordinator fails now, if it does. The connection has just failed, or the
+    /// lookup has named a node whose earlier connection has.
+    pub fn connection_failure(&self, network: &Network, now_ms: i64) -> Option<ErrorCode> {
+        let State::Known { node, contacted } = self.state else { return None };
+        if !network.fails_unsent_requests(node, now_ms) {
+            return None;
+        }
+        Some(if contacted { ErrorCode::NETWORK_EXCEPTION } else { ErrorCode::COORDINATOR_NOT_AVAILABLE })
+    }
+
     /// Returns the coordinator's node id if a request can be sent to it now. Otherwise starts the lookup or the
     /// connection that is missing.
     pub fn ready(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) -> Option<i32> {

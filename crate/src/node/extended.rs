@@ -99,7 +99,8 @@ pub enum ExtendedCommand {
     EnforceRebalance {
         reason: String,
     },
-    /// Ends the current `auto.commit.interval.ms`, so that the next poll commits. No reply.
+    /// Ends the current `auto.commit.interval.ms`, so that the next poll commits. With `group.protocol=consumer`, the
+    /// consumer commits at once. No reply.
     ExpireAutoCommit,
     /// Asks for the fields of the consumer's last InvalidOffsetException, for which [`Exception`] has no room. Reply:
     /// `InvalidOffsets`.

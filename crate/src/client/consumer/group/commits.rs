@@ -7,7 +7,7 @@
 use super::membership::Membership;
 use super::{Context, GroupRequest};
 use crate::client::config::GroupProtocol;
-use crate::client::exceptions::{exception, of_consumer_request, timeout};
+use crate::client::exceptions::{of_consumer_request, timeout};
 use crate::client::group_offsets::{self, LAST_VERSION_BY_NAME, Offsets};
 use crate::client::network::{Completion, SendOptions};
 use crate::client::outbox::Outbox;
@@ -41,7 +41,7 @@ struct Commit {
     sent_generation: Option<i32>,
     /// The end of the retry backoff.
     not_before_ms: i64,
-    /// The timeout to name in the exception if a `commitSync()` times out.
+    /// The timeout to name in the exception if the commit times out.
     timeout_ms: i64,
     deadline_ms: i64,
     called_by: EventId,
@@ -104,7 +104,7 @@ impl Commits {
     pub fn auto_commit(&mut self, kind: CommitKind, deadline_ms: i64, cx: &Context<'_, '_>) {
         let offsets = cx.subscription.positions();
         if cx.config.enable_auto_commit && !offsets.is_empty() {
-            // Only the exception of a `commitSync()` names its timeout.
+            // The exception of an auto-commit reaches nobody, so it needs no timeout to name.
             let timeout_ms = 0;
             self.add(kind, offsets, timeout_ms, deadline_ms, cx.outbox);
         }
@@ -160,7 +160,9 @@ impl Commits {
                 self.finish(id, Ok(()), cx.outbox);
                 continue;
             }
-            if cx.reached(commit.deadline_ms) {
+            // The network times out the request of a `commitAsync()`, which then fails as at any disconnection.
+            let has_deadline = !(is_in_flight && matches!(commit.kind, CommitKind::Async(_)));
+            if has_deadline && cx.reached(commit.deadline_ms) {
                 let expired = commit.timeout_exception();
                 self.finish(id, Err(expired), cx.outbox);
                 continue;
@@ -203,8 +205,8 @@ impl Commits {
         self.finish(id, Err(failure), cx.outbox);
     }
 
-    /// Fails each `commitAsync()` that has waited for a lookup of the coordinator.
-    pub fn fail_unsent_async(&mut self, lookup_failure: &Exception, outbox: &mut Outbox<'_>) {
+    /// Fails each `commitAsync()` that has waited for a lookup of the coordinator, or for the connection to it.
+    pub fn fail_unsent_async(&mut self, cause: &Exception, outbox: &mut Outbox<'_>) {
         let is_unsent_async = |commit: &Commit| {
             matches!(commit.kind, CommitKind::Async(_))
                 && commit.sent_generation.is_none()
@@ -212,7 +214,7 @@ impl Commits {
         };
         let unsent = self.pending.iter().filter(|(_, commit)| is_unsent_async(commit));
         for id in unsent.map(|(id, _)| *id).collect::<Vec<_>>() {
-            self.finish(id, Err(retriable(lookup_failure.clone())), outbox);
+            self.finish(id, Err(retriable(cause.clone())), outbox);
         }
     }
 
@@ -287,12 +289,12 @@ impl Commit {
     }
 
     fn timeout_exception(&self) -> Exception {
+        let timeout_ms = self.timeout_ms;
         if !matches!(self.kind, CommitKind::Sync(_)) {
-            return retriable(exception(ErrorCode::REQUEST_TIMED_OUT));
+            return retriable(timeout(format!("Failed to send request after {timeout_ms} ms.")));
         }
 
         let offsets = group_offsets::display(&self.offsets);
-        let timeout_ms = self.timeout_ms;
         timeout(format!("Timeout of {timeout_ms}ms expired before successfully committing offsets {offsets}"))
     }
 }

@@ -30,7 +30,7 @@ use self::membership::{LeaveRequest, Membership, Step};
 pub(crate) use self::protocol::decode_assignment;
 use self::subscribed::Subscribed;
 use crate::client::config::{GroupConfig, GroupProtocol};
-use crate::client::exceptions::{exception, illegal_state};
+use crate::client::exceptions::{exception, illegal_state, of_consumer_request};
 use crate::client::group_offsets::Offsets;
 use crate::client::logger::Logger;
 use crate::client::metadata::TopicScope;
@@ -133,8 +133,15 @@ impl Group {
         self.commits.next_periodic_ms
     }
 
-    pub fn expire_auto_commit(&mut self, cx: &Context<'_, '_>) {
+    /// Ends the auto-commit interval at the worst moment for the `poll()` that has just returned.
+    ///
+    /// With the consumer protocol, that is during the same `poll()`. Kafka's ApplicationEventProcessor unblocks the
+    /// polling thread before `updateTimerAndMaybeCommit` reads the positions, so the commit can include its records.
+    pub fn expire_auto_commit(&mut self, cx: &mut Context<'_, '_>) {
         self.commits.next_periodic_ms = cx.outbox.now_ms();
+        if cx.config.protocol == GroupProtocol::Consumer {
+            self.commits.auto_commit_if_due(cx);
+        }
     }
 
     pub fn is_active(&self) -> bool {
@@ -383,6 +390,7 @@ impl Group {
             self.fail_commits_without_coordinator(cx);
         }
 
+        self.fail_commits_to_unreachable_coordinator(cx);
         let member = if self.is_subscribed() { Some(&*self.member) } else { None };
         self.commits.send(member, cx);
         self.send_leave(cx);
@@ -401,6 +409,14 @@ impl Group {
         {
             self.commits.fail_unsent_async(&failure, cx.outbox);
         }
+    }
+
+    /// A `commitAsync()` gets only one attempt to connect, because a retry could overwrite a later commit.
+    fn fail_commits_to_unreachable_coordinator(&mut self, cx: &mut Context<'_, '_>) {
+        let Some(error) = cx.coordinator.connection_failure(cx.network, cx.outbox.now_ms()) else { return };
+        // Only the classic consumer checks the connection before it queues the request.
+        let error = if cx.config.protocol == GroupProtocol::Classic { error } else { ErrorCode::NETWORK_EXCEPTION };
+        self.commits.fail_unsent_async(&of_consumer_request(error), cx.outbox);
     }
 
     /// Without a listener, the consumer protocol's background thread gives up lost partitions at once. A later
