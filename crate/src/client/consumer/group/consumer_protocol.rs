@@ -33,8 +33,10 @@ type Assignment = BTreeMap<Uuid, (String, Vec<i32>)>;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum State {
-    /// New, fenced or left. The next `poll()` gives up any partitions and joins.
+    /// New or left. The next `poll()` gives up any partitions and joins.
     Unjoined,
+    /// Removed by the coordinator. Like `Unjoined`, but a consumer also joins between polls once it has no partitions.
+    Fenced,
     Active,
     /// The coordinator rejected the member for good.
     Fatal,
@@ -89,7 +91,7 @@ impl Membership for ConsumerMember {
             State::Active => self.session.reconcile(cx),
             // The member is no longer in the group, so any partitions that it still has are lost.
             _ if !cx.subscription.is_empty() => Some(Step::Release(RebalanceEvent::Lost, cx.subscription.partitions())),
-            State::Unjoined => {
+            State::Unjoined | State::Fenced => {
                 self.state = State::Active;
                 Some(Step::Continue)
             }
@@ -98,6 +100,11 @@ impl Membership for ConsumerMember {
     }
 
     fn send_requests(&mut self, subscribed: &Subscribed, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
+        // `groupMetadata()` then has the new epoch, with which a transaction can commit the offsets of an old poll.
+        if self.state == State::Fenced && cx.subscription.is_empty() && cx.config.protocol == GroupProtocol::Consumer {
+            self.state = State::Active;
+        }
+
         let due_ms = if self.session.must_acknowledge { i64::MIN } else { self.session.next_heartbeat_ms };
         if self.is_active()
             && !self.session.in_flight
@@ -123,7 +130,7 @@ impl Membership for ConsumerMember {
 
         match ErrorCode(response.error_code) {
             ErrorCode::NONE => self.on_heartbeat(response, cx),
-            ErrorCode::FENCED_MEMBER_EPOCH | ErrorCode::UNKNOWN_MEMBER_ID => self.end_session(State::Unjoined),
+            ErrorCode::FENCED_MEMBER_EPOCH | ErrorCode::UNKNOWN_MEMBER_ID => self.end_session(State::Fenced),
             error if error.is_retriable() => {
                 cx.coordinator.on_error(done.node, error);
                 // A full request makes the coordinator repeat an assignment whose response was lost.
@@ -153,6 +160,9 @@ impl Membership for ConsumerMember {
     }
 
     fn leave(&mut self, _: &str, cx: &Context<'_, '_>) -> Option<LeaveRequest> {
+        if self.state == State::Fenced {
+            self.state = State::Unjoined;
+        }
         if !self.is_active() {
             return None;
         }
