@@ -100,12 +100,16 @@ test("check follows links, reads figures, and runs the author's labs and solutio
     ['<step-fact experiment="hello" name="snet"></step-fact>', /snet/],
     ['<step-lab src="false.toml"></step-lab>', /is 1, but must be 2/],
     ['<step-lab src="exercise.toml"></step-lab>', /own solution fails/],
+    ['<step-lab src="ship.toml"></step-lab>'],
+    ['<step-lab src="solved.toml"></step-lab>', /starter already passes/],
   ];
   const exercise = readFileSync(new URL("../fixtures/release-0.4.0/javascript/ship.toml", import.meta.url), "utf8");
   const directory = project({
     "a.md": elements.map(([markup]) => markup).join("\n\n"),
     "货车.toml": KNOB_LAB,
     "false.toml": KNOB_LAB.replace("else = 1", "else = 2"),
+    "ship.toml": exercise,
+    "solved.toml": exercise.replace(/^faults = .*/m, ""),
     "exercise.toml": exercise.replace(/^solution = ("""|'{3})[^]*?\1/m, 'solution = "consumer.poll(Duration.ZERO);"'),
   });
   const { status, stdout, stderr } = await steplog(directory, "check", "a.md", "--json");

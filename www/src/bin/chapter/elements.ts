@@ -1,6 +1,7 @@
 // The part of `steplog check` that checks the elements `<step-lab>`, `<step-link>` and `<step-fact>`.
 //
-// - A lab's own experiment must run without a failure or a false fact. If it is an exercise, its solution must pass.
+// - A lab's own experiment must run without a failure or a false fact. If it is an exercise, its starter must fail,
+//   and its solution must pass.
 // - A link must name knobs, a step, a view and things in the picture that its lab has.
 // - A `<step-fact>` must name a fact of its experiment.
 //
@@ -95,21 +96,18 @@ export class Elements {
   #labProblems(lab: MarkdownTag): string[] {
     return withSession(this.#labs.openLesson(this.#checkable(lab)), (session) => {
       if (!isCustomExperiment(lab)) return [];
-      return session.exercise() ? this.#solutionProblems(session) : this.#runProblems(lab, session);
+      const exercise = session.exercise();
+      return exercise ? this.#exerciseProblems(exercise, session) : this.#runProblems(lab, session);
     });
   }
 
-  #solutionProblems(session: engine.Session): string[] {
+  #exerciseProblems({ starter, solution }: engine.ExerciseView, session: engine.Session): string[] {
     const { language } = this.#labs;
-    const solution = session.exercise()?.solution;
+    const ofStarter = grade(session, starter);
+    if (!ofStarter.failure) return [chapterMessages[language].starterPasses, ofStarter.summary[language]];
     if (!solution) throw new Skipped(chapterMessages[language].noSolution);
 
-    const checker = session.checker(solution);
-    let verdict: engine.Verdict | undefined;
-    while (!verdict) verdict = checker.work(Infinity).verdict;
-    checker.free();
-
-    const { failure } = verdict;
+    const { failure } = grade(session, solution);
     if (!failure) return [];
     const details = [failure.problem, ...failure.causes].map((text) => text[language]);
     return [chapterMessages[language].solutionFails, ...details];
@@ -190,6 +188,15 @@ export class Elements {
       return startChecks(session);
     });
   }
+}
+
+/** Checks a program for the session's exercise. */
+function grade(session: engine.Session, program: string): engine.Verdict {
+  const checker = session.checker(program);
+  let verdict: engine.Verdict | undefined;
+  while (!verdict) verdict = checker.work(Infinity).verdict;
+  checker.free();
+  return verdict;
 }
 
 /** Computes no more than it takes to list the facts. */
