@@ -12,7 +12,7 @@ import { TARGETS } from "./harness/targets.ts";
 import { kcatRecords, kcatRows, readByKcat, topics } from "./kcat.mjs";
 import { LARGE, digest, records } from "./records.mjs";
 import { SUITES, runSuite } from "./suites/index.ts";
-import { toolRows } from "./tools.mjs";
+import { REFERENCE_VERSION, TOOL_VERSIONS, toolRows } from "./tools.mjs";
 
 const MINUTES = 5;
 
@@ -36,8 +36,10 @@ function programRows(client, address, prefix) {
   return read;
 }
 
-const TOOLS = "Kafka's tools";
-const clients = [...Object.keys(ROUND_TRIPS), "kcat", TOOLS];
+const toolsName = (version) => `Kafka's tools ${version}`;
+/** The version of each set of tools, by its name. */
+const TOOLS = new Map(TOOL_VERSIONS.map((version) => [toolsName(version), version]));
+const clients = [...Object.keys(ROUND_TRIPS), "kcat", ...TOOLS.keys()];
 const matches = (name, wanted) => name === wanted || name.startsWith(`${wanted} `);
 const selects = (name) => positionals.length === 0 || positionals.some((wanted) => matches(name, wanted));
 const chosen = clients.filter(selects);
@@ -115,8 +117,8 @@ function take(client, row, address) {
   const { cell, why } = judge(client, row, address);
   if (why) failures.push(`${client}, ${row.what}: ${why.replace(/\s+/g, " ").slice(0, 500)}`);
   else if (cell === "ok") passed += 1;
-  if (client === TOOLS) tools[row.what] = { "Kafka's tools 4.3.0": cell };
-  else (table[row.what] ??= {})[client] = cell;
+  const rows = TOOLS.has(client) ? tools : table;
+  (rows[row.what] ??= {})[client] = cell;
 }
 async function timed(client, where, run) {
   const started = performance.now();
@@ -131,7 +133,7 @@ async function onOneBroker() {
   const broker = await startSteplog({ binary: values.binary, directory, args });
   const rowsOf = (client) => {
     if (client === "kcat") return [...kcatRows(broker.address, { large: LARGE })];
-    if (client === TOOLS) return [...toolRows(broker.address, directory)];
+    if (TOOLS.has(client)) return [...toolRows(broker.address, directory, TOOLS.get(client))];
     return programRows(client, broker.address, prefixOf(client));
   };
   for (const client of chosen)
@@ -144,7 +146,7 @@ async function onOneBroker() {
 }
 
 async function onThreeBrokers() {
-  const others = chosen.filter((client) => client !== TOOLS);
+  const others = chosen.filter((client) => !TOOLS.has(client));
   const cluster = await startCluster({
     binary: values.binary,
     directory: join(temporaryDirectory("clients"), "cluster"),
@@ -157,9 +159,10 @@ async function onThreeBrokers() {
       take(client, await failOver(cluster, `${prefixOf(client)}-failover`, command), cluster.address);
     });
   await cluster.stop();
-  if (chosen.includes(TOOLS))
-    await timed(TOOLS, "three brokers and a controller", async () => {
-      for await (const row of clusterToolRows(values.binary)) take(TOOLS, row);
+  const recordedTools = toolsName(REFERENCE_VERSION);
+  if (chosen.includes(recordedTools))
+    await timed(recordedTools, "three brokers and a controller", async () => {
+      for await (const row of clusterToolRows(values.binary)) take(recordedTools, row);
     });
 }
 
@@ -167,10 +170,10 @@ const runs = (suite, target) => suites.includes(suite) && targets.includes(targe
 if (runs("broker", "broker")) await onOneBroker();
 if (runs("cluster", "cluster")) await onThreeBrokers();
 printTable(
-  chosen.filter((name) => name !== TOOLS),
+  chosen.filter((name) => !TOOLS.has(name)),
   table,
 );
-printTable(["Kafka's tools 4.3.0"], tools);
+printTable(chosen.filter((name) => TOOLS.has(name)), tools);
 if (passed > 0) console.log("–: this version of the client has no such call; empty: the client offers none\n");
 
 for (const suite of Object.keys(SUITES))

@@ -1,16 +1,25 @@
-// Apache Kafka 4.3.0's own tools against our broker and its files.
-import { spawnSync } from "node:child_process";
+// Apache Kafka's own tools against our broker and its files.
+import { execFileSync, spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { root } from "../../www/scripts/root.mjs";
 import { oracleHome } from "../support/processes.mjs";
 
 const SECONDS = 60;
+/** The version of tests/oracle/pom.xml, from which the expected output is recorded. */
+export const REFERENCE_VERSION = "4.3.0";
+export const TOOL_VERSIONS = ["4.4.0", REFERENCE_VERSION];
+
+/** Makes tests/oracle/kafka use this version's jars, which it downloads once into a directory of their own. */
+const jarsOf = (version) =>
+  version === REFERENCE_VERSION
+    ? { ORACLE_HOME: oracleHome() }
+    : { ORACLE_HOME: join(oracleHome(), version), MAVEN_ARGS: `-Dkafka.version=${version}` };
 
 /** Runs a tool to its end: `{ status, stdout, stderr }`. */
-export function runTool(name, args, input) {
+export function runTool(name, args, input, version = REFERENCE_VERSION) {
   return spawnSync(join(root, "tests/oracle/kafka"), ["tool", name, ...args], {
-    env: { ...process.env, ORACLE_HOME: oracleHome(), ORACLE_PORT: "0", ORACLE_LOG: "ERROR" },
+    env: { ...process.env, ...jarsOf(version), ORACLE_PORT: "0", ORACLE_LOG: "ERROR" },
     input,
     encoding: "utf8",
     maxBuffer: 1 << 28,
@@ -19,15 +28,18 @@ export function runTool(name, args, input) {
 }
 
 /** Runs a tool and returns its output. If it fails, the error contains its messages. */
-function tool(name, args, input) {
-  const result = runTool(name, args, input);
+function outputOf(name, args, input, version) {
+  const result = runTool(name, args, input, version);
   if (result.status !== 0)
     throw new Error(`${name} ${args.join(" ")} ended with ${result.status}: ${result.stderr}${result.stdout}`.trim());
   return result.stdout;
 }
 
 /** Each tool with what its output must match. */
-export function* toolRows(bootstrap, directory) {
+export function* toolRows(bootstrap, directory, version) {
+  // The download must not count towards a tool's timeout.
+  execFileSync(join(root, "tests/oracle/kafka"), ["cp"], { env: { ...process.env, ...jarsOf(version) } });
+  const tool = (name, args, input) => outputOf(name, args, input, version);
   const at = ["--bootstrap-server", bootstrap];
   const row = (what, wanted, run) => {
     try {

@@ -58,6 +58,7 @@ export const ROUND_TRIPS: Record<string, () => Command> = {
 };
 
 export const SHARE_MEMBERS: Record<string, () => Command> = {
+  "kafka-clients 4.4.0": () => java(compile("java-share", javaClientClassPath("4.4.0")), "ShareMember"),
   "kafka-clients 4.3.0": () => java(compile("java-share", javaClientClassPath("4.3.0")), "ShareMember"),
   "confluent-kafka": () => [pythonWith("confluent-kafka"), "-u", source("python/share_member.py")],
   "franz-go": () => [goProgram("franz"), "share-member"],
