@@ -147,6 +147,7 @@ const REST: Parts = {
     nodeTests("the exercises' verdicts", "tests/exercises/checker.test.ts", published),
     nodeTests("steplog grade", "tests/exercises/grade.test.ts", published, native),
     nodeTests("the solutions under all faults", "tests/exercises/production.test.ts", published),
+    nodeTests("the evidence for a pass", "tests/exercises/evidence.test.ts", published),
     nodeTests("pairs of faults", "tests/exercises/pairs.test.ts", published),
   ],
   book: [nodeTests("the book", filesIn("tests/book"), published)],

@@ -8,6 +8,14 @@ check-passed-untried = { $passed } This program has no step for { $faults }.
 check-no-steps = The program does nothing: it never sends, handles, writes or commits a record.
 check-no-handle = A record counts as handled only through the supplied `handle(record)`, which this program does not call.
 check-failed = Failed in run { $number }.
+check-incomplete = Incomplete. { $count ->
+        [one] One run
+       *[other] { $count } runs
+    } found no mistake, but that is not a pass.
+check-too-many-steps = The program takes more steps than the checker records, so the later ones get no faults. The limit is { $max } steps for a data set.
+check-send-outside-transaction = A `send` threw because no transaction was open. Kafka's producer still buffers such a record, and the next transaction can commit it. The checker cannot try that, so call `send` only inside a transaction.
+check-unfinished-backlog = The program did not work through about 200 numbered copies of its records, such as { $record }. So it may still commit too early after many records, or after some time.
+check-unjudged-backlog = Among about 200 more records, the program worked on one whose offset it had already committed. A requirement does not apply to those records, so the checker cannot tell whether a crash there violates it.
 check-no-exercise = { $name } is not an exercise. `steplog list exercise` lists the built-in ones.
 check-exercise-first = expected an exercise and a Java file, as in `steplog grade lose-no-order Billing.java`
 check-no-solution = { $name } has no `solution`
@@ -26,6 +34,7 @@ check-later = A second fault followed. { $cause }
 check-again = Then the same happened again.
 check-outage = The broker crashed just before the producer sent a batch, and was down for { $seconds } s.
 check-expiry = The partition was offline for { $seconds } s, which is longer than a producer retries by default.
+check-until-expiry = The broker crashed just before the producer sent a batch, and was down for { $seconds } s. That is long enough for the send to expire.
 check-expiry-after = { $expiry } That began after { $step }, before any response.
 check-hang-returns = `handle` did not return for { $record } until { $seconds } s had passed, and then the process crashed.
 check-hang = `handle` did not return for { $record }, and { $seconds } s later the process crashed.
@@ -57,7 +66,8 @@ check-failed-after = Failed in run { $number }. So far it has survived { $faults
 check-failed-data = Failed in run { $number }, with other data: { $data }.
 check-failed-schedule = Failed in run { $number }, in which threads were delayed as on a busy machine.
 check-failed-auto-commit = Failed in run { $number }, in which the automatic commit was due right after each batch of records. In a long run, its interval can end at any `poll`.
-check-failed-backlog = Failed in run { $number }, in which about 200 more records arrived, half of them after a pause. They are copies with a number added to each value. Some mistakes show only after many records, or after some time.
+check-failed-racing-commit = Failed in run { $number }, in which each automatic commit included the records that the same `poll` returned. With `group.protocol=consumer`, Kafka's consumer can do that at any `poll`. Set `enable.auto.commit=false`, and commit after the work.
+check-failed-backlog = Failed in run { $number }, in which about 200 more records arrived, half of them after a pause. They are numbered copies of the earlier ones. Some mistakes show only after many records, or after some time.
 check-with = Checked with { $faults }.
 check-with-long = { $sentence } A fault can last for over a minute, or for over 100 retries.
 check-with-data = { $sentence } Other data: { $data }.
@@ -86,6 +96,7 @@ check-shutdown = The process was told to shut down, as in a deployment, before {
 check-slow = The response was delayed for { $seconds } s when { $step }.
 check-throw = An injected exception was thrown before { $step }.
 check-pause = The process stalled before { $step }. A second instance started, and then the first one continued.
+check-pause-clients-first = The process stalled before { $step }. A second instance started, and then the first one continued, with its clients' background threads first. With `group.protocol=consumer` and no rebalance listener, its consumer rejoins the group there, and `groupMetadata()` no longer fences the old poll.
 check-zombie = The process has stopped working but has not exited, so nothing restarts it. A thread that is not a daemon keeps it alive: shut a pool down in `finally`.
 check-endless-retry = The program has sent { $record } more than { $count } times, although the broker will never accept it.
 

@@ -5,6 +5,11 @@ check-passed-untried = { $passed }这个程序没有可以注入 { $faults } 的
 check-no-steps = 程序什么也没做：没有发送、处理、写入或提交任何消息。
 check-no-handle = 只有调用预置的 `handle(record)` 才算处理了消息，而这个程序没有调用它。
 check-failed = 第 { $number } 次运行未通过。
+check-incomplete = 检查不完整。{ $count } 次运行没有发现错误，但不能算作通过。
+check-too-many-steps = 程序的步骤太多，超出的部分没有被记录，也就没有注入故障。每组数据最多记录 { $max } 个步骤。
+check-send-outside-transaction = 有一次 `send` 因为没有进行中的事务而抛出异常。Kafka 的生产者仍会缓存这条消息，下一个事务可能把它提交。检查器无法模拟这种情况，请只在事务中调用 `send`。
+check-unfinished-backlog = 检查器把原有消息复制成约 200 条并加上编号，例如 { $record }，程序没有处理完它们。因此无法判断程序在处理了很多消息或运行了一段时间之后，是否会过早提交位移。
+check-unjudged-backlog = 在追加的约 200 条消息中，程序处理了一条位移已经提交的消息。有一项要求不适用于这些消息，因此无法判断此时崩溃是否违反该要求。
 check-no-exercise = { $name } 不是练习。`steplog list exercise` 会列出内置的练习。
 check-exercise-first = 需要一个练习和一个 Java 文件，例如 `steplog grade lose-no-order Billing.java`
 check-no-solution = { $name } 没有 `solution`
@@ -23,6 +28,7 @@ check-later = 随后又发生了一个故障。{ $cause }
 check-again = 随后同样的故障又发生了一次。
 check-outage = 生产者即将发出一个批次时 broker 宕机，停机 { $seconds } 秒。
 check-expiry = 分区离线了 { $seconds } 秒，超过了生产者默认的重试时限。
+check-until-expiry = 生产者即将发出一个批次时 broker 宕机，停机 { $seconds } 秒，足以让这次发送超时。
 check-expiry-after = { $expiry }离线发生在{ $step }之后、收到响应之前。
 check-hang-returns = `handle` 处理“{ $record }”用了 { $seconds } 秒，随后进程崩溃。
 check-hang = `handle` 处理“{ $record }”时卡住，{ $seconds } 秒后进程崩溃。
@@ -55,7 +61,8 @@ check-failed-after = 第 { $number } 次运行未通过。已通过的检查项�
 check-failed-data = 第 { $number } 次运行未通过，这次换了数据：{ $data }。
 check-failed-schedule = 第 { $number } 次运行未通过，这次线程像在繁忙的机器上那样被随机延迟。
 check-failed-auto-commit = 第 { $number } 次运行未通过，这次每拉取一批消息，自动提交就到期。程序长期运行时，自动提交可能在任何一次 `poll` 中到期。
-check-failed-backlog = 第 { $number } 次运行未通过，这次又写入了约 200 条消息，其中一半在空闲一段时间后到达。它们由原有消息复制而来，值的末尾加了编号。有些错误只有在处理了很多消息或运行了一段时间之后才会出现。
+check-failed-racing-commit = 第 { $number } 次运行未通过，这次每次自动提交都包含了同一次 `poll` 返回的消息。使用 `group.protocol=consumer` 时，Kafka 的消费者在任何一次 `poll` 中都可能这样做。请设置 `enable.auto.commit=false`，处理完再提交。
+check-failed-backlog = 第 { $number } 次运行未通过，这次又写入了约 200 条消息，其中一半在空闲一段时间后到达。它们由原有消息复制而来，并加了编号。有些错误只有在处理了很多消息或运行了一段时间之后才会出现。
 check-with = 检查项：{ $faults }。
 check-with-long = { $sentence }故障可能持续一分钟以上，或者连续 100 多次重试。
 check-with-data = { $sentence }另一组数据：{ $data }。
@@ -84,6 +91,7 @@ check-shutdown = 在{ $step }之前，进程像发布新版本时那样收到了
 check-slow = { $step }时，响应延迟了 { $seconds } 秒。
 check-throw = { $step }时抛出了注入的异常，操作没有生效。
 check-pause = 进程在{ $step }之前停顿。第二个实例启动之后，第一个实例又继续运行。
+check-pause-clients-first = 进程在{ $step }之前停顿。第二个实例启动之后，第一个实例又继续运行，客户端的后台线程最先恢复。使用 `group.protocol=consumer` 且没有再均衡监听器时，消费者会在后台重新加入消费组，`groupMetadata()` 因此无法再拦住旧的那次 `poll` 的位移。
 check-zombie = 进程已经停止工作却没有退出，所以不会被重启。只要还有非守护线程，进程就不会结束：请在 `finally` 里关闭线程池。
 check-endless-retry = broker 永远不会接受“{ $record }”，程序却已经发送了 { $count } 次以上。
 

@@ -1,13 +1,16 @@
 //! More records for a program that has finished its data set.
 //!
 //! A data set has few records, so that each step can have each fault. But a program may commit only at every tenth
-//! record, or once a minute. A backlog repeats the records that it has polled, with a number added to each value.
+//! record, or once a minute. A backlog repeats the records that it has polled. `numbering` makes them distinct.
 
+use super::numbering::Numbering;
 use super::requirements::{Stored, stored_records};
+use super::step::{Step, text_of};
 use super::trace::ProgramTrace;
 use crate::experiment::Control;
 use crate::experiment::exercise::{Condition, Exercise};
 use crate::lab::Lab;
+use crate::ordered::{BTreeMap, BTreeSet};
 
 /// A backlog is sent in two parts with a pause between them (`Trial::with_backlog`). The first has this many records.
 ///
@@ -17,8 +20,10 @@ use crate::lab::Lab;
 pub(super) const PART_RECORDS: usize = 101;
 
 pub(super) struct Backlog {
-    /// Each is a [`Control::Send`].
+    /// Each is a [`Control::SendBytes`].
     pub sends: Vec<Control>,
+    /// The value of the first record, as an example.
+    pub first_value: String,
     /// The exercise, whose listed values are repeated like the records.
     pub exercise: Exercise,
 }
@@ -32,36 +37,99 @@ impl Backlog {
             return None;
         }
 
-        // Each copy gets a number, so `order-7` is repeated as `order-7-1`, `order-7-2` and so on.
         let copies = 1..=(2 * PART_RECORDS).div_ceil(originals.len());
-
+        let copier = Copier::new(&originals);
         let mut sends = Vec::new();
         for copy in copies.clone() {
-            for Stored { record, key, .. } in &originals {
-                sends.push(Control::Send {
-                    client: producer.to_owned(),
-                    topic: record.partition.topic.clone(),
-                    key: key.as_ref().map(|key| String::from_utf8_lossy(key).into_owned()),
-                    value: Some(numbered(&record.value, copy)),
-                    partition: Some(record.partition.partition),
-                });
-            }
+            sends.extend(originals.iter().map(|original| copier.send(original, copy, producer)));
         }
 
         let mut exercise = exercise.clone();
         for requirement in &mut exercise.requirements {
-            if let Condition::AllIn { items, .. } = &mut requirement.condition {
-                let listed = items.values.clone();
-                for copy in copies.clone() {
-                    items.values.extend(listed.iter().map(|value| numbered(value, copy)));
-                }
+            let Condition::AllIn { items, .. } = &mut requirement.condition else { continue };
+            let listed = items.values.clone();
+            // A listed value is an input value, or else is derived from one, as `invoice-7` is from `order-7`.
+            let derived = copier
+                .values
+                .for_others(&Vec::from_iter(listed.iter().map(String::as_bytes)));
+            for value in &listed {
+                let is_input = originals.iter().any(|original| original.record.value == *value);
+                let numbering = if is_input { copier.values } else { derived };
+                let numbered = |copy| text_of(Some(&numbering.apply(value.as_bytes(), copy)));
+                items.values.extend(copies.clone().map(numbered));
             }
         }
 
-        Some(Backlog { sends, exercise })
+        let first_value = originals[0]
+            .value
+            .as_deref()
+            .map(|value| copier.values.apply(value, 1));
+        Some(Backlog { sends, first_value: text_of(first_value.as_deref()), exercise })
     }
 }
 
-fn numbered(value: &str, copy: usize) -> String {
-    format!("{value}-{copy}")
+/// Copies records. A key or a header is numbered only if it identifies its record, so that a program which discards
+/// duplicates still works on the copies.
+struct Copier<'a> {
+    values: Numbering,
+    keys: Option<Numbering>,
+    /// The headers to number, by their names.
+    headers: BTreeMap<&'a [u8], Option<Numbering>>,
+}
+
+impl<'a> Copier<'a> {
+    fn new(originals: &'a [Stored]) -> Copier<'a> {
+        let values = Numbering::new(&Vec::from_iter(originals.iter().filter_map(|stored| stored.value.as_deref())));
+        let if_identifying = |fields: Vec<&[u8]>| {
+            let are_distinct = BTreeSet::from_iter(&fields).len() == originals.len();
+            are_distinct.then(|| values.for_others(&fields))
+        };
+
+        let all_headers = || originals.iter().flat_map(|stored| &stored.headers);
+        let mut headers = BTreeMap::new();
+        for (name, _) in all_headers() {
+            let named = all_headers().filter(|(other, _)| other == name);
+            let fields = named.filter_map(|(_, value)| value.as_deref());
+            headers
+                .entry(name.as_slice())
+                .or_insert_with(|| if_identifying(fields.collect()));
+        }
+
+        let keys = if_identifying(originals.iter().filter_map(|stored| stored.key.as_deref()).collect());
+        Copier { values, keys, headers }
+    }
+
+    fn send(&self, Stored { record, key, value, headers }: &Stored, copy: usize, producer: &str) -> Control {
+        let copied = |field: &Option<Vec<u8>>, numbering: Option<Numbering>| match (field, numbering) {
+            (Some(bytes), Some(numbering)) => Some(numbering.apply(bytes, copy)),
+            _ => field.clone(),
+        };
+        let headers = headers.iter().map(|(name, value)| {
+            let numbering = self.headers.get(name.as_slice()).copied().flatten();
+            (String::from_utf8_lossy(name).into_owned(), copied(value, numbering))
+        });
+
+        Control::SendBytes {
+            client: producer.to_owned(),
+            topic: record.partition.topic.clone(),
+            partition: record.partition.partition,
+            key: copied(key, self.keys),
+            value: copied(value, Some(self.values)),
+            headers: headers.collect(),
+        }
+    }
+}
+
+/// A step of the sort that the program has taken most often for its records, such as the call of `handle`. A program
+/// that takes no such step for the copies has been unable to read them.
+pub(super) fn usual_work(steps: &[Step]) -> Option<&Step> {
+    let calls = steps
+        .iter()
+        .filter(|step| step.kind.api().is_none() && !step.items.is_empty());
+    calls.max_by_key(|step| steps.iter().filter(|other| is_same_work(other, step)).count())
+}
+
+pub(super) fn is_same_work(step: &Step, other: &Step) -> bool {
+    let is_same_kind = std::mem::discriminant(&step.kind) == std::mem::discriminant(&other.kind);
+    is_same_kind && step.line == other.line && step.kind.table() == other.kind.table()
 }

@@ -13,8 +13,8 @@ use super::history_text::{self, Subject};
 use super::requirements::{Unmet, find_record};
 use super::round::Round;
 use super::step::{Call, Step, StepKind};
-use super::trace::UncaughtException;
-use super::trial::{AppliedIntervention, DURATION_MAX, Problem, Trial};
+use super::trace::{STEPS_MAX, UncaughtException};
+use super::trial::{AppliedIntervention, DURATION_MAX, Gap, Problem, Trial};
 use crate::experiment::Experiment;
 use crate::experiment::exercise::{ExerciseFault, FAILURES_MAX, ITEM};
 use crate::history::action::{Entry, TimePosition, UserAction};
@@ -64,10 +64,11 @@ impl Failure {
         let items = items_of(problem);
         let item = items.first().map(String::as_str);
         let last_fault = trial.points.last();
-        let endless_loop = trial
-            .trace
-            .repeated_step(REPEATS_MAX)
-            .map(|(step, count)| EndlessLoop { step, count });
+        let repeated_step = match problem {
+            Problem::Incomplete(_) => None,
+            _ => trial.trace.repeated_step(REPEATS_MAX),
+        };
+        let endless_loop = repeated_step.map(|(step, count)| EndlessLoop { step, count });
 
         let Explanation { description, mut causes } = match last_fault {
             Some(_) => explain_with_faults(trial, problem, item),
@@ -90,7 +91,10 @@ impl Failure {
             history: history(round, items),
             exception: exception(trial),
             faults: trial.points.iter().map(|point| point.fault).collect(),
-            line: call.map(|call| call.line),
+            line: match problem {
+                Problem::Incomplete(Gap::SendOutsideTransaction(line)) => *line,
+                _ => call.map(|call| call.line),
+            },
             actions: link_actions(round)?,
             program: trial.name_of(shown_owner).clone(),
             us: since(trial.lab.begun().unwrap_or_default(), shown_at),
@@ -185,7 +189,7 @@ fn cause_without_fault(trial: &Trial, problem: &Problem, endless_loop: Option<En
     }
 
     match problem {
-        Problem::Stopped(_) => None,
+        Problem::Stopped(_) | Problem::Incomplete(_) => None,
         Problem::Unmet(_) if trial.ignores_handle() => Some(message!("check-no-handle")),
         _ => Some(message!("check-no-fault")),
     }
@@ -307,6 +311,12 @@ fn describe(problem: &Problem) -> Message {
         Problem::TooManyEvents(Some(unmet)) => message!("check-unmet-and-stopped", unmet = describe_unmet(unmet)),
         Problem::EndlessRetry(value) => message!("check-endless-retry", record = excerpt(value), count = FAILURES_MAX),
         Problem::Stopped(why) => message!("check-stopped", why),
+        Problem::Incomplete(Gap::TooManySteps) => message!("check-too-many-steps", max = STEPS_MAX),
+        Problem::Incomplete(Gap::SendOutsideTransaction(_)) => message!("check-send-outside-transaction"),
+        Problem::Incomplete(Gap::UnfinishedBacklog(value)) => {
+            message!("check-unfinished-backlog", record = excerpt(value))
+        }
+        Problem::Incomplete(Gap::UnjudgedBacklog) => message!("check-unjudged-backlog"),
     }
 }
 

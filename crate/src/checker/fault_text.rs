@@ -76,6 +76,9 @@ fn describe_fault(point: &Point, item: Option<&str>, preferred_reference: ItemRe
             message!("check-retriable-error", record)
         }
         ExerciseFault::Reject => message!("check-reject", record),
+        ExerciseFault::Outage | ExerciseFault::Expiry if point.is_extended_to_expiry() => {
+            message!("check-until-expiry", seconds)
+        }
         ExerciseFault::Outage => message!("check-outage", seconds),
         ExerciseFault::Expiry if point.is(Variation::ExpiryAfterRequest) => {
             message!("check-expiry-after", expiry = message!("check-expiry", seconds), step = step_phrase)
@@ -86,6 +89,9 @@ fn describe_fault(point: &Point, item: Option<&str>, preferred_reference: ItemRe
         ExerciseFault::Shutdown => message!("check-shutdown", step = step_phrase),
         ExerciseFault::Slow => message!("check-slow", seconds = RESPONSE_DELAY.as_ms() / 1000, step = step_phrase),
         ExerciseFault::Throw => message!("check-throw", step = step_phrase),
+        ExerciseFault::Pause if point.is(Variation::ClientsResumeFirst) => {
+            message!("check-pause-clients-first", step = step_phrase)
+        }
         ExerciseFault::Pause => message!("check-pause", step = step_phrase),
         ExerciseFault::Rebalance => message!("check-rebalance", step = step_phrase),
     }

@@ -8,12 +8,12 @@
 //! An exercise has one or more *data sets*, each with other input records. A check has one round for each data set. A
 //! program with threads gets one more with another schedule, and a program that commits automatically gets one with
 //! earlier commits. A consumer's last round has a backlog of records. Every limit is a count, so the verdict is the
-//! same on every machine.
+//! same on every machine. A check that finds no mistake, but has been unable to try something, is *incomplete*.
 //!
 //! | file | contents |
 //! |---|---|
 //! | `round` | which runs are tried |
-//! | `backlog` | the records of the last round |
+//! | `backlog`, `numbering` | the records of the last round |
 //! | `points` | where faults are injected |
 //! | `pairs` | which runs have two faults |
 //! | `trial` | one run: its faults, restarts and end |
@@ -33,6 +33,7 @@ mod history;
 mod history_text;
 #[cfg(target_arch = "wasm32")]
 pub(crate) mod linked_faults;
+mod numbering;
 mod pairs;
 mod points;
 mod process;
@@ -45,7 +46,7 @@ mod verdict;
 
 pub(crate) use self::failure::Failure;
 use self::round::{Round, RoundKind};
-use self::trial::Status;
+use self::trial::{Problem, Status};
 use self::verdict::RunCounts;
 pub(crate) use self::verdict::{Verdict, checked_with, faults};
 use crate::experiment::exercise::{DataSet, ExerciseFault};
@@ -74,8 +75,10 @@ pub(crate) struct Checker {
     runs: RunCounts,
     /// Whether the program has run its own code in a thread other than `main`.
     is_threaded: bool,
-    /// The program's consumer commits automatically, and the exercise has crashes.
-    risks_auto_commit: bool,
+    /// The round with earlier automatic commits, if the program has such commits and a fault makes their moment matter.
+    auto_commit_round: Option<RoundKind>,
+    /// The first run that has made the check incomplete.
+    incomplete: Option<Failure>,
     /// The uncaught exceptions of a run without faults that has passed all the same.
     uncaught: Option<Message>,
 }
@@ -99,7 +102,8 @@ impl Checker {
             rounds: 1,
             runs: RunCounts::default(),
             is_threaded: false,
-            risks_auto_commit: false,
+            auto_commit_round: None,
+            incomplete: None,
             uncaught: None,
         })
     }
@@ -107,7 +111,7 @@ impl Checker {
     /// How many runs have passed, and how many there may be in all.
     #[cfg(target_arch = "wasm32")]
     pub fn progress(&self) -> (usize, usize) {
-        let extra_rounds = [self.is_threaded, self.risks_auto_commit]
+        let extra_rounds = [self.is_threaded, self.auto_commit_round.is_some()]
             .into_iter()
             .filter(|is_needed| *is_needed);
         let rounds = self.data_sets.len() + extra_rounds.count();
@@ -144,8 +148,15 @@ impl Checker {
 
             let trial = &self.round.trial;
             self.runs.add(&trial.points);
-            if let Some(problem) = problem {
-                return Ok(Some(Verdict::failed(&self.runs, &self.round, Failure::of(&self.round, &problem)?)));
+            match &problem {
+                // The check continues, because a later run may still prove a mistake.
+                Some(gap @ Problem::Incomplete(_)) if self.incomplete.is_none() => {
+                    self.incomplete = Some(Failure::of(&self.round, gap)?);
+                }
+                Some(Problem::Incomplete(_)) | None => {}
+                Some(problem) => {
+                    return Ok(Some(Verdict::failed(&self.runs, &self.round, Failure::of(&self.round, problem)?)));
+                }
             }
 
             if trial.points.is_empty() && self.round.kind != RoundKind::Backlog {
@@ -157,7 +168,10 @@ impl Checker {
             }
 
             let Some(next) = self.next_round()? else {
-                return Ok(Some(Verdict::passed(&self.runs, &self.data_sets, self.uncaught.take())));
+                return Ok(Some(match self.incomplete.take() {
+                    Some(failure) => Verdict::incomplete(&self.runs, failure),
+                    None => Verdict::passed(&self.runs, &self.data_sets, self.uncaught.take()),
+                }));
             };
             self.round = next;
             self.rounds += 1;
@@ -168,8 +182,16 @@ impl Checker {
     /// Notes which further rounds the program needs, after a run without faults has passed.
     fn plan_later_rounds(&mut self) {
         let round = &self.round;
-        self.is_threaded |= round.trial.trace.is_threaded;
-        self.risks_auto_commit |= round.commits_automatically && round.exercise.faults.contains(&ExerciseFault::Crash);
+        let trace = &round.trial.trace;
+        self.is_threaded |= trace.is_threaded;
+
+        let has = |fault| round.exercise.faults.contains(&fault);
+        let can_end_process = has(ExerciseFault::Crash) || has(ExerciseFault::Throw) || has(ExerciseFault::Hang);
+        if trace.has_racing_auto_commit && can_end_process {
+            self.auto_commit_round = Some(RoundKind::RacingAutoCommit);
+        } else if trace.commits_automatically && has(ExerciseFault::Crash) {
+            self.auto_commit_round.get_or_insert(RoundKind::DueAutoCommit);
+        }
 
         if self.uncaught.is_none() {
             self.uncaught = failure::uncaught(&round.trial);
@@ -189,8 +211,10 @@ impl Checker {
 
         let kind = match self.round.kind {
             RoundKind::First | RoundKind::OtherData if self.is_threaded => RoundKind::OtherSchedule,
-            RoundKind::First | RoundKind::OtherData | RoundKind::OtherSchedule if self.risks_auto_commit => {
-                RoundKind::DueAutoCommit
+            RoundKind::First | RoundKind::OtherData | RoundKind::OtherSchedule
+                if let Some(kind) = self.auto_commit_round =>
+            {
+                kind
             }
             _ => return Ok(self.backlog.take()),
         };

@@ -9,6 +9,7 @@
 use std::sync::Arc;
 
 use super::step::{Step, StepKind};
+use super::trace::ProgramTrace;
 use crate::experiment::exercise::{ExerciseFault, LONG_FAULT};
 use crate::experiment::fault_points::spread;
 use crate::node::{Duration, Instant};
@@ -21,6 +22,10 @@ pub(super) const POINTS_MAX: usize = 100;
 pub(super) const LEAD: Duration = Duration::from_us(10);
 /// At how many steps a variation is tried, if it is one of those that are tried at several.
 const VARIATION_POINTS_MAX: usize = 3;
+/// How much longer than a producer's `delivery.timeout.ms` an outage lasts that is to make a send expire.
+const EXPIRY_MARGIN: Duration = Duration::from_ms(10_000);
+/// A producer with a longer `delivery.timeout.ms` counts as one that never gives up.
+const DELIVERY_TIMEOUT_MAX: Duration = Duration::from_ms(900_000);
 
 /// The second form of a kind of fault, which is tried at only a few steps.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -40,6 +45,11 @@ pub(super) enum Variation {
     LongRetriableError,
     /// The followers are cut off until a send expires, so this also counts as an `Expiry`.
     LongFailover,
+    /// An outage lasts this long, which is until a send expires. So this also counts as an `Expiry`.
+    UntilExpiry(Duration),
+    /// The clients of a paused process resume before its own threads. With `group.protocol=consumer`, a member can then
+    /// rejoin its group before the program commits the offsets of its old poll.
+    ClientsResumeFirst,
 }
 
 impl Variation {
@@ -61,6 +71,7 @@ impl Variation {
         match self {
             Variation::LongRetriableError => Some(LONG_FAULT),
             Variation::LongFailover => Some(ExerciseFault::Expiry.duration_max()),
+            Variation::UntilExpiry(duration) => Some(duration),
             _ => None,
         }
     }
@@ -71,7 +82,8 @@ impl Variation {
             Variation::ShutdownInCall => Vec::from_iter(late_in_call(usual)),
             Variation::InstanceAtStart => Vec::from_iter(at_start(usual)),
             Variation::ThrowOnce | Variation::ExpiryAfterRequest => sample(usual, VARIATION_POINTS_MAX),
-            Variation::LongFailover => first_of_each_topic(usual),
+            Variation::LongFailover | Variation::UntilExpiry(_) => first_of_each_topic(usual),
+            Variation::ClientsResumeFirst => first_calls(usual),
             Variation::HangThatReturns | Variation::LongRetriableError => sample(usual, 1),
         };
         points
@@ -148,7 +160,12 @@ impl Point {
     }
 
     pub fn is_one_of(&self, faults: &[ExerciseFault]) -> bool {
-        faults.contains(&self.fault) || (self.is(Variation::LongFailover) && faults.contains(&ExerciseFault::Expiry))
+        faults.contains(&self.fault) || (self.is_extended_to_expiry() && faults.contains(&ExerciseFault::Expiry))
+    }
+
+    /// Whether the fault is made to last until a send expires.
+    pub fn is_extended_to_expiry(&self) -> bool {
+        matches!(self.variation, Some(Variation::LongFailover | Variation::UntilExpiry(_)))
     }
 
     pub fn duration_max(&self) -> Duration {
@@ -195,6 +212,33 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) ->
         points.extend(variation.points(&usual));
     }
     points
+}
+
+/// The points of the variations that depend on the settings of the program's clients. `points` are the others.
+pub(super) fn points_for_settings(points: &[Point], trace: &ProgramTrace) -> Vec<Point> {
+    let usual = |fault| {
+        let is_usual = |point: &&Point| point.fault == fault && point.variation.is_none();
+        Vec::from_iter(points.iter().filter(is_usual).cloned())
+    };
+
+    let usual_duration = ExerciseFault::Expiry.duration_max();
+    let mut duration = usual_duration;
+    if trace.delivery_timeout <= DELIVERY_TIMEOUT_MAX {
+        duration = duration.max(trace.delivery_timeout + EXPIRY_MARGIN);
+    }
+
+    let mut added = Vec::new();
+    let expiries = usual(ExerciseFault::Expiry);
+    if expiries.is_empty() {
+        added.extend(Variation::UntilExpiry(duration).points(&usual(ExerciseFault::Outage)));
+    } else if duration > usual_duration {
+        added.extend(Variation::UntilExpiry(duration).points(&expiries));
+    }
+
+    if trace.uses_consumer_protocol && trace.steps.iter().any(|step| step.kind == StepKind::SendOffsets) {
+        added.extend(Variation::ClientsResumeFirst.points(&usual(ExerciseFault::Pause)));
+    }
+    added
 }
 
 /// Whether the fault is tried at this step of `run`.
@@ -264,6 +308,17 @@ fn first_of_each_topic(points: &[Point]) -> Vec<Point> {
         firsts.push(point.clone());
     }
     firsts
+}
+
+/// The first few points whose steps are calls of the program, and not requests of its clients.
+fn first_calls(points: &[Point]) -> Vec<Point> {
+    let is_call = |point: &&Point| point.step.as_ref().is_some_and(|step| step.kind.api().is_none());
+    points
+        .iter()
+        .filter(is_call)
+        .take(VARIATION_POINTS_MAX)
+        .cloned()
+        .collect()
 }
 
 /// A point right after the start of the process that has the first of these points.

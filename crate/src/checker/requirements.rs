@@ -224,7 +224,9 @@ impl RunState<'_> {
 pub(super) struct Stored {
     pub record: Record,
     pub key: Option<Vec<u8>>,
-    headers: Vec<(Vec<u8>, Option<Vec<u8>>)>,
+    /// The value's bytes. `record` has them as text.
+    pub value: Option<Vec<u8>>,
+    pub headers: Vec<(Vec<u8>, Option<Vec<u8>>)>,
 }
 
 impl Stored {
@@ -235,6 +237,7 @@ impl Stored {
         Stored {
             record: Record { partition: partition.clone(), offset: record.offset, value: text_of(record.value) },
             key: record.key.map(<[u8]>::to_vec),
+            value: record.value.map(<[u8]>::to_vec),
             headers: headers.collect(),
         }
     }

@@ -14,11 +14,11 @@ use std::sync::Arc;
 
 use super::history::History;
 use super::pairs::Pairs;
-use super::points::{POINTS_MAX, Point, Variation, points, sample};
-use super::requirements::{Unmet, first_unmet};
+use super::points::{POINTS_MAX, Point, points, points_for_settings, sample};
+use super::requirements::first_unmet;
 use super::step::Step;
-use super::trial::{Problem, Status, Trial};
-use crate::experiment::exercise::{DataSet, Exercise, ExerciseFault};
+use super::trial::{Gap, Problem, Status, Trial};
+use crate::experiment::exercise::{DataSet, Exercise, ExerciseFault, Requirement};
 use crate::experiment::{Experiment, JavaFault, KnobValue};
 use crate::history::unplayable::RunError;
 use crate::lab::Lab;
@@ -49,6 +49,8 @@ pub(super) enum RoundKind {
     /// An automatic commit is due after each poll. In production its interval can end at any poll, but the checker's
     /// runs are too short for that to happen by itself.
     DueAutoCommit,
+    /// Like `DueAutoCommit`, for `group.protocol=consumer`. The commit then includes the records of the same poll.
+    RacingAutoCommit,
     /// Some programs commit too early only after many records, or after some time.
     Backlog,
 }
@@ -59,14 +61,14 @@ impl RoundKind {
         match self {
             RoundKind::First | RoundKind::OtherData | RoundKind::Backlog => None,
             RoundKind::OtherSchedule => Some(JavaFault::Jitter),
-            RoundKind::DueAutoCommit => Some(JavaFault::AutoCommit),
+            RoundKind::DueAutoCommit | RoundKind::RacingAutoCommit => Some(JavaFault::AutoCommit),
         }
     }
 
     /// The points of one kind of fault that a round of this kind tries.
     fn points(self, fault: ExerciseFault, steps: &Arc<[Step]>) -> Vec<Point> {
         match (self, fault) {
-            (RoundKind::DueAutoCommit, ExerciseFault::Crash) => {
+            (RoundKind::DueAutoCommit | RoundKind::RacingAutoCommit, ExerciseFault::Crash) => {
                 let crashes = points(fault, steps, POINTS_MAX).into_iter();
                 crashes.filter(Point::follows_commit).take(LATER_POINTS_MAX).collect()
             }
@@ -75,8 +77,12 @@ impl RoundKind {
                 crashes.retain(Point::is_after_its_commit);
                 sample(&crashes, BACKLOG_CRASHES_MAX)
             }
-            // Only a crash makes the moment of a commit matter.
-            (RoundKind::DueAutoCommit | RoundKind::Backlog, _) => Vec::new(),
+            // These two also end a process in the middle of a poll's records.
+            (RoundKind::RacingAutoCommit, ExerciseFault::Throw | ExerciseFault::Hang) => {
+                points(fault, steps, self.points_max(fault))
+            }
+            // The other faults do not make the moment of a commit matter.
+            (RoundKind::DueAutoCommit | RoundKind::RacingAutoCommit | RoundKind::Backlog, _) => Vec::new(),
             _ => points(fault, steps, self.points_max(fault)),
         }
     }
@@ -109,8 +115,8 @@ pub(super) struct Round {
     pub trial: Trial,
     /// The history of the run without faults, once it has passed.
     pub baseline: History,
-    /// Whether the run without faults has had a consumer with partitions and `enable.auto.commit`.
-    pub commits_automatically: bool,
+    /// Whether the backlog is exempt from a requirement that applies to runs with a crash.
+    has_dropped_requirement: bool,
     /// Whether the program has exited in the run without faults.
     exits: bool,
     /// The most records that one `poll` has returned in the run without faults.
@@ -157,7 +163,7 @@ impl Round {
             pairs: Pairs::new(Rng::new(experiment.seed).fork("checker")),
             keyframes: vec![trial.clone()],
             baseline: History::default(),
-            commits_automatically: false,
+            has_dropped_requirement: false,
             exits: false,
             largest_poll: 0,
             untried: Vec::new(),
@@ -201,8 +207,7 @@ impl Round {
         is_running || self.untried.iter().any(|point| point.fault == fault)
     }
 
-    /// Advances the current run. In the run without faults, a new step can get a keyframe. A run that fails with a
-    /// problem which proves no mistake counts as passed.
+    /// Advances the current run. In the run without faults, a new step can get a keyframe.
     pub fn advance(&mut self) -> Status {
         self.pairs.count_event();
         let steps_before = self.trial.trace.steps.len();
@@ -210,23 +215,23 @@ impl Round {
 
         let has_new_step = self.trial.trace.steps.len() > steps_before;
         if has_new_step && self.phase() == Phase::WithoutFaults {
-            self.commits_automatically |= self
-                .trial
-                .consumers()
-                .any(|consumer| consumer.auto_commit.is_some() && !consumer.positions.is_empty());
+            self.trial.trace.add_settings(&self.trial.lab);
             self.keep_keyframe();
         }
 
         match status {
-            Status::Failed(problem) if !self.is_conclusive(&problem) => Status::Passed,
-            status => status,
+            Status::Running => Status::Running,
+            Status::Failed(problem) => Status::Failed(self.trial.reported(problem)),
+            Status::Passed => self
+                .gap()
+                .map_or(Status::Passed, |gap| Status::Failed(Problem::Incomplete(gap))),
         }
     }
 
-    /// Whether the problem proves a mistake in the program. With a backlog, only an unmet requirement does: the backlog
-    /// is generated, so a correct program may be unable to read its records, or to finish them within the limits.
-    fn is_conclusive(&self, problem: &Problem) -> bool {
-        self.kind != RoundKind::Backlog || matches!(problem, Problem::Unmet(Unmet::Requirement { .. }))
+    /// What the current run, which has passed, leaves untried. Requirements are dropped only after the backlog's run
+    /// without faults, and each later run of that round has a crash after an early commit.
+    fn gap(&self) -> Option<Gap> {
+        if self.has_dropped_requirement { Some(Gap::UnjudgedBacklog) } else { self.trial.gap() }
     }
 
     /// Drops the requirements that the backlog violates even without a fault. Those hold only for the data set's own
@@ -234,7 +239,11 @@ impl Round {
     fn drop_unmet_requirements(&mut self) {
         let Trial { lab, trace, .. } = &self.trial;
         let requirements = &mut Arc::make_mut(&mut self.exercise).requirements;
-        requirements.retain(|requirement| first_unmet(std::iter::once(requirement), lab, trace).is_none());
+        let is_unmet =
+            |requirement: &mut Requirement| first_unmet(std::iter::once(&*requirement), lab, trace).is_some();
+        for dropped in requirements.extract_if(.., is_unmet) {
+            self.has_dropped_requirement |= !dropped.without_faults.contains(&ExerciseFault::Crash);
+        }
     }
 
     fn keep_keyframe(&mut self) {
@@ -290,7 +299,11 @@ impl Round {
     /// with.
     fn plan_single_faults(&mut self, first_faults: &[ExerciseFault]) {
         let steps = self.trial.trace.steps.as_slice().into();
-        self.untried = in_order_of_runs(self.injectable_points(&steps), first_faults);
+        let mut points = self.injectable_points(&steps);
+        if self.kind == RoundKind::First {
+            points.extend(points_for_settings(&points, &self.trial.trace));
+        }
+        self.untried = in_order_of_runs(points, first_faults);
         self.untried.reverse();
 
         if self.kind == RoundKind::Backlog {
@@ -333,8 +346,8 @@ fn in_order_of_runs(points: Vec<Point>, first_faults: &[ExerciseFault]) -> Vec<P
             .iter()
             .position(|fault| *fault == point.fault)
             .unwrap_or(first_faults.len());
-        // The long failover comes last, so that the plain expiry is reported for a program that fails at any expiry.
-        let is_last = point.is(Variation::LongFailover);
+        // The extended faults come last, so that the plain form is reported for a program that fails with both.
+        let is_last = point.is_extended_to_expiry();
         let is_late = *index_in_kind >= EARLY_POINTS && point.fault != ExerciseFault::Crash;
         // `false` sorts before `true`.
         (rank, is_last, is_late)

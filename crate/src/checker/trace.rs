@@ -14,7 +14,7 @@
 use super::history::{History, Incident, Record};
 use super::process::Process;
 use super::step::{Call, Request, Step, StepKind, text_of};
-use crate::client::StartCause;
+use crate::client::{Client, StartCause};
 use crate::history::state::client_of;
 use crate::lab::Lab;
 use crate::node::{CallId, ConsumerRecord, Duration, EffectKind, Input, Instant, Note, TopicPartition};
@@ -22,9 +22,10 @@ use crate::runner::{ClientCall, Effect, Lifecycle, Operation, ProgramNote};
 use crate::sim::{Event, EventKind, WriteId, peer_of};
 use crate::wire::{RequestFrame, without_size};
 
-/// How many steps a run records. Later steps get no faults. It also limits a process's polled records and pending
-/// calls.
-const STEPS_MAX: usize = 1_000;
+/// How many steps a run records. It also limits a process's polled records and pending calls.
+pub(super) const STEPS_MAX: usize = 1_000;
+/// How many further steps a run with a backlog records.
+const BACKLOG_STEPS_MAX: usize = 3_000;
 /// The time from the start of a failing call of `handle` or `db` to its `Fail` step. The call lasts longer than this.
 const WITHIN_CALL: Duration = Duration::from_us(500);
 
@@ -53,6 +54,9 @@ impl Peak {
 pub(super) struct ProgramTrace {
     /// The program's steps, oldest first.
     pub steps: Vec<Step>,
+    /// Whether the run has had more steps than were recorded.
+    pub has_unrecorded_steps: bool,
+    pub has_backlog: bool,
     pub history: History,
     /// The values for which `handle` has returned.
     pub handled: Vec<String>,
@@ -66,6 +70,16 @@ pub(super) struct ProgramTrace {
     pub largest_poll: usize,
     /// Whether the program has run its own code in a thread other than `main`.
     pub is_threaded: bool,
+    /// Whether the program has had a consumer with `enable.auto.commit` and partitions, at one of its steps.
+    pub commits_automatically: bool,
+    /// The same, for a consumer with `group.protocol=consumer`.
+    pub has_racing_auto_commit: bool,
+    /// Whether the program has had a consumer with `group.protocol=consumer`, at one of its steps.
+    pub uses_consumer_protocol: bool,
+    /// The longest `delivery.timeout.ms` of a producer that the program has had at one of its steps.
+    pub delivery_timeout: Duration,
+    /// The first `send` that a transactional producer has refused because no transaction was open.
+    pub send_outside_transaction: Option<Step>,
     /// How many times a process has started.
     pub starts: usize,
     /// The exception that an executor's task threw last.
@@ -124,6 +138,23 @@ impl ProgramTrace {
             .map(|step| (step, count(step)))
             .max_by_key(|(_, count)| *count)
             .filter(|(_, count)| *count > repeats_max)
+    }
+
+    /// Notes the settings of the program's clients on which the choice of runs depends.
+    pub fn add_settings(&mut self, lab: &Lab) {
+        let owners = self.processes.iter().map(|process| process.owner);
+        for client in owners.flat_map(|owner| lab.programs().clients_of(owner)) {
+            if let Some(consumer) = lab.consumer_state(client) {
+                let commits_automatically = consumer.auto_commit.is_some() && !consumer.positions.is_empty();
+                self.commits_automatically |= commits_automatically;
+                self.has_racing_auto_commit |= commits_automatically && consumer.uses_consumer_protocol;
+                self.uses_consumer_protocol |= consumer.uses_consumer_protocol;
+            }
+            if let Some(config) = lab.running_client(client).and_then(Client::producer_config) {
+                let timeout = Duration::from_ms(config.delivery_timeout_ms.unsigned_abs());
+                self.delivery_timeout = self.delivery_timeout.max(timeout);
+            }
+        }
     }
 
     /// Records an event, and returns the requests that the program has sent in it. `lab` is right after the event.
@@ -221,6 +252,10 @@ impl ProgramTrace {
             Operation::Completed(id, Some(exception_class)) => {
                 let Some(step) = process.take_call(*id) else { return };
                 process.has_failed = true;
+                // A closed producer throws this class too, but before the call is made.
+                if step.kind == StepKind::Send && *exception_class == "IllegalStateException" {
+                    self.send_outside_transaction.get_or_insert_with(|| step.clone());
+                }
                 self.history
                     .add(step.owner, step.line, Incident::Failed(step, exception_class));
             }
@@ -427,10 +462,14 @@ impl ProgramTrace {
     }
 
     fn record_step(&mut self, step: Step) {
-        if self.steps.len() < STEPS_MAX {
-            self.history.add(step.owner, step.line, Incident::Step(step.clone()));
-            self.steps.push(step);
+        let steps_max = if self.has_backlog { STEPS_MAX + BACKLOG_STEPS_MAX } else { STEPS_MAX };
+        if self.steps.len() >= steps_max {
+            self.has_unrecorded_steps = true;
+            return;
         }
+
+        self.history.add(step.owner, step.line, Incident::Step(step.clone()));
+        self.steps.push(step);
     }
 }
 

@@ -18,7 +18,7 @@ pub struct Verdict {
     pub(crate) runs: RunCounts,
     /// The kinds of fault that were tried at each point, and with which the program has not failed.
     survived: Vec<ExerciseFault>,
-    /// The failing run. It is absent if the program has passed.
+    /// The failing run, or the one that has made the check incomplete. It is absent if the program has passed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) failure: Option<Failure>,
 }
@@ -77,6 +77,7 @@ impl Verdict {
         let summary = match (round.kind, &round.choice) {
             (RoundKind::OtherSchedule, _) => message!("check-failed-schedule", number),
             (RoundKind::DueAutoCommit, _) => message!("check-failed-auto-commit", number),
+            (RoundKind::RacingAutoCommit, _) => message!("check-failed-racing-commit", number),
             (RoundKind::Backlog, _) => message!("check-failed-backlog", number),
             (RoundKind::OtherData, Some((_knob, value))) => message!("check-failed-data", number, data = label(value)),
             _ if survived.is_empty() => message!("check-failed", number),
@@ -88,6 +89,11 @@ impl Verdict {
         };
 
         Verdict { summary, runs: runs.clone(), survived, failure: Some(failure) }
+    }
+
+    pub(super) fn incomplete(runs: &RunCounts, failure: Failure) -> Verdict {
+        let summary = message!("check-incomplete", count = runs.total());
+        Verdict { summary, runs: runs.clone(), survived: Vec::new(), failure: Some(failure) }
     }
 
     pub(super) fn passed(runs: &RunCounts, data_sets: &[DataSet], uncaught: Option<Message>) -> Verdict {

@@ -60,6 +60,15 @@ pub enum Control {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         partition: Option<i32>,
     },
+    /// Like `Send`, for a record that has headers or is not text.
+    SendBytes {
+        client: String,
+        topic: String,
+        partition: i32,
+        key: Option<Vec<u8>>,
+        value: Option<Vec<u8>>,
+        headers: Vec<(String, Option<Vec<u8>>)>,
+    },
     /// Replaces the producer's stream; 0 per second stops it. `keys` is the number of distinct keys, 0 for none.
     #[serde(rename_all = "camelCase")]
     Stream {
@@ -216,8 +225,10 @@ words! {
         /// From now on, also after a restart, its threads wait for random times between lines, as on a busy machine.
         Jitter = "jitter",
         /// From now on, also after a restart, a consumer's automatic commit is due after each poll that returns
-        /// records.
+        /// records. With `group.protocol=consumer`, that commit includes those records.
         AutoCommit = "auto-commit",
+        /// The clients of a paused program resume, as if their background threads ran before its own.
+        ResumeClients = "resume-clients",
     }
 }
 

@@ -154,6 +154,15 @@ impl<'a> Checks<'a> {
                 check_key_and_value(key.as_deref().unwrap_or_default(), value.as_deref().unwrap_or_default())?;
                 self.check_partition(topic, *partition)
             }
+            Control::SendBytes { client, topic, partition, key, value, headers } => {
+                self.check_can_send(self.scenario.client_named(client)?)?;
+                self.check_used_topics(std::slice::from_ref(topic))?;
+                let length = |bytes: &Option<Vec<u8>>| bytes.as_ref().map_or(0, Vec::len);
+                let header_bytes: usize = headers.iter().map(|(name, value)| name.len() + length(value)).sum();
+                let bytes = length(key) + length(value) + header_bytes;
+                ensure(bytes <= TEXT_BYTES_MAX, || message!("control-value-limit", bytes, max = TEXT_BYTES_MAX))?;
+                self.check_partition(topic, Some(*partition))
+            }
             Control::Stream { client, topic, per_second, .. } => self.check_stream(client, topic, *per_second),
             Control::ProcessingTime { client, ms } => {
                 let index = self.scenario.client_named(client)?;

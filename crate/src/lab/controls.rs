@@ -127,12 +127,23 @@ impl Execution<'_> {
                     .command_client(now, index, action, command, self.orders);
             }
             Control::Send { client, topic, key, value, partition } => {
-                self.focus_on(&topic);
                 let key = key.map(Bytes::from);
                 let value = value.map(Bytes::from);
-                let record = ProducerRecord { topic, partition, key, value, ..ProducerRecord::default() };
-                let index = self.scenario.client_named(&client)?;
-                self.scenario.programs.enqueue(index, action, Command::Send(record));
+                self.send(&client, ProducerRecord { topic, partition, key, value, ..ProducerRecord::default() })?;
+            }
+            Control::SendBytes { client, topic, partition, key, value, headers } => {
+                let headers = headers
+                    .into_iter()
+                    .map(|(name, value)| (name, value.map(Bytes::from)));
+                let record = ProducerRecord {
+                    topic,
+                    partition: Some(partition),
+                    timestamp: None,
+                    key: key.map(Bytes::from),
+                    value: value.map(Bytes::from),
+                    headers: headers.collect(),
+                };
+                self.send(&client, record)?;
             }
             Control::Stream { client, topic, per_second, keys } => {
                 if per_second > 0 {
@@ -236,6 +247,15 @@ impl Execution<'_> {
         Ok(())
     }
 
+    fn send(&mut self, client: &str, record: ProducerRecord) -> Check {
+        self.focus_on(&record.topic);
+        let index = self.scenario.client_named(client)?;
+        self.scenario
+            .programs
+            .enqueue(index, self.action, Command::Send(record));
+        Ok(())
+    }
+
     /// Injects a fault into the Java program whose first client has the index `owner`. A pause and a resume also apply
     /// to the processes of all its running clients.
     fn inject_into_java(&mut self, owner: usize, fault: JavaFault) {
@@ -244,7 +264,7 @@ impl Execution<'_> {
 
         let fault_on = match fault {
             JavaFault::Pause => Fault::Stop,
-            JavaFault::Resume => Fault::Continue,
+            JavaFault::Resume | JavaFault::ResumeClients => Fault::Continue,
             JavaFault::Throw | JavaFault::ThrowOnce | JavaFault::Jitter | JavaFault::AutoCommit => return,
         };
         for client in programs.clients_of(owner).filter(|client| !programs.is_down(*client)) {

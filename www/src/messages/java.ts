@@ -16,6 +16,7 @@ const en = {
   faults: {
     pause: "stall",
     resume: "continue",
+    "resume-clients": "let only its clients continue",
     throw: "fail the next effect repeatedly",
     "throw-once": "fail the next effect",
     jitter: "delay its threads",
@@ -99,6 +100,7 @@ const zh: JavaMessages = {
   faults: {
     pause: "停顿",
     resume: "继续运行",
+    "resume-clients": "只让客户端继续运行",
     throw: "下一次处理反复抛出异常",
     "throw-once": "下一次处理抛出异常",
     jitter: "随机延迟线程",

@@ -46,6 +46,10 @@ export function actionText(action: UserAction, labelOf: LabelOf, language: Langu
       const key = action.key === undefined ? "" : `${action.key}:`;
       return about(labelOf(action.client), `${text.send} ${key}${action.value ?? "null"}`);
     }
+    case "send-bytes": {
+      const value = action.value ? new TextDecoder().decode(Uint8Array.from(action.value)) : "null";
+      return about(labelOf(action.client), `${text.send} ${value}`);
+    }
     case "stream":
       return about(labelOf(action.client), action.perSecond > 0 ? text.streaming(action.perSecond) : text.stopStream);
     case "processing-time":

@@ -8,7 +8,8 @@
 //! expected to happen, such as a restart or a rebalance.
 
 use super::faults::Recovery;
-use super::{Problem, Status, Trial};
+use super::{Gap, Problem, Status, Trial};
+use crate::checker::backlog::is_same_work;
 use crate::checker::requirements::{Unmet, first_unmet};
 use crate::experiment::exercise::Requirement;
 use crate::history::state::groups;
@@ -22,7 +23,7 @@ const QUIET_AFTER: Duration = Duration::from_ms(2_000);
 /// How long a run may continue after its last fault. It is longer than Kafka's default session timeout, and than its
 /// default transaction timeout plus the interval at which that is checked.
 pub(in crate::checker) const DURATION_MAX: Duration = Duration::from_ms(120_000);
-/// How many events a run may have. Each long fault raises the limit by twice this number.
+/// How many events a run may have. A backlog or a long fault raises the limit by twice this number.
 const EVENTS_MAX: u64 = 100_000;
 
 impl Trial {
@@ -39,7 +40,8 @@ impl Trial {
             .points
             .iter()
             .filter(|point| point.duration_max() > Duration::ZERO);
-        let events_max = EVENTS_MAX * (1 + 2 * long_faults.count() as u64);
+        let extensions = long_faults.count() + usize::from(self.backlog.is_some());
+        let events_max = EVENTS_MAX * (1 + 2 * extensions as u64);
         if self.lab.next_ordinal() - self.first_ordinal > events_max {
             return Status::Failed(Problem::TooManyEvents(self.unmet()));
         }
@@ -76,6 +78,7 @@ impl Trial {
         let problem = match self.unmet() {
             Some(unmet) => Problem::Unmet(unmet),
             None if is_idle && has_touched_no_item => Problem::NoSteps,
+            None if let Some(gap) = self.unfinished_backlog() => Problem::Incomplete(gap),
             None if is_idle && have_all_faults_begun => return Status::Passed,
             None => Problem::NeverIdle,
         };
@@ -83,10 +86,39 @@ impl Trial {
         if is_past_deadline { Status::Failed(problem) } else { Status::Running }
     }
 
+    /// The gap if this is the run without faults of a backlog, and the program has yet to work on its second part.
+    fn unfinished_backlog(&self) -> Option<Gap> {
+        let backlog = self.backlog.as_ref()?;
+        let work = backlog.work.as_ref()?;
+        let mut second_part = self
+            .trace
+            .steps
+            .iter()
+            .rev()
+            .take_while(|step| step.at > backlog.ends);
+        let has_worked = self.trace.has_unrecorded_steps || second_part.any(|step| is_same_work(step, work));
+        if has_worked || !self.points.is_empty() {
+            return None;
+        }
+        Some(Gap::UnfinishedBacklog(backlog.first_value.clone()))
+    }
+
+    /// What this run, which has passed, leaves untried.
+    pub fn gap(&self) -> Option<Gap> {
+        if self.points.is_empty() && self.trace.has_unrecorded_steps {
+            return Some(Gap::TooManySteps);
+        }
+        let send = self.trace.send_outside_transaction.as_ref()?;
+        Some(Gap::SendOutsideTransaction(send.line))
+    }
+
     /// The instant at which a run that has not passed fails.
     fn deadline(&self) -> Instant {
         let fault_ends = self.points.iter().map(|point| point.at + point.duration_max());
-        let latest = fault_ends.chain(self.lab.begun()).chain(self.backlog_ends).max();
+        // A slow program may work on a backlog for as long as its steps are recorded.
+        let last_step_at = self.trace.steps.last().map(|step| step.at).unwrap_or_default();
+        let backlog_ends = self.backlog.as_ref().map(|backlog| backlog.ends.max(last_step_at));
+        let latest = fault_ends.chain(self.lab.begun()).chain(backlog_ends).max();
         latest.unwrap_or_default() + DURATION_MAX
     }
 

@@ -22,6 +22,8 @@ use crate::wire::Uuid;
 const FOLLOWERS_LAG_FOR: Duration = Duration::from_ms(300);
 /// How long before the crash a hanging call returns, if it does. This is time enough for a commit.
 const RETURNS_BEFORE_CRASH: Duration = Duration::from_ms(20);
+/// How long the clients of a paused process run before its own threads, if they do. This is time enough to rejoin.
+const CLIENTS_AHEAD_BY: Duration = Duration::from_ms(1_000);
 
 /// What is still to be done to the process of a fault.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -148,7 +150,7 @@ impl Trial {
         for node in replicas {
             if node == leader || point.fault == ExerciseFault::Expiry {
                 self.plan(at, Control::Node { node, command: NodeCommand::Kill });
-                self.plan(at + point.fault.duration_max(), Control::Node { node, command: NodeCommand::Start });
+                self.plan(at + point.duration_max(), Control::Node { node, command: NodeCommand::Start });
             }
         }
     }
@@ -216,7 +218,7 @@ impl Trial {
                 continue;
             }
             if are_controls_applied && self.is_due(recovery, &point) {
-                self.plan_recovery(recovery, point.owner);
+                self.plan_recovery(recovery, &point);
             } else {
                 self.recoveries.push((recovery, point));
             }
@@ -229,8 +231,14 @@ impl Trial {
         lifecycle.ending.is_none() && !lifecycle.is_interrupted
     }
 
-    fn plan_recovery(&mut self, recovery: Recovery, owner: usize) {
-        let name = self.name_of(owner).clone();
+    fn plan_recovery(&mut self, recovery: Recovery, point: &Point) {
+        let name = self.name_of(point.owner).clone();
+        let mut at = self.reached + LEAD;
+        if point.is(Variation::ClientsResumeFirst) {
+            self.plan(at, Control::Java { name: name.clone(), fault: JavaFault::ResumeClients });
+            at += CLIENTS_AHEAD_BY;
+        }
+
         let control = match recovery {
             Recovery::Restart | Recovery::RestartIfUnfinished => {
                 Control::Client { name, command: ClientCommand::Restart }
@@ -238,7 +246,7 @@ impl Trial {
             Recovery::Redeploy => Control::Client { name, command: ClientCommand::Close },
             Recovery::Resume => Control::Java { name, fault: JavaFault::Resume },
         };
-        self.plan(self.reached + LEAD, control);
+        self.plan(at, control);
     }
 
     fn is_due(&self, recovery: Recovery, point: &Point) -> bool {

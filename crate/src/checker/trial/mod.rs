@@ -16,11 +16,12 @@ use std::sync::Arc;
 
 pub(super) use self::ending::DURATION_MAX;
 use self::faults::Recovery;
-use super::backlog::{Backlog, PART_RECORDS};
+use super::backlog::{Backlog, PART_RECORDS, usual_work};
 use super::frame_faults::{Affected, FrameFaults};
 use super::history::Incident;
 use super::points::{LEAD, Point};
 use super::requirements::Unmet;
+use super::step::Step;
 use super::trace::ProgramTrace;
 use crate::client::ConsumerState;
 use crate::experiment::exercise::Exercise;
@@ -62,6 +63,30 @@ pub(super) enum Problem {
     EndlessRetry(String),
     /// The program has reached a limit of the interpreter, or something that is not supported.
     Stopped(Message),
+    /// The run proves no mistake, but the check cannot end in a pass either.
+    Incomplete(Gap),
+}
+
+/// What a check has been unable to try.
+pub(super) enum Gap {
+    /// A run without faults has had steps that were not recorded, and so get no faults.
+    TooManySteps,
+    /// The `send` on this line was refused. Kafka's producer would still buffer its record, and ours does not.
+    SendOutsideTransaction(Option<u32>),
+    /// The program has not worked through the backlog, whose first record has this value.
+    UnfinishedBacklog(String),
+    /// The program commits early in the backlog, and a requirement that may forbid it does not apply to those records.
+    UnjudgedBacklog,
+}
+
+/// The backlog of a run.
+#[derive(Clone)]
+struct PlannedBacklog {
+    /// When its last record is sent.
+    ends: Instant,
+    first_value: String,
+    /// A step of the sort with which the program has worked on the data set's own records.
+    work: Option<Step>,
 }
 
 /// An intervention that was made when `ordinal` events had happened.
@@ -105,8 +130,7 @@ pub(super) struct Trial {
     /// Every event up to this instant has happened.
     reached: Instant,
     next_review: Instant,
-    /// When the last record of the backlog is sent, if the run has one.
-    backlog_ends: Option<Instant>,
+    backlog: Option<PlannedBacklog>,
     /// The ordinal of the run's first event, from which its events are counted.
     first_ordinal: u64,
 }
@@ -129,7 +153,7 @@ impl Trial {
             recoveries: Vec::new(),
             reached: lab.now(),
             next_review: lab.now() + REVIEW_EVERY,
-            backlog_ends: None,
+            backlog: None,
             first_ordinal: lab.next_ordinal(),
             lab,
             trace: ProgramTrace::default(),
@@ -206,15 +230,18 @@ impl Trial {
         }
 
         let producer = self.unused_name("Producer");
-        let Backlog { sends, exercise } = Backlog::new(&self.lab, &self.trace, &self.exercise, &producer)?;
+        let Backlog { sends, first_value, exercise } = Backlog::new(&self.lab, &self.trace, &self.exercise, &producer)?;
         let without_requirements = Exercise { requirements: Vec::new(), ..Exercise::clone(&self.exercise) };
         let mut trial = self.with_faults(Vec::new(), Arc::new(without_requirements), self.awaits_exit);
-        trial.plan_backlog(producer, sends);
+        let ends = trial.plan_backlog(producer, sends);
+        trial.backlog = Some(PlannedBacklog { ends, first_value, work: usual_work(&self.trace.steps).cloned() });
+        trial.trace.has_backlog = true;
         Some((trial, exercise))
     }
 
     /// Plans a new producer, and its sends in two parts with a pause between them. It also shortens a slow `handle`.
-    fn plan_backlog(&mut self, producer: String, sends: Vec<Control>) {
+    /// Returns the instant of the last send.
+    fn plan_backlog(&mut self, producer: String, sends: Vec<Control>) -> Instant {
         let mut at = self.now() + LEAD;
         let programs = self.lab.programs();
         let handler = self.trace.owners().find(|owner| programs.calls_handle(*owner));
@@ -234,7 +261,18 @@ impl Trial {
             at += if index == PART_RECORDS { between_parts } else { LEAD };
             self.plan(at, send);
         }
-        self.backlog_ends = Some(at);
+        at
+    }
+
+    /// The problem to report for a run that has ended with `problem`.
+    ///
+    /// With a backlog, only an unmet requirement proves a mistake. The backlog is generated, so a correct program may
+    /// be unable to read its records, or to finish them within the limits.
+    pub fn reported(&self, problem: Problem) -> Problem {
+        match (&self.backlog, problem) {
+            (None, problem) | (_, problem @ Problem::Unmet(Unmet::Requirement { .. })) => problem,
+            (Some(backlog), _) => Problem::Incomplete(Gap::UnfinishedBacklog(backlog.first_value.clone())),
+        }
     }
 
     /// A name for a new client: `stem` with the first free number from 2 on.

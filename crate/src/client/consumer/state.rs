@@ -3,7 +3,7 @@
 use super::group::Group;
 use super::{Consumer, StartCause};
 use crate::client::Timer;
-use crate::client::config::IsolationLevel;
+use crate::client::config::{GroupProtocol, IsolationLevel};
 use crate::node::TopicPartition;
 use crate::ordered::BTreeSet;
 
@@ -24,6 +24,8 @@ pub(crate) struct ConsumerState {
     /// The member id of a subscribed consumer. It is empty until the consumer has joined.
     pub member_id: Option<String>,
     pub is_share: bool,
+    /// Whether it has `group.protocol=consumer`.
+    pub uses_consumer_protocol: bool,
     pub is_read_committed: bool,
     pub has_polled: bool,
     /// Whether a Fetch request is in flight.
@@ -64,6 +66,7 @@ impl Consumer {
             Some(Start { partition: partition.clone(), offset: assigned.start_offset?, cause: assigned.start_cause? })
         });
         let committing = self.group.as_ref().filter(|parts| parts.config.enable_auto_commit);
+        let protocol = self.group.as_ref().map(|parts| parts.config.protocol);
 
         ConsumerState {
             topics: self.topics(),
@@ -75,6 +78,7 @@ impl Consumer {
             group: self.group.as_ref().map(|parts| parts.config.group_id.clone()),
             member_id: group.map(|group| group.metadata().member_id),
             is_share: false,
+            uses_consumer_protocol: protocol == Some(GroupProtocol::Consumer),
             is_read_committed: self.config.isolation_level == IsolationLevel::ReadCommitted,
             has_polled: self.has_polled,
             is_fetching: !self.fetching.is_empty(),

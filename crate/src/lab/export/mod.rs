@@ -212,6 +212,9 @@ impl<'a> Export<'a> {
             }
             Control::Configure { target, key, value } => return self.configure(at, target, key, value),
             Control::AddInstance { name, of } => return Err(format!("start {name}, another instance of {of}")),
+            Control::SendBytes { client, topic, .. } => {
+                return Err(format!("let {client} send a record with headers or binary data to {topic}"));
+            }
             Control::Java { name, fault } => return Err(format!("inject `{}` into {name}", fault.name())),
             Control::RunJava { name, files } => return self.run_java(at, name, files.clone()),
             Control::Client { name, command } if let Some(program) = self.java_owner(name) => {

@@ -11,6 +11,7 @@
 //! | `acknowledge/CLIENT/ACKNOWLEDGEMENT` | |
 //! | `client/NAME/COMMAND`, `transaction/CLIENT/COMMAND`, `node/ID/COMMAND` | |
 //! | `send/CLIENT/TOPIC/key=K/value=V/partition=P` | the last three are optional |
+//! | `send-bytes/CLIENT/TOPIC/PARTITION/KEY/VALUE/NAME/VALUE…` | `NAME/VALUE` repeats for each header. Bytes are in URL-safe base64, and `.` is null |
 //! | `stream/CLIENT/TOPIC/PER_SECOND/KEYS` | |
 //! | `processing-time/CLIENT/MS` | |
 //! | `configure/TARGET/KEY=VALUE` | `client/NAME`, `topic/NAME`, `node/ID` or `brokers` |
@@ -31,11 +32,17 @@
 
 use std::fmt::Display;
 
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+
 use crate::experiment::{
     Acknowledgement, ClientCommand, Control, JavaFault, NodeCommand, Signal, Target, TransactionControl,
 };
 use crate::java::Source;
 use crate::ordered::BTreeMap;
+
+/// The text of bytes that are null. It is not valid base64.
+const NULL_BYTES: &str = ".";
 
 /// The parts of a control's text, before they are escaped.
 #[derive(Default)]
@@ -48,6 +55,11 @@ impl Parts {
 
     fn add_pair(&mut self, key: &str, value: &dyn Display) {
         self.0.push(format!("{key}={value}"));
+    }
+
+    fn add_bytes(&mut self, bytes: Option<&[u8]>) {
+        self.0
+            .push(bytes.map_or_else(|| NULL_BYTES.to_owned(), |bytes| URL_SAFE_NO_PAD.encode(bytes)));
     }
 
     fn add_config(&mut self, config: &BTreeMap<String, String>) {
@@ -113,6 +125,15 @@ pub(super) fn write(control: &Control) -> String {
             }
             if let Some(value) = value {
                 parts.add_pair("value", value);
+            }
+        }
+        Control::SendBytes { client, topic, partition, key, value, headers } => {
+            parts.add(&[&"send-bytes", client, topic, partition]);
+            parts.add_bytes(key.as_deref());
+            parts.add_bytes(value.as_deref());
+            for (name, value) in headers {
+                parts.add(&[name]);
+                parts.add_bytes(value.as_deref());
             }
         }
         Control::Stream { client, topic, per_second, keys } => parts.add(&[&"stream", client, topic, per_second, keys]),
@@ -210,6 +231,18 @@ pub(super) fn parse(text: &str) -> Option<Control> {
             }
             Control::Send { client: client.into(), topic: topic.into(), key, value, partition }
         }
+        ["send-bytes", client, topic, partition, key, value, ref headers @ ..] => {
+            let (headers, []) = headers.as_chunks() else { return None };
+            let header = |[name, value]: &[&str; 2]| Some((name.to_string(), bytes(value).ok()?));
+            Control::SendBytes {
+                client: client.into(),
+                topic: topic.into(),
+                partition: partition.parse().ok()?,
+                key: bytes(key).ok()?,
+                value: bytes(value).ok()?,
+                headers: headers.iter().map(header).collect::<Option<_>>()?,
+            }
+        }
         ["stream", client, topic, per_second, keys] => Control::Stream {
             client: client.into(),
             topic: topic.into(),
@@ -261,6 +294,10 @@ fn sources(parts: &[&str]) -> Option<Vec<Source>> {
         .iter()
         .map(|&[name, text, setup]| Source::new(name.into(), text, setup));
     Some(sources.collect())
+}
+
+fn bytes(part: &str) -> Result<Option<Vec<u8>>, base64::DecodeError> {
+    if part == NULL_BYTES { Ok(None) } else { URL_SAFE_NO_PAD.decode(part).map(Some) }
 }
 
 /// A list that begins with its length, and the parts after it.

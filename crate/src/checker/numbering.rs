@@ -1,0 +1,99 @@
+//! Makes the copies of a value distinct, and keeps their format, so that a program can still parse them.
+//!
+//! A *word* is a run of letters and digits. A copy gets its number in the word that identifies the value: `order-7`
+//! becomes `order-1007`, and `{"id":"a","price":5}` becomes `{"id":"a-1","price":5}`.
+
+use std::ops::Range;
+
+use crate::ordered::BTreeSet;
+
+/// The fewest digits that follow a copy's number, so that the original number stays recognizable.
+const DIGITS_MIN: usize = 3;
+/// How many words of a value are compared. An id is near the start, and the work is quadratic in this number.
+const WORDS_MAX: usize = 50;
+
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Numbering {
+    /// The index of the word that identifies a value.
+    word: usize,
+    /// The width to which a number is padded. No original is wider, so no copy equals an original or another copy.
+    digits: usize,
+}
+
+impl Numbering {
+    pub fn new(values: &[&[u8]]) -> Numbering {
+        let word = identifying_word(values);
+        let widths = values
+            .iter()
+            .filter_map(|value| Some(number(value, words(value).nth(word)?).len()));
+        Numbering { word, digits: widths.fold(DIGITS_MIN, usize::max) }
+    }
+
+    /// The numbering of values with another format, in which the same number gets the same copies.
+    pub fn for_others(self, values: &[&[u8]]) -> Numbering {
+        Numbering { word: identifying_word(values), ..self }
+    }
+
+    /// `copy` counts from 1, and is below 256.
+    pub fn apply(self, value: &[u8], copy: usize) -> Vec<u8> {
+        let mut bytes = value.to_vec();
+        // Binary data keeps its length. This adds `256 * copy` to a big-endian integer.
+        if is_binary(value)
+            && let [.., byte, _] = bytes.as_mut_slice()
+        {
+            *byte = byte.wrapping_add(copy as u8);
+            return bytes;
+        }
+
+        let word = words(value).nth(self.word).unwrap_or(value.len()..value.len());
+        let number = number(value, word);
+        let inserted = match number.len() {
+            0 => format!("-{copy}"),
+            digits => format!("{copy}{}", "0".repeat(self.digits.saturating_sub(digits))),
+        };
+        bytes.splice(number.start..number.start, inserted.bytes());
+        bytes
+    }
+}
+
+fn is_binary(value: &[u8]) -> bool {
+    str::from_utf8(value).is_err() || value.contains(&0)
+}
+
+/// The index of the first word that differs between the most values. A word with a number wins a tie.
+fn identifying_word(values: &[&[u8]]) -> usize {
+    let word_count = values.iter().map(|value| words(value).count()).max().unwrap_or(0);
+    let rank = |index: &usize| {
+        let found = values
+            .iter()
+            .filter_map(|value| Some(&value[words(value).nth(*index)?]));
+        let distinct = BTreeSet::from_iter(found);
+        let has_number = distinct
+            .iter()
+            .any(|word| word.last().is_some_and(u8::is_ascii_digit));
+        (distinct.len(), has_number)
+    };
+    // `max_by_key` returns the last of equal ranks, so the order is reversed.
+    (0..word_count.min(WORDS_MAX)).rev().max_by_key(rank).unwrap_or(0)
+}
+
+fn words(value: &[u8]) -> impl Iterator<Item = Range<usize>> {
+    // Any byte of a character beyond ASCII counts as a letter.
+    let is_in_word = |byte: &u8| byte.is_ascii_alphanumeric() || !byte.is_ascii();
+    let mut end = 0;
+    value
+        .chunk_by(move |one, next| is_in_word(one) == is_in_word(next))
+        .filter_map(move |run| {
+            end += run.len();
+            is_in_word(&run[0]).then_some(end - run.len()..end)
+        })
+}
+
+/// The digits at the end of a word. Without any, this is the empty range at its end.
+fn number(value: &[u8], word: Range<usize>) -> Range<usize> {
+    let digits = value[word.clone()]
+        .iter()
+        .rev()
+        .take_while(|byte| byte.is_ascii_digit());
+    word.end - digits.count()..word.end
+}
