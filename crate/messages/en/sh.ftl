@@ -22,3 +22,5 @@ sh-nesting-limit = commands are limited to { $max } levels of nesting here
 sh-not-closed = a quote or bracket inside this command is not closed
 sh-group-input = a loop or a group of commands cannot read input here: use one command
 sh-missing-file-name = a file name must follow `<` or `>`
+sh-invalid-pattern = grep refuses the pattern `{ $pattern }`
+sh-use-simpler-pattern = write the pattern without back-references, collating elements, large counts or a repetition of nothing

@@ -22,3 +22,5 @@ sh-nesting-limit = 命令最多嵌套 { $max } 层
 sh-not-closed = 命令里有引号或括号没有闭合
 sh-group-input = 这里的循环和命令组不能读取输入：请只用一条命令
 sh-missing-file-name = `<` 和 `>` 后面要有文件名
+sh-invalid-pattern = grep 不接受模式 `{ $pattern }`
+sh-use-simpler-pattern = 模式中请不要使用反向引用、排序元素、过大的重复次数或没有操作数的重复符

@@ -1,13 +1,13 @@
 //! `grep` and `egrep`.
 
-use regex_lite::Regex;
-
 use super::options::Options;
+use super::pattern::{Pattern, Syntax};
+use crate::message::Message;
 
 /// A running `grep`.
 #[derive(Debug, Clone)]
 pub(super) struct Grep {
-    pattern: Regex,
+    pattern: Pattern,
     /// The number of lines that have matched so far.
     pub matches: usize,
     /// How many lines are to be printed, from the current one on: the value of `-A` plus one at a match, and one less
@@ -16,8 +16,8 @@ pub(super) struct Grep {
 }
 
 impl Grep {
-    /// Takes the pattern from `-e`, or else out of `operands`. Returns `None` if the pattern or `-A` is invalid.
-    pub fn new(name: &str, options: &Options, operands: &mut Vec<String>) -> Option<Grep> {
+    /// Takes the pattern from `-e`, or else out of `operands`. Returns `None` if there is none, or if `-A` is invalid.
+    pub fn new(name: &str, options: &Options, operands: &mut Vec<String>) -> Option<Result<Grep, Message>> {
         if options.get(&'A').is_some_and(|count| count.parse::<usize>().is_err()) {
             return None;
         }
@@ -28,18 +28,20 @@ impl Grep {
         };
 
         let has = |option| options.contains_key(&option);
-        let pattern = if has('F') {
-            regex_lite::escape(&given)
-        } else if has('E') || name == "egrep" {
-            given
-        } else {
-            extended(&given)
+        let syntax = match (has('F'), has('E') || name == "egrep") {
+            (true, true) => return None,
+            (true, false) => Syntax::Fixed,
+            (false, true) => Syntax::Extended,
+            (false, false) => Syntax::Basic,
         };
 
-        let case = if has('i') { "(?i)" } else { "" };
-        let edge = if has('w') { r"\b" } else { "" };
-        let pattern = Regex::new(&format!("{case}{edge}(?:{pattern}){edge}")).ok()?;
-        Some(Grep { pattern, matches: 0, lines_to_print: 0 })
+        Some(Pattern::new(&given, syntax).map(|mut pattern| {
+            pattern.ignores_case = has('i');
+            if has('w') {
+                pattern.require_whole_words();
+            }
+            Grep { pattern, matches: 0, lines_to_print: 0 }
+        }))
     }
 
     /// Takes the line with this number, without its line break, and appends what it prints to `output`.
@@ -51,7 +53,7 @@ impl Grep {
         let is_quiet = has('c') || has('q');
         let lines_after = options.get(&'A').and_then(|count| count.parse::<usize>().ok());
 
-        let is_match = self.pattern.is_match(text) != inverts;
+        let is_match = self.pattern.find(text, 0).is_some() != inverts;
         if is_match {
             // With `-A`, a line of `--` separates two groups of lines that are not adjacent.
             let follows_gap = self.matches > 0 && self.lines_to_print == 0;
@@ -70,29 +72,11 @@ impl Grep {
         let separator = if is_match { ':' } else { '-' };
         let number = if has_numbers { format!("{line_number}{separator}") } else { String::new() };
         if only_matches {
-            for found in self.pattern.find_iter(text).filter(|found| !found.is_empty()) {
-                *output += &format!("{number}{}\n", found.as_str());
+            for found in self.pattern.all_in(text) {
+                *output += &format!("{number}{found}\n");
             }
         } else {
             *output += &format!("{number}{text}\n");
         }
     }
-}
-
-/// Converts a basic regular expression to an extended one: `a\|b+` becomes `a|b\+`.
-///
-/// The characters `+?(){}|` are operators with a backslash in a basic expression, and without one in an extended one.
-fn extended(basic: &str) -> String {
-    let mut pattern = String::new();
-    let mut chars = basic.chars().peekable();
-    let is_swapped = |c: &char| "+?(){}|".contains(*c);
-    while let Some(c) = chars.next() {
-        match c {
-            '\\' if chars.peek().is_some_and(is_swapped) => pattern.extend(chars.next()),
-            '\\' => pattern.extend([c].into_iter().chain(chars.next())),
-            c if is_swapped(&c) => pattern.extend(['\\', c]),
-            c => pattern.push(c),
-        }
-    }
-    pattern
 }

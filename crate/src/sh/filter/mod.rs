@@ -4,6 +4,7 @@
 
 mod grep;
 mod options;
+mod pattern;
 mod sort;
 
 use std::collections::VecDeque;
@@ -73,7 +74,7 @@ impl Filter {
         if let Some((options, mut operands)) = parse_options(args, switches, with_value)
             && let Some(kind) = Kind::new(name, &options, &mut operands)
         {
-            return Some(Ok((Filter { kind, options, ..Filter::default() }, operands)));
+            return Some(kind.map(|kind| (Filter { kind, options, ..Filter::default() }, operands)));
         }
         Some(Err(message!("sh-only", usage)))
     }
@@ -200,11 +201,12 @@ impl Filter {
 }
 
 impl Kind {
-    /// Returns `None` if an option has an invalid value. `grep` takes its pattern out of `operands`.
-    fn new(name: &str, options: &Options, operands: &mut Vec<String>) -> Option<Kind> {
+    /// Returns `None` if an option has an invalid value. `grep` takes its pattern out of `operands`, and
+    /// fails if that is invalid.
+    fn new(name: &str, options: &Options, operands: &mut Vec<String>) -> Option<Result<Kind, Message>> {
         let lines = options.get(&'n').map_or("10", String::as_str);
-        Some(match name {
-            "grep" | "egrep" => Kind::Grep(Grep::new(name, options, operands)?),
+        Some(Ok(match name {
+            "grep" | "egrep" => return Some(Grep::new(name, options, operands)?.map(Kind::Grep)),
             "head" => Kind::Head(lines.parse().ok()?),
             "tail" if lines.starts_with('+') => Kind::From(lines.parse().ok()?),
             "tail" => Kind::Tail(lines.parse().ok()?),
@@ -212,6 +214,6 @@ impl Kind {
             "sort" => Kind::Sort(SortKey::parse(options.get(&'k').map_or("1", String::as_str))?),
             "uniq" => Kind::Unique(0),
             _ => Kind::Copy,
-        })
+        }))
     }
 }
