@@ -68,6 +68,12 @@ for (const origin of ["reader", "block"] as const) {
       assert.deepEqual(paste(`${PRODUCE}\n${text}`, origin), { records: ["owl"], rest: [], hasEnded: false });
   });
 
+  test(`a \`>\` is a prompt only in a copied session: ${origin}`, () => {
+    assert.deepEqual(paste(">owl", origin, "producing").records, [">owl"]);
+    assert.deepEqual(paste(`${PRODUCE}\nowl\n> emu`, origin).records, ["owl", "> emu"]);
+    assert.deepEqual(paste(">owl\n>>emu", origin, "producing").records, ["owl", ">emu"]);
+  });
+
   test(`records that resemble a key, a comment or a command are sent: ${origin}`, () => {
     const records = ["#kafka", "a^Db", "Ctrl-C copies", "# of owls", "cat", "echo chamber", "1. owl", "%"];
     assert.deepEqual(paste([PRODUCE, ...records, LIST].join("\n"), origin).records, records);

@@ -5,7 +5,14 @@
 // for the rest of a command whose line has ended in `\` ("continuing"). Terminals are identified by their index.
 
 import type { TerminalView, UserAction } from "../engine/index.js";
-import { endsInput, looksLikeCommand, readTranscript, withoutInputPrompt, type PastedLine } from "./transcript.js";
+import {
+  endsInput,
+  looksLikeCommand,
+  readTranscript,
+  recordOf,
+  withoutInputPrompt,
+  type PastedLine,
+} from "./transcript.js";
 
 /**
  * Where a line comes from:
@@ -58,12 +65,13 @@ function pastedLines(text: string, view: TerminalView, origin: Origin): PastedLi
 }
 
 /** What a terminal receives for a line, without a copied prompt. Undefined if the line is not entered. */
-function textToEnter({ line, kind, hasPrompts }: PastedLine, { state }: TerminalView): string | undefined {
+function textToEnter(pasted: PastedLine, { state }: TerminalView): string | undefined {
+  const { line, kind, hasPrompts } = pasted;
   // After a line that ends in `\`, the next line continues the command, even if it looks like output or a key.
   if (state === "continuing") return hasPrompts ? withoutInputPrompt(line) : line;
   // A key such as Ctrl-C is not text, and output was never typed.
   if (endsInput(line) || kind === "output") return undefined;
-  return kind === "record" ? withoutInputPrompt(line) : line;
+  return kind === "record" ? recordOf(pasted) : line;
 }
 
 type TerminalAction = Extract<UserAction, { terminal: number }>;

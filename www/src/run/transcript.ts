@@ -82,6 +82,8 @@ export interface PastedLine {
   kind: "input" | "command" | "record" | "output";
   /** Whether the commands above it have prompts, so that a continued line may have one too. */
   hasPrompts: boolean;
+  /** Whether it is among records that are printed without the input prompt, so that a `>` is part of the record. */
+  isVerbatim?: boolean;
 }
 
 /** Whether a line calls one of Kafka's tools, after any prompt. */
@@ -118,6 +120,9 @@ export function looksLikeCommand({ kind, line }: Pick<PastedLine, "kind" | "line
 }
 
 export const withoutInputPrompt = (line: string): string => line.replace(INPUT_PROMPT, "");
+
+/** What a producer receives for a line of the kind "record". */
+export const recordOf = ({ line, isVerbatim }: PastedLine): string => (isVerbatim ? line : withoutInputPrompt(line));
 
 /** Whether a line is a key such as Ctrl-C, with at most a remark or the next prompt. */
 export function endsInput(line: string): boolean {
@@ -208,7 +213,7 @@ function classifyProducerLines(lines: string[]): Omit<PastedLine, "hasPrompts">[
   return lines.map((line, index) => {
     const lacksPrompt = needsPrompt && !INPUT_PROMPT.test(line);
     const isOutput = index < first || index > last || isPrinted(line) || lacksPrompt;
-    return { line, kind: isOutput ? "output" : "record" };
+    return { line, kind: isOutput ? "output" : "record", isVerbatim: !needsPrompt };
   });
 }
 
@@ -313,8 +318,9 @@ export function readTranscript(text: string, isProducing = false): PastedLine[] 
   if (text.trim() === "") return [{ line: lines[0] ?? "", kind: "input", hasPrompts: false }];
 
   const reader = new TranscriptReader(lines);
-  // Text with a `>` prompt or a key is a copied session that begins with records. Other text is sent as it is.
-  if (isProducing && (reader.hasKey || INPUT_PROMPT.test(text))) reader.readRecords();
+  // Several lines with a `>` prompt or a key are a copied session that begins with records. Other text is sent as it is.
+  const hasInputPrompts = lines.length > 1 && INPUT_PROMPT.test(text);
+  if (isProducing && (reader.hasKey || hasInputPrompts)) reader.readRecords();
   return reader.readToEnd();
 }
 
