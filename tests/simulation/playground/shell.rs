@@ -69,10 +69,10 @@ fn tools_read_and_write_files_and_pipes() {
     let consumer = format!("kafka-console-consumer {BOOTSTRAP} --topic t --from-beginning 2>/dev/null");
     assert_eq!(playground.run(&format!("{consumer} | grep -v 2 | head -n 2; echo ended")), ["1", "3", "ended"]);
     playground.run("printf 'group.id=readers\\n' > reader.properties");
-    playground.run(&format!("{consumer} --command-config config/reader.properties --max-messages 4 > read.txt"));
+    playground.run(&format!("{consumer} --command-config /srv/kafka/reader.properties --max-messages 4 > read.txt"));
     assert_eq!(
         playground.lines(0, Hint),
-        ["`config/reader.properties` does not exist, so `/opt/kafka/reader.properties` was read"]
+        ["`/srv/kafka/reader.properties` does not exist, so `/opt/kafka/reader.properties` was read"]
     );
     assert_eq!(playground.run("tail -1 read.txt"), ["4"]);
     assert_eq!(

@@ -47,6 +47,20 @@ fn is_below(path: &str, directory: &str) -> bool {
         .is_some_and(|rest| rest.starts_with('/'))
 }
 
+/// Whether two absolute paths can be one file on the author's machine. [`KAFKA_HOME`] stands for any working directory,
+/// so `/opt/kafka/conf/a` may be the author's `/srv/conf/a`, but is never `/opt/kafka/cnof/a`.
+fn may_be_same_file(one: &str, other: &str) -> bool {
+    // `..` leads from the working directory to its parent.
+    let may_be = |path: &str, elsewhere: &str| {
+        let start = [KAFKA_HOME, "/opt"]
+            .into_iter()
+            .find(|directory| is_below(path, directory));
+        start.is_some_and(|directory| elsewhere.ends_with(&path[directory.len()..]))
+    };
+    let are_both_relative = is_below(one, KAFKA_HOME) && is_below(other, KAFKA_HOME);
+    !are_both_relative && (may_be(one, other) || may_be(other, one))
+}
+
 /// Translates a file pattern into a regular expression that also matches the paths below a match. For example, `/a/*.x`
 /// becomes `^/a/[^/]*\.x(/|$)`. A bracket expression is taken to match any character.
 fn regex_of_pattern(pattern: &str) -> String {
@@ -105,8 +119,8 @@ impl Files {
     }
 
     /// The message that reports a missing file as a limitation of the console: the tutorial assumes a file that no
-    /// command has written. Returns `None` if the name is a misspelling of an existing file, because that is a real
-    /// mistake.
+    /// command has written. Returns `None` if the name is that of a file in another directory, or a misspelling of one,
+    /// because that is a real mistake.
     pub fn missing_file_limit(&self, path: &str) -> Option<Message> {
         // Digits are ignored, because `server-2.properties` is no typo for `server-1.properties`.
         let without_digits = |path: &str| file_name(path).replace(|c: char| c.is_ascii_digit(), "");
@@ -114,7 +128,7 @@ impl Files {
             .texts
             .keys()
             .any(|known| is_typo(&without_digits(path), &without_digits(known)));
-        (!is_misspelt).then(|| message!("console-never-written", path))
+        (!is_misspelt && !self.has_name(file_name(path))).then(|| message!("console-never-written", path))
     }
 
     pub fn on_nodes<'a>(&'a self, cluster: &'a dyn ClusterAccess) -> NodeFiles<'a> {
@@ -153,8 +167,8 @@ impl Files {
 
     /// The text of a file that has been written, or of one of Kafka's sample configurations.
     ///
-    /// Tutorials assume other directories than the console has. So if the path does not exist, but exactly one file has
-    /// its name, that file is read, and `outcome` gets a hint that says so.
+    /// Tutorials assume another working directory than the console has. So if the path does not exist, but exactly one
+    /// file can be the same on the author's machine, that file is read, and `outcome` gets a hint that says so.
     pub fn text_of(&self, cluster: &dyn ClusterAccess, path: &str, outcome: &mut Outcome) -> Option<String> {
         let absolute = self.absolute(path);
         if let Some(text) = self.texts.get(&absolute) {
@@ -162,14 +176,12 @@ impl Files {
         }
 
         let name = file_name(&absolute);
-        let same_name: Vec<_> = self
-            .texts
-            .iter()
-            .filter(|(known, _)| file_name(known) == name)
-            .collect();
-        if !name.is_empty()
-            && let [(known, text)] = same_name.as_slice()
-        {
+        let candidates = Vec::from_iter(
+            self.texts
+                .iter()
+                .filter(|(known, _)| may_be_same_file(&absolute, known)),
+        );
+        if let [(known, text)] = candidates.as_slice() {
             outcome.hints.push(message!("console-other-file-read", path, known));
             return Some(text.to_string());
         }
@@ -177,8 +189,10 @@ impl Files {
         if is_node_configuration(name) {
             return node_configuration(cluster);
         }
+        // Apache's samples are in `config`, and Confluent's in `etc/kafka`. The working directory may be either.
         let (_, text) = SAMPLES.iter().find(|(sample, _)| *sample == name)?;
-        Some((*text).to_owned())
+        let directory = absolute.rsplit('/').nth(1);
+        matches!(directory, Some("config" | "kafka")).then(|| (*text).to_owned())
     }
 
     /// Reads the files into the outcome's `stdout`, as `cat` does. `program` is the name in an error.
