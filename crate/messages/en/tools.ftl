@@ -124,3 +124,5 @@ tool-purpose-zookeeper-security-migration = changed ZooKeeper's access control b
 tool-purpose-zookeeper-server-start = started ZooKeeper before Kafka 4
 tool-purpose-zookeeper-server-stop = stopped ZooKeeper before Kafka 4
 tool-purpose-zookeeper-shell = browsed ZooKeeper before Kafka 4
+tool-zookeeper-port = `{ $list }` has ZooKeeper's port, where a Kafka client never gets a response. Give a broker's address. Its port is 9092 by default
+tool-dumps-first-match = The pattern matches several files. Bash passes each as an argument, and Kafka's tool reads only the first. To dump several, list them with commas

@@ -124,3 +124,5 @@ tool-purpose-zookeeper-security-migration = 在 Kafka 4 之前用于修改 ZooKe
 tool-purpose-zookeeper-server-start = 在 Kafka 4 之前用于启动 ZooKeeper
 tool-purpose-zookeeper-server-stop = 在 Kafka 4 之前用于停止 ZooKeeper
 tool-purpose-zookeeper-shell = 在 Kafka 4 之前用于浏览 ZooKeeper
+tool-zookeeper-port = `{ $list }` 用的是 ZooKeeper 的端口，Kafka 客户端从这个端口得不到响应。请改用 broker 的地址，其默认端口是 9092
+tool-dumps-first-match = 这个模式匹配多个文件。bash 把每个文件作为单独的参数传入，而 Kafka 的工具只读取第一个。要查看多个文件，请用逗号分隔

@@ -164,7 +164,7 @@ fn correct_bootstrap_server(arguments: &mut Arguments, known: &[String]) {
     let is_address = |address: &str| Address::parse(address).is_ok() && !is_placeholder(address);
     let is_valid = arguments
         .value("bootstrap-server")
-        .is_some_and(|list| list.split(',').all(is_address));
+        .is_some_and(|list| list.split(',').all(is_address) && Address::check_brokers(list).is_ok());
     if arguments.has("bootstrap-server") && !is_valid {
         arguments.replace("bootstrap-server", &BOOTSTRAP);
         return;

@@ -72,6 +72,28 @@ impl Address {
         let port = port.parse().map_err(|_| message!("address-invalid-port"))?;
         Ok(Address { host: host.trim_start_matches('[').trim_end_matches(']').to_owned(), port })
     }
+
+    /// Fails if a list of addresses cannot lead to a broker: one is malformed, or none has a port that a broker can have.
+    pub(crate) fn check_brokers(list: &str) -> Result<(), Message> {
+        const ZOOKEEPER_PORT: u16 = 2181;
+
+        let mut ports = Vec::new();
+        for address in list.split(',').map(str::trim).filter(|address| !address.is_empty()) {
+            ports.push(
+                Address::parse(address)
+                    .map_err(|why| Message::verbatim(address).with_detail(&why))?
+                    .port,
+            );
+        }
+
+        if ports.iter().any(|port| ![0, ZOOKEEPER_PORT].contains(port)) {
+            Ok(())
+        } else if ports.contains(&ZOOKEEPER_PORT) {
+            Err(message!("tool-zookeeper-port", list))
+        } else {
+            Err(Message::verbatim(list).with_detail(&message!("address-invalid-port")))
+        }
+    }
 }
 
 /// `host:port`, with an IPv6 address in brackets.

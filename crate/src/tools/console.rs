@@ -154,7 +154,8 @@ impl Invocation {
             }
         }
 
-        config.insert("bootstrap.servers".into(), self.environment.bootstrap.as_deref().unwrap_or(given).into());
+        let servers = self.environment.bootstrap_servers(given).map_err(Stop::Error)?;
+        config.insert("bootstrap.servers".into(), servers);
         config.entry("client.id".into()).or_insert_with(|| client_id.into());
         Ok(config)
     }

@@ -51,6 +51,7 @@ pub use self::tool::Tool;
 
 use self::options::{Options, Usage};
 use crate::message::{Message, message};
+use crate::node::Address;
 use crate::ordered::BTreeMap;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -212,6 +213,15 @@ pub struct Environment {
 impl Environment {
     pub fn new(seed: u64) -> Environment {
         Environment { seed, ..Environment::default() }
+    }
+
+    /// The `bootstrap.servers` of a tool whose arguments give this list. Addresses that could not reach Kafka must not
+    /// reach the cluster that replaces them.
+    pub(crate) fn bootstrap_servers(&self, given: &str) -> Result<String, Message> {
+        if self.is_simulated {
+            Address::check_brokers(given)?;
+        }
+        Ok(self.bootstrap.as_deref().unwrap_or(given).to_owned())
     }
 
     /// Adds one of [`ToolKind::files`]. The error names a malformed properties file.

@@ -14,6 +14,7 @@ use crate::client::config::KnownKey;
 use crate::experiment::ClientKind;
 use crate::java::{Reference, Source, last_argument};
 use crate::message::{Message, message};
+use crate::node::Address;
 use crate::spelling::nearest_within;
 
 /// The most settings that are shown for one listing.
@@ -76,6 +77,13 @@ impl ClientKeys {
         let kind = self
             .kinds()
             .find(|kind| config.keys().all(|key| self.find(*kind, key).is_some()))?;
+
+        if let Some(Err(why)) = config
+            .get("bootstrap.servers")
+            .map(|list| Address::check_brokers(list))
+        {
+            return Some(why);
+        }
 
         // A listing may leave out the required keys, which is not a mistake.
         config.insert("bootstrap.servers".into(), "localhost:9092".into());

@@ -71,7 +71,7 @@ pub fn properties(arguments: &Arguments, environment: &Environment) -> Step<Prop
         .ok_or_else(|| missing("-b <broker,..>"))?;
     let with_port = |host: &str| if host.contains(':') { host.to_owned() } else { format!("{host}:9092") };
     let given = given.split(',').map(with_port).collect::<Vec<_>>().join(",");
-    config.insert("bootstrap.servers".into(), environment.bootstrap.clone().unwrap_or(given));
+    config.insert("bootstrap.servers".into(), environment.bootstrap_servers(&given).map_err(Stop::Error)?);
     set_default(&mut config, "client.id", "rdkafka");
     Ok(config)
 }

@@ -79,10 +79,13 @@ impl KafkaCalls {
                 let pairs: Vec<(String, String)> = arguments.take()?;
                 let mut config: BTreeMap<String, String> = pairs.into_iter().collect();
                 let servers = config.remove("bootstrap.servers").unwrap_or_default();
-                if clients.is_own_cluster()
-                    && let Some(port) = unknown_port(&servers)
-                {
-                    clients.activity().replaced_port.get_or_insert(port);
+                if clients.is_own_cluster() {
+                    if let Err(why) = Address::check_brokers(&servers) {
+                        return Some(Err(why));
+                    }
+                    if let Some(port) = unknown_port(&servers) {
+                        clients.activity().replaced_port.get_or_insert(port);
+                    }
                 }
                 clients.create(kind, config).map(|client| Data::Long(client as i64))
             }

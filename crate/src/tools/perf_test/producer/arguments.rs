@@ -138,8 +138,9 @@ fn config(invocation: &Invocation, console: &mut Console) -> Step<Properties> {
     }
 
     let mut config = invocation.client_properties(&ProducerSettings::known_keys(), &pair_flags)?;
-    if let Some(bootstrap) = environment.bootstrap.as_deref().or(options.value("bootstrap-server")) {
-        config.insert("bootstrap.servers".into(), bootstrap.into());
+    let setting = config.get("bootstrap.servers").map(String::as_str);
+    if let Some(given) = options.value("bootstrap-server").or(setting) {
+        config.insert("bootstrap.servers".into(), environment.bootstrap_servers(given)?);
     }
     config
         .entry("client.id".into())
