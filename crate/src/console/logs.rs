@@ -115,8 +115,12 @@ impl NodeFiles<'_> {
     /// Runs `kafka-dump-log`, with the patterns in `--files` expanded. If a file is missing, it offers similar ones.
     pub fn dump_log(&self, call: &Call<'_>) -> CommandResult {
         let (program, mut arguments) = call.split_program();
-        let subcommands = [];
-        rejoin_values(&mut arguments, &subcommands);
+        if let Err(error) = dump_log::check_arguments(call.args) {
+            let subcommands = [];
+            rejoin_values(&mut arguments, &subcommands);
+            return Ok(Outcome::translated_error(error).offer_correction(arguments.command_line(&program)));
+        }
+
         let files_value = arguments
             .abbreviated("files", "f".len())
             .unwrap_or_default()
@@ -128,7 +132,12 @@ impl NodeFiles<'_> {
         }
 
         let container = self.container_for(call.node, &patterns)?;
-        let ExpandedPatterns { paths, first_missing } = expand_patterns(container, &patterns);
+        let ExpandedPatterns { mut paths, first_missing } = expand_patterns(container, &patterns);
+        // Bash makes an argument of each match, and only the first is the value of `--files`.
+        let has_ignored_matches = patterns.len() == 1 && paths.len() > 1;
+        if has_ignored_matches {
+            paths.truncate(1);
+        }
 
         // The tool gets the expanded paths in place of the value of `--files`.
         let mut args = arguments.words();
@@ -138,6 +147,9 @@ impl NodeFiles<'_> {
 
         let mut outcome = dump(container, &args);
         note_unknown_file_type(&args, &mut outcome);
+        if has_ignored_matches {
+            outcome.hints.push(message!("tool-dumps-first-match"));
+        }
         if call.prints_to_terminal {
             truncate_dump(&mut outcome);
         }
@@ -200,7 +212,9 @@ fn expand_patterns<'a>(container: Container<'_>, patterns: &[&'a str]) -> Expand
     let mut paths = Vec::new();
     let mut first_missing = None;
     for &pattern in patterns {
-        let found = container.expand(pattern);
+        // To bash, a list with commas is one pattern, which matches no file.
+        let is_in_list = patterns.len() > 1 && pattern.contains('*');
+        let found = if is_in_list { Vec::new() } else { container.expand(pattern) };
         if found.is_empty() {
             first_missing = first_missing.or(Some(pattern));
             paths.push(pattern.to_owned());

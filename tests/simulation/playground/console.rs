@@ -116,8 +116,12 @@ fn ls_and_dump_log_read_a_brokers_disk() {
         run("docker exec broker-2 ls -l /tmp/kafka-logs/orders-*/*.log").contains("orders-1/00000000000000000000.log")
     );
     assert!(run("ls /tmp/kafka-logs/none").contains("No such file or directory"));
-    let dump = run("kafka-dump-log.sh --print-data-log --files /tmp/kafka-logs/orders-*/*.log");
+    let dump = run("kafka-dump-log.sh --print-data-log --files /tmp/kafka-logs/orders-1/*.log");
     assert!(dump.contains("key: alice payload: apple"), "{dump}");
+
+    // Kafka's tool ignores the further arguments that bash makes of a pattern.
+    let dump = run("kafka-dump-log.sh --files /tmp/kafka-logs/orders-*/*.log");
+    assert!(dump.contains("orders-0/") && !dump.contains("orders-1/"), "{dump}");
 }
 
 #[test]

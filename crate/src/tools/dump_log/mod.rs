@@ -20,6 +20,7 @@ use crate::message::Message;
 
 pub(crate) use batches::BatchLine;
 pub use input::Files;
+pub(crate) use options::check_arguments;
 pub use options::flags;
 pub use output::{Sink, Stream};
 

@@ -46,6 +46,11 @@ pub fn flags() -> Vec<String> {
     USAGE.words()
 }
 
+/// Fails unless Kafka's own tool would use all of these arguments. It takes no plain paths, and ignores a stray word.
+pub(crate) fn check_arguments(arguments: &[String]) -> Result<(), Message> {
+    options::Options::parse(&USAGE, arguments).map(drop)
+}
+
 /// Parses the arguments, with each plain path as one more `--files`.
 pub(super) fn parse(arguments: &[String]) -> Result<options::Options, Message> {
     let mut with_flags = Vec::new();
