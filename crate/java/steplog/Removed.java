@@ -9,4 +9,7 @@ public @interface Removed {
 
     /** Whether the method waited for the consumer's partitions beyond its timeout, which its replacement does not. */
     boolean waitedForPartitions() default false;
+
+    /** Whether the replacement means something else, or has a name that only the author can supply. */
+    boolean needsEdit() default false;
 }

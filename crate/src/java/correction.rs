@@ -55,13 +55,16 @@ fn replace_call(text: &mut String, at: Position, replacement: &str) -> Option<St
 
 /// Whether a listing may rely on having its partitions after one of the polls at `calls`. `poll(long)` waited for them
 /// beyond its timeout, and `poll(Duration)` does not (KIP-266). `poll(0)` was the idiom for that wait.
+///
+/// The `subscribe` may be in an earlier listing, so only a listing that assigns its own partitions is known not to wait.
 pub(super) fn relies_on_waiting(listing: &Listing<'_>, calls: &[Position]) -> bool {
     let text = &listing.source.text;
     let mentions = |name: &str| words(text).any(|word| word == name);
     let has_no_timeout = |at: &Position| matches!(syntax::last_argument(text, *at), Some("0" | "0L" | "0l"));
 
+    let may_subscribe = mentions("subscribe") || !mentions("assign");
     let needs_partitions = NEED_PARTITIONS.into_iter().any(mentions);
-    mentions("subscribe") && (needs_partitions || calls.iter().take(CALLS_MAX).any(has_no_timeout))
+    may_subscribe && (needs_partitions || calls.iter().take(CALLS_MAX).any(has_no_timeout))
 }
 
 /// A correction that adds all missing imports to a whole file, if the name at `at` is a class that needs an import.

@@ -215,13 +215,14 @@ fn calls_of_same_method(errors: &[Error], index: usize) -> Vec<usize> {
 /// `calls` are indexes into `errors`, and `reported[i]` is the user's form of `errors[i]`.
 fn offer_replacement(errors: &[Error], calls: &[usize], listings: &[Listing<'_>], reported: &mut [CompileError]) {
     let first_call = calls[0];
-    let Some(Removal { replacement, waited_for_partitions }) = &errors[first_call].removal else { return };
+    let Some(Removal { replacement, waited_for_partitions, needs_edit }) = &errors[first_call].removal else { return };
     let Some(listing) = listings.get(reported[first_call].source) else { return };
 
     let positions: Vec<Position> = calls.iter().map(|index| errors[*index].at).collect();
     // `text` is the whole corrected listing, and `new_calls` has the new code of each call that could be rewritten.
     let (text, new_calls) = correct(listing, replacement, &positions);
-    let needs_edit = *waited_for_partitions && relies_on_waiting(listing, &positions);
+    let loses_wait = *waited_for_partitions && relies_on_waiting(listing, &positions);
+    let needs_edit = *needs_edit || loses_wait;
     for (&index, new_call) in calls.iter().zip(new_calls) {
         // The errors past `ERRORS_MAX` are not reported.
         let Some(error) = reported.get_mut(index) else { continue };
@@ -230,7 +231,7 @@ fn offer_replacement(errors: &[Error], calls: &[usize], listings: &[Listing<'_>]
         // For a call that could not be rewritten, the message shows the template, with `arg1` in place of `$1`.
         let code = new_call.unwrap_or_else(|| replacement.replace('$', "arg"));
         error.message = message!("java-write-instead", message = error.message, code);
-        if needs_edit {
+        if loses_wait {
             error.message = message!("java-poll-does-not-wait", message = error.message);
         }
     }

@@ -53,6 +53,8 @@ pub struct Removal {
     pub replacement: Name,
     /// Whether the method waited for the consumer's partitions beyond its timeout, which its replacement does not.
     pub waited_for_partitions: bool,
+    /// Whether the replacement means something else, or has a name that only the author can supply.
+    pub needs_edit: bool,
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]

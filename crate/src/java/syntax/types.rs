@@ -172,6 +172,7 @@ impl Parser<'_> {
         Some(Removal {
             replacement: literal.trim_matches('"').into(),
             waited_for_partitions: arguments.contains(&"waitedForPartitions"),
+            needs_edit: arguments.contains(&"needsEdit"),
         })
     }
 }

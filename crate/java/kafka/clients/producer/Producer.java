@@ -22,7 +22,7 @@ public interface Producer<K, V> extends Closeable {
     void close();
     void close(Duration timeout);
 
-    @steplog.Removed("sendOffsetsToTransaction($1, new ConsumerGroupMetadata($2))")
+    @steplog.Removed(value = "sendOffsetsToTransaction($1, consumer.groupMetadata())", needsEdit = true)
     void sendOffsetsToTransaction(Map<TopicPartition, OffsetAndMetadata> offsets, String groupId);
     @steplog.Removed("close(Duration.ofMillis($2.toMillis($1)))")
     void close(long timeout, java.util.concurrent.TimeUnit unit);
