@@ -12,6 +12,9 @@ const fence = (code: string, language = "sh"): string => `\`\`\`${language}\n${c
 const marked = (attribute: string, content: string): string => `<div ${attribute}>\n\n${content}</div>\n\n`;
 const create = (address: string): string => `kafka-topics.sh ${address} --create --topic orders`;
 
+/** A block that tells where the chapter's broker is. */
+const LIST = fence(`kafka-topics.sh ${NEW} --list`);
+
 /** Runs `check --fix` on a new a.md, and resolves to its result and the new text. */
 async function fix(chapter: string, ...options: string[]) {
   const directory = newDirectory();
@@ -24,8 +27,8 @@ async function fix(chapter: string, ...options: string[]) {
 
 /** Each pair is a block before and after. All of them are in one chapter, which must then pass. */
 async function expectFixes(...pairs: [string, string][]): Promise<void> {
-  const { status, stdout, text } = await fix(pairs.map(([before]) => fence(before)).join(""));
-  expect(text).toBe(pairs.map(([, after]) => fence(after)).join(""));
+  const { status, stdout, text } = await fix(pairs.map(([before]) => fence(before)).join("") + LIST);
+  expect(text).toBe(pairs.map(([, after]) => fence(after)).join("") + LIST);
   expect(status, stdout).toBe(0);
 }
 
@@ -34,8 +37,8 @@ test("removed flags, classes and scripts become those of Kafka 4", async () => {
   await expectFixes(
     [create(OLD), create(NEW)],
     [
-      "echo a | kafka-console-producer.sh --broker-list=10.0.0.1:9092 --topic orders",
-      "echo a | kafka-console-producer.sh --bootstrap-server=10.0.0.1:9092 --topic orders",
+      "echo a | kafka-console-producer.sh --broker-list=localhost:9092 --topic orders",
+      "echo a | kafka-console-producer.sh --bootstrap-server=localhost:9092 --topic orders",
     ],
     [
       `${consumer} ${OLD} --new-consumer --whitelist 'ord.*' --formatter kafka.tools.DefaultMessageFormatter`,
@@ -54,8 +57,16 @@ test("removed flags, classes and scripts become those of Kafka 4", async () => {
       `bin/kafka-leader-election.sh ${NEW} --election-type preferred --all-topic-partitions`,
     ],
     [
-      "kafka-run-class.sh kafka.tools.GetOffsetShell --broker-list k:9092 --topic orders",
-      "kafka-run-class.sh org.apache.kafka.tools.GetOffsetShell --bootstrap-server k:9092 --topic orders",
+      "kafka-run-class.sh kafka.tools.GetOffsetShell --broker-list localhost:9092 --topic orders",
+      "kafka-run-class.sh org.apache.kafka.tools.GetOffsetShell --bootstrap-server localhost:9092 --topic orders",
+    ],
+    [
+      `kafka-run-class.sh kafka.admin.TopicCommand ${OLD} --list`,
+      `kafka-run-class.sh org.apache.kafka.tools.TopicCommand ${NEW} --list`,
+    ],
+    [
+      `kafka-topics.sh ${NEW} --alter --topic orders --delete-config retention.ms`,
+      `kafka-configs.sh ${NEW} --alter --entity-type topics --entity-name orders --delete-config retention.ms`,
     ],
   );
 });
@@ -73,7 +84,7 @@ test("a correction that appears only after another one is made too", async () =>
   );
 });
 
-test("prompts, placeholders, comments, indentation and line endings stay, and a second run changes nothing", async () => {
+test("prompts, comments, indentation and line endings stay, and a second run changes nothing", async () => {
   const chapter = (address: string, flag: string, removed: string): string =>
     [
       "\uFEFF1. Create it:  ",
@@ -86,7 +97,7 @@ test("prompts, placeholders, comments, indentation and line endings stay, and a 
       "   ```",
       "",
       "> ```sh",
-      `> # kafka-get-offsets.sh ${flag} <broker:port> \\`,
+      `> # kafka-get-offsets.sh ${flag} localhost:9092 \\`,
       `>     ${removed}--topic orders`,
       "> ```",
     ].join("\r\n");
@@ -95,6 +106,11 @@ test("prompts, placeholders, comments, indentation and line endings stay, and a 
   const first = await fix(chapter(OLD, "--broker-list", "--max-wait-ms 10 "));
   expect(first.text).toBe(fixed);
   expect(await fix(fixed)).toMatchObject({ status: 0, stderr: "", text: fixed });
+});
+
+test("a placeholder for the address stays", async () => {
+  const chapter = (flag: string): string => fence(`kafka-get-offsets.sh ${flag} <broker:port> --topic orders`);
+  expect((await fix(chapter("--broker-list"))).text).toBe(chapter("--bootstrap-server"));
 });
 
 test("a listing gets the successor of a removed method and its import, and the diffs have the new line numbers", async () => {
@@ -110,11 +126,10 @@ class Reader {
       "java",
     );
 
-  const { stdout, stderr, text } = await fix(listing("", "100") + fence(create(OLD)), "--json");
-  expect(text).toBe(listing("\nimport java.time.Duration;", "Duration.ofMillis(100)") + fence(create(NEW)));
+  const { stdout, stderr, text } = await fix(listing("", "100") + fence(create(OLD)) + LIST, "--json");
+  expect(text).toBe(listing("\nimport java.time.Duration;", "Duration.ofMillis(100)") + fence(create(NEW)) + LIST);
   expect(stderr).toContain(`a.md:12: fixed\n  - ${create(OLD)}\n  + ${create(NEW)}\n`);
-  expect(stderr).toContain("edit the new addresses");
-  expect(JSON.parse(stdout)).toMatchObject({ passed: 2, failed: 0 });
+  expect(JSON.parse(stdout)).toMatchObject({ passed: 3, failed: 0 });
 });
 
 test("nothing is guessed, and a block that would still fail stays as it is", async () => {
@@ -123,6 +138,7 @@ test("nothing is guessed, and a block that would still fail stays as it is", asy
     fence(`${create(OLD)}\n${create(OLD)}`),
     fence(`kafka-topics.sh ${NEW} --lsit`),
     fence(`kafka-topics.sh ${OLD} --alter --topic orders --partitions 2 --config retention.ms=9000000`),
+    fence(`kafka-topics.sh ${OLD} --alter --topic orders --partitions 2 --delete-config retention.ms`),
     fence(`kafka-topics.sh ${NEW} # the broker\n  --list`),
     marked("data-step-fails", fence(`kafka-topics.sh ${OLD} --list`)),
     fence("kafka-topics.sh --list --zookeeper zk:2181--exclude-internal"),
@@ -130,7 +146,7 @@ test("nothing is guessed, and a block that would still fail stays as it is", asy
 
   const { status, stderr, text } = await fix(chapter);
   expect(text).toBe(chapter);
-  expect(stderr).toBe([5, 14].map((line) => `a.md:${line}: not fixed, because the block would still fail\n`).join(""));
+  expect(stderr).toBe("a.md:5: not fixed, because the block would still fail\n");
   expect(status).toBe(1);
 });
 
@@ -149,14 +165,62 @@ test("no correction is written that would change what a block means", async () =
   expect(stdout.match(/no longer waits for the partitions/g)).toHaveLength(2);
 });
 
+test("ZooKeeper's address becomes the one address that the chapter has for its brokers", async () => {
+  const blocks = [
+    fence("kcat -b depot7:9092 -L"),
+    fence('props.put("bootstrap.servers", "depot7:9092");', "java"),
+    fence("kafka-get-offsets.sh --bootstrap-server depot7:9092") + fence('props.put("acks", "1");', "java"),
+  ];
+  for (const block of blocks)
+    expect((await fix(fence(create(OLD)) + block)).text).toBe(fence(create("--bootstrap-server depot7:9092")) + block);
+});
+
+test("ZooKeeper's address stays if the chapter has no address of a broker, or several", async () => {
+  const cases = [
+    ["", "does not say where a broker is"],
+    [fence("B=depot7:9092; kcat -b $B -L"), "does not say where a broker is"],
+    [LIST + fence("kcat -b depot7:9092 -L"), "several addresses"],
+  ] as const;
+  for (const [others, reason] of cases) {
+    const text = fence(create(OLD)) + others;
+    expect(await fix(text)).toMatchObject({ status: 1, stderr: expect.stringContaining(reason), text });
+  }
+});
+
+test("a block is not rewritten if it would then not be checked", async () => {
+  const text = LIST + fence(`kafka-configs.sh ${OLD} --describe --entity-type users`);
+  expect(await fix(text)).toMatchObject({ stderr: expect.stringContaining("could not be checked"), text });
+});
+
+test("a poll that waits for its partitions stays, whichever blocks subscribe and seek", async () => {
+  const records = fence(`seq 3 | kafka-console-producer.sh ${NEW} --topic orders`);
+  const subscribe = 'consumer.subscribe(List.of("orders"));';
+  const seek = "consumer.seekToBeginning(consumer.assignment());";
+  const print = "for (var record : consumer.poll(1000)) System.out.println(record.value());";
+  const chapters = [
+    [subscribe, `consumer.poll(100);\n${seek}\n${print}`],
+    [`${subscribe}\nconsumer.poll(5000);`, seek],
+    [`${subscribe}\n${print}`],
+  ];
+  for (const listings of chapters) {
+    const text = records + listings.map((listing) => fence(listing, "java")).join("");
+    expect(await fix(text)).toMatchObject({ status: 1, text });
+  }
+});
+
+test("a group's id does not become the constructor that Kafka is about to remove", async () => {
+  const text = fence('producer.sendOffsetsToTransaction(Map.of(), "billing");', "java");
+  expect(await fix(text)).toMatchObject({ stdout: expect.stringContaining("consumer.groupMetadata()"), text });
+});
+
 test("PowerShell keeps its line continuation", async () => {
-  const chapter = (address: string): string => fence(`kafka-topics –list \`\n  ${address}`, "powershell");
+  const chapter = (address: string): string => fence(`kafka-topics –list \`\n  ${address}`, "powershell") + LIST;
   expect((await fix(chapter(OLD))).text).toBe(chapter(NEW).replace("–", "--"));
 });
 
 test("a block whose marked output would differ is fixed only with --update", async () => {
   const chapter = (address: string, output: string): string =>
-    fence(create(address)) + marked("data-step-output", fence(output, "text"));
+    fence(create(address)) + marked("data-step-output", fence(output, "text")) + LIST;
   const old = chapter(OLD, 'Created topic "orders".');
 
   expect(await fix(old)).toMatchObject({ status: 1, stderr: expect.stringContaining("Add --update"), text: old });
@@ -170,6 +234,7 @@ test("included code is not rewritten, nor is a block that would work only if it 
       marked("data-step-setup", fence("true")),
       "<!-- @include: b.md#create -->\n\n",
       fence(`kafka-topics.sh ${OLD} --describe --topic orders`),
+      LIST,
     ].join(""),
     "b.md": `Text.\n\n<!-- #region create -->\n\n${fence(create(OLD))}<!-- #endregion create -->\n`,
   };

@@ -1,32 +1,15 @@
-// The commands and addresses of "Run for real".
+// The start script and the download addresses of "Run for real".
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { withInstallLinks } from "../../www/scripts/book/install-links.js";
 import { isDownloadAddress } from "../../www/src/chapter/attributes.js";
-import { bashCommands } from "../../www/src/chapter/for-real/bash-commands.js";
 import { kafkaSteps } from "../../www/src/chapter/for-real/kafka-steps.js";
 import { steplogSteps } from "../../www/src/chapter/for-real/steplog-steps.js";
 import { tool } from "../support/chapters.js";
 
 const LIST = tool("topics", "--list");
-const PRODUCE = tool("console-producer", "--topic kafka-news --sync");
 const CONSUME = tool("console-consumer", "--topic t");
-
-test("a transcript becomes commands for bash", () => {
-  const cases: [string, string[]][] = [
-    [`[ops@node1 kafka]$ bin/${LIST}\norders`, [LIST]],
-    ["docker exec -it kafka-one kafka-topics --bootstrap-server a:1,b:2 --list", [LIST]],
-    [`docker exec kafka ${PRODUCE}`, [PRODUCE]],
-    [String.raw`C:\kafka> bin\windows\kafka-topics.bat --bootstrap-server "$BROKER" --list`, [LIST]],
-    [`${PRODUCE}\n>$HOME\n>EOF\n^C`, [`${PRODUCE} <<'EOF_'\n$HOME\nEOF\nEOF_`]],
-    [`${PRODUCE}\n${CONSUME}\nreboot\n${LIST}`, [PRODUCE, CONSUME, LIST]],
-    [`# ${CONSUME}\nmkdir out`, [`# ${CONSUME}\nmkdir out`]],
-    [`echo a:9092 | /opt/kafka/bin/${PRODUCE}`, [`echo a:9092 | ${PRODUCE}`]],
-    ["bin/kafka-server-stop.sh\ndocker kill kafka", ["# bin/kafka-server-stop.sh\n# docker kill kafka"]],
-  ];
-  for (const [text, commands] of cases) assert.deepEqual(bashCommands(text).commands, commands);
-});
 
 test("the steps start the plan's brokers, and prepare them before the blocks", () => {
   const steps = kafkaSteps({ brokers: [0, 1, 2], commands: [LIST] }, [{ sentences: [], commands: [CONSUME] }], "en");
@@ -37,6 +20,12 @@ test("the steps start the plan's brokers, and prepare them before the blocks", (
     "start broker 2 PLAINTEXT 9094",
   ]);
   assert.deepEqual(steps.flatMap(({ commands = [] }) => commands).slice(-2), [LIST, CONSUME]);
+});
+
+test("a lab cannot make the brokers advertise another host", () => {
+  const brokerConfig: [string, string][] = [["advertised.listeners", "PLAINTEXT://depot7:9092"]];
+  const steps = kafkaSteps({ brokers: [1], commands: [], lab: { brokerConfig, programs: [] } }, [], "en");
+  assert.doesNotMatch(JSON.stringify(steps), /depot7/);
 });
 
 test("a download's address is http(s) or relative", () => {

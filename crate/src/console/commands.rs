@@ -10,7 +10,7 @@ use super::{Arguments, Check, EditedFile};
 use crate::message::message;
 use crate::node::{Duration, EventId};
 use crate::sh::{self, Field, Nesting, quote};
-use crate::tools::command_line::{ContainerInput, DUMP_LOG, help};
+use crate::tools::command_line::{ContainerInput, DUMP_LOG, MovedClass, help};
 use crate::tools::{AbsentTool, ToolKind};
 
 const SLEEP_SECONDS_MAX: u64 = 3_600;
@@ -57,6 +57,11 @@ impl Call<'_> {
         (sources.join(" "), Arguments::of_fields(args))
     }
 
+    pub fn moved_class(&self) -> Option<MovedClass<'_>> {
+        let program = &self.program[..self.program.len() - self.args.len()];
+        MovedClass::of(program.iter().map(|field| field.value.as_str()))
+    }
+
     /// Whether the command has one of these names, which are separated by spaces.
     pub fn is_one_of(&self, names: &str) -> bool {
         names.split(' ').any(|name| name == self.name)
@@ -78,6 +83,13 @@ impl Shell<'_> {
         let Call { name, args, terminal, .. } = *call;
         if self.console.dry_line.is_some() && call.is_one_of(CLUSTER_COMMANDS) {
             return Ok(self.list_call(call));
+        }
+
+        // A dry run lists the tool that is meant, as it does for a removed flag.
+        if self.console.dry_line.is_none()
+            && let Some(class) = call.moved_class()
+        {
+            return Ok(refuse_moved_class(call, &class));
         }
 
         let files = &mut self.console.files;
@@ -218,17 +230,30 @@ impl Shell<'_> {
     }
 }
 
+fn class_not_found(class: &str) -> Outcome {
+    Outcome::error(format!("Error: Could not find or load main class {class}"))
+}
+
+/// Fails as the JVM does, and offers the command with the class's present name.
+fn refuse_moved_class(call: &Call<'_>, MovedClass { written, present }: &MovedClass<'_>) -> Outcome {
+    let (_, arguments) = call.split_program();
+    let program = format!("{} {present}", call.program[0].source);
+    class_not_found(written)
+        .hint(message!("tool-renamed-class", class = *written, current = present))
+        .offer_correction(arguments.command_line(&program))
+}
+
 /// Fails `kafka-run-class` with a class that is none of the tools.
 fn unknown_class(args: &[String]) -> CommandResult {
     let class = args
         .first()
         .ok_or_else(|| message!("sh-usage", usage = "kafka-run-class CLASS [ARGUMENT]..."))?;
 
-    let error = Outcome::error(format!("Error: Could not find or load main class {class}"));
-    // A class in the package `kafka` is missing from a real Kafka 4 too, which has moved or removed those tools. Any
-    // other class is reported as a limitation of the console.
-    let limit = (!class.starts_with("kafka.")).then(|| message!("console-no-command", name = class));
-    Ok(error
+    // A class in the package `kafka` is missing from a real Kafka 4 too, which has moved or removed those tools. The
+    // broker itself, and any other class, is reported as a limitation of the console.
+    let is_removed = class.starts_with("kafka.") && class != "kafka.Kafka";
+    let limit = (!is_removed).then(|| message!("console-no-command", name = class));
+    Ok(class_not_found(class)
         .hint(message!("console-see-help"))
         .offer("help")
         .caused_by_limit(limit))

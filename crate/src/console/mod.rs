@@ -25,6 +25,8 @@ mod idle_groups;
 mod job;
 mod limits;
 mod line_outcome;
+#[cfg_attr(not(target_arch = "wasm32"), expect(dead_code))]
+mod local_command;
 mod logs;
 mod no_cluster;
 mod nodes;
@@ -55,6 +57,8 @@ pub use self::dry_run::DryLine;
 pub use self::dry_run::DryRun;
 pub(crate) use self::history::{ConsoleEvent, ConsoleEventKind};
 pub use self::line_outcome::LineOutcome;
+#[cfg(target_arch = "wasm32")]
+pub use self::local_command::LocalCommand;
 pub(crate) use self::process::Process;
 pub(crate) use self::reassignment::Reassignments;
 pub use self::terminal::{EditedFile, TerminalLine, TerminalLineKind, TerminalView};
@@ -197,7 +201,7 @@ impl Console {
         match sh::parse(&text) {
             Err(SyntaxError::Incomplete | SyntaxError::IncompleteUnsupported(_)) => terminal.continued = text + "\n",
             Err(SyntaxError::Invalid(message)) => report_syntax_error(terminal, &text, &message),
-            Ok(Line { script, repairs, edits, repaired }) => {
+            Ok(Line { script, repairs, edits, repaired, .. }) => {
                 terminal.outcome = LineOutcome { repairs, edits, repaired, ..LineOutcome::default() };
                 // An empty script may be a comment that contains a command, which is then offered.
                 let advice = if script.is_empty() { absent::commented_command(&text) } else { Outcome::default() };

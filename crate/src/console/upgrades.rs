@@ -9,7 +9,7 @@ use super::spelling::{BOOTSTRAP, is_known, is_topic_list, moved_formatter};
 use super::stage::{Stage, program_ranges};
 use crate::sh::{Edit, quote};
 use crate::tools::ToolKind;
-use crate::tools::command_line::Launch;
+use crate::tools::command_line::{Launch, MovedClass};
 
 /// Removed flags, and the flags that do the same now. A flag with an empty successor makes no difference any more.
 pub(super) const SUCCESSORS: [(&str, &str); 9] = [
@@ -31,15 +31,21 @@ pub(super) fn upgrades(stage: &Stage) -> Vec<Edit> {
     let launch = Launch::of(&stage.words);
     let is_election = launch.name == PREFERRED_ELECTION;
     let kind = if is_election { Some(ToolKind::LeaderElection) } else { ToolKind::from_name(&launch.name) };
-    let Some(kind) = kind else { return Vec::new() };
     let Some(mut command) = Command::of(stage, launch.program_index) else { return Vec::new() };
 
+    let program = &stage.words[launch.program_index..stage.words.len() - launch.args.len()];
+    if let Some(class) = MovedClass::of(program.iter().map(String::as_str)) {
+        command.replace(1, &class.present);
+    }
+    let Some(kind) = kind else { return command.edits };
+
     command.replace_removed_flags(&kind.flags());
-    command.move_classes();
+    command.move_formatter();
     if is_election {
         command.use_leader_election();
-    } else if kind == ToolKind::Topics {
-        command.use_kafka_configs();
+    } else if kind == ToolKind::Topics && command.changes_settings() && !command.use_kafka_configs() {
+        // Kafka 4 ignores `--delete-config`. With only the other edits, the command would succeed and keep the setting.
+        return Vec::new();
     }
     command.edits
 }
@@ -144,29 +150,26 @@ impl<'a> Command<'a> {
         }
     }
 
-    /// ZooKeeper's address does not tell where a broker is, so the command gets the default address.
+    /// ZooKeeper's address does not tell where a broker is, so the caller must supply the new address.
     fn replace_zookeeper(&mut self, index: usize) {
         // A flag that is glued to the address, as in `zk:2181--from-beginning`, would be lost with it.
         if self.value_of(index).is_some_and(|value| value.contains("--")) {
             return;
         }
 
-        let [flag, address] = BOOTSTRAP;
+        let [flag, _] = BOOTSTRAP;
         if self.has(flag) {
             self.remove_flag(index);
         } else if self.value_of(index).is_some() {
             self.replace(index, flag);
             let old_address = self.in_line(&self.words[index + 1].range);
             self.edits
-                .push(Edit { guesses_address: true, ..Edit::new(old_address, address) });
+                .push(Edit { needs_address: true, ..Edit::new(old_address, "") });
         }
     }
 
-    /// The tools and their formatters have moved to `org.apache.kafka.tools`.
-    fn move_classes(&mut self) {
-        if let Some(index) = self.find("kafka.tools.GetOffsetShell") {
-            self.replace(index, "org.apache.kafka.tools.GetOffsetShell");
-        }
+    /// The formatters have moved to `org.apache.kafka.tools`.
+    fn move_formatter(&mut self) {
         if let Some(index) = self.find("--formatter")
             && let Some(class) = self.value_of(index).and_then(moved_formatter)
         {
@@ -183,14 +186,18 @@ impl<'a> Command<'a> {
         self.edit(end..end, &format!(" --election-type preferred{partitions}"));
     }
 
-    /// `kafka-topics --alter` no longer changes settings. A command that also changes partitions would have to become
-    /// two, so it is left as it is.
-    fn use_kafka_configs(&mut self) {
-        let Some(topic) = self.find("--topic") else { return };
-        let changes_settings = self.has("--alter") && (self.has("--config") || self.has("--delete-config"));
+    fn changes_settings(&self) -> bool {
+        self.has("--alter") && (self.has("--config") || self.has("--delete-config"))
+    }
+
+    /// `kafka-topics --alter` no longer changes settings. Returns false if no command of `kafka-configs` does the same,
+    /// as for a command that also changes partitions.
+    fn use_kafka_configs(&mut self) -> bool {
+        let Some(topic) = self.find("--topic") else { return false };
         let changes_partitions = self.has("--partitions") || self.has("--replica-assignment");
-        if !changes_settings || changes_partitions {
-            return;
+        let has_script = self.words[0].value.contains("kafka-topics");
+        if changes_partitions || !has_script {
+            return false;
         }
 
         let flags = Vec::from_iter((0..self.words.len()).filter(|index| self.words[*index].value == "--config"));
@@ -199,7 +206,7 @@ impl<'a> Command<'a> {
             .map(|flag| self.setting_of(*flag))
             .collect::<Option<Vec<_>>>()
         else {
-            return;
+            return false;
         };
 
         self.rename_script("kafka-topics", "kafka-configs");
@@ -209,6 +216,7 @@ impl<'a> Command<'a> {
             self.replace(first + 1, &settings.join(","));
             further.iter().for_each(|flag| self.remove_flag(*flag));
         }
+        true
     }
 
     /// The `KEY=VALUE` of the `--config` at `index`, as shell text for the list of `--add-config`. In that list, a value

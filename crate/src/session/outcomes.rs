@@ -26,6 +26,8 @@ pub struct ProgramOutcome {
     /// The size of the program's standard output.
     printed_bytes: usize,
     has_consumer: bool,
+    /// Whether a consumer has needed its partitions sooner than a Kafka with default settings assigns them.
+    relies_on_early_assignment: bool,
     /// The groups of the program's consumers.
     groups: Vec<String>,
     /// The exceptions that the program has printed, or that have ended a task. It may have handled them.
@@ -60,6 +62,7 @@ impl Session {
             received: activity.received,
             printed_bytes: activity.printed_bytes,
             has_consumer: !activity.consumers.is_empty(),
+            relies_on_early_assignment: activity.relies_on_early_assignment(),
             groups: activity
                 .consumers
                 .iter()

@@ -17,7 +17,7 @@ pub use self::escapes::Escapes;
 pub use self::filter::{FILTERS, Filter};
 pub use self::parser::{SyntaxError, parse};
 pub use self::prompt::without_prompt;
-pub use self::repairs::{Edit, Repair};
+pub use self::repairs::{Edit, Repair, with_edits};
 pub use self::text::{echo, printf, seq};
 pub use self::word::{Field, Scope, Word, is_name, quote, split_name};
 use crate::message::{Message, message};
@@ -50,6 +50,9 @@ pub struct Line {
     pub repairs: Vec<Repair>,
     /// The edits that make those repairs.
     pub edits: Vec<Edit>,
+    /// The edits that remove what a transcript has beside its commands, which is no mistake: the prompts of continued
+    /// lines, and remarks after `//`.
+    pub pasted: Vec<Edit>,
     /// The text with its repairs, and without its prompt.
     pub repaired: Option<String>,
 }
@@ -107,6 +110,8 @@ pub struct InlineShell {
     pub assignments: Vec<(String, Word)>,
     /// The command that starts the shell, such as `sudo docker exec kafka`.
     pub launcher: Vec<Word>,
+    /// The position in the line from the start of `launcher` to the name of the shell.
+    pub launcher_range: Option<std::ops::Range<usize>>,
 }
 
 /// Marks the start of a top-level pipeline. It covers that pipeline, and those that `&&` or `||` join after it.

@@ -6,6 +6,8 @@ use std::ops::Range;
 
 use serde::Serialize;
 
+use crate::sorting::SharedSort;
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
@@ -50,13 +52,13 @@ pub struct Edit {
     /// The repair that it makes. An upgrade to Kafka 4 has none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub repair: Option<Repair>,
-    /// Whether `text` is the default address of a broker, in place of an address that does not tell where one is.
-    pub guesses_address: bool,
+    /// Whether the replacement is a broker's address, which the line does not tell. `text` is then empty.
+    pub needs_address: bool,
 }
 
 impl Edit {
     pub(crate) fn new(range: Range<usize>, text: &str) -> Edit {
-        Edit { start: range.start, end: range.end, text: text.to_owned(), repair: None, guesses_address: false }
+        Edit { start: range.start, end: range.end, text: text.to_owned(), repair: None, needs_address: false }
     }
 }
 
@@ -80,22 +82,20 @@ impl Repairs {
         let index = self.edits.partition_point(|earlier| earlier.start <= edit.start);
         self.edits.insert(index, edit);
     }
+}
 
-    /// The line with its edits, or `None` if there are none. An edit within an earlier one is left out.
-    pub(super) fn applied_to(&self, line: &str) -> Option<String> {
-        if self.edits.is_empty() {
-            return None;
-        }
+/// The line with its edits. An edit within an earlier one is left out.
+pub fn with_edits(line: &str, mut edits: Vec<Edit>) -> String {
+    edits.shared_sort_by_key(|edit| edit.start);
 
-        let mut corrected = String::new();
-        let mut end = 0;
-        for edit in &self.edits {
-            if let Some(kept) = line.get(end..edit.start) {
-                corrected += kept;
-                corrected += &edit.text;
-                end = edit.end;
-            }
+    let mut edited = String::new();
+    let mut end = 0;
+    for edit in &edits {
+        if let Some(kept) = line.get(end..edit.start) {
+            edited += kept;
+            edited += &edit.text;
+            end = edit.end;
         }
-        Some(corrected + line.get(end..)?)
     }
+    edited + line.get(end..).unwrap_or_default()
 }

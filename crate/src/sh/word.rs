@@ -14,6 +14,8 @@ pub(super) const WILDCARDS: [char; 3] = ['*', '?', '['];
 pub struct Word {
     /// The word as it was written.
     pub source: String,
+    /// The position of `source` in the line, as for [`Command::range`](super::Command::range).
+    pub range: Option<std::ops::Range<usize>>,
     pub(super) parts: Vec<Part>,
     /// Whether the word has a `*`, `?` or `[` outside of quotes.
     pub(super) has_wildcard: bool,
@@ -116,6 +118,12 @@ impl Word {
             }
         }
         Some(text)
+    }
+
+    /// The word's value, unless it has a variable or a command substitution.
+    pub fn literal(&self) -> Option<String> {
+        let is_text = self.parts.iter().all(|part| matches!(part, Part::Text(_)));
+        if is_text { self.unexpanded() } else { None }
     }
 
     /// The word without expansion, if it is a path such as `$KAFKA_BIN/kafka-topics.sh`.

@@ -13,7 +13,8 @@ const FILE_FLAGS: [&str; 5] =
     ["command-config", "admin.config", "producer.config", "consumer.config", "consumer-config"];
 
 /// The flags that set one property as `key=value`.
-const PAIR_FLAGS: [&str; 4] = ["command-property", "producer-property", "consumer-property", "producer-props"];
+pub(super) const PAIR_FLAGS: [&str; 4] =
+    ["command-property", "producer-property", "consumer-property", "producer-props"];
 
 /// The keys that Kafka's tools replace with their own classes.
 const SERDE_KEYS: [&str; 4] = ["key.serializer", "value.serializer", "key.deserializer", "value.deserializer"];

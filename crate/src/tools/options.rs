@@ -34,11 +34,11 @@ impl Flag {
         self.1
     }
 
-    fn is_switch(&self) -> bool {
+    pub fn is_switch(&self) -> bool {
         self.placeholder().is_empty()
     }
 
-    fn has_optional_value(&self) -> bool {
+    pub fn has_optional_value(&self) -> bool {
         self.placeholder().starts_with('[')
     }
 
@@ -147,7 +147,7 @@ impl Usage {
     }
 
     /// The flag of this name, or the only one that begins with it.
-    fn find(&self, name: &str) -> Result<&'static Flag, Message> {
+    pub fn find(&self, name: &str) -> Result<&'static Flag, Message> {
         if let Some(flag) = self.all_flags().find(|flag| flag.name() == name) {
             return Ok(flag);
         }

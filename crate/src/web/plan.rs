@@ -4,7 +4,7 @@ use tsify::Ts;
 use wasm_bindgen::prelude::*;
 
 use super::{Result, to_js};
-use crate::console::{self, DryLine};
+use crate::console::{self, DryLine, LocalCommand};
 use crate::experiment::Lesson;
 use crate::ordered::BTreeMap;
 
@@ -28,6 +28,18 @@ impl DryRun {
     pub fn interrupt(&mut self) {
         self.0.interrupt();
     }
+}
+
+/// A command line for a reader's own bash and a Kafka on localhost.
+#[wasm_bindgen(js_name = localCommand)]
+pub fn local_command(line: &str) -> Result<Ts<LocalCommand>> {
+    to_js(LocalCommand::of(line))
+}
+
+/// A Java file in which the settings of each Kafka client pass through `method`. Undefined if that cannot be ensured.
+#[wasm_bindgen(js_name = withClientSettingsThrough)]
+pub fn with_client_settings_through(file: &str, method: &str) -> Option<String> {
+    crate::java::with_client_settings_through(file, method)
 }
 
 #[wasm_bindgen(js_name = isTypo)]

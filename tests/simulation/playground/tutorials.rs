@@ -57,7 +57,7 @@ fn a_failed_command_is_offered_in_a_form_that_works() {
         ),
         (
             "kafka-run-class.sh kafka.tools.GetOffsetShell --broker-list a:1 --topic orders --time -1",
-            "kafka-run-class.sh kafka.tools.GetOffsetShell BOOTSTRAP --topic orders --time -1",
+            "kafka-run-class.sh org.apache.kafka.tools.GetOffsetShell BOOTSTRAP --topic orders --time -1",
         ),
         (
             "kafka-topics --bootstrap-server <host:port> --describe --topic [名称]",
@@ -209,7 +209,7 @@ fn the_steps_that_install_and_start_kafka_succeed() {
 fn a_path_of_another_machine_is_read_from_a_named_broker() {
     let mut playground = Playground::open("playground");
     playground.wait(1_000);
-    let dump = "kafka-run-class.bat kafka.tools.DumpLogSegments --print-data-log --files";
+    let dump = "kafka-run-class.bat org.apache.kafka.tools.DumpLogSegments --print-data-log --files";
     for directory in ["E:/kafka_2.12-3.6.1/data/kafka/orders-1/", r"D:\logs\orders-1\", "/srv/kafka-logs-2/orders-1/"] {
         for extension in ["log", "index", "timeindex"] {
             let output = playground

@@ -22,7 +22,7 @@ import { clientListings } from "../chapter/listings.js";
 import { isRefused } from "../chapter/plan/description.js";
 import { planOf } from "../chapter/plan/plan.js";
 import { Runner, outcomeOf } from "../chapter/runner.js";
-import { loadJava, type LessonInfo, type Session } from "../engine/index.js";
+import { loadEngine, loadJava, type LessonInfo, type Session } from "../engine/index.js";
 import type { Knobs } from "../lab/storyboards.js";
 import type { Language } from "../messages/language.js";
 import "../views/checks/real-steps.js";
@@ -178,7 +178,7 @@ async function openLabSession(request: Request, lab: StepLab): Promise<Session> 
 /** The lab's experiment with its files, and the brokers and commands that it needs. */
 async function realRunOfExperiment(labs: PageLabs, session: Session) {
   const lesson = session.lesson();
-  const plan = await planOfLab(session);
+  const plan = await planOfLab(await loadEngine(), session);
   const files = (await labs.offers.get(session)?.files()) ?? [];
   return { subject: { lesson, files }, plan };
 }

@@ -38,11 +38,16 @@ const en = {
   adapted: "Its addresses and paths are adapted to this cluster.",
   managesBrokers:
     "The lines that install, start or stop Kafka or need a container are commented out. To stop a broker, `kill` the process that the script has named.",
+  mayReachOthers:
+    "The lines that might reach another cluster than this one are commented out, so your results can differ.",
+  javaMayReachOthers:
+    "A Java program is left out here, because it creates a client in a way that might reach another cluster than this one.",
   needsKcat: "kcat is not part of Kafka, so install it first.",
   readsLogs: "Replace the path of the log files with the one that the script has printed.",
   hasPlaceholder: "Replace each `<placeholder>` with a value.",
   readsInput: "Type one record on each line, and end with Ctrl-D.",
-  notCompiled: (error: string): string => `The page cannot complete this listing, so it is as written: ${error}`,
+  notCompiled: (error: string): string =>
+    `This listing is left out. The page cannot compile it, and so cannot point it at this cluster: ${error}`,
   onlyCompiled: "It has nothing to run, so it is only compiled.",
   labDiffers:
     "These steps do not repeat the lab's faults, its timing or clients that have no Java version, so your results can differ.",
@@ -84,11 +89,13 @@ const zh: typeof en = {
   adapted: "其中的地址和路径已按这个集群调整。",
   managesBrokers:
     "安装、启动、停止 Kafka 或依赖容器的命令已被注释掉。要停止某个 broker，请 `kill` 脚本输出的对应进程。",
+  mayReachOthers: "可能连接到其他集群的命令已被注释掉，因此结果可能不同。",
+  javaMayReachOthers: "这里略去了一个 Java 程序：它创建客户端的方式可能连接到其他集群。",
   needsKcat: "Kafka 不包含 kcat，请先安装它。",
   readsLogs: "请把日志文件的路径换成脚本输出的路径。",
   hasPlaceholder: "请把每个 `<占位符>` 换成实际的值。",
   readsInput: "每行输入一条消息，最后按 Ctrl-D 结束。",
-  notCompiled: (error) => `页面无法补全这段代码，因此按原样提供：${error}`,
+  notCompiled: (error) => `这段代码已略去：页面无法编译它，也就无法让它连接这个集群：${error}`,
   onlyCompiled: "它没有可运行的内容，因此只编译。",
   labDiffers: "这些步骤不会重现实验中的故障、时序和没有 Java 版本的客户端，因此结果可能不同。",
   stopKafka: "完成后，在第一个终端按 Ctrl-C，即可停止 Kafka 并删除它的数据。",

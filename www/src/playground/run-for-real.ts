@@ -9,7 +9,7 @@ import { until } from "lit/directives/until.js";
 import { customElement } from "../dom/custom-element.js";
 import { shared } from "../dom/theme.js";
 import { siteUrl } from "../engine/assets.js";
-import { compile, openSession } from "../engine/index.js";
+import { compile, loadEngine, openSession } from "../engine/index.js";
 import { loadChunk } from "../engine/load.js";
 import { labToken } from "../lab/lab-token.js";
 import { FILE_NAME } from "../lab/saved-work.js";
@@ -97,7 +97,8 @@ export class StepRunForReal extends LitElement {
       const { planOfLab } = await loadChunk(import("../views/checks/real-steps.js"));
       const file = { name: FILE_NAME, text: await this.currentFile() };
       const session = await openSession(compile("playground", file.name, file.text), undefined, {});
-      const run = { subject: { lesson: session.lesson(), files: [file] }, plan: await planOfLab(session) };
+      const plan = await planOfLab(await loadEngine(), session);
+      const run = { subject: { lesson: session.lesson(), files: [file] }, plan };
       session.free();
       return html`<step-real-steps .run=${run} .language=${language}></step-real-steps>`;
     } catch (error) {

@@ -6,6 +6,8 @@
 //! may be a fragment without a class. It then records the listing's declarations and simple statements as [`Item`]s.
 //! Code that is generated around a fragment, to complete it to a file, is called supplied.
 
+#[cfg(target_arch = "wasm32")]
+mod clients;
 mod copied;
 mod declarations;
 mod erase;
@@ -19,6 +21,8 @@ mod statements;
 pub(super) mod tree;
 mod types;
 
+#[cfg(target_arch = "wasm32")]
+pub(crate) use self::clients::with_client_settings_through;
 pub(super) use self::copied::{for_javac, repaired};
 pub(crate) use self::erase::{erase_members, redirect_references};
 pub(crate) use self::items::{Item, ItemKind};

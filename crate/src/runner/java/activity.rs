@@ -258,6 +258,11 @@ impl Activity {
         lines
     }
 
+    /// Whether the program's result would differ with Kafka's default `group.initial.rebalance.delay.ms`.
+    pub fn relies_on_early_assignment(&self) -> bool {
+        self.first_rebalances.values().any(|rebalance| rebalance.is_relied_on)
+    }
+
     /// The sentences that say where the simulator differs from a real cluster for this program.
     pub fn notices(&self) -> Vec<Message> {
         let mut lines = Vec::new();
@@ -270,7 +275,7 @@ impl Activity {
         if self.may_print_times && self.sent > 0 {
             lines.push(message!("activity-times-modelled"));
         }
-        if self.first_rebalances.values().any(|rebalance| rebalance.is_relied_on) {
+        if self.relies_on_early_assignment() {
             lines.push(message!("activity-rebalance-delay"));
         }
         lines

@@ -67,10 +67,14 @@ impl Parser {
     /// a command it passes the words on as arguments, which Kafka's tools ignore.
     fn skip_comment(&mut self) {
         let rest = self.rest();
-        let bash_would_run_it = rest.starts_with("//") && self.source.at == 0;
+        let slashes = rest
+            .starts_with("//")
+            .then(|| self.source.at..self.source.at + "//".len());
         self.source.at += rest.find('\n').unwrap_or(rest.len());
-        if bash_would_run_it {
-            self.repair(Repair::Comment, 0.."//".len(), "#");
+        match slashes {
+            Some(slashes) if slashes.start == 0 => self.repair(Repair::Comment, slashes, "#"),
+            Some(slashes) => self.note_pasted(slashes, "#"),
+            None => {}
         }
     }
 
@@ -128,6 +132,10 @@ impl Parser {
             .filter(|text| starts_with_option(text))
             .unwrap_or(next_line);
         self.source.at = self.source.text.len() - unread.len();
+        let prompt = line_break + "\n".len()..self.source.at;
+        if !prompt.is_empty() {
+            self.note_pasted(prompt, "");
+        }
 
         if is_backslash && has_trailing_blanks {
             self.repair(Repair::TextAfterBackslash, marker, "\\");

@@ -47,7 +47,11 @@ impl Parser {
             .get(self.inline_script.prefix.len()..)
             .unwrap_or_default()
             .to_vec();
-        let shell = InlineShell { assignments: std::mem::take(&mut command.assignments), launcher };
+        let start_of = |word: &Word| Some(word.range.as_ref()?.start);
+        let launcher_range = launcher
+            .first()
+            .and_then(|first| Some(start_of(first)?..start_of(shell)?));
+        let shell = InlineShell { assignments: std::mem::take(&mut command.assignments), launcher, launcher_range };
 
         let inner = InlineScript { prefix: prefix.to_vec(), outer_variables };
         let outer = std::mem::replace(&mut self.inline_script, inner);

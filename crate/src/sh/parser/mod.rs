@@ -23,8 +23,8 @@ mod words;
 use std::ops::Range;
 
 use self::inline_script::InlineScript;
-use super::repairs::{Repair, Repairs};
-use super::{InlineShell, Line, Nesting, Operation, Script, without_prompt};
+use super::repairs::{Repair, Repairs, with_edits};
+use super::{Edit, InlineShell, Line, Nesting, Operation, Script, without_prompt};
 use crate::message::{Message, message};
 
 /// How deeply substitutions, loops and groups may be nested.
@@ -66,6 +66,8 @@ struct Parser {
     /// The `bash -c` whose script is being parsed. Outside such a script, it is empty.
     inline_script: InlineScript,
     repairs: Repairs,
+    /// The edits for [`Line::pasted`].
+    pasted: Vec<Edit>,
     /// The error for the first unsupported construct in the line. Parsing continues after it, to find where the refused
     /// command ends.
     refusal: Option<Message>,
@@ -90,8 +92,9 @@ pub fn parse(line: &str) -> Parsed<Line> {
         (parsed, None) => parsed?,
     }
 
-    let repaired = parser.repairs.applied_to(&parser.source.text);
-    Ok(Line { script: parser.script, repairs: parser.repairs.kinds, edits: parser.repairs.edits, repaired })
+    let Parser { source, script, repairs: Repairs { kinds, edits }, pasted, .. } = parser;
+    let repaired = (!edits.is_empty()).then(|| with_edits(&source.text, edits.clone()));
+    Ok(Line { script, repairs: kinds, edits, pasted, repaired })
 }
 
 impl Parser {
@@ -101,6 +104,14 @@ impl Parser {
         if let Some(origin) = self.source.origin {
             self.repairs
                 .edit(kind, origin + range.start..origin + range.end, replacement);
+        }
+    }
+
+    /// Notes that a range of the current source belongs to the transcript, and that bash needs `replacement` there.
+    fn note_pasted(&mut self, range: Range<usize>, replacement: &str) {
+        if let Some(origin) = self.source.origin {
+            self.pasted
+                .push(Edit::new(origin + range.start..origin + range.end, replacement));
         }
     }
 

@@ -113,13 +113,16 @@ impl Parser {
         if !has_prompts && as_bash_reads != end_marker {
             let range = body_end..body_end + written.len();
             self.repair(Repair::EndMarker, range, end_marker);
+        } else if has_prompts {
+            let range = body_start..body_end + written.len();
+            self.note_pasted(range, &format!("{body}{end_marker}"));
         }
         Ok(body)
     }
 }
 
 impl Redirection {
-    pub(super) fn is_input(&self) -> bool {
+    pub fn is_input(&self) -> bool {
         !matches!(self, Redirection::Output { .. })
     }
 }

@@ -147,6 +147,7 @@ impl Parser {
         }
 
         word.source = self.source.text[start..end].to_owned();
+        word.range = self.source.origin.map(|origin| origin + start..origin + end);
         word.has_wildcard = spelling.syntax.contains(WILDCARDS);
         Ok(WrittenWord { word, spelling, role, first_operation })
     }

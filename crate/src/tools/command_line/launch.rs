@@ -1,6 +1,8 @@
 //! Finds the program of a command behind `sudo`, `docker exec`, `kafka-run-class` and their like.
 
+use super::classes::script_of;
 use crate::sh::{base_name, is_name};
+use crate::tools::options::Options;
 use crate::tools::{ToolKind, kcat};
 
 pub(crate) const DUMP_LOG: &str = "kafka-dump-log";
@@ -229,25 +231,6 @@ fn tool_of_image(words: &[String]) -> Option<&[String]> {
     (0..words.len()).find(begins_command).map(|index| &words[index..])
 }
 
-/// The script that runs a class. Some scripts, and their classes, are gone in Kafka 4.
-fn script_of(class: &str) -> Option<String> {
-    let name = match class.rsplit('.').next()? {
-        "DumpLogSegments" => DUMP_LOG,
-        "ConsumerOffsetChecker" => "kafka-consumer-offset-checker",
-        "SimpleConsumerShell" => "kafka-simple-consumer-shell",
-        "DeleteTopicCommand" => "kafka-delete-topic",
-        "JmxTool" => "kafka-jmx",
-        "EndToEndLatency" => "kafka-e2e-latency",
-        class => {
-            return ToolKind::KINDS
-                .iter()
-                .find(|kind| kind.class() == Some(class))
-                .map(|kind| kind.script());
-        }
-    };
-    Some(name.to_owned())
-}
-
 impl ToolKind {
     /// The tool's name in the console, such as `kafka-topics`.
     pub(crate) fn script(self) -> String {
@@ -257,5 +240,17 @@ impl ToolKind {
     /// Whether the tool sends the lines of standard input as records.
     pub(crate) fn reads_input(self, args: &[String]) -> bool {
         self == ToolKind::ConsoleProducer || (self == ToolKind::Kcat && kcat::reads_input(args))
+    }
+
+    /// If the tool is a consumer, whether it goes on until it is interrupted.
+    pub(crate) fn is_endless_consumer(self, args: &[String], has_input: bool) -> Option<bool> {
+        match self {
+            ToolKind::Kcat => kcat::is_endless_consumer(args, has_input),
+            ToolKind::ConsoleConsumer | ToolKind::ConsoleShareConsumer => {
+                let options = Options::parse(self.usage(), args).ok()?;
+                Some(!options.has("max-messages") && !options.has("timeout-ms"))
+            }
+            _ => None,
+        }
     }
 }

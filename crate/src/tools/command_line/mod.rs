@@ -1,7 +1,11 @@
 //! The commands of the page's console, in the spellings that tutorials print.
 
+mod addresses;
+mod classes;
 mod launch;
 
+pub(crate) use self::addresses::ArgumentRole;
+pub(crate) use self::classes::MovedClass;
 pub(crate) use self::launch::{ContainerInput, DUMP_LOG, EnvironmentChange, Launch};
 #[doc(hidden)]
 pub use crate::compat::command_line::{CommandLine, Program, parse};

@@ -26,8 +26,8 @@ OFFSET: beginning, end, stored, N, -N or s@MS
 FORMAT: %t topic, %p partition, %o offset, %T timestamp, %h headers, %k key, %s value, %K and %S their sizes";
 
 /// The letters of the options without a value, and of those with one.
-const SWITCHES: &str = "PCLQJZlequVh";
-const WITH_VALUE: &str = "GbtpKDHkzcofX";
+pub const SWITCHES: &str = "PCLQJZlequVh";
+pub const WITH_VALUE: &str = "GbtpKDHkzcofX";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Mode {
@@ -181,4 +181,13 @@ pub fn files(args: &[String]) -> Vec<(FileKind, String)> {
 /// Whether kcat reads lines from a terminal with these arguments.
 pub fn reads_input(args: &[String]) -> bool {
     Arguments::parse(args).is_ok_and(|given| given.mode() == Some(Mode::Produce) && given.operands.is_empty())
+}
+
+/// If kcat consumes with these arguments, whether it goes on until it is interrupted.
+pub fn is_endless_consumer(args: &[String], has_input: bool) -> Option<bool> {
+    let given = Arguments::parse(args).ok()?;
+    let consumes = given
+        .mode()
+        .map_or(!has_input, |mode| matches!(mode, Mode::Consume | Mode::Group));
+    consumes.then(|| !given.has('e') && !given.has('c'))
 }

@@ -9,7 +9,7 @@ mod producer;
 
 use std::fmt::Display;
 
-pub use self::arguments::{USAGE, files, flags, reads_input};
+pub use self::arguments::{SWITCHES, USAGE, WITH_VALUE, files, flags, is_endless_consumer, reads_input};
 pub use self::consumer::Consumer;
 pub use self::producer::Producer;
 

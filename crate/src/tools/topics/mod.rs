@@ -44,14 +44,22 @@ pub const USAGE: Usage = Usage {
         Flag("topics-with-overrides", "", "Only topics with non-default configuration."),
         Flag("partition-size-limit-per-response", "N", "Partitions per response."),
         COMMAND_CONFIG,
+        Flag("delete-config", "KEY...", ""),
     ],
-    unsupported: &["delete-config"],
+    unsupported: &[],
 };
 
 const ACTIONS: [&str; 5] = ["alter", "create", "describe", "list", "delete"];
 
 pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
+    if options.has("delete-config") {
+        admin.console.eprintln(
+            "delete-config option is no longer supported and deprecated since version 4.0. The config will be fully \
+             removed in future releases.",
+        );
+    }
+
     let result = match validate(options)? {
         "create" => create(options, admin),
         "list" => list(options, admin),

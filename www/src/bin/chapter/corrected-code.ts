@@ -15,8 +15,8 @@ import type { JudgedBlock } from "./report.js";
 
 export interface CorrectedCode {
   code: string;
-  /** Whether it has the default address of a broker in place of ZooKeeper's. */
-  guessesAddress: boolean;
+  /** Whether it needs a broker's address in place of ZooKeeper's, and none was given. The code must not be used then. */
+  lacksAddress: boolean;
 }
 
 /** A comment with its text. The console's repair of a wrapped command would delete one. */
@@ -77,7 +77,11 @@ function withEdits(code: string, edits: Edit[]): string {
   return edited + code.slice(position);
 }
 
-function correctedCommands({ block, verdict }: JudgedBlock, commands: CommandOutcome[]): CorrectedCode {
+function correctedCommands(
+  { block, verdict }: JudgedBlock,
+  commands: CommandOutcome[],
+  address?: string,
+): CorrectedCode {
   // The error of any other command is one that the marked output shows, or one of steplog's limits.
   const failedLines = [...verdict.problems, ...verdict.repairs].map(({ line }) => line);
   const failed = commands.filter(({ line }) => failedLines.includes(line));
@@ -85,7 +89,9 @@ function correctedCommands({ block, verdict }: JudgedBlock, commands: CommandOut
   const isWanted = ({ start, end, repair }: Edit): boolean =>
     repair === undefined || !(isHarmless(repair, block) || COMMENT.test(block.text.slice(start, end)));
   const edits = failed.flatMap((command) => placedEdits(command, block.text)).filter(isWanted);
-  return { code: withEdits(block.text, edits), guessesAddress: edits.some((edit) => edit.guessesAddress) };
+  const completed = edits.map((edit) => (edit.needsAddress ? { ...edit, text: address ?? "" } : edit));
+  const lacksAddress = address === undefined && edits.some(({ needsAddress }) => needsAddress);
+  return { code: withEdits(block.text, completed), lacksAddress };
 }
 
 /**
@@ -97,15 +103,18 @@ function correctedListing({ errors, causes }: JavaCheck): CorrectedCode | undefi
     ({ source, correction }, index) => source === 0 && causes[index] === "removed" && correction,
   );
   if (!call?.correction || call.correction.needsEdit) return undefined;
-  return { code: call.correction.text, guessesAddress: false };
+  return { code: call.correction.text, lacksAddress: false };
 }
 
-/** Returns undefined if there is nothing to correct. The result may need further corrections. */
-export function correctedCode(judged: JudgedBlock): CorrectedCode | undefined {
+/**
+ * Returns undefined if there is nothing to correct. The result may need further corrections. `address` is that of the
+ * chapter's brokers.
+ */
+export function correctedCode(judged: JudgedBlock, address?: string): CorrectedCode | undefined {
   const { block, verdict } = judged;
   if (verdict.status !== "failed" || block.mustFail) return undefined;
 
   const { check, commands = [] } = outcomeOf(judged);
-  const corrected = check ? correctedListing(check) : correctedCommands(judged, commands);
+  const corrected = check ? correctedListing(check) : correctedCommands(judged, commands, address);
   return corrected?.code === block.text ? undefined : corrected;
 }

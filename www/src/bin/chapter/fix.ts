@@ -1,13 +1,14 @@
-// `steplog check --fix`: writes the engine's corrections into the blocks that no longer fail with them.
+// `steplog check --fix`: writes the engine's corrections into the blocks that pass with them.
 //
 // A draft is a block's corrected code. The chapter runs with its drafts in memory, and its file is written once, at the
 // end. All drafts run together, because a block often needs an earlier one, such as the one that creates its topic.
 
-import type { Block, Tag } from "../../chapter/blocks.js";
-import { ADDRESS } from "../../chapter/plan/cluster-file.js";
+import type { Block, Chapter, Tag } from "../../chapter/blocks.js";
+import { outcomeOf } from "../../chapter/runner.js";
 import { FENCE } from "../markdown/fences.js";
 import { printable } from "../output.js";
-import { type CorrectedCode, correctedCode } from "./corrected-code.js";
+import { type BrokerAddress, brokerAddressOf } from "./broker-address.js";
+import { correctedCode } from "./corrected-code.js";
 import { type Proposal, type Update, updateFile } from "./edit-file.js";
 import { FileLabs } from "./file-labs.js";
 import { type MarkdownFile, lineOf, placeIn } from "./markdown.js";
@@ -20,6 +21,10 @@ import { type ReadOptions, chapterOf, readAgain, runBlocks } from "./run-blocks.
 /** One correction can reveal the need for the next, as in `a && b`. Each round runs the whole chapter. */
 const ROUNDS_MAX = 10;
 
+// The compiler applies the same rule within one listing (`relies_on_waiting`), but does not see the later ones.
+const NEEDS_PARTITIONS = /\.(assignment|position|seek|seekToBeginning|seekToEnd)\(/;
+const GETS_PARTITIONS = /\b(assign|subscribe|onPartitionsAssigned)\(/;
+
 interface Options extends ReadOptions {
   /** `--update` follows, so marked output that differs is no reason to drop a draft. */
   update: boolean;
@@ -28,7 +33,7 @@ interface Options extends ReadOptions {
 type Refusal = keyof ChapterMessages["notFixed"];
 
 /** The drafts, each by the `<pre>` of its block. */
-type Drafts = Map<Tag, CorrectedCode>;
+type Drafts = Map<Tag, string>;
 
 /** The line of the chapter's own file with this number. */
 const lineAt = ({ source }: MarkdownFile, number: number): string =>
@@ -61,6 +66,14 @@ function refusalOf(file: MarkdownFile, block: Block, files: MarkdownFile[]): Ref
   return marginOf(file, block) === undefined ? "notFence" : undefined;
 }
 
+/** Whether a later listing goes on with the partitions that a listing's poll has waited for. */
+function waitsForLaterListing({ blocks }: Chapter, block: Block): boolean {
+  const later = blocks.slice(blocks.findIndex(({ tags }) => tags[0] === block.tags[0]) + 1);
+  const continuesConsumer = ({ language, text }: Block): boolean =>
+    language === "java" && NEEDS_PARTITIONS.test(text) && !GETS_PARTITIONS.test(text);
+  return block.language === "java" && /\bpoll\b/.test(block.text) && later.some(continuesConsumer);
+}
+
 function updateOf(file: MarkdownFile, block: Block, draft: string): Update {
   const margin = marginOf(file, block) ?? "";
   const indented = (code: string): string[] => linesOf(code).map((line) => line && margin + line);
@@ -72,11 +85,13 @@ class ChapterFix {
   /** All chapters that are being checked. */
   readonly #files: MarkdownFile[];
   readonly #options: Options;
+  readonly #brokers: BrokerAddress;
   readonly #drafts: Drafts = new Map();
   /** Why a block that has a correction is not fixed, by its `<pre>`. */
   readonly #refusals = new Map<Tag, Refusal>();
 
-  constructor(labs: FileLabs, files: MarkdownFile[], options: Options) {
+  constructor(labs: FileLabs, files: MarkdownFile[], options: Options, brokers: BrokerAddress) {
+    this.#brokers = brokers;
     this.#labs = labs;
     this.#files = files;
     this.#options = options;
@@ -92,7 +107,7 @@ class ChapterFix {
   async #run(): Promise<JudgedBlock[]> {
     const { file, language } = this.#labs;
     const parts = file.parts.map((part) =>
-      "tags" in part ? { ...part, text: this.#drafts.get(part.tags[0])?.code ?? part.text } : part,
+      "tags" in part ? { ...part, text: this.#drafts.get(part.tags[0]) ?? part.text } : part,
     );
 
     const { judged } = await runBlocks(new FileLabs(file, chapterOf(parts, this.#options), language));
@@ -103,16 +118,16 @@ class ChapterFix {
   #addDrafts(judged: JudgedBlock[]): boolean {
     let hasChanged = false;
     for (const result of judged) {
-      const corrected = correctedCode(result);
+      const corrected = correctedCode(result, this.#brokers.address);
       if (!corrected) continue;
 
       const [pre] = result.block.tags;
-      const earlier = this.#drafts.get(pre);
-      const refusal = earlier ? undefined : refusalOf(this.#labs.file, result.block, this.#files);
+      const ofPlace = this.#drafts.has(pre) ? undefined : refusalOf(this.#labs.file, result.block, this.#files);
+      const refusal = ofPlace ?? (corrected.lacksAddress ? this.#brokers.refusal : undefined);
       if (refusal) {
         this.#refusals.set(pre, refusal);
       } else {
-        this.#drafts.set(pre, earlier?.guessesAddress ? { ...corrected, guessesAddress: true } : corrected);
+        this.#drafts.set(pre, corrected.code);
         hasChanged = true;
       }
     }
@@ -128,17 +143,27 @@ class ChapterFix {
       if (!refusal) continue;
 
       this.#drafts.delete(pre);
-      this.#refusals.set(pre, refusal);
+      // A draft that has failed for lack of an address already has that reason.
+      this.#refusals.set(pre, this.#refusals.get(pre) ?? refusal);
     }
     return this.#drafts.size < countBefore;
   }
 
   /** Why a draft with this result is dropped. Undefined if it is kept. */
-  #refusalFor({ block, verdict }: JudgedBlock): Refusal | undefined {
-    const { problems, repairs, caveats, hasOtherOutput } = verdict;
+  #refusalFor(result: JudgedBlock): Refusal | undefined {
+    const { block, verdict } = result;
+    const { status, problems, repairs, caveats, hasOtherOutput } = verdict;
     if (problems.length > 0 || repairs.length > 0) return "failed";
-    // A listing without records may no longer mean the same, since `poll(long)` used to wait for its partitions.
+
+    const isChecked = (status === "passed" || hasOtherOutput) && !caveats.includes("partial");
+    if (!isChecked) return "notChecked";
+
+    // `poll(long)` used to wait for its partitions. So a listing may no longer mean the same if it gets no records, here
+    // or on a Kafka with default settings, or if a later listing needs those partitions.
     if (block.language === "java" && caveats.includes("noData")) return "noData";
+    if (outcomeOf(result).program?.reliesOnEarlyAssignment) return "noData";
+    if (waitsForLaterListing(this.#labs.chapter, block)) return "needsPartitions";
+
     return hasOtherOutput && !this.#options.update ? "otherOutput" : undefined;
   }
 
@@ -151,7 +176,7 @@ class ChapterFix {
     for (const block of chapter.blocks) {
       const draft = this.#drafts.get(block.tags[0]);
       const refusal = this.#refusals.get(block.tags[0]);
-      if (draft) proposals.push(updateOf(file, block, draft.code));
+      if (draft) proposals.push(updateOf(file, block, draft));
       else if (refusal) proposals.push({ ...updateOf(file, block, block.text), refusal });
     }
 
@@ -161,10 +186,6 @@ class ChapterFix {
       const result = refusal ? say.notFixed[refusal] : [say.fixed, ...diff].join("\n");
       console.error(printable(`${file.path}:${line}: ${result}`));
     }
-
-    const isWritten = results.some(({ refusal }) => !refusal);
-    if (isWritten && [...this.#drafts.values()].some((draft) => draft.guessesAddress))
-      console.error(printable(`${file.path}: ${say.addressGuessed(ADDRESS)}`));
   }
 }
 
@@ -172,7 +193,7 @@ class ChapterFix {
 export async function fixChapters(chapters: FileLabs[], options: Options): Promise<FileLabs[]> {
   const files = chapters.map(({ file }) => file);
   for (const labs of chapters) {
-    const fix = new ChapterFix(labs, files, options);
+    const fix = new ChapterFix(labs, files, options, brokerAddressOf(await labs.loadEngine(), labs.chapter));
     await fix.findDrafts();
     await fix.writeDrafts();
   }

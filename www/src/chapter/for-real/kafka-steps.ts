@@ -9,16 +9,14 @@ import { textOf, type Block, type Chapter } from "../blocks.js";
 import type { TextFile } from "../listing-files.js";
 import { compileBlock, type Compiler } from "../listings.js";
 import { ADDRESS } from "../plan/cluster-file.js";
-import { bashCommands } from "./bash-commands.js";
+import { bashCommands, type ShellParser } from "./bash-commands.js";
+import { localFiles, type JavaParser } from "./local-java.js";
 import type { PlannedBlock } from "./planned-blocks.js";
 import { startScript } from "./start-script.js";
 import type { Step } from "./step.js";
 
 const VERSION = "4.3.0";
 const FOLDER = `kafka_2.13-${VERSION}`;
-/** A string literal that is the value of `bootstrap.servers`, or that has only addresses with Kafka's usual ports. */
-const JAVA_ADDRESS =
-  /(?<=(?:"bootstrap\.servers"|BOOTSTRAP_SERVERS_CONFIG)\s*,\s*)"[^"]*"(?=\s*[,)])|"(?:[\w.-]+:\d?909\d,? ?)+"/g;
 
 /** A cluster before its first block. */
 export interface ClusterPlan {
@@ -27,15 +25,16 @@ export interface ClusterPlan {
   commands: string[];
   lab?: {
     brokerConfig: [string, string][];
-    programs: { client: string; files: TextFile[] }[];
+    /** A program has no `files` if it might reach another cluster. */
+    programs: { client: string; files: TextFile[] | undefined }[];
   };
 }
 
-export interface JvmCompiler extends Compiler {
+export interface JvmCompiler extends Compiler, ShellParser, JavaParser {
   jvmFiles(sources: Source[], topics: string[]): Source[];
 }
 
-export async function planOfLab(session: Session): Promise<ClusterPlan> {
+export async function planOfLab(parser: JavaParser, session: Session): Promise<ClusterPlan> {
   // The session only needs to be ready, so any progress is enough.
   await workUntil(session, () => true);
   const { brokerConfig, clients, topics: declared } = session.lesson();
@@ -55,7 +54,7 @@ export async function planOfLab(session: Session): Promise<ClusterPlan> {
   const programs = clients.flatMap(({ name: client, isJava, hasProgram }) => {
     const java = hasProgram && !isJava ? session.code(client).java : undefined;
     const files = java ? [{ name: `${java.className}.java`, text: java.complete }] : session.jvmFiles(client);
-    return files.length > 0 ? { client, files } : [];
+    return files.length > 0 ? { client, files: localFiles(parser, files) } : [];
   });
 
   return {
@@ -111,7 +110,7 @@ export function blockSteps(
   const text = realStepsMessages[language];
 
   const shellStep = (sentences: string[], code: string): Step => {
-    const { commands, remarks } = bashCommands(code);
+    const { commands, remarks } = bashCommands(compiler, code);
     return { sentences: [...sentences, ...remarks.map((remark) => text[remark])], commands };
   };
 
@@ -127,9 +126,9 @@ export function blockSteps(
     const [error] = errors;
     // An earlier listing that cannot run leaves nothing on the cluster.
     if (!isRequested && (error || !canRun)) return undefined;
-    if (error) return javaStep([...sentences, text.notCompiled(error.message[language])], sources, args, language);
+    if (error) return { sentences: [text.notCompiled(error.message[language])] };
 
-    const files = compiler.jvmFiles(sources, topics);
+    const files = localFiles(compiler, compiler.jvmFiles(sources, topics));
     if (!canRun) return javaStep([...sentences, text.onlyCompiled], files, undefined, language);
     return javaStep(sentences, files, isRequested ? args : [], language);
   };
@@ -146,11 +145,18 @@ export function blockSteps(
   return steps;
 }
 
-/** The step that compiles and runs Java files, of which the first has the `main`. Without `args`, it only compiles. */
-function javaStep(sentences: string[], written: TextFile[], args: string[] | undefined, language: Language): Step {
-  const { saveJava, adapted } = realStepsMessages[language];
-  const files = written.map(({ name, text }) => ({ name, text: text.replace(JAVA_ADDRESS, `"${ADDRESS}"`) }));
-  const isAdapted = files.some(({ text }, index) => text !== written[index]?.text);
+/**
+ * The step that compiles and runs Java files, of which the first has the `main`. Without `args`, it only compiles.
+ * `files` are the result of `localFiles`.
+ */
+function javaStep(
+  sentences: string[],
+  files: TextFile[] | undefined,
+  args: string[] | undefined,
+  language: Language,
+): Step {
+  const { saveJava, javaMayReachOthers } = realStepsMessages[language];
+  if (!files) return { sentences: [javaMayReachOthers] };
 
   const names = files.map(({ name }) => shellQuoted(name)).join(" ");
   const lines = [`javac -encoding UTF-8 -proc:none -cp "libs/*" -d classes ${names}`];
@@ -164,7 +170,7 @@ function javaStep(sentences: string[], written: TextFile[], args: string[] | und
   }
 
   return {
-    sentences: [...sentences, saveJava, ...(isAdapted ? [adapted] : [])],
+    sentences: [...sentences, saveJava],
     files,
     commands: [lines.join(" &&\n")],
   };

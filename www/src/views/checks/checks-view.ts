@@ -10,6 +10,7 @@ import { seconds } from "../../basics/format.js";
 import type { TextFile } from "../../chapter/listing-files.js";
 import { customElement } from "../../dom/custom-element.js";
 import { shared } from "../../dom/theme.js";
+import { loadEngine } from "../../engine/index.js";
 import type { Checks, LessonInfo, Session, Violation, ViolationEvent } from "../../engine/index.js";
 import { loadChunk } from "../../engine/load.js";
 import { checksMessages } from "../../messages/checks.js";
@@ -157,7 +158,7 @@ export class StepChecks extends LitElement {
     const { lesson, language } = this;
     try {
       const [{ planOfLab }, files = []] = await Promise.all([loadChunk(import("./real-steps.js")), this.files]);
-      const run = { subject: { lesson, files }, plan: await planOfLab(this.session) };
+      const run = { subject: { lesson, files }, plan: await planOfLab(await loadEngine(), this.session) };
       return html`<step-real-steps .run=${run} .language=${language}></step-real-steps>`;
     } catch (error) {
       return html`<p role="alert">${messageOf(error, language)}</p>`;
