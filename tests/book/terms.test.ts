@@ -26,7 +26,7 @@ const lines = ["book", "docs/zh", "www/src", "www/scripts", "crate/src", "crate/
       (name) => `${directory}/${name.replaceAll("\\", "/")}`,
     ),
   )
-  .concat("README.zh.md")
+  .concat("README.zh.md", "CHANGELOG.zh.md")
   .filter((file) => /\.(md|toml|ts|rs|ftl)$/.test(file) && file !== SEARCH_WORDS)
   .flatMap((file) =>
     readFileSync(join(root, file), "utf8")

@@ -19,7 +19,16 @@ test("the installed command has the crate's version", async () => {
 test("the package has no dependencies, and its build has no sources or duplicate files", () => {
   expect(readdirSync(join(project, "node_modules")).filter((name) => !name.startsWith("."))).toEqual(["steplog"]);
   expect(readdirSync(installed).sort()).toEqual([
-    ...["ARCHITECTURE.md", "CONTRIBUTING.md", "LICENSE", "NOTICE", "README.md", "README.zh.md"],
+    ...[
+      "ARCHITECTURE.md",
+      "CHANGELOG.md",
+      "CHANGELOG.zh.md",
+      "CONTRIBUTING.md",
+      "LICENSE",
+      "NOTICE",
+      "README.md",
+      "README.zh.md",
+    ],
     ...["dist", "docs", "package.json", "testing", "tests"],
   ]);
   const files = filesBelow(installed).filter((file) => file.startsWith("dist/"));

@@ -2,7 +2,7 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
 
-import { urlInSite } from "../../www/scripts/manual/urls.ts";
+import { TOP_PAGES, urlInSite } from "../../www/scripts/manual/urls.ts";
 import { readRedirects } from "../../www/scripts/redirects.ts";
 import { root } from "../../www/scripts/root.mjs";
 import { expect, test } from "./fixtures.ts";
@@ -81,17 +81,20 @@ test("every page of the manual that a source file names exists", async () => {
   ).toEqual([]);
 });
 
+const translationOf = (page: string): string =>
+  page.startsWith("docs/") ? page.replace("docs/", "docs/zh/") : page.replace(".md", ".zh.md");
+
 test("each page of the manual is in both tables of contents, with the anchors that it has on GitHub", async () => {
   const sources = await repository();
   const site = new Tree(SITE);
   const listedIn = (directory: string): string[] =>
     [...sources.document(`${directory}/README.md`).links].map((link) => posix.join(directory, link));
-  const pages = sources.files.filter((file) => /^(docs\/.*(?<!README)|ARCHITECTURE|CONTRIBUTING)\.md$/.test(file));
+  const pages = sources.files.filter((file) => /^docs\/.*(?<!README)\.md$/.test(file) || file in TOP_PAGES);
   expect(pages).not.toEqual([]);
   for (const page of pages) {
     expect.soft(site.document(urlInSite(page) ?? "").headings, page).toEqual(sources.document(page).headings);
-    expect.soft(listedIn("docs")).toContain(page.replace("docs/zh/", "docs/"));
-    const translation = page.replace("docs/", "docs/zh/");
+    expect.soft(listedIn("docs")).toContain(page.replace("docs/zh/", "docs/").replace(".zh.md", ".md"));
+    const translation = translationOf(page);
     expect.soft(listedIn("docs/zh")).toContain(pages.includes(translation) ? translation : page);
   }
 });
@@ -105,8 +108,10 @@ test("every page for authors has a translation, with the same sections and examp
     sections: sources.document(file).headings.length,
     blocks: readFileSync(join(root, file), "utf8").match(/^`{3,}\w+$/gm),
   });
-  for (const page of parts.join("").match(/(?<=\]\().+\.md/g) ?? [])
-    expect.soft(outline(`docs/zh/${page}`), page).toEqual(outline(`docs/${page}`));
+  for (const link of parts.join("").match(/(?<=\]\().+\.md/g) ?? []) {
+    const page = posix.join("docs", link);
+    expect.soft(outline(translationOf(page)), page).toEqual(outline(page));
+  }
 });
 
 test("the check finds each kind of dead link, and fails if it has nothing to check", () => {

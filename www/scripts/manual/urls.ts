@@ -6,6 +6,8 @@ import { LICENSE_FILES } from "../../src/report/single-file.js";
 /** The pages whose sources are outside docs. */
 export const TOP_PAGES = {
   "ARCHITECTURE.md": "manual/en/internals/architecture.html",
+  "CHANGELOG.md": "manual/en/start/changelog.html",
+  "CHANGELOG.zh.md": "manual/zh/start/changelog.html",
   "CONTRIBUTING.md": "manual/en/internals/contributing.html",
 };
 
