@@ -14,6 +14,8 @@ mod dynamic;
 mod group;
 mod key;
 mod listeners;
+#[cfg(any(target_arch = "wasm32", test))]
+pub(crate) mod printed;
 pub(crate) mod properties;
 mod share;
 mod topic;

@@ -179,7 +179,7 @@ impl Shell<'_> {
             }
             _ if let Some(tool) = AbsentTool::from_name(name) => self.corrector().absent_tool(call, &tool),
             // A check such as `java -version` is a step of an installation too.
-            _ if call.is_one_of(INSTALLERS) || has_argument_ending("-version") => Outcome::already_installed(),
+            _ if call.is_one_of(INSTALLERS) || has_argument_ending("-version") => Outcome::installation_step(call),
             "curl" if has_argument_ending(".tgz") => Outcome::already_installed(),
             "sed"
                 if let [flag, .., file] = args

@@ -40,6 +40,8 @@ pub struct DryLine {
     is_invalid: bool,
     /// Whether the line has an error that is not a limit of the console.
     has_mistake: bool,
+    /// Whether no command of the line could change a cluster, if it ran on its author's machine.
+    is_harmless: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     limit: Option<Message>,
     calls: Vec<ListedCall>,
@@ -136,6 +138,7 @@ impl DryRun {
             is_incomplete: !terminal.continued.is_empty(),
             is_invalid,
             has_mistake: failures.iter().any(|failure| failure.limit.is_none()),
+            is_harmless: terminal.outcome.is_harmless,
             limit: failure_limit.or(editor_limit).or(syntax_limit),
             ..*self.console.dry_line.take().unwrap_or_default()
         }

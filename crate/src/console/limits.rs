@@ -53,6 +53,13 @@ const LIMITS: &[Id] = ids![
     "tool-unsupported-unregister",
 ];
 
+/// The messages which say that the console has accepted a command, but has left out what it would do to a cluster.
+const LEFT_OUT: &[Id] = ids!["console-data-kept", "console-file-not-read", "console-left-out", "console-override"];
+
+pub(super) fn says_left_out(message: &Message) -> bool {
+    message.has_any(LEFT_OUT)
+}
+
 /// The message, if it names a limit.
 pub(super) fn as_limit(message: &Message) -> Option<Message> {
     message.has_any(LIMITS).then(|| message.clone())

@@ -17,6 +17,11 @@ pub struct LineOutcome {
     pub(super) is_busy: bool,
     /// Whether the line has a command that is neither a comment nor an installation step.
     pub(super) has_run: bool,
+    /// Whether no command of the line could change a cluster, if it ran on its author's machine.
+    pub(super) is_harmless: bool,
+    /// Why the line has not changed the cluster as it would there, although the console has accepted it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) left_out: Option<Message>,
     /// The commands that have failed. As with `set -o pipefail`, one in front of a pipe counts. One in front of `||`
     /// does not, nor does Ctrl-C.
     pub(super) failures: Vec<CommandFailure>,

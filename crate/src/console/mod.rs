@@ -19,6 +19,7 @@ mod container;
 mod corrections;
 #[cfg_attr(not(target_arch = "wasm32"), expect(dead_code))]
 mod dry_run;
+mod effects;
 mod files;
 mod history;
 mod idle_groups;
@@ -202,7 +203,8 @@ impl Console {
             Err(SyntaxError::Incomplete | SyntaxError::IncompleteUnsupported(_)) => terminal.continued = text + "\n",
             Err(SyntaxError::Invalid(message)) => report_syntax_error(terminal, &text, &message),
             Ok(Line { script, repairs, edits, repaired, .. }) => {
-                terminal.outcome = LineOutcome { repairs, edits, repaired, ..LineOutcome::default() };
+                let is_harmless = effects::is_harmless_script(&script);
+                terminal.outcome = LineOutcome { is_harmless, repairs, edits, repaired, ..LineOutcome::default() };
                 // An empty script may be a comment that contains a command, which is then offered.
                 let advice = if script.is_empty() { absent::commented_command(&text) } else { Outcome::default() };
                 terminal.job = Some(Job::new(script, terminal.status));

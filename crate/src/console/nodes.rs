@@ -28,7 +28,7 @@ const CONTAINER_BOOT: Duration = Duration::from_ms(14_300);
 /// The exit code of a killed container: 128 + SIGKILL.
 const KILLED: i32 = 137;
 
-/// The verbs that only set up or inspect an installation.
+/// The verbs that the console accepts without doing anything. Most of their uses only set up an installation.
 const SETUP_VERBS: [&str; 11] =
     ["", "version", "info", "run", "pull", "build", "images", "network", "volume", "apply", "create"];
 
@@ -102,7 +102,7 @@ impl NodeCommands<'_> {
                 .any(|node| self.cluster.is_stopped(*node))
         };
         if SETUP_VERBS.contains(&verb) || (verb == "up" && !has_stopped_node()) {
-            return Ok(Outcome::already_installed());
+            return Ok(Outcome::installation_step(call));
         }
 
         // A verb of `DockerVerb` (`kill`, `stop`, `start`, `pause` or `unpause`) is supported only without options.

@@ -1,5 +1,7 @@
 //! The result of a command that the shell runs by itself.
 
+use super::commands::Call;
+use super::effects::is_harmless;
 use crate::message::{Message, message};
 use crate::node::Duration;
 
@@ -58,6 +60,14 @@ impl Outcome {
     /// The result of a command that installs or prepares Kafka, which is not needed here.
     pub fn already_installed() -> Outcome {
         Outcome::ignored().hint(message!("console-installed"))
+    }
+
+    /// The result of a command that looks like a step of an installation, and may be more than that.
+    pub fn installation_step(call: &Call<'_>) -> Outcome {
+        if is_harmless(call.name, call.args) {
+            return Outcome::already_installed();
+        }
+        Outcome::ignored().hint(message!("console-left-out"))
     }
 
     /// A failure because the console cannot do what the command asks.

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
+use super::limits::says_left_out;
 use super::{ClusterAccess, Job, LineOutcome, Process, Trial};
 use crate::message::{Language, Message};
 use crate::node::{ConsoleInput, EventId};
@@ -159,6 +160,9 @@ impl Terminal {
     }
 
     pub fn hint(&mut self, message: &Message) {
+        if says_left_out(message) {
+            self.outcome.left_out.get_or_insert_with(|| message.clone());
+        }
         self.push_translated(TerminalLineKind::Hint, &message.to_string(), message);
     }
 

@@ -46,3 +46,9 @@ pub fn with_client_settings_through(file: &str, method: &str) -> Option<String> 
 pub fn is_typo(name: &str, known: &str) -> bool {
     crate::spelling::is_typo(name, known)
 }
+
+/// The first key to which a text, such as an excerpt of `server.properties`, gives another value than a broker's default.
+#[wasm_bindgen(js_name = brokerSettingIn)]
+pub fn broker_setting_in(text: &str) -> Option<String> {
+    crate::config::printed::broker_setting_in(text).map(str::to_owned)
+}

@@ -34,7 +34,7 @@ const SAMPLES: [(&str, &str); 2] = [
     ("producer.properties", "bootstrap.servers=localhost:9092\ncompression.type=none\n"),
 ];
 
-fn is_node_configuration(path: &str) -> bool {
+pub(super) fn is_node_configuration(path: &str) -> bool {
     let name = file_name(path);
     name.ends_with(".properties")
         && ["server", "broker", "controller"]

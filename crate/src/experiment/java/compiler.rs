@@ -64,6 +64,8 @@ pub(crate) struct Compilation {
     pub changes_groups: bool,
     /// A `send` may be in a loop such as `while (true)`.
     pub may_send_for_ever: bool,
+    /// Whether the program has a loop such as `while (running)`, which only Ctrl-C is meant to end.
+    pub has_endless_loop: bool,
     /// The constants that the program puts into any map. They include the keys of its own settings.
     pub own_keys: Vec<String>,
     /// The lines of the first listing with a `poll` that runs a fixed number of times, whether or not records arrive.
@@ -127,6 +129,7 @@ impl Compilation {
             mistakes,
             changes_groups: changes_groups(&usage.references),
             may_send_for_ever: may_send_for_ever(&usage.references),
+            has_endless_loop: usage.references.iter().any(|reference| reference.is_in_endless_loop),
             own_keys: map_constants(&usage.references),
             counted_polls: counted_polls(outline, &usage.references),
             demos: if analysis.can_run() { Vec::new() } else { demos(outline, usage) },

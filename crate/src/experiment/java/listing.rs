@@ -46,6 +46,7 @@ pub struct JavaCheck {
     pub(crate) notes: Vec<Message>,
     changes_groups: bool,
     may_send_for_ever: bool,
+    has_endless_loop: bool,
     /// The program has a consumer, and names no group of its own.
     has_supplied_group: bool,
     demos: Vec<Demo>,
@@ -112,6 +113,7 @@ impl JavaCheck {
             mistakes: compilation.mistakes.clone(),
             changes_groups: compilation.changes_groups,
             may_send_for_ever: compilation.may_send_for_ever,
+            has_endless_loop: compilation.has_endless_loop,
             has_supplied_group: compilation.kind == ClientKind::Consumer && !names_group,
             notes: compilation.customs.notes.clone(),
             calls: compilation.calls.clone(),
