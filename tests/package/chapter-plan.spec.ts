@@ -2,9 +2,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import type { BlockReport } from "../../www/src/bin/chapter/report.js";
 import { CONSUME, CREATE, SEND, fence, java, prints, produce, sh } from "../chapters/examples.ts";
 import { tool } from "../support/chapters.ts";
+import { allBlocks, expectLast, lastBlocks } from "./checked-chapters.ts";
 import { expect, test } from "./fixtures.ts";
 import { newDirectory, steplog } from "./project.ts";
 
@@ -22,29 +22,6 @@ const POLL_LOOP = java(`consumer.subscribe(List.of("t")); while (true) { ${PRINT
 /** A consumer that starts at the end of the log. */
 const TAIL = tool("console-consumer", "--topic t");
 const describeGroup = (group: string) => tool("consumer-groups", `--describe --group ${group}`);
-
-/** The last block of each chapter. */
-async function lastBlocks(chapters: string[]): Promise<(BlockReport | undefined)[]> {
-  return (await allBlocks(chapters)).map((blocks) => blocks.at(-1));
-}
-
-async function allBlocks(chapters: string[]): Promise<BlockReport[][]> {
-  const directory = newDirectory();
-  for (const [index, text] of chapters.entries()) writeFileSync(join(directory, `${index}.md`), text);
-  const { stdout } = await steplog(directory, "check", ".", "--json");
-  const { blocks } = JSON.parse(stdout) as { blocks: BlockReport[] };
-  return chapters.map((_, index) => blocks.filter(({ file }) => file === `${index}.md`));
-}
-
-/** The pattern is for the output of a block that passes, and otherwise for its reasons. */
-async function expectLast(status: string, cases: [string, RegExp][]): Promise<void> {
-  const blocks = await lastBlocks(cases.map(([text]) => text));
-  for (const [index, [text, pattern]] of cases.entries()) {
-    const block = blocks[index];
-    expect.soft(block?.status, `${text}${block?.reasons.join()}`).toBe(status);
-    expect.soft((status === "passed" ? block?.output : block?.reasons)?.join("\n"), text).toMatch(pattern);
-  }
-}
 
 test("the cluster has what the text assumes", () =>
   expectLast("passed", [

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import type { BlockReport } from "../../www/src/bin/chapter/report.js";
-import { CONSUME, CREATE, EXAMPLES, SEND, fence, java, prints, sh } from "../chapters/examples.ts";
+import { CONSUME, CREATE, EXAMPLES, SEND, fence, java, prints, produce, sh } from "../chapters/examples.ts";
 import { tool } from "../support/chapters.ts";
 import { expect, test } from "./fixtures.ts";
 import { projectWithNative } from "./native-project.ts";
@@ -28,8 +28,8 @@ const CHAPTERS: Record<string, string[]> = {
   "a deletion under a running consumer": [TAIL, CREATE],
   "a wait": [REPLICATED, sh("docker stop kafka-2"), sh(tool("topics", "--describe --under-replicated-partitions"))],
   "a file": [fence("json", MOVE) + sh(tool("reassign-partitions", "--execute --reassignment-json-file move.json"))],
-  "a command that is left out": [
-    sh(tool("acls", "--list"), "kafka-topics.sh --bootstrap-server <broker> --create --topic t"),
+  "a command that is not needed": [
+    sh("tail server.log", "kafka-topics.sh --bootstrap-server <broker> --create --topic t"),
   ],
   "output in the block": [sh(`${CONSUME} --max-messages 1`, "sample-1 (the first)")],
   "a transcript that ends with Ctrl-C": [
@@ -157,7 +157,7 @@ test("the markup keeps a block in its list item, and the file's line breaks", as
   const chapter = folderWith(item(TAIL + MARK).replaceAll("\n", "\r\n"));
 
   expect(await chapter.results("--update")).toMatchObject([{ status: "passed", caveats: ["sampled"] }]);
-  expect(chapter.texts[0]).toMatch(/^1\. <div data-step-brokers="1"><\/div>\r\n/);
+  expect(chapter.texts[0]).toMatch(/^1\. <div data-step-brokers="1" data-step-supplied><\/div>\r\n/);
   expect(chapter.texts[0]).not.toMatch(/[^\r]\n|\n[^ \r]/);
 });
 
@@ -225,26 +225,66 @@ producer.flush();`);
 });
 
 test("an update says which leniency it writes down, and listed brokers are no longer called an assumption", async () => {
-  const { stdout, stderr } = await folderWith(
-    REPLICATED + sh(tool("acls", "--list"), tool("topics", "--list")) + MARK,
-  ).run("--update");
+  const { stdout, stderr } = await folderWith(REPLICATED + sh("tail server.log", tool("topics", "--list")) + MARK).run(
+    "--update",
+  );
   expect(stderr).toContain("They now have data-step-optional");
-  expect(stdout).toContain("Left out `kafka-acls");
+  expect(stdout).toContain("Left out `tail");
   expect(stdout).not.toContain("the text assumes");
 });
 
-test("an update never replaces the author's output with samples or an assumed group", async () => {
+test("an update never replaces the author's output with samples, an assumed topic or group, or assumed brokers", async () => {
   const write = (topic: string): string => sh(`seq 3 | ${tool("console-producer", `--topic ${topic}`)}`);
   const chapters = {
     topic: write("parcels") + sh(CONSUME) + prints("1\n2\n3"),
     start: write("t") + TAIL + prints("1\n2\n3"),
     group: write("t") + sh(tool("consumer-groups", "--describe --group billing")) + prints("GROUP LAG\nbilling 0"),
+    size: DESCRIBE + prints("Topic: t\tPartitionCount: 4\tReplicationFactor: 2\n..."),
+    ids: REPLICATED + DESCRIBE + prints("...\nTopic: t\tPartition: 2\tIsr: 0,1,2"),
   };
   const folder = new Folder(chapters);
   const { status, stdout } = await folder.run("--update");
 
   expect([status, folder.texts]).toEqual([1, Object.values(chapters)]);
-  expect(stdout.match(/that the text does not provide/g)).toHaveLength(3);
+  expect(stdout.match(/result of steplog's guesses/g)).toHaveLength(5);
+});
+
+test("an update keeps the author's output where the text alone does not determine another", async () => {
+  const offsets = sh(tool("get-offsets", "--topic u")) + prints("u:0:3");
+  const create = sh(tool("topics", "--create --topic u"));
+  const guessed = folderWith(sh(`${CONSUME} --max-messages 1`) + MARK);
+  await guessed.run("--update");
+
+  const chapters = {
+    "earlier guesses": `${guessed.texts.join()}${DESCRIBE}${prints("Topic: t\tReplicationFactor: 3\n...")}`,
+    "an unseen compose file": sh("docker compose up -d") + create + offsets,
+    "a sample value": create + java('producer.send(new ProducerRecord<>("u", value));') + offsets,
+    python: create + fence("python", 'for n in "abc": producer.produce("u", n)') + offsets,
+    "a listing that cannot run":
+      create + java('Orders.load().forEach(order -> kafkaTemplate.send("u", order));') + offsets,
+    "a later program": produce("a") + sh(CONSUME) + prints("a\nb") + sh("java -jar shop.jar"),
+  };
+  const folder = new Folder(chapters);
+  const { status, stderr } = await folder.run("--update");
+
+  expect([status, folder.texts]).toEqual([1, Object.values(chapters)]);
+  expect(stderr.match(/not updated, because the (new )?output (may )?depends?/g)).toHaveLength(6);
+});
+
+test("an update writes nothing after a step that was left out, and never excludes that step", async () => {
+  const describe = tool("topics", "--describe --topic t");
+  const chapters = {
+    stop: REPLICATED + sh("docker stop -t 1 kafka-1", "sleep 30", describe) + MARK,
+    network: REPLICATED + sh("docker network disconnect net kafka-1", "sleep 30", describe) + MARK,
+    settings: fence("yaml", "image: apache/kafka") + CREATE + DESCRIBE + prints("...min.insync.replicas=2\n..."),
+    program: produce("a") + sh("java -jar copy.jar t u") + sh(tool("console-consumer", "--topic u")) + MARK,
+    tool: CREATE + sh(tool("acls", "--list"), describe) + MARK,
+  };
+  const folder = new Folder(chapters);
+  const failed = (await folder.blocks("--update")).filter(({ status, expected }) => expected && status === "failed");
+
+  expect(folder.texts).toEqual(Object.values(chapters));
+  expect(failed).toHaveLength(5);
 });
 
 test("the samples of a later block do not keep an update from correcting a block that reads none", async () => {
@@ -259,7 +299,10 @@ test("the samples of a later block do not keep an update from correcting a block
 test("an update keeps the fields of a row that the author has abridged", async () => {
   const abridged = "Topic: t PartitionCount: 1\nTopic: t Partition: 0 Leader: 7";
   const folder = folderWith(
-    sh(tool("topics", "--create --topic t --replication-factor 3")) + DESCRIBE + prints(abridged),
+    '<div data-step-brokers="1,2,3"></div>\n\n' +
+      sh(tool("topics", "--create --topic t --replication-factor 3")) +
+      DESCRIBE +
+      prints(abridged),
   );
   await folder.run("--update");
   expect(folder.texts[0]).toMatch(/Partition: 0\sLeader: \.\.\.\n/);
@@ -271,7 +314,7 @@ test("no samples hide a producer's misspelt topic", async () => {
     `seq 3 | ${tool("console-producer", "--topic ordrs")}`,
     tool("console-consumer", "--topic orders --from-beginning"),
   ];
-  expect((await folderWith(blocks.map((block) => sh(block)).join("")).results())[2]?.caveats).toEqual(["noData"]);
+  expect((await folderWith(blocks.map((block) => sh(block)).join("")).blocks())[2]?.caveats).toEqual(["noData"]);
 });
 
 test("the written markup hides neither a changed topic nor an output that is never compared", async () => {

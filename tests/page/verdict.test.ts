@@ -6,7 +6,7 @@ import { revisedOutput } from "../../www/src/bin/chapter/revision.js";
 import { isExpected } from "../../www/src/chapter/expected-output.js";
 import type { CommandOutcome, Outcome } from "../../www/src/chapter/outcome.js";
 import { verdictOf } from "../../www/src/chapter/verdict.js";
-import type { ProgramOutcome } from "../../www/src/engine/index.js";
+import type { Checks, ProgramOutcome } from "../../www/src/engine/index.js";
 
 /** A line that begins with `!` is on standard error. */
 const printed = (text: string) =>
@@ -22,6 +22,7 @@ const command = (changes: Partial<CommandOutcome>, output = ""): Outcome => ({
       records: [],
       isBusy: false,
       hasRun: true,
+      isHarmless: false,
       failures: [],
       repairs: [],
       edits: [],
@@ -53,6 +54,7 @@ const EXITS = command({ failures: [{ command: "a", status: 1 }] }, "no");
 const GOES_ON = command({ failures: [{ command: "a", status: 0, error: "too large" }] }, "!record too large\n!done");
 const DASH = command({ repairs: ["dash"] });
 const CARET = command({ repairs: ["windowsContinuation"] });
+const HOLDS = { facts: [{ kind: "structural", holds: true }], failures: [] } as unknown as Checks;
 const shows = (text: string) => ({ expected: { text } });
 
 const VERDICTS: [name: string, block: Parameters<typeof verdictOf>[0], outcome: Outcome, verdict: string][] = [
@@ -71,13 +73,19 @@ const VERDICTS: [name: string, block: Parameters<typeof verdictOf>[0], outcome: 
   ["a repair in place of a marked failure", { mustFail: "run" }, DASH, "failed"],
   ["cmd's continuation in bash", { language: "bash" }, CARET, "failed"],
   ["cmd's continuation in cmd", { language: "cmd" }, CARET, "passed"],
-  ["a consumer without records", {}, command({ received: 0 }), "passed noData"],
-  ["a smaller performance test", {}, command({ isReduced: true }), "passed reduced"],
+  ["a consumer without records", {}, command({ received: 0 }), "skipped noData"],
+  ["a consumer whose lack of records is marked", shows("none"), command({ received: 0 }, "none"), "passed noData"],
+  ["a consumer without records whose mark matches anything", shows("..."), command({ received: 0 }), "skipped noData"],
+  ["a block after a missed step", {}, { ...command({}), missedStep: message }, "skipped afterMissedStep"],
+  ["its marked output", shows("a"), { ...command({}, "a"), missedStep: message }, "failed afterMissedStep"],
+  ["a smaller performance test", {}, command({ isReduced: true }), "skipped reduced"],
   ["status 130 without Ctrl-C", {}, program(130), "failed"],
-  ["Ctrl-C after too many sends", {}, { ...program(130), stop: { reason: "sends", limit: 1 } }, "passed reduced"],
+  ["Ctrl-C after too many sends", {}, { ...program(130), stop: { reason: "sends", limit: 1 } }, "skipped reduced"],
   ["an error after Ctrl-C", {}, { ...program(1), stop: { reason: "end" } }, "failed"],
   ["a failed send", {}, program(0, { problems: [message] }), "failed"],
   ["a printed exception", {}, program(0, { exceptions: ["java.lang.Error"] }), "failed"],
+  ["a failed send beside a true fact", {}, { ...program(0, { problems: [message] }), checks: HOLDS }, "passed"],
+  ["an exception beside a true fact", {}, { ...program(0, { exceptions: ["Error"] }), checks: HOLDS }, "failed"],
   ["a block that never ends", {}, { stall: "stuck" }, "failed"],
   ["a consumer's output before later blocks", shows("a"), { outputs: [printed("a"), printed("a\nb")] }, "passed"],
 ];

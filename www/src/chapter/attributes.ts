@@ -9,6 +9,9 @@ export const NEW_CLUSTER = "data-step-cluster";
 /** The blocks after this element have a new cluster, with the brokers that it lists and nothing else prepared. */
 export const BROKERS = "data-step-brokers";
 
+/** Beside `BROKERS`, this says that the cluster's hidden markup has steplog's guesses, and not the author's facts. */
+export const SUPPLIED = "data-step-supplied";
+
 /** The attributes of an element that wraps a code block. */
 export const WRAPPER = {
   setup: "data-step-setup",

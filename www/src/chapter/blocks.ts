@@ -8,12 +8,14 @@
 // It is "off" if unmarked fences get no Run. Any other value gives them one, and may name their lab.
 
 import { hasKafkaCommand } from "../run/kafka-command.js";
-import { ALL_BLOCKS, WRAPPER } from "./attributes.js";
-import { isPlainKafkaJava } from "./plain-java.js";
+import { ALL_BLOCKS, SUPPLIED, WRAPPER } from "./attributes.js";
+import { isAboutKafka, usesFramework } from "./plain-java.js";
 
 /** The languages that authors write on a block of commands. */
 const SHELL =
   /^(sh|bash|zsh|shell(-?session|script)?|console|terminal|cmd|bat|batch|dos|powershell|text|txt|plain(text)?|none|default)$/;
+/** The languages that are seldom used for anything but commands. */
+const COMMANDS_ONLY = /^(sh|bash|zsh|shell(script)?|cmd|bat|batch|powershell)$/;
 /** A command such as `docker stop kafka-2`. The console treats a container with such a name as a Kafka node. */
 const NODE_COMMAND =
   /\b(docker|podman)([ -]compose)?\s+(kill|stop|start|restart|pause|unpause)\s+(\S*(kafka|broker)|(k|node)-?\d\b)/;
@@ -26,6 +28,8 @@ const WRITTEN_FILE =
   /^(?:\S*[$#>] )?[ \t]*(?:cat|echo|printf|seq|tee)\b.*?(?:>|\btee(?: -a)? ) ?\S*?([\w-]+\.\w+)(?=\s|$)/gm;
 /** A word of a command that may name a variable or a file. */
 const VARIABLE_OR_FILE = /\$\w+|[\w-]+(\.\w+)?/g;
+/** A line such as `producer.close();`. */
+const JAVA_STATEMENT = /\);$/m;
 const TYPE_DECLARATION = /\b(class|interface|enum|record) \p{Lu}/u;
 /** The values that JSX and Python-Markdown write for a `data-step-commands` that has none. They name no lab. */
 const NO_VALUE = ["true", ALL_BLOCKS];
@@ -68,19 +72,29 @@ export interface Block extends Fence {
   isOptional: boolean;
 }
 
+/** A code block that gets no Run. */
+export interface Skipped extends Pick<Block, "lab" | "section"> {
+  fence: Fence;
+  reason: "excluded" | "java" | "framework" | "shell" | "language" | "lab" | "empty";
+  /** Whether the markup excludes it. The `reason` says so only if it would otherwise be a Kafka block. */
+  isExcluded: boolean;
+}
+
 export interface Chapter {
   /** All code blocks, in any language. */
   fences: Fence[];
   blocks: Block[];
   /** All Java fences. For a listing, `setup` lists its hidden set-ups. It is undefined if the fence is a set-up. */
   java: { fence: Fence; setup: Fence[] | undefined }[];
-  skipped: { fence: Fence; reason: "excluded" | "java" | "shell" | "language" | "lab" | "empty" }[];
+  skipped: Skipped[];
   /** Markup that applies to no block. */
   unused: { fence: Fence; reason: "setup" | "output" | "second" }[];
 }
 
 /** Whether a code block may have commands. One without a language may. */
 export const isShell = ({ language = "sh" }: Fence): boolean => SHELL.test(language);
+
+export const isScript = ({ language = "" }: Fence): boolean => COMMANDS_ONLY.test(language);
 
 export const textOf = ({ edited, text }: Fence): string => edited ?? text;
 
@@ -89,8 +103,17 @@ const attribute = ({ tags }: Fence, name: string): string | undefined =>
 
 const commandOf = ({ tags }: Fence): Tag | undefined => tags.find(({ localName }) => localName === "step-command");
 
+/** Whether the hidden markup of a block's cluster is what `check --update` has guessed. */
+export const hasSuppliedMarkup = ({ section }: Block): boolean => (section?.getAttribute(SUPPLIED) ?? null) !== null;
+
 /** Whether a block would be optional if its output were not marked. */
 export const isOptionalUnmarked = (block: Block): boolean => !commandOf(block) && block.mustFail === undefined;
+
+/** Whether a code block is a listing about Kafka that has no Run only because it does not name its language. */
+export function isUnlabelledListing({ fence, reason, isExcluded }: Skipped): boolean {
+  const { language, text } = fence;
+  return reason === "shell" && !isExcluded && !language && JAVA_STATEMENT.test(text) && isAboutKafka(text);
+}
 
 /** The commands that call a tool, and those that set a variable or write a file for a later one. */
 function kafkaCommands(fences: Fence[]): Set<Fence> {
@@ -113,12 +136,14 @@ function kafkaCommands(fences: Fence[]): Set<Fence> {
   return found;
 }
 
-function reasonToSkip(fence: Fence, scope: string, forKafka: Set<Fence>): Chapter["skipped"][0]["reason"] | undefined {
+function reasonToSkip(fence: Fence, scope: string, forKafka: Set<Fence>): Skipped["reason"] | undefined {
   const { language = "sh", text } = fence;
-  if (language !== "java" && !SHELL.test(language)) return "language";
+  const isJava = language === "java";
+  if (isJava && !isAboutKafka(text)) return "java";
+  if (!isJava && !forKafka.has(fence)) return SHELL.test(language) ? "shell" : "language";
+
   if (scope === "off") return "excluded";
-  if (language === "java") return isPlainKafkaJava(text) ? undefined : "java";
-  return forKafka.has(fence) ? undefined : "shell";
+  return isJava && usesFramework(text) ? "framework" : undefined;
 }
 
 /** The lab that a block names: by the `for` of its `<step-command>`, or else by its scope. Empty if it names none. */
@@ -157,7 +182,7 @@ class ChapterBuilder {
     if (!("tags" in part)) this.#section = part;
     else if (part.tags.some(({ localName }) => localName === "step-lab")) this.#addLabContent(part);
     else if (attribute(part, WRAPPER.output) !== undefined) this.#addOutput(part);
-    else if (part.text.trim() === "") this.#chapter.skipped.push({ fence: part, reason: "empty" });
+    else if (part.text.trim() === "") this.#skip(part, "empty");
     else if (attribute(part, WRAPPER.setup) !== undefined) this.#addSetup(part);
     else this.#lastBlock = this.#addBlock(part);
   }
@@ -172,7 +197,17 @@ class ChapterBuilder {
   /** A code block inside a lab is the lab's file, or what the lab shows while it loads. */
   #addLabContent(fence: Fence): void {
     const looksRunnable = fence.language !== "toml" && !reasonToSkip(fence, "", this.#forKafka);
-    if (looksRunnable) this.#chapter.skipped.push({ fence, reason: "lab" });
+    if (looksRunnable) this.#skip(fence, "lab");
+  }
+
+  #scopeOf(fence: Fence): string {
+    return attribute(fence, ALL_BLOCKS) ?? this.#pageScope;
+  }
+
+  #skip(fence: Fence, reason: Skipped["reason"]): void {
+    const scope = this.#scopeOf(fence);
+    const lab = labNameOf(commandOf(fence), scope);
+    this.#chapter.skipped.push({ fence, reason, isExcluded: scope === "off", lab, section: this.#section });
   }
 
   #addOutput(fence: Fence): void {
@@ -202,10 +237,10 @@ class ChapterBuilder {
     if (fence.language === "java") chapter.java.push({ fence, setup: this.#javaSetup.splice(0) });
 
     const command = commandOf(fence);
-    const scope = attribute(fence, ALL_BLOCKS) ?? this.#pageScope;
+    const scope = this.#scopeOf(fence);
     const reason = command ? undefined : reasonToSkip(fence, scope, this.#forKafka);
     if (reason) {
-      chapter.skipped.push({ fence, reason });
+      this.#skip(fence, reason);
       return undefined;
     }
     if (command && this.#usedCommands.has(command)) {

@@ -10,12 +10,12 @@ import type { LiveRun } from "../run/live-run.js";
 import type { Block, Fence } from "./blocks.js";
 import { beforeInterrupt, isExpected } from "./expected-output.js";
 import { BACKGROUND_QUIET_S, CONSUMER_QUIET_S, WAITS, type Waits } from "./limits.js";
-import type { Outcome, Stop } from "./outcome.js";
+import type { Departures, Outcome, Stop } from "./outcome.js";
 import type { BlockPlan } from "./plan/plan.js";
 import type { Supply } from "./supply.js";
 
 /** A block with its plan, or a hidden set-up. */
-export type Runnable = Fence & Partial<Block> & { plan?: BlockPlan };
+export type Runnable = Fence & Partial<Block> & { plan?: BlockPlan & Departures };
 
 /** A run on native processes has these methods too. */
 export interface ChapterRun extends LiveRun {
@@ -174,7 +174,8 @@ export abstract class Job {
     // No transaction has written the sample records.
     const lacksTransactions = readsSamples && text.includes("read_committed");
     const supplied = { supplies, readsSamples, lacksTransactions, deletedTopics: plan?.deletedTopics };
-    return { ...this.ownOutcome, ...supplied, stop, stall, obstacle, outputs };
+    const departures = { missedStep: plan?.missedStep, isSupplied: plan?.isSupplied };
+    return { ...this.ownOutcome, ...supplied, ...departures, stop, stall, obstacle, outputs };
   }
 
   /** Updates the job from the engine. Call this after each move of the run. */

@@ -27,4 +27,5 @@ export function fenced(code: string, language?: string): string {
 export const setupMarkup = (code: string, language?: string): string =>
   element("div", { [WRAPPER.setup]: "", hidden: "" }, fenced(code, language));
 
-export const brokersMarkup = (ids: number[]): string => element("div", { [BROKERS]: ids.join() });
+export const brokersMarkup = (ids: number[], attributes: Attributes = {}): string =>
+  element("div", { [BROKERS]: ids.join(), ...attributes });

@@ -1,7 +1,7 @@
 // What has happened to a block, as data. verdict.ts judges it.
 
 import type { Checks, JavaCheck, LineOutcome, Message, PrintedLine, ProgramOutcome } from "../engine/index.js";
-import type { LeftOut } from "./plan/commands.js";
+import type { LeftOut } from "./departures.js";
 import type { Supply } from "./supply.js";
 
 export interface CommandOutcome extends LineOutcome {
@@ -34,13 +34,23 @@ export type Stop =
   /** It had sent more records than `limit`. */
   | { reason: "sends"; limit: number };
 
-export interface Outcome {
+/** How a block's cluster differs from the one that the text describes, when the block starts. */
+export interface Departures {
+  /** The first earlier step that could have changed the cluster, and was left out. */
+  missedStep?: Message | undefined;
+  /** Whether steplog has supplied brokers, topics, records or anything else to the cluster. */
+  isSupplied?: boolean | undefined;
+}
+
+export interface Outcome extends Departures {
   /** The result of compiling the block, if it is a listing. */
   check?: JavaCheck | undefined;
   commands?: CommandOutcome[];
   /** The commands that its plan has left out, and the placeholders that it has replaced with the cluster's address. */
   leftOut?: LeftOut[] | undefined;
   addresses?: string[] | undefined;
+  /** Its plan has found a command that fails on any cluster. */
+  hasMistake?: boolean | undefined;
   /** Its plan has added a wait for the effect of its last command. */
   hasAddedWait?: boolean | undefined;
   /** Its producer has got sample lines. */

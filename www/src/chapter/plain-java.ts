@@ -17,8 +17,10 @@ function wordPattern(word: string): RegExp {
 const OUT_OF_SCOPE = LIBRARIES.flatMap(({ certain }) => certain.match(/\S+/g) ?? []).map(wordPattern);
 export const LITERAL_OR_COMMENT = /"(?:\\.|[^"\\\n])*"|\/\/.*|\/\*[^]*?\*\//g;
 
-export function isPlainKafkaJava(text: string): boolean {
+export const isAboutKafka = (text: string): boolean => ABOUT_KAFKA.test(text);
+
+export function usesFramework(text: string): boolean {
   // Literals and comments do not count, except for a literal with which a setting names a serializer's class.
   const code = text.replace(LITERAL_OR_COMMENT, (found) => (/^"[\w.]+erializer"$/.test(found) ? found : ""));
-  return ABOUT_KAFKA.test(text) && !OUT_OF_SCOPE.some((pattern) => pattern.test(code));
+  return OUT_OF_SCOPE.some((pattern) => pattern.test(code));
 }

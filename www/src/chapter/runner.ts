@@ -16,12 +16,13 @@ import { proseMessages } from "../messages/prose.js";
 import { LiveRun } from "../run/live-run.js";
 import { textOf, type Block, type Chapter, type Fence, type Tag } from "./blocks.js";
 import { ChapterCluster } from "./cluster.js";
+import { hasOwnSupply, missedStepOf } from "./departures.js";
 import type { Job } from "./job.js";
 import { blocksOn, type Lab } from "./labs.js";
 import { SCENARIO_S } from "./limits.js";
 import type { Listing } from "./listing-files.js";
 import { clientListings, compileBlock, programName } from "./listings.js";
-import type { Outcome } from "./outcome.js";
+import type { Departures, Outcome } from "./outcome.js";
 import { commandsOf, dueSteps } from "./plan/description.js";
 import { planOf, type Assumed, type BlockPlan, type PlanHost } from "./plan/plan.js";
 import type { Step } from "./plan/steps.js";
@@ -67,7 +68,7 @@ export interface Choices {
 export interface BlockRun {
   cluster: ChapterCluster;
   job: Job;
-  plan: BlockPlan;
+  plan: BlockPlan & Departures;
   /** Those steps of the plan that have run for this block, since no earlier one had needed them. */
   steps: Step[];
   /** Whether the cluster had run just the blocks before it, in their order. */
@@ -82,6 +83,8 @@ export interface Result {
   prepared?: Partial<Assumed>;
   /** Why there is no job, if there is none. */
   outcome?: Outcome;
+  /** Whether it has no job because it is no code to run. */
+  isProse?: boolean;
   /** The blocks that were running on its cluster when it started. */
   beside?: Fence[];
 }
@@ -179,7 +182,7 @@ export class Runner<L extends Lab> {
     // The plan knows only the author's text, so its reason to skip a block does not apply to an edited one.
     const isEdited = textOf(block) !== block.text;
     const unsupported = isEdited ? undefined : await clusterPlan.limitOf(block);
-    if (unsupported) return { block, outcome: { unsupported } };
+    if (unsupported) return { block, outcome: { unsupported }, isProse: await clusterPlan.isProse(block) };
 
     const check = block.language === "java" ? compileBlock(await this.#host.loadCompiler(), chapter, block) : undefined;
     if (check && (check.errors.length > 0 || !check.canRun)) {
@@ -273,7 +276,31 @@ export class Runner<L extends Lab> {
     }
 
     const wasInOrder = await isInOrder(startedBlocks, dueBlocks, (other) => clusterPlan.starts(other));
-    return { cluster, plan, steps, wasInOrder };
+    const departures = await this.#departuresOf(cluster, chapter, block, dueBlocks);
+    return { cluster, plan: { ...plan, ...departures }, steps, wasInOrder };
+  }
+
+  /** How a cluster differs from the text's when a block starts. `dueBlocks` end with that block. */
+  async #departuresOf(
+    cluster: ChapterCluster,
+    chapter: Chapter,
+    block: Block,
+    dueBlocks: Block[],
+  ): Promise<Departures> {
+    const earlierJobs = dueBlocks
+      .slice(0, -1)
+      .flatMap(({ tags }) => this.#runs.get(tags[0]) ?? [])
+      .filter((run) => run.cluster === cluster)
+      .map(({ job }) => job);
+
+    const clusterPlan = planOf(this.#host, chapter, block);
+    const isNew = cluster.kind === "copy" || cluster.kind === "scenario";
+    const planned = (await clusterPlan.missedSteps()).find({ first: isNew ? dueBlocks[0] : undefined, last: block });
+    const missedStep = planned ?? earlierJobs.map(({ outcome }) => missedStepOf(outcome)).find(Boolean);
+
+    const hasRunSteps = Boolean(this.#stepsRun.get(cluster)?.size);
+    const followsSupply = earlierJobs.some((job) => hasOwnSupply(job.block, job.outcome));
+    return { missedStep, isSupplied: hasRunSteps || followsSupply || (await clusterPlan.isGuessed(block)) };
   }
 
   /** The blocks that a reader who follows the text runs on this cluster, up to and including `block`. */
@@ -404,8 +431,12 @@ async function runSetup(cluster: ChapterCluster, setup: Fence): Promise<void> {
   await cluster.settle(job);
   await cluster.finish(job);
 
-  const problems = (language: Language): string[] =>
-    verdictOf({}, job.outcome, language).problems.map(({ text }) => text);
+  // A set-up provides an effect, so it has failed if the console has left that out.
+  const missedStep = missedStepOf(job.outcome);
+  const problems = (language: Language): string[] => {
+    const texts = verdictOf({}, job.outcome, language).problems.map(({ text }) => text);
+    return texts.length === 0 && missedStep ? [missedStep[language]] : texts;
+  };
   if (problems("en").length > 0)
     throw new LocalizedError((language) => [proseMessages[language].setupFailed, ...problems(language)].join("\n"));
 

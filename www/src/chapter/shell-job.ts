@@ -148,9 +148,9 @@ export class ShellJob extends Job {
   }
 
   protected get ownOutcome(): Outcome {
-    const { leftOut, addresses, hasAddedWait, hasGivenLines, hasSampleLines = false } = this.#planned ?? {};
+    const { leftOut, hasMistake, addresses, hasAddedWait, hasGivenLines, hasSampleLines = false } = this.#planned ?? {};
     const hasSamples = hasSampleLines || this.#hasSentSamples;
-    return { commands: this.#outcomes, leftOut, addresses, hasAddedWait, hasGivenLines, hasSamples };
+    return { commands: this.#outcomes, leftOut, hasMistake, addresses, hasAddedWait, hasGivenLines, hasSamples };
   }
 
   /** Updates the latest command's outcome. Returns the values whose change counts as progress. */

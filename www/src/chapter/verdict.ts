@@ -1,17 +1,18 @@
 // Judges a block by its outcome, for the page and for `steplog check`. `verdictOf`, at the end, is the entry point.
 //
-// - A block is skipped if it needs something that steplog lacks, or if none of its commands has run.
-// - It fails if it has a problem, such as a compile error or a failed command. It also fails if the console had to
+// - A block fails if it has a problem, such as a compile error or a failed command. It also fails if the console had to
 //   repair a command that bash would refuse, or if it has not printed its marked output.
-// - Otherwise it passes, perhaps with caveats.
+// - Otherwise it is not checked ("skipped") if it has a gap: a reason why its run proves nothing about the text. Examples
+//   are a command that steplog lacks, and a missed step (departures.ts).
+// - Otherwise it passes. It has run as it is written, on the cluster that the text describes.
 //
 // The author's markup changes these rules. Marked output is the code block that is marked as the expected output, and
 // an error that it shows is no problem. A block with `mustFail` needs a problem in order to pass.
 //
-// In an optional block (`isOptional`), a failure with a `limit` is no problem either. A limit is a message that says
-// what steplog lacks, and such a command counts as left out.
+// In an optional block (`isOptional`), a failure is no problem if steplog may have caused it: by a `limit`, which is a
+// message that says what steplog lacks, or by a missed step.
 
-import type { Checks, JavaCheck, Location, Source } from "../engine/index.js";
+import type { Checks, JavaCheck, Location, Message, Source } from "../engine/index.js";
 import { inBoth } from "../messages/error-message.js";
 import { positionText } from "../messages/java-position.js";
 import { javaMessages } from "../messages/java.js";
@@ -19,19 +20,26 @@ import type { Language } from "../messages/language.js";
 import { planMessages } from "../messages/plan.js";
 import { verdictMessages } from "../messages/verdict.js";
 import type { Block } from "./blocks.js";
-import { isExpected, showsError } from "./expected-output.js";
+import {
+  hasOwnSupply,
+  leftOutMessage,
+  leftOutOf,
+  missedStepOf,
+  readsWithSupplied,
+  sampleNamesOf,
+} from "./departures.js";
+import { isExpected, matchesAnything, showsError } from "./expected-output.js";
 import { SCENARIO_S, STUCK_S } from "./limits.js";
 import type { CommandOutcome, Outcome, Stop } from "./outcome.js";
 import { ADDRESS } from "./plan/cluster-file.js";
-import type { LeftOut } from "./plan/commands.js";
 import { AWAIT_NODES } from "./plan/steps.js";
 
 const CTRL_C_STATUS = 130;
 const LEFT_OUT_SHOWN = 3;
 /** The languages that promise a POSIX shell. A block in any other language may be meant for cmd or PowerShell. */
 const POSIX_SHELLS = ["sh", "bash", "zsh", "shell"];
-/** What a listing throws if it parses a key, a value or a header that sample records do not have in that format. */
-const PARSE_ERROR = /\b(NumberFormat|\w*IndexOutOfBounds|NullPointer)Exception\b|No enum constant/;
+/** What a listing throws if it parses a key or a value that sample records do not have in that format. */
+const PARSE_ERROR = /\b(NumberFormat|(Array|String)IndexOutOfBounds)Exception\b|No enum constant/;
 
 export interface Problem {
   text: string;
@@ -46,10 +54,10 @@ export interface RepairProblem extends Problem {
 }
 
 /**
- * Why a pass proves less than it seems to: a consumer got no records, or only the samples that were sent for it, the
- * work was cut short, some commands were left out, or the listing was only compiled.
+ * What is special about a run: a consumer got no records, or the samples that were sent for it, the work was cut short,
+ * some commands were left out, the listing was only compiled, or an earlier step was missed.
  */
-export type Caveat = "noData" | "sampled" | "reduced" | "partial" | "onlyCompiled";
+export type Caveat = "noData" | "sampled" | "reduced" | "partial" | "onlyCompiled" | "afterMissedStep";
 
 export interface Verdict {
   status: "passed" | "failed" | "skipped";
@@ -57,12 +65,16 @@ export interface Verdict {
   repairs: RepairProblem[];
   /** Whether the block's output differs from its marked output. */
   hasOtherOutput: boolean;
+  /** Why it is not checked, if it has not failed. */
+  gaps: string[];
+  /** Whether steplog has supplied anything to it or to its cluster. */
+  isSupplied: boolean;
   caveats: Caveat[];
   notes: string[];
 }
 
 /** What the markup says about a block. */
-type Marked = Partial<Pick<Block, "language" | "mustFail" | "isOptional" | "getsSamples">> & {
+type Marked = Partial<Pick<Block, "language" | "mustFail" | "isOptional" | "getsSamples" | "waits">> & {
   expected?: { text: string } | undefined;
 };
 
@@ -181,13 +193,13 @@ function programProblems(outcome: Outcome, isShown: IsShown, language: Language)
   // 1. The lab, if the listing runs in one.
   const ofLab = checks ? labProblems(checks, language) : [];
   if (ofLab.length > 0) return ofLab.map((text) => ({ text }));
-  // No fact is false here. If any has been judged, the facts decide, whatever sends or calls have failed.
-  const hasTrueFact = checks?.facts.some(({ holds }) => holds);
-  if (!program || hasTrueFact) return [];
+  if (!program) return [];
 
-  // 2. How the program has ended, and what the engine reports of it, such as failed sends.
+  // 2. How the program has ended, and what the engine reports of it, such as failed sends. No fact is false here. If
+  //    any has been judged, the facts decide about the sends.
   const ending = endingProblem(outcome, language);
-  const reported = program.problems.map((problem) => ({ text: problem[language] }));
+  const hasTrueFact = checks?.facts.some(({ holds }) => holds);
+  const reported = hasTrueFact ? [] : program.problems.map((problem) => ({ text: problem[language] }));
   const problems = ending ? [ending, ...reported] : reported;
   if (problems.length > 0) return problems;
 
@@ -217,14 +229,16 @@ function runProblems({ expected, mustFail }: Marked, outcome: Outcome, language:
   return problems;
 }
 
-function caveatsOf({ check, commands = [], received, stop, leftOut = [], supplies = [] }: Outcome): Caveat[] {
+function caveatsOf(outcome: Outcome): Caveat[] {
+  const { check, commands = [], received, stop, supplies = [], missedStep } = outcome;
   const caveats: Caveat[] = [];
   if (received === 0 || commands.some((command) => command.received === 0)) caveats.push("noData");
   if (supplies.length > 0) caveats.push("sampled");
   if (stop?.reason === "sends" || stop?.reason === "endless" || commands.some(({ isReduced }) => isReduced))
     caveats.push("reduced");
-  if (leftOut.length > 0) caveats.push("partial");
+  if (leftOutOf(outcome).length > 0) caveats.push("partial");
   if (check?.errors.length === 0 && !check.canRun) caveats.push("onlyCompiled");
+  if (missedStep) caveats.push("afterMissedStep");
   return caveats;
 }
 
@@ -232,19 +246,20 @@ function caveatsOf({ check, commands = [], received, stop, leftOut = [], supplie
 export function changesOf({ leftOut = [], addresses = [], hasAddedWait }: Outcome, language: Language): string[] {
   const text = planMessages[language];
   const changes = [...new Set(addresses)].map((address) => text.address(address, ADDRESS));
-  for (const { command, why } of leftOut.slice(0, LEFT_OUT_SHOWN)) changes.push(text.leftOut(command, why[language]));
+  for (const command of leftOut.slice(0, LEFT_OUT_SHOWN)) changes.push(leftOutMessage(command)[language]);
   if (leftOut.length > LEFT_OUT_SHOWN) changes.push(text.moreLeftOut(leftOut.length - LEFT_OUT_SHOWN));
   if (hasAddedWait) changes.push(text.addedWait(AWAIT_NODES));
   return changes;
 }
 
-/** What steplog has done that a reader could take for Kafka's doing: sample records, and the deletion of a topic. */
+/** What steplog has done that a reader could take for Kafka's doing, such as sample records or a deleted topic. */
 export function supplyNotes(outcome: Outcome, language: Language): string[] {
   const { supplies = [], lacksTransactions, deletedTopics = [] } = outcome;
   const text = planMessages[language];
   const notes = supplies.map(({ count, topics, whySkipped }) => text.supplied(count, topics, whySkipped?.[language]));
   notes.push(...deletedTopics.map(text.deleted));
   if (lacksTransactions) notes.push(text.noTransactions);
+  if (readsWithSupplied("props", outcome)) notes.push(text.suppliedReset);
   return [...new Set(notes)];
 }
 
@@ -257,7 +272,7 @@ function compileNotes(check: JavaCheck, language: Language): string[] {
     if (!setting.isKnown) notes.push(`${setting.key}: ${setting.default[language]}`);
   }
 
-  const samples = check.supplied.filter(({ isFromEarlier }) => !isFromEarlier).map(({ name }) => name);
+  const samples = sampleNamesOf(check);
   if (samples.length > 0) notes.push(verdictMessages[language].supplied(samples));
   return notes;
 }
@@ -268,60 +283,102 @@ function isUnjudged({ facts, failures }: Checks): boolean {
   return failures.length === 0 && structural.length > 0 && structural.every(({ holds }) => holds === undefined);
 }
 
-function notesOf(outcome: Outcome, caveats: Caveat[], language: Language): string[] {
-  const { check, commands = [], program, checks, stop, hasSamples, hasGivenLines } = outcome;
-  const text = verdictMessages[language];
+function notesOf(outcome: Outcome, language: Language): string[] {
+  const { check, commands = [], program, stop, hasSamples, hasGivenLines } = outcome;
 
-  const notes = changesOf(outcome, language);
+  const notes = changesOf({ ...outcome, leftOut: leftOutOf(outcome) }, language);
   if (hasSamples) notes.push(planMessages[language].sentSamples);
   if (hasGivenLines) notes.push(planMessages[language].sentGivenLines);
   notes.push(...supplyNotes(outcome, language));
   if (check) notes.push(...compileNotes(check, language));
-  if (caveats.includes("onlyCompiled")) notes.push(text.onlyCompiled);
-  if (caveats.includes("noData")) notes.push(text.receivedNothing);
 
   const whyStopped = stopText(stop, language);
   if (whyStopped) notes.push(whyStopped);
 
-  // The hints of a command that has failed are part of its problem.
-  const hints = commands.filter(({ failures }) => failures.length === 0).flatMap(({ hints }) => hints);
+  // The hints of a command that has failed are part of its problem, and one that was left out has its own note.
+  const hints = commands
+    .filter(({ failures, leftOut }) => failures.length === 0 && !leftOut)
+    .flatMap(({ hints }) => hints);
   for (const note of [...hints, ...(program?.notices ?? [])]) notes.push(note[language]);
-  if (checks && isUnjudged(checks)) notes.push(text.notJudged);
 
   return [...new Set(notes.filter(Boolean))];
 }
 
-function skipped(...notes: string[]): Verdict {
-  return { status: "skipped", problems: [], repairs: [], hasOtherOutput: false, caveats: [], notes };
+/** Why a block's cluster is not the text's by the block's end. Undefined if it is. */
+function missedStepText(outcome: Outcome, language: Language): string | undefined {
+  const { missedStep } = outcome;
+  return missedStep
+    ? verdictMessages[language].afterMissedStep(missedStep[language])
+    : missedStepOf(outcome)?.[language];
 }
 
-/**
- * Some things that steplog does not support show only when a block runs. This turns such failures into commands that
- * were left out. If no Kafka command and no other failure remains, the whole block is unsupported.
- */
-function withUnsupportedLeftOut(block: Marked, outcome: Outcome): Outcome {
-  const { commands = [], leftOut = [], program } = outcome;
-  if (program?.isUnsupported && program.state.kind === "stopped") return { unsupported: program.state.why };
+/** Whether the markup says what the block must do, so that a consumer without records may be its point. */
+function hasExpectation({ expected, mustFail }: Marked): boolean {
+  const text = expected?.text.trim() ?? "";
+  return mustFail !== undefined || (text !== "" && !matchesAnything(text.split("\n")));
+}
 
-  const hasReadSamples = (outcome.readsSamples || block.getsSamples) && Boolean(outcome.received);
-  const parseError = hasReadSamples ? program?.exceptions.find((error) => PARSE_ERROR.test(error)) : undefined;
-  if (parseError) return { unsupported: inBoth((language) => planMessages[language].otherFormat(parseError)) };
+/** Why a run proves nothing about the block, apart from a missed step. */
+function gapsOf(block: Marked, outcome: Outcome, caveats: Caveat[], language: Language): string[] {
+  const { check, checks, commands, stop } = outcome;
+  const text = verdictMessages[language];
 
-  const limited: LeftOut[] = [];
-  const remaining: CommandOutcome[] = [];
-  for (const command of commands) {
-    for (const failure of command.failures) {
-      if (failure.limit) limited.push({ command: failure.command, why: failure.limit });
-    }
+  // Any other command that was left out is not needed, such as `tail server.log`.
+  const kafkaCommands = leftOutOf(outcome).filter(({ isForKafka }) => isForKafka);
+  const gaps = kafkaCommands.slice(0, LEFT_OUT_SHOWN).map((command) => leftOutMessage(command)[language]);
 
-    const failures = command.failures.filter(({ limit }) => !limit);
-    const hasOnlyLimits = command.failures.length > 0 && failures.length === 0;
-    if (!hasOnlyLimits) remaining.push({ ...command, failures });
-  }
+  // The page passes no `isOptional` for a running block, whose commands may still be to come.
+  const hasEnded = block.isOptional !== undefined;
+  if (hasEnded && commands?.every(({ hasRun }) => !hasRun)) gaps.push(text.ranNothing);
+  if (caveats.includes("onlyCompiled")) gaps.push(text.onlyCompiled);
+  if (caveats.includes("noData") && !hasExpectation(block)) gaps.push(text.receivedNothing);
+  if (stop?.reason === "endless" && !check?.hasEndlessLoop) gaps.push(text.stopped.endless);
+  if (checks && isUnjudged(checks)) gaps.push(text.notJudged);
+  return gaps;
+}
 
-  const hasRemainingResult = remaining.some(({ isForKafka, failures }) => isForKafka || failures.length > 0);
-  if (limited[0] && !outcome.obstacle && !hasRemainingResult) return { unsupported: limited[0].why };
-  return { ...outcome, commands: remaining, leftOut: [...leftOut, ...limited] };
+/** The exception with which a listing has failed to parse sample records. */
+function formatErrorOf(block: Marked, { readsSamples, received, check, program }: Outcome): string | undefined {
+  if (!(readsSamples || block.getsSamples) || !received) return undefined;
+
+  // Sample records have no headers.
+  const needsHeader = check?.calls.some(({ name }) => name === "lastHeader") ?? false;
+  const isFormatError = (error: string): boolean =>
+    PARSE_ERROR.test(error) || (needsHeader && error.includes("NullPointerException"));
+  return program?.exceptions.find(isFormatError);
+}
+
+/** Why steplog cannot run an optional block at all, if that shows only when the block runs. */
+function limitOfRun(block: Marked, outcome: Outcome): Message | undefined {
+  const { commands = [], program, obstacle } = outcome;
+  if (program?.isUnsupported && program.state.kind === "stopped") return program.state.why;
+
+  const formatError = formatErrorOf(block, outcome);
+  if (formatError) return inBoth((language) => planMessages[language].otherFormat(formatError));
+
+  const hasOwnResult = ({ isForKafka, failures }: CommandOutcome): boolean =>
+    failures.length > 0 ? failures.some(({ limit }) => !limit) : isForKafka;
+  if (obstacle || commands.some(hasOwnResult)) return undefined;
+  return commands.flatMap(({ failures }) => failures).find(({ limit }) => limit)?.limit;
+}
+
+/** The outcome of an optional block without the failures that steplog may have caused. */
+function withOwnFailures(outcome: Outcome, followsMissedStep: boolean): Outcome {
+  const { commands = [], hasMistake, stall } = outcome;
+  const dependsOnCluster = followsMissedStep && !hasMistake && stall !== "needsInput";
+  const ownCommands = commands.map((command) => ({
+    ...command,
+    failures: command.failures.filter(({ limit }) => !limit && !dependsOnCluster),
+  }));
+
+  if (!dependsOnCluster) return { ...outcome, commands: ownCommands };
+  return { ...outcome, commands: ownCommands, program: undefined, checks: undefined, stall: undefined };
+}
+
+/** Whether a block has failed for something that steplog lacks, which is not the failure that an author means to show. */
+function hasMetLimit({ check, commands = [], program }: Outcome): boolean {
+  const hasLimitedCommand = commands.some(({ failures }) => failures.some(({ limit }) => limit));
+  return hasLimitedCommand || program?.isUnsupported === true || check?.causes.includes("unsupported") === true;
 }
 
 interface Failures {
@@ -338,7 +395,7 @@ function failuresOf(block: Marked, outcome: Outcome, language: Language): Failur
 
   const compiles = errors.length === 0;
   const problems = compiles ? runProblems(block, outcome, language) : errors;
-  if (!block.mustFail) return { problems };
+  if (!block.mustFail || hasMetLimit(outcome)) return { problems };
 
   const text = verdictMessages[language];
   if (problems.length === 0) return { problems: [{ text: text.didNotFail }] };
@@ -349,32 +406,44 @@ function failuresOf(block: Marked, outcome: Outcome, language: Language): Failur
   return { problems: compiles ? problems : [...errors, { text: text.failsToCompile }] };
 }
 
-export function verdictOf(block: Marked, rawOutcome: Outcome, language: Language): Verdict {
-  const outcome = block.isOptional ? withUnsupportedLeftOut(block, rawOutcome) : rawOutcome;
-  const { commands = [], outputs = [[]], obstacle, unsupported } = outcome;
+function unsupportedVerdict({ isOptional, expected }: Marked, why: string, language: Language): Verdict {
+  const verdict = {
+    problems: [],
+    repairs: [],
+    hasOtherOutput: false,
+    gaps: [],
+    isSupplied: false,
+    caveats: [],
+    notes: [],
+  };
+  if (!isOptional || !expected) return { ...verdict, status: "skipped", gaps: [why] };
+  return { ...verdict, status: "failed", problems: [{ text: verdictMessages[language].notCompared(why) }] };
+}
+
+export function verdictOf(block: Marked, outcome: Outcome, language: Language): Verdict {
+  const { expected, isOptional } = block;
+  const { commands = [], outputs = [[]], obstacle } = outcome;
   const text = verdictMessages[language];
-  if (unsupported && block.isOptional && block.expected) {
-    const problems = [{ text: text.notCompared(unsupported[language]) }];
-    return { ...skipped(), status: "failed", problems };
-  }
-  if (unsupported) return skipped(unsupported[language]);
+
+  const unsupported = outcome.unsupported ?? (isOptional ? limitOfRun(block, outcome) : undefined);
+  if (unsupported) return unsupportedVerdict(block, unsupported[language], language);
+
+  const missedStep = missedStepText(outcome, language);
+  const judged = isOptional ? withOwnFailures(outcome, missedStep !== undefined) : outcome;
+  const { problems, expectedFailure } = failuresOf(block, judged, language);
+  const repairs = commands.flatMap((command) => repairProblems(command, block, language));
+
+  const isCompared = expected !== undefined && !obstacle && missedStep === undefined;
+  const hasOtherOutput = isCompared && !outputs.some((printed) => isExpected(printed, expected.text));
+  if (expected && missedStep && problems.length === 0) problems.push({ text: text.notCompared(missedStep) });
 
   const caveats = caveatsOf(outcome);
-  const notes = notesOf(outcome, caveats, language);
-  const { problems, expectedFailure } = failuresOf(block, outcome, language);
+  const gaps = [...new Set([missedStep ?? [], gapsOf(block, outcome, caveats, language)].flat())];
+  const notes = notesOf(outcome, language).filter((note) => !gaps.includes(note));
   if (expectedFailure) notes.push(text.failedAsMarked(expectedFailure.text));
 
-  const { expected } = block;
-  const repairs = commands.flatMap((command) => repairProblems(command, block, language));
-  const hasOtherOutput =
-    expected !== undefined && !obstacle && !outputs.some((printed) => isExpected(printed, expected.text));
-  const status = problems.length > 0 || repairs.length > 0 || hasOtherOutput ? "failed" : "passed";
-
-  // A block in which no command has run is skipped. That must not happen while its commands are still to come.
-  // The page passes no `isOptional` for a running block, so that field tells the two cases apart.
-  const hasEnded = block.isOptional !== undefined;
-  const hasRunNothing = rawOutcome.commands?.every(({ hasRun }) => !hasRun);
-  if (status === "passed" && hasEnded && hasRunNothing) return skipped(text.ranNothing, ...notes);
-
-  return { status, problems, repairs, hasOtherOutput, caveats, notes };
+  let status: Verdict["status"] = gaps.length > 0 ? "skipped" : "passed";
+  if (problems.length > 0 || repairs.length > 0 || hasOtherOutput) status = "failed";
+  const isSupplied = outcome.isSupplied === true || hasOwnSupply(block, outcome);
+  return { status, problems, repairs, hasOtherOutput, gaps, isSupplied, caveats, notes };
 }

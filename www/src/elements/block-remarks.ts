@@ -49,6 +49,7 @@ export function remarksView(run: BlockRun, { repairs }: Verdict, language: Langu
   // The plan's changes apply to the author's text, so they are not listed after an edit.
   const isUnedited = textOf(block) === block.text;
   const remarks = isUnedited ? changesOf(run.plan.commands ?? {}, language) : [];
+  if (run.plan.missedStep) remarks.unshift(verdictMessages[language].afterMissedStep(run.plan.missedStep[language]));
   remarks.push(...supplyNotes(run.job.outcome, language));
   const hasReadEarlierSamples = run.plan.readsOnlySamples && run.job.hasReceived && run.job.supplies.length === 0;
   if (hasReadEarlierSamples) remarks.push(planMessages[language].readsSamples);

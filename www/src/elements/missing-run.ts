@@ -1,16 +1,13 @@
 // Tells the author, in the browser's console, if the site's set-up leaves a page's Kafka blocks without Run.
 
 import { ALL_BLOCKS } from "../chapter/attributes.js";
-import { readChapter, type Chapter, type Fence } from "../chapter/blocks.js";
-import { isPlainKafkaJava } from "../chapter/plain-java.js";
+import { isUnlabelledListing, readChapter, type Chapter } from "../chapter/blocks.js";
 import { pageChapter } from "./page-chapter.js";
 
 const NOT_ENABLED = `no code block has Run. Add ${ALL_BLOCKS} to steplog's script, or to an element around the blocks.`;
 const NO_LANGUAGE =
   'a listing has no Run, because no code block names its language. It needs the class "language-java". ' +
   "In MkDocs, set pygments_lang_class.";
-/** A line such as `producer.close();`. */
-const JAVA_STATEMENT = /\);$/m;
 
 const printed = new Set<string>();
 
@@ -20,13 +17,9 @@ function lacksAttribute({ blocks, fences }: Chapter): boolean {
   return readChapter(fences, "").blocks.length > 0;
 }
 
-const looksLikeListing = ({ text }: Fence): boolean => JAVA_STATEMENT.test(text) && isPlainKafkaJava(text);
-
 /** Whether the highlighter has dropped the language of every block, although one of them is a listing. */
 function lacksLanguages({ fences, skipped }: Chapter): boolean {
-  if (fences.some(({ language }) => language)) return false;
-  // A block without a language is read as a shell block, and so is skipped for having no Kafka command.
-  return skipped.some(({ fence, reason }) => reason === "shell" && looksLikeListing(fence));
+  return fences.every(({ language }) => !language) && skipped.some(isUnlabelledListing);
 }
 
 function warnOnce(warning: string): void {

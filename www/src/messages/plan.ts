@@ -1,5 +1,6 @@
 // Why a block or one of its commands does not run, and what has been prepared for it.
 
+import { grouped } from "../basics/format.js";
 import { counted } from "./plural.js";
 
 const quoted = (names: string[], separator: string): string => names.map((name) => `\`${name}\``).join(separator);
@@ -18,6 +19,11 @@ const en = {
   splitTransaction: "another listing has the rest of its transaction, and each listing runs as a process of its own",
   notRun: "Why this block has no Run",
   leftOut: (command: string, why: string): string => `Left out \`${command}\`: ${why}`,
+  blockHasNoRun: "its block has no Run",
+  containersNotRead: "The text defines Kafka's containers, and steplog does not read that file.",
+  settingNotRead: (key: string): string => `The text sets \`${key}\` for the brokers, and steplog does not apply that.`,
+  reduced: (command: string): string => `steplog ran \`${command}\` with fewer records.`,
+  cutShort: (limit: number): string => `steplog stopped a listing after ${grouped(limit)} sends, before its end.`,
   moreLeftOut: (count: number): string => `${count} more left out.`,
   address: (written: string, address: string): string => `\`${written}\` is \`${address}\` here.`,
   addedWait: (command: string): string => `steplog added \`${command}\`, so that the cluster has time to react.`,
@@ -40,6 +46,8 @@ const en = {
   deleted: (topic: string): string =>
     `steplog deleted \`${topic}\` first. Kafka refuses to create a topic that exists, as this one did for earlier blocks.`,
   noTransactions: "No transaction wrote the sample records, so they do not show what `read_committed` leaves out.",
+  suppliedReset:
+    "steplog supplied `auto.offset.reset=earliest` in `props`. With Kafka's default, a new group skips earlier records.",
   awaits: (topics: string[]): string =>
     `A later block writes to ${quoted(topics, " and ")}. Leave this consumer running, and run that block.`,
   invalidBrokers: (list: string, countMax: number, idMax: number): string =>
@@ -60,6 +68,11 @@ const zh: typeof en = {
   splitTransaction: "事务的其余部分在另一段代码中，而每段代码都作为独立的进程运行",
   notRun: "为什么不能运行",
   leftOut: (command, why) => `未运行 \`${command}\`：${why}`,
+  blockHasNoRun: "它所在的代码块不能运行",
+  containersNotRead: "正文定义了 Kafka 容器，而 steplog 不读取这个文件。",
+  settingNotRead: (key) => `正文为 broker 设置了 \`${key}\`，而 steplog 没有应用它。`,
+  reduced: (command) => `steplog 运行 \`${command}\` 时减少了消息数量。`,
+  cutShort: (limit) => `一段 Java 代码发送 ${grouped(limit)} 次后仍未结束，已被 steplog 停止。`,
   moreLeftOut: (count) => `另有 ${count} 条未运行。`,
   address: (written, address) => `\`${written}\` 已替换为 \`${address}\`。`,
   addedWait: (command) => `steplog 添加了 \`${command}\`，让集群有时间做出反应。`,
@@ -81,6 +94,8 @@ const zh: typeof en = {
   deleted: (topic) =>
     `steplog 先删除了 \`${topic}\`。前面的代码块已经用到这个 topic，而 Kafka 会拒绝创建已存在的 topic。`,
   noTransactions: "示例消息不是事务写入的，因此看不出 `read_committed` 会略去哪些消息。",
+  suppliedReset:
+    "steplog 在 `props` 中补上了 `auto.offset.reset=earliest`。按 Kafka 的默认值，新的消费组会跳过之前的消息。",
   awaits: (topics) => `后面的代码块会写入 ${quoted(topics, "、")}。请让这个消费者继续运行，再运行那个代码块。`,
   invalidBrokers: (list, countMax, idMax) =>
     `data-step-brokers="${list}" 无效。请列出至多 ${countMax} 个互不相同的 id，范围是 0 到 ${idMax}，例如 "1,2,3"。`,

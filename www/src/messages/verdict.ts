@@ -1,4 +1,4 @@
-// The verdicts on a chapter's code blocks: why a block has failed, and remarks on what a pass does not prove.
+// The verdicts on a chapter's code blocks: why a block has failed, or is not checked.
 
 import type { Repair } from "../../pkg/steplog.js";
 import { grouped } from "../basics/format.js";
@@ -47,13 +47,14 @@ const en = {
   stuck: (seconds: number): string => `It has not ended after ${seconds} s of virtual time, and does nothing.`,
   labStuck: (seconds: number): string =>
     `The lab has not ended after ${seconds} s of virtual time. Give an endless program \`stop_at\` in the experiment file.`,
-  notCompared: (why: string): string => `Its marked output cannot be compared, because the block cannot run: ${why}`,
+  notCompared: (why: string): string => `Its marked output cannot be compared: ${why}`,
+  afterMissedStep: (step: string): string => `The cluster may differ from the text's. ${step}`,
   otherOutput: "It printed something other than the block that is marked as its output.",
   didNotFail: "It is marked with data-step-fails, but did not fail.",
   failedAsMarked: (problem: string): string => `It failed, as marked: ${problem}`,
   receivedNothing: "Its consumer received no record.",
   ranNothing: "it has run no command. Comments, output and installation steps do nothing here",
-  onlyCompiled: "It compiles, and has nothing to run.",
+  onlyCompiled: "It compiles, but nothing has run its code.",
   supplied: (names: string[]): string => `It ran with samples for: ${names.join(", ")}.`,
   noBroker: "It received nothing, since every broker is down.",
   failsToCompile: 'If it must not compile, write data-step-fails="compile".',
@@ -98,13 +99,14 @@ const zh: typeof en = {
   factFails: (fact, value, expected) => `预期结果“${fact}”应为 ${expected}，实际为 ${value}。`,
   stuck: (seconds) => `虚拟时间 ${seconds} 秒后仍未结束，也没有任何进展。`,
   labStuck: (seconds) => `实验在虚拟时间 ${seconds} 秒后仍未结束。请在实验文件中为不会退出的程序设置 \`stop_at\`。`,
-  notCompared: (why) => `这个代码块无法运行，因此无法比较标记的输出：${why}`,
+  notCompared: (why) => `无法比较标记的输出：${why}`,
+  afterMissedStep: (step) => `这里的集群可能与正文描述的不同。${step}`,
   otherOutput: "实际输出与标记的输出块不一致。",
   didNotFail: "它标记了 data-step-fails，但没有失败。",
   failedAsMarked: (problem) => `按标记失败：${problem}`,
   receivedNothing: "消费者没有收到任何消息。",
   ranNothing: "没有运行任何命令。注释、输出和安装步骤在这里不起作用",
-  onlyCompiled: "编译通过，没有可运行的语句。",
+  onlyCompiled: "编译通过，但它的代码没有被运行过。",
   supplied: (names) => `这些名字使用了示例值：${names.join("、")}。`,
   noBroker: "所有 broker 都已停止，它没有收到任何消息。",
   failsToCompile: '如果它本应无法编译，请写 data-step-fails="compile"。',

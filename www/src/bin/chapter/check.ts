@@ -4,7 +4,8 @@
 // Then it runs each chapter in the simulator, and with `--real` again on native processes. A block's marked output is
 // the code block that the author has marked as its expected output.
 
-import type { Result } from "../../chapter/runner.js";
+import { missedStepOf } from "../../chapter/departures.js";
+import { type Result, outcomeOf } from "../../chapter/runner.js";
 import { UsageError } from "../command.js";
 import { printable } from "../output.js";
 import { realMessages } from "../real/messages.js";
@@ -16,10 +17,12 @@ import type { FileLabs } from "./file-labs.js";
 import { fixChapters } from "./fix.js";
 import type { MarkdownFile } from "./markdown.js";
 import { chapterMessages } from "./messages.js";
+import { hasEmptyMark } from "./preparation.js";
 import {
   countOf,
   describe,
   judge,
+  strictReport,
   summary,
   totalsOf,
   type BlockReport,
@@ -39,6 +42,8 @@ const EXIT_NOT_ALL_REAL = 3;
 const UPDATES_MAX = 3;
 
 interface Options extends ReadOptions {
+  /** `--strict`: a Kafka block that is not checked fails. */
+  strict: boolean;
   /** `--real`: the blocks run on native processes. */
   real: boolean;
   /** `--fix`: outdated commands and Java are rewritten first. */
@@ -71,13 +76,15 @@ async function runForReal(labs: FileLabs, simulated: JudgedBlock[]): Promise<Cha
 
 /**
  * Runs and judges one chapter. If `--update` changes its file, the new text is checked instead.
- * `files` are all chapters that are being checked.
+ * `files` are all chapters that are being checked. `isAuthors` says for each block whether its marked output had any text
+ * before the first update.
  */
 async function checkChapter(
   labs: FileLabs,
   files: MarkdownFile[],
   options: Options,
   updatesLeft = options.update ? UPDATES_MAX : 0,
+  isAuthors = labs.chapter.blocks.map((block) => !hasEmptyMark({ block })),
 ): Promise<ChapterResult & { elements: ElementReport[]; preparation: MissingPreparation }> {
   const { file } = labs;
   const simulated = await runBlocks(labs);
@@ -86,17 +93,17 @@ async function checkChapter(
   if (updatesLeft > 0 && preparation.additions.length > 0) {
     // Without the preparation, an update would write the outputs of another cluster than the text's.
     const isWritten = await writePreparation(file, preparation.additions);
-    return checkChapter(readAgain(labs, options), files, options, isWritten ? updatesLeft : 0);
+    return checkChapter(readAgain(labs, options), files, options, isWritten ? updatesLeft : 0, isAuthors);
   }
 
   const result = options.real ? await runForReal(labs, simulated.judged) : simulated;
   const { judged, blocks } = result;
 
   const mayUpdate = updatesLeft > 0 && preparation.contradictedLine === undefined;
-  const updated = mayUpdate ? await updateOutputs(labs, judged, files, options) : "none";
+  const updated = mayUpdate ? await updateOutputs(labs, judged, files, isAuthors, options) : "none";
   // After a refusal, another update would only repeat it.
   if (updated !== "none")
-    return checkChapter(readAgain(labs, options), files, options, updated === "all" ? updatesLeft - 1 : 0);
+    return checkChapter(readAgain(labs, options), files, options, updated === "all" ? updatesLeft - 1 : 0, isAuthors);
 
   const failed = judged.filter(({ verdict }) => verdict.problems.length > 0).map(({ block }) => block);
   return {
@@ -113,20 +120,23 @@ function adviceFor(judged: JudgedBlock[], { update: isUpdating, fix, real, langu
   const advice = [];
   if (!fix && judged.some((block) => correctedCode(block) !== undefined)) advice.push(say.ifOutdated);
 
-  for (const { block, verdict, update } of judged) {
-    if (verdict.problems.length > 0 && !block.mustFail) advice.push(say.ifMeant);
-    else if (update && !isUpdating && !real) advice.push(say.ifPrintedIsRight);
+  for (const result of judged) {
+    const { block, verdict, update } = result;
+    const isMarkedWithOwnStep = block.expected !== undefined && missedStepOf(outcomeOf(result)) !== undefined;
+    if (verdict.caveats.includes("afterMissedStep") || isMarkedWithOwnStep) advice.push(say.afterMissedStep);
+    else if (verdict.problems.length > 0 && !block.mustFail) advice.push(say.ifMeant);
+    else if (update && !isUpdating && !real && !verdict.isSupplied) advice.push(say.ifPrintedIsRight);
   }
 
   const lastFailed = judged.findLastIndex(({ verdict }) => verdict.status === "failed");
-  const followsSkipped = judged.slice(0, lastFailed + 1).some(({ verdict }) => verdict.status === "skipped");
+  const followsSkipped = judged.slice(0, lastFailed + 1).some((result) => outcomeOf(result).unsupported);
   if (followsSkipped) advice.push(say.afterSkipped);
   return advice;
 }
 
-/** Prints every block, and each element that has not passed, in the order of the file. */
+/** Prints every Kafka block, and each element that has not passed, in the order of the file. */
 function printReports(blocks: BlockReport[], elements: ElementReport[], { language, real }: Options): void {
-  const listed = [...blocks, ...elements.filter(({ status }) => status !== "passed")];
+  const listed = [...blocks.filter(({ isKafka }) => isKafka), ...elements.filter(({ status }) => status !== "passed")];
   for (const report of listed.sort((a, b) => a.line - b.line))
     console.log(describe(report, language, { showsOutput: real }));
 }
@@ -146,6 +156,9 @@ export async function checkChapters(paths: string[], options: Options): Promise<
   if (options.fix) chapters = await fixChapters(chapters, options);
   const files = chapters.map(({ file }) => file);
 
+  const asReported = (reports: BlockReport[]): BlockReport[] =>
+    options.strict ? reports.map((report) => strictReport(report, language)) : reports;
+
   const blocks: BlockReport[] = [];
   const elements: ElementReport[] = [];
   const advice = new Set<string>();
@@ -161,7 +174,7 @@ export async function checkChapters(paths: string[], options: Options): Promise<
     if (contradictedLine !== undefined) advice.add(say.contradicted(`${labs.file.path}:${contradictedLine}`));
     else if (additions.length > 0 && !options.update) advice.add(say.lacksPreparation(labs.file.path));
     else for (const sentence of adviceFor(checked.judged, options)) advice.add(sentence);
-    if (!json) printReports(checked.blocks, checked.elements, options);
+    if (!json) printReports(asReported(checked.blocks), checked.elements, options);
   }
 
   if (options.real) {
@@ -169,11 +182,13 @@ export async function checkChapters(paths: string[], options: Options): Promise<
     advice.add(realMessages[language].summary(real.processes, real.skipped));
   }
 
-  const totals = totalsOf(blocks, elements);
-  if (json) console.log(JSON.stringify({ ...totals, ...(options.real && { real }), blocks, elements }, undefined, 2));
+  const totals = totalsOf(asReported(blocks), elements);
+  const result = { ...totals, ...(options.real && { real }), blocks: asReported(blocks), elements };
+  if (json) console.log(JSON.stringify(result, undefined, 2));
   else console.log([...advice, summary(blocks, elements, language)].join("\n"));
 
   if (totals.failed === 0 && real.skipped > 0) return EXIT_NOT_ALL_REAL;
-  if (totals.passed + totals.failed + countOf(elements, "passed") === 0) throw new UsageError(say.noBlocks);
+  if (totals.passed + totals.failed + countOf(elements, "passed") === 0)
+    throw new UsageError(totals.notChecked > 0 ? say.nothingChecked : say.noBlocks);
   return totals.failed > 0 ? 1 : 0;
 }

@@ -11,7 +11,15 @@ import { distance } from "fastest-levenshtein";
 import { type DefaultTreeAdapterTypes as Html, defaultTreeAdapter, parseFragment } from "parse5";
 
 import { escape } from "../../basics/escape-html.js";
-import { ALL_BLOCKS, BROKERS, DOWNLOAD, NEW_CLUSTER, isDownloadAddress, WRAPPER } from "../../chapter/attributes.js";
+import {
+  ALL_BLOCKS,
+  BROKERS,
+  DOWNLOAD,
+  NEW_CLUSTER,
+  SUPPLIED,
+  isDownloadAddress,
+  WRAPPER,
+} from "../../chapter/attributes.js";
 import type { Fence, Tag } from "../../chapter/blocks.js";
 import type { Lab } from "../../chapter/labs.js";
 import { PREFETCH } from "../../dom/prefetch.js";
@@ -28,7 +36,7 @@ import { OPAQUE } from "../markdown/prose.js";
 import { render } from "../markdown/render.js";
 
 const WRAPPER_ATTRIBUTES: string[] = Object.values(WRAPPER);
-const ATTRIBUTES = [...WRAPPER_ATTRIBUTES, ALL_BLOCKS, NEW_CLUSTER, BROKERS, PREFETCH, DOWNLOAD];
+const ATTRIBUTES = [...WRAPPER_ATTRIBUTES, ALL_BLOCKS, NEW_CLUSTER, BROKERS, SUPPLIED, PREFETCH, DOWNLOAD];
 const GLOBAL_ATTRIBUTES = ["id", "class", "style", "lang", "title", "hidden", "slot", "dir", "role"];
 const ATTRIBUTES_BY_ELEMENT: Partial<Record<string, string[]>> = {
   "step-command": ["for", "as"],

@@ -1,9 +1,13 @@
 // The text of the commands that read a chapter.
 
+/** The numbers of Kafka blocks. `compared` and `supplied` are among those that have passed. */
+type Counts = Record<"passed" | "compared" | "supplied" | "failed" | "notChecked", number>;
+
 const en = {
   expectedPaths: "expected Markdown files or a folder, e.g. `steplog check chapter.md`",
   notChapter: (path: string) => `${path} is neither a folder nor a .md or .mdx file`,
   noBlocks: "no block can run. Mark Java with ```java, and commands with ```sh",
+  nothingChecked: "no block was checked",
   unrenderedFence: "this code fence is not read as one: leave a blank line between it and the HTML tag above it",
   unknownAttribute: (name: string, hint: string) => `unknown attribute ${name}${hint}`,
   unclosedFence:
@@ -82,25 +86,22 @@ const en = {
     output: "this output does not follow a block that runs, so nothing is compared with it",
     second: "a <step-command> runs only its first block: give this one its own",
   },
-  status: { passed: "passed", failed: "FAILED", skipped: "skipped" },
+  status: { passed: "passed", failed: "FAILED", skipped: "not checked" },
   diff: (place: string) => `- marked (${place}), + printed:`,
   printed: "Printed:",
   omitted: (lines: number) => `(${lines} more lines)`,
-  summary: (passed: number, compared: number, caveats: string[], failed: number, skipped: number) =>
-    `${passed} passed (${[`${compared} with their output compared`, ...caveats].join(", ")}), ${failed} failed, ${skipped} skipped`,
+  summary({ passed, compared, supplied, failed, notChecked }: Counts): string {
+    const checked = passed + failed;
+    const kinds = [`${compared} with their output compared`];
+    if (supplied > 0) kinds.push(`${supplied} with what steplog supplied`);
+    return `${checked} of ${checked + notChecked} Kafka blocks checked: ${passed} passed (${kinds.join(", ")}), ${failed} failed`;
+  },
   experimentFirst: (chapter: string) =>
     `name the experiment file right before ${chapter}. To run all of its blocks, use \`steplog check ${chapter}\``,
   noListing: (chapter: string, experiment: string) =>
     `${chapter} has no <step-command as="CLIENT"> for a lab with ${experiment}`,
   severalListings: (place: string, client: string) => `${place}: not run, since ${client} has an earlier listing`,
   unknownElement: (name: string, hint: string) => `unknown element <${name}>${hint}`,
-  caveats: {
-    noData: (count: number) => `${count} on no data`,
-    sampled: (count: number) => `${count} on sample records`,
-    reduced: (count: number) => `${count} reduced`,
-    partial: (count: number) => `${count} in part`,
-    onlyCompiled: (count: number) => `${count} only compiled`,
-  },
   elements: (passed: number, all: number) => `Labs, links and figures: ${passed} of ${all} passed`,
   stillRunning: (lines: number[]) =>
     `Still running beside it: line ${lines.join(", line ")}. If the reader is to stop a block first, put <div data-step-stops> around that block.`,
@@ -112,11 +113,11 @@ const en = {
   lacksPreparation: (file: string): string =>
     `${file} has markup, so steplog no longer prepares the brokers, topics and records that its text assumes. --update writes them into the chapter, as hidden markup.`,
   contradicted: (place: string): string =>
-    `The marked output of ${place} shows records or a group that the text does not provide, so --update leaves this chapter alone. Check the block's topic, group and options, or provide them in a <div data-step-setup hidden>. To show steplog's samples instead, empty the mark.`,
+    `The marked output of ${place} differs from the result of steplog's guesses about brokers, topics, records and groups, so --update leaves this chapter alone. Check the block's names and options, or provide what it needs with <div data-step-brokers> and <div data-step-setup hidden>. To show steplog's result instead, empty the mark.`,
   preparationWritten:
     "wrote what the text assumes into the chapter, as hidden markup. From now on, only that is prepared",
   madeOptional:
-    "some blocks pass only with a line left out or a placeholder filled in. They now have data-step-optional",
+    "some blocks pass only with a placeholder filled in, or without a line that is not needed. They now have data-step-optional",
   preparationRefused:
     "what the text assumes cannot be written here, because this is no plain fenced block of this file, or the file is not UTF-8. Give the block a <div data-step-setup hidden> yourself",
   fixed: "fixed",
@@ -138,6 +139,11 @@ const en = {
     failed: "not updated, because its block or an earlier one has failed",
     byChance: "not updated, because its block fails with each of four other seeds, and so has passed only by chance",
     empty: "not updated, because its block has received or printed nothing",
+    notChecked: "not updated, because a part of its block has not run",
+    supplied:
+      "not updated, because the new output depends on what steplog has supplied. To accept that, empty the mark. If the hidden markup describes your cluster, remove its data-step-supplied",
+    unrunProgram:
+      "not updated, because the output may depend on code of the text that has not run in full. To accept the new output, empty the mark",
     encoding: "not updated, because the file is not UTF-8",
     included: "not updated, because it is included from another file. Edit that file",
     shared: "not updated, because another chapter includes it. If it is wrong there too, check this file alone",
@@ -146,7 +152,9 @@ const en = {
   },
   ifOutdated: "--fix writes the corrections into the chapter, where a block then no longer fails.",
   ifPrintedIsRight: "If the printed output is right, --update writes it into the chapter.",
-  afterSkipped: "If it needs the result of a skipped block, give it that in a <div data-step-setup hidden>.",
+  afterSkipped: "If it needs the result of a block that has not run, give it that in a <div data-step-setup hidden>.",
+  afterMissedStep:
+    'To check the blocks after a step that was left out, put <div data-step-commands="off"> around that step, and provide its effect in a <div data-step-setup hidden>.',
   ifMeant: `If a block is meant to fail, put <div data-step-fails> around it.
 If it is only meant to be read, put <div data-step-commands="off"> around it.
 If it assumes a fresh cluster, put <div data-step-cluster></div> before it.`,
@@ -158,6 +166,7 @@ const zh: ChapterMessages = {
   expectedPaths: "缺少参数：Markdown 文件或目录，例如 `steplog check chapter.md`",
   notChapter: (path) => `${path} 既不是目录，也不是 .md 或 .mdx 文件`,
   noBlocks: "没有可以运行的代码块。Java 请用 ```java 标记，命令请用 ```sh 标记",
+  nothingChecked: "没有任何代码块得到检查",
   unrenderedFence: "这个代码围栏没有被识别：请在它和上面的 HTML 标签之间留一个空行",
   unknownAttribute: (name, hint) => `未知的属性 ${name}${hint}`,
   unclosedFence: "这个代码围栏没有闭合，吞掉了后面的正文：请在代码之后单独写一行相同的围栏",
@@ -225,23 +234,20 @@ const zh: ChapterMessages = {
     output: "这个输出块前面不是会运行的代码块，因此无从比较",
     second: "<step-command> 只运行第一个代码块：请为这个代码块单独写一个",
   },
-  status: { passed: "通过", failed: "失败", skipped: "跳过" },
+  status: { passed: "通过", failed: "失败", skipped: "未检查" },
   diff: (place) => `- 标记的输出（${place}），+ 实际输出：`,
   printed: "实际输出：",
   omitted: (lines) => `（省略 ${lines} 行）`,
-  summary: (passed, compared, caveats, failed, skipped) =>
-    `通过 ${passed} 个（其中 ${[`${compared} 个比较了输出`, ...caveats].join("，")}），失败 ${failed} 个，跳过 ${skipped} 个`,
+  summary({ passed, compared, supplied, failed, notChecked }) {
+    const checked = passed + failed;
+    const kinds = [`${compared} 个比较了输出`];
+    if (supplied > 0) kinds.push(`${supplied} 个用到了 steplog 补全的内容`);
+    return `共 ${checked + notChecked} 个 Kafka 代码块，已检查 ${checked} 个：通过 ${passed} 个（其中 ${kinds.join("，")}），失败 ${failed} 个`;
+  },
   experimentFirst: (chapter) => `请把实验文件写在 ${chapter} 之前。要运行全部代码块，请用 \`steplog check ${chapter}\``,
   noListing: (chapter, experiment) => `${chapter} 中没有属于 ${experiment} 的 <step-command as="CLIENT">`,
   severalListings: (place, client) => `${place}：没有运行，因为前面已有 ${client} 的 Java 代码块`,
   unknownElement: (name, hint) => `未知的元素 <${name}>${hint}`,
-  caveats: {
-    noData: (count) => `${count} 个没有读到数据`,
-    sampled: (count) => `${count} 个读的是示例消息`,
-    reduced: (count) => `${count} 个缩减了规模`,
-    partial: (count) => `${count} 个只运行了一部分`,
-    onlyCompiled: (count) => `${count} 个只做了编译`,
-  },
   elements: (passed, all) => `实验、链接和数值：共 ${all} 个，通过 ${passed} 个`,
   stillRunning: (lines) =>
     `第 ${lines.join("、")} 行的代码块当时仍在运行。如果应当先停止某个代码块，请用 <div data-step-stops> 包住它。`,
@@ -253,9 +259,9 @@ const zh: ChapterMessages = {
   lacksPreparation: (file) =>
     `${file} 带有标记，因此 steplog 不再准备正文假定的 broker、topic 和消息。--update 会把它们写成文章中的隐藏标记。`,
   contradicted: (place) =>
-    `${place} 标记的输出中有正文没有提供的消息或消费组，因此 --update 不会改动这篇文章。请检查这个代码块的 topic、消费组和选项，或用 <div data-step-setup hidden> 提供它们。如果想改为显示 steplog 的示例消息，请清空标记的输出。`,
+    `${place} 标记的输出与 steplog 推测的 broker、topic、消息和消费组得出的结果不同，因此 --update 不会改动这篇文章。请检查这个代码块中的名称和选项，或用 <div data-step-brokers> 和 <div data-step-setup hidden> 提供它需要的内容。如果想改为显示 steplog 的结果，请清空标记的输出。`,
   preparationWritten: "已把正文假定的内容写成隐藏标记。此后只准备这些内容",
-  madeOptional: "有些代码块要略去某一行或填入占位符才能通过，已为它们加上 data-step-optional",
+  madeOptional: "有些代码块要填入占位符或略去不需要的行才能通过，已为它们加上 data-step-optional",
   preparationRefused:
     "无法在这里写入正文假定的内容：它不是这个文件中的普通围栏代码块，或文件不是 UTF-8 编码。请自行为它添加 <div data-step-setup hidden>",
   fixed: "已修正",
@@ -277,6 +283,10 @@ const zh: ChapterMessages = {
     failed: "没有更新：对应的代码块或前面的代码块失败了",
     byChance: "没有更新：换用另外四个随机种子时，对应的代码块都会失败，这次通过只是偶然",
     empty: "没有更新：对应的代码块没有收到消息，或没有任何输出",
+    notChecked: "没有更新：对应的代码块有一部分没有运行",
+    supplied:
+      "没有更新：新的输出取决于 steplog 补全的内容。如果接受这个结果，请清空标记的输出。如果隐藏标记描述的正是你的集群，请删除其中的 data-step-supplied",
+    unrunProgram: "没有更新：输出可能取决于正文中没有完整运行的代码。如果接受新的输出，请清空标记的输出",
     encoding: "没有更新：文件不是 UTF-8 编码",
     included: "未更新，因为它引入自另一个文件。请修改那个文件",
     shared: "没有更新：另一篇文章引入了它。如果它在那篇文章中也不对，请单独检查这个文件",
@@ -285,7 +295,9 @@ const zh: ChapterMessages = {
   },
   ifOutdated: "--fix 会把修正写入文章，前提是修正后代码块不再失败。",
   ifPrintedIsRight: "如果实际输出是对的，可用 --update 把它写入文章。",
-  afterSkipped: "如果它依赖被跳过的代码块，请用 <div data-step-setup hidden> 补上所需的内容。",
+  afterSkipped: "如果它依赖没有运行的代码块，请用 <div data-step-setup hidden> 补上所需的内容。",
+  afterMissedStep:
+    '要检查未运行的步骤之后的代码块，请用 <div data-step-commands="off"> 包住那一步，并用 <div data-step-setup hidden> 提供它的效果。',
   ifMeant: `如果某个代码块本应失败，请用 <div data-step-fails> 包住它。
 如果它只供阅读，请用 <div data-step-commands="off"> 包住它。
 如果它需要一个全新的集群，请在它之前加上 <div data-step-cluster></div>。`,

@@ -1,12 +1,14 @@
 // `steplog check --update`: writes down what the plan prepares, once a chapter's first mark has switched that off.
 //
 // A trial run prepares the chapter in spite of its marks. What it has supplied becomes markup that readers do not see:
-// the list of brokers, set-ups, and attributes around the blocks. The list also shows that this has been done.
+// the list of brokers, set-ups, and attributes around the blocks. The list also shows that this has been done, and its
+// `data-step-supplied` that the markup is a guess.
 
 import { isDeepStrictEqual } from "node:util";
 
-import { WRAPPER } from "../../chapter/attributes.js";
+import { SUPPLIED, WRAPPER } from "../../chapter/attributes.js";
 import type { Block, Chapter, Tag } from "../../chapter/blocks.js";
+import { leftOutOf, missedStepOf } from "../../chapter/departures.js";
 import { brokersMarkup, setupMarkup } from "../../chapter/markup.js";
 import { commandsOf } from "../../chapter/plan/description.js";
 import { planOf } from "../../chapter/plan/plan.js";
@@ -17,7 +19,7 @@ import type { JudgedBlock } from "./report.js";
 import type { Addition } from "./edit-file.js";
 
 /** An author leaves a mark empty for `--update` to fill in. */
-const hasEmptyMark = ({ block }: JudgedBlock): boolean => block.expected?.text.trim() === "";
+export const hasEmptyMark = ({ block }: Pick<JudgedBlock, "block">): boolean => block.expected?.text.trim() === "";
 
 const hasFailed = ({ verdict }: JudgedBlock): boolean => verdict.status === "failed";
 
@@ -45,14 +47,26 @@ function firstLineOf(block: Block, { fences }: Chapter): number {
 /** The lines of an element, and the blank line that Markdown needs after it. */
 const linesFor = (markup: string): string[] => [...markup.split("\n"), ""];
 
-/** Whether a block has passed only because it was optional: something in it was left out, filled in or read anew. */
+/**
+ * Whether a block has passed only because it was optional: something in it was filled in, read anew or not needed.
+ * Only the author may leave out a Kafka command, or a step that could change the cluster.
+ */
 function needsLeniency(result: JudgedBlock): boolean {
-  const { block, job, verdict } = result;
+  const { block, job } = result;
+  const outcome = outcomeOf(result);
+  const leftOut = leftOutOf(outcome);
+  if (!block.isOptional || leftOut.some(({ isForKafka, mayChangeCluster }) => isForKafka || mayChangeCluster))
+    return false;
+
   const isAdapted = job?.block.plan?.commands?.isAdapted ?? false;
-  // These two show only when the block runs.
-  const hasPlaceholder = outcomeOf(result).commands?.some(({ repairs }) => repairs.includes("placeholder")) ?? false;
-  const hasMetLimit = verdict.caveats.includes("partial");
-  return block.isOptional && (isAdapted || hasPlaceholder || hasMetLimit);
+  const hasPlaceholder = outcome.commands?.some(({ repairs }) => repairs.includes("placeholder")) ?? false;
+  return isAdapted || hasPlaceholder || leftOut.length > 0;
+}
+
+/** Whether a block's marked output cannot be compared, because of a missed step. */
+function isMarkedAfterMissedStep(result: JudgedBlock): boolean {
+  const outcome = outcomeOf(result);
+  return result.block.expected !== undefined && (outcome.missedStep ?? missedStepOf(outcome)) !== undefined;
 }
 
 /** The attributes that give a block what it has had in the trial. `written` is the block as the chapter has it. */
@@ -69,23 +83,24 @@ function attributesFor(result: JudgedBlock, written: Block): string[] {
   return attributes;
 }
 
+/** Whether a block has printed the same in two runs. `others` are all blocks of the second. */
+export function printsSameIn(others: JudgedBlock[], result: JudgedBlock): boolean {
+  const other = others.find(({ block }) => lineOf(block) === lineOf(result.block));
+  return other !== undefined && isDeepStrictEqual(outcomeOf(other).outputs, outcomeOf(result).outputs);
+}
+
 /**
- * Whether the author has written an output for a block, which in the trial shows samples or an assumed group instead.
- * The text then has a mistake, such as a wrong topic, or lacks a step. Neither must be hidden.
+ * Whether the author has written an output for a block, and the trial's guesses make the block print something else.
+ * Either a guess is wrong, or the text has a mistake, such as a wrong topic. Neither must be hidden.
  */
 export function isContradicted(trial: JudgedBlock, unprepared: JudgedBlock[]): boolean {
   // A cluster's first block also has the steps that later ones need. They may not affect what it prints.
-  const before = unprepared.find(({ block }) => lineOf(block) === lineOf(trial.block));
-  if (before && isDeepStrictEqual(outcomeOf(before).outputs, outcomeOf(trial).outputs)) return false;
-
-  const { supplies = [], readsSamples } = outcomeOf(trial);
-  const hasInventedData = supplies.length > 0 || readsSamples || trial.prepared?.own?.some((step) => step.inventsData);
-  return Boolean(hasInventedData) && trial.verdict.hasOtherOutput && !hasEmptyMark(trial);
+  return trial.verdict.hasOtherOutput && !hasEmptyMark(trial) && !printsSameIn(unprepared, trial);
 }
 
 /**
  * The markup for one cluster, given its blocks as they have run with and without preparation. It is empty if nothing
- * was supplied, or if the author's results rely on the lack of it.
+ * was supplied, if the author's results rely on the lack of it, or if it would stand in for a missed step.
  */
 export function preparationMarkup(chapter: Chapter, unprepared: JudgedBlock[], trial: JudgedBlock[]): Addition[] {
   const pairs = unprepared.flatMap((before) => {
@@ -96,7 +111,7 @@ export function preparationMarkup(chapter: Chapter, unprepared: JudgedBlock[], t
     ({ before, after }) => before.verdict.status === "passed" && !hasEmptyMark(before) && hasFailed(after),
   );
   const [first] = pairs;
-  if (breaksBlock || !first) return [];
+  if (breaksBlock || !first || pairs.some(({ after }) => isMarkedAfterMissedStep(after))) return [];
 
   const additions = new Map<number, Addition>();
   const additionAt = (line: number): Addition => {
@@ -118,6 +133,8 @@ export function preparationMarkup(chapter: Chapter, unprepared: JudgedBlock[], t
   const [brokers = [1]] = pairs.map(({ after }) => after.prepared?.brokers).filter(Boolean);
   if (brokers.join() === "1" && additions.size === 0) return [];
 
-  additionAt(firstLineOf(first.before.block, chapter)).before.unshift(...linesFor(brokersMarkup(brokers)));
+  additionAt(firstLineOf(first.before.block, chapter)).before.unshift(
+    ...linesFor(brokersMarkup(brokers, { [SUPPLIED]: "" })),
+  );
   return [...additions.values()];
 }

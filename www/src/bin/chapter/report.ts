@@ -3,7 +3,7 @@
 // `judge` adds the verdict to a block's result, `blockReport` makes a JSON item of it, and `describe` formats an item.
 // A block's marked output is the code block that the author has marked as its expected output.
 
-import type { Chapter, Fence } from "../../chapter/blocks.js";
+import { isUnlabelledListing, type Chapter, type Fence, type Skipped } from "../../chapter/blocks.js";
 import { matchesAnything } from "../../chapter/expected-output.js";
 import { preparedLines } from "../../chapter/plan/description.js";
 import { type Result, outcomeOf } from "../../chapter/runner.js";
@@ -21,6 +21,7 @@ import type { Update } from "./edit-file.js";
 
 const LINES_SHOWN = 30;
 
+/** The text says "not checked" for "skipped". */
 type Status = "passed" | "failed" | "skipped";
 
 export interface BlockReport {
@@ -31,11 +32,15 @@ export interface BlockReport {
   failedLine?: number;
   /** The block's language, such as `java`. */
   language: string;
+  /** Whether it has Kafka's commands or Java. Only such a block is counted and printed. */
+  isKafka: boolean;
   status: Status;
-  /** Why it has failed or was skipped. */
+  /** Why it has failed or is not checked. */
   reasons: string[];
   notes: string[];
   caveats: Caveat[];
+  /** Whether steplog has supplied anything to it or to its cluster. */
+  isSupplied: boolean;
   output: string[];
   /** The brokers and commands that its plan has put before it. */
   prepared?: string[];
@@ -75,6 +80,22 @@ function sortedProblems({ repairs, problems }: Verdict): Problem[] {
   return [...quoted, ...problems].sort((a, b) => rank(a) - rank(b));
 }
 
+/**
+ * A listing that only declares classes is checked by a listing that uses them. This passes it if such a listing has
+ * passed.
+ */
+export function withUsedClassesPassed(judged: JudgedBlock[]): JudgedBlock[] {
+  const passed = judged.filter(({ verdict }) => verdict.status === "passed");
+  const usedTexts = passed.flatMap((result) => outcomeOf(result).check?.sources.map(({ text }) => text) ?? []);
+
+  return judged.map((result) => {
+    const { verdict } = result;
+    const isOnlyCompiled = verdict.status === "skipped" && verdict.caveats.includes("onlyCompiled");
+    const isUsed = isOnlyCompiled && usedTexts.includes(outcomeOf(result).check?.sources[0]?.text ?? "");
+    return isUsed ? { ...result, verdict: { ...verdict, status: "passed", gaps: [] } } : result;
+  });
+}
+
 /** `origin` is where the line that has failed is written, if the chapter includes it from another file. */
 function notesOf(judged: JudgedBlock, origin: Place["origin"], language: Language): string[] {
   const { job, beside = [], verdict, update } = judged;
@@ -83,6 +104,9 @@ function notesOf(judged: JudgedBlock, origin: Place["origin"], language: Languag
 
   const notes = [];
   if (hasFailed && origin) notes.push(say.includedFrom(origin.file, origin.line));
+  // A missed step may be why the block has failed.
+  const isExplained = (gap: string): boolean => verdict.problems.some(({ text }) => text.includes(gap));
+  if (hasFailed) notes.push(...verdict.gaps.filter((gap) => !isExplained(gap)));
   notes.push(...verdict.notes);
 
   // Another block that is still running may be why the output differs, or why this block got no records.
@@ -109,9 +133,8 @@ function expectedReport(expected: Fence, update: Update | undefined): NonNullabl
 }
 
 export function blockReport(file: string, judged: JudgedBlock, language: Language): BlockReport {
-  const { block, job, prepared = {}, verdict, update } = judged;
-  const { status, caveats } = verdict;
-  if (status === "skipped") return skippedReport(file, block, verdict.notes);
+  const { block, job, prepared = {}, isProse, verdict, update } = judged;
+  const { status, caveats, isSupplied } = verdict;
 
   const { check, program } = outcomeOf(judged);
   const hasCompileErrors = Boolean(check?.errors.length);
@@ -123,6 +146,7 @@ export function blockReport(file: string, judged: JudgedBlock, language: Languag
   // The report begins with the place of the first problem, and a compile error states its own position.
   const reasons = hasCompileErrors ? problems.map(({ text }) => text) : withPlaces(problems, file, block);
   if (update) reasons.push(verdictMessages[language].otherOutput);
+  if (status === "skipped") reasons.push(...verdict.gaps);
 
   const preparation = preparedLines(prepared, language);
   return {
@@ -130,24 +154,47 @@ export function blockReport(file: string, judged: JudgedBlock, language: Languag
     line: hasCompileErrors && failedLineInBlock ? failedLine : lineOf(block),
     ...(failedLineInBlock !== undefined && { failedLine }),
     language: block.language ?? "",
+    isKafka: !isProse,
     status,
     reasons,
     notes: notesOf(judged, origin, language),
     ...(preparation.length > 0 && { prepared: preparation }),
     caveats,
+    isSupplied,
     output: job?.printed.map(({ text }) => text) ?? [],
     ...(block.language === "java" && { sent: program?.sent ?? 0 }),
     ...(block.expected && { expected: expectedReport(block.expected, update) }),
   };
 }
 
-function skippedReport(file: string, fence: Fence, reasons: string[]): BlockReport {
-  const { language = "" } = fence;
-  return { file, line: lineOf(fence), language, status: "skipped", reasons, notes: [], caveats: [], output: [] };
+function skippedReport(file: string, skipped: Skipped, language: Language): BlockReport {
+  const { fence, reason } = skipped;
+  return {
+    file,
+    line: lineOf(fence),
+    language: fence.language ?? "",
+    isKafka: reason === "framework" || reason === "lab" || isUnlabelledListing(skipped),
+    status: "skipped",
+    reasons: [skipMessages[language][reason]],
+    notes: [],
+    caveats: [],
+    isSupplied: false,
+    output: [],
+  };
 }
 
 export const skippedReports = (file: string, { skipped }: Chapter, language: Language): BlockReport[] =>
-  skipped.map(({ fence, reason }) => skippedReport(file, fence, [skipMessages[language][reason]]));
+  skipped.map((fence) => skippedReport(file, fence, language));
+
+export const isUnchecked = ({ isKafka, status }: BlockReport): boolean => isKafka && status === "skipped";
+
+/** `--strict`: a Kafka block that is not checked fails. */
+export function strictReport(report: BlockReport, language: Language): BlockReport {
+  if (!isUnchecked(report)) return report;
+
+  const [first = "", ...others] = report.reasons;
+  return { ...report, status: "failed", reasons: [`${chapterMessages[language].status.skipped}: ${first}`, ...others] };
+}
 
 function blockDetails(
   { file, status, language: blockLanguage, reasons, notes, output, expected, prepared }: BlockReport,
@@ -194,15 +241,17 @@ export function describe(
 export const countOf = (reports: { status: Status }[], wanted: Status): number =>
   reports.filter(({ status }) => status === wanted).length;
 
-/**
- * `failed` includes the elements, so that it is 0 only if all is well. The caveats count only blocks that have passed.
- */
-export function totalsOf(blocks: BlockReport[], elements: ElementReport[]): Record<Status | Caveat, number> {
+type Totals = Record<Status | Exclude<Caveat, "afterMissedStep"> | "notChecked" | "supplied", number>;
+
+/** `failed` includes the elements, so that it is 0 only if all is well. The caveats leave out the blocks that have failed. */
+export function totalsOf(blocks: BlockReport[], elements: ElementReport[]): Totals {
   const withCaveat = (caveat: Caveat): number =>
-    blocks.filter(({ status, caveats }) => status === "passed" && caveats.includes(caveat)).length;
+    blocks.filter(({ status, caveats }) => status !== "failed" && caveats.includes(caveat)).length;
   return {
     passed: countOf(blocks, "passed"),
     failed: countOf([...blocks, ...elements], "failed"),
+    notChecked: blocks.filter(isUnchecked).length,
+    supplied: blocks.filter(({ status, isSupplied }) => status === "passed" && isSupplied).length,
     skipped: countOf(blocks, "skipped"),
     noData: withCaveat("noData"),
     sampled: withCaveat("sampled"),
@@ -214,14 +263,12 @@ export function totalsOf(blocks: BlockReport[], elements: ElementReport[]): Reco
 
 export function summary(blocks: BlockReport[], elements: ElementReport[], language: Language): string {
   const say = chapterMessages[language];
-  const totals = totalsOf(blocks, elements);
+  const { passed, failed, notChecked, supplied } = totalsOf(blocks, []);
   const compared = blocks.filter(
     ({ status, expected }) => status === "passed" && expected && !matchesAnything(expected.output),
   ).length;
-  const caveats = (["noData", "sampled", "reduced", "partial", "onlyCompiled"] as const)
-    .filter((kind) => totals[kind] > 0)
-    .map((kind) => say.caveats[kind](totals[kind]));
 
-  const ofElements = elements.length > 0 ? `${say.elements(countOf(elements, "passed"), elements.length)}\n` : "";
-  return ofElements + say.summary(totals.passed, compared, caveats, totals.failed, totals.skipped);
+  const lines = [say.summary({ passed, compared, supplied, failed, notChecked })];
+  if (elements.length > 0) lines.push(say.elements(countOf(elements, "passed"), elements.length));
+  return lines.join("\n");
 }

@@ -6,7 +6,14 @@ import type { Language } from "../../messages/language.js";
 import { FileLabs, type Trial } from "./file-labs.js";
 import { MarkdownFile, type MarkdownTag, lineOf } from "./markdown.js";
 import { chapterMessages } from "./messages.js";
-import { type BlockReport, type JudgedBlock, blockReport, judge, skippedReports } from "./report.js";
+import {
+  type BlockReport,
+  type JudgedBlock,
+  blockReport,
+  judge,
+  skippedReports,
+  withUsedClassesPassed,
+} from "./report.js";
 
 export interface ReadOptions {
   /** `--marked`: only the blocks that the author has marked are run. */
@@ -56,7 +63,7 @@ export async function runBlocks(
   const results = await runner.runAll(chapter, chapter.blocks, file.textLanguage);
   await runner.finish();
 
-  const judged = results.map(judgeBlock);
+  const judged = withUsedClassesPassed(results.map(judgeBlock));
   const blocks = [
     ...judged.map((block) => blockReport(file.path, block, language)),
     ...skippedReports(file.path, chapter, language),

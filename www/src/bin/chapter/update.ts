@@ -1,7 +1,7 @@
 // The steps of `steplog check --update`: it writes down a chapter's preparation, and then what its blocks print.
 
 import { WRAPPER } from "../../chapter/attributes.js";
-import { isOptionalUnmarked } from "../../chapter/blocks.js";
+import { isOptionalUnmarked, type Block } from "../../chapter/blocks.js";
 import { matchesAnything } from "../../chapter/expected-output.js";
 import { outcomeOf } from "../../chapter/runner.js";
 import { printable } from "../output.js";
@@ -9,6 +9,7 @@ import { type Addition, type Proposal, addToFile, updateFile } from "./edit-file
 import type { FileLabs } from "./file-labs.js";
 import { type MarkdownFile, lineOf } from "./markdown.js";
 import type { ChapterMessages } from "./messages.js";
+import { overwriteRefusals } from "./overwriting.js";
 import { isBlockIncluded } from "./parts.js";
 import { isContradicted, preparationMarkup, unpreparedClusters } from "./preparation.js";
 import type { JudgedBlock } from "./report.js";
@@ -70,12 +71,16 @@ async function otherResults(labs: FileLabs, options: ReadOptions): Promise<Judge
 
 type Refusal = keyof ChapterMessages["notUpdated"];
 
-/** The update of each marked output that differs, with `...` for whatever its block prints differently in `others`. */
+/**
+ * The update of each marked output that differs, with `...` for whatever its block prints differently in `others`.
+ * `kept` has the blocks whose written output must stay, each with the reason.
+ */
 function proposalsOf(
   { file, chapter }: FileLabs,
   judged: JudgedBlock[],
   others: JudgedBlock[],
   files: MarkdownFile[],
+  kept: Map<Block, Refusal>,
 ): Proposal<Refusal>[] {
   const code = chapter.blocks.map(({ text }) => text).join("\n");
 
@@ -95,6 +100,10 @@ function proposalsOf(
       refusal = "failed";
     } else if (verdict.caveats.includes("noData") || update.revised.join("").trim() === "") {
       refusal = "empty";
+    } else if (verdict.gaps.length > 0) {
+      refusal = "notChecked";
+    } else if (kept.has(block)) {
+      refusal = kept.get(block);
     } else if (otherOutputs.length === 0) {
       refusal = "byChance";
     } else if (isBlockIncluded(file, update.line, files)) {
@@ -108,18 +117,22 @@ function proposalsOf(
 
 /**
  * Writes what the blocks have printed into their marked output, and resolves to how many of those that differ
- * it has rewritten. `files` are all chapters that are being checked.
+ * it has rewritten. `files` are all chapters that are being checked. `isAuthors` says for each block whether the author
+ * has written its marked output.
  */
 export async function updateOutputs(
   labs: FileLabs,
   judged: JudgedBlock[],
   files: MarkdownFile[],
+  isAuthors: boolean[],
   options: ReadOptions,
 ): Promise<"none" | "some" | "all"> {
   if (judged.every(({ update }) => !update)) return "none";
 
   const { path, source } = labs.file;
-  const proposals = proposalsOf(labs, judged, await otherResults(labs, options), files);
+  const overwriting = judged.filter(({ update }, index) => update && isAuthors[index]);
+  const kept = await overwriteRefusals(labs, judged, overwriting, options);
+  const proposals = proposalsOf(labs, judged, await otherResults(labs, options), files, kept);
   const results = await updateFile(source, proposals);
 
   for (const { line, revised, refusal } of results) {

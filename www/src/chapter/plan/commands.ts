@@ -9,7 +9,7 @@
 // the command `seq 3 | kafka-console-producer.sh …` has two calls.
 
 import { hereDocument, shellQuoted } from "../../basics/shell-words.js";
-import type { DryLine, DryRun, ListedCall, Message } from "../../engine/index.js";
+import type { DryLine, DryRun, Engine, ListedCall, Message } from "../../engine/index.js";
 import { inBoth } from "../../messages/error-message.js";
 import { planMessages } from "../../messages/plan.js";
 import { withoutShellPrompt } from "../../run/prompt.js";
@@ -22,9 +22,16 @@ import {
   withoutInputPrompt,
   type PastedLine,
 } from "../../run/transcript.js";
-import { ASSIGNMENT, type Block, type Fence } from "../blocks.js";
-import { ADDRESS } from "./cluster-file.js";
+import { ASSIGNMENT, isScript, type Block, type Fence } from "../blocks.js";
+import { firstLineOf, type LeftOut } from "../departures.js";
+import { ADDRESS, emptyCluster } from "./cluster-file.js";
 import { givenJson, givenProperties, takesJson } from "./given-files.js";
+
+/** A line such as `./run`, `python3 shop.py` or `kt --create`. */
+const CALL_WITH_OPTION_OR_FILE =
+  /^\s*(\.\/|(\w+=\S* +)*[a-z][\w./-]*( +\S+){0,3} +(--?[a-zA-Z]|\S*\w\.[a-z]{2,3}(\s|$)))/;
+/** A line such as `make run`. */
+const PLAIN_CALL = /^\s*[a-z][\w-]* +[\w"'$]/;
 
 export interface Call extends ListedCall {
   /** The text of the command that makes the call. */
@@ -40,17 +47,15 @@ export interface Call extends ListedCall {
 /** Whether a call is a producer that reads the terminal, and has no input lines in its block. */
 export const lacksInput = ({ readsTerminal, hasRecords }: Call): boolean => readsTerminal && !hasRecords;
 
-export interface LeftOut {
-  /** The first line of the command. */
-  command: string;
-  why: Message;
-}
-
 export interface Commands {
   /** What a Run enters. */
   lines: PastedLine[];
   calls: Call[];
   leftOut: LeftOut[];
+  /** The first command that could change a cluster, whether it is left out or not. */
+  firstChange?: string | undefined;
+  /** Whether a command fails on any cluster, as one with a typo or for an older Kafka does. */
+  hasMistake: boolean;
   /** The placeholders that have become the cluster's address. */
   addresses: string[];
   /** Commands that write the files whose content the text gives. */
@@ -82,7 +87,7 @@ interface CommandResult {
   kafkaLimit?: Message | undefined;
 }
 
-export interface Surroundings {
+interface Surroundings {
   /** All code blocks of the chapter. Some of them may print the content of a file that a command needs. */
   fences: Fence[];
   /** Whether the blocks have a lab. Its file, or its reader, may have given the console files and variables. */
@@ -93,19 +98,23 @@ const textOf = (lines: PastedLine[]): string => lines.map(({ line }) => line).jo
 const isKafkaTool = ({ program }: ListedCall): boolean => /^(kafka-|kcat$|docker$)/.test(program);
 const isCommand = ({ kind, line }: PastedLine): boolean => kind !== "output" && kind !== "record" && !endsInput(line);
 
-/** Records a command that cannot run, unless the line is only what the tool before it has printed. */
-function leaveOut(commands: Commands, first: PastedLine, isForKafka: boolean, why: Message): void {
-  const followsPrintingTool = /-(consumer|perf-test)$/.test(commands.calls.at(-1)?.program ?? "");
-  if (followsPrintingTool && !looksLikeCommand(first) && !isForKafka) return;
+/** Whether the lines after these commands may be the records that their last tool reads or prints. */
+export const endsWithRecords = ({ calls }: Commands): boolean =>
+  /-(consumer|producer|perf-test)$/.test(calls.at(-1)?.program ?? "");
 
-  const [command = ""] = first.line.trim().split("\n");
-  commands.leftOut.push({ command: command.replace(/\\$/, "…"), why });
+/**
+ * Whether a line that calls no Kafka tool is a command. It may be output or prose instead, since authors put those into
+ * the same fences. With `isInScript`, those are less likely.
+ */
+function isOtherCommand(first: PastedLine, isInScript: boolean): boolean {
+  const line = withoutShellPrompt(first.line);
+  return looksLikeCommand(first) || CALL_WITH_OPTION_OR_FILE.test(line) || (isInScript && PLAIN_CALL.test(line));
 }
 
 /** Whether a command has a mistake that a Run should show, even if the block calls no tool. */
-function showsMistake({ hasMistake, isIncomplete }: Entered, first: PastedLine, isForKafka: boolean): boolean {
+function showsMistake({ hasMistake, isIncomplete, lines }: Entered, isForKafka: boolean): boolean {
   // A wrong assignment, such as `NAME = t`, is why a later command lacks its variable.
-  const isAssignment = first.line.search(ASSIGNMENT) >= 0;
+  const isAssignment = (lines[0]?.line ?? "").search(ASSIGNMENT) >= 0;
   return (isForKafka || isAssignment) && (hasMistake || isIncomplete);
 }
 
@@ -133,7 +142,7 @@ function limitOfBlock({ lines, leftOut }: Commands, results: CommandResult[]): M
 /** Whether an option gives the cluster's address. `-b` is kcat's. */
 export const isBootstrapOption = ([name]: [string, string]): boolean => name === "bootstrap-server" || name === "b";
 
-export class CommandReader {
+class CommandReader {
   readonly #console: DryRun;
   readonly #surroundings: Surroundings;
   /** The JSON files that the plan writes. A later command may give one of them another content. */
@@ -144,13 +153,24 @@ export class CommandReader {
     this.#surroundings = surroundings;
   }
 
-  /** Reads one block. The console keeps its state, so call this for each block and set-up in the chapter's order. */
-  read(block: Fence & Partial<Block>): Commands {
+  /**
+   * Reads one block. The console keeps its state, so call this for each block and set-up in the chapter's order.
+   * With `mayBeRecords`, the fence follows a tool whose records it may show.
+   */
+  read(block: Fence & Partial<Block>, { mayBeRecords = false } = {}): Commands {
     // An optional block may be a transcript with root's prompt, `#`, which would otherwise begin a comment.
     const asRoot = block.isOptional ? rootTranscript(block.text) : undefined;
     const unread = asRoot ?? readTranscript(block.text);
 
-    const commands: Commands = { lines: [], calls: [], leftOut: [], addresses: [], files: [], isAdapted: !!asRoot };
+    const commands: Commands = {
+      lines: [],
+      calls: [],
+      leftOut: [],
+      hasMistake: false,
+      addresses: [],
+      files: [],
+      isAdapted: asRoot !== undefined,
+    };
     const results: CommandResult[] = [];
     while (unread[0]) {
       const first = unread[0];
@@ -160,7 +180,8 @@ export class CommandReader {
       } else if (withoutShellPrompt(first.line).trim() === "") {
         unread.shift();
       } else {
-        results.push(this.#takeCommand(first, unread, block, commands));
+        const isInScript = isScript(block) && !mayBeRecords && !endsWithRecords(commands);
+        results.push(this.#takeCommand(unread, isOtherCommand(first, isInScript), block, commands));
       }
     }
 
@@ -168,10 +189,10 @@ export class CommandReader {
     return commands;
   }
 
-  /** Removes the command that begins with `first` from the start of `unread`, and records it in `commands`. */
+  /** Removes the first command from `unread`, and records it in `commands`. */
   #takeCommand(
-    first: PastedLine,
     unread: PastedLine[],
+    looksTyped: boolean,
     block: Fence & Partial<Block>,
     commands: Commands,
   ): CommandResult {
@@ -180,10 +201,16 @@ export class CommandReader {
 
     const command = textOf(entered.lines);
     const isForKafka = callsKafka(command);
+    const isTyped = isForKafka || looksTyped;
+    const mayChangeCluster = isTyped && !entered.isHarmless;
+    if (mayChangeCluster) commands.firstChange ??= firstLineOf(command);
+
     const limit = block.isOptional ? this.#limitOfCommand(entered, isForKafka, commands) : undefined;
     if (limit) {
       commands.isAdapted = true;
-      leaveOut(commands, first, isForKafka, limit);
+      // Any other line is only what the tool before it has printed.
+      if (isTyped || !endsWithRecords(commands))
+        commands.leftOut.push({ command: firstLineOf(command), why: limit, isForKafka, mayChangeCluster });
       return { isWorthRunning: false, kafkaLimit: isForKafka ? limit : undefined };
     }
 
@@ -192,7 +219,10 @@ export class CommandReader {
     const runnableCalls = entered.calls.filter((call) => !this.#limitOfCall(call));
     const linesEnd = commands.lines.push(...entered.lines);
     commands.calls.push(...runnableCalls.map((call) => ({ ...call, command, hasRecords, isLast, linesEnd })));
-    return { isWorthRunning: runnableCalls.some(isKafkaTool) || showsMistake(entered, first, isForKafka) };
+
+    const hasMistake = showsMistake(entered, isForKafka);
+    commands.hasMistake ||= hasMistake || runnableCalls.some(({ isRefused }) => isRefused);
+    return { isWorthRunning: runnableCalls.some(isKafkaTool) || hasMistake };
   }
 
   /** Enters the first line, and those that continue it. */
@@ -315,4 +345,17 @@ export class CommandReader {
     if (this.#surroundings.hasLab && !entered.isInvalid) return undefined;
     return entered.limit;
   }
+}
+
+/** Calls `read` with a reader that has a new console. */
+export function withReader<Result>(
+  engine: Engine,
+  surroundings: Surroundings,
+  read: (reader: CommandReader) => Result,
+): Result {
+  const brokerIds = [1];
+  const console = new engine.DryRun(emptyCluster(engine, brokerIds));
+  const result = read(new CommandReader(console, surroundings));
+  console.free();
+  return result;
 }

@@ -79,8 +79,20 @@ function isPartOfMethod(text: string, { line }: CompileError): boolean {
   return isReturn && !/\bvoid\b/.test(code);
 }
 
+/** What a listing is, if its first error shows that it is no program. */
+function kindOf({ errors: [first], causes: [cause], sources }: JavaCheck): Kind | undefined {
+  if (!first) return undefined;
+
+  const text = sources[first.source]?.text ?? "";
+  if (cause === "syntax") return kindOfSyntaxError(codeOf(text), first);
+  if (cause === "result" && isPartOfMethod(text, first)) return "excerpt";
+  // The types of a formula's names are only guessed, so an error about them is not the author's.
+  return isFormula(codeOf(text)) ? "formula" : undefined;
+}
+
 /** Why a listing cannot run, unless that is a mistake of its author. */
-export function listingLimit({ errors, causes, sources }: JavaCheck): Message | undefined {
+export function listingLimit(check: JavaCheck): Message | undefined {
+  const { errors, causes } = check;
   const [first] = errors;
   if (!first) return undefined;
 
@@ -91,13 +103,14 @@ export function listingLimit({ errors, causes, sources }: JavaCheck): Message | 
   const limited = errors.find((_, index) => causes[index] === "unsupported" || causes[index] === "omitted");
   if (limited) return limited.message;
 
-  const text = sources[first.source]?.text ?? "";
-  let kind: Kind | undefined;
-  if (causes[0] === "syntax") kind = kindOfSyntaxError(codeOf(text), first);
-  else if (causes[0] === "result" && isPartOfMethod(text, first)) kind = "excerpt";
-  // The types of a formula's names are only guessed, so an error about them is not the author's.
-  else if (isFormula(codeOf(text))) kind = "formula";
+  const kind = kindOf(check);
   return kind && inBoth((language) => planMessages[language].notProgram[kind]);
+}
+
+/** Whether a listing is no code to run at all, but a signature, a formula or other text. */
+export function isProse(check: JavaCheck): boolean {
+  const kind = kindOf(check);
+  return kind === "otherText" || kind === "signature" || kind === "formula";
 }
 
 /** Which end of a transaction a listing has. Undefined if it has both, or neither. */

@@ -4,6 +4,7 @@
 // The plan enters the commands into a console without a cluster (commands.ts), and compiles the listings. From both it
 // lists each block's uses of brokers, topics and groups (uses.ts). What those uses assume becomes steps, which are
 // commands that run before the blocks (preparation.ts). Each result is computed when it is first needed.
+// The commands also show where the cluster stops being the one that the text describes (missed-steps.ts).
 // A limit is a message that says why steplog cannot run something.
 //
 // The author's markup switches off two separate parts of the plan:
@@ -17,13 +18,13 @@
 import type { Engine, JavaCheck, Message } from "../../engine/index.js";
 import { nextTask } from "../../engine/scheduler.js";
 import { BROKERS } from "../attributes.js";
-import type { Block, Chapter, Fence, Tag } from "../blocks.js";
+import { hasSuppliedMarkup, type Block, type Chapter, type Fence, type Tag } from "../blocks.js";
 import { blocksOn } from "../labs.js";
 import { compileBlock, type Compiler } from "../listings.js";
 import { parseBrokers } from "./brokers.js";
-import { emptyCluster } from "./cluster-file.js";
-import { CommandReader, type Call, type Commands } from "./commands.js";
-import { listingLimit, splitTransactionLimit, transactionHalf } from "./listing-limit.js";
+import { withReader, type Call, type Commands } from "./commands.js";
+import { isProse, listingLimit, splitTransactionLimit, transactionHalf } from "./listing-limit.js";
+import { MissedSteps } from "./missed-steps.js";
 import { preparationOf, type BlockPreparation, type Preparation } from "./preparation.js";
 import { withProducerInput } from "./producer-input.js";
 import { AWAIT_NODES, type Step } from "./steps.js";
@@ -104,6 +105,7 @@ class Plan {
   readonly #compiled = new Map<Block, JavaCheck>();
   #commandsByPre: Map<Tag, Commands> | undefined;
   #preparation: Preparation | undefined;
+  #missedSteps: MissedSteps | undefined;
 
   constructor(host: PlanHost, chapter: Chapter, blocks: Block[], hasLab: boolean) {
     this.#host = host;
@@ -136,6 +138,11 @@ class Plan {
     return listingLimit(await this.#compile(block)) ?? (await this.#transactionLimit(block));
   }
 
+  /** Whether a block is marked as Java, but is no code to run. */
+  async isProse(block: Block): Promise<boolean> {
+    return block.language === "java" && isProse(await this.#compile(block));
+  }
+
   /** Whether a block's Run starts anything. A listing may not compile, or only declare a class. */
   async starts(block: Block): Promise<boolean> {
     if (await this.limitOf(block)) return false;
@@ -158,6 +165,22 @@ class Plan {
       commands: commands && waits ? withWait(commands) : commands,
       getsSamples: plan.getsSamples || block.getsSamples,
     };
+  }
+
+  async missedSteps(): Promise<MissedSteps> {
+    const engine = await this.#host.loadEngine();
+    const commandsOf = (fence: Fence): Commands | undefined => this.#readCommands(engine).get(preOf(fence));
+    const text = { chapter: this.#chapter, blocks: this.#blocks, hasLab: this.#hasLab, commandsOf };
+    return (this.#missedSteps ??= new MissedSteps(engine, text));
+  }
+
+  /** Whether the brokers on which a block runs, or the markup that prepares them, are steplog's guess. */
+  async isGuessed(block: Block): Promise<boolean> {
+    if (this.#hasLab) return false;
+    if (hasSuppliedMarkup(block)) return true;
+
+    const hasGuessedBrokers = this.isPrepared && (await this.#assumedBy(block)).brokers.join() !== "1";
+    return hasGuessedBrokers || (await this.missedSteps()).hasStartedContainers(block);
   }
 
   /** What a block assumes of its cluster. */
@@ -220,9 +243,7 @@ class Plan {
 
   /** The commands of a block or a set-up. Undefined for a listing. */
   async #commandsOf(fence: Fence): Promise<Commands | undefined> {
-    const engine = await this.#host.loadEngine();
-    this.#commandsByPre ??= this.#readCommands(engine);
-    return this.#commandsByPre.get(preOf(fence));
+    return this.#readCommands(await this.#host.loadEngine()).get(preOf(fence));
   }
 
   /** The commands of a block, in which no producer lacks input, unless markup has switched that off. */
@@ -232,17 +253,15 @@ class Plan {
     return commands && getsInput ? withProducerInput(commands, block, this.#chapter.fences) : commands;
   }
 
+  /** Reads the commands of all blocks and set-ups, once. */
   #readCommands(engine: Engine): Map<Tag, Commands> {
-    const brokerIds = [1];
-    const console = new engine.DryRun(emptyCluster(engine, brokerIds));
-    const reader = new CommandReader(console, { fences: this.#chapter.fences, hasLab: this.#hasLab });
-
-    const fences = this.#blocks
-      .flatMap((block) => [...block.shellSetup, block])
-      .filter(({ language }) => language !== "java");
-    const commands = new Map(fences.map((fence) => [preOf(fence), reader.read(fence)]));
-    console.free();
-    return commands;
+    const surroundings = { fences: this.#chapter.fences, hasLab: this.#hasLab };
+    return (this.#commandsByPre ??= withReader(engine, surroundings, (reader) => {
+      const fences = this.#blocks
+        .flatMap((block) => [...block.shellSetup, block])
+        .filter(({ language }) => language !== "java");
+      return new Map(fences.map((fence) => [preOf(fence), reader.read(fence)]));
+    }));
   }
 
   async #derivePreparation(): Promise<Preparation> {

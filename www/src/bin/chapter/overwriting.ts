@@ -1,0 +1,67 @@
+// `steplog check --update` changes an output that the author has written only if the text alone determines the new one.
+// The author's value may be right, and the difference may come from a guess of steplog's, or from code that has not run.
+
+import { BROKERS, SUPPLIED } from "../../chapter/attributes.js";
+import { hasSuppliedMarkup, type Block, type Fence } from "../../chapter/blocks.js";
+import { planOf } from "../../chapter/plan/plan.js";
+import { outcomeOf } from "../../chapter/runner.js";
+import type { FileLabs } from "./file-labs.js";
+import { MarkdownTag, lineOf } from "./markdown.js";
+import { printsSameIn } from "./preparation.js";
+import type { JudgedBlock } from "./report.js";
+import { type ReadOptions, readAgain, runBlocks } from "./run-blocks.js";
+
+type Refusal = "supplied" | "unrunProgram";
+
+/** A call in any language that may write records, commit offsets or create a topic. */
+const CHANGING_CALL = /(send|produce|write|commit|subscribe|create|listen|consume)\w*\s*\(/i;
+
+/** Runs the chapter without the hidden markup of each cluster for which `--update` has guessed that. */
+async function runWithoutGuesses(labs: FileLabs, options: ReadOptions): Promise<JudgedBlock[]> {
+  const trial = readAgain(labs, options, {});
+  for (const block of trial.chapter.blocks.filter(hasSuppliedMarkup)) {
+    Object.assign(block, { shellSetup: [], getsSamples: false, waits: false } satisfies Partial<Block>);
+    if (block.section instanceof MarkdownTag) block.section.setAttributes({ [BROKERS]: "1", [SUPPLIED]: "" });
+  }
+  return (await runBlocks(trial)).judged;
+}
+
+/** The code in a block's section that could have changed the cluster, and has not run, or was stopped at a limit. */
+function unrunCode({ chapter }: FileLabs, judged: JudgedBlock[], { section }: Block): Fence[] {
+  const isIncomplete = ({ block, verdict: { status, caveats } }: JudgedBlock): boolean =>
+    caveats.includes("reduced") || (block.language === "java" && status === "skipped" && caveats.length === 0);
+  const blocks = judged.filter(isIncomplete).map(({ block }) => ({ fence: block, section: block.section }));
+  const printed = chapter.skipped.filter(({ isExcluded }) => !isExcluded);
+
+  const inSection = [...blocks, ...printed].filter((code) => code.section === section);
+  return inSection.map(({ fence }) => fence).filter(({ text }) => CHANGING_CALL.test(text));
+}
+
+async function mayDependOnUnrunCode(labs: FileLabs, judged: JudgedBlock[], result: JudgedBlock): Promise<boolean> {
+  const { block } = result;
+  const unrun = unrunCode(labs, judged, block);
+  if (outcomeOf(result).stop === undefined) return unrun.some((fence) => lineOf(fence) < lineOf(block));
+
+  // A block that runs until Ctrl-C also prints what later steps cause.
+  const missedSteps = await planOf(labs, labs.chapter, block).missedSteps();
+  return unrun.length > 0 || missedSteps.find() !== undefined;
+}
+
+/** Why the written output of each of `overwriting` must stay, if it must. `judged` are all blocks of the chapter. */
+export async function overwriteRefusals(
+  labs: FileLabs,
+  judged: JudgedBlock[],
+  overwriting: JudgedBlock[],
+  options: ReadOptions,
+): Promise<Map<Block, Refusal>> {
+  const hasGuesses = overwriting.some(({ block }) => hasSuppliedMarkup(block));
+  const withoutGuesses = hasGuesses ? await runWithoutGuesses(labs, options) : judged;
+  const unaided = withoutGuesses.filter(({ verdict }) => !verdict.isSupplied);
+
+  const refusals = new Map<Block, Refusal>();
+  for (const result of overwriting) {
+    if (!printsSameIn(unaided, result)) refusals.set(result.block, "supplied");
+    else if (await mayDependOnUnrunCode(labs, judged, result)) refusals.set(result.block, "unrunProgram");
+  }
+  return refusals;
+}
