@@ -98,6 +98,11 @@ test("a run without evidence is not checked", () =>
     [CREATE + sh(tool("acls", "--list"), LIST), /no authorizer/],
     [produce("a") + sh(tool("console-consumer", "--topic t --timeout-ms 9000")), /received no record/],
     [java("class Order { ProducerRecord<String, String> record; }"), /nothing has run its code/],
+    [
+      produce("a") +
+        java('consumer.subscribe(List.of("t"));\nSystem.out.println(consumer.poll(Duration.ofSeconds(1)).count());'),
+      /group\.initial\.rebalance\.delay\.ms/,
+    ],
     [java(`for (int i = 0; i < 9000; i++) { ${SEND} Thread.sleep(1000); }`), /still running/],
   ]));
 

@@ -42,6 +42,7 @@ const program = (code: number, changes: Partial<ProgramOutcome> = {}): Outcome =
     sent: 0,
     printedBytes: 0,
     hasConsumer: false,
+    reliesOnEarlyAssignment: false,
     isUnsupported: false,
     groups: [],
     exceptions: [],

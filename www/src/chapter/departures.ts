@@ -40,7 +40,7 @@ export function leftOutOf({ leftOut = [], commands = [] }: Outcome): LeftOut[] {
 }
 
 /** Why steplog has done less work than a block asks for. Ctrl-C is the usual end of an endless loop, and does not count. */
-export function reductionOf({ commands = [], check, stop }: Outcome): Message | undefined {
+function reductionOf({ commands = [], check, stop }: Outcome): Message | undefined {
   const reduced = commands.find(({ isReduced }) => isReduced);
   if (reduced) return inBoth((language) => planMessages[language].reduced(firstLineOf(reduced.text)));
 
@@ -51,7 +51,11 @@ export function reductionOf({ commands = [], check, stop }: Outcome): Message | 
 /** The block's own first missed step. */
 export function missedStepOf(outcome: Outcome): Message | undefined {
   const leftOut = leftOutOf(outcome).find(({ mayChangeCluster }) => mayChangeCluster);
-  return leftOut ? leftOutMessage(leftOut) : reductionOf(outcome);
+  if (leftOut) return leftOutMessage(leftOut);
+
+  // The cluster lacks Kafka's delay of a first rebalance, which matters to this listing.
+  if (outcome.program?.reliesOnEarlyAssignment) return inBoth((language) => planMessages[language].earlyAssignment);
+  return reductionOf(outcome);
 }
 
 /** The names for which a listing has got sample values. */

@@ -277,11 +277,9 @@ function compileNotes(check: JavaCheck, language: Language): string[] {
   return notes;
 }
 
-/** Whether a lab's run has had no failure, but none of its structural facts could be judged. */
-function isUnjudged({ facts, failures }: Checks): boolean {
-  const structural = facts.filter(({ kind }) => kind === "structural");
-  return failures.length === 0 && structural.length > 0 && structural.every(({ holds }) => holds === undefined);
-}
+/** Whether a lab has structural facts, of which none applies to its run. */
+const isUnjudged = ({ verdict, facts }: Checks): boolean =>
+  verdict === "not-checked" && facts.some(({ kind }) => kind === "structural");
 
 function notesOf(outcome: Outcome, language: Language): string[] {
   const { check, commands = [], program, stop, hasSamples, hasGivenLines } = outcome;

@@ -5,6 +5,7 @@
 
 import type { Block, Chapter, Tag } from "../../chapter/blocks.js";
 import { outcomeOf } from "../../chapter/runner.js";
+import { verdictOf } from "../../chapter/verdict.js";
 import { FENCE } from "../markdown/fences.js";
 import { printable } from "../output.js";
 import { type BrokerAddress, brokerAddressOf } from "./broker-address.js";
@@ -151,8 +152,10 @@ class ChapterFix {
 
   /** Why a draft with this result is dropped. Undefined if it is kept. */
   #refusalFor(result: JudgedBlock): Refusal | undefined {
-    const { block, verdict } = result;
-    const { status, problems, repairs, caveats, hasOtherOutput } = verdict;
+    const { block } = result;
+    // No correction depends on the cluster, so an earlier missed step is no reason to leave a block outdated.
+    const outcome = { ...outcomeOf(result), missedStep: undefined };
+    const { status, problems, repairs, caveats, hasOtherOutput } = verdictOf(block, outcome, this.#options.language);
     if (problems.length > 0 || repairs.length > 0) return "failed";
 
     const isChecked = (status === "passed" || hasOtherOutput) && !caveats.includes("partial");
@@ -161,7 +164,7 @@ class ChapterFix {
     // `poll(long)` used to wait for its partitions. So a listing may no longer mean the same if it gets no records, here
     // or on a Kafka with default settings, or if a later listing needs those partitions.
     if (block.language === "java" && caveats.includes("noData")) return "noData";
-    if (outcomeOf(result).program?.reliesOnEarlyAssignment) return "noData";
+    if (outcome.program?.reliesOnEarlyAssignment) return "noData";
     if (waitsForLaterListing(this.#labs.chapter, block)) return "needsPartitions";
 
     return hasOtherOutput && !this.#options.update ? "otherOutput" : undefined;

@@ -137,7 +137,7 @@ const en = {
   updatedToAnything: "updated to `...` alone, because all of the output differs between runs. This mark checks nothing",
   notUpdated: {
     failed: "not updated, because its block or an earlier one has failed",
-    byChance: "not updated, because its block fails with each of four other seeds, and so has passed only by chance",
+    byChance: "not updated, because its block fails with every other seed, and so has passed only by chance",
     empty: "not updated, because its block has received or printed nothing",
     notChecked: "not updated, because a part of its block has not run",
     supplied:
@@ -281,7 +281,7 @@ const zh: ChapterMessages = {
   updatedToAnything: "已更新为单独的 `...`：整段输出每次运行都不同。这个标记不检查任何内容",
   notUpdated: {
     failed: "没有更新：对应的代码块或前面的代码块失败了",
-    byChance: "没有更新：换用另外四个随机种子时，对应的代码块都会失败，这次通过只是偶然",
+    byChance: "没有更新：换用其他随机种子时，对应的代码块都会失败，这次通过只是偶然",
     empty: "没有更新：对应的代码块没有收到消息，或没有任何输出",
     notChecked: "没有更新：对应的代码块有一部分没有运行",
     supplied:

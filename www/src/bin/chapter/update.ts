@@ -16,8 +16,11 @@ import type { JudgedBlock } from "./report.js";
 import { type ReadOptions, readAgain, runBlocks } from "./run-blocks.js";
 import { generalized } from "./variation.js";
 
-/** The seeds of the runs that show `--update` which parts of an output vary. */
-const OTHER_SEEDS = [101n, 102n, 103n, 104n];
+/**
+ * The seeds of the runs that show `--update` which parts of an output vary. A choice between two values, such as a
+ * leader among two brokers, is the same in all of them only once in 1,000 times.
+ */
+const OTHER_SEEDS = Array.from({ length: 10 }, (_, index) => BigInt(101 + index));
 
 export interface MissingPreparation {
   /** The markup that would give the clusters what their marks have switched off, in the order of the file. */
