@@ -7,10 +7,13 @@ import { normalized, revisionOf } from "../../www/src/chapter/revised-block.js";
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
 
-test("each released block has its own revision on the same page", () => {
-  const released = JSON.parse(read("tests/fixtures/release-0.5.0/page/book-blocks.json")) as Record<string, string[]>;
+const blocksOf = (release: string): [string, string[]][] =>
+  Object.entries(
+    JSON.parse(read(`tests/fixtures/release-${release}/page/book-blocks.json`)) as Record<string, string[]>,
+  );
 
-  for (const [page, earlierTexts] of Object.entries(released)) {
+test("each released block has its own revision on the same page", () => {
+  for (const [page, earlierTexts] of ["0.5.0", "0.6.0"].flatMap(blocksOf)) {
     const markdown = read(`book/${page.replace("/", "/src/")}.md`);
     const texts = Array.from(markdown.matchAll(/^```(?:java|sh)\n(.*?)^```/gms), ([, text = ""]) => normalized(text));
 
@@ -19,7 +22,7 @@ test("each released block has its own revision on the same page", () => {
   }
 });
 
-test("a block that keeps too little of the text is no revision of it", () => {
-  assert.equal(revisionOf("a b c", ["c b a", "a x y"]), undefined);
+test("the revision is the block that keeps the most words in their order, however few", () => {
+  assert.equal(revisionOf("a b c", ["x y", "c x y"]), "c x y");
   assert.equal(revisionOf("a b c", ["a x c", "a b x y z c", "a x b c"]), "a x b c");
 });

@@ -1,8 +1,5 @@
 // Finds a block again after its author has changed it, so that a reader's saved edit is not lost.
 
-/** A block is a revision of an earlier block only if it keeps at least this share of that block's words. */
-const KEPT_SHARE_MIN = 2 / 3;
-
 /** A highlighter that runs in the browser may change the white space. */
 export const normalized = (text: string): string => text.trim().replace(/\s+/g, " ");
 
@@ -24,12 +21,12 @@ function wordsInCommon(one: string[], other: string[]): number {
 
 /**
  * The text that keeps the most words of `earlier` in their order, or the shortest of several such texts.
- * Undefined if none keeps enough. All texts must be normalized.
+ * Undefined if there are no texts. All texts must be normalized.
  */
 export function revisionOf(earlier: string, texts: string[]): string | undefined {
   const words = earlier.split(" ");
   const candidates = texts.map((text) => ({ text, kept: wordsInCommon(words, text.split(" ")) }));
 
   const [best] = candidates.sort((a, b) => b.kept - a.kept || a.text.length - b.text.length);
-  return best && best.kept >= KEPT_SHARE_MIN * words.length ? best.text : undefined;
+  return best?.text;
 }
