@@ -8,7 +8,7 @@ import { replaceFile } from "../../files/replace-file.js";
 import { printable } from "../output.js";
 import { FENCE, START_TAG } from "../markdown/fences.js";
 import { INCLUDE } from "../markdown/includes.js";
-import { Source } from "./source.js";
+import type { Source } from "./source.js";
 
 export interface Update {
   /** The line of the opening fence, from 1. */
@@ -131,10 +131,9 @@ export async function addToFile(source: Source, additions: Addition[]): Promise<
  * Resolves to all of them, each with its line in the new file, and with a refusal if it was not made.
  */
 export async function updateFile<Reason extends string>(
-  file: Source | string,
+  source: Source,
   proposals: Proposal<Reason>[],
 ): Promise<Proposal<Reason | Refusal>[]> {
-  const source = typeof file === "string" ? new Source(file, "en") : file;
   let lines = fileLines(source);
   let addedLines = 0;
 

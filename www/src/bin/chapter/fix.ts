@@ -183,7 +183,7 @@ class ChapterFix {
       else if (refusal) proposals.push({ ...updateOf(file, block, block.text), refusal });
     }
 
-    const results = await updateFile(file.path, proposals);
+    const results = await updateFile(file.source, proposals);
     for (const { line, written, revised, refusal } of results) {
       const diff = diffLines(written, revised).map((text) => `  ${text}`);
       const result = refusal ? say.notFixed[refusal] : [say.fixed, ...diff].join("\n");
