@@ -190,7 +190,7 @@ export class Run implements OpenRun {
 
   /** Starts a new branch. Rejects, and changes nothing, if Kafka refuses the setting. */
   async apply(action: UserAction): Promise<void> {
-    if ("value" in action && action.value) await loadPartsFor([action.value]);
+    if ("value" in action && typeof action.value === "string") await loadPartsFor([action.value]);
     if (this.#closed) return;
 
     const samePlace = counterpart(this.state);
