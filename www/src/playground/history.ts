@@ -96,7 +96,7 @@ export function historyPanel(
   { journal, state, range }: LiveRun,
   hint: string,
   language: Language,
-  { others = [], footer }: Extras,
+  { others = [], footer }: Extras = {},
 ): TemplateResult {
   const text = playgroundMessages[language];
   const { position, branches } = state;
