@@ -17,6 +17,7 @@ import { expect, test } from "./fixtures.ts";
 import { type Result, bin, newDirectory, run, start, steplog } from "./project.ts";
 
 const CHAPTER = CREATE + prints("stale") + "This paragraph is in no other file.\n\n".repeat(100);
+const OUTDATED = "```sh\necho tea | kafka-console-producer.sh --broker-list localhost:9092 --topic t\n```\n";
 
 test.skip(isWindows, "It needs a shell's limit on the size of files, and file modes.");
 
@@ -67,16 +68,13 @@ test("a replaced file keeps its symbolic link and its mode", async () => {
 });
 
 test("a chapter that check --fix cannot write is unchanged, and is not reported as fixed", async () => {
-  const directory = newDirectory();
-  const chapter = "```sh\nkafka-topics.sh --zookeeper zk:2181 --list\n```\n";
-  writeFileSync(join(directory, "a.md"), chapter);
+  const directory = directoryWith(OUTDATED);
 
   const printed = await withFullDisk(directory, "check", "a.md", "--fix");
   expect(printed).toMatch(/^steplog: cannot write a.md: EFBIG.*The file is unchanged\nexit 1/);
-  expect(readFileSync(join(directory, "a.md"), "utf8")).toBe(chapter);
+  expect(readFileSync(join(directory, "a.md"), "utf8")).toBe(OUTDATED);
 });
 
-const OUTDATED = "```sh\nkafka-topics.sh --zookeeper zk:2181 --list\n```\n";
 /** Its marks switch off the preparation that it needs, so `--update` adds markup. */
 const UNPREPARED =
   "```sh\nkafka-console-consumer.sh --bootstrap-server localhost:9092 --topic t --max-messages 2\n```\n" + prints("");
@@ -114,6 +112,7 @@ test("a chapter that is saved during --update or --fix is left as it was saved",
   for (const [chapter, option] of [
     [CHAPTER, "--update"],
     [UNPREPARED, "--update"],
+    [OUTDATED, "--fix"],
   ] as const)
     for (const code of [afterFirstRead, whileWriting(save)]) {
       const directory = directoryWith(chapter);
