@@ -65,7 +65,11 @@ export const sampleNamesOf = (check: JavaCheck | undefined): string[] =>
 /** Whether a listing has received records with the `auto.offset.reset` of a supplied name, which is not Kafka's default. */
 export function readsWithSupplied(name: "props" | "consumer", { check, received }: Outcome): boolean {
   if (!check?.customary.includes(name) || !received) return false;
-  return check.settings.every(({ key }) => key !== "auto.offset.reset");
+  // A share consumer has no such setting.
+  if (check.calls.some((call) => call.name === "KafkaShareConsumer")) return false;
+
+  const constants = check.calls.flatMap((call) => call.arguments.flatMap(({ strings }) => strings));
+  return !constants.includes("auto.offset.reset");
 }
 
 /** Whether steplog has supplied anything to the block itself, apart from the steps of its plan. */
