@@ -42,11 +42,15 @@ const RESULTS: Record<string, RegExp | number> = {
 };
 
 const MODELLED_TIME = "The time that sends take is modelled. It shows which setting is faster, not how fast Kafka is.";
-/** The other listings have none. The last two read the clock. */
+/** The other listings have none. These read the clock. */
 const NOTES: Record<string, string[]> = {
-  "process-first": ["None of the lab's facts applies to these knob values."],
   retries: [MODELLED_TIME],
   outage: [MODELLED_TIME],
+};
+
+/** `check` runs these, but has nothing to compare them with. */
+const NOT_CHECKED: Record<string, string[]> = {
+  "process-first": ["None of the lab's facts applies to these knob values."],
 };
 
 const listingsIn = (language: "en" | "zh"): Sample[] => samples(language).filter(({ kind }) => kind === "java");
@@ -77,9 +81,14 @@ for (const listing of listings)
   test(`${listing.page}: ${listing.lab}`, () => {
     const index = listings.filter(({ page }) => page === listing.page).indexOf(listing);
     const ofPage = blocks.filter(({ file, language }) => language === "java" && file.endsWith(`${listing.page}.md`));
-    const { status, notes, output, sent } = ofPage[index] ?? assert.fail();
+    const { status, reasons, notes, output, sent } = ofPage[index] ?? assert.fail();
     const ownNotes = NOTES[listing.lab ?? ""] ?? [];
-    assert.deepEqual([status, notes.filter((note) => !note.startsWith("It failed, as marked"))], ["passed", ownNotes]);
+    const ownReasons = NOT_CHECKED[listing.lab ?? ""];
+    assert.deepEqual([status, reasons], ownReasons ? ["skipped", ownReasons] : ["passed", []]);
+    assert.deepEqual(
+      notes.filter((note) => !note.startsWith("It failed, as marked")),
+      ownNotes,
+    );
     const printed = output.join("\n");
     const expected = RESULTS[listing.lab ?? ""];
     if (expected instanceof RegExp) assert.match(printed, expected);

@@ -3,7 +3,16 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 
 import { COMMITS, REBALANCES } from "./production/group-trials.ts";
-import { LESSONS, LISTINGS, SOLUTIONS, TRANSFER, allIn, atLeastOnce, once } from "./production/inventory.ts";
+import {
+  LESSONS,
+  LISTINGS,
+  SOLUTIONS,
+  TRANSFER,
+  WITH_REPEAT,
+  allIn,
+  atLeastOnce,
+  once,
+} from "./production/inventory.ts";
 import { isKafkaDefault, settingsIn, settingsInBook } from "./production/named-settings.ts";
 import { lessonPrograms, listing, listings, solutions } from "./production/programs.ts";
 import { NOT_RUN, RECOMMENDED, nameOf, recommended } from "./production/recommended.ts";
@@ -95,6 +104,13 @@ test("the rebalances end a loop that does not catch a refused commit", () => {
     }`;
   const scenario = REBALANCES.adapt(atLeastOnce("orders"), COOPERATIVE, loop) ?? assert.fail();
   assert.throws(() => assertPasses(scenario, loop, COOPERATIVE), /RebalanceInProgressException/);
+});
+
+test("processed-ids books a payment once that was sent twice", () => {
+  const scenario = LISTINGS["processed-ids"] as Scenario;
+  // With `crash` comes a backlog. Its copies would keep these keys, so the listing would discard them all.
+  const faults = scenario.faults.filter((fault) => fault !== "crash");
+  assertPasses({ ...scenario, records: WITH_REPEAT, faults }, listing("processed-ids"));
 });
 
 const completeConsumer = listing("first-poll");

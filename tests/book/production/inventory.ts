@@ -45,7 +45,7 @@ const RECORDS: Scenario["records"] = [
 const VALID = { values: RECORDS.map(([, , value]) => value) };
 const INVALID = { values: ["bad"] };
 const WITH_INVALID: Scenario["records"] = [[0, "d", "bad"], ...RECORDS];
-const WITH_REPEAT: Scenario["records"] = [...RECORDS, [1, "a", "10"]];
+export const WITH_REPEAT: Scenario["records"] = [...RECORDS, [1, "a", "10"]];
 
 /** A crash loses the records that a job has in memory, as the text says. */
 const job = (changes: Partial<Scenario>): Scenario => ({
@@ -55,8 +55,11 @@ const job = (changes: Partial<Scenario>): Scenario => ({
   ...changes,
 });
 
-/** The text says that these do not act on a failed send. */
-const IGNORES_RESULT = job({ faults: [...OF_REQUESTS, "outage"] });
+/** The text says that these do not act on a failed send, so they survive only an outage that ends before it expires. */
+const IGNORES_RESULT = job({
+  faults: [...OF_REQUESTS, "outage"],
+  requirements: [{ ...allIn({ values: ["tea"] }, { topic: "orders" }), without_faults: ["expiry"] }],
+});
 
 export const atLeastOnce = (input: string, changes: Partial<Scenario> = {}): Scenario => ({
   input,
@@ -163,7 +166,6 @@ export const LISTINGS: Inventory = {
   "process-first": atLeastOnce("payments", { setup: PROCESS, complete: inLoop }),
   "finished-offsets": atLeastOnce("payments"),
   "processed-ids": atLeastOnce("payments", {
-    records: WITH_REPEAT,
     tables: ["accounts"],
     setup: 'int balance() { return Integer.parseInt(db.rows("accounts").getOrDefault("shop", "0")); }',
     complete: inLoop,
