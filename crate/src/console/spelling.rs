@@ -152,9 +152,11 @@ fn is_unambiguous_prefix(flag: &str, known: &[String]) -> bool {
 }
 
 /// Renames the flag to the nearest known one. One edit is allowed for every four characters, and two in any case.
+/// A guess must not delete anything, so no flag becomes `--delete`.
 fn correct_misspelled_flag(flag: &str, arguments: &mut Arguments, known: &[String]) {
     let distance_max = (flag.len() / 4).max(2);
-    if let Some(nearest) = nearest_within(&format!("--{flag}"), known.iter().map(String::as_str), distance_max) {
+    let nearest = nearest_within(&format!("--{flag}"), known.iter().map(String::as_str), distance_max);
+    if let Some(nearest) = nearest.filter(|nearest| *nearest != "--delete") {
         arguments.rename(flag, nearest);
     }
 }
