@@ -116,19 +116,24 @@ test("a placeholder for the address stays", async () => {
 test("a listing gets the successor of a removed method and its import, and the diffs have the new line numbers", async () => {
   const listing = (imports: string, timeout: string): string =>
     fence(
-      `import org.apache.kafka.clients.consumer.Consumer;${imports}
+      `import java.util.*;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.common.serialization.StringSerializer;${imports}
 
-class Reader {
-    void read(Consumer<String, String> consumer) {
-        consumer.poll(${timeout});
+class Shop {
+    public static void main(String[] args) {
+        Map<String, Object> settings = Map.of("bootstrap.servers", "localhost:9092");
+        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer()).close(${timeout});
     }
 }`,
       "java",
     );
 
-  const { stdout, stderr, text } = await fix(listing("", "100") + fence(create(OLD)) + LIST, "--json");
-  expect(text).toBe(listing("\nimport java.time.Duration;", "Duration.ofMillis(100)") + fence(create(NEW)) + LIST);
-  expect(stderr).toContain(`a.md:12: fixed\n  - ${create(OLD)}\n  + ${create(NEW)}\n`);
+  const { stdout, stderr, text } = await fix(listing("", "1, TimeUnit.SECONDS") + fence(create(OLD)) + LIST, "--json");
+  const fixed = listing("\nimport java.time.Duration;", "Duration.ofMillis(TimeUnit.SECONDS.toMillis(1))");
+  expect(text).toBe(fixed + fence(create(NEW)) + LIST);
+  expect(stderr).toContain(`a.md:16: fixed\n  - ${create(OLD)}\n  + ${create(NEW)}\n`);
   expect(JSON.parse(stdout)).toMatchObject({ passed: 3, failed: 0 });
 });
 
@@ -160,16 +165,15 @@ test("no correction is written that would change what a block means", async () =
 
   const { stdout, stderr, text } = await fix(chapter);
   expect(text).toBe(chapter);
-  expect(stderr).toContain("would then receive nothing");
+  expect(stderr).toContain("could not be checked");
   expect(stdout).toContain("--include 'orders|refunds'");
   expect(stdout.match(/no longer waits for the partitions/g)).toHaveLength(2);
 });
 
 test("ZooKeeper's address becomes the one address that the chapter has for its brokers", async () => {
   const blocks = [
-    fence("kcat -b depot7:9092 -L"),
+    fence("kcat -b depot7:9092 -L") + fence('props.put("acks", "1");', "java"),
     fence('props.put("bootstrap.servers", "depot7:9092");', "java"),
-    fence("kafka-get-offsets.sh --bootstrap-server depot7:9092") + fence('props.put("acks", "1");', "java"),
   ];
   for (const block of blocks)
     expect((await fix(fence(create(OLD)) + block)).text).toBe(fence(create("--bootstrap-server depot7:9092")) + block);

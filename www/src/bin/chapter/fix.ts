@@ -155,16 +155,12 @@ class ChapterFix {
     const { block } = result;
     // No correction depends on the cluster, so an earlier missed step is no reason to leave a block outdated.
     const outcome = { ...outcomeOf(result), missedStep: undefined };
-    const { status, problems, repairs, caveats, hasOtherOutput } = verdictOf(block, outcome, this.#options.language);
+    const { problems, repairs, gaps, caveats, hasOtherOutput } = verdictOf(block, outcome, this.#options.language);
     if (problems.length > 0 || repairs.length > 0) return "failed";
 
-    const isChecked = (status === "passed" || hasOtherOutput) && !caveats.includes("partial");
-    if (!isChecked) return "notChecked";
-
-    // `poll(long)` used to wait for its partitions. So a listing may no longer mean the same if it gets no records, here
-    // or on a Kafka with default settings, or if a later listing needs those partitions.
-    if (block.language === "java" && caveats.includes("noData")) return "noData";
-    if (outcome.program?.reliesOnEarlyAssignment) return "noData";
+    // A listing without records may no longer mean the same, since `poll(long)` used to wait for its partitions.
+    const hasReadNothing = block.language === "java" && caveats.includes("noData");
+    if (gaps.length > 0 || hasReadNothing) return "notChecked";
     if (waitsForLaterListing(this.#labs.chapter, block)) return "needsPartitions";
 
     return hasOtherOutput && !this.#options.update ? "otherOutput" : undefined;

@@ -121,11 +121,14 @@ const en = {
   preparationRefused:
     "what the text assumes cannot be written here, because this is no plain fenced block of this file, or the file is not UTF-8. Give the block a <div data-step-setup hidden> yourself",
   fixed: "fixed",
-  addressGuessed: (address: string): string =>
-    `ZooKeeper's address does not tell where a broker is. If yours is not at ${address}, or the text has several clusters, edit the new addresses`,
   notFixed: {
     failed: "not fixed, because the block would still fail",
-    noData: "not fixed, because its consumer would then receive nothing",
+    notChecked: "not fixed, because the block could not be checked afterwards",
+    needsPartitions: "not fixed, because a later listing needs the partitions, for which its poll would no longer wait",
+    noAddress:
+      "not fixed, because the chapter does not say where a broker is. Replace --zookeeper with --bootstrap-server and a broker's address, in one block at least",
+    severalAddresses:
+      "not fixed, because the chapter has several addresses of brokers. Replace --zookeeper with --bootstrap-server and the right one",
     otherOutput: "not fixed, because its marked output would differ. Add --update to rewrite that too",
     encoding: "not fixed, because the file is not UTF-8",
     included: "not fixed, because it is included from another file. Edit that file",
@@ -265,11 +268,13 @@ const zh: ChapterMessages = {
   preparationRefused:
     "无法在这里写入正文假定的内容：它不是这个文件中的普通围栏代码块，或文件不是 UTF-8 编码。请自行为它添加 <div data-step-setup hidden>",
   fixed: "已修正",
-  addressGuessed: (address) =>
-    `从 ZooKeeper 的地址无法得知 broker 的地址。如果你的 broker 不在 ${address}，或正文中有多个集群，请修改新的地址`,
   notFixed: {
     failed: "没有修正：修正后这个代码块仍然会失败",
-    noData: "没有修正：修正后它的消费者收不到消息",
+    notChecked: "没有修正：修正后这个代码块无法检查",
+    needsPartitions: "没有修正：后面的代码块需要已分配的分区，而修正后的 poll 不再等待分区分配",
+    noAddress:
+      "没有修正：文章没有给出 broker 的地址。请至少在一个代码块中把 --zookeeper 换成 --bootstrap-server 和 broker 的地址",
+    severalAddresses: "没有修正：文章中有多个 broker 地址。请把 --zookeeper 换成 --bootstrap-server 和正确的地址",
     otherOutput: "没有修正：修正后的输出与标记的输出不同。加上 --update 可以一并改写",
     encoding: "没有修正：文件不是 UTF-8 编码",
     included: "没有修正：它引入自另一个文件。请修改那个文件",
