@@ -52,10 +52,9 @@ class Cluster:
 
     def close(self):
         """Stops the cluster, and raises AssertionError if an injected fault never happened. A sweep's keeps running."""
-        if unused := self._stop():
-            raise AssertionError(
-                "\n".join(f"steplog: The injected fault `{text}` never happened. Correct it, or cancel it." for text in unused)
-            )
+        advice = "Correct it, or cancel it."
+        if unused := [f"steplog: The injected fault `{text}` never happened. {advice}" for text in self._stop()]:
+            raise AssertionError("\n".join(unused))
 
     def _stop(self):
         """Stops the cluster, and returns the texts of the faults that never happened and were not cancelled."""

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
-import { isWindows } from "../support/platform.mjs";
+import { isLinux, isWindows } from "../support/platform.mjs";
 import { expect, test } from "./fixtures.ts";
 import { bin, newDirectory, start, steplog } from "./project.ts";
 
@@ -320,7 +320,8 @@ for (const [signal, status] of [
       "--",
       "sh",
       "-c",
-      '"$0" -e "$1" & wait',
+      // `timeout` begins another process group, which the sweep can find only on Linux.
+      `${isLinux ? "timeout 600" : ""} "$0" -e "$1" & wait`,
       process.execPath,
       script,
     );

@@ -35,7 +35,7 @@ export class Project {
   failsOnUnusedFault(command: string[], fault: string, binary = ""): void {
     const named = this.#run(command, 1, binary).matchAll(/The injected fault `(.*?)` never happened/g);
     // A runner may also print the helper's source, with its placeholder.
-    const faults = new Set(named.map(([, text]) => text).filter((text) => text?.includes("api=")));
+    const faults = new Set([...named].map(([, text]) => text).filter((text) => text?.includes("api=")));
     assert.deepEqual([...faults], [fault]);
     assert.ok(!existsSync(join(this.#cwd, "steplog-reports")));
   }
