@@ -114,7 +114,7 @@ abstract class Sample {
         consumer = newConsumer(Map.of("group.id", name));
         consumer.subscribe(List.of(name));
         for (var values : List.of(List.of("a", "b"), List.of("bad", "c"))) {
-            writeBatch(values);
+            writeBatch(name, values);
             try {
                 run();
             } catch (HandlerException expected) {
@@ -127,13 +127,13 @@ abstract class Sample {
 
     /** A consumer with default settings reads three records. Its deserializer throws for the second. */
     private void deserializeGoodAndBad() throws Exception {
-        createTopic(name);
-        writeBatch(List.of("1", "bad", LAST_NUMBER));
-        TopicPartition partition = new TopicPartition(name, 0);
+        // The sample subscribes to this topic itself.
+        TopicPartition partition = new TopicPartition("payments", 0);
+        createTopic(partition.topic());
+        writeBatch(partition.topic(), List.of("1", "bad", LAST_NUMBER));
         admin.alterConsumerGroupOffsets(name, Map.of(partition, new OffsetAndMetadata(0))).all().get();
         Deserializer<String> numbers = (topic, bytes) -> Integer.valueOf(new String(bytes)).toString();
         consumer = new KafkaConsumer<>(Map.of("bootstrap.servers", address, "group.id", name), numbers, numbers);
-        consumer.subscribe(List.of(name));
         run();
         System.out.println("committed " + committed(name).get(partition));
         consumer.close();
@@ -153,7 +153,7 @@ abstract class Sample {
     private void transform() throws Exception {
         createTopic(name);
         createTopic(name + ".out");
-        writeBatch(List.of("a", "b"));
+        writeBatch(name, List.of("a", "b"));
         consumer = newConsumer(Map.of("group.id", name));
         consumer.subscribe(List.of(name));
         producer = newProducer(Map.of("transactional.id", name));
@@ -182,9 +182,9 @@ abstract class Sample {
     }
 
     /** One batch, so that one poll returns all of it. */
-    private void writeBatch(List<String> values) {
+    private void writeBatch(String topic, List<String> values) {
         try (var writer = newProducer(Map.of("linger.ms", 60_000))) {
-            for (String value : values) writer.send(new ProducerRecord<>(name, value));
+            for (String value : values) writer.send(new ProducerRecord<>(topic, value));
         }
     }
 
