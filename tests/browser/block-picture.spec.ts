@@ -113,7 +113,8 @@ test("a stepped consumer gets sample records", async ({ host, page }) => {
 test("the lesson returns beside the text after a block, and marks the line of its crash", async ({ page }) => {
   await page.setViewportSize({ width: 1366, height: 650 });
   await page.goto("/book/en/delivery.html");
-  const block = await run(page, 1);
+  // The lab has no facts for this variant, so the block is not checked.
+  const block = await run(page, 1, "skipped");
   await expect(page.locator("step-stage .excerpt .crash")).toContainText("process");
   await page
     .getByText("Ledger books")
