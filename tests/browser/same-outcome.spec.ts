@@ -36,7 +36,7 @@ const stable = (text: string): string => text.replace(/\d+:\d+:\d+,|[\w-]{20,}|\
 async function watch(page: Page, block: Locator): Promise<void> {
   const clock = async (): Promise<number> =>
     Number(/[\d.]+(?= s)/.exec((await page.locator("step-stage time").allTextContents()).join())?.[0]);
-  await expect(block.locator(".result")).toHaveAttribute("data-status", /running|passed|failed/);
+  await expect(block.locator(".result")).toHaveAttribute("data-status", /running|passed|failed|skipped/);
   const end = (await block.getAttribute("as")) ? Infinity : (await clock()) + PATIENCE_S;
   const goesOn = async (): Promise<boolean> =>
     (await statusOf(block)) !== "running" || (await clock()) > end || (await block.getByText(FLOOD).count()) > 0;
@@ -49,7 +49,8 @@ async function expectSameOutcomes(
   reports: BlockReport[],
   afterRun?: (block: Locator, index: number) => Promise<void>,
 ): Promise<void> {
-  const expected = reports.filter(({ status }) => status !== "skipped");
+  // A block that is not checked may still have run, and then has a caveat.
+  const expected = reports.filter(({ status, caveats }) => status !== "skipped" || caveats.length > 0);
   await page.addInitScript(FAST_CLOCK);
   await page.goto(url);
   const runnable = page.locator("step-command:has(.result)");
@@ -67,14 +68,16 @@ async function expectSameOutcomes(
     if (await samples.isVisible()) await samples.click();
     await afterRun?.(block, index);
   }
-  for (const [index, { status, reasons, output, line }] of expected.entries()) {
+  for (const [index, { status, reasons, caveats, output, line }] of expected.entries()) {
     const block = runnable.nth(index);
     if (NEVER_ENDS.test(reasons.join())) {
       expect(await statusOf(block), `line ${line}`).toBe("running");
       continue;
     }
     if ((await statusOf(block)) === "running") await press(block);
-    await expect(block.locator(".result"), `line ${line}`).toHaveAttribute("data-status", status);
+    // The page judges each block alone, so it does not know whether another listing has used a class.
+    const inPage = caveats.includes("onlyCompiled") && status === "passed" ? "skipped" : status;
+    await expect(block.locator(".result"), `line ${line}`).toHaveAttribute("data-status", inPage);
     const shown = stable((await block.getByRole("log").locator("pre, tr").allTextContents()).join("\n"));
     for (const text of output.slice(-100)) expect(shown, `line ${line}`).toContain(stable(text));
   }

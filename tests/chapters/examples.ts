@@ -56,7 +56,7 @@ export const EXAMPLES: Example[] = [
   ...CONCURRENT,
   [
     '<div data-step-brokers="1,2,3"></div>\n\n' +
-      marked("optional", sh(tool("acls", "--list"), tool("topics", "--create --topic t --replica-assignment 2:1"))) +
+      marked("optional", sh("tail server.log", tool("topics", "--create --topic t --replica-assignment 2:1"))) +
       prints("Created topic t.") +
       marked("waits", sh("docker kill kafka-2")) +
       marked("samples", sh(tool("console-consumer", "--topic t --max-messages 1"))) +

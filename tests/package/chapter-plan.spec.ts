@@ -81,7 +81,6 @@ test("the cluster has what the text assumes", () =>
     [sh(`echo box-{1..3} | ${tool("console-producer", "--topic t")}`, CONSUME), /^box-1 box-2 box-3$/m],
     [sh(`desk:kafka ann$ ${tool("console-producer", "--topic t")}`, "a", "desk:kafka ann$ echo done"), /done/],
     [CREATE.replace("kafka", "~]# kafka"), /Created topic t/],
-    [CREATE.replace("kafka", `${ACLS}\nkafka`), /^Created topic t.$/],
   ]));
 
 test("a producer without input gets the lines of the next code block, or else samples", () => {

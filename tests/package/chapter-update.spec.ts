@@ -262,7 +262,7 @@ test("an update keeps the author's output where the text alone does not determin
     python: create + fence("python", 'for n in "abc": producer.produce("u", n)') + offsets,
     "a listing that cannot run":
       create + java('Orders.load().forEach(order -> kafkaTemplate.send("u", order));') + offsets,
-    "a later program": produce("a") + sh(CONSUME) + prints("a\nb") + sh("java -jar shop.jar"),
+    "a later program": CREATE + produce("a") + sh(CONSUME) + prints("a\nb") + sh("java -jar shop.jar"),
   };
   const folder = new Folder(chapters);
   const { status, stderr } = await folder.run("--update");

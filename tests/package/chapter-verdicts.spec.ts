@@ -98,6 +98,7 @@ test("a run without evidence is not checked", () =>
     [CREATE + sh(tool("acls", "--list"), LIST), /no authorizer/],
     [produce("a") + sh(tool("console-consumer", "--topic t --timeout-ms 9000")), /received no record/],
     [java("class Order { ProducerRecord<String, String> record; }"), /nothing has run its code/],
+    [java(`if (isUrgent) ${SEND}`), /`isUrgent`/],
     [
       produce("a") +
         java('consumer.subscribe(List.of("t"));\nSystem.out.println(consumer.poll(Duration.ofSeconds(1)).count());'),
@@ -124,7 +125,6 @@ test("neither a limit of steplog's nor sample records excuse a failure", () =>
 ${POLL} counts.put(record.key(), counts.get(record.key()) + 1);`),
       /NullPointerException/,
     ],
-    [java(`if (isUrgent) producer.sned(new ProducerRecord<>("t", "v"));`), /sned/],
   ]));
 
 test("a pass that rests on what steplog has supplied is counted apart", async () => {

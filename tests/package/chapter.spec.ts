@@ -46,7 +46,7 @@ test("check passes the right chapters of a folder, and says why each other one f
 test("check names the line of an error and of what it skips, and refuses markup without an effect", async () => {
   const nested = `---\ntitle: a\n---\n\n- a\n\n  > b\n  >\n${java("\nproducer.send(1);").replace(/^/gm, "  > ")}\n\n`;
   for (const [text, status, message] of [
-    [(nested + fence("python", "1")).replaceAll("\n", "\r\n"), 1, /^a.md:11: FAILED.*^a.md:16: skipped/ms],
+    [(nested + sh(tool("acls", "--list"))).replaceAll("\n", "\r\n"), 1, /^a.md:11: FAILED.*^a.md:16: not checked/ms],
     [fence("python", "1"), 2, /no block can run/],
     [`<step-lab experiment="acks-9"></step-lab>\n\n${CREATE}`, 2, /a.md:1: there is no experiment/],
     [inLab(SEND).replaceAll("command", "comand"), 2, /a.md:3: unknown element/],
@@ -71,8 +71,8 @@ test("check names the line of an error and of what it skips, and refuses markup 
       sh(tool("console-consumer", "--topic __consumer_offsets")) +
         java("class Topic {}") +
         sh(tool("producer-perf-test", "--topic u --num-records 1000000 --record-size 1 --throughput 1")),
-      0,
-      /3 passed .*1 on no data, 1 reduced, 1 only compiled/,
+      2,
+      /received no record.*nothing has run its code.*with fewer records.*0 of 3 Kafka blocks checked/s,
     ],
   ] as const) {
     const result = await steplog(project({ "a.md": text }), "check", "a.md");

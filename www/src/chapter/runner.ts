@@ -298,7 +298,8 @@ export class Runner<L extends Lab> {
     const planned = (await clusterPlan.missedSteps()).find({ first: isNew ? dueBlocks[0] : undefined, last: block });
     const missedStep = planned ?? earlierJobs.map(({ outcome }) => missedStepOf(outcome)).find(Boolean);
 
-    const hasRunSteps = Boolean(this.#stepsRun.get(cluster)?.size);
+    const stepsRun = [...(this.#stepsRun.get(cluster)?.keys() ?? [])];
+    const hasRunSteps = stepsRun.some(({ isForSkippedBlock }) => !isForSkippedBlock);
     const followsSupply = earlierJobs.some((job) => hasOwnSupply(job.block, job.outcome));
     return { missedStep, isSupplied: hasRunSteps || followsSupply || (await clusterPlan.isGuessed(block)) };
   }

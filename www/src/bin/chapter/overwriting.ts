@@ -56,7 +56,10 @@ export async function overwriteRefusals(
 ): Promise<Map<Block, Refusal>> {
   const hasGuesses = overwriting.some(({ block }) => hasSuppliedMarkup(block));
   const withoutGuesses = hasGuesses ? await runWithoutGuesses(labs, options) : judged;
-  const unaided = withoutGuesses.filter(({ verdict }) => !verdict.isSupplied);
+  // A block that fails without the guesses needs them, and so do the blocks after it.
+  const firstFailure = withoutGuesses.findIndex(({ verdict }) => verdict.problems.length > 0);
+  const beforeFailure = firstFailure < 0 ? withoutGuesses : withoutGuesses.slice(0, firstFailure);
+  const unaided = beforeFailure.filter(({ verdict }) => !verdict.isSupplied);
 
   const refusals = new Map<Block, Refusal>();
   for (const result of overwriting) {

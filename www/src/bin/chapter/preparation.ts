@@ -133,8 +133,8 @@ export function preparationMarkup(chapter: Chapter, unprepared: JudgedBlock[], t
   const [brokers = [1]] = pairs.map(({ after }) => after.prepared?.brokers).filter(Boolean);
   if (brokers.join() === "1" && additions.size === 0) return [];
 
-  additionAt(firstLineOf(first.before.block, chapter)).before.unshift(
-    ...linesFor(brokersMarkup(brokers, { [SUPPLIED]: "" })),
-  );
+  const isGuess = pairs.some(({ after }) => after.verdict.isSupplied);
+  const list = brokersMarkup(brokers, { [SUPPLIED]: isGuess ? "" : undefined });
+  additionAt(firstLineOf(first.before.block, chapter)).before.unshift(...linesFor(list));
   return [...additions.values()];
 }

@@ -100,10 +100,6 @@ export function listingLimit(check: JavaCheck): Message | undefined {
   // correct that use, the later errors are still examined below.
   if (causes[0] === "removed" && !first.correction) return undefined;
 
-  // A typo, for which the compiler has a correction, is a mistake even in an excerpt that lacks some of its code.
-  const hasTypo = errors.some(({ correction }, index) => causes[index] === "mistake" && correction);
-  if (hasTypo && causes.includes("omitted") && !causes.includes("unsupported")) return undefined;
-
   const limited = errors.find((_, index) => causes[index] === "unsupported" || causes[index] === "omitted");
   if (limited) return limited.message;
 

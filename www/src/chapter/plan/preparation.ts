@@ -204,11 +204,13 @@ class Builder {
     if (!first) return;
 
     // The broker creates a topic with one partition for its first producer, which a text may be about to show.
-    // The step is only for a reader who has skipped that block.
     const partitions = Math.max(...uses.map((use) => use.partitions));
     if (partitions === 1 && isWrite(first)) {
       const dependents = uses.filter(({ kind, block }) => kind !== "write" && block > first.block);
-      return this.#addBefore(dependents, createTopic({ topic, partitions }));
+      return this.#addBefore(dependents, {
+        ...createTopic({ topic, partitions }),
+        isForSkippedBlock: !first.isRefused,
+      });
     }
     if (this.#partitions + partitions > PARTITIONS_MAX) return;
 
@@ -229,7 +231,7 @@ class Builder {
     // A refused command fails, and offers today's. The other blocks do not depend on the reader's running that.
     // Nor does a group depend on the reader's having run the block that creates its topic.
     const needTopic = uses.filter((use) => isInOtherBlock(use) && (creation.isRefused || use.kind === "read"));
-    this.#addBefore(needTopic, createTopic(creation));
+    this.#addBefore(needTopic, { ...createTopic(creation), isForSkippedBlock: !creation.isRefused });
 
     const readers = usesWithoutRecords(uses).filter(isInOtherBlock);
     if (readers.length === 0) return;

@@ -9,8 +9,8 @@ import type { TopicUse } from "./uses.js";
 export interface Step {
   command: string;
   repeats?: boolean;
-  /** Whether it makes up records or offsets, which a text's own output cannot show. */
-  inventsData?: boolean;
+  /** Whether it has an effect only if the reader has skipped an earlier block. It then supplies nothing to the text. */
+  isForSkippedBlock?: boolean;
 }
 
 /** Lasts longer than `broker.session.timeout.ms`, after which the partitions of a lost broker get new leaders. */
@@ -37,14 +37,14 @@ export function writeSamples(topic: string, partitions: number, wanted: number):
   let options = `--topic ${topic} --reader-property parse.key=true --reader-property key.separator=:`;
   if (partitions > 1)
     options += " --command-property partitioner.class=org.apache.kafka.clients.producer.RoundRobinPartitioner";
-  return { command: `${lines} | ${tool("console-producer", options)}`, inventsData: true };
+  return { command: `${lines} | ${tool("console-producer", options)}` };
 }
 
 /** Creates a group that has read the first record of each partition. Both its lag and a reset then show something. */
 export function createGroup(group: string, topics: string[]): Step {
   const topicOptions = topics.map((topic) => `--topic ${topic}`).join(" ");
   const options = `--group ${shellQuoted(group)} ${topicOptions} --reset-offsets --to-offset 1 --execute`;
-  return { command: tool("consumer-groups", options), inventsData: true };
+  return { command: tool("consumer-groups", options) };
 }
 
 /** The group does not exist if the reader has skipped the earlier listings. */
