@@ -52,7 +52,7 @@ function calls(block: string): string {
     cwd: directory,
     env,
     encoding: "utf8",
-    input: "",
+    stdio: ["ignore", "pipe", "pipe"],
   }).trimEnd();
 }
 
