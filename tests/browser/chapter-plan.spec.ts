@@ -34,6 +34,14 @@ test("a Run shows what was prepared and left out, and Run for real has the same"
   await expect(page.locator("step-real-steps")).not.toContainText("kafka-acls");
 });
 
+test("a block after a step that was left out runs, names that step, and does not pass", async ({ host, page }) => {
+  await host.open(chapter("java -jar shop.jar", tool("topics", "--create --topic t")));
+  await button(page, "Run").click();
+  await expect(page.getByRole("log")).toContainText("Created topic t.");
+  await expect(page.getByText("The cluster may differ from the text's")).toContainText("java -jar shop.jar");
+  await expect(page.locator(".result")).toHaveAttribute("data-status", "skipped");
+});
+
 test("an outdated producer runs with one click, and offers sample lines", async ({ host, page }) => {
   const outdated = "kafka-console-producer.sh --broker-list localhost:9092 --topic t";
   await host.open(chapter(outdated, tool("get-offsets", "--topic t")));

@@ -19,6 +19,21 @@ interface Released {
   servers: { arguments: string; stdout: string; input?: [string, string][] }[];
 }
 
+/** The command lines whose released result was a pass without evidence. CHANGELOG.md has each change. */
+const CORRECTED: Record<string, Partial<Released["commands"][number]>> = {
+  // The run is stopped before its facts can be checked.
+  "run acks-and-failover --until 1ms --json": { exit: 1 },
+  // The third block has a Kafka command that is left out, and no listing uses the class of the fourth.
+  "check plain.md --json": {
+    json: {
+      failed: 0,
+      partial: 1,
+      onlyCompiled: 1,
+      blocks: ["passed", "passed", "skipped", "skipped", "passed", "skipped"].map((status) => ({ status })),
+    },
+  },
+};
+
 const words = (line: string): string[] => line.match(/'.*?'|\S+/g)?.map((word) => word.replaceAll("'", "")) ?? [];
 
 function copyOf(fixtures: string): string {
@@ -49,11 +64,10 @@ for (const release of RELEASES) {
       const { stdout } = await steplog(directory, command, "--help");
       expect(stdout.match(/--[\w-]+/g), command).toEqual(expect.arrayContaining(flags));
     }
-    for (const { arguments: line, exit, fields, files = [], json } of released.commands) {
+    for (const command of released.commands) {
+      const { arguments: line, exit, fields, files = [], json } = { ...command, ...CORRECTED[command.arguments] };
       const { status, stdout, stderr } = await steplog(directory, ...words(line));
-      // This run is incomplete, and so no longer exits with 0. CHANGELOG.md has the change.
-      const isStoppedBeforeItsFacts = line === "run acks-and-failover --until 1ms --json";
-      expect(status, `${line}\n${stderr}`).toBe(isStoppedBeforeItsFacts ? 1 : exit);
+      expect(status, `${line}\n${stderr}`).toBe(exit);
       if (fields.length > 0) expect(jsonFields(JSON.parse(stdout)), line).toEqual(expect.arrayContaining(fields));
       if (json) expect(JSON.parse(stdout), line).toMatchObject(json);
       for (const file of files) expect(existsSync(join(directory, file)), `${line}: ${file}`).toBe(true);
