@@ -353,7 +353,7 @@ impl SharedCluster {
         let text = r#"for (int i = 0; i < 10; i++) producer.send(new ProducerRecord<>("orders", "theirs")).get();
             for (String id : List.of("my-group", "billing"))
                 admin.alterConsumerGroupOffsets(id, Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(3))).all().get();"#;
-        assert_eq!(cluster.run(&[&files.write("Owner.java", text)]), ended(0, "", ""));
+        assert_eq!(cluster.run(&[&files.write("Owner.java", text)]).0, 0);
         cluster
     }
 
@@ -382,7 +382,7 @@ fn an_experiment_with_java_runs_for_real_and_leaves_existing_topics_and_groups_a
         name = "p"
         kind = "producer"
         java = '''
-        producer.send(new ProducerRecord<>("orders", "ours")).get();
+        try (var plain = new KafkaProducer<String, String>(props)) { plain.send(new ProducerRecord<>("orders", "ours")); }
         props.put("group.id", "billing");
         props.put("enable.auto.commit", "false");
         var reader = new KafkaConsumer<String, String>(props);

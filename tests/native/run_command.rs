@@ -49,6 +49,7 @@ fn the_json_report_has_exactly_the_documented_keys() {
             "seed",
             "place",
             "ok",
+            "verdict",
             "trace_hash",
             "elapsed_virtual_ms",
             "facts",

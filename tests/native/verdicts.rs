@@ -98,14 +98,14 @@ fn simulate_finds_a_lost_transaction_in_any_file_and_names_what_it_cannot_check(
     let text = |version: i16| {
         format!(
             "cluster.features = {{ 'transaction.version' = {version} }}
-            topic = [{{ name = 'orders' }}]
+            topic = [{{ name = 'orders' }}, {{ name = 'bills' }}]
             fault = [{{ kind = 'frame', client = 'P', node = 1, api = 'EndTxn', action = 'hold', for = '2 s' }}]
             [[client]]
             name = 'P'
             kind = 'producer'
             config = {{ 'transactional.id' = 'p', 'request.timeout.ms' = 1000 }}
             program = '''\ninit_transactions\nbegin_transaction\nawait send(orders, a)\nabort_transaction\n\
-            begin_transaction\nawait send(orders, b)\nwait 2 s\nawait send(orders, c)\ncommit_transaction'''"
+            begin_transaction\nawait send(orders, b)\nwait 2 s\nawait send(bills, c)\ncommit_transaction'''"
         )
     };
     assert_exit("simulate --seeds 1", &text(1), 1, "lost write: P committed offset 2, which cannot be read");

@@ -15,7 +15,7 @@ use crate::sim::{LinkSpec, ProcessSpec, WorldSetup};
 /// A cluster that is watched may run for hours. Small segments let compaction remove the old offset commits.
 const LIVE_OFFSETS_SEGMENT_BYTES: u32 = 2 << 20;
 
-/// The data of all brokers must fit into WebAssembly's 4 GiB, beside the engine and the replication that is in progress.
+/// The data of all brokers must fit into WebAssembly's 4 GiB, beside the engine and replication in progress.
 /// Up to three brokers each keep the default of `steplog.memory.max.bytes`, which is 1 GiB.
 const CLUSTER_MEMORY_BYTES: u32 = 3 << 30;
 

@@ -121,8 +121,8 @@ impl MetadataRecord {
         Some(self)
     }
 
-    /// The level that introduced the record's type. Only the types that a controller writes unasked are listed. A user's
-    /// SCRAM credentials are refused instead, and never dropped.
+    /// The level that introduced the record's type. Only the types that a controller writes unasked are listed. A
+    /// user's SCRAM credentials are refused instead, and never dropped.
     fn first_metadata_version(&self) -> MetadataVersion {
         match self {
             MetadataRecord::BeginTransaction(_)

@@ -1,6 +1,6 @@
 //! Checks a metadata directory at startup, before anything is written to it. Apache Kafka may have set the cluster up
-//! with ACLs, with a feature level that Kafka 4.3.0 does not have, or with a dynamic quorum whose voters differ from the
-//! configured ones. steplog supports none of these, and refuses to start.
+//! with ACLs, with a feature level that Kafka 4.3.0 does not have, or with a dynamic quorum whose voters differ from
+//! the configured ones. steplog supports none of these, and refuses to start.
 
 use bytes::Bytes;
 

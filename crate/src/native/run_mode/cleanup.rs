@@ -1,4 +1,4 @@
-//! Deletes the topics that a run has created on an external cluster. Their random suffix proves that they are the run's.
+//! Deletes the topics that a run has created on an external cluster. Their random suffix proves whose they are.
 
 use crate::message::{Argument, Message, message};
 use crate::native::client::with_admin;

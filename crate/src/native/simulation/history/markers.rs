@@ -7,12 +7,11 @@ use crate::ordered::{BTreeMap, BTreeSet};
 use crate::record::{Batches, ControlRecordType};
 use crate::server::Server;
 
-/// The offsets in the server's replica that an ABORT marker hides from read_committed consumers.
-pub(super) fn aborted_offsets(server: &Server<MemoryDisk>, partition: &TopicPartition) -> BTreeSet<i64> {
-    let TopicPartition { topic, partition } = partition;
+/// The offsets that an ABORT marker hides from read_committed consumers, if the server leads the partition.
+pub(super) fn aborted_offsets(server: &Server<MemoryDisk>, partition: &TopicPartition) -> Option<BTreeSet<i64>> {
+    let log = &server.led_partition(&partition.topic, partition.partition)?.log;
     let disk = server.disk();
-    let log_dirs = server.config().log_dirs.iter();
-    let files = log_dirs.flat_map(|dir| disk.lengths_in(&format!("{dir}/{topic}-{partition}"), LOG_SUFFIX));
+    let files = disk.lengths_in(log.directory(), LOG_SUFFIX).into_iter();
     let batches = files.flat_map(|(path, len)| Batches::new(disk.peek(path, 0, len)).flatten());
 
     // The offsets of each producer's open transaction, by its producer id.
@@ -32,5 +31,5 @@ pub(super) fn aborted_offsets(server: &Server<MemoryDisk>, partition: &TopicPart
             aborted.extend(ended);
         }
     }
-    aborted
+    Some(aborted)
 }

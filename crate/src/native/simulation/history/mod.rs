@@ -192,7 +192,7 @@ impl History {
             .into_iter()
             .filter_map(|partition| {
                 let leader = server(logs.latest_leader(partition)?, lab)?;
-                Some((partition, markers::aborted_offsets(leader, partition)))
+                Some((partition, markers::aborted_offsets(leader, partition)?))
             });
         found.extend(
             self.checkers
