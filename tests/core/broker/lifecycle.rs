@@ -327,7 +327,7 @@ fn every_listed_behaviour_difference_is_demonstrated() {
         .map(|entry| entry["case"].as_str().expect("a case"))
         .collect();
     type Shown = (&'static str, fn() -> bool);
-    let shown: [Shown; 17] = [
+    let shown: [Shown; 18] = [
         ("a restarted single node does not wait for its previous session to expire", || {
             let next = Shell::start_on(config(&[]), Shell::start(config(&[])).kill(), 2);
             next.listening && next.now.0 == 0
@@ -363,6 +363,14 @@ fn every_listed_behaviour_difference_is_demonstrated() {
                     "share.version",
                     "transaction.version",
                 ]
+        }),
+        ("kraft.version is supported only at level 0", || {
+            let client_software_name = "test".to_string();
+            let client_software_version = "1".to_string();
+            let request = ApiVersionsRequest { client_software_name, client_software_version, ..Default::default() };
+            let response: ApiVersionsResponse = Shell::start(config(&[])).request(4, &request);
+            let mut supported = response.supported_features.iter();
+            supported.any(|feature| feature.name == "kraft.version" && feature.max_version == 0)
         }),
         ("other directories in log.dirs are left alone", || {
             let mine = ["to-delete/a", "photos-2024/a"];
@@ -439,7 +447,7 @@ fn every_listed_behaviour_difference_is_demonstrated() {
             [(2, "delete", 1), (2, "compact", 5), (1, "delete", 5)]
                 .into_iter()
                 .all(|(replicas, policy, log_end)| {
-                    let mut shell = Shell::start(config(&[]));
+                    let mut shell = Shell::start(config(&[("min.insync.replicas", "2")]));
                     shell.register_broker(2, 25093);
                     let assignment =
                         CreatableReplicaAssignment { broker_ids: (1..=replicas).collect(), ..Default::default() };
@@ -456,6 +464,8 @@ fn every_listed_behaviour_difference_is_demonstrated() {
                     );
                     let conn = shell.connect();
                     shell.send(conn, produce(1));
+                    // The second broker is fenced, and stays an eligible leader.
+                    shell.wait(Duration::from_ms(12_000));
                     let mut disk = shell.kill();
                     disk.open_or_create("orders-0/00000000000000000005.log")
                         .expect("created");

@@ -16,7 +16,9 @@ use steplog::wire::messages::administration::update_features::{
 };
 use steplog::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
 use steplog::wire::messages::broker_lifecycle::{BrokerRegistrationRequest, BrokerRegistrationResponse, Feature};
-use steplog::wire::messages::create_topics::{CreatableTopic, CreateTopicsRequest, CreateTopicsResponse};
+use steplog::wire::messages::create_topics::{
+    CreatableReplicaAssignment, CreatableTopic, CreateTopicsRequest, CreateTopicsResponse,
+};
 use steplog::wire::messages::metadata::{MetadataRequest, MetadataResponse};
 use steplog::wire::messages::metadata_records::FeatureLevelRecord;
 use steplog::wire::{ErrorCode, Uuid, record_type};
@@ -42,8 +44,20 @@ fn start_at(level: i16) -> Shell {
     Shell::start(formatted_with(&[(METADATA_VERSION, level)]))
 }
 
-fn create_topic(shell: &mut Shell, replication_factor: i16) {
-    let topic = CreatableTopic { name: "orders".into(), num_partitions: 2, replication_factor, ..Default::default() };
+/// Creates two partitions, each with these replicas.
+fn create_topic(shell: &mut Shell, replicas: &[i32]) {
+    let assignments = (0..2).map(|partition_index| CreatableReplicaAssignment {
+        partition_index,
+        broker_ids: replicas.to_vec(),
+        ..Default::default()
+    });
+    let topic = CreatableTopic {
+        name: "orders".into(),
+        num_partitions: -1,
+        replication_factor: -1,
+        assignments: assignments.collect(),
+        ..Default::default()
+    };
     let response: CreateTopicsResponse =
         shell.request(7, &CreateTopicsRequest { topics: vec![topic], ..Default::default() });
     assert_eq!(response.topics[0].error_code, 0, "{response:?}");
@@ -124,7 +138,7 @@ fn the_log_and_the_snapshots_have_the_record_versions_of_their_level() {
         // The second broker sends no heartbeats, so it is fenced and its partitions change.
         let mut shell = start_at(level);
         shell.register_broker(2, 25093);
-        create_topic(&mut shell, 2);
+        create_topic(&mut shell, &[1, 2]);
         shell.wait(Duration::from_ms(12_000));
         let mut shell = Shell::start_on(formatted_with(&[]), shell.kill(), 2);
         shell.wait(Duration::from_ms(1000));
@@ -163,7 +177,7 @@ fn a_downgrade_stops_at_every_level_that_changed_the_format() {
 #[test]
 fn eligible_leader_replicas_need_their_level_and_can_come_with_it() {
     let mut shell = start_at(14);
-    create_topic(&mut shell, 1);
+    create_topic(&mut shell, &[1]);
     let refusal = update(&mut shell, &[(ELR, 1)], UPGRADE).unwrap();
     assert!(refusal.ends_with("because it depends on metadata.version level 23"), "{refusal}");
 
