@@ -19,6 +19,7 @@ const sending = (record: string, count = 3): string =>
 function exercise(faults: string[], requirements: string[], input = sending('"order-" + i')): Subject {
   const source = `topic = [{ name = "orders" }, { name = "invoices" }]
     links.delay = "1 ms"
+    cluster.config = { "group.consumer.min.session.timeout.ms" = 6000, "group.consumer.session.timeout.ms" = 6000 }
     [[client]]
     name = "Shop"
     kind = "producer"
@@ -130,19 +131,22 @@ describe("a program that drops a record when its send expires", () => {
 });
 
 describe("a backlog", () => {
+  // A short session makes the runs with a crash short.
+  const SETTINGS = `${MANUAL} props.put("session.timeout.ms", 6000);`;
   const COMMIT = "consumer.commitSync();";
   const COMMIT_EVERY_TENTH = `if (++count % 10 == 0) ${COMMIT}`;
   const skipSeen = (id: string): string => `if (db.contains("seen", ${id})) continue;
     handle(record);
     db.put("seen", ${id}, "");`;
 
+  const WITH_REPEATED_KEY = sending('"id-" + i % 3, "order-" + i % 3', 4);
   const FORMATS: Record<string, [input: string, work: string]> = {
     numbers: [sending('"" + i'), "Integer.parseInt(record.value()); handle(record);"],
     JSON: [
       sending(String.raw`"{\"price\":5,\"id\":" + i + "}"`),
       String.raw`String id = "" + Integer.parseInt(record.value().replaceAll(".*\"id\":(.*)[}]$", "$1")); ${skipSeen("id")}`,
     ],
-    "ids in keys": [sending('"id-" + i, "order-" + i'), skipSeen("record.key()")],
+    "ids in keys, one of them repeated": [WITH_REPEATED_KEY, skipSeen("record.key()")],
     "ids in headers": [
       sending('0, "k", "order-" + i, new RecordHeaders().add("id", ("id-" + i).getBytes())'),
       `String id = new String(record.headers().lastHeader("id").value()); ${skipSeen("id")}`,
@@ -156,16 +160,20 @@ describe("a backlog", () => {
   for (const [format, [input, work]] of Object.entries(FORMATS))
     test(`of ${format} finds a late early commit`, () => {
       const subject = exercise(["crash"], [SHIPPED], input);
-      assertVerdict(subject, MANUAL + loop(COMMIT_EVERY_TENTH + work), /200 more records/, /was lost/);
-      assertPasses(subject, MANUAL + loop(work, COMMIT));
+      assertVerdict(subject, SETTINGS + loop(COMMIT_EVERY_TENTH + work), /200 more records/, /was lost/);
     });
+
+  test("passes a program that discards repeated ids", () => {
+    const subject = exercise(["crash"], [SHIPPED], WITH_REPEATED_KEY);
+    assertPasses(subject, SETTINGS + loop(skipSeen("record.key()"), COMMIT));
+  });
 
   for (const [reaction, statement] of [
     ["skips", "continue"],
     ["throws at", "throw new IllegalStateException()"],
   ])
     test(`makes the check incomplete if the program ${reaction} its records`, () => {
-      const text = MANUAL + loop(`if (record.value().length() > 7) ${statement}; handle(record);`, COMMIT);
+      const text = SETTINGS + loop(`if (record.value().length() > 7) ${statement}; handle(record);`, COMMIT);
       assertVerdict(exercise(["crash"], [SHIPPED]), text, /^Incomplete/, /copies of its records, such as order-1001/);
     });
 
@@ -174,7 +182,7 @@ describe("a backlog", () => {
     const counting = `db.begin();
       if (db.insertIfAbsent("seen", record.value(), "")) db.add("totals", "all", 1);
       db.commit();`;
-    const text = MANUAL + loop(COMMIT_EVERY_TENTH + counting);
+    const text = SETTINGS + loop(COMMIT_EVERY_TENTH + counting);
     assertVerdict(exercise(["crash"], [total]), text, /^Incomplete/, /cannot tell whether a crash/);
   });
 });

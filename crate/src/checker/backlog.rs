@@ -68,8 +68,8 @@ impl Backlog {
     }
 }
 
-/// Copies records. A key or a header is numbered only if it identifies its record, so that a program which discards
-/// duplicates still works on the copies.
+/// Copies records. A key or a header is numbered if it may be an id, so that a program which discards duplicates still
+/// works on the copies. A data set can repeat a record on purpose, so an id need only vary as much as the values do.
 struct Copier<'a> {
     values: Numbering,
     keys: Option<Numbering>,
@@ -79,10 +79,12 @@ struct Copier<'a> {
 
 impl<'a> Copier<'a> {
     fn new(originals: &'a [Stored]) -> Copier<'a> {
-        let values = Numbering::new(&Vec::from_iter(originals.iter().filter_map(|stored| stored.value.as_deref())));
+        let all_values = Vec::from_iter(originals.iter().filter_map(|stored| stored.value.as_deref()));
+        let values = Numbering::new(&all_values);
+        let distinct_values = BTreeSet::from_iter(&all_values).len();
         let if_identifying = |fields: Vec<&[u8]>| {
-            let are_distinct = BTreeSet::from_iter(&fields).len() == originals.len();
-            are_distinct.then(|| values.for_others(&fields))
+            let may_be_ids = BTreeSet::from_iter(&fields).len() >= distinct_values;
+            may_be_ids.then(|| values.for_others(&fields))
         };
 
         let all_headers = || originals.iter().flat_map(|stored| &stored.headers);
