@@ -173,7 +173,10 @@ printTable(
   chosen.filter((name) => !TOOLS.has(name)),
   table,
 );
-printTable(chosen.filter((name) => TOOLS.has(name)), tools);
+printTable(
+  chosen.filter((name) => TOOLS.has(name)),
+  tools,
+);
 if (passed > 0) console.log("–: this version of the client has no such call; empty: the client offers none\n");
 
 for (const suite of Object.keys(SUITES))

@@ -10,16 +10,20 @@ const SECONDS = 60;
 export const REFERENCE_VERSION = "4.3.0";
 export const TOOL_VERSIONS = ["4.4.0", REFERENCE_VERSION];
 
-/** Makes tests/oracle/kafka use this version's jars, which it downloads once into a directory of their own. */
-const jarsOf = (version) =>
-  version === REFERENCE_VERSION
-    ? { ORACLE_HOME: oracleHome() }
-    : { ORACLE_HOME: join(oracleHome(), version), MAVEN_ARGS: `-Dkafka.version=${version}` };
+const KAFKA = join(root, "tests/oracle/kafka");
+
+const environment = (version) => ({
+  ...process.env,
+  ORACLE_VERSION: version,
+  ORACLE_HOME: oracleHome(),
+  ORACLE_PORT: "0",
+  ORACLE_LOG: "ERROR",
+});
 
 /** Runs a tool to its end: `{ status, stdout, stderr }`. */
 export function runTool(name, args, input, version = REFERENCE_VERSION) {
-  return spawnSync(join(root, "tests/oracle/kafka"), ["tool", name, ...args], {
-    env: { ...process.env, ...jarsOf(version), ORACLE_PORT: "0", ORACLE_LOG: "ERROR" },
+  return spawnSync(KAFKA, ["tool", name, ...args], {
+    env: environment(version),
     input,
     encoding: "utf8",
     maxBuffer: 1 << 28,
@@ -38,7 +42,7 @@ function outputOf(name, args, input, version) {
 /** Each tool with what its output must match. */
 export function* toolRows(bootstrap, directory, version) {
   // The download must not count towards a tool's timeout.
-  execFileSync(join(root, "tests/oracle/kafka"), ["cp"], { env: { ...process.env, ...jarsOf(version) } });
+  execFileSync(KAFKA, ["cp"], { env: environment(version) });
   const tool = (name, args, input) => outputOf(name, args, input, version);
   const at = ["--bootstrap-server", bootstrap];
   const row = (what, wanted, run) => {
