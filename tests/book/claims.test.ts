@@ -78,7 +78,7 @@ function uncleanElection(scenario: Scenario, isRestarted: boolean): Scenario {
 }
 
 const LESSON = "database-writes App offsets";
-const [, lesson] = lessonPrograms().find(([name]) => name === LESSON) ?? assert.fail();
+const [, lesson] = [...lessonPrograms()].find(([name]) => name === LESSON) ?? assert.fail();
 
 const STORING_OFFSETS = [
   ["stored-offsets", LISTINGS["stored-offsets"] as Scenario, listing("stored-offsets")],

@@ -53,14 +53,20 @@ function compile(name: string, source: string): Uint8Array {
   return compileCatalog({ experiments, files: [[name, name, stringify(file)]] }).at(-1)?.bytes ?? assert.fail(name);
 }
 
-function run(bytes: Uint8Array, knobs: Knobs) {
+/** A cure may keep a fault from beginning, which is otherwise a failure of the run. */
+const UNUSED_FAULT = /^fault \d+ .*never began/;
+
+function run(bytes: Uint8Array, knobs: Knobs, allowedFailure?: RegExp) {
   const session = new Session(bytes, undefined, knobs);
   session.work(Infinity);
   const lesson = session.lesson();
   const { facts, failures } = session.checks();
   const outcome = session.branches()[0]?.outcome ?? assert.fail("the run has no outcome");
   session.free();
-  assert.deepEqual(failures, []);
+  assert.deepEqual(
+    failures.filter(({ en }) => !allowedFailure?.test(en)),
+    [],
+  );
   const values = new Map<string, string | number | boolean | undefined>([
     ...facts.map(({ text, value }) => [`fact ${text.en}`, value] as const),
     ...outcome.counters.map(({ label, value }) => [`counter ${label.en}`, value] as const),
@@ -104,7 +110,7 @@ function checkHarm(name: string, source: string, runs: Run[]): void {
       isHarm(text) && !HARMLESS.includes(value) ? text : [],
     );
     if (harms.length === 0) continue;
-    const cured = cure ? [run(compile(name, cure(source)), harmed.knobs)] : runs;
+    const cured = cure ? [run(compile(name, cure(source)), harmed.knobs, UNUSED_FAULT)] : runs;
     for (const harm of harms) assertChanges(harm, harmed, cured);
     // Removing the crash cannot tell a record that is processed twice from one that is only read twice.
     const repeats = harms.filter((harm) => harm.includes("processed twice"));

@@ -37,15 +37,17 @@ function inLoop(code: string): string {
 /** Adds `handle` after the first print statement, which stands for the work. */
 const handling = (record: string) => (code: string) => code.replace(/System\.out\.[^;]+;/, `$& handle(${record});`);
 
-const RECORDS: Scenario["records"] = [
+type Records = NonNullable<Scenario["records"]>;
+
+const RECORDS: Records = [
   [0, "a", "10"],
   [0, "b", "20"],
   [1, "c", "40"],
 ];
 const VALID = { values: RECORDS.map(([, , value]) => value) };
 const INVALID = { values: ["bad"] };
-const WITH_INVALID: Scenario["records"] = [[0, "d", "bad"], ...RECORDS];
-export const WITH_REPEAT: Scenario["records"] = [...RECORDS, [1, "a", "10"]];
+const WITH_INVALID: Records = [[0, "d", "bad"], ...RECORDS];
+export const WITH_REPEAT: Records = [...RECORDS, [1, "a", "10"]];
 
 /** A crash loses the records that a job has in memory, as the text says. */
 const job = (changes: Partial<Scenario>): Scenario => ({
