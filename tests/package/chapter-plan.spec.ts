@@ -74,6 +74,7 @@ test("the cluster has what the text assumes", () =>
     [sh("kafka-topics.sh --zookeeper zk:2181 --create --topic t --partitions 4") + DESCRIBE, /PartitionCount: 4/],
     [sh("kafka-server-stop.sh") + CREATE, /Created topic t/],
     [CREATE.replace("localhost:9092", "<host:port>"), /Created topic t/],
+    [sh(`echo 'to <broker>' | ${PRODUCE.replace("localhost:9092", "<broker>")}`, CONSUME), /^to <broker>$/m],
     [CREATE.replace("kafka", "docker exec <container> kafka"), /Created topic t/],
     [CREATE.replace("kafka", "# $KAFKA_HOME/bin/kafka"), /Created topic t/],
     [sh(`# ${tool("topics", "--delete --topic t")}`, tool("topics", "--create --topic t")), /^Created topic t.$/],

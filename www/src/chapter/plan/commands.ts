@@ -8,6 +8,7 @@
 // A command is one line of the shell with the lines that continue it. A call is one start of a program by a command, so
 // the command `seq 3 | kafka-console-producer.sh …` has two calls.
 
+import { escapeRegExp } from "../../basics/escape-regexp.js";
 import { hereDocument, shellQuoted } from "../../basics/shell-words.js";
 import type { DryLine, DryRun, Engine, ListedCall, Message } from "../../engine/index.js";
 import { inBoth } from "../../messages/error-message.js";
@@ -30,6 +31,8 @@ import { givenJson, givenProperties, takesJson } from "./given-files.js";
 /** A line such as `./run`, `python3 shop.py` or `kt --create`. */
 const CALL_WITH_OPTION_OR_FILE =
   /^\s*(\.\/|(\w+=\S* +)*[a-z][\w./-]*( +\S+){0,3} +(--?[a-zA-Z]|\S*\w\.[a-z]{2,3}(\s|$)))/;
+/** The end of an option that takes an address, with what separates it from its value. */
+const ADDRESS_OPTION = /(?:server|zookeeper|list|\bb)[\s\\=>^`]+/;
 /** A line such as `make run`. */
 const PLAIN_CALL = /^\s*[a-z][\w-]* +[\w"'$]/;
 
@@ -138,6 +141,10 @@ function limitOfBlock({ lines, leftOut }: Commands, results: CommandResult[]): M
   const hasNoCommandLeft = lines.every(({ kind }) => kind === "output");
   return hasNoCommandLeft ? leftOut[0]?.why : undefined;
 }
+
+/** Fills in a placeholder where it is an option's address. A record on the same line may have the same text. */
+const withAddressFor = (placeholder: string, line: string): string =>
+  line.replace(new RegExp(`(?<=${ADDRESS_OPTION.source})${escapeRegExp(placeholder)}`, "g"), ADDRESS);
 
 /** Whether an option gives the cluster's address. `-b` is kcat's. */
 export const isBootstrapOption = ([name]: [string, string]): boolean => name === "bootstrap-server" || name === "b";
@@ -258,7 +265,7 @@ class CommandReader {
 
     const completed = entered.lines.map((pasted) => {
       let { line } = pasted;
-      for (const placeholder of addresses) line = line.replaceAll(placeholder, ADDRESS);
+      for (const placeholder of addresses) line = withAddressFor(placeholder, line);
       return { ...pasted, line, written: pasted.written ?? pasted.line };
     });
     return this.#enter(completed);
