@@ -155,8 +155,14 @@ impl Call {
     }
 
     /// Closes the connection on which the call's request is in flight, as Kafka's client does at the deadline.
+    ///
+    /// CreateTopics is left to its response, which the broker sends at the same deadline. Closing its connection would
+    /// renumber the events that the oldest share links name.
     pub fn abandon_request(&self, network: &mut Network, outbox: &mut Outbox<'_>) {
-        if let State::InFlight { node } = self.state {
+        let api = self.request.as_ref().map(|request| request.body.api());
+        if let State::InFlight { node } = self.state
+            && api != Some(ApiKey::CREATE_TOPICS)
+        {
             network.disconnect(node, outbox);
         }
     }
