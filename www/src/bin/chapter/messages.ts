@@ -256,7 +256,7 @@ const zh: ChapterMessages = {
     `第 ${lines.join("、")} 行的代码块当时仍在运行。如果应当先停止某个代码块，请用 <div data-step-stops> 包住它。`,
   listingFailed: "它的 Java 代码块通过后才能检查",
   noSolution: "这道练习没有可供检查的参考答案",
-  starterPasses: "练习的初始代码已经能通过，读者没有需要修改的地方：",
+  starterPasses: "练习的初始代码不需要修改就能通过：",
   solutionFails: "练习自带的参考答案没有通过：",
   withKnobs: (knobs, problem) => `选项为 ${knobs} 时：${problem}`,
   lacksPreparation: (file) =>
