@@ -59,7 +59,7 @@ const TABLES: [(&str, &str); 28] = [
     (
         "fault",
         "kind node at when dying_ms batches bytes start_at start_after start_when boot_ms lasts until between one_way log_dir \
-         client delay api listener direction nth action for only",
+         client delay api listener direction nth action for optional only",
     ),
     ("fact", "is expected name text kind source book knobs only"),
     ("fact.book", "value source"),
