@@ -59,7 +59,7 @@ struct Attribution<'a> {
 }
 
 impl Fetchers {
-    /// Learns from a note of `event`. For a fetch whose group was open, it returns the note with the connection's owner.
+    /// Learns from a note of `event`. For a fetch without a group, it returns the note with the connection's owner.
     pub fn attribute(
         &mut self,
         event: &Event,

@@ -311,7 +311,7 @@ impl Progress {
         offsets.into_iter().for_each(|range| self.fetched.insert(range));
         self.position = position;
 
-        // The group's first fetch may have changed. If it has both fetched and committed before, that makes no difference.
+        // The group's first fetch may have changed. That makes no difference once it has fetched and committed.
         if self.reader.is_none() || self.committed.is_none() {
             self.start_at(self.fetched.first().unwrap_or(position));
         }
