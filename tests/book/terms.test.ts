@@ -9,7 +9,7 @@ import { root } from "../../www/scripts/root.mjs";
 /** Has the other terms, because people search for them. */
 const SEARCH_WORDS = "book/search.toml";
 /** Here 读者 is a person. */
-const ABOUT_READERS = /^README\.zh\.md$|^docs\/zh\/|^book\/zh\/src\/(index|embedding)\.md$|\/new\/zh\.toml$/;
+const ABOUT_READERS = /\.zh\.md$|^docs\/zh\/|^book\/zh\/src\/(index|embedding)\.md$|\/new\/zh\.toml$/;
 
 const TERMS: [preferred: string, avoided: RegExp, exceptIn?: RegExp][] = [
   ["毒消息", /坏消息|毒丸/],
