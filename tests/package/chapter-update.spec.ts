@@ -285,6 +285,7 @@ test("an update writes nothing after a step that was left out, and never exclude
 
   expect(folder.texts).toEqual(Object.values(chapters));
   expect(failed).toHaveLength(5);
+  expect((await folderWith(chapters.stop).run()).stdout).toContain("once no marked output follows a step");
 });
 
 test("the samples of a later block do not keep an update from correcting a block that reads none", async () => {

@@ -1,7 +1,7 @@
 console-no-terminal = there is no terminal { $id }: they are 0 to { $last }
 console-pasted = this line has { $pasted }
 console-no-zookeeper = this step is not needed: Kafka 4 has no ZooKeeper
-console-installed = this step is not needed: Kafka is installed and running
+console-installed = this step does nothing here: Kafka is installed and running
 console-left-out = this step has no effect here, although it could change a real cluster
 console-no-server-log = nodes write no server log here: the Sequence tab shows what they do
 console-request-faults = inject a request fault with “Fail a request…” above the picture: the Faults tab lists and cancels them

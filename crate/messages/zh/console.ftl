@@ -1,7 +1,7 @@
 console-no-terminal = 没有终端 { $id }：编号是 0 到 { $last }
 console-pasted = 这一行含有{ $pasted }
 console-no-zookeeper = 不需要这一步：Kafka 4 已不再使用 ZooKeeper
-console-installed = 不需要这一步：Kafka 已经装好并在运行
+console-installed = 这一步在这里不起作用：Kafka 已经装好并在运行
 console-left-out = 这一步在这里不起作用，但它可能改变真实的集群
 console-no-server-log = 这里的节点不写服务日志：“时序”页签可以看到它们在做什么
 console-request-faults = 请用图上方的“注入请求故障…”按钮：“故障”页签可以查看和取消请求故障

@@ -170,8 +170,9 @@ export async function checkChapters(paths: string[], options: Options): Promise<
     real.processes += checked.real?.processes ?? 0;
     real.skipped += checked.real?.skipped ?? 0;
 
-    const { additions, contradictedLine } = checked.preparation;
+    const { additions, contradictedLine, awaitsMissedStep } = checked.preparation;
     if (contradictedLine !== undefined) advice.add(say.contradicted(`${labs.file.path}:${contradictedLine}`));
+    else if (awaitsMissedStep) advice.add(say.afterMissedStep).add(say.preparationWithheld(labs.file.path));
     else if (additions.length > 0 && !options.update) advice.add(say.lacksPreparation(labs.file.path));
     else for (const sentence of adviceFor(checked.judged, options)) advice.add(sentence);
     if (!json) printReports(asReported(checked.blocks), checked.elements, options);

@@ -112,6 +112,8 @@ const en = {
   withKnobs: (knobs: string, problem: string) => `with ${knobs}: ${problem}`,
   lacksPreparation: (file: string): string =>
     `${file} has markup, so steplog no longer prepares the brokers, topics and records that its text assumes. --update writes them into the chapter, as hidden markup.`,
+  preparationWithheld: (file: string): string =>
+    `${file} has markup, so steplog no longer prepares the brokers, topics and records that its text assumes. --update writes them into the chapter once no marked output follows a step that was left out.`,
   contradicted: (place: string): string =>
     `The marked output of ${place} differs from the result of steplog's guesses about brokers, topics, records and groups, so --update leaves this chapter alone. Check the block's names and options, or provide what it needs with <div data-step-brokers> and <div data-step-setup hidden>. To show steplog's result instead, empty the mark.`,
   preparationWritten:
@@ -261,6 +263,8 @@ const zh: ChapterMessages = {
   withKnobs: (knobs, problem) => `选项为 ${knobs} 时：${problem}`,
   lacksPreparation: (file) =>
     `${file} 带有标记，因此 steplog 不再准备正文假定的 broker、topic 和消息。--update 会把它们写成文章中的隐藏标记。`,
+  preparationWithheld: (file) =>
+    `${file} 带有标记，因此 steplog 不再准备正文假定的 broker、topic 和消息。只要未运行的步骤之后不再有标记的输出，--update 就会把它们写入文章。`,
   contradicted: (place) =>
     `${place} 标记的输出与 steplog 推测的 broker、topic、消息和消费组得出的结果不同，因此 --update 不会改动这篇文章。请检查这个代码块中的名称和选项，或用 <div data-step-brokers> 和 <div data-step-setup hidden> 提供它需要的内容。如果想改为显示 steplog 的结果，请清空标记的输出。`,
   preparationWritten: "已把正文假定的内容写成隐藏标记。此后只准备这些内容",

@@ -64,7 +64,7 @@ function needsLeniency(result: JudgedBlock): boolean {
 }
 
 /** Whether a block's marked output cannot be compared, because of a missed step. */
-function isMarkedAfterMissedStep(result: JudgedBlock): boolean {
+export function isMarkedAfterMissedStep(result: JudgedBlock): boolean {
   const outcome = outcomeOf(result);
   return result.block.expected !== undefined && (outcome.missedStep ?? missedStepOf(outcome)) !== undefined;
 }
@@ -100,7 +100,7 @@ export function isContradicted(trial: JudgedBlock, unprepared: JudgedBlock[]): b
 
 /**
  * The markup for one cluster, given its blocks as they have run with and without preparation. It is empty if nothing
- * was supplied, if the author's results rely on the lack of it, or if it would stand in for a missed step.
+ * was supplied, or if the author's results rely on the lack of it.
  */
 export function preparationMarkup(chapter: Chapter, unprepared: JudgedBlock[], trial: JudgedBlock[]): Addition[] {
   const pairs = unprepared.flatMap((before) => {
@@ -111,7 +111,7 @@ export function preparationMarkup(chapter: Chapter, unprepared: JudgedBlock[], t
     ({ before, after }) => before.verdict.status === "passed" && !hasEmptyMark(before) && hasFailed(after),
   );
   const [first] = pairs;
-  if (breaksBlock || !first || pairs.some(({ after }) => isMarkedAfterMissedStep(after))) return [];
+  if (breaksBlock || !first) return [];
 
   const additions = new Map<number, Addition>();
   const additionAt = (line: number): Addition => {

@@ -11,7 +11,7 @@ import { type MarkdownFile, lineOf } from "./markdown.js";
 import type { ChapterMessages } from "./messages.js";
 import { overwriteRefusals } from "./overwriting.js";
 import { isBlockIncluded } from "./parts.js";
-import { isContradicted, preparationMarkup, unpreparedClusters } from "./preparation.js";
+import { isContradicted, isMarkedAfterMissedStep, preparationMarkup, unpreparedClusters } from "./preparation.js";
 import type { JudgedBlock } from "./report.js";
 import { type ReadOptions, readAgain, runBlocks } from "./run-blocks.js";
 import { generalized } from "./variation.js";
@@ -27,6 +27,8 @@ export interface MissingPreparation {
   additions: Addition[];
   /** The line of a block whose marked output this markup would contradict. There are no additions then. */
   contradictedLine?: number;
+  /** Whether there are no additions only because they would stand in for a missed step. */
+  awaitsMissedStep?: boolean;
 }
 
 export async function missingPreparation(
@@ -46,6 +48,7 @@ export async function missingPreparation(
   if (contradicted) return { additions: [], contradictedLine: lineOf(contradicted.block) };
 
   const additions = clusters.flatMap((blocks) => preparationMarkup(labs.chapter, blocks, prepared.judged));
+  if (prepared.judged.some(isMarkedAfterMissedStep)) return { additions: [], awaitsMissedStep: additions.length > 0 };
   return { additions: additions.sort((a, b) => a.line - b.line) };
 }
 
