@@ -166,7 +166,7 @@ describe("a verdict", () => {
     const { exception, causes } = failureOf("slow-work", (it) =>
       solutionOf(it).replace("work.get();", "work = null; $&").replace("worker.shutdown();", ""),
     );
-    assert.match(exception?.en ?? "", /^Exception in thread "main" java.lang.NullPointerException.*Billing.java:20/s);
+    assert.match(exception?.en ?? "", /^Exception in thread "main" java.lang.NullPointerException.*Billing.java:25/s);
     assert.match(causes.at(-1)?.en ?? "", /has not exited/);
   });
 

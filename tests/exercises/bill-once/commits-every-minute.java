@@ -1,5 +1,5 @@
 // After an idle time, the commit is due at the first record of a poll.
-// Problem: order-\d+-\d+ was never billed
+// Problem: order-\d{4,} was never billed
 // Faults: crash
 long committedAt = System.currentTimeMillis();
 while (running) {

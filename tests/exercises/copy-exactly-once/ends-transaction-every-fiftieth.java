@@ -1,5 +1,5 @@
 // The transaction that ends in the middle of a poll has the offsets of the whole poll.
-// Problem: invoice-\d+-\d+
+// Problem: invoice-\d{4,}
 // Faults: crash
 props.put("transactional.id", "billing-" + UUID.randomUUID());
 props.put("transaction.timeout.ms", "10000");

@@ -1,5 +1,5 @@
 // The hundredth record is in the middle of a poll.
-// Problem: order-\d+-\d+ was never billed
+// Problem: order-\d{4,} was never billed
 // Faults: crash
 int count = 0;
 while (running) {

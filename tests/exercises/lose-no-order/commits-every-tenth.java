@@ -1,5 +1,5 @@
 // The tenth record is in the middle of a poll, and commitSync() commits the rest of that poll too.
-// Problem: order-\d+-\d+ was never billed
+// Problem: order-\d{4,} was never billed
 // Faults: crash
 int count = 0;
 while (running) {

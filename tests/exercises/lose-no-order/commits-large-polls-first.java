@@ -1,5 +1,5 @@
 // Only a large poll is committed before its records are handled.
-// Problem: order-\d+-\d+ was never billed
+// Problem: order-\d{4,} was never billed
 // Faults: crash
 while (running) {
     var records = consumer.poll(Duration.ofMillis(200));

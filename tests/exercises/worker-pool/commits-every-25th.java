@@ -1,5 +1,5 @@
 // The commit after the 25th result also passes the records that are still in work.
-// Problem: order-\d+-\d+ was never billed
+// Problem: order-\d{4,} was never billed
 // Faults: crash
 consumer.subscribe(List.of("orders"));
 var pool = Executors.newFixedThreadPool(3);
