@@ -39,7 +39,7 @@ test("a service is not idle before it joins, or while its group waits for an aba
   assert.equal(activity.isIdleFor(0), true);
 });
 
-test("a service is not idle while it looks for a coordinator in vain", async (t) => {
+test("a service is not idle while it cannot find its coordinator", async (t) => {
   const IDLE_MS = 10_000;
   const cluster = await listeningCluster({ topics: ["orders"], record: true });
   const brokers = [...cluster.addresses];

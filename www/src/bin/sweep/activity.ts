@@ -53,8 +53,8 @@ export class Activity {
   }
 
   /**
-   * Whether no record was sent, no group has changed its members or offsets, and no client has looked for its
-   * coordinator in vain, for `ms`.
+   * Whether no record was sent, no group has changed its members or offsets, and no client has failed to find its
+   * coordinator, for `ms`.
    * It notices changes by comparing the state with that of the previous call, so it must be called often.
    */
   isIdleFor(ms: number): boolean {
