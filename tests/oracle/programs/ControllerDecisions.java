@@ -74,6 +74,12 @@ public class ControllerDecisions {
         Uuid incarnation() { return new Uuid(2000 + id, lives); }
     }
 
+    /** Gives the registrations to the check of a feature update, as QuorumController does. */
+    class RegisteredFeatures implements ClusterFeatureSupportDescriber {
+        public Iterator<Map.Entry<Integer, Map<String, VersionRange>>> brokerSupported() { return cluster.brokerSupportedFeatures(); }
+        public Iterator<Map.Entry<Integer, Map<String, VersionRange>>> controllerSupported() { return cluster.controllerSupportedFeatures(); }
+    }
+
     final PrintStream out;
     final Random random;
     final Draws draws;
@@ -92,7 +98,8 @@ public class ControllerDecisions {
         draws = new Draws(seed);
         SnapshotRegistry registry = new SnapshotRegistry(new LogContext());
         features = new FeatureControlManager.Builder().setSnapshotRegistry(registry).
-            setQuorumFeatures(new QuorumFeatures(0, QuorumFeatures.defaultSupportedFeatureMap(false), List.of(0))).build();
+            setQuorumFeatures(new QuorumFeatures(0, QuorumFeatures.defaultSupportedFeatureMap(false), List.of(0))).
+            setClusterFeatureSupportDescriber(new RegisteredFeatures()).build();
         cluster = new ClusterControlManager.Builder().setClusterId(CLUSTER).setTime(clock).setSnapshotRegistry(registry).
             setSessionTimeoutNs(SESSION_MS * 1_000_000).setReplicaPlacer(new StripedReplicaPlacer(draws)).
             setFeatureControlManager(features).
@@ -239,8 +246,10 @@ public class ControllerDecisions {
                 }
                 var result = configs.updateFeatures(levels, types, r.validateOnly(), 1);
                 records = result.records();
+                // QuorumController.updateFeatures adds this prefix.
+                String prefix = "The update failed for all features since the following feature had an error: ";
                 response = new UpdateFeaturesResponseData().setErrorCode(result.response().error().code()).
-                    setErrorMessage(result.response().message());
+                    setErrorMessage(result.response().isFailure() ? prefix + result.response().message() : null);
             } else {
                 throw new IllegalStateException(request.toString());
             }
@@ -270,6 +279,10 @@ public class ControllerDecisions {
             if (!chance(0.01)) request.features().add(new BrokerRegistrationRequestData.Feature().setName(name).
                 setMinSupportedVersion((short) 0).setMaxSupportedVersion((short) (chance(0.01) ? level - 1 : level)));
         });
+        // Broker 1 is sometimes too old for eligible leader replicas, so that they cannot be enabled.
+        boolean isOld = node.id == 1 && node.lives % 2 == 0;
+        if (!features.isElrFeatureEnabled() && !isOld) request.features().add(new BrokerRegistrationRequestData.Feature().
+            setName("eligible.leader.replicas.version").setMaxSupportedVersion((short) 1));
         List<Uuid> online = node.directories.stream().filter(directory -> !node.offline.contains(directory)).collect(Collectors.toList());
         if (chance(0.02)) online = List.of();
         if (chance(0.02)) online = List.of(new Uuid(1000 + node.id % nodes.size() + 1, 1));
