@@ -49,8 +49,10 @@ async function expectSameOutcomes(
   reports: BlockReport[],
   afterRun?: (block: Locator, index: number) => Promise<void>,
 ): Promise<void> {
-  // A block that is not checked may still have run, and then has a caveat.
-  const expected = reports.filter(({ status, caveats }) => status !== "skipped" || caveats.length > 0);
+  // A block that is not checked may still have run, and then has a caveat or output.
+  const expected = reports.filter(
+    ({ status, caveats, output }) => status !== "skipped" || caveats.length > 0 || output.length > 0,
+  );
   await page.addInitScript(FAST_CLOCK);
   await page.goto(url);
   const runnable = page.locator("step-command:has(.result)");
