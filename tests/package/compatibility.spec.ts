@@ -20,16 +20,22 @@ interface Released {
 }
 
 /** The command lines whose released result was a pass without evidence. CHANGELOG.md has each change. */
-const CORRECTED: Record<string, Partial<Released["commands"][number]>> = {
+const CORRECTED: Record<string, Partial<Released["commands"][number]> & { emptyLists?: string[] }> = {
   // The run is stopped before its facts can be checked.
   "run acks-and-failover --until 1ms --json": { exit: 1 },
   // The third block has a Kafka command that is left out, and no listing uses the class of the fourth.
+  // What its notes said is now the reason why these blocks are not checked.
   "check plain.md --json": {
+    emptyLists: [".blocks[].notes[]: string"],
     json: {
       failed: 0,
       partial: 1,
       onlyCompiled: 1,
-      blocks: ["passed", "passed", "skipped", "skipped", "passed", "skipped"].map((status) => ({ status })),
+      blocks: ["passed", "passed", "skipped", "skipped", "passed", "skipped"].map((status) => ({
+        status,
+        notes: [],
+        reasons: status === "skipped" ? [expect.any(String)] : [],
+      })),
     },
   },
 };
@@ -65,7 +71,9 @@ for (const release of RELEASES) {
       expect(stdout.match(/--[\w-]+/g), command).toEqual(expect.arrayContaining(flags));
     }
     for (const command of released.commands) {
-      const { arguments: line, exit, fields, files = [], json } = { ...command, ...CORRECTED[command.arguments] };
+      const corrected = { ...command, ...CORRECTED[command.arguments] };
+      const { arguments: line, exit, files = [], json, emptyLists = [] } = corrected;
+      const fields = corrected.fields.filter((field) => !emptyLists.includes(field));
       const { status, stdout, stderr } = await steplog(directory, ...words(line));
       expect(status, `${line}\n${stderr}`).toBe(exit);
       if (fields.length > 0) expect(jsonFields(JSON.parse(stdout)), line).toEqual(expect.arrayContaining(fields));
