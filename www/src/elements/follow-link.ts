@@ -9,6 +9,7 @@ import { labMessages } from "../messages/lab.js";
 import { languageOf } from "../messages/language.js";
 import { proseMessages } from "../messages/prose.js";
 import { parseKnobs } from "../run/attributes.js";
+import { currentBranch } from "../run/run-state.js";
 import { prefersReducedMotion } from "../views/cluster/motion.js";
 import { findLab } from "./find-lab.js";
 import { reveal } from "./reveal.js";
@@ -69,6 +70,6 @@ async function setKnobs(lab: StepLab, player: Player, named: Knobs): Promise<voi
     const value = named[name] ?? defaultValue;
     if (value === chosen) continue;
     await lab.handle({ do: "apply", action: { kind: "knob", name, value } });
-    player.branchBeforeLink = branches.find(({ current }) => current)?.id;
+    player.branchBeforeLink = currentBranch(branches)?.id;
   }
 }

@@ -8,7 +8,7 @@ import { clientLabels, type LabelOf } from "../messages/client-labels.js";
 import { clusterMessages } from "../messages/cluster.js";
 import { labMessages } from "../messages/lab.js";
 import { PUNCTUATION, type Language } from "../messages/language.js";
-import type { RunState } from "../run/run-state.js";
+import { currentBranch, type RunState } from "../run/run-state.js";
 import { opens, raises } from "../views/commands.js";
 import { counter, countersOf, type Counter } from "./counters.js";
 
@@ -146,7 +146,7 @@ export function beforeAndAfter(
   const text = labMessages[language];
   const others = branches.filter(({ current }) => !current);
   const before = others.find(({ id }) => id === baseline) ?? others.find(({ previous }) => previous) ?? others.at(-1);
-  const after = branches.find(({ current }) => current);
+  const after = currentBranch(branches);
   if (!before || !after) return nothing;
 
   const compared = showsResults ? comparedCounters(before, after, language) : [];

@@ -13,7 +13,7 @@ import { landingPage } from "../engine/assets.js";
 import type { KnobInfo, LessonInfo, StepKind } from "../engine/index.js";
 import { labMessages, type LabMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
-import type { RunState } from "../run/run-state.js";
+import { currentBranch, type RunState } from "../run/run-state.js";
 import { command, opens, raises, type Command } from "../views/commands.js";
 import { choiceText, suggestion, undoChanges } from "./branches.js";
 import { selectNeighbour } from "./keyboard.js";
@@ -52,7 +52,7 @@ function knob(info: KnobInfo, index: number, state: RunState, language: Language
   const { name, label, values, value: knobValue } = info;
 
   // The reader can also set the knob's key as a setting. That value overrides the knob, and is the one that is checked.
-  const actions = state.branches.find(({ current }) => current)?.actions ?? [];
+  const actions = currentBranch(state.branches)?.actions ?? [];
   const override = actions.findLast((action) => action.kind === "setting" && action.key === name);
   const checkedValue = override?.kind === "setting" ? override.value : knobValue;
 

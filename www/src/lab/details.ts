@@ -9,7 +9,7 @@ import { withToolLabels } from "../messages/client-labels.js";
 import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { recordMessages } from "../messages/record.js";
-import type { ShownRun } from "../run/run-state.js";
+import { currentBranch, type ShownRun } from "../run/run-state.js";
 import "../views/checks/checks-view.js";
 import { raises, type Details } from "../views/commands.js";
 import "../views/frame/bytes.js";
@@ -55,7 +55,7 @@ export class DetailsView {
 
     if (details.show === "history") return history(state, language);
     if (details.show === "share") {
-      const actions = state.branches.find(({ current }) => current)?.actions ?? [];
+      const actions = currentBranch(state.branches)?.actions ?? [];
       return html`<step-share .subject=${this.#shared} .actions=${actions} .language=${language}></step-share>`;
     }
     // Only the two views above work without the engine.

@@ -1,7 +1,7 @@
 // Starts the animations in a lab's picture after each render. During a lesson's step, messages travel between cards
 // (traffic). Outside steps, records fly to their new places (flights).
 
-import type { RunState } from "../run/run-state.js";
+import { currentBranch, type RunState } from "../run/run-state.js";
 import { Emphasis } from "../views/cluster/emphasis.js";
 import { Motion } from "../views/cluster/motion.js";
 import type { ShotInterval } from "../views/cluster/step-animation.js";
@@ -45,6 +45,6 @@ export class PictureMotion {
 
 /** Whether two states are at the same position of the same branch. Either may come from a storyboard or the engine. */
 export function isSamePlace(a: RunState, b: RunState): boolean {
-  const branch = ({ branches }: RunState): number | undefined => branches.find(({ current }) => current)?.id;
+  const branch = ({ branches }: RunState): number | undefined => currentBranch(branches)?.id;
   return branch(a) === branch(b) && a.position.event === b.position.event && a.step === b.step;
 }

@@ -81,9 +81,12 @@ export class SavedTexts {
   /** Moves a text of `other`, or else its newest backup, so that it becomes the newest backup of `name`. */
   takeBackupFrom(other: SavedTexts, name: string): void {
     other.#reloadBackups();
-    const [otherName, text] = [...other.#backups, ...other.#texts].at(-1) ?? [];
-    if (otherName === undefined || text === undefined) return;
+    const lastText = [...other.#texts].at(-1);
+    const newestBackup = [...other.#backups].at(-1);
+    const entry = lastText ?? newestBackup;
+    if (!entry) return;
 
+    const [otherName, text] = entry;
     this.#backUp(name, text);
     if (unstored.has(this.#key + BACKUPS)) return;
     other.set(otherName, "");

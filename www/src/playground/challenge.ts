@@ -8,6 +8,7 @@ import type { ChallengeView } from "../engine/index.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import type { LiveRun } from "../run/live-run.js";
+import { currentBranch } from "../run/run-state.js";
 import { requests } from "../views/playground-commands.js";
 
 export const CHALLENGE_PREFIX = "challenge-";
@@ -27,7 +28,7 @@ export class ChallengeBanner {
    * the solution, makes the challenge open again.
    */
   #refresh({ session, state: { branches, position } }: LiveRun): ChallengeView | undefined {
-    const branch = branches.find(({ current }) => current)?.id;
+    const branch = currentBranch(branches)?.id;
     const solved = this.#solved;
     const staysSolved = solved !== undefined && solved.branch === branch && solved.us <= position.us;
     if (staysSolved) return solved.view;

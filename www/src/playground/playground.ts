@@ -37,6 +37,7 @@ import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import { LiveRun } from "../run/live-run.js";
 import { parseLink, type Link } from "../run/parse-link.js";
+import { currentBranch } from "../run/run-state.js";
 import { prefersReducedMotion } from "../views/cluster/motion.js";
 import { raises, type Command } from "../views/commands.js";
 import type { PlaygroundCommand } from "../views/playground-commands.js";
@@ -602,7 +603,7 @@ export class StepPlayground extends Viewer<LiveRun> {
     const bars =
       exercise?.banner(catalog, language) ??
       html`${toolbar(run, this.shownTopic, language)} ${this.#challenge.render(run, catalog, language)}`;
-    const actions = run.state.branches.find(({ current }) => current)?.actions ?? [];
+    const actions = currentBranch(run.state.branches)?.actions ?? [];
     const menuContext = { language, catalog, subject: this.#sharedRun, actions, currentFile: this.#currentFile };
 
     return {

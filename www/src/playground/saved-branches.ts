@@ -9,6 +9,7 @@ import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import type { LiveRun } from "../run/live-run.js";
 import type { Link } from "../run/parse-link.js";
+import { currentBranch } from "../run/run-state.js";
 import { requests } from "../views/playground-commands.js";
 import { actionText } from "./history.js";
 
@@ -80,7 +81,7 @@ export class SavedBranches {
       this.#own.delete(id);
     }
 
-    const id = branches.find(({ current }) => current)?.id ?? 0;
+    const id = currentBranch(branches)?.id ?? 0;
     this.#own.set(id, { link, label: labelOf(this.#run, link, language), savedAtMs: Date.now() });
     return outdated;
   }

@@ -10,6 +10,7 @@ import { labMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import type { LiveRun } from "../run/live-run.js";
+import { currentBranch } from "../run/run-state.js";
 import { requests } from "../views/playground-commands.js";
 import { actionText } from "./history.js";
 
@@ -61,7 +62,7 @@ export class UndoneWork {
   /** What the run's next `undo` removes, if that is more than one action. */
   static of(run: LiveRun): UndoneWork | undefined {
     const removed = removedByUndo(run);
-    const branch = run.state.branches.find(({ current }) => current);
+    const branch = currentBranch(run.state.branches);
     return branch && removed.length > 1 ? new UndoneWork(removed, branch.id, run.range.toUs) : undefined;
   }
 

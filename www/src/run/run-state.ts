@@ -45,3 +45,6 @@ export function counterpart({ lesson, position, step, opening }: RunState): Dest
   if (opening) return "first";
   return step === undefined ? { us: position.us } : { step };
 }
+
+export const currentBranch = (branches: BranchInfo[]): BranchInfo | undefined =>
+  branches.find(({ current }) => current);
