@@ -14,6 +14,10 @@ const COMPOSE = fence("yaml", "services:\n  k1:\n    image: apache/kafka:4.3.0")
 const SPRING = java('@KafkaListener(topics = "t")\nvoid listen(String order) {}');
 const PYTHON = fence("python", 'from confluent_kafka import Producer\nProducer({}).produce("t", "a")');
 const POLL = "for (var record : consumer.poll(Duration.ofSeconds(9)))";
+const POLLS_ONCE = java(
+  'consumer.subscribe(List.of("t"));\nSystem.out.println(consumer.poll(Duration.ofSeconds(1)).count());',
+);
+const PLAYGROUND = '<step-lab mode="playground"></step-lab>\n\n';
 const excluded = (blocks: string): string => marked('commands="off"', blocks);
 
 /** Each could change a cluster, and steplog cannot carry it out. The pattern is for the reason. */
@@ -99,13 +103,28 @@ test("a run without evidence is not checked", () =>
     [produce("a") + sh(tool("console-consumer", "--topic t --timeout-ms 9000")), /received no record/],
     [java("class Order { ProducerRecord<String, String> record; }"), /nothing has run its code/],
     [java(`if (isUrgent) ${SEND}`), /`isUrgent`/],
-    [
-      produce("a") +
-        java('consumer.subscribe(List.of("t"));\nSystem.out.println(consumer.poll(Duration.ofSeconds(1)).count());'),
-      /group\.initial\.rebalance\.delay\.ms/,
-    ],
+    [PLAYGROUND + produce("a") + POLLS_ONCE, /group\.initial\.rebalance\.delay\.ms/],
     [java(`for (int i = 0; i < 9000; i++) { ${SEND} Thread.sleep(1000); }`), /still running/],
   ]));
+
+// On Kafka 4.3.0 with its defaults, none of these consumers gets the record.
+test("a new group waits 3 s for its first rebalance, as on Kafka", async () => {
+  const seeksInLoop = java(`props.put("group.id", "g"); props.put("auto.offset.reset", "latest");
+var consumer = new KafkaConsumer<String, String>(props);
+consumer.subscribe(List.of("t"));
+for (boolean isFirst = true; ; isFirst = false) {
+  for (var record : consumer.poll(Duration.ofMillis(100))) System.out.println(record.value());
+  if (isFirst) consumer.seekToBeginning(consumer.assignment());
+}`);
+  const impatient = sh(tool("console-consumer", "--topic t --from-beginning --timeout-ms 2000"));
+  const chapters = [POLLS_ONCE, impatient, seeksInLoop + prints("a")].map((block) => produce("a") + block);
+
+  expect(await lastBlocks(chapters)).toMatchObject([
+    { status: "skipped", output: ["0"] },
+    { status: "skipped", output: expect.arrayContaining(["Processed a total of 0 messages"]) },
+    { status: "failed", output: [] },
+  ]);
+});
 
 test("evidence may come from a marked output, an endless loop, or a listing that uses the class", async () => {
   const chapters = await allBlocks([

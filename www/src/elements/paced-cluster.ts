@@ -16,10 +16,10 @@ const QUIET_S_MAX = 310;
 /** The speed while fast-forwarding, as a multiple of real time. */
 const QUIET_SPEED = 20;
 /**
- * A new consumer that has no record after `min` seconds is waiting for its group's next heartbeat, which takes 5 s.
- * It is fast-forwarded until it is `max` seconds old.
+ * A new consumer that has no record after `min` seconds is waiting for its group's first rebalance, which takes 3 s, or
+ * for its next heartbeat, which takes 5 s. It is fast-forwarded until it is `max` seconds old.
  */
-const JOINING_S = { min: 0.3, max: 6 };
+const JOINING_S = { min: 0.1, max: 6 };
 
 const isOnlyWaiting = ({ waitsForTime, quietS }: Job): boolean =>
   waitsForTime && quietS > QUIET_S && quietS < QUIET_S_MAX;

@@ -8,7 +8,7 @@ import { realStepsMessages } from "../../messages/real-steps.js";
 import { textOf, type Block, type Chapter } from "../blocks.js";
 import type { TextFile } from "../listing-files.js";
 import { compileBlock, type Compiler } from "../listings.js";
-import { ADDRESS } from "../plan/cluster-file.js";
+import { ADDRESS, REBALANCE_DELAY } from "../plan/cluster-file.js";
 import { bashCommands, type ShellParser } from "./bash-commands.js";
 import { localFiles, type JavaParser } from "./local-java.js";
 import type { PlannedBlock } from "./planned-blocks.js";
@@ -67,7 +67,7 @@ export async function planOfLab(parser: JavaParser, session: Session): Promise<C
 /** `blocks` are the steps that use the cluster, once its own programs have started. */
 export function kafkaSteps({ brokers, commands, lab }: ClusterPlan, blocks: Step[], language: Language): Step[] {
   const text = realStepsMessages[language];
-  const script = startScript(brokers, lab?.brokerConfig ?? []);
+  const script = startScript(brokers, lab ? [[REBALANCE_DELAY.key, "0"], ...lab.brokerConfig] : []);
   const download = `curl -fLO https://archive.apache.org/dist/kafka/${VERSION}/${FOLDER}.tgz`;
 
   const steps: Step[] = [

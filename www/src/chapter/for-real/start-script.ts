@@ -20,7 +20,6 @@ export function startScript(brokers: number[], config: [string, string][]): Text
     ["transaction.state.log.min.isr", Math.min(2, replicas)],
     ["share.coordinator.state.topic.replication.factor", replicas],
     ["share.coordinator.state.topic.min.isr", Math.min(2, replicas)],
-    ["group.initial.rebalance.delay.ms", 0],
     // Clients go wherever a broker advertises itself, so the lab must not name another host.
     ...config.filter(([key]) => key !== "advertised.listeners"),
     ["controller.listener.names", "CONTROLLER"],

@@ -16,10 +16,14 @@ const INTERNAL_PARTITIONS = [
   "share.coordinator.state.topic.num.partitions",
 ];
 
+/** Kafka waits this long before a new group's first rebalance. An experiment does not, unless it sets the key. */
+export const REBALANCE_DELAY = { key: "group.initial.rebalance.delay.ms", defaultMs: 3000 };
+
 /** The experiment file of a cluster with these brokers and no topics. */
 export function clusterFile(brokers: number[]): string {
   const nodes = brokers.map((id, index) => `{ id = ${id}${index < CONTROLLERS_MAX ? "" : ', roles = ["broker"]'} }`);
   const config = INTERNAL_PARTITIONS.map((key) => `"${key}" = 3`);
+  config.push(`"${REBALANCE_DELAY.key}" = ${REBALANCE_DELAY.defaultMs}`);
   return `[cluster]\nnode = [${nodes.join(", ")}]\nconfig = { ${config.join(", ")} }\n`;
 }
 
