@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
+import { createCluster } from "steplog";
 
 import { start, values } from "./clusters.ts";
 import { sendOrders, shop } from "./kafkajs.ts";
@@ -40,19 +41,36 @@ test("a lost response duplicates a record, which the request log and the finding
   assert.deepEqual([fault.hits, fault.active], [1, false]);
 });
 
-test("close warns once of a fault that never happened, unless it was cancelled", async (t) => {
+test("close frees the ports, and then rejects once for the faults that never happened", async (t) => {
   const cluster = await start(t, ORDERS);
   await cluster.inject("hold api=Produce ms=1 times=Infinity");
   await cluster.inject("cut-after api=Produce topic=ordres");
+  await cluster.inject("cut-after api=Produce skip=1");
   await (await cluster.inject("cut-after api=Fetch")).cancel();
   await sendOrders(await cluster.listen(), ["a"]);
-  const warn = t.mock.method(console, "warn", () => {});
+  const port = Number(cluster.addresses[0]?.split(":")[1]);
+
+  await assert.rejects(cluster.close(), {
+    message: [
+      "The injected fault `cut-after api=Produce topic=ordres` never happened. Correct it, or cancel it.",
+      "The injected fault `cut-after api=Produce skip=1` never happened. Correct it, or cancel it.",
+    ].join("\n"),
+  });
   await cluster.close();
-  await cluster.close();
-  assert.deepEqual(
-    warn.mock.calls.flatMap((call) => call.arguments),
-    ["steplog: warning: The injected fault `cut-after api=Produce topic=ordres` never happened."],
-  );
+  await (await start(t)).listen({ port });
+});
+
+test("await using keeps a test's own error beside that of its fault", async () => {
+  const own = new Error("the test's own");
+  async function failingTest(): Promise<void> {
+    await using cluster = await createCluster();
+    await cluster.inject("cut-after api=Produce");
+    throw own;
+  }
+  await assert.rejects(failingTest, (thrown: SuppressedError) => {
+    assert.match(String(thrown.error), /never happened/);
+    return thrown.suppressed === own;
+  });
 });
 
 for (const [text, idempotent, hits] of [

@@ -6,7 +6,7 @@ import { root } from "../../www/scripts/root.mjs";
 import { isWindows } from "../support/platform.mjs";
 import { expect, test } from "./fixtures.ts";
 import { jsonFields } from "./json-fields.ts";
-import { bin, project, run, steplog, tsc } from "./project.ts";
+import { bin, project, run, start, steplog, tsc } from "./project.ts";
 
 const RELEASES = ["0.2.0", "0.2.0-be55118", "0.3.0", "0.4.0", "0.5.0", "0.6.0"];
 
@@ -40,6 +40,9 @@ const CORRECTED: Record<string, Partial<Released["commands"][number]> & { emptyL
   },
 };
 
+/** The injected fault that a release's program leaves unused, which now fails it at its end. */
+const UNUSED_FAULTS: Record<string, string> = { "0.2.0-be55118": "cut-before group=other skip=1 times=Infinity" };
+
 const words = (line: string): string[] => line.match(/'.*?'|\S+/g)?.map((word) => word.replaceAll("'", "")) ?? [];
 
 function copyOf(fixtures: string): string {
@@ -58,9 +61,13 @@ for (const release of RELEASES) {
     test(`a program for release ${release} compiles and runs`, async () => {
       const directory = copyOf(fixtures);
       expect(await tsc(directory)).toBe("");
+      const { status, stdout, stderr } = await start(directory, "node", "out/api.js").ended;
+      const unused = UNUSED_FAULTS[release];
+      expect({ status, stdout }, stderr).toEqual({ status: unused ? 1 : 0, stdout: "done\n" });
+      if (unused) expect(stderr).toContain(`Error: The injected fault \`${unused}\` never happened.`);
+
       // Only a release with new paths has that file.
-      const paths = existsSync(join(fixtures, "paths.mjs")) ? ["paths.mjs"] : [];
-      for (const program of ["out/api.js", ...paths]) expect(await run(directory, "node", program)).toBe("done\n");
+      if (existsSync(join(fixtures, "paths.mjs"))) expect(await run(directory, "node", "paths.mjs")).toBe("done\n");
     });
 
   test(`the command lines of release ${release} keep their flags, exit codes, JSON fields and files`, async () => {

@@ -40,7 +40,7 @@ test("helpers create their topics at once, and a restarted one finds its records
 for (const end of ["end", "resetAndDestroy"] as const)
   test(`after a helper's ${end}, the next one finds only the sweep's own fault`, async (t) => {
     const { cluster, token, helper } = await sweepCluster(t);
-    await cluster.inject("cut-before api=Fetch");
+    const own = await cluster.inject("cut-before api=Fetch");
     const first = helper();
     await first.send(token);
     for (const line of ["inject cut-after api=Produce", "isolate 1", "kill 1", "pause 2"])
@@ -56,6 +56,7 @@ for (const end of ["end", "resetAndDestroy"] as const)
       faults.map(({ active }) => active),
       [true, false],
     );
+    await own.cancel();
   });
 
 test("a test that needs another cluster is told what to change", async (t) => {

@@ -307,10 +307,15 @@ export class WasmCluster implements api.Cluster {
   }
 
   async close(): Promise<void> {
-    this.#interceptor.close();
+    const unusedFaults = this.#interceptor.close();
     this.#loop.close();
     // A pending listen() releases its ports when it finds the cluster closed.
     await this.#listeners?.catch(() => {});
+
+    const problems = unusedFaults.map(
+      (text) => `The injected fault \`${text}\` never happened. Correct it, or cancel it.`,
+    );
+    if (problems.length > 0) throw new Error(problems.join("\n"));
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -5,13 +5,12 @@ import { messageOf } from "../messages/error-message.js";
 import { entries, wrongType } from "./arguments.js";
 import type { EventLoop } from "./event-loop.js";
 import type { InjectedFault, LoggedRequest, RequestFault, RequestFilter } from "./types.js";
-import { warn } from "./warnings.js";
 
 export class Interceptor {
   readonly #loop: EventLoop;
   /** The last known status of each fault, by id. It keeps a handle readable after the cluster is closed. */
   readonly #statuses = new Map<number, FaultStatus>();
-  /** The ids of the faults that `inject` has added. `close` warns only of these; a test helper warns of its own. */
+  /** The ids of the faults that `inject` has added. A test helper answers for those that it adds by commands. */
   readonly #injected: number[] = [];
 
   constructor(loop: EventLoop) {
@@ -50,11 +49,14 @@ export class Interceptor {
     return withTypeError(() => engine.requests(pairs)).map((json) => JSON.parse(json) as LoggedRequest);
   }
 
-  /** Warns of each injected fault that never happened. Call this before the loop is closed. */
-  close(): void {
+  /**
+   * Returns the texts of the faults that never happened and were not cancelled, each only once.
+   * Call this before the loop is closed.
+   */
+  close(): string[] {
     this.#refresh();
-    for (const status of this.#injected.splice(0).map((id) => this.#statuses.get(id)))
-      if (status?.active && status.hits === 0) warn(`The injected fault \`${status.text}\` never happened.`);
+    const statuses = this.#injected.splice(0).map((id) => this.#statuses.get(id) as FaultStatus);
+    return statuses.filter(({ active, hits }) => active && hits === 0).map(({ text }) => text);
   }
 
   #refresh(): void {

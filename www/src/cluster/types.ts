@@ -359,6 +359,10 @@ export interface Cluster extends AsyncDisposable {
    */
   listen(options?: ListenOptions): Promise<string[]>;
 
-  /** Frees the cluster and its ports. Pending calls reject. Closing twice is harmless. */
+  /**
+   * Frees the cluster and its ports. Pending calls reject. Closing twice is harmless.
+   * It then rejects if an injected fault never happened and was not cancelled. In a `finally` block, that would replace
+   * an earlier error, so close the cluster in a test's `after` hook.
+   */
   close(): Promise<void>;
 }

@@ -146,6 +146,11 @@ export class Injection {
     await this.#trigger.cancel();
   }
 
+  /** Cancels the trigger of a run that ends before `disarm`. Closing the cluster would otherwise throw. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#trigger.cancel();
+  }
+
   /** The injected error, if the command has sent no later request of that API. */
   async unrepeatedError(): Promise<string | undefined> {
     if (this.#fault.action !== "error") return undefined;

@@ -76,7 +76,7 @@ async function execute(
   const setupRequests = countRequests(cluster);
   engine.resetTraffic();
 
-  const injection = fault && (await Injection.arm(fault, cluster, sweep));
+  await using injection = fault && (await Injection.arm(fault, cluster, sweep));
   // A Node service exits with 0 once its consumer has stopped, and a supervisor would start it again.
   // So the sweep does that too, unless the service had no active group at the end of the run without a fault either.
   const restartsOnSuccess = isService && baseline?.activeGroups !== 0;
