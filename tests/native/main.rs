@@ -8,6 +8,7 @@ mod clients;
 mod cluster;
 mod compatibility;
 mod configuration;
+mod data_races;
 mod decode;
 mod documentation;
 mod dump_log;

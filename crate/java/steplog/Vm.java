@@ -66,7 +66,8 @@ public final class Vm {
     /** From the run's seed. */
     public static native long random();
 
-    // Threads switch only in a program's own code and in park, so library code between those is atomic.
+    // Threads switch only in a program's own code and in park, so library code between those is atomic. The search
+    // for data races also switches inside a collection that the program has created.
     /** Runs Launcher.runThread(thread) in a new thread of the interpreter, and returns that one's number. */
     public static native int spawn(Thread thread);
     /** Null until setCurrentThread, in the first thread and in that of a signal. */

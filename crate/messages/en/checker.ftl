@@ -24,6 +24,7 @@ check-too-many-events = The program loops without waiting, so its run cannot be 
 check-unmet-and-stopped = { $unmet } That was so when the run reached its limit of events.
 check-busy = it computes without waiting. Block in `poll`, `get` or `sleep` instead of spinning.
 check-stopped = The program cannot be checked: { $why }
+check-race = The program has a data race: { $why }.
 check-offline = { $partition } has no leader, so its records cannot be checked.
 check-no-fault = No fault was needed for that.
 check-crash-between = The process crashed after { $after }, before { $before }.
@@ -67,6 +68,7 @@ check-failed-data = Failed in run { $number }, with other data: { $data }.
 check-failed-schedule = Failed in run { $number }, in which threads were delayed as on a busy machine.
 check-failed-auto-commit = Failed in run { $number }, in which the automatic commit was due right after each batch of records. In a long run, its interval can end at any `poll`.
 check-failed-racing-commit = Failed in run { $number }, in which each automatic commit included the records that the same `poll` returned. With `group.protocol=consumer`, Kafka's consumer can do that at any `poll`. Set `enable.auto.commit=false`, and commit after the work.
+check-failed-races = Failed in run { $number }, in which threads were delayed inside the collections that they share.
 check-failed-backlog = Failed in run { $number }, in which about 200 more records arrived, half of them after a pause. They are numbered copies of the earlier ones. Some mistakes show only after many records, or after some time.
 check-with = Checked with { $faults }.
 check-with-long = { $sentence } A fault can last for over a minute, or for over 100 retries.

@@ -18,6 +18,7 @@ check-too-many-events = 程序不停循环，从不等待，因此无法运行�
 check-unmet-and-stopped = { $unmet }这是运行达到事件数上限时的状态。
 check-busy = 它一直在计算，从不等待。请在 `poll`、`get` 或 `sleep` 中阻塞，不要空转。
 check-stopped = 无法检查这个程序：{ $why }
+check-race = 程序存在数据竞争：{ $why }。
 check-offline = { $partition } 没有 leader，无法检查其中的消息。
 check-no-fault = 没有注入任何故障，问题就出现了。
 check-crash-between = 进程在{ $after }之后、{ $before }之前崩溃。
@@ -62,6 +63,7 @@ check-failed-data = 第 { $number } 次运行未通过，这次换了数据：{ 
 check-failed-schedule = 第 { $number } 次运行未通过，这次线程像在繁忙的机器上那样被随机延迟。
 check-failed-auto-commit = 第 { $number } 次运行未通过，这次每拉取一批消息，自动提交就到期。程序长期运行时，自动提交可能在任何一次 `poll` 中到期。
 check-failed-racing-commit = 第 { $number } 次运行未通过，这次每次自动提交都包含了同一次 `poll` 返回的消息。使用 `group.protocol=consumer` 时，Kafka 的消费者在任何一次 `poll` 中都可能这样做。请设置 `enable.auto.commit=false`，处理完再提交。
+check-failed-races = 第 { $number } 次运行未通过，这次线程在访问共享集合的中途被延迟。
 check-failed-backlog = 第 { $number } 次运行未通过，这次又写入了约 200 条消息，其中一半在空闲一段时间后到达。它们由原有消息复制而来，并加了编号。有些错误只有在处理了很多消息或运行了一段时间之后才会出现。
 check-with = 检查项：{ $faults }。
 check-with-long = { $sentence }故障可能持续一分钟以上，或者连续 100 多次重试。

@@ -21,6 +21,7 @@ use crate::history::action::{Entry, TimePosition, UserAction};
 use crate::history::run::{Intervention, Placement, WarmUp};
 use crate::history::story::since;
 use crate::history::unplayable::RunError;
+use crate::java::Race;
 use crate::message::{Message, message};
 use crate::node::Instant;
 use crate::sim::ReplayDiverged;
@@ -138,9 +139,15 @@ fn instant_to_show(trial: &Trial, call: Option<Call>) -> Instant {
     trial.trace.steps.last().map_or(trial.trace.active_at, |step| step.at)
 }
 
-/// The call whose line the failure points to. That is the first of these that exists: the call at the last fault or in
-/// the endless loop, the call that the unmet requirement blames, and the last call that concerns the item.
+/// The call whose line the failure points to. That is the first of these that exists: the change in a data race, the
+/// call at the last fault or in the endless loop, the call that the unmet requirement blames, and the last call that
+/// concerns the item.
 fn call_to_show(trial: &Trial, problem: &Problem, endless_loop: Option<EndlessLoop<'_>>) -> Option<Call> {
+    if let Problem::Race(Race { changed_at, .. }) = problem {
+        // A failure's line is one of the program's first file.
+        return (changed_at.source == 0).then(|| Call { at: trial.now(), line: changed_at.line });
+    }
+
     let call_at_cause = match trial.points.last() {
         Some(point) => point.step.iter().chain(&point.previous).find_map(Step::call),
         None => endless_loop.and_then(|endless_loop| endless_loop.step.call()),
@@ -311,6 +318,7 @@ fn describe(problem: &Problem) -> Message {
         Problem::TooManyEvents(Some(unmet)) => message!("check-unmet-and-stopped", unmet = describe_unmet(unmet)),
         Problem::EndlessRetry(value) => message!("check-endless-retry", record = excerpt(value), count = FAILURES_MAX),
         Problem::Stopped(why) => message!("check-stopped", why),
+        Problem::Race(race) => message!("check-race", why = race.why),
         Problem::Incomplete(Gap::TooManySteps) => message!("check-too-many-steps", max = STEPS_MAX),
         Problem::Incomplete(Gap::SendOutsideTransaction(_)) => message!("check-send-outside-transaction"),
         Problem::Incomplete(Gap::UnfinishedBacklog(value)) => {

@@ -6,9 +6,10 @@
 //! by the runs with faults at its steps.
 //!
 //! An exercise has one or more *data sets*, each with other input records. A check has one round for each data set. A
-//! program with threads gets one more with another schedule, and a program that commits automatically gets one with
-//! earlier commits. A consumer's last round has a backlog of records. Every limit is a count, so the verdict is the
-//! same on every machine. A check that finds no mistake, but has been unable to try something, is *incomplete*.
+//! program with threads gets one more with another schedule, and one that searches for data races. A program that
+//! commits automatically gets one with earlier commits. A consumer's last round has a backlog of records. Every limit
+//! is a count, so the verdict is the same on every machine. A check that finds no mistake, but has been unable to try
+//! something, is *incomplete*.
 //!
 //! | file | contents |
 //! |---|---|
@@ -147,7 +148,10 @@ impl Checker {
             };
 
             let trial = &self.round.trial;
-            self.runs.add(&trial.points);
+            // A run of the search for races evaluates no requirement, so it must not count as a run that has passed.
+            if self.round.kind != RoundKind::Races || problem.is_some() {
+                self.runs.add(&trial.points);
+            }
             match &problem {
                 // The check continues, because a later run may still prove a mistake.
                 Some(gap @ Problem::Incomplete(_)) if self.incomplete.is_none() => {
@@ -159,7 +163,7 @@ impl Checker {
                 }
             }
 
-            if trial.points.is_empty() && self.round.kind != RoundKind::Backlog {
+            if trial.points.is_empty() && !matches!(self.round.kind, RoundKind::Races | RoundKind::Backlog) {
                 self.plan_later_rounds();
             }
 
@@ -202,7 +206,8 @@ impl Checker {
         }
     }
 
-    /// The round after the current one: the other data sets, another schedule, earlier commits, and last the backlog.
+    /// The round after the current one: the other data sets, another schedule, earlier commits, the search for races,
+    /// and last the backlog.
     fn next_round(&mut self) -> Result<Option<Round>, RunError> {
         // Each data set has one round, so the number of rounds so far is the index of the next data set.
         if let Some(data_set) = self.data_sets.get(self.rounds) {
@@ -215,6 +220,9 @@ impl Checker {
                 if let Some(kind) = self.auto_commit_round =>
             {
                 kind
+            }
+            RoundKind::OtherSchedule | RoundKind::DueAutoCommit | RoundKind::RacingAutoCommit if self.is_threaded => {
+                RoundKind::Races
             }
             _ => return Ok(self.backlog.take()),
         };

@@ -9,6 +9,9 @@
 //!
 //! The round with a backlog differs. It continues the run without faults of another round with many more records, and
 //! its only faults are crashes after an early commit.
+//!
+//! The round that searches for data races holds threads for so long that a correct program may miss a timeout. So it
+//! has no requirements, and only a race fails one of its runs.
 
 use std::sync::Arc;
 
@@ -51,6 +54,8 @@ pub(super) enum RoundKind {
     DueAutoCommit,
     /// Like `DueAutoCommit`, for `group.protocol=consumer`. The commit then includes the records of the same poll.
     RacingAutoCommit,
+    /// The program's threads are held inside the collections that they share.
+    Races,
     /// Some programs commit too early only after many records, or after some time.
     Backlog,
 }
@@ -62,6 +67,7 @@ impl RoundKind {
             RoundKind::First | RoundKind::OtherData | RoundKind::Backlog => None,
             RoundKind::OtherSchedule => Some(JavaFault::Jitter),
             RoundKind::DueAutoCommit | RoundKind::RacingAutoCommit => Some(JavaFault::AutoCommit),
+            RoundKind::Races => Some(JavaFault::FindRaces),
         }
     }
 
@@ -81,8 +87,16 @@ impl RoundKind {
             (RoundKind::RacingAutoCommit, ExerciseFault::Throw | ExerciseFault::Hang) => {
                 points(fault, steps, self.points_max(fault))
             }
-            // The other faults do not make the moment of a commit matter.
-            (RoundKind::DueAutoCommit | RoundKind::RacingAutoCommit | RoundKind::Backlog, _) => Vec::new(),
+            // These three run code that a run without faults does not: a `catch`, a listener and a shutdown hook.
+            (RoundKind::Races, ExerciseFault::Throw | ExerciseFault::Rebalance | ExerciseFault::Shutdown) => {
+                let mut usual = points(fault, steps, POINTS_MAX);
+                usual.retain(|point| point.variation.is_none());
+                Vec::from_iter(usual.get(usual.len() / 2).cloned())
+            }
+            // The other faults do not affect what these rounds look for.
+            (RoundKind::DueAutoCommit | RoundKind::RacingAutoCommit | RoundKind::Races | RoundKind::Backlog, _) => {
+                Vec::new()
+            }
             _ => points(fault, steps, self.points_max(fault)),
         }
     }
@@ -129,7 +143,10 @@ pub(super) struct Round {
 }
 
 impl Round {
-    pub fn new(DataSet { experiment, exercise, choice }: DataSet, kind: RoundKind) -> Result<Round, RunError> {
+    pub fn new(DataSet { experiment, mut exercise, choice }: DataSet, kind: RoundKind) -> Result<Round, RunError> {
+        if kind == RoundKind::Races {
+            exercise.requirements.clear();
+        }
         let experiment = Arc::new(experiment);
         let exercise = Arc::new(exercise);
 
@@ -221,6 +238,8 @@ impl Round {
 
         match status {
             Status::Running => Status::Running,
+            Status::Failed(race @ Problem::Race(_)) => Status::Failed(race),
+            _ if self.kind == RoundKind::Races => Status::Passed,
             Status::Failed(problem) => Status::Failed(self.trial.reported(problem)),
             Status::Passed => self
                 .gap()
@@ -327,7 +346,8 @@ impl Round {
             let has_larger_poll = self.trial.trace.largest_poll > self.largest_poll;
             self.pairs.add_single(first, points.into_iter(), has_larger_poll);
         }
-        if self.kind != RoundKind::Backlog && self.exercise.faults.contains(&ExerciseFault::Crash) {
+        let has_pairs = !matches!(self.kind, RoundKind::Races | RoundKind::Backlog);
+        if has_pairs && self.exercise.faults.contains(&ExerciseFault::Crash) {
             self.pairs.add_following_crash(first, &steps);
         }
     }

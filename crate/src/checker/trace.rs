@@ -211,7 +211,8 @@ impl ProgramTrace {
             self.measure_poll_gap(process, now);
         }
 
-        if process.is_running != lifecycle.is_running {
+        // A program whose thread is held has work left, so it must not count as quiet.
+        if process.is_running != lifecycle.is_running || lifecycle.is_holding_thread {
             process.is_running = lifecycle.is_running;
             self.active_at = self.active_at.max(now);
         }

@@ -78,6 +78,7 @@ impl Verdict {
             (RoundKind::OtherSchedule, _) => message!("check-failed-schedule", number),
             (RoundKind::DueAutoCommit, _) => message!("check-failed-auto-commit", number),
             (RoundKind::RacingAutoCommit, _) => message!("check-failed-racing-commit", number),
+            (RoundKind::Races, _) => message!("check-failed-races", number),
             (RoundKind::Backlog, _) => message!("check-failed-backlog", number),
             (RoundKind::OtherData, Some((_knob, value))) => message!("check-failed-data", number, data = label(value)),
             _ if survived.is_empty() => message!("check-failed", number),

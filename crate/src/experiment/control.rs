@@ -229,6 +229,9 @@ words! {
         AutoCommit = "auto-commit",
         /// The clients of a paused program resume, as if their background threads ran before its own.
         ResumeClients = "resume-clients",
+        /// From now on, also after a restart, its threads are held inside the collections without a lock that they
+        /// share. The program stops at a data race.
+        FindRaces = "find-races",
     }
 }
 

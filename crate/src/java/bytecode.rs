@@ -67,6 +67,8 @@ pub(super) struct Class {
     pub initializer: Option<u32>,
     /// A function that creates an instance, or returns null. Only a class that can be created by its name has one.
     pub factory: Option<u32>,
+    /// The field that counts structural changes, if the class stores the contents of a collection without a lock.
+    pub change_counter: Option<u16>,
     /// The name that a debugger shows for an instance. It is `None` if the class overrides `toString`.
     pub label: Option<String>,
     /// The fields that a debugger shows. Only a program's classes have any.

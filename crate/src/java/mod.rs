@@ -30,7 +30,7 @@ pub(crate) use self::driver::{CompileError, Library, LibraryBuilder, Listings, o
 pub(crate) use self::fragment::{Context, Inserted};
 pub(crate) use self::junit::{test_refusal, test_statements};
 pub use self::machine::Location;
-pub(crate) use self::machine::{Caller, Clock, Data, Exit, Host, Machine, Stream, ThreadState};
+pub(crate) use self::machine::{Caller, Clock, Data, Exit, Host, Machine, Race, Stream, ThreadState};
 pub(crate) use self::syntax::tree::Position;
 #[cfg(target_arch = "wasm32")]
 pub(crate) use self::syntax::with_client_settings_through;

@@ -382,8 +382,8 @@ impl<'a> Checks<'a> {
         let client = self.scenario.client_named(name)?;
         ensure(self.scenario.experiment().java_program(name).is_some(), || message!("control-not-java", name))?;
 
-        // These two faults are flags of the program that stay set, so they also apply to its next start.
-        let outlasts_restart = matches!(fault, JavaFault::Jitter | JavaFault::AutoCommit);
+        // These faults are flags of the program that stay set, so they also apply to its next start.
+        let outlasts_restart = matches!(fault, JavaFault::Jitter | JavaFault::AutoCommit | JavaFault::FindRaces);
         let applies = outlasts_restart || self.scenario.programs.lifecycle(client).is_running;
         ensure(applies, || message!("control-restart-first", name))
     }

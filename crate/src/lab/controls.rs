@@ -265,7 +265,11 @@ impl Execution<'_> {
         let fault_on = match fault {
             JavaFault::Pause => Fault::Stop,
             JavaFault::Resume | JavaFault::ResumeClients => Fault::Continue,
-            JavaFault::Throw | JavaFault::ThrowOnce | JavaFault::Jitter | JavaFault::AutoCommit => return,
+            JavaFault::Throw
+            | JavaFault::ThrowOnce
+            | JavaFault::Jitter
+            | JavaFault::AutoCommit
+            | JavaFault::FindRaces => return,
         };
         for client in programs.clients_of(owner).filter(|client| !programs.is_down(*client)) {
             cluster.inject(fault_on(cluster.clients()[client]), self.event);

@@ -9,7 +9,7 @@ use super::context::Context;
 use super::java::{Activity, ClientLogLine};
 use super::recorder::ProgramNote;
 use crate::experiment::{Experiment, JavaFault, Stream};
-use crate::java::{self, Location, Source, ThreadState};
+use crate::java::{self, Location, Race, Source, ThreadState};
 use crate::message::Message;
 use crate::node::{CallId, Duration, Instant, Reply};
 use crate::scrollback::Scrollback;
@@ -123,6 +123,10 @@ pub(crate) struct Lifecycle<'a> {
     pub is_interrupted: bool,
     /// It has run its own code in a thread other than `main`.
     pub is_threaded: bool,
+    /// One of its threads is held inside a collection, in the search for data races.
+    pub is_holding_thread: bool,
+    /// The data race that has stopped it.
+    pub race: Option<&'a Race>,
     /// `None` while it runs, or waits for its start.
     pub ending: Option<&'a Ending>,
     /// Why it last exited with an error, even if it has restarted since.

@@ -30,7 +30,8 @@ impl Trial {
     /// Fails a run that cannot be finished.
     pub(super) fn check_limits(&self) -> Status {
         if let Some(why) = self.stop_reason() {
-            return Status::Failed(Problem::Stopped(why));
+            let race = self.instances().find_map(|instance| instance.race.cloned());
+            return Status::Failed(race.map_or(Problem::Stopped(why), Problem::Race));
         }
         if let Some(value) = self.frame_faults.endless_retry() {
             return Status::Failed(Problem::EndlessRetry(value.clone()));

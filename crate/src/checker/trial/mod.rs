@@ -27,6 +27,7 @@ use crate::client::ConsumerState;
 use crate::experiment::exercise::Exercise;
 use crate::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
 use crate::history::run::Intervention;
+use crate::java::Race;
 use crate::lab::{Action, Lab};
 use crate::message::Message;
 use crate::node::{Duration, Instant};
@@ -63,6 +64,8 @@ pub(super) enum Problem {
     EndlessRetry(String),
     /// The program has reached a limit of the interpreter, or something that is not supported.
     Stopped(Message),
+    /// Two threads have been inside a collection without a lock at the same time.
+    Race(Race),
     /// The run proves no mistake, but the check cannot end in a pass either.
     Incomplete(Gap),
 }
@@ -164,7 +167,9 @@ impl Trial {
         trial.trace.active_at = trial.now();
         trial.trace.follow(trial.client_named(&name).unwrap_or(0));
         if let Some(fault) = timing {
-            trial.plan(trial.now() + LEAD, Control::Java { name, fault });
+            // The search for races must begin before the program's first statement, which may create a collection.
+            let delay = if fault == JavaFault::FindRaces { Duration::from_us(1) } else { LEAD };
+            trial.plan(trial.now() + delay, Control::Java { name, fault });
         }
         trial
     }

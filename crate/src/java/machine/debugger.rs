@@ -96,7 +96,7 @@ impl Machine {
             return Vec::new();
         }
 
-        let clone = Machine { stops_at_lines: false, ..self.clone() };
+        let clone = Machine { stops_at_lines: false, race_search: None, ..self.clone() };
         let mut inspector = Inspector { machine: self, clone, thread_number: 0, instructions: 0 };
 
         let mut states = Vec::new();

@@ -161,7 +161,8 @@ impl<'a> Slice<'a> {
             self.machine.collect_garbage(self.thread)?;
         }
 
-        if self.is_at_stop || self.thread.is_parked || self.thread.frames.is_empty() || self.machine.exit.is_some() {
+        if self.is_at_stop || self.thread.is_suspended() || self.thread.frames.is_empty() || self.machine.exit.is_some()
+        {
             return Ok(false);
         }
 
@@ -228,11 +229,17 @@ impl<'a> Slice<'a> {
             Op::Duplicate => self.peek(1)?,
             Op::GetField(slot) => {
                 let object = self.pop()?;
+                if self.machine.race_search.is_some() {
+                    self.watch_field(object, None);
+                }
                 self.machine.heap.get(object)?.content.get(slot.into()).or_invalid()?
             }
             Op::PutField(slot) => {
                 let value = self.pop()?;
                 let object = self.pop()?;
+                if self.machine.race_search.is_some() {
+                    self.watch_field(object, Some(slot));
+                }
                 return self
                     .machine
                     .heap
@@ -247,7 +254,14 @@ impl<'a> Slice<'a> {
                 return Ok(());
             }
             Op::Initialize(class) => return self.initialize(class),
-            Op::New(class) => self.allocate(class, Content::Values(self.class(class)?.fields.clone())),
+            Op::New(number) => {
+                let class = self.class(number)?;
+                let object = self.allocate(number, Content::Values(class.fields.clone()));
+                if self.machine.race_search.is_some() {
+                    self.watch_if_collection(object, class);
+                }
+                object
+            }
             Op::NewArray { class, dimensions } => {
                 let lengths = self.thread.stack.split_off(self.base_of(dimensions.into())?);
                 self.new_array(class, &lengths)?

@@ -4,7 +4,8 @@
 //! can clone the machine for a keyframe.
 //!
 //! The thread is chosen at random among those that are due. The library and static initializers are atomic: if a slice
-//! ends in one and the thread has not parked, the same thread runs next.
+//! ends in one and the thread has not parked, the same thread runs next. Only the search for data races, in `races`,
+//! holds a thread inside the library.
 //!
 //! For a debugger, a slice can also end at a stop, which is a pause before a statement on a visible line. A line is
 //! visible if it is in the listing, and not in the library or in hidden set-up.
@@ -14,6 +15,7 @@ mod heap;
 mod host;
 mod interpreter;
 mod natives;
+mod races;
 mod search;
 mod text;
 
@@ -22,9 +24,11 @@ use std::sync::Arc;
 pub(crate) use self::debugger::ThreadState;
 pub use self::host::Location;
 pub(crate) use self::host::{Caller, Clock, Data, Host, Stream};
+pub(crate) use self::races::Race;
 
 use self::heap::{HEAP_BYTES_MAX, Heap};
 use self::interpreter::Slice;
+use self::races::{Access, RaceSearch};
 use super::bytecode::{Bytecode, Function, Line, Value};
 use crate::message::{Message, message};
 use crate::node::Rng;
@@ -75,6 +79,8 @@ pub(crate) struct Machine {
     is_threaded: bool,
     /// Whether the program's own code has asked for the time.
     has_read_clock: bool,
+    /// The search for data races, once it has been asked for.
+    race_search: Option<Box<RaceSearch>>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -85,6 +91,8 @@ pub(crate) enum Exit {
         why: Message,
         at: Option<Location>,
     },
+    /// Two threads have been inside one collection at the same time.
+    Raced(Race),
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -108,6 +116,8 @@ struct Thread {
     /// Whether its next `park` returns at once.
     has_permit: bool,
     is_parked: bool,
+    /// The access to a collection in the middle of which the thread is held, until `runs_at_us`.
+    held_in: Option<Access>,
     /// Whether the thread runs at the speed of code that a JVM has compiled.
     is_hot: bool,
     /// How often the thread has stopped at a line since it last waited.
@@ -181,6 +191,11 @@ impl Thread {
         Some(Location { source: function.origin.as_ref()?.source, line: frame.line.number })
     }
 
+    /// Whether the thread lets others run, wherever it is.
+    fn is_suspended(&self) -> bool {
+        self.is_parked || self.held_in.is_some()
+    }
+
     /// Makes a parked thread due at once. Like `LockSupport.unpark`, it gives any other thread a permit.
     fn unpark(&mut self) {
         if self.is_parked {
@@ -221,6 +236,7 @@ impl Machine {
             last_stopped_thread: None,
             is_threaded: false,
             has_read_clock: false,
+            race_search: None,
             code,
         };
         machine.start(machine.code.start);
@@ -249,6 +265,7 @@ impl Machine {
         debug_assert!(!thread.frames.is_empty(), "a thread that has ended is scheduled");
         debug_assert!(thread.runs_at_us.is_some_and(|us| us <= now.us), "a thread runs before it is due");
         thread.is_parked = false;
+        thread.held_in = None;
 
         let mut slice = Slice::new(self, &code, &mut thread, number as u32, now, host);
         let mut outcome = slice.run();
@@ -264,7 +281,7 @@ impl Machine {
         }
         // Thread 0 is `main`.
         self.is_threaded |= number > 0 && thread.location(&code).is_some();
-        self.pinned = if is_atomic && !thread.is_parked { Some(number) } else { None };
+        self.pinned = if is_atomic && !thread.is_suspended() { Some(number) } else { None };
         self.busy_until_us = end_us;
         self.busy_instructions += instructions;
 
@@ -401,6 +418,11 @@ impl Machine {
             .chain(&self.statics)
             .chain(self.interned.values())
             .chain(searched);
-        self.heap.collect(roots.copied().collect())
+        self.heap.collect(roots.copied().collect())?;
+
+        if let Some(search) = &mut self.race_search {
+            search.forget_freed(&self.heap);
+        }
+        Ok(())
     }
 }

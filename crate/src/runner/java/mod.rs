@@ -40,7 +40,7 @@ use super::recorder::ProgramNote;
 use crate::experiment::exercise::FAILURES_MAX;
 use crate::experiment::java::{Compilation, executable, schedule_generation};
 use crate::experiment::{Experiment, JavaFault};
-use crate::java::{Clock, CompileError, Exit, Host, Location, Machine, Stream, ThreadState};
+use crate::java::{Clock, CompileError, Exit, Host, Location, Machine, Race, Stream, ThreadState};
 use crate::message::{Message, message};
 use crate::node::{CallId, Command, Duration, ExtendedCommand, ExtendedReply, Instant, LogEvent, Reply, Rng, earliest};
 use crate::script::program::JavaProgram;
@@ -78,6 +78,10 @@ pub(super) struct Java {
     has_jitter: bool,
     /// Whether [`JavaFault::AutoCommit`] was injected: the auto-commit interval expires after each poll with records.
     expires_auto_commit: bool,
+    /// Whether [`JavaFault::FindRaces`] was injected.
+    searches_for_races: bool,
+    /// The last data race that has stopped the process.
+    race: Option<Race>,
     state: State,
     /// The error of each exit with an error, oldest first.
     errors: Vec<Message>,
@@ -164,6 +168,8 @@ impl Java {
             is_added,
             has_jitter: false,
             expires_auto_commit: false,
+            searches_for_races: false,
+            race: None,
             state: State::New,
             errors: Vec::new(),
             output: Output::default(),
@@ -223,8 +229,12 @@ impl Java {
         let measured = if is_measured { Some(Default::default()) } else { None };
         // A `stop_at` that has passed before this start does not apply.
         let stop_at = self.source.stop_at.map(|stop_at| run_began_at + stop_at);
+        let mut machine = Machine::new(code, seeds.next_u64(), self.setup.stops_at_lines);
+        if self.searches_for_races {
+            machine.search_for_races();
+        }
         self.state = State::Running(Box::new(Jvm {
-            machine: Machine::new(code, seeds.next_u64(), self.setup.stops_at_lines),
+            machine,
             host: HostState { measured, ..HostState::default() },
             shutdown: Shutdown::NotBegun { stop_at: stop_at.filter(|at| *at >= cx.now) },
             is_paused: false,
@@ -335,6 +345,10 @@ impl Java {
         match host.failure.or_else(|| jvm.machine.exit().cloned()) {
             Some(Exit::Code(code)) => self.end(Ending::Exited { code: Some(code), is_timed }, cx),
             Some(Exit::Stopped { why, at }) => self.end(Ending::Stopped { why, at }, cx),
+            Some(Exit::Raced(race)) => {
+                self.end(Ending::Stopped { why: race.why.clone(), at: Some(race.changed_at) }, cx);
+                self.race = Some(race);
+            }
             None if paused_at.is_some() => self.note_debugger_stop(paused_at, cx),
             None => {}
         }
@@ -459,6 +473,12 @@ impl Program for Java {
         match (fault, &mut self.state) {
             (JavaFault::Jitter, _) => self.has_jitter = true,
             (JavaFault::AutoCommit, _) => self.expires_auto_commit = true,
+            (JavaFault::FindRaces, state) => {
+                self.searches_for_races = true;
+                if let State::Running(jvm) = state {
+                    jvm.machine.search_for_races();
+                }
+            }
             (JavaFault::Throw, State::Running(jvm)) => jvm.host.failing_call = FailingCall::Next(FAILURES_MAX),
             (JavaFault::ThrowOnce, State::Running(jvm)) => jvm.host.failing_call = FailingCall::Next(1),
             (JavaFault::Pause | JavaFault::Resume, State::Running(jvm)) => jvm.is_paused = fault == JavaFault::Pause,
@@ -497,6 +517,8 @@ impl Program for Java {
             is_running: self.jvm().is_some(),
             is_interrupted: self.jvm().is_some_and(|jvm| jvm.shutdown.has_begun()),
             is_threaded: self.jvm().is_some_and(|jvm| jvm.machine.is_threaded()),
+            is_holding_thread: self.jvm().is_some_and(|jvm| jvm.machine.is_holding_thread()),
+            race: self.race.as_ref(),
             ending: self.ending(),
             last_error: self.errors.last(),
             busy_notice: self.jvm().and_then(|jvm| jvm.machine.busy_notice()),

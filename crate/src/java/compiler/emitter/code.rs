@@ -26,6 +26,13 @@ pub enum Step {
         at: Position,
         name: Name,
     },
+    /// The end of an assignment to a `final` variable that was declared without a value. The position and name are for
+    /// the error if the variable may have been assigned before.
+    FinalAssigned {
+        slot: u16,
+        at: Position,
+        name: Name,
+    },
     /// The message of the NullPointerException, should the next instruction throw one.
     NullMessage(String),
 }
@@ -181,7 +188,8 @@ impl Code {
         code![Op::Try(stubs_start + stubs.len()), self, Op::EndTry, on_exit.clone(), jump_to_end, stubs, handler]
     }
 
-    /// An estimate of the work of [`Code::unassigned_use`], which makes one pass for each variable without a value.
+    /// An estimate of the work of [`Code::unassigned_use`] and [`Code::final_reassignment`], which make a pass for each
+    /// variable without a value.
     pub fn analysis_work(&self) -> usize {
         let unset = self
             .0
@@ -196,24 +204,58 @@ impl Code {
     /// This search along the jumps replaces Java's rules for definite assignment (JLS 16). It starts at each
     /// [`Op::Unset`], which is the code of a variable that is declared without a value.
     pub fn unassigned_use(&self) -> Option<(Position, Name)> {
-        let declarations = self.0.iter().enumerate().filter_map(|(index, step)| match step {
-            Step::Op(Op::Unset(slot)) => Some((index, *slot)),
-            _ => None,
-        });
-        declarations
-            .filter_map(|(start, slot)| self.use_before_store(start, slot))
-            .min()
+        let first_use = |(start, slot)| {
+            self.first_reached(&[start], Op::Store(slot), &|step| match step {
+                Step::Use { slot: used, at, name } if *used == slot => Some((*at, name.clone())),
+                _ => None,
+            })
+        };
+        self.declarations().filter_map(first_use).min()
     }
 
-    /// The first use of `slot` that a path from the step `start` reaches without passing a store to it.
+    /// The first assignment to a `final` variable that some path reaches from another, or from itself in a loop.
+    ///
+    /// An exception's path is followed only from the start of its `try`, so this accepts a second assignment in a
+    /// `catch`, which javac does not.
+    pub fn final_reassignment(&self) -> Option<(Position, Name)> {
+        let first_reassignment = |(_, slot)| {
+            let assignment = |step: &Step| match step {
+                Step::FinalAssigned { slot: assigned, at, name } if *assigned == slot => Some((*at, name.clone())),
+                _ => None,
+            };
+            let assignments = self
+                .0
+                .iter()
+                .enumerate()
+                .filter(|(_, step)| assignment(step).is_some());
+            let starts: Vec<usize> = assignments.map(|(index, _)| index + 1).collect();
+            self.first_reached(&starts, Op::Unset(slot), &assignment)
+        };
+        self.declarations().filter_map(first_reassignment).min()
+    }
+
+    /// The index of the step and the slot of each variable that is declared without a value.
+    fn declarations(&self) -> impl Iterator<Item = (usize, u16)> {
+        self.0.iter().enumerate().filter_map(|(index, step)| match step {
+            Step::Op(Op::Unset(slot)) => Some((index, *slot)),
+            _ => None,
+        })
+    }
+
+    /// The first result of `goal` among the steps that a path from one of `starts` reaches without passing `barrier`.
     ///
     /// A path also tracks the boolean on top of the stack, if its value is known. So in `if (a && (x = b)) use(x)`, the
     /// path on which `a` is false does not reach the use.
-    fn use_before_store(&self, start: usize, slot: u16) -> Option<(Position, Name)> {
+    fn first_reached(
+        &self,
+        starts: &[usize],
+        barrier: Op,
+        goal: &dyn Fn(&Step) -> Option<(Position, Name)>,
+    ) -> Option<(Position, Name)> {
         // A step is visited once for each state of that boolean: false, true and unknown.
         let mut visits = vec![[false; 3]; self.0.len()];
-        let mut pending = vec![(start, None::<bool>)];
-        let mut first_use = None;
+        let mut pending: Vec<(usize, Option<bool>)> = starts.iter().map(|start| (*start, None)).collect();
+        let mut first = None;
 
         while let Some((index, top_of_stack)) = pending.pop() {
             let Some(is_visited) = visits.get_mut(index) else { continue };
@@ -230,13 +272,11 @@ impl Code {
             let next = index + 1;
             let jump_target = |offset: i32| next.wrapping_add_signed(offset as isize);
             match &self.0[index] {
-                // The path ends here without a use.
-                Step::Op(Op::Store(stored)) if *stored == slot => {}
+                Step::Op(op) if *op == barrier => {}
                 Step::Op(Op::Return | Op::Throw) => {}
-                Step::Use { slot: used, at, name } if *used == slot => {
-                    let found = (*at, name.clone());
-                    if first_use.as_ref().is_none_or(|first| found < *first) {
-                        first_use = Some(found);
+                step if let Some(found) = goal(step) => {
+                    if first.as_ref().is_none_or(|first| found < *first) {
+                        first = Some(found);
                     }
                 }
                 Step::Op(Op::Jump(offset)) => pending.push((jump_target(*offset), top_of_stack)),
@@ -258,7 +298,7 @@ impl Code {
                 _ => pending.push((next, None)),
             }
         }
-        first_use
+        first
     }
 
     /// Appends the instructions to `function`. Other steps are left out, so the distances of jumps are recomputed.
@@ -289,7 +329,7 @@ impl Code {
                 Step::NullMessage(message) => function
                     .null_messages
                     .push((instruction_indexes[index] as u32, message)),
-                Step::Exit(_) | Step::Use { .. } => {}
+                Step::Exit(_) | Step::Use { .. } | Step::FinalAssigned { .. } => {}
             }
         }
     }

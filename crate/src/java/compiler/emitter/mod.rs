@@ -20,6 +20,15 @@ use crate::java::syntax::tree::{Access, MethodDeclaration};
 use crate::java::{INTERNAL_PACKAGE, Source};
 use crate::ordered::BTreeMap;
 
+/// The classes that store the contents of the collections without a lock, each with the field that counts its
+/// structural changes. The other such collections, such as `HashSet`, keep their contents in one of these.
+const CHANGE_COUNTERS: [(&str, &str); 4] = [
+    ("java.util.ArrayList", "modCount"),
+    ("java.util.LinkedList", "modCount"),
+    ("java.util.EntryTree", "modCount"),
+    ("java.util.HashMap", "changes"),
+];
+
 /// A function that is compiled on demand.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Body {
@@ -106,6 +115,19 @@ fn overrides_to_string(symbols: &Symbols<'_>, class: ClassId) -> bool {
         let is_to_string = &*method.declaration.name == "toString" && method.signature.parameters.is_empty();
         is_to_string && !method.is_abstract() && method.owner != symbols.object_class()
     })
+}
+
+/// The slot for [`Class::change_counter`].
+fn change_counter(symbols: &Symbols<'_>, class: ClassId) -> Option<u16> {
+    let ancestors = &symbols.class(class).ancestors;
+    let (_, counter) = CHANGE_COUNTERS.iter().find(|(name, _)| {
+        ancestors
+            .iter()
+            .any(|ancestor| symbols.class(*ancestor).name == *name)
+    })?;
+    let mut fields = symbols.instance_fields(class);
+    let slot = fields.position(|field| &*symbols.field(field).name == *counter)?;
+    Some(slot as u16)
 }
 
 impl Emitter {
@@ -205,6 +227,7 @@ impl Emitter {
                 if !overrides_to_string(symbols, *id) {
                     class.label = Some(symbols.text(erased));
                 }
+                class.change_counter = change_counter(symbols, *id);
                 class.fields = symbols
                     .instance_fields(*id)
                     .map(|field| initial_value(&symbols.field(field).declared))

@@ -134,6 +134,9 @@ impl<'c, 'a> Translator<'c, 'a> {
         if let Some((at, name)) = code.unassigned_use() {
             return self.error(at, message!("java-unassigned", name = &*name));
         }
+        if let Some((at, name)) = code.final_reassignment() {
+            return self.error(at, message!("java-final-twice", name = &*name));
+        }
 
         let code = code![self.line(at, /* is_statement */ false), code];
         self.frame

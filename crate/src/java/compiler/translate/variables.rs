@@ -274,7 +274,8 @@ impl VariableAccess {
                 if !is_allowed {
                     return cx.error(at, message!("java-final", name = &**name));
                 }
-                (Code::default(), Op::Store(*slot).into())
+                let assigned = Step::FinalAssigned { slot: *slot, at, name: name.clone() };
+                (Code::default(), code![Op::Store(*slot), cx.variables.is_final(*variable).then_some(assigned)])
             }
             Storage::Static(before, id) => {
                 assign_field(cx, at, *id)?;

@@ -55,6 +55,10 @@ impl Variables {
         self.locals[id].constant.clone()
     }
 
+    pub fn is_final(&self, id: VariableId) -> bool {
+        self.locals[id].is_final
+    }
+
     pub fn leave_unset(&mut self, id: VariableId) {
         self.locals[id].starts_unset = true;
     }
