@@ -62,8 +62,8 @@ if (role === "setup") {
     },
   });
 } else if (role === "shares-client-id") {
-  // Without the flag, a refused commit blocks one group's handler, and only its heartbeats go on, as in a Java consumer
-  // whose thread has ended. The other group still fetches with the same client id.
+  // A refused commit stops one group, while the other still fetches with the same client id. If it "blocks", only its
+  // heartbeats go on, as in a Java consumer whose thread has ended. If it "pauses", it can even rejoin.
   for (const groupId of ["billing", "audit"]) {
     const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 50, heartbeatInterval: 100 });
     await consumer.subscribe({ topic, fromBeginning: true });
@@ -73,10 +73,25 @@ if (role === "setup") {
         if (groupId === "billing") writeFileSync("bills", messages.map(({ value }) => `${value}\n`).join(""));
         const commit = () => consumer.commitOffsets([{ topic, partition, offset: String(orders.length) }]);
         const block = () => new Promise(() => setInterval(() => heartbeat().catch(() => {}), 100));
-        await commit().catch(flag === "retries" ? commit : block);
+        const pause = () => consumer.pause([{ topic }]);
+        await commit().catch({ retries: commit, blocks: block, pauses: pause }[flag]);
       },
     });
   }
+} else if (role === "pauses-partition") {
+  // After a refused commit it pauses that partition, and still fetches another. With the flag, it resumes.
+  const consumer = kafka.consumer({ groupId: "billing", maxWaitTimeInMs: 50 });
+  await consumer.subscribe({ topics: [topic, "refunds"], fromBeginning: true });
+  await consumer.run({
+    autoCommit: false,
+    async eachBatch({ batch: { partition, messages }, pause }) {
+      writeFileSync("bills", messages.map(({ value }) => `${value}\n`).join(""));
+      await consumer.commitOffsets([{ topic, partition, offset: String(orders.length) }]).catch(() => {
+        const resume = pause();
+        if (flag === "resumes") setTimeout(resume, 500);
+      });
+    },
+  });
 } else if (role === "gives-up") {
   // As librdkafka does, it stays in its group and makes no progress once an OffsetFetch has failed.
   const consumer = kafka.consumer({ groupId: "billing" });

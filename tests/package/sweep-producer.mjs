@@ -1,4 +1,5 @@
 // The application that sweep.spec.ts sweeps. Its arguments select its behaviour.
+import assert from "node:assert/strict";
 import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
@@ -34,11 +35,18 @@ for (let count = has("many-clients") ? 100 : 0; count > 0; count--) {
   await admin.connect();
   await admin.disconnect();
 }
+const endOffset = async () => Number((await kafka.admin().fetchTopicOffsets("orders"))[0].high);
+const startOffset = has("asserts") && (await endOffset());
 for (const value of ["a", "b", "c"]) {
   const sent = producer.send({ topic: "orders", acks: has("acks-1") ? 1 : -1, messages: [{ value }] });
   if (has("impatient") && !(await Promise.race([sent, sleep(300)])))
     await producer.send({ topic: "orders", messages: [{ value }] });
   await (has("ignores-errors") ? sent.catch(() => {}) : sent);
+}
+// As a test that uses no helper.
+if (has("asserts")) {
+  assert.equal((await endOffset()) - startOffset, 3);
+  process.exit();
 }
 if (has("dead-letter")) await producer.send({ topic: "dead", messages: [{ value: "d" }] }).catch(() => {});
 await producer.disconnect();

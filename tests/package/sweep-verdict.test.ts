@@ -23,6 +23,8 @@ interface Row extends Partial<Omit<Evidence, "check" | "fault">> {
   fetched?: number;
 }
 
+const HARM_MS = 10;
+
 const outcome = (code = 0) => ({ failure: code ? `exited with ${code}` : undefined });
 const requests = (...apis: string[]) => new Map(apis.map((api) => [api, 1]));
 
@@ -53,15 +55,17 @@ function evidence(kind: Kind | "none", row: Row): Evidence {
     check: check === undefined ? undefined : outcome(check),
     hadError: Boolean(exit),
     restarts: 0,
+    firstRestartUs: row.restarts ? (HARM_MS - 1) * 1000 : undefined,
     hasSurvivor: false,
     ignoredSigterm: false,
-    findings: harm.map((kind) => ({ kind, severity: "harm", count: 1 }) as Finding),
+    findings: harm.map((kind) => ({ kind, severity: "harm", count: 1, elapsed: HARM_MS }) as Finding),
     incomplete: undefined,
     requests: requests("Produce", "JoinGroup", "Fetch"),
     traffic: { written, uncommitted, dropped, copies, fetched, consumers },
     wasEnded: false,
     activeGroups: 0,
     stoppedConsumers: 0,
+    mayHaveStopped: false,
     unrepeatedError: undefined,
     ...rest,
   };
@@ -93,6 +97,7 @@ const TABLE: Record<Verdict["status"], [what: string, fault: Kind | "none", run:
     ["allowed copies, with --strict", "crash", { ...restarted, isStrict: true, allowed: ["duplicate"], copies: 1 }],
     ["an allowed loss", "failover", { allowed: ["lost"], harm: ["lost"], written: 2, dropped: 1 }],
     ["allowed lag", "reject", { ...service, allowed: ["unfinished-work"], lag: [2] }],
+    ["an allowed stop that is in doubt", "reject", { ...checked, allowed: ["stopped-consumer"], mayHaveStopped: true }],
     ["an allowed stop", "none", { ...service, allowed: ["stopped-consumer"], activeGroups: 0 }],
     ["an instance without an exit code, with a check", "rebalance", { wasEnded: true, check: 0 }],
     ["checked work without records", "request", { ...admin, check: 0 }, admin],
@@ -124,6 +129,11 @@ const TABLE: Record<Verdict["status"], [what: string, fault: Kind | "none", run:
     ["a failed test whose fault never happened", "crash", { exit: 1, isHit: false }],
     ["a failed test that got no record", "request", { exit: 1, fetched: 0 }],
     ["a service that keeps exiting", "reject", { ...service, exit: 1, restarts: 3 }],
+    [
+      "a duplicate before the restart",
+      "request",
+      { ...restarted, harm: ["duplicate"], firstRestartUs: (HARM_MS + 1) * 1000 },
+    ],
     ["a failed check", "crash", { check: 1 }],
     ["a failed first run, despite its check", "none", { check: 0, exit: 1 }],
     ["a record that is written twice after a delay", "slow", { copies: 1 }],
@@ -165,6 +175,7 @@ const TABLE: Record<Verdict["status"], [what: string, fault: Kind | "none", run:
     ["a producer that never starts", "request", { ...producer, written: 0 }, producer],
   ],
   incomplete: [
+    ["a consumer that may have stopped, despite a check", "reject", { ...checked, mayHaveStopped: true }],
     ["a consumer without a record", "none", { fetched: 0 }],
     ["a consumer without a record, despite a check", "crash", { fetched: 0, check: 0 }],
     ["more copies of a heartbeat after a delay", "slow", { copies: 9 }, { copies: 3 }],

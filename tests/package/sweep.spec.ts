@@ -26,6 +26,8 @@ async function sweepBilling(options: string[], ...nodeArgs: string[]) {
   return { directory, ...(await steplog(directory, ...args)) };
 }
 
+const ONE_STOPPED = { status: 1, stdout: expect.stringContaining("1 consumer of the service stopped polling") };
+
 const failures = (json: string): unknown[] =>
   (JSON.parse(json) as { runs: Record<string, unknown>[] }).runs.flatMap(({ passed, fault, checkOutput }) =>
     passed ? [] : [[fault, checkOutput]],
@@ -97,12 +99,24 @@ test("with a check, a program that fails is started again, but a test is not", a
   const args = ["sweep", "--topic=orders:1", "--check=exit 0", "--only=reject api=Produce", "--", process.execPath];
   expect(await steplog(newDirectory(), ...args, PRODUCER)).toMatchObject({
     status: 0,
-    stderr: expect.stringContaining("passed: 1 restart"),
+    stderr: expect.stringMatching(/passed: 1 restart, .*; the command exited with an error before its last start/),
+    stdout: expect.stringContaining("If that is a failed test, sweep it without --check"),
   });
   expect(await steplog(newDirectory(), ...args, PRODUCER, "test")).toMatchObject({
     status: 1,
     stderr: expect.stringContaining("failed: 0 restarts"),
   });
+});
+
+test("a restart does not excuse the duplicate that made a command fail", async () => {
+  const options = ["--topic=orders:1", "--check=exit 0", "--only=cut-after api=Produce"];
+  expect(await steplog(newDirectory(), "sweep", ...options, "--", process.execPath, PRODUCER, "asserts")).toMatchObject(
+    {
+      status: 1,
+      stderr: expect.stringContaining("failed: 1 restart"),
+      stdout: expect.stringContaining("Harm: duplicate."),
+    },
+  );
 });
 
 test("a correct consumer survives crashes, a refused commit and a second instance", async () => {
@@ -122,23 +136,24 @@ test("a service that loses one of its two consumers fails, although its check pa
   const [wrong, correct] = await Promise.all(
     ["throws", "retries"].map((flag) => sweepBilling(options, "two-members", flag)),
   );
-  expect(wrong).toMatchObject({
-    status: 1,
-    stdout: expect.stringContaining("1 consumer of the service stopped polling"),
-  });
+  expect(wrong).toMatchObject(ONE_STOPPED);
   expect(correct?.status).toBe(0);
 });
 
 test("a stopped consumer is found although its client id still fetches", async () => {
   const options = ["--service", "--idle", "1", "--only", "reject api=OffsetCommit skip=1"];
-  const [wrong, correct] = await Promise.all(
-    ["blocks", "retries"].map((flag) => sweepBilling(options, "shares-client-id", flag)),
+  const [blocked, paused, correct] = await Promise.all(
+    ["blocks", "pauses", "retries"].map((flag) => sweepBilling(options, "shares-client-id", flag)),
   );
-  expect(wrong).toMatchObject({
-    status: 1,
-    stdout: expect.stringMatching(/1 consumer of the service stopped polling.*made the consumers rejoin/s),
-  });
-  expect(correct?.status).toBe(0);
+  expect([blocked, paused, correct]).toMatchObject([ONE_STOPPED, ONE_STOPPED, { status: 0 }]);
+});
+
+test("a consumer that pauses one of its partitions for good has stopped", async () => {
+  const options = ["--service", "--idle", "1", "--topic", "refunds:1", "--only", "reject api=OffsetCommit"];
+  const results = await Promise.all(
+    ["stays", "resumes"].map((flag) => sweepBilling(options, "pauses-partition", flag)),
+  );
+  expect(results).toMatchObject([ONE_STOPPED, { status: 0 }]);
 });
 
 test("a shutdown after a fetch convicts a consumer that commits the batch that it leaves", async () => {

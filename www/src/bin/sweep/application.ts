@@ -14,7 +14,7 @@ import { Activity, UNFINISHED_FACTOR } from "./activity.js";
 import { Child, type Outcome } from "./child.js";
 import type { Step } from "./history.js";
 import { type Consumers, countMembers, countMissing, pollingConsumers } from "./polling.js";
-import { countNotRejoining, groupsToProbe } from "./rejoin.js";
+import { countNotRejoining, groupsToProbe, hasUnrepeatedCommit } from "./rejoin.js";
 import type { Sweep } from "./settings.js";
 
 /** How long the brokers get to handle what a process sent just before its end. */
@@ -70,6 +70,10 @@ export class Application {
   polling: Consumers | undefined;
   /** How many fewer consumers polled at the end than in the run without a fault. */
   stoppedConsumers = 0;
+  /** Whether a consumer has rejoined its group, but may have done so without the application. */
+  mayHaveStopped = false;
+  /** When the command was first restarted, on a report's timeline. */
+  firstRestartUs: number | undefined;
   readonly #sweep: Sweep;
   readonly #cluster: WasmCluster;
   readonly #env: Record<string, string>;
@@ -83,7 +87,8 @@ export class Application {
   /** The number of group members before the fault. It replaces `#baselineConsumers` if `--only` runs no baseline. */
   #membersBeforeFault = 0;
   #restartsAfterExit = 0;
-  #hasProbed = false;
+  /** The groups whose members the sweep has made rejoin. */
+  #probedGroups: string[] = [];
   /** When `--timeout` expires, on the clock of `performance.now()`. Each start and the fault set it anew. */
   #deadline = 0;
   /** Whether being idle ends the run. This holds for a service, and for any command once it has a second instance. */
@@ -217,12 +222,14 @@ export class Application {
     return { members: members * this.#running.size, standalone };
   }
 
-  /** Sets `polling` and `stoppedConsumers`, by comparing the consumers that still poll with those of the baseline. */
+  /** Compares the consumers that still poll with those of the baseline, and sets the fields that have the result. */
   async #countConsumers(): Promise<void> {
     const { idleMs, signal } = this.#sweep;
     const expected = this.#expectedConsumers();
     this.polling = await pollingConsumers(this.#cluster, expected, UNFINISHED_FACTOR * idleMs, signal);
     this.stoppedConsumers = countMissing(expected, this.polling);
+    if (this.#probedGroups.length > 0)
+      this.mayHaveStopped = await hasUnrepeatedCommit(this.#cluster, this.#probedGroups);
   }
 
   /**
@@ -230,11 +237,11 @@ export class Application {
    * stopped. Resolves to whether there were such members and all have rejoined, so that the service is busy again.
    */
   async #probeMembers(): Promise<boolean> {
-    if (this.#hasProbed || this.stoppedConsumers > 0) return false;
+    if (this.#probedGroups.length > 0 || this.stoppedConsumers > 0) return false;
     const groups = await groupsToProbe(this.#cluster);
     if (groups.length === 0) return false;
 
-    this.#hasProbed = true;
+    this.#probedGroups = groups;
     this.addStep("The sweep made the consumers rejoin their groups, to see whether they still poll.");
     // A group may still have a member that its client has abandoned, and has replaced with a new one.
     const abandoned = Math.max(0, countMembers(this.#cluster) - this.#expectedConsumers().members);
@@ -309,6 +316,7 @@ export class Application {
   async #restart(instance: number): Promise<void> {
     this.restarts++;
     if (this.#running.size === 0) await this.expireMembers();
+    this.firstRestartUs ??= this.#cluster.loop.engine.timelineUs();
     this.addStep("The sweep started the command again.", { isStart: true });
     await this.#start(instance);
   }

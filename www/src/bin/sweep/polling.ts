@@ -1,9 +1,11 @@
 // Counts the consumers of a service that still poll. One whose thread has ended can remain in its group for minutes.
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 
+import type { MemberView } from "../../../pkg/steplog.js";
 import type { WasmCluster } from "../../cluster/cluster.js";
-import { FETCHES } from "./fault.js";
+import { CurrentFetches, type Source, loggedFetches } from "./current-fetches.js";
 
 const POLL_MS = 100;
 
@@ -27,32 +29,53 @@ export async function pollingConsumers(
   waitMs: number,
   signal: AbortSignal,
 ): Promise<Consumers> {
-  const fetches = async () => (await Promise.all(FETCHES.map((api) => cluster.requests({ api })))).flat();
-  const since = (await fetches()).reduce((latest, { time }) => Math.max(latest, time), 0);
+  const since = (await loggedFetches(cluster)).reduce((latest, { time }) => Math.max(latest, time), 0);
   const deadline = performance.now() + waitMs;
 
   for (;;) {
-    const current = (await fetches()).filter(({ time, outcome }) => time > since || outcome === "pending");
-    const found = await count(cluster, new Set(current.map(({ clientId }) => clientId)));
+    const found = await count(cluster, await CurrentFetches.read(cluster, since));
     if (countMissing(expected, found) === 0 || performance.now() > deadline) return found;
     await sleep(POLL_MS, undefined, { signal });
   }
 }
 
-/**
- * Counts the consumers that poll, given the client ids that are `fetching`. A Fetch request names no group member.
- * A member without partitions counts too, and during a rebalance the members with a pending JoinGroup request count.
- */
-async function count(cluster: WasmCluster, fetching: Set<string>): Promise<Consumers> {
+/** Counts the consumers that poll. During a rebalance, those are the members with a pending JoinGroup request. */
+async function count(cluster: WasmCluster, fetches: CurrentFetches): Promise<Consumers> {
+  const groups = cluster.loop.engine.groups();
+  const fetching = new Set(fetches.all.map(({ clientId }) => clientId));
+  const memberClientIds = new Set(groups.flatMap(({ members }) => members.map(({ clientId }) => clientId)));
+
   const joins = (await cluster.requests({ api: "JoinGroup" })).filter(({ outcome }) => outcome === "pending");
-  const standalone = new Set(fetching);
-  let polling = 0;
-  for (const { id, state, members } of cluster.loop.engine.groups()) {
-    for (const { clientId } of members) standalone.delete(clientId);
-    polling +=
-      state === "PreparingRebalance"
-        ? joins.filter(({ group }) => group === id).length
-        : members.filter(({ clientId, assignment }) => assignment.length === 0 || fetching.has(clientId)).length;
+  let joining = 0;
+  const assigned: MemberView[] = [];
+  for (const { id, state, members } of groups) {
+    if (state === "PreparingRebalance") joining += joins.filter(({ group }) => group === id).length;
+    else assigned.push(...members);
   }
-  return { members: polling, standalone: standalone.size };
+
+  return {
+    members: joining + (await countFetching(assigned, fetches)),
+    standalone: [...fetching].filter((clientId) => !memberClientIds.has(clientId)).length,
+  };
+}
+
+/**
+ * Counts the members that fetch all their partitions, which includes those without any. A Fetch request names no
+ * member, so members that share a client id and a partition each need a connection that fetches it.
+ */
+async function countFetching(members: MemberView[], fetches: CurrentFetches): Promise<number> {
+  const counted: Source[] = [];
+  const isFetched = async (source: Source): Promise<boolean> => {
+    const others = counted.filter((other) => isDeepStrictEqual(other, source));
+    return (await fetches.countConnections(source)) > others.length;
+  };
+
+  let fetching = 0;
+  for (const { clientId, assignment } of members) {
+    const sources = assignment.map(({ topic, partition }) => ({ clientId, topic, partition }));
+    if ((await Promise.all(sources.map(isFetched))).includes(false)) continue;
+    counted.push(...sources);
+    fetching++;
+  }
+  return fetching;
 }

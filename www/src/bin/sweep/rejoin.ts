@@ -1,9 +1,9 @@
-// Finds the stopped consumers that polling.ts cannot see, because their client id still fetches.
+// Finds the stopped consumers that polling.ts cannot see, because their client still fetches.
 //
-// librdkafka fetches and sends heartbeats in the background, even if the application's thread has ended. And a member
-// that shares its client id is hidden by the fetches of the others. But to rejoin its group, a consumer must give up
-// its partitions, which it does in the application's poll. So the sweep makes the heartbeats of such members fail with
-// an error that requires a rejoin, and waits for that.
+// librdkafka fetches and sends heartbeats in the background, even if the application's thread has ended. But to rejoin
+// its group, a consumer with a rebalance callback must give up its partitions in the application's poll. So the sweep
+// makes the heartbeats of such members fail with an error that requires a rejoin, and waits for that.
+// Without a callback, librdkafka rejoins by itself. Only a commit then shows that the application polls.
 
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -18,6 +18,7 @@ const LIBRDKAFKA = /rdkafka|confluent-kafka/;
 /** The error that makes a member rejoin, for the heartbeat of each group protocol. */
 const REJOIN_ERRORS = { Heartbeat: "REBALANCE_IN_PROGRESS", ConsumerGroupHeartbeat: "FENCED_MEMBER_EPOCH" };
 const APIS = ["JoinGroup", ...Object.keys(REJOIN_ERRORS)];
+const COMMITS = ["OffsetCommit", "TxnOffsetCommit"];
 
 /** The ids of the consumer groups with a member whose fetches do not prove that it polls. */
 export async function groupsToProbe(cluster: WasmCluster): Promise<string[]> {
@@ -27,14 +28,11 @@ export async function groupsToProbe(cluster: WasmCluster): Promise<string[]> {
       (sent) => sent.clientId === clientId && LIBRDKAFKA.test(String(sent.request?.["clientSoftwareName"])),
     );
 
-  const groups = cluster.loop.engine.groups().filter(({ protocol }) => protocol !== "share");
-  const clientIds = groups.flatMap(({ members }) => members.map(({ clientId }) => clientId));
-  const isShared = (clientId: string): boolean => clientIds.indexOf(clientId) !== clientIds.lastIndexOf(clientId);
-
   // In a group that is rebalancing already, polling.ts has counted the members that rejoin.
-  return groups
-    .filter(({ state }) => state === "Stable")
-    .filter(({ members }) => members.some(({ clientId }) => fetchesInBackground(clientId) || isShared(clientId)))
+  return cluster.loop.engine
+    .groups()
+    .filter(({ protocol, state }) => protocol !== "share" && state === "Stable")
+    .filter(({ members }) => members.some(({ clientId }) => fetchesInBackground(clientId)))
     .map(({ id }) => id);
 }
 
@@ -74,6 +72,20 @@ export async function countNotRejoining(
   } finally {
     await Promise.all(faults.map((fault) => fault.cancel()));
   }
+}
+
+/**
+ * Whether one of these groups has not repeated a failed commit, although its rejoin has delivered those records again.
+ * Its application has then stopped polling, or skips such records without a commit.
+ */
+export async function hasUnrepeatedCommit(cluster: WasmCluster, groups: string[]): Promise<boolean> {
+  const commits = (await Promise.all(COMMITS.map((api) => cluster.requests({ api })))).flat();
+  commits.sort((one, other) => one.time - other.time);
+
+  return cluster.loop.engine.groups().some(({ id, offsets }) => {
+    const hasFailed = Boolean(commits.findLast(({ group }) => group === id)?.errors.length);
+    return groups.includes(id) && hasFailed && offsets.some(({ lag }) => lag !== 0);
+  });
 }
 
 /** With `group.protocol=consumer`, a member joins by a heartbeat with the epoch 0. */

@@ -16,7 +16,7 @@ import type { Kind } from "./fault.js";
 import { HISTORY_REMARK, noteOf } from "./note.js";
 import { type Run, tailOf } from "./run.js";
 import type { Sweep } from "./settings.js";
-import type { Verdict } from "./verdict.js";
+import { type Verdict, precedesRestart } from "./verdict.js";
 
 const AFTER_RESTART = "Idempotence does not cover what a restarted process sends again.";
 const LET_CHECK_JUDGE = " If such copies are acceptable, let --check judge.";
@@ -32,6 +32,8 @@ export interface RunResult {
   /** It has not failed, but lacks the evidence to pass. */
   incomplete: boolean;
   restarts: number;
+  /** Whether the command has exited with an error, even if it then succeeded. */
+  hadError: boolean;
   written: number;
   fetched: number;
   /** What went wrong, in one sentence each. */
@@ -65,10 +67,12 @@ function statusWord({ fault, hit, passed, incomplete }: RunResult): string {
 
 /** A run's line of status, such as "passed: 1 restart, 0 records written, 5 fetched". */
 export function statusOf(run: RunResult): string {
-  const { restarts, written, fetched, accepted } = run;
+  const { passed, restarts, hadError, written, fetched, accepted } = run;
   const counts = `${counted(restarts, "restart")}, ${counted(written, "record")} written, ${fetched} fetched`;
-  const status = `${statusWord(run)}: ${counts}`;
-  return accepted.length > 0 ? `${status}; accepted harm: ${accepted.join(", ")}` : status;
+  const parts = [`${statusWord(run)}: ${counts}`];
+  if (passed && hadError) parts.push("the command exited with an error before its last start");
+  if (accepted.length > 0) parts.push(`accepted harm: ${accepted.join(", ")}`);
+  return parts.join("; ");
 }
 
 /** Makes the result, and saves a report of a run that has not passed, or of a first run with any problem. */
@@ -77,9 +81,9 @@ export async function resultOf(
   run: Run,
   { status, failures, findings, harm, accepted, gaps }: Verdict,
 ): Promise<RunResult> {
-  const { fault, check, restarts, traffic, seconds } = run;
+  const { fault, check, restarts, hadError, traffic, seconds } = run;
   const passed = status === "passed";
-  const hasDuplicateAfterRestart = restarts > 0 && harm.includes("duplicate");
+  const hasDuplicateAfterRestart = restarts > 0 && harm.includes("duplicate") && !precedesRestart("duplicate", run);
   const caveats = hasDuplicateAfterRestart ? [AFTER_RESTART + (check ? "" : LET_CHECK_JUDGE)] : [];
   const reported = findings.filter(({ kind }) => !accepted.includes(kind));
   const problems = [
@@ -104,6 +108,7 @@ export async function resultOf(
     passed,
     incomplete: status === "incomplete",
     restarts,
+    hadError,
     written: traffic.written,
     fetched: traffic.fetched,
     problems,

@@ -124,6 +124,8 @@ async function execute(
     activeGroups,
     polling: application.polling,
     stoppedConsumers: application.stoppedConsumers,
+    mayHaveStopped: application.mayHaveStopped,
+    firstRestartUs: application.firstRestartUs,
     isService,
     isStrict,
     allowed,

@@ -26,6 +26,8 @@ const APPLIES_TO: Record<Kind, string> = {
   failover: "a Produce",
 };
 const SUGGEST_CHECK = "To catch lost or repeated work, pass --check with a command that fails if the result is wrong.";
+const AFTER_ERROR =
+  "after the command had exited with an error, and was started again without a fault. If that is a failed test, sweep it without --check, so that its exit code counts.";
 
 /** The output of `--json`. */
 export interface Summary {
@@ -135,6 +137,10 @@ function printSummary(sweep: Sweep, { passed, incomplete, leftOut, coverage, run
   const harm = [...new Set(runs.flatMap((run) => run.harm))];
   if (harm.length > 0) print(`Harm: ${harm.join(", ")}. If the application accepts a kind, name it with --allow.`);
   if (incomplete) print(`The sweep is incomplete: ${incomplete}`);
+
+  // A service's exit is never the verdict of a test.
+  const recovered = sweep.isService ? 0 : runs.filter(({ passed, hadError }) => passed && hadError).length;
+  if (recovered > 0) print(`${counted(recovered, "run")} passed ${AFTER_ERROR}`);
 
   if (passed && sweep.check === undefined) {
     if (runs.every(({ findings, accepted }) => findings.length + accepted.length === 0)) print(noFindings.en);

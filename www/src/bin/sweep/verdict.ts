@@ -56,6 +56,9 @@ const NO_SHUTDOWN =
 const NO_EXIT_CODE =
   "An instance was still running when both were idle, so it has no exit code. Pass --check to judge its result.";
 
+const MAY_HAVE_STOPPED =
+  "A consumer got records again after their commit had failed, and did not commit them. Its client runs in the background, so the sweep cannot tell whether it still polls. Commit also the records that it skips.";
+
 /** What is known about a run. Its findings, requests and traffic end before the check. */
 export interface Evidence extends Examination {
   /** The run's fault. Undefined in the baseline. */
@@ -75,6 +78,8 @@ export interface Evidence extends Examination {
   /** Whether the command has exited with an error, even if it then succeeded. */
   hadError: boolean;
   restarts: number;
+  /** When the command was first restarted, on the timeline of the findings. */
+  firstRestartUs: number | undefined;
   /** Whether a process was still running after its crash or shutdown. */
   hasSurvivor: boolean;
   /** Whether a shutdown needed SIGKILL. */
@@ -88,6 +93,8 @@ export interface Evidence extends Examination {
   activeGroups: number;
   /** How many consumers of a service had stopped polling at the end. */
   stoppedConsumers: number;
+  /** Whether a consumer whose client needs no poll to fetch and rejoin has left a failed commit unrepeated. */
+  mayHaveStopped: boolean;
   /** The error that the fault injected, if the command sent no later request of that API. */
   unrepeatedError: string | undefined;
 }
@@ -144,10 +151,15 @@ export function judge(run: Evidence, baseline?: Evidence): Verdict {
 }
 
 /** Harm is accepted if `--allow` names it. Whether work may repeat after a restart is for the check to say. */
-function isAccepted(kind: string, { allowed, check, restarts, isStrict }: Evidence): boolean {
-  const leftToCheck = check && restarts > 0 && !isStrict ? REPEATED_WORK : [];
+function isAccepted(kind: string, run: Evidence): boolean {
+  const { allowed, check, restarts, isStrict } = run;
+  const leftToCheck = check && restarts > 0 && !isStrict && !precedesRestart(kind, run) ? REPEATED_WORK : [];
   return [...allowed, ...leftToCheck].some((accepted) => accepted === kind);
 }
+
+/** Whether harm of this kind came before the first restart. It may then be the reason why the command has failed. */
+export const precedesRestart = (kind: string, { findings, firstRestartUs = Infinity }: Evidence): boolean =>
+  harmful(findings).some((finding) => finding.kind === kind && finding.elapsed < firstRestartUs / 1000);
 
 function symptomsOf(run: Evidence, baseline: Evidence | undefined, findings: Finding[]): Symptom[] {
   // A failed command explains its unfinished work.
@@ -189,6 +201,7 @@ function failuresOf(run: Evidence, symptoms: Symptom[]): string[] {
 function gapsOf(run: Evidence, baseline: Evidence | undefined): string[] {
   // `run.incomplete` says which limit of the findings was exceeded.
   const gaps = [describeMissingWork(run), run.ignoredSigterm ? NO_SHUTDOWN : undefined, run.incomplete];
+  if (run.mayHaveStopped && !isAccepted("stopped-consumer", run)) gaps.push(MAY_HAVE_STOPPED);
 
   // Only a check can tell whether these results are right.
   if (!run.check) {
