@@ -20,5 +20,7 @@ export function startWatchdog(leader: number): () => void {
     stdio: ["pipe", "ignore", "ignore"],
     detached: true,
   });
+  // A system may lack a shell, or have no process to spare. The sweep then still ends the command in every other case.
+  watchdog.on("error", () => {});
   return () => watchdog.kill("SIGKILL");
 }
