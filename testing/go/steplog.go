@@ -63,10 +63,10 @@ func Start(t testing.TB, brokers int, options ...string) *Cluster {
 		if control != "" {
 			return
 		}
+		// A test that has failed or was skipped explains the faults that never happened.
 		if t.Failed() {
 			t.Log(cluster.saveReport(t.Name()))
-		}
-		if !t.Skipped() {
+		} else if !t.Skipped() {
 			cluster.failOnUnusedFaults(t)
 		}
 	})
