@@ -7,13 +7,12 @@ use bytes::Bytes;
 
 use crate::controller::Controller;
 use crate::disk::Disk;
-use crate::metadata::{MetadataRecord, MetadataVersion};
+use crate::metadata::MetadataRecord;
 use crate::node::{Instant, Outbox};
 use crate::raft::{Quorum, QuorumError};
 use crate::record::{Batch, RecordError};
 use crate::runner::Programs;
 use crate::sim::{InvariantViolation, Invariants, Machine, ProcessId, ProcessRun, World, WriteId};
-use crate::wire::WireError;
 
 /// Defines hidden methods that call their replacements.
 ///
@@ -40,23 +39,6 @@ impl Quorum {
         next_answer => next_response[&mut]() -> Option<(u64, Option<Bytes>)>;
         answered => handle_response[&mut](disk: &mut dyn Disk, out: &mut Outbox<'_>, number: u64, frame: Option<Bytes>)
             -> Result<(), QuorumError>;
-    }
-
-    #[doc(hidden)]
-    pub fn append(
-        &mut self,
-        disk: &mut dyn Disk,
-        records: &[Arc<MetadataRecord>],
-        now_ms: i64,
-    ) -> Result<i64, QuorumError> {
-        self.append_records(disk, records, MetadataVersion::LATEST, now_ms)
-    }
-}
-
-impl MetadataRecord {
-    #[doc(hidden)]
-    pub fn encode(&self) -> Result<Bytes, WireError> {
-        self.encode_at(MetadataVersion::LATEST)
     }
 }
 

@@ -265,7 +265,7 @@ impl Controller {
             return Ok(());
         }
 
-        let base_offset = quorum.append_records(disk, &records, version, now_ms)?;
+        let base_offset = quorum.append(disk, &records, version, now_ms)?;
         for (offset, record) in (base_offset..).zip(&records) {
             self.image.replay(offset, record);
         }

@@ -115,7 +115,7 @@ fn sorted(value: Value) -> Value {
 fn bytes_of(records: &[MetadataRecord]) -> Vec<Bytes> {
     let mut bytes: Vec<Bytes> = records
         .iter()
-        .map(|record| record.encode_at(MetadataVersion::LATEST).expect("valid"))
+        .map(|record| record.encode(MetadataVersion::LATEST).expect("valid"))
         .collect();
     bytes.sort();
     bytes
@@ -175,7 +175,7 @@ fn handle_request(
     if let (Some(our_id), Some(their_id)) = (created_topic(&ours), created_topic(theirs)) {
         answer = replace_id(&answer, our_id, their_id);
         for record in &mut ours {
-            let bytes = replace_id(&record.encode_at(MetadataVersion::LATEST).expect("valid"), our_id, their_id);
+            let bytes = replace_id(&record.encode(MetadataVersion::LATEST).expect("valid"), our_id, their_id);
             *record = MetadataRecord::decode(&bytes).expect("a record");
         }
     }

@@ -7,7 +7,6 @@ use crate::config::{BrokerConfigs, GroupConfigs, ServerConfig, TopicConfigs};
 use crate::node::Address;
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::wire::Uuid;
-use crate::wire::messages::broker_lifecycle::Feature;
 use crate::wire::messages::metadata_records::{
     BrokerRegistrationChangeRecord, ClientQuotaRecord, ConfigRecord, RegisterBrokerRecord, RegisterControllerRecord,
 };
@@ -55,8 +54,6 @@ pub type QuotaEntityKey = BTreeMap<String, Option<String>>;
 pub struct MetadataImage {
     pub features: BTreeMap<String, i16>,
     pub brokers: BTreeMap<i32, BrokerRegistration>,
-    /// The feature levels that each registered broker supports.
-    pub(crate) broker_features: BTreeMap<i32, Arc<[Feature]>>,
     /// The controllers' registrations (KIP-919).
     pub controllers: BTreeMap<i32, RegisterControllerRecord>,
     /// The topics by id. Snapshots of a simulation share them, and a topic is copied on write.
@@ -195,7 +192,6 @@ impl MetadataImage {
             MetadataRecord::RegisterBroker(record) => self.register_broker(offset, record),
             MetadataRecord::UnregisterBroker(record) => {
                 self.brokers.remove(&record.broker_id);
-                self.broker_features.remove(&record.broker_id);
                 Change::Broker(record.broker_id)
             }
             MetadataRecord::FenceBroker(record) => self.set_fenced(record.id, true),
@@ -279,6 +275,7 @@ impl MetadataImage {
                 .iter()
                 .map(|end_point| (end_point.name.clone(), address(&end_point.host, end_point.port)))
                 .collect(),
+            features: record.features.as_slice().into(),
             rack: record.rack.clone(),
             fenced: record.fenced,
             in_controlled_shutdown: record.in_controlled_shutdown,
@@ -287,8 +284,6 @@ impl MetadataImage {
         };
 
         self.brokers.insert(record.broker_id, registration);
-        self.broker_features
-            .insert(record.broker_id, record.features.as_slice().into());
         Change::Broker(record.broker_id)
     }
 
@@ -494,7 +489,7 @@ mod tests {
     fn record_encoding_round_trips() {
         let record: MetadataRecord =
             TopicRecord { name: "a".into(), topic_id: Uuid([1; 16]), ..Default::default() }.into();
-        let bytes = record.encode_at(MetadataVersion::LATEST).expect("valid");
+        let bytes = record.encode(MetadataVersion::LATEST).expect("valid");
         assert_eq!(MetadataRecord::decode(&bytes), Ok(record));
         // Frame version 1, type 2, version 0, as in Kafka's metadata log.
         assert_eq!(&bytes[..3], [1, 2, 0]);

@@ -19,7 +19,7 @@ macro_rules! metadata_records {
         impl MetadataRecord {
             /// The record's bytes as Kafka writes them at this `metadata.version`. It is an error if the record sets a
             /// field that is newer.
-            pub fn encode_at(&self, metadata_version: MetadataVersion) -> Result<Bytes, WireError> {
+            pub fn encode(&self, metadata_version: MetadataVersion) -> Result<Bytes, WireError> {
                 let version = self.record_version(metadata_version);
                 match self {
                     $($(#[$attribute])* MetadataRecord::$variant(record) => encode_record(record, version),)*

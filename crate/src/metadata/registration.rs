@@ -1,8 +1,11 @@
 //! The metadata of a broker and of a partition (`BrokerRegistration`, `PartitionRegistration`).
 
+use std::sync::Arc;
+
 use crate::node::Address;
 use crate::ordered::BTreeMap;
 use crate::wire::Uuid;
+use crate::wire::messages::broker_lifecycle::Feature;
 use crate::wire::messages::metadata_records::{PartitionChangeRecord, PartitionRecord};
 
 /// The `leader` of a change record that leaves the leader as it is.
@@ -28,7 +31,7 @@ impl RecoveryState {
     }
 }
 
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq)]
 pub struct BrokerRegistration {
     pub broker_id: i32,
     pub broker_epoch: i64,
@@ -37,6 +40,8 @@ pub struct BrokerRegistration {
     pub incarnation_id: Uuid,
     /// The broker's addresses, by listener name.
     pub listeners: BTreeMap<String, Address>,
+    /// The feature levels that the broker supports.
+    pub features: Arc<[Feature]>,
     pub rack: Option<String>,
     pub fenced: bool,
     pub in_controlled_shutdown: bool,

@@ -273,7 +273,7 @@ mod tests {
             }
             let mut bytes: Vec<Bytes> = records
                 .iter()
-                .map(|record| record.encode_at(MetadataVersion::LATEST).unwrap())
+                .map(|record| record.encode(MetadataVersion::LATEST).unwrap())
                 .collect();
             bytes.sort();
             bytes

@@ -131,9 +131,7 @@ impl MetadataLog {
         let base_offset = self.end_offset();
         let mut builder = BatchBuilder::at(base_offset, epoch);
         for record in records {
-            let value = record
-                .encode_at(version)
-                .map_err(|error| corrupt(base_offset, error))?;
+            let value = record.encode(version).map_err(|error| corrupt(base_offset, error))?;
             builder.append(now_ms, None, Some(&value), std::iter::empty());
         }
         self.write(disk, builder, now_ms)?;

@@ -305,7 +305,7 @@ impl Quorum {
 
     /// Appends records as one atomic batch and returns its base offset. [`Quorum::request_flush`] starts its
     /// replication. If this node is no longer leader, nothing is written, and the pending events report the change.
-    pub fn append_records(
+    pub fn append(
         &mut self,
         disk: &mut dyn Disk,
         records: &[Arc<MetadataRecord>],

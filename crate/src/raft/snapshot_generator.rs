@@ -233,7 +233,7 @@ impl SnapshotFile {
     fn append_batch(&mut self, records: &[MetadataRecord], version: MetadataVersion) -> Result<(), WireError> {
         let mut builder = BatchBuilder::at(self.next_offset, self.epoch);
         for record in records {
-            builder.append(self.now_ms, None, Some(&record.encode_at(version)?), std::iter::empty());
+            builder.append(self.now_ms, None, Some(&record.encode(version)?), std::iter::empty());
         }
         self.finish_batch(builder);
         Ok(())

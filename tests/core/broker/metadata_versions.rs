@@ -260,9 +260,7 @@ fn levels_that_kafka_would_not_format_are_refused_untouched() {
         let file = steplog::disk::read_file(&mut disk, "bootstrap.checkpoint").unwrap();
         let mut batches: Vec<_> = Batches::new(file).map(|batch| batch.unwrap().into_bytes()).collect();
         let record = FeatureLevelRecord { name: name.into(), feature_level: level, ..Default::default() };
-        let value = MetadataRecord::from(record)
-            .encode_at(MetadataVersion::LATEST)
-            .unwrap();
+        let value = MetadataRecord::from(record).encode(MetadataVersion::LATEST).unwrap();
         let mut batch = BatchBuilder::at(0, 0);
         batch.append(0, None, Some(&value), std::iter::empty());
         batches.insert(batches.len() - 1, batch.build(ProducerIdentity::NONE));

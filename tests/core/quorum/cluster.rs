@@ -461,7 +461,7 @@ impl Cluster {
         let now_ms = self.at().now.wall_ms;
         let offset = self.with(id, |quorum, disk, out| {
             let offset = quorum
-                .append_records(disk, &records, MetadataVersion::LATEST, now_ms)
+                .append(disk, &records, MetadataVersion::LATEST, now_ms)
                 .unwrap();
             quorum.request_flush(disk, out).unwrap();
             offset

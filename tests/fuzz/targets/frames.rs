@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
 use steplog::disk::MemoryDisk;
-use steplog::metadata::MetadataRecord;
+use steplog::metadata::{MetadataRecord, MetadataVersion};
 use steplog::node::{ConnId, Duration, ListenerId};
 use steplog::view::frame_fields;
 use steplog::wire::frame::FrameSplitter;
@@ -80,8 +80,10 @@ fn response(frame: &Bytes, key: ApiKey, version: i16) {
 fn record(value: &Bytes) {
     let Ok((record_type, version, at)) = wire::record_type(value) else { return };
     check_tree(value, &tree::record(value, at, record_type, version));
-    if let Ok(encoded) = MetadataRecord::decode(value).and_then(|record| record.encode()) {
-        assert_eq!(MetadataRecord::decode(&encoded).unwrap().encode(), Ok(encoded));
+
+    let level = MetadataVersion::LATEST;
+    if let Ok(encoded) = MetadataRecord::decode(value).and_then(|record| record.encode(level)) {
+        assert_eq!(MetadataRecord::decode(&encoded).unwrap().encode(level), Ok(encoded));
     }
 }
 

@@ -8,11 +8,6 @@ mod programs;
 
 /// A downstream program. Compiling it is the test.
 #[allow(unused, clippy::all)]
-mod api {
-    include!("../../fixtures/release-0.1.0/api.rs");
-}
-
-#[allow(unused, clippy::all)]
 mod api_v2 {
     include!("../../fixtures/release-0.2.0/api.rs");
 }

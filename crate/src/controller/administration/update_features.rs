@@ -159,8 +159,8 @@ impl Controller {
             let feature = features.iter().find(|feature| feature.name == name);
             feature.map_or(DISABLED, |feature| feature.min_supported_version..=feature.max_supported_version)
         };
-        for (id, features) in &self.image.broker_features {
-            check_range(&format!("Broker {id}"), range_of(features), level)?;
+        for (id, registration) in &self.image.brokers {
+            check_range(&format!("Broker {id}"), range_of(&registration.features), level)?;
         }
         for (id, registration) in &self.image.controllers {
             if *id != self.config.node_id {
