@@ -206,24 +206,41 @@ fn a_fault_or_filter_that_cannot_match_is_rejected() {
 }
 
 #[test]
-fn dropping_a_cluster_warns_of_a_fault_that_never_happened() {
-    const IS_CHILD: &str = "STEPLOG_TEST_UNUSED_FAULT";
-    if std::env::var_os(IS_CHILD).is_some() {
+fn dropping_a_cluster_stops_it_and_panics_for_a_fault_that_never_happened() {
+    let cluster = start();
+    let address = cluster.bootstrap_servers();
+    let inject = |api| cluster.inject(RequestFault::cut_after().api(api)).unwrap();
+    inject(ApiKey::PRODUCE);
+    inject(ApiKey::FETCH).cancel();
+
+    let panic = std::thread::spawn(|| drop(cluster)).join().unwrap_err();
+    let expected = "steplog: The injected fault `cut-after api=Produce` never happened. Correct it, or cancel it.";
+    assert_eq!(panic.downcast_ref::<String>().unwrap(), expected);
+    assert!(TcpStream::connect(address).is_err());
+}
+
+#[test]
+fn an_unused_fault_does_not_replace_the_panic_of_a_test() {
+    let test = std::thread::spawn(|| {
         let cluster = start();
-        cluster
-            .inject(RequestFault::cut_after().api(ApiKey::PRODUCE))
-            .unwrap();
-        return cluster
-            .inject(RequestFault::cut_after().api(ApiKey::FETCH))
-            .unwrap()
-            .cancel();
+        cluster.inject(RequestFault::cut_after()).unwrap();
+        panic!("the test's own failure");
+    });
+    assert_eq!(test.join().unwrap_err().downcast_ref(), Some(&"the test's own failure"));
+}
+
+#[test]
+fn an_unused_fault_does_not_fail_a_test_under_a_sweep() {
+    const CONTROL: &str = "STEPLOG_CONTROL";
+    if std::env::var_os(CONTROL).is_some() {
+        start().inject(RequestFault::cut_after()).unwrap();
+        return;
     }
+
     let mut this_test = std::process::Command::new(std::env::current_exe().unwrap());
-    let output = this_test
-        .arg("dropping_a_cluster_warns")
-        .env(IS_CHILD, "1")
-        .output()
-        .unwrap();
-    let expected = "steplog: warning: The injected fault `cut-after api=Produce` never happened.\n";
-    assert_eq!(String::from_utf8_lossy(&output.stderr), expected);
+    this_test
+        .arg("does_not_fail_a_test_under_a_sweep")
+        .env(CONTROL, "0:token");
+    let output = this_test.output().unwrap();
+    assert!(String::from_utf8_lossy(&output.stdout).contains("ok. 1 passed"), "{output:?}");
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::node::TestNode;
+use super::requests::UnusedFaultCheck;
 use super::{Cluster, Error};
 use crate::config::ServerConfig;
 use crate::experiment::Role;
@@ -124,7 +125,8 @@ impl ClusterBuilder {
             nodes.insert(id, TestNode::new(config, node_roles.clone(), port, ports.direct_routes()));
         }
 
-        let mut cluster = Cluster { nodes, proxy, ports, _directory: directory };
+        let check = UnusedFaultCheck(proxy.interception.clone());
+        let mut cluster = Cluster { nodes, proxy, ports, _directory: directory, _unused_fault_check: check };
         for node in cluster.nodes.values_mut() {
             node.start()?;
         }

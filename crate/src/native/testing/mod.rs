@@ -59,6 +59,7 @@ pub use self::builder::ClusterBuilder;
 pub use self::groups::{Group, GroupOffset};
 use self::node::{State, TestNode};
 pub use self::requests::InjectedFault;
+use self::requests::UnusedFaultCheck;
 use super::client::NativeClient;
 use super::nodes::leadership::{self, Brokers, PartitionView};
 use super::nodes::wait::{TIMEOUT, poll};
@@ -93,6 +94,11 @@ impl std::error::Error for Error {}
 /// A running cluster. Brokers have the ids 1, 2, …, and dedicated controllers 100, 101, ….
 ///
 /// A fault method fails if there is no such node, or if the node is in the wrong state, such as killing one that is down.
+///
+/// # Panics
+///
+/// Dropping it stops the nodes and deletes their data. It then panics if an [injected](Cluster::inject) fault never
+/// happened and was not cancelled, unless the thread is already panicking or the test runs under `steplog sweep`.
 #[derive(Debug)]
 pub struct Cluster {
     // Dropped in this order.
@@ -100,6 +106,7 @@ pub struct Cluster {
     proxy: ClientProxy,
     ports: Ports,
     _directory: TemporaryDirectory,
+    _unused_fault_check: UnusedFaultCheck,
 }
 
 impl Cluster {

@@ -1,7 +1,5 @@
 //! The methods of [`Cluster`] that fail and list the requests of the test's clients.
 
-use std::io::{Write, stderr};
-
 use super::{Cluster, Error};
 use crate::intercept::{FaultStatus, LoggedRequest, RequestFault, RequestFilter};
 use crate::native::proxy::Interception;
@@ -38,20 +36,34 @@ impl InjectedFault {
     }
 }
 
-/// Warns of each fault that has affected no request, unless it was cancelled.
-impl Drop for Cluster {
+/// Panics when it is dropped, if a fault has affected no request and was not cancelled.
+#[derive(Debug)]
+pub(super) struct UnusedFaultCheck(pub Interception);
+
+impl Drop for UnusedFaultCheck {
     fn drop(&mut self) {
-        let faults = self.proxy.interception.faults();
-        for fault in faults.iter().filter(|fault| fault.active && fault.hits == 0) {
-            // The test harness would hide the output of `eprintln!` in a test that passes.
-            let _ = writeln!(stderr(), "steplog: warning: The injected fault `{}` never happened.", fault.text);
+        // An earlier panic explains the unused fault, and a second one would abort the process. Under a sweep, the
+        // sweep's own fault may have changed the test's requests.
+        let is_in_sweep = std::env::var_os("STEPLOG_CONTROL").is_some_and(|control| !control.is_empty());
+        if std::thread::panicking() || is_in_sweep {
+            return;
         }
+
+        let faults = self.0.faults();
+        let unused = faults.iter().filter(|fault| fault.active && fault.hits == 0);
+        let lines = Vec::from_iter(unused.map(|FaultStatus { text, .. }| {
+            format!("steplog: The injected fault `{text}` never happened. Correct it, or cancel it.")
+        }));
+        assert!(lines.is_empty(), "{}", lines.join("\n"));
     }
 }
 
 impl Cluster {
     /// Makes matching requests of your clients fail, on open connections too. Fails if the fault is invalid, for example
     /// if it names an unknown broker.
+    ///
+    /// If the fault never happens, the test has not tried what it claims to, so dropping the cluster panics. Call
+    /// [`InjectedFault::cancel`] on a fault that need not happen.
     ///
     /// ```
     /// use steplog::testing::{Cluster, RequestFault};
