@@ -23,6 +23,7 @@ const command = (changes: Partial<CommandOutcome>, output = ""): Outcome => ({
       isBusy: false,
       hasRun: true,
       isHarmless: false,
+      hasGuessedFile: false,
       failures: [],
       repairs: [],
       edits: [],
@@ -96,6 +97,11 @@ for (const [name, block, outcome, verdict] of VERDICTS)
     const { status, caveats } = verdictOf(block, outcome, "en");
     assert.equal([status, ...caveats].join(" "), verdict);
   });
+
+test("a pass with a guessed file is counted as supplied", () => {
+  assert.equal(verdictOf({}, command({}), "en").isSupplied, false);
+  assert.equal(verdictOf({}, command({ hasGuessedFile: true }), "en").isSupplied, true);
+});
 
 const TABLE = "\nGROUP  TOPIC  LAG  HOST\ng      t      0    /a";
 const FIELDS = "Topic: t\tTopicId: Qx\tPartitionCount: 3";

@@ -23,4 +23,6 @@ sh-not-closed = a quote or bracket inside this command is not closed
 sh-group-input = a loop or a group of commands cannot read input here: use one command
 sh-missing-file-name = a file name must follow `<` or `>`
 sh-invalid-pattern = grep refuses the pattern `{ $pattern }`
-sh-use-simpler-pattern = write the pattern without back-references, collating elements, large counts or a repetition of nothing
+sh-use-simpler-pattern = write the pattern without back-references, collating elements, large counts, a repetition of nothing, or a range that is outside ASCII or mixes cases
+sh-use-word-pattern = with `-w`, write a pattern that matches at least one character
+sh-use-text-input = the input has a NUL byte, so GNU grep would treat it as binary. Give it text

@@ -23,4 +23,6 @@ sh-not-closed = 命令里有引号或括号没有闭合
 sh-group-input = 这里的循环和命令组不能读取输入：请只用一条命令
 sh-missing-file-name = `<` 和 `>` 后面要有文件名
 sh-invalid-pattern = grep 不接受模式 `{ $pattern }`
-sh-use-simpler-pattern = 模式中请不要使用反向引用、排序元素、过大的重复次数或没有操作数的重复符
+sh-use-simpler-pattern = 模式中请不要使用反向引用、排序元素、过大的重复次数、没有操作数的重复符，以及超出 ASCII 或混合大小写的范围
+sh-use-word-pattern = 使用 `-w` 时，模式至少要匹配一个字符
+sh-use-text-input = 输入含有 NUL 字节，GNU grep 会把它当作二进制数据。请输入文本

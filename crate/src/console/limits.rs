@@ -60,6 +60,11 @@ pub(super) fn says_left_out(message: &Message) -> bool {
     message.has_any(LEFT_OUT)
 }
 
+/// Whether the message says that the console has read a file in place of one that does not exist.
+pub(super) fn says_file_guessed(message: &Message) -> bool {
+    message.has_any(ids!["console-other-file-read"])
+}
+
 /// The message, if it names a limit.
 pub(super) fn as_limit(message: &Message) -> Option<Message> {
     message.has_any(LIMITS).then(|| message.clone())

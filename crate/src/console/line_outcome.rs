@@ -22,6 +22,9 @@ pub struct LineOutcome {
     /// Why the line has not changed the cluster as it would there, although the console has accepted it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) left_out: Option<Message>,
+    /// Whether the line has read a file in place of one that does not exist. That is right only if the author's working
+    /// directory is the one that the console has guessed.
+    pub(super) has_guessed_file: bool,
     /// The commands that have failed. As with `set -o pipefail`, one in front of a pipe counts. One in front of `||`
     /// does not, nor does Ctrl-C.
     pub(super) failures: Vec<CommandFailure>,

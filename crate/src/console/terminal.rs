@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use super::limits::says_left_out;
+use super::limits::{says_file_guessed, says_left_out};
 use super::{ClusterAccess, Job, LineOutcome, Process, Trial};
 use crate::message::{Language, Message};
 use crate::node::{ConsoleInput, EventId};
@@ -163,6 +163,7 @@ impl Terminal {
         if says_left_out(message) {
             self.outcome.left_out.get_or_insert_with(|| message.clone());
         }
+        self.outcome.has_guessed_file |= says_file_guessed(message);
         self.push_translated(TerminalLineKind::Hint, &message.to_string(), message);
     }
 

@@ -23,6 +23,11 @@ impl Playground {
         lines.filter(|line| line.kind == kind).map(|line| line.text).collect()
     }
 
+    /// The outcome of the first terminal's latest line, as the page gets it.
+    pub(super) fn outcome(&self) -> serde_json::Value {
+        serde_json::to_value(self.0.line_outcome(0).unwrap()).unwrap()
+    }
+
     fn output(&self, terminal: usize, from: usize) -> Vec<String> {
         let lines = self.0.terminal(terminal).unwrap().lines.into_iter().skip(from);
         let printed = lines.filter(|line| matches!(line.kind, TerminalLineKind::Stdout | TerminalLineKind::Stderr));

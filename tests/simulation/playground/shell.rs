@@ -22,6 +22,64 @@ fn a_session_prints_what_bash_prints() {
     );
 }
 
+/// tests/fixtures/shell/record.sh records what GNU grep prints for each case, and its exit code.
+#[test]
+fn grep_prints_what_gnu_grep_prints_or_is_refused() {
+    const LAST_SUPPORTED: &str = "--line-buffered -c a";
+
+    let mut playground = Playground::open("playground-single");
+    for text in include_str!("../../fixtures/shell/grep-input.txt").lines() {
+        playground.act(line(0, &format!("echo '{text}' >> text"))).wait(1);
+    }
+
+    let mut differences = Vec::new();
+    let mut must_refuse = false;
+    for case in include_str!("../../fixtures/shell/grep-gnu.txt")
+        .split("$ grep ")
+        .skip(1)
+    {
+        let (arguments, by_gnu) = case.split_once('\n').unwrap();
+        let command = format!("grep {arguments} text; echo exit $?");
+        playground.act(line(0, "clear")).act(line(0, &command)).wait(1);
+
+        let printed = if playground.outcome()["failures"][0]["limit"].is_object() {
+            "refused".to_owned()
+        } else if playground
+            .lines(0, Hint)
+            .concat()
+            .contains("grep refuses the pattern")
+        {
+            "exit 2".to_owned()
+        } else {
+            playground.lines(0, Stdout).join("\n")
+        };
+        if printed != if must_refuse { "refused" } else { by_gnu.trim_end() } {
+            differences.push((arguments, printed));
+        }
+        must_refuse |= arguments == LAST_SUPPORTED;
+    }
+    assert!(must_refuse);
+    assert_eq!(differences, []);
+}
+
+#[test]
+fn a_line_says_whether_it_has_read_a_guessed_file() {
+    let mut playground = Playground::open("playground-single");
+    playground.run("mkdir conf; echo acks=1 > conf/mine.properties");
+    for (text, is_guess) in [
+        ("cat conf/mine.properties /opt/kafka/conf/mine.properties".to_owned(), false),
+        ("cat /opt/wrong/conf/mine.properties".to_owned(), true),
+        ("grep acks < /opt/wrong/conf/mine.properties".to_owned(), true),
+        ("cp /opt/wrong/conf/mine.properties copy".to_owned(), true),
+        (format!("kafka-topics {BOOTSTRAP} --list --command-config /opt/wrong/conf/mine.properties"), true),
+        ("touch /opt/wrong/conf/mine.properties".to_owned(), true),
+        ("echo linger.ms=5 >> /srv/conf/mine.properties".to_owned(), true),
+    ] {
+        playground.run(&text);
+        assert_eq!(playground.outcome()["hasGuessedFile"], is_guess, "{text}");
+    }
+}
+
 #[test]
 fn every_usual_prompt_is_removed() {
     let mut playground = Playground::open("playground-single");
@@ -155,6 +213,9 @@ fn input_past_a_limit_and_absent_syntax_are_refused() {
         ("bash -c \"echo $(echo a)\"", "has only `bash -c"),
         ("[ -f a ] || echo b", "does not have `[`"),
         ("echo a | grep -P a", "has only `grep"),
+        (r"printf 'a\0b\n' | grep a", "NUL byte"),
+        ("head big big", "has only `head"),
+        ("echo a | cat big -", "has only `cat"),
         ("echo a >", "a file name must follow"),
         ("echo a && && b", "syntax error near `&&`"),
         ("echo a | (cat; cat)", "cannot read input"),

@@ -76,7 +76,7 @@ enum Reading {
 
 fn in_console(playground: &mut Playground, text: &str) -> Reading {
     playground.act(line(0, "clear")).act(line(0, text)).wait(1);
-    let outcome = serde_json::to_value(playground.0.line_outcome(0).unwrap()).unwrap();
+    let outcome = playground.outcome();
     if playground.0.terminal(0).unwrap().prompt != "$ " {
         playground.act(Control::Signal { terminal: 0, signal: Signal::Interrupt });
         return Reading::Failed;

@@ -74,8 +74,9 @@ export function readsWithSupplied(name: "props" | "consumer", { check, received 
 
 /** Whether steplog has supplied anything to the block itself, apart from the steps of its plan. */
 export function hasOwnSupply({ waits }: Partial<Pick<Block, "waits">>, outcome: Outcome): boolean {
-  const { supplies = [], hasSamples, hasGivenLines, hasAddedWait, check } = outcome;
+  const { supplies = [], hasSamples, hasGivenLines, hasAddedWait, check, commands = [] } = outcome;
   const hasRecords = supplies.length > 0 || hasSamples === true || hasGivenLines === true;
   const hasSettings = readsWithSupplied("props", outcome) || readsWithSupplied("consumer", outcome);
-  return hasRecords || hasSettings || sampleNamesOf(check).length > 0 || (hasAddedWait === true && !waits);
+  const hasNames = sampleNamesOf(check).length > 0 || commands.some(({ hasGuessedFile }) => hasGuessedFile);
+  return hasRecords || hasSettings || hasNames || (hasAddedWait === true && !waits);
 }

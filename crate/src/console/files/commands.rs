@@ -128,14 +128,16 @@ impl Files {
 
     /// `mkdir` and `touch`.
     pub fn create(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> CommandResult {
+        let mut outcome = Outcome::default();
         for path in call.operands() {
             if call.name == "mkdir" {
                 self.store(self.absolute(path).trim_end_matches('/').to_owned() + "/", "")?;
             } else {
-                self.open(cluster, path, OpenMode::Append)?;
+                let (_, opened) = self.open(cluster, path, OpenMode::Append)?;
+                outcome.hints.extend(opened.hints);
             }
         }
-        Ok(Outcome::default())
+        Ok(outcome)
     }
 }
 

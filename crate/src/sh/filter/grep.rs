@@ -1,7 +1,7 @@
 //! `grep` and `egrep`.
 
 use super::options::Options;
-use super::pattern::{Pattern, Syntax};
+use super::pattern::{Pattern, Rules, Syntax};
 use crate::message::Message;
 
 /// A running `grep`.
@@ -35,13 +35,8 @@ impl Grep {
             (false, false) => Syntax::Basic,
         };
 
-        Some(Pattern::new(&given, syntax).map(|mut pattern| {
-            pattern.ignores_case = has('i');
-            if has('w') {
-                pattern.require_whole_words();
-            }
-            Grep { pattern, matches: 0, lines_to_print: 0 }
-        }))
+        let rules = Rules { syntax, ignores_case: has('i'), needs_whole_words: has('w') };
+        Some(Pattern::new(&given, rules).map(|pattern| Grep { pattern, matches: 0, lines_to_print: 0 }))
     }
 
     /// Takes the line with this number, without its line break, and appends what it prints to `output`.

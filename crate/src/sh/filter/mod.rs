@@ -12,10 +12,11 @@ use std::collections::VecDeque;
 use self::grep::Grep;
 use self::options::{Options, parse_options};
 use self::sort::{SortKey, sorted};
-use super::check_length;
+use super::{check_length, unsupported};
 use crate::message::{Message, message};
 
-/// Each filter's name, its options without a value, its options with one, and its usage for an error.
+/// Each filter's name, its options without a value, its options with one, and its usage for an error. A usage ends
+/// in `...` if the real program reads several files as one. The others would print each file's name.
 pub const FILTERS: [(&str, &str, &str, &str); 10] = [
     ("cat", "", "", "cat [FILE]..."),
     ("less", "", "", "less [FILE]..."),
@@ -25,7 +26,7 @@ pub const FILTERS: [(&str, &str, &str, &str); 10] = [
     ("head", "", "n", "head [-n LINES] [FILE]"),
     ("tail", "", "n", "tail [-n [+]LINES] [FILE]"),
     ("wc", "clw", "", "wc [-clw] [FILE]"),
-    ("sort", "nru", "kt", "sort [-nru] [-t SEPARATOR] [-k FIELD] [FILE]"),
+    ("sort", "nru", "kt", "sort [-nru] [-t SEPARATOR] [-k FIELD] [FILE]..."),
     ("uniq", "cd", "", "uniq [-cd] [FILE]"),
 ];
 
@@ -46,6 +47,7 @@ enum Kind {
     Count {
         words: usize,
         bytes: usize,
+        file: Option<String>,
     },
     Sort(SortKey),
     /// `uniq`, with the number of times that the current line has occurred in a row.
@@ -73,8 +75,9 @@ impl Filter {
 
         if let Some((options, mut operands)) = parse_options(args, switches, with_value)
             && let Some(kind) = Kind::new(name, &options, &mut operands)
+            && let Some(files) = files_among(operands, usage.ends_with("..."))
         {
-            return Some(kind.map(|kind| (Filter { kind, options, ..Filter::default() }, operands)));
+            return Some(kind.map(|kind| (Filter { kind, options, ..Filter::default() }, files)));
         }
         Some(Err(message!("sh-only", usage)))
     }
@@ -83,6 +86,11 @@ impl Filter {
     pub fn write(&mut self, input: &str) -> Result<String, Message> {
         if matches!(self.kind, Kind::Copy) {
             return Ok(input.to_owned());
+        }
+
+        // How many lines GNU grep prints before it notices binary input depends on its buffer.
+        if matches!(self.kind, Kind::Grep(_)) && input.contains('\0') {
+            return Err(unsupported("grep BINARY", message!("sh-use-text-input")));
         }
 
         let mut output = String::new();
@@ -115,12 +123,12 @@ impl Filter {
         }
 
         match self.kind {
-            Kind::Grep(Grep { matches, .. }) if self.has('c') => output += &format!("{matches}\n"),
+            Kind::Grep(Grep { matches, .. }) if self.has('c') && !self.has('q') => output += &format!("{matches}\n"),
             Kind::Tail(_) => output.extend(self.held.iter().map(String::as_str)),
-            Kind::Count { words, bytes } => {
+            Kind::Count { words, bytes, ref file } => {
                 // `wc` counts line breaks, which an unfinished last line lacks.
                 let lines = if unfinished_line.is_empty() { self.lines } else { self.lines - 1 };
-                output = self.counts([('l', lines), ('w', words), ('c', bytes)]);
+                output = self.counts([('l', lines), ('w', words), ('c', bytes)], file.as_deref());
             }
             Kind::Sort(key) => output = sorted(&self.held, key, &self.options),
             Kind::Unique(count) => self.print_repeated(count, &mut output),
@@ -134,9 +142,14 @@ impl Filter {
 
     /// Formats the output of `wc`. `counts` pairs each option's letter with its count. Without options, all are
     /// printed.
-    fn counts(&self, counts: [(char, usize); 3]) -> String {
-        // `wc` pads its columns unless it prints only one.
-        let width = if self.options.len() == 1 { 0 } else { 7 };
+    fn counts(&self, counts: [(char, usize); 3], file: Option<&str>) -> String {
+        // `wc` pads its columns unless it prints only one. No count of a file can be wider than its size.
+        let [.., (_, bytes)] = counts;
+        let width = match file {
+            _ if self.options.len() == 1 => 0,
+            Some(name) if name != "-" => bytes.to_string().len(),
+            _ => 7,
+        };
 
         let mut columns = Vec::new();
         for (option, count) in counts {
@@ -144,6 +157,7 @@ impl Filter {
                 columns.push(format!("{count:>width$}"));
             }
         }
+        columns.extend(file.map(str::to_owned));
         columns.join(" ") + "\n"
     }
 
@@ -171,7 +185,7 @@ impl Filter {
             Kind::Copy | Kind::Head(_) | Kind::From(_) => *output += line,
             Kind::Grep(grep) => grep.take_line(text, self.lines, &self.options, output),
             &mut Kind::Tail(count) => self.hold(line, count),
-            Kind::Count { words, bytes } => {
+            Kind::Count { words, bytes, .. } => {
                 *words += text.split_whitespace().count();
                 *bytes += line.len();
             }
@@ -200,6 +214,15 @@ impl Filter {
     }
 }
 
+/// The files to read in place of the input, which `-` names. Returns `None` if the filter cannot read all of them.
+fn files_among(operands: Vec<String>, joins_files: bool) -> Option<Vec<String>> {
+    match operands.as_slice() {
+        [only] if only == "-" => Some(Vec::new()),
+        [_, _, ..] if !joins_files || operands.iter().any(|operand| operand == "-") => None,
+        _ => Some(operands),
+    }
+}
+
 impl Kind {
     /// Returns `None` if an option has an invalid value. `grep` takes its pattern out of `operands`, and
     /// fails if that is invalid.
@@ -210,7 +233,7 @@ impl Kind {
             "head" => Kind::Head(lines.parse().ok()?),
             "tail" if lines.starts_with('+') => Kind::From(lines.parse().ok()?),
             "tail" => Kind::Tail(lines.parse().ok()?),
-            "wc" => Kind::Count { words: 0, bytes: 0 },
+            "wc" => Kind::Count { words: 0, bytes: 0, file: operands.first().cloned() },
             "sort" => Kind::Sort(SortKey::parse(options.get(&'k').map_or("1", String::as_str))?),
             "uniq" => Kind::Unique(0),
             _ => Kind::Copy,

@@ -2,6 +2,9 @@
 
 use crate::ordered::BTreeMap;
 
+/// The options that do not change the text in a pipe or a file.
+const WITHOUT_EFFECT: [&str; 4] = ["--color", "--color=auto", "--color=never", "--line-buffered"];
+
 /// The options by letter. An option without a value has an empty one.
 pub(super) type Options = BTreeMap<char, String>;
 
@@ -11,13 +14,13 @@ pub(super) type Options = BTreeMap<char, String>;
 pub(super) fn parse_options(args: &[String], switches: &str, with_value: &str) -> Option<(Options, Vec<String>)> {
     let mut options = BTreeMap::new();
     let mut operands = Vec::new();
-    // Options for color and buffering are ignored, and so is `-`, which names standard input.
-    let mut args = args
-        .iter()
-        .filter(|arg| !arg.starts_with("--color") && *arg != "--line-buffered" && *arg != "-");
+    let mut args = args.iter();
 
     while let Some(arg) = args.next() {
-        let Some(letters) = arg.strip_prefix('-') else {
+        if WITHOUT_EFFECT.contains(&arg.as_str()) {
+            continue;
+        }
+        let Some(letters) = arg.strip_prefix('-').filter(|letters| !letters.is_empty()) else {
             operands.push(arg.clone());
             continue;
         };

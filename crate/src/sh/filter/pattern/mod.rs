@@ -9,7 +9,8 @@ mod syntax;
 use std::ops::Range;
 
 pub(super) use self::syntax::Syntax;
-use crate::message::Message;
+use crate::message::{Message, message};
+use crate::sh::unsupported;
 
 /// One state of the automaton. Distances are relative, so that a repetition can copy the states of its operand.
 #[derive(Debug, Clone)]
@@ -32,38 +33,79 @@ struct Set {
 
 impl Set {
     fn matches(&self, c: char, ignores_case: bool) -> bool {
-        let has = |c: char| {
-            self.ranges.iter().any(|(first, last)| (*first..=*last).contains(&c))
-                || self.classes.iter().any(|class| class(c))
-        };
-        let has_other_case = || c.to_lowercase().take(1).chain(c.to_uppercase().take(1)).any(has);
-        (has(c) || (ignores_case && has_other_case())) != self.is_negated
+        let fold = |c| if ignores_case { uppercase(c) } else { c };
+        let is_in_range = |(first, last): &(char, char)| (fold(*first)..=fold(*last)).contains(&fold(c));
+        (self.ranges.iter().any(is_in_range) || self.classes.iter().any(|class| class(c))) != self.is_negated
     }
 }
 
+/// Like C's `towupper`, by which grep compares letters. It keeps `ß`, whose capital is two letters.
+fn uppercase(c: char) -> char {
+    let mut capital = c.to_uppercase();
+    if capital.len() == 1 { capital.next().unwrap_or(c) } else { c }
+}
+
+/// The class `alpha` of glibc. It also has the decimal digits outside ASCII, such as `１`, but no number such as `①`.
+fn is_letter(c: char) -> bool {
+    c.is_alphabetic() || (c.is_numeric() && matches!(c, '\u{660}'..='\u{1fff}' | '\u{a620}'..='\u{ff19}'))
+}
+
+fn is_letter_or_digit(c: char) -> bool {
+    is_letter(c) || c.is_ascii_digit()
+}
+
 fn is_word(c: char) -> bool {
-    c.is_alphanumeric() || c == '_'
+    is_letter_or_digit(c) || c == '_'
+}
+
+/// The options of grep that decide what a pattern matches.
+#[derive(Clone, Copy)]
+pub(super) struct Rules {
+    pub syntax: Syntax,
+    pub ignores_case: bool,
+    /// Whether a match must have no letter, digit or underscore beside it.
+    pub needs_whole_words: bool,
 }
 
 #[derive(Debug, Clone)]
 pub(super) struct Pattern {
     /// The automaton has matched when it has passed the last state.
     states: Vec<State>,
-    pub ignores_case: bool,
+    ignores_case: bool,
+}
+
+/// Whether some path through the automaton reads no character.
+fn may_match_nothing(states: &[State]) -> bool {
+    // Only a repetition leads backwards, and to a state that has been reached. So one pass is enough.
+    let mut is_reached = vec![false; states.len() + 1];
+    is_reached[0] = true;
+    for (index, state) in states.iter().enumerate() {
+        if !is_reached[index] {
+            continue;
+        }
+        if let State::Assert(_) | State::Fork(_) = state {
+            is_reached[index + 1] = true;
+        }
+        if let State::Fork(distance) | State::Jump(distance) = state {
+            is_reached[index.saturating_add_signed(*distance)] = true;
+        }
+    }
+    is_reached[states.len()]
 }
 
 impl Pattern {
     /// Fails if grep would refuse the pattern, or if the console lacks a part of it.
-    pub fn new(text: &str, syntax: Syntax) -> Result<Pattern, Message> {
-        Ok(Pattern { states: syntax::compile(text, syntax)?, ignores_case: false })
-    }
-
-    /// Makes the pattern match only where no letter, digit or underscore is beside it, as `-w` does.
-    pub fn require_whole_words(&mut self) {
-        self.states
-            .insert(0, State::Assert(|before, _| !before.is_some_and(is_word)));
-        self.states
-            .push(State::Assert(|_, after| !after.is_some_and(is_word)));
+    pub fn new(text: &str, rules: Rules) -> Result<Pattern, Message> {
+        let mut states = syntax::compile(text, rules)?;
+        if rules.needs_whole_words {
+            // GNU's search for a whole word finds only some of the empty matches.
+            if may_match_nothing(&states) {
+                return Err(unsupported(text, message!("sh-use-word-pattern")));
+            }
+            states.insert(0, State::Assert(|before, _| !before.is_some_and(is_word)));
+            states.push(State::Assert(|_, after| !after.is_some_and(is_word)));
+        }
+        Ok(Pattern { states, ignores_case: rules.ignores_case })
     }
 
     /// The longest of the matches that begin first, at the byte `from` or later.

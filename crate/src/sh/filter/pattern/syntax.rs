@@ -2,7 +2,7 @@
 //!
 //! Unlike in Perl and Java, `\d` is the letter d, a backslash in brackets is itself, and `a+?` is `(a+)?`.
 
-use super::{Set, State, is_word};
+use super::{Rules, Set, State, is_letter, is_letter_or_digit, is_word};
 use crate::message::{Message, message};
 use crate::sh::unsupported;
 
@@ -24,10 +24,10 @@ pub enum Syntax {
 type Compiled<T = Vec<State>> = Result<T, Message>;
 
 /// As in grep, each line of the text is a pattern of its own.
-pub(super) fn compile(text: &str, syntax: Syntax) -> Compiled {
+pub(super) fn compile(text: &str, Rules { syntax, ignores_case, .. }: Rules) -> Compiled {
     let mut states = None;
     for line in text.split('\n') {
-        let mut parser = Parser { whole: line, rest: line, syntax, depth: 0 };
+        let mut parser = Parser { whole: line, rest: line, syntax, ignores_case, depth: 0 };
         let next = match syntax {
             Syntax::Fixed => line.chars().map(literal).collect(),
             _ => parser.alternatives()?,
@@ -51,15 +51,15 @@ fn is_space(c: char) -> bool {
 /// The class of `[[:NAME:]]`.
 fn class_named(name: &str) -> Option<fn(char) -> bool> {
     Some(match name {
-        "alnum" => char::is_alphanumeric,
-        "alpha" => char::is_alphabetic,
+        "alnum" => is_letter_or_digit,
+        "alpha" => is_letter,
         "blank" => |c| is_space(c) && !('\n'..='\r').contains(&c),
         "cntrl" => char::is_control,
         "digit" => |c| c.is_ascii_digit(),
         "graph" => |c| !c.is_control() && !is_space(c),
         "lower" => char::is_lowercase,
         "print" => |c| !c.is_control(),
-        "punct" => |c| !c.is_control() && !is_space(c) && !c.is_alphanumeric(),
+        "punct" => |c| !c.is_control() && !is_space(c) && !is_letter_or_digit(c),
         "space" => is_space,
         "upper" => char::is_uppercase,
         "xdigit" => |c| c.is_ascii_hexdigit(),
@@ -96,6 +96,7 @@ struct Parser<'a> {
     whole: &'a str,
     rest: &'a str,
     syntax: Syntax,
+    ignores_case: bool,
     /// The number of open groups.
     depth: usize,
 }
@@ -178,11 +179,17 @@ impl Parser<'_> {
             states.extend(self.repeated(vec![literal('{')])?);
         }
 
+        // POSIX does not define a repetition or a brace with nothing to repeat, and an anchor counts as nothing. GNU's
+        // result depends on its other options.
+        let mut has_operand = matches!(states.last(), Some(State::Read(_) | State::Jump(_)));
         while !self.is_at_end_of_sequence() {
+            if !has_operand && self.is_at_operator('{') {
+                return self.unsupported();
+            }
+
             let operand = self.operand()?;
-            // POSIX does not define the repetition of an anchor, and GNU's result depends on its other options.
-            let is_anchor = matches!(operand[..], [State::Assert(_)]);
-            states.extend(if is_anchor { operand } else { self.repeated(operand)? });
+            has_operand = !matches!(operand[..], [State::Assert(_)]);
+            states.extend(if has_operand { self.repeated(operand)? } else { operand });
             states = self.within_limit(states)?;
         }
         Ok(states)
@@ -298,13 +305,19 @@ impl Parser<'_> {
         while self.rest.len() == members.len() || !self.eat("]") {
             if self.eat("[:") {
                 let Some((name, rest)) = self.rest.split_once(":]") else { return self.invalid() };
-                let Some(class) = class_named(name) else { return self.invalid() };
+                let has_both_cases = self.ignores_case && matches!(name, "upper" | "lower");
+                let Some(class) = class_named(if has_both_cases { "alpha" } else { name }) else {
+                    return self.invalid();
+                };
                 set.classes.push(class);
                 self.rest = rest;
             } else {
                 let first = self.member()?;
                 let is_range = !self.rest.starts_with("-]") && self.eat("-");
                 let last = if is_range { self.member()? } else { first };
+                if is_range && !self.is_portable_range(first, last) {
+                    return self.unsupported();
+                }
                 if last < first {
                     return self.invalid();
                 }
@@ -321,6 +334,15 @@ impl Parser<'_> {
         let written = &members[..members.len() - self.rest.len()];
         let is_bare_class = written.starts_with(':') && written.ends_with(":]") && written.len() > "::]".len();
         if is_bare_class { self.invalid() } else { Ok(set) }
+    }
+
+    /// Whether the range has one meaning in GNU grep. Outside ASCII, its meaning depends on the locale's collation. With
+    /// `-i`, that of a range such as `A-z` depends on the other options.
+    fn is_portable_range(&self, first: char, last: char) -> bool {
+        let is_within = |class: fn(&char) -> bool| class(&first) && class(&last);
+        let has_one_case = is_within(char::is_ascii_lowercase) || is_within(char::is_ascii_uppercase);
+        let has_letter = || (first.min(last)..=first.max(last)).any(|c| c.is_ascii_alphabetic());
+        is_within(char::is_ascii) && (!self.ignores_case || has_one_case || !has_letter())
     }
 
     fn member(&mut self) -> Compiled<char> {
