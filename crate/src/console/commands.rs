@@ -64,7 +64,7 @@ impl Call<'_> {
 
     /// Whether the command has one of these names, which are separated by spaces.
     pub fn is_one_of(&self, names: &str) -> bool {
-        names.split(' ').any(|name| name == self.name)
+        is_one_of(self.name, names)
     }
 
     pub fn operands(&self) -> Vec<&str> {
@@ -228,6 +228,11 @@ impl Shell<'_> {
             None => Outcome::remark(message!("console-no-subshell")),
         }
     }
+}
+
+/// Whether the word is in a list that is separated by spaces.
+pub(super) fn is_one_of(word: &str, list: &str) -> bool {
+    list.split(' ').any(|listed| listed == word)
 }
 
 fn class_not_found(class: &str) -> Outcome {

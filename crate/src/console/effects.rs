@@ -3,19 +3,21 @@
 //! A chapter's later blocks are not checked once such a command has been left out. A command is *harmless* if it
 //! provably cannot: it only reads, installs Kafka, or starts Kafka without settings. An unknown command is not harmless.
 
+use super::commands::is_one_of;
+use super::container::{is_log_root, is_partition};
 use super::files::is_node_configuration;
 use crate::sh::{Command, Operation, Redirection, Script, base_name, file_name};
 use crate::tools::command_line::Launch;
 
 /// The programs that are harmless with any arguments.
-const HARMLESS: &str = "apt apt-get awk cat cd chmod chown clear cls cut date df dir dnf du echo exit export file find \
+const HARMLESS: &str = "apt apt-get awk cat cd chown clear cls cut date df dir dnf du echo exit export file \
                         free git grep head hexdump hostname javac jmap jps jq jstack less ll ln ls lsof mkdir more \
                         netstat nslookup od pgrep ping printf ps pwd seq set sleep sort ss stat strings tail tar \
                         telnet top touch tr tree true type uniq unset unzip useradd wc wget which xxd yum \
                         kafka-broker-api-versions kafka-dump-log kafka-get-offsets kafka-log-dirs \
                         kafka-metadata-shell kafka-storage zkServer zookeeper-server-start zookeeper-server-stop";
 /// The programs that write the file which is their last argument.
-const FILE_WRITERS: &str = "code copy cp gedit mv nano notepad scp tee vi vim xsync";
+const FILE_WRITERS: &str = "code copy cp gedit nano notepad scp tee vi vim xsync";
 /// The programs that install or build something, unless they are told to run it.
 const BUILD_TOOLS: &str = "brew go gradle gradlew mvn mvnw npm pip pip3";
 const BUILD_VERBS: &str = "add build clean compile get init install package update";
@@ -28,10 +30,16 @@ const HARMLESS_DOCKER_VERBS: &str =
 const KAFKA_IMAGES: &str = "kafka kafka-native cp-kafka confluent-local";
 const ZOOKEEPER_IMAGES: &str = "zookeeper cp-zookeeper";
 /// The options with which `docker run` gives a broker its settings.
-const SETTING_OPTIONS: [&str; 4] = ["-e", "--env", "-v", "--mount"];
+const SETTING_OPTIONS: [&str; 5] = ["-e", "--env", "-v", "--volume", "--mount"];
 
-fn is_one_of(word: &str, list: &str) -> bool {
-    list.split(' ').any(|listed| listed == word)
+/// Whether the path may be a node's settings, its log directory, or a file in that.
+fn belongs_to_node(path: &str) -> bool {
+    // A directory such as `/data` or `logs` has all kinds of files, so its name alone says nothing.
+    let mut names = path.split(['/', '\\']);
+    let is_in_log = names
+        .clone()
+        .any(|name| name.contains("kafka-log") || name.starts_with("kraft-"));
+    is_node_configuration(path) || is_in_log || (names.any(is_log_root) && names.any(is_partition))
 }
 
 pub(super) fn is_harmless_script(script: &Script) -> bool {
@@ -42,8 +50,8 @@ pub(super) fn is_harmless_script(script: &Script) -> bool {
 }
 
 fn is_harmless_command(command: &Command) -> bool {
-    let writes_settings = command.redirections.iter().any(|redirection| match redirection {
-        Redirection::Output { path, .. } => is_node_configuration(&path.unexpanded().unwrap_or_default()),
+    let changes_node = command.redirections.iter().any(|redirection| match redirection {
+        Redirection::Output { path, .. } => belongs_to_node(&path.unexpanded().unwrap_or_default()),
         _ => false,
     });
     let words: Vec<String> = command
@@ -53,21 +61,23 @@ fn is_harmless_command(command: &Command) -> bool {
         .collect();
 
     let Launch { name, args, .. } = Launch::of(&words);
-    !writes_settings && is_harmless(&name, args)
+    !changes_node && is_harmless(&name, args)
 }
 
 pub(super) fn is_harmless(name: &str, args: &[String]) -> bool {
     let has = |list: &str| args.iter().any(|arg| is_one_of(arg, list));
-    let has_option = |prefix: &str| args.iter().any(|arg| arg.starts_with(prefix));
+    let names_file_of_node = args.iter().any(|arg| belongs_to_node(arg));
     let last = args.last().map_or("", String::as_str);
 
     match name {
         "" => true,
         _ if is_one_of(name, HARMLESS) => true,
-        _ if is_one_of(name, FILE_WRITERS) => !is_node_configuration(last),
-        "sed" => !has_option("-i") || !is_node_configuration(last),
+        _ if is_one_of(name, FILE_WRITERS) => !belongs_to_node(last),
+        "mv" | "chmod" => !names_file_of_node,
+        "sed" => !names_file_of_node || !args.iter().any(|arg| arg.starts_with('-') && arg.contains('i')),
+        "find" => !has("-delete -exec -execdir -ok"),
         // A recursive `rm` may remove a broker's data.
-        "rm" | "del" => !has_option("-") && !last.ends_with(".log"),
+        "rm" | "del" => !names_file_of_node && !args.iter().any(|arg| arg.starts_with('-') || arg.ends_with(".log")),
         "docker" => is_harmless_docker(args),
 
         // A request that saves no file may be one to the author's own service.
@@ -150,6 +160,8 @@ mod tests {
             "kafka-topics.sh --bootstrap-server k:9092 --describe | awk '{print $2}'",
             "watch -n 1 kafka-consumer-groups.sh --bootstrap-server k:9092 --describe --group g",
             "sed -i s/a/b/ client.properties",
+            "mv kafka_2.13-4.3.0 /data/kafka && chmod +x bin/*.sh",
+            "find /tmp/kafka-logs -name '*.log'",
         ];
         assert_eq!(harmless_among(&lines), lines);
     }
@@ -177,6 +189,13 @@ mod tests {
             "echo num.partitions=3 >> config/server.properties",
             "sed -i s/1/3/ config/server.properties",
             "rm -rf /tmp/kafka-logs",
+            "rm /tmp/kafka-logs/meta.properties",
+            "mv /data/orders-0 /tmp",
+            "chmod 000 /tmp/kraft-combined-logs",
+            "find /tmp/kafka-logs -name '*.index' -delete",
+            "echo x >> /tmp/kafka-logs/orders-0/00000000000000000000.log",
+            "sed -Ei s/1/3/ config/server.properties",
+            "docker run --volume ./conf:/mnt/shared/config apache/kafka",
         ];
         assert_eq!(harmless_among(&lines), [""; 0]);
     }

@@ -13,9 +13,9 @@ use std::ops::Range;
 
 use serde::Serialize;
 
-use super::placeholders::is_placeholder;
+use super::commands::is_one_of;
+use super::placeholders::is_address_list;
 use super::spelling::BOOTSTRAP;
-use crate::node::Address;
 use crate::sh::{self, Command, Edit, FILTERS, InlineShell, Line, Operation, Redirection, Repair, SyntaxError, Word};
 use crate::tools::command_line::{ArgumentRole, DUMP_LOG, EnvironmentChange, Launch};
 use crate::tools::{AbsentTool, ToolKind};
@@ -100,8 +100,7 @@ impl LocalCommand {
         for Argument { word, text, role } in call.arguments(kind) {
             let Some(start) = address_start(role) else { continue };
             let list = &text[start..];
-            let is_address = |address: &str| Address::parse(address).is_ok() && !is_placeholder(address);
-            if word.literal().is_some() && list.split(',').all(is_address) {
+            if word.literal().is_some() && is_address_list(list) {
                 self.addresses.push(sh::quote(list));
             } else {
                 self.has_unknown_address = true;
@@ -282,16 +281,12 @@ impl<'a> Call<'a> {
         }
     }
 
-    fn is_one_of(&self, names: &str) -> bool {
-        names.split(' ').any(|name| name == self.name)
-    }
-
     fn is_tool(&self) -> bool {
         self.tool.is_some() || self.name == DUMP_LOG
     }
 
     fn only_prints(&self) -> bool {
-        self.is_one_of(PRINTERS) || FILTERS.iter().any(|(name, ..)| *name == self.name)
+        is_one_of(&self.name, PRINTERS) || FILTERS.iter().any(|(name, ..)| *name == self.name)
     }
 
     fn writes_file(&self) -> bool {
@@ -314,7 +309,7 @@ impl<'a> Call<'a> {
         let formats_storage = self.tool == Some(ToolKind::Storage) && has_argument("format");
         let enters_installation = self.name == "cd" && has_argument("kafka");
         let needs_container = self.is_in_container && !self.is_tool();
-        if self.is_one_of(BROKER_MANAGERS) || formats_storage || enters_installation || needs_container {
+        if is_one_of(&self.name, BROKER_MANAGERS) || formats_storage || enters_installation || needs_container {
             return Err(LocalRefusal::ManagesBrokers);
         }
         if self.is_tool() {
@@ -322,7 +317,7 @@ impl<'a> Call<'a> {
         }
 
         // A script such as `./sort.sh` has the name of a filter too.
-        let is_local = self.only_prints() || self.is_one_of(OTHER_LOCAL_COMMANDS);
+        let is_local = self.only_prints() || is_one_of(&self.name, OTHER_LOCAL_COMMANDS);
         if is_local && self.words[self.program_index] == self.name {
             Ok(Vec::new())
         } else {

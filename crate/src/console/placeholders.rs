@@ -4,6 +4,7 @@ use super::arguments::{Arguments, Flag};
 use super::corrections::Corrector;
 use super::outcome::Outcome;
 use crate::message::message;
+use crate::node::Address;
 use crate::sh::Field;
 use crate::tools::ToolKind;
 
@@ -12,6 +13,13 @@ pub(super) fn is_placeholder(value: &str) -> bool {
     let is_between = |open, close| value.starts_with(open) && value.ends_with(close);
     let is_enclosed = is_between('[', ']') || is_between('{', '}') || is_between('%', '%') || is_between('【', '】');
     (is_enclosed && !value.contains('"')) || value.starts_with('$') || (value.contains('<') && value.contains('>'))
+}
+
+/// Whether the value is a list of `HOST:PORT` without a placeholder.
+pub(super) fn is_address_list(value: &str) -> bool {
+    value
+        .split(',')
+        .all(|address| Address::parse(address).is_ok() && !is_placeholder(address))
 }
 
 /// Whether a flag's value is a placeholder. It needs no brackets if the flag can have no such value, as in

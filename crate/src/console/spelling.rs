@@ -6,7 +6,7 @@
 
 use super::Arguments;
 use super::arguments::{Flag, flag_name};
-use super::placeholders::is_placeholder;
+use super::placeholders::is_address_list;
 use super::upgrades::SUCCESSORS;
 use crate::node::Address;
 use crate::pasted::as_typed;
@@ -163,10 +163,9 @@ fn correct_misspelled_flag(flag: &str, arguments: &mut Arguments, known: &[Strin
 
 /// Replaces an invalid `--bootstrap-server`, or adds one that is missing.
 fn correct_bootstrap_server(arguments: &mut Arguments, known: &[String]) {
-    let is_address = |address: &str| Address::parse(address).is_ok() && !is_placeholder(address);
     let is_valid = arguments
         .value("bootstrap-server")
-        .is_some_and(|list| list.split(',').all(is_address) && Address::check_brokers(list).is_ok());
+        .is_some_and(|list| is_address_list(list) && Address::check_brokers(list).is_ok());
     if arguments.has("bootstrap-server") && !is_valid {
         arguments.replace("bootstrap-server", &BOOTSTRAP);
         return;

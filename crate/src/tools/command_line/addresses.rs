@@ -1,5 +1,6 @@
 //! Finds the brokers' addresses among a tool's arguments, also if the tool would refuse those arguments.
 
+use crate::tools::client_properties::PAIR_FLAGS;
 use crate::tools::options::PAIRS;
 use crate::tools::{ToolKind, kcat};
 
@@ -91,7 +92,7 @@ impl ToolKind {
         let kind = match self.usage().find(name) {
             Ok(flag) if flag.name() == "bootstrap-server" => ValueKind::Bootstrap,
             Ok(flag) if flag.placeholder() == PAIRS => ValueKind::Settings,
-            Ok(flag) if crate::tools::client_properties::PAIR_FLAGS.contains(&flag.name()) => ValueKind::Setting,
+            Ok(flag) if PAIR_FLAGS.contains(&flag.name()) => ValueKind::Setting,
             Ok(flag) if !flag.is_switch() && !flag.has_optional_value() => ValueKind::Other,
             Err(_) if name == "broker-list" => ValueKind::BrokerList,
             Err(_) if name == "zookeeper" => ValueKind::ZooKeeper,

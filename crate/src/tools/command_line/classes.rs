@@ -3,8 +3,6 @@
 use super::DUMP_LOG;
 use crate::tools::ToolKind;
 
-const TOOLS: &str = "org.apache.kafka.tools";
-
 fn simple_name(class: &str) -> &str {
     class.rsplit('.').next().unwrap_or(class)
 }
@@ -19,12 +17,8 @@ pub(super) fn script_of(class: &str) -> Option<String> {
         "JmxTool" => "kafka-jmx",
         "EndToEndLatency" => "kafka-e2e-latency",
         name => {
-            return Some(
-                ToolKind::KINDS
-                    .iter()
-                    .find(|kind| kind.class() == Some(name))?
-                    .script(),
-            );
+            let kind = ToolKind::KINDS.iter().find(|kind| kind.class() == Some(name))?;
+            return Some(kind.script());
         }
     };
     Some(name.to_owned())
@@ -39,7 +33,7 @@ fn package_of(name: &str) -> Option<&'static str> {
         "ConsoleConsumer" | "ConsoleShareConsumer" => "org.apache.kafka.tools.consumer",
         "ConsumerGroupCommand" | "ShareGroupCommand" => "org.apache.kafka.tools.consumer.group",
         "ReassignPartitionsCommand" => "org.apache.kafka.tools.reassign",
-        _ => TOOLS,
+        _ => "org.apache.kafka.tools",
     })
 }
 
