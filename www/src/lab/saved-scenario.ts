@@ -46,6 +46,8 @@ function withBranch(branches: SavedBranch[], added: SavedBranch): SavedBranch[] 
 
 export class SavedScenario {
   readonly #key: string;
+  /** The list as this tab last read or wrote it. Parsing a full one at every action would take several milliseconds. */
+  #list: { text: string; branches: SavedBranch[] } = { text: "", branches: [] };
 
   constructor(key: string) {
     this.#key = key;
@@ -58,7 +60,9 @@ export class SavedScenario {
   }
 
   get branches(): SavedBranch[] {
-    return readStored(`${this.#key}:branches`).split("\n").filter(Boolean).map(parseLine);
+    const text = readStored(`${this.#key}:branches`);
+    if (text !== this.#list.text) this.#list = { text, branches: text.split("\n").filter(Boolean).map(parseLine) };
+    return this.#list.branches;
   }
 
   /**
@@ -83,7 +87,8 @@ export class SavedScenario {
 
   #writeBranches(branches: SavedBranch[], added: SavedBranch[], removed: Link[]): boolean {
     const kept = branches.filter(({ link }) => !removed.some((other) => isSameRun(other, link)));
-    const lines = added.reduce(withBranch, kept).slice(0, BRANCHES_MAX).map(lineOf);
-    return store(`${this.#key}:branches`, lines.join("\n"));
+    const changed = added.reduce(withBranch, kept).slice(0, BRANCHES_MAX);
+    this.#list = { text: changed.map(lineOf).join("\n"), branches: changed };
+    return store(`${this.#key}:branches`, this.#list.text);
   }
 }
