@@ -583,10 +583,8 @@ describe("two groups with one client id", () => {
           consumer.resume([{ topic }]);
           await until(() => assert.equal(values, expected));
           consumer.pause([{ topic }]);
-          // The last fetch must not get later records.
-          await until(async () =>
-            assert((await cluster.requests({ api: "Fetch" })).every(({ outcome }) => outcome !== "pending")),
-          );
+          // A fetch that has begun before the pause must not get later records. It may not have reached the broker yet.
+          await new Promise((resolve) => consumer.on(consumer.events.FETCH, resolve));
         },
         commit: (offset: number) => consumer.commitOffsets([{ topic, partition: 0, offset: String(offset) }]),
       };
