@@ -19,12 +19,16 @@ use crate::sh::{Repair, check_length};
 static WINDOWS_PATH: LazyLock<Option<Regex>> =
     LazyLock::new(|| Regex::new(r#"(?:^|=)"?(?:[A-Za-z]:|\.\.?|%\w+%)\\|\\[^\\]+\.[a-z]{2,}$"#).ok());
 
-/// What a word is used for. That decides whether `a\bc` is a Windows path.
+/// The space of a Chinese input method.
+const IDEOGRAPHIC_SPACE: char = '\u{3000}';
+
+/// What a word is used for. That decides whether `a\bc` is a Windows path, and whether `“a”` is quoted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Role {
     /// A program, a file, or an argument that may be one.
     Argument,
-    /// An argument of `echo`, `printf` or `grep`, a here-string, or the value of a variable.
+    /// An argument of `echo`, `printf` or `grep`, a here-string, or the value of a variable. It may become a record, so
+    /// its curly quotes and its inner ideographic spaces are part of it, as in bash.
     Text,
 }
 
@@ -134,10 +138,10 @@ impl Parser {
                 word.push('\\');
             } else if self.skip_continuation()? {
                 continue;
-            } else if self.rest().starts_with(|c: char| self.ends_word(c)) {
+            } else if self.is_at_end_of_word(role) {
                 break;
             } else {
-                let has_read = self.tilde(&mut word, &spelling.syntax) || self.unquoted(&mut word)?;
+                let has_read = self.tilde(&mut word, &spelling.syntax) || self.unquoted(&mut word, role)?;
                 if !has_read {
                     break;
                 }
@@ -215,9 +219,17 @@ impl Parser {
         c.is_whitespace() || "|&;<>".contains(c) || (c == ')' && self.is_in_parentheses)
     }
 
+    fn is_at_end_of_word(&self, role: Role) -> bool {
+        let rest = match role {
+            Role::Argument => self.rest(),
+            Role::Text => self.rest().trim_start_matches(IDEOGRAPHIC_SPACE),
+        };
+        rest.is_empty() || rest.starts_with(|c| self.ends_word(c))
+    }
+
     /// Reads one piece of a word outside quotes: an expansion, an escape, a whole quoted string or a character. Returns
     /// false at the end of the text.
-    fn unquoted(&mut self, word: &mut Word) -> Parsed<bool> {
+    fn unquoted(&mut self, word: &mut Word, role: Role) -> Parsed<bool> {
         if self.expansion(word, /* is_quoted */ false)? {
             return Ok(true);
         }
@@ -225,12 +237,12 @@ impl Parser {
             None => return Ok(false),
             Some('\\') => self.escaped_character(word),
             Some('\'') => word.parts.push(Part::Text(self.until("'")?)),
-            Some(quote @ ('‘' | '’')) => {
+            Some(quote @ ('‘' | '’')) if role == Role::Argument => {
                 self.straighten(quote);
                 word.parts.push(Part::Text(self.until("‘’'")?));
             }
             Some('"') => self.double_quoted(word, "\"")?,
-            Some(quote @ ('“' | '”')) => {
+            Some(quote @ ('“' | '”')) if role == Role::Argument => {
                 self.straighten(quote);
                 self.double_quoted(word, "“”\"")?;
             }
