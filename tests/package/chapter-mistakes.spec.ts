@@ -48,6 +48,7 @@ test("a command fails for an address at which no broker can be", async () => {
     [LIST.replace("9092", "2181"), "ZooKeeper's port"],
     [LIST.replace(":9092", ""), "valid host:port"],
     [LIST.replace("9092", "90920"), "the port must be"],
+    [LIST.replace(":9092", ":9092，node2:9092"), "U+FF0C"],
     ["kcat -b localhost:2181 -L", "ZooKeeper's port"],
     ["kcat -b localhost:90920 -L", "the port must be"],
     [`${perfTest} --command-property bootstrap.servers=localhost:2181`, "ZooKeeper's port"],
@@ -55,6 +56,9 @@ test("a command fails for an address at which no broker can be", async () => {
     [`${perfTest} --command-property acks=1`, 'Missing required configuration "bootstrap.servers"'],
   ]);
 });
+
+test("a Windows block fails if it continues a line as bash does", () =>
+  expectFailures("bat", [["kafka-topics.bat --bootstrap-server localhost:9092 \\\n  --list", "cmd needs `^`"]]));
 
 test("a listing fails for an address at which no broker can be", async () => {
   const listing = (address: string): string =>

@@ -4,7 +4,8 @@ use bytes::Bytes;
 
 use super::{CallId, Command};
 use crate::disk::DiskError;
-use crate::message::{Message, message};
+use crate::message::{Argument, Message, message};
+use crate::pasted::Pasted;
 
 /// Identifies one end of a TCP connection. Assigned by the shell, which never reuses an id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]
@@ -76,6 +77,11 @@ impl Address {
     /// Fails if a list of addresses cannot lead to a broker: one is malformed, or none has a port that a broker can have.
     pub(crate) fn check_brokers(list: &str) -> Result<(), Message> {
         const ZOOKEEPER_PORT: u16 = 2181;
+
+        // With a full-width comma, two addresses would pass as one.
+        if let Some(pasted) = Pasted::find_lookalike(list.chars()) {
+            return Err(Message::verbatim(list).with_detail(&pasted.to_message()));
+        }
 
         let mut ports = Vec::new();
         for address in list.split(',').map(str::trim).filter(|address| !address.is_empty()) {

@@ -29,6 +29,8 @@ pub enum Repair {
     /// White space around the line that ends a here-document.
     EndMarker,
     // The following kinds have no edit that corrects them.
+    /// A backslash at the end of a line, in a command that runs a `.bat` file.
+    PosixContinuation,
     Parenthesis,
     Placeholder,
     UnsetVariable,

@@ -38,6 +38,7 @@ const CTRL_C_STATUS = 130;
 const LEFT_OUT_SHOWN = 3;
 /** The languages that promise a POSIX shell. A block in any other language may be meant for cmd or PowerShell. */
 const POSIX_SHELLS = ["sh", "bash", "zsh", "shell"];
+const WINDOWS_SHELLS = ["bat", "batch", "cmd", "dos", "powershell"];
 /** What a listing throws if it parses a key or a value that sample records do not have in that format. */
 const PARSE_ERROR = /\b(NumberFormat|(Array|String)IndexOutOfBounds)Exception\b|No enum constant/;
 
@@ -153,6 +154,7 @@ function commandProblems(command: CommandOutcome, isShown: IsShown, language: La
 export function isHarmless(repair: CommandOutcome["repairs"][number], block: Marked): boolean {
   // This syntax can be right in the shell that the block is meant for.
   if (repair === "windowsContinuation" || repair === "braces") return !POSIX_SHELLS.includes(block.language ?? "");
+  if (repair === "posixContinuation") return !WINDOWS_SHELLS.includes(block.language ?? "");
   // The plan has already left out each command that needs its placeholder's value.
   // So a remaining placeholder stands for something unimportant, such as a container's name.
   return repair === "placeholder" && block.isOptional === true;

@@ -141,6 +141,8 @@ impl Parser {
             self.repair(Repair::TextAfterBackslash, marker, "\\");
         } else if !is_backslash && !self.is_for_windows() {
             self.repair(Repair::WindowsContinuation, marker, "\\");
+        } else if is_backslash && self.is_for_windows() {
+            self.repairs.add(Repair::PosixContinuation);
         }
         Ok(true)
     }
