@@ -99,11 +99,12 @@ pub(super) fn is_harmless(name: &str, args: &[String]) -> bool {
         _ if is_one_of(name, BUILD_TOOLS) && !args.is_empty() => {
             let mut operands = args.iter().filter(|arg| !arg.starts_with('-'));
             let is_build = operands.next().is_none_or(|verb| is_one_of(verb, BUILD_VERBS));
-            is_build && !operands.any(|operand| operand.contains("exec:") || operand.to_lowercase().ends_with("run"))
+            let runs_program = |operand: &String| operand.contains("exec:") || operand.to_lowercase().ends_with("run");
+            is_build && !has("test verify") && !operands.any(runs_program)
         }
 
-        // A consumer changes only the offsets of a group that it names.
-        _ if is_one_of(name, CONSUMERS) => !args.iter().any(|arg| arg.contains("group")),
+        // A consumer changes only the offsets of a group that it names, which it may do in a file of settings.
+        _ if is_one_of(name, CONSUMERS) => !args.iter().any(|arg| arg.contains("group") || arg.contains("config")),
         "kcat" => has("-C") || has(READING_ARGUMENTS),
         _ if name.starts_with("kafka-") => args.is_empty() || has(READING_ARGUMENTS),
         _ => matches!(args, [only] if only.ends_with("-version")),
@@ -172,6 +173,8 @@ mod tests {
             "java -jar app.jar --release-version",
             "wget https://example.org/app.jar && java -jar app.jar",
             "mvn clean spring-boot:run",
+            "mvn clean test",
+            "kafka-console-consumer.sh --bootstrap-server k:9092 --topic t --command-config billing.properties",
             "./gradlew run",
             "systemctl start shop",
             "curl localhost:8080/send",

@@ -5,7 +5,9 @@
 import type { Engine, Message } from "../../engine/index.js";
 import { inBoth } from "../../messages/error-message.js";
 import { planMessages } from "../../messages/plan.js";
-import { isShell, type Block, type Chapter, type Fence, type Skipped } from "../blocks.js";
+import { hasKafkaCommand } from "../../run/kafka-command.js";
+import { rootTranscript } from "../../run/transcript.js";
+import { isShell, type Block, type Chapter, type Fence, type Skipped, type Tag } from "../blocks.js";
 import { leftOutMessage } from "../departures.js";
 import { endsWithRecords, withReader, type Call, type Commands } from "./commands.js";
 import { commandUses } from "./uses.js";
@@ -15,6 +17,13 @@ const KAFKA_IMAGE = /\bimage: *\S*(kafka|cp-server|confluent-local)/i;
 /** A broker's variable in an excerpt of such a file. The excluded ones are those of clients and of the JVM. */
 const BROKER_VARIABLE = /^[\s-]*(ENV )?KAFKA_(?!\w*(BOOTSTRAP|BROKERS\b|HOME|OPTS|TOPIC\b|VERSION))\w+ *[:=]/m;
 
+/** A line such as `java -jar shop.jar`. It is a command, whatever language its code block is marked with. */
+const CALL_WITH_OPTION = /^\s*(\$ )?((docker|kubectl|sudo) .*)?[\w$./{}-]+ +--?[a-z]/m;
+/** A line such as `python3 shop.py`. */
+const CALL_OF_SCRIPT = /^(\$ )?[a-z]\w* [\w./-]+\.(py|[mc]?js|sh)\s*$/m;
+
+const mayHaveCommands = (fence: Fence): boolean =>
+  isShell(fence) || CALL_WITH_OPTION.test(fence.text) || CALL_OF_SCRIPT.test(fence.text);
 const isComposeUp = ({ program, operands: [verb] }: Call): boolean => program === "docker" && verb === "up";
 const stopsBroker = (call: Call): boolean => commandUses(call).some(({ kind }) => kind === "stopBroker");
 
@@ -28,6 +37,27 @@ function missedCommandOf({ leftOut, limit, firstChange }: Commands): Message | u
   return limit && firstChange !== undefined ? missedCommand(firstChange) : undefined;
 }
 
+/**
+ * In a text with root's prompt, `# java -jar shop.jar` is a command. A Run reads `#` as a prompt only before Kafka's
+ * tools, and takes such a line for a comment. This finds the first of them in each code block, by the block's `<pre>`.
+ */
+function rootCommandsIn(engine: Engine, fences: Fence[]): Map<Tag, Message> {
+  const found = new Map<Tag, Message>();
+  const shellFences = fences.filter(isShell);
+  if (!shellFences.some(({ text }) => rootTranscript(text))) return found;
+
+  const why = inBoth((language) => planMessages[language].readAsComment);
+  withReader(engine, { fences: [], hasLab: false }, (reader) => {
+    for (const { text, tags } of shellFences) {
+      const comments = text.split("\n").filter((line) => line.startsWith("# ") && !hasKafkaCommand(line));
+      const uncommented = comments.map((line) => line.slice("# ".length)).join("\n");
+      const { firstChange: command } = reader.read({ text: uncommented, language: undefined, tags, isOptional: true });
+      if (command !== undefined) found.set(tags[0], leftOutMessage({ command, why }));
+    }
+  });
+  return found;
+}
+
 export interface ClusterText {
   chapter: Chapter;
   blocks: Block[];
@@ -39,13 +69,15 @@ export interface ClusterText {
 
 /** Whether a code block without Run may have a step for this cluster. */
 function concerns({ chapter, blocks }: ClusterText, { fence, reason, isExcluded, lab, section }: Skipped): boolean {
-  if (isExcluded || (reason !== "shell" && reason !== "language")) return false;
+  // Authors mark settings and commands with any language, `java` included.
+  const mayBeSettings = reason === "language" || reason === "java";
+  if (isExcluded || (reason !== "shell" && !mayBeSettings)) return false;
   if (blocks.some((block) => block.lab === lab && block.section === section)) return true;
 
   // A text prints its settings before its first block, and so perhaps before the markup that begins the cluster.
   const index = chapter.fences.indexOf(fence);
   const nextBlock = chapter.blocks.find((block) => chapter.fences.indexOf(block) > index);
-  return reason === "language" && nextBlock === blocks[0];
+  return mayBeSettings && nextBlock === blocks[0];
 }
 
 export class MissedSteps {
@@ -53,8 +85,9 @@ export class MissedSteps {
   readonly #text: ClusterText;
   /** The cluster's blocks and its code blocks without Run, in the order of the text. */
   readonly #fences: Fence[];
-  /** The commands of each shell block without Run. */
+  /** The commands of each code block that no Run enters into a console. */
   readonly #unrunCommands = new Map<Fence, Commands>();
+  readonly #rootCommands: Map<Tag, Message>;
 
   constructor(engine: Engine, text: ClusterText) {
     this.#engine = engine;
@@ -64,8 +97,10 @@ export class MissedSteps {
     const unrun = chapter.skipped.filter((skipped) => concerns(text, skipped)).map(({ fence }) => fence);
     const own = new Set([...blocks, ...unrun]);
     this.#fences = chapter.fences.filter((fence) => own.has(fence));
+    this.#rootCommands = rootCommandsIn(engine, this.#fences);
 
-    const shellFences = unrun.filter(isShell);
+    const listings = blocks.filter(({ language }) => language === "java");
+    const shellFences = [...unrun, ...listings].filter(mayHaveCommands);
     if (shellFences.length === 0) return;
     // These blocks get a console of their own, because no Run sets their variables or writes their files.
     withReader(engine, { fences: chapter.fences, hasLab }, (reader) => {
@@ -88,7 +123,7 @@ export class MissedSteps {
       if (missed) return missed;
     }
     // The commands of `last` are part of its own outcome.
-    return last && this.#containersIn(last);
+    return last && this.#unreadIn(last);
   }
 
   /** Whether the text has started containers by the end of this block. Their file may have any settings. */
@@ -114,18 +149,25 @@ export class MissedSteps {
   }
 
   #missedIn(fence: Fence): Message | undefined {
+    const unread = this.#unreadIn(fence);
     const block = this.#text.blocks.find((block) => block === fence);
-    if (!block) return this.#containersIn(fence) ?? this.#settingIn(fence) ?? this.#unrunCommandIn(fence);
+    if (!block || block.language === "java") return unread ?? this.#settingIn(fence) ?? this.#unrunCommandIn(fence);
 
     // Nothing is left out of a required block before it runs.
     const commands = block.isOptional ? this.#text.commandsOf(block) : undefined;
-    return this.#containersIn(block) ?? (commands && missedCommandOf(commands));
+    return unread ?? (commands && missedCommandOf(commands));
+  }
+
+  /** A step that no Run would notice in this code block. */
+  #unreadIn(fence: Fence): Message | undefined {
+    return this.#containersIn(fence) ?? this.#rootCommands.get(fence.tags[0]);
   }
 
   #containersIn(fence: Fence): Message | undefined {
-    if (this.#text.hasLab || fence.language === "java") return undefined;
+    if (this.#text.hasLab) return undefined;
 
-    const definesBroker = KAFKA_IMAGE.test(fence.text) || (!isShell(fence) && BROKER_VARIABLE.test(fence.text));
+    const mayHaveVariables = !isShell(fence) && fence.language !== "java";
+    const definesBroker = KAFKA_IMAGE.test(fence.text) || (mayHaveVariables && BROKER_VARIABLE.test(fence.text));
     return definesBroker ? inBoth((language) => planMessages[language].containersNotRead) : undefined;
   }
 
