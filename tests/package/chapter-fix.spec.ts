@@ -184,11 +184,32 @@ test("ZooKeeper's address stays if the chapter has no address of a broker, or se
     ["", "does not say where a broker is"],
     [fence("B=depot7:9092; kcat -b $B -L"), "does not say where a broker is"],
     [LIST + fence("kcat -b depot7:9092 -L"), "several addresses"],
+    [LIST + fence("kafka-topics.sh --zookeeper zk:2181/staging --list"), "several addresses"],
+    [fence(`docker exec kafka kafka-topics.sh ${NEW} --list`), "different containers"],
   ] as const;
   for (const [others, reason] of cases) {
     const text = fence(create(OLD)) + others;
     expect(await fix(text)).toMatchObject({ status: 1, stderr: expect.stringContaining(reason), text });
   }
+});
+
+test("an old command stays if its block shows its error, or its successor", async () => {
+  const old = `kafka-topics.sh ${OLD} --list`;
+  const error =
+    'Exception in thread "main" joptsimple.UnrecognizedOptionException: zookeeper is not a recognized option';
+  for (const block of [`$ ${old}\n${error}`, `# Before\n${old}\n# Now\nkafka-topics.sh ${NEW} --list`]) {
+    const text = LIST + fence(block);
+    expect(await fix(text)).toMatchObject({ stderr: expect.stringContaining("on purpose"), text });
+  }
+});
+
+test("the curly quotes and ideographic spaces of a record stay, as they do in bash", async () => {
+  const records = ["他说“你好”", "“茶”", "it’s", "你好\u3000世界"];
+  const sends = records.map((record) => `echo ${record} | kafka-console-producer.sh ${NEW} --topic orders`);
+  const consumer = `kafka-console-consumer.sh ${NEW} --topic orders --from-beginning --max-messages 4`;
+  const text =
+    fence(sends.join("\n")) + fence(consumer) + marked("data-step-output", fence(records.join("\n"), "text"));
+  expect(await fix(text)).toMatchObject({ status: 0, text });
 });
 
 test("a block is not rewritten if it would then not be checked", async () => {
@@ -205,6 +226,7 @@ test("a poll that waits for its partitions stays, whichever blocks subscribe and
     [subscribe, `consumer.poll(100);\n${seek}\n${print}`],
     [`${subscribe}\nconsumer.poll(5000);`, seek],
     [`${subscribe}\n${print}`],
+    [`${subscribe}\nlong none = 0;\nconsumer.poll(none);\nwhile (true) ${print}`],
   ];
   for (const listings of chapters) {
     const text = records + listings.map((listing) => fence(listing, "java")).join("");

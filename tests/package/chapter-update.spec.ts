@@ -262,13 +262,25 @@ test("an update keeps the author's output where the text alone does not determin
     python: create + fence("python", 'for n in "abc": producer.produce("u", n)') + offsets,
     "a listing that cannot run":
       create + java('Orders.load().forEach(order -> kafkaTemplate.send("u", order));') + offsets,
+    "a URL": create + fence("", "http://localhost:8080/send?count=3") + offsets,
+    "a query": create + fence("sql", "INSERT INTO u SELECT * FROM orders;") + offsets,
     "a later program": CREATE + produce("a") + sh(CONSUME) + prints("a\nb") + sh("java -jar shop.jar"),
   };
   const folder = new Folder(chapters);
   const { status, stderr } = await folder.run("--update");
 
   expect([status, folder.texts]).toEqual([1, Object.values(chapters)]);
-  expect(stderr.match(/not updated, because the (new )?output (may )?depends?/g)).toHaveLength(6);
+  expect(stderr.match(/not updated, because the (new )?output (may )?depends?/g)).toHaveLength(8);
+});
+
+test("an update keeps the author's output if the text may have two clusters", async () => {
+  const list = tool("topics", "--list").replace(/--bootstrap-server \S+/, "--bootstrap-server target:9092");
+  const text = CREATE + sh(list) + prints("u");
+  const folder = folderWith(text);
+  const { stderr } = await folder.run("--update");
+
+  expect(stderr).toContain("may belong to different clusters");
+  expect(folder.texts).toEqual([text]);
 });
 
 test("an update writes nothing after a step that was left out, and never excludes that step", async () => {

@@ -113,6 +113,7 @@ test("a line that might reach another cluster is commented out, with a remark", 
     `while true; do\n  ${remote(LIST)}\ndone`,
     `${LIST} && java -jar shop.jar`,
     "./sort.sh",
+    "echo > /dev/tcp/depot7/9092",
   ];
   for (const block of blocks) {
     const expected = { commands: [block.replaceAll(/^/gm, "# ")], remarks: ["mayReachOthers"] };

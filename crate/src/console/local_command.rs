@@ -62,10 +62,22 @@ pub struct LocalCommand {
     ends_with_producer: bool,
     has_consumer: bool,
     has_endless_consumer: bool,
-    /// The brokers' addresses in the line as it was written, each as one word for a shell.
-    addresses: Vec<String>,
-    /// Whether the line has a further address that its text does not tell, such as a variable.
-    has_unknown_address: bool,
+    /// The addresses in the line as it was written.
+    addresses: Vec<WrittenAddress>,
+}
+
+/// The address of a cluster's brokers, or of its ZooKeeper.
+#[derive(Debug, Clone, Default, Serialize)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[serde(rename_all = "camelCase")]
+struct WrittenAddress {
+    /// The address as one word for a shell. It is absent if the text does not tell it, as with a variable.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    text: Option<String>,
+    is_zookeeper: bool,
+    /// The container in which the command with this address runs.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    container: Option<String>,
 }
 
 impl LocalCommand {
@@ -74,7 +86,8 @@ impl LocalCommand {
         let mut local = LocalCommand::default();
         match sh::parse(&written) {
             Ok(line) => calls_of(&line).iter().for_each(|call| local.note_addresses(call)),
-            Err(_) => local.has_unknown_address = written.contains(BOOTSTRAP[0]),
+            Err(_) if written.contains(BOOTSTRAP[0]) => local.addresses.push(WrittenAddress::default()),
+            Err(_) => {}
         }
 
         match rewritten(written.clone()) {
@@ -98,13 +111,17 @@ impl LocalCommand {
         let Some(kind) = call.tool.or(like_topics) else { return };
 
         for Argument { word, text, role } in call.arguments(kind) {
-            let Some(start) = address_start(role) else { continue };
-            let list = &text[start..];
-            if word.literal().is_some() && is_address_list(list) {
-                self.addresses.push(sh::quote(list));
-            } else {
-                self.has_unknown_address = true;
-            }
+            let is_zookeeper = role == ArgumentRole::ZooKeeper;
+            let known = match address_start(role) {
+                Some(start) if word.literal().is_some() && is_address_list(&text[start..]) => Some(&text[start..]),
+                Some(_) => None,
+                // The value may be attached to its flag.
+                None if is_zookeeper => text.rsplit('=').next(),
+                None => continue,
+            };
+            let container = call.container.clone();
+            self.addresses
+                .push(WrittenAddress { text: known.map(sh::quote), is_zookeeper, container });
         }
     }
 
@@ -156,6 +173,10 @@ fn next_edits(line: &Line) -> Result<Vec<Edit>, LocalRefusal> {
         return Ok(edits);
     }
 
+    if line.script.iter().any(opens_connection) {
+        return Err(LocalRefusal::MayReachOthers);
+    }
+
     let calls = calls_of(line);
     for operation in &line.script {
         if let Operation::BeginSubshell { inline: Some(shell), .. } = operation
@@ -180,6 +201,18 @@ fn next_edits(line: &Line) -> Result<Vec<Edit>, LocalRefusal> {
         }
     }
     Ok(edits)
+}
+
+/// Whether a redirection makes bash itself connect to a host, as `> /dev/tcp/kafka/9092` does.
+fn opens_connection(operation: &Operation) -> bool {
+    let Operation::Pipeline(commands) = operation else { return false };
+    let mut redirections = commands.iter().flat_map(|command| &command.redirections);
+    redirections.any(|redirection| match redirection {
+        Redirection::Input(path) | Redirection::Output { path, .. } => ["/dev/tcp/", "/dev/udp/"]
+            .iter()
+            .any(|device| text_of(path).contains(device)),
+        Redirection::Text(_) | Redirection::Captured(_) => false,
+    })
 }
 
 fn is_within(inner: Option<&Range<usize>>, outer: &Range<usize>) -> bool {
@@ -247,7 +280,7 @@ struct Call<'a> {
     words: Vec<String>,
     name: String,
     tool: Option<ToolKind>,
-    is_in_container: bool,
+    container: Option<String>,
     program_index: usize,
     first_argument: usize,
     has_input: bool,
@@ -273,7 +306,7 @@ impl<'a> Call<'a> {
             command,
             tool: ToolKind::from_name(&name),
             name,
-            is_in_container: container.is_some(),
+            container: container.map(str::to_owned),
             program_index,
             first_argument: words.len() - args.len(),
             has_input: index_in_pipeline > 0 || command.redirections.iter().any(Redirection::is_input),
@@ -308,7 +341,7 @@ impl<'a> Call<'a> {
         let has_argument = |part: &str| self.words[self.first_argument..].iter().any(|arg| arg.contains(part));
         let formats_storage = self.tool == Some(ToolKind::Storage) && has_argument("format");
         let enters_installation = self.name == "cd" && has_argument("kafka");
-        let needs_container = self.is_in_container && !self.is_tool();
+        let needs_container = self.container.is_some() && !self.is_tool();
         if is_one_of(&self.name, BROKER_MANAGERS) || formats_storage || enters_installation || needs_container {
             return Err(LocalRefusal::ManagesBrokers);
         }

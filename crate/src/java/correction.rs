@@ -60,11 +60,33 @@ fn replace_call(text: &mut String, at: Position, replacement: &str) -> Option<St
 pub(super) fn relies_on_waiting(listing: &Listing<'_>, calls: &[Position]) -> bool {
     let text = &listing.source.text;
     let mentions = |name: &str| words(text).any(|word| word == name);
-    let has_no_timeout = |at: &Position| matches!(syntax::last_argument(text, *at), Some("0" | "0L" | "0l"));
 
     let may_subscribe = mentions("subscribe") || !mentions("assign");
     let needs_partitions = NEED_PARTITIONS.into_iter().any(mentions);
-    may_subscribe && (needs_partitions || calls.iter().take(CALLS_MAX).any(has_no_timeout))
+    may_subscribe && (needs_partitions || calls.iter().take(CALLS_MAX).any(|at| may_only_wait(text, *at)))
+}
+
+/// Whether a listing uses partitions that it has not got itself, and so goes on with an earlier listing's consumer.
+#[cfg(target_arch = "wasm32")]
+pub(crate) fn uses_earlier_partitions(text: &str) -> bool {
+    let mentions = |name: &str| words(text).any(|word| word == name);
+    let gets_partitions = ["assign", "subscribe", "onPartitionsAssigned"]
+        .into_iter()
+        .any(mentions);
+    NEED_PARTITIONS.into_iter().any(mentions) && !gets_partitions
+}
+
+/// Whether the poll at `at` has a timeout of 0, or discards its records and has a timeout that may be 0.
+fn may_only_wait(text: &str, at: Position) -> bool {
+    let Some((bytes, arguments)) = syntax::call_at(text, at) else { return false };
+    let [(timeout, spelling)] = arguments.as_slice() else { return false };
+    if matches!(timeout.kind, ExpressionKind::Constant(_)) {
+        return matches!(*spelling, "0" | "0L" | "0l");
+    }
+
+    let before_receiver = text[..bytes.start].trim_end_matches(|c| syntax::is_word(c) || c == '.');
+    let begins_statement = !before_receiver.trim_end().ends_with(['=', '(', ',', ':', '?']);
+    begins_statement && text[bytes.end..].starts_with(';')
 }
 
 /// A correction that adds all missing imports to a whole file, if the name at `at` is a class that needs an import.

@@ -25,6 +25,8 @@ pub(crate) use self::bytecode::Bytecode;
 pub(crate) use self::compiler::{Constants, Generation, Reference, ReferenceKind, Role, Unresolved, Usage};
 pub(crate) use self::completion::Completion;
 pub(crate) use self::correction::Correction;
+#[cfg(target_arch = "wasm32")]
+pub(crate) use self::correction::uses_earlier_partitions;
 pub(crate) use self::dependencies::{OtherListings, is_only_classes};
 pub(crate) use self::driver::{CompileError, Library, LibraryBuilder, Listings, offer_repair};
 pub(crate) use self::fragment::{Context, Inserted};

@@ -52,3 +52,9 @@ pub fn is_typo(name: &str, known: &str) -> bool {
 pub fn broker_setting_in(text: &str) -> Option<String> {
     crate::config::printed::broker_setting_in(text).map(str::to_owned)
 }
+
+/// Whether a listing goes on with the partitions for which an earlier listing has polled.
+#[wasm_bindgen(js_name = usesEarlierPartitions)]
+pub fn uses_earlier_partitions(listing: &str) -> bool {
+    crate::java::uses_earlier_partitions(listing)
+}

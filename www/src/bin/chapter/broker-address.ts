@@ -1,29 +1,31 @@
-// Finds the address of a chapter's brokers, which `steplog check --fix` writes in place of ZooKeeper's.
+// The addresses that a chapter's commands and listings have, and the one that `steplog check --fix` writes in place of
+// ZooKeeper's.
 
 import { shellQuoted } from "../../basics/shell-words.js";
 import type { Block, Chapter } from "../../chapter/blocks.js";
 import { typedCommands } from "../../chapter/for-real/bash-commands.js";
 import { compileBlock } from "../../chapter/listings.js";
-import type { Engine } from "../../engine/index.js";
+import type { Engine, WrittenAddress } from "../../engine/index.js";
 import { rootTranscript } from "../../run/transcript.js";
 
-/** An address as one word for a shell. Undefined stands for one that the text does not tell, such as a variable. */
-type Written = string | undefined;
-
-function addressesInCommands(engine: Engine, { text }: Block): Written[] {
+function addressesInCommands(engine: Engine, { text }: Block): WrittenAddress[] {
   const asRoot = rootTranscript(text)?.map(({ line }) => line);
-  return typedCommands(engine, asRoot?.join("\n") ?? text).flatMap(({ addresses, hasUnknownAddress }) =>
-    hasUnknownAddress ? [...addresses, undefined] : addresses,
-  );
+  return typedCommands(engine, asRoot?.join("\n") ?? text).flatMap(({ addresses }) => addresses);
 }
 
-function addressesInListing(engine: Engine, chapter: Chapter, block: Block): Written[] {
+function addressesInListing(engine: Engine, chapter: Chapter, block: Block): WrittenAddress[] {
   const { calls } = compileBlock(engine, chapter, block);
-  return calls.flatMap(({ arguments: [key, value] }): Written[] => {
+  return calls.flatMap(({ arguments: [key, value] }): WrittenAddress[] => {
     if (!key?.strings.includes("bootstrap.servers")) return [];
-    return value?.strings.length ? value.strings.map((address) => shellQuoted(address)) : [undefined];
+    if (!value?.strings.length) return [{ isZookeeper: false }];
+    return value.strings.map((address) => ({ text: shellQuoted(address), isZookeeper: false }));
   });
 }
+
+export const writtenAddresses = (engine: Engine, chapter: Chapter, blocks: Block[]): WrittenAddress[] =>
+  blocks.flatMap((block) =>
+    block.language === "java" ? addressesInListing(engine, chapter, block) : addressesInCommands(engine, block),
+  );
 
 /** The one address that a chapter's commands and listings give for its brokers, or else why there is none. */
 export interface BrokerAddress {
@@ -32,11 +34,14 @@ export interface BrokerAddress {
 }
 
 export function brokerAddressOf(engine: Engine, chapter: Chapter): BrokerAddress {
-  const written = chapter.blocks.flatMap((block) =>
-    block.language === "java" ? addressesInListing(engine, chapter, block) : addressesInCommands(engine, block),
-  );
+  const written = writtenAddresses(engine, chapter, chapter.blocks);
+  const brokers = new Set(written.filter(({ isZookeeper }) => !isZookeeper).map(({ text }) => text));
+  const zookeepers = new Set(written.filter(({ isZookeeper }) => isZookeeper).map(({ text }) => text));
+  // An address such as `localhost:9092` means something else in each container.
+  const places = new Set(written.map(({ container }) => container));
 
-  const [address, ...others] = new Set(written);
-  if (others.length > 0) return { refusal: "severalAddresses" };
-  return address === undefined ? { refusal: "noAddress" } : { address };
+  const [address] = brokers;
+  if (brokers.size <= 1 && address === undefined) return { refusal: "noAddress" };
+  const isAmbiguous = [brokers, zookeepers, places].some(({ size }) => size > 1);
+  return isAmbiguous || address === undefined ? { refusal: "severalAddresses" } : { address };
 }

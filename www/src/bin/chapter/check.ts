@@ -4,7 +4,6 @@
 // Then it runs each chapter in the simulator, and with `--real` again on native processes. A block's marked output is
 // the code block that the author has marked as its expected output.
 
-import { missedStepOf } from "../../chapter/departures.js";
 import { type Result, outcomeOf } from "../../chapter/runner.js";
 import { UsageError } from "../command.js";
 import { printable } from "../output.js";
@@ -17,7 +16,7 @@ import type { FileLabs } from "./file-labs.js";
 import { fixChapters } from "./fix.js";
 import type { MarkdownFile } from "./markdown.js";
 import { chapterMessages } from "./messages.js";
-import { hasEmptyMark } from "./preparation.js";
+import { hasEmptyMark, isMarkedAfterMissedStep } from "./preparation.js";
 import {
   countOf,
   describe,
@@ -122,8 +121,8 @@ function adviceFor(judged: JudgedBlock[], { update: isUpdating, fix, real, langu
 
   for (const result of judged) {
     const { block, verdict, update } = result;
-    const isMarkedWithOwnStep = block.expected !== undefined && missedStepOf(outcomeOf(result)) !== undefined;
-    if (verdict.caveats.includes("afterMissedStep") || isMarkedWithOwnStep) advice.push(say.afterMissedStep);
+    if (verdict.caveats.includes("afterMissedStep") || isMarkedAfterMissedStep(result))
+      advice.push(say.afterMissedStep);
     else if (verdict.problems.length > 0 && !block.mustFail) advice.push(say.ifMeant);
     else if (update && !isUpdating && !real && !verdict.isSupplied) advice.push(say.ifPrintedIsRight);
   }

@@ -3,9 +3,11 @@
 // A draft is a block's corrected code. The chapter runs with its drafts in memory, and its file is written once, at the
 // end. All drafts run together, because a block often needs an earlier one, such as the one that creates its topic.
 
+import { usesEarlierPartitions } from "../../../pkg/steplog.js";
 import type { Block, Chapter, Tag } from "../../chapter/blocks.js";
 import { outcomeOf } from "../../chapter/runner.js";
 import { verdictOf } from "../../chapter/verdict.js";
+import { hasKafkaCommand } from "../../run/kafka-command.js";
 import { FENCE } from "../markdown/fences.js";
 import { printable } from "../output.js";
 import { type BrokerAddress, brokerAddressOf } from "./broker-address.js";
@@ -21,10 +23,6 @@ import { type ReadOptions, chapterOf, readAgain, runBlocks } from "./run-blocks.
 
 /** One correction can reveal the need for the next, as in `a && b`. Each round runs the whole chapter. */
 const ROUNDS_MAX = 10;
-
-// The compiler applies the same rule within one listing (`relies_on_waiting`), but does not see the later ones.
-const NEEDS_PARTITIONS = /\.(assignment|position|seek|seekToBeginning|seekToEnd)\(/;
-const GETS_PARTITIONS = /\b(assign|subscribe|onPartitionsAssigned)\(/;
 
 interface Options extends ReadOptions {
   /** `--update` follows, so marked output that differs is no reason to drop a draft. */
@@ -70,9 +68,22 @@ function refusalOf(file: MarkdownFile, block: Block, files: MarkdownFile[]): Ref
 /** Whether a later listing goes on with the partitions that a listing's poll has waited for. */
 function waitsForLaterListing({ blocks }: Chapter, block: Block): boolean {
   const later = blocks.slice(blocks.findIndex(({ tags }) => tags[0] === block.tags[0]) + 1);
-  const continuesConsumer = ({ language, text }: Block): boolean =>
-    language === "java" && NEEDS_PARTITIONS.test(text) && !GETS_PARTITIONS.test(text);
+  const continuesConsumer = ({ language, text }: Block): boolean => language === "java" && usesEarlierPartitions(text);
   return block.language === "java" && /\bpoll\b/.test(block.text) && later.some(continuesConsumer);
+}
+
+/** Whether a block prints the error of its old command, or already has the corrected command beside it. */
+function showsOldFormOnPurpose(result: JudgedBlock, corrected: string): boolean {
+  const { text } = result.block;
+  const failed = outcomeOf(result).commands?.filter(({ failures }) => failures.length > 0) ?? [];
+  const showsError = failed.some(({ lastLines: [error] }) => error !== undefined && text.includes(error));
+
+  const repeatsIn = (code: string): number => {
+    const commands = linesOf(code).filter(hasKafkaCommand);
+    const whole = commands.filter((line) => !line.endsWith("\\"));
+    return whole.length - new Set(whole).size;
+  };
+  return showsError || repeatsIn(corrected) > repeatsIn(text);
 }
 
 function updateOf(file: MarkdownFile, block: Block, draft: string): Update {
@@ -124,7 +135,9 @@ class ChapterFix {
 
       const [pre] = result.block.tags;
       const ofPlace = this.#drafts.has(pre) ? undefined : refusalOf(this.#labs.file, result.block, this.#files);
-      const refusal = ofPlace ?? (corrected.lacksAddress ? this.#brokers.refusal : undefined);
+      const ofAddress = corrected.lacksAddress ? this.#brokers.refusal : undefined;
+      const ofPurpose = showsOldFormOnPurpose(result, corrected.code) ? "shown" : undefined;
+      const refusal = ofPlace ?? ofPurpose ?? ofAddress;
       if (refusal) {
         this.#refusals.set(pre, refusal);
       } else {

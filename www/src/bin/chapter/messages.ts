@@ -130,7 +130,9 @@ const en = {
     noAddress:
       "not fixed, because the chapter does not say where a broker is. Replace --zookeeper with --bootstrap-server and a broker's address, in one block at least",
     severalAddresses:
-      "not fixed, because the chapter has several addresses of brokers. Replace --zookeeper with --bootstrap-server and the right one",
+      "not fixed, because the chapter has several addresses of brokers or of ZooKeeper, or uses them in different containers. Replace --zookeeper with --bootstrap-server and the right address",
+    shown:
+      "not fixed, because the block seems to show the old form on purpose. If it does, put <div data-step-fails> around it",
     otherOutput: "not fixed, because its marked output would differ. Add --update to rewrite that too",
     encoding: "not fixed, because the file is not UTF-8",
     included: "not fixed, because it is included from another file. Edit that file",
@@ -148,7 +150,9 @@ const en = {
     supplied:
       "not updated, because the new output depends on what steplog has supplied. To accept that, empty the mark. If the hidden markup describes your cluster, remove its data-step-supplied",
     unrunProgram:
-      "not updated, because the output may depend on code of the text that has not run in full. To accept the new output, empty the mark",
+      "not updated, because the output may depend on a code block that has not run in full. To accept the new output, empty the mark",
+    severalAddresses:
+      "not updated, because the text has several addresses, which may belong to different clusters. To accept the new output, empty the mark",
     encoding: "not updated, because the file is not UTF-8",
     included: "not updated, because it is included from another file. Edit that file",
     shared: "not updated, because another chapter includes it. If it is wrong there too, check this file alone",
@@ -278,7 +282,9 @@ const zh: ChapterMessages = {
     needsPartitions: "没有修正：后面的代码块需要已分配的分区，而修正后的 poll 不再等待分区分配",
     noAddress:
       "没有修正：文章没有给出 broker 的地址。请至少在一个代码块中把 --zookeeper 换成 --bootstrap-server 和 broker 的地址",
-    severalAddresses: "没有修正：文章中有多个 broker 地址。请把 --zookeeper 换成 --bootstrap-server 和正确的地址",
+    severalAddresses:
+      "没有修正：文章中有多个 broker 或 ZooKeeper 地址，或在不同的容器中使用它们。请把 --zookeeper 换成 --bootstrap-server 和正确的地址",
+    shown: "没有修正：这个代码块似乎是有意展示旧的写法。如果是这样，请用 <div data-step-fails> 包住它",
     otherOutput: "没有修正：修正后的输出与标记的输出不同。加上 --update 可以一并改写",
     encoding: "没有修正：文件不是 UTF-8 编码",
     included: "没有修正：它引入自另一个文件。请修改那个文件",
@@ -295,7 +301,8 @@ const zh: ChapterMessages = {
     notChecked: "没有更新：对应的代码块有一部分没有运行",
     supplied:
       "没有更新：新的输出取决于 steplog 补全的内容。如果接受这个结果，请清空标记的输出。如果隐藏标记描述的正是你的集群，请删除其中的 data-step-supplied",
-    unrunProgram: "没有更新：输出可能取决于正文中没有完整运行的代码。如果接受新的输出，请清空标记的输出",
+    unrunProgram: "没有更新：输出可能取决于没有完整运行的代码块。如果接受新的输出，请清空标记的输出",
+    severalAddresses: "没有更新：正文中有多个地址，它们可能属于不同的集群。如果接受新的输出，请清空标记的输出",
     encoding: "没有更新：文件不是 UTF-8 编码",
     included: "未更新，因为它引入自另一个文件。请修改那个文件",
     shared: "没有更新：另一篇文章引入了它。如果它在那篇文章中也不对，请单独检查这个文件",

@@ -5,16 +5,14 @@ import { BROKERS, SUPPLIED } from "../../chapter/attributes.js";
 import { hasSuppliedMarkup, type Block, type Fence } from "../../chapter/blocks.js";
 import { planOf } from "../../chapter/plan/plan.js";
 import { outcomeOf } from "../../chapter/runner.js";
+import { writtenAddresses } from "./broker-address.js";
 import type { FileLabs } from "./file-labs.js";
 import { MarkdownTag, lineOf } from "./markdown.js";
 import { printsSameIn } from "./preparation.js";
 import type { JudgedBlock } from "./report.js";
 import { type ReadOptions, readAgain, runBlocks } from "./run-blocks.js";
 
-type Refusal = "supplied" | "unrunProgram";
-
-/** A call in any language that may write records, commit offsets or create a topic. */
-const CHANGING_CALL = /(send|produce|write|commit|subscribe|create|listen|consume)\w*\s*\(/i;
+type Refusal = "supplied" | "unrunProgram" | "severalAddresses";
 
 /** Runs the chapter without the hidden markup of each cluster for which `--update` has guessed that. */
 async function runWithoutGuesses(labs: FileLabs, options: ReadOptions): Promise<JudgedBlock[]> {
@@ -26,15 +24,18 @@ async function runWithoutGuesses(labs: FileLabs, options: ReadOptions): Promise<
   return (await runBlocks(trial)).judged;
 }
 
-/** The code in a block's section that could have changed the cluster, and has not run, or was stopped at a limit. */
+/**
+ * The code blocks in a block's section that have not run, or were stopped at a limit. Any of them may be a step: a URL,
+ * a query or a manifest can change a cluster, as a program can.
+ */
 function unrunCode({ chapter }: FileLabs, judged: JudgedBlock[], { section }: Block): Fence[] {
   const isIncomplete = ({ block, verdict: { status, caveats } }: JudgedBlock): boolean =>
     caveats.includes("reduced") || (block.language === "java" && status === "skipped" && caveats.length === 0);
   const blocks = judged.filter(isIncomplete).map(({ block }) => ({ fence: block, section: block.section }));
-  const printed = chapter.skipped.filter(({ isExcluded }) => !isExcluded);
+  const printed = chapter.skipped.filter(({ isExcluded, reason }) => !isExcluded && reason !== "empty");
 
   const inSection = [...blocks, ...printed].filter((code) => code.section === section);
-  return inSection.map(({ fence }) => fence).filter(({ text }) => CHANGING_CALL.test(text));
+  return inSection.map(({ fence }) => fence);
 }
 
 async function mayDependOnUnrunCode(labs: FileLabs, judged: JudgedBlock[], result: JudgedBlock): Promise<boolean> {
@@ -45,6 +46,18 @@ async function mayDependOnUnrunCode(labs: FileLabs, judged: JudgedBlock[], resul
   // A block that runs until Ctrl-C also prints what later steps cause.
   const missedSteps = await planOf(labs, labs.chapter, block).missedSteps();
   return unrun.length > 0 || missedSteps.find() !== undefined;
+}
+
+/** Whether only steplog's guess makes one cluster of the several addresses in a block's section. */
+async function mayMeanOtherCluster(labs: FileLabs, block: Block): Promise<boolean> {
+  const hasOwnBrokers = block.section?.getAttribute(BROKERS) != null && !hasSuppliedMarkup(block);
+  if (hasOwnBrokers || labs.labOf(block)) return false;
+
+  const { chapter } = labs;
+  const inSection = chapter.blocks.filter(({ section }) => section === block.section);
+  const addresses = writtenAddresses(await labs.loadEngine(), chapter, inSection);
+  const known = addresses.flatMap(({ text, isZookeeper }) => (isZookeeper ? [] : (text ?? [])));
+  return new Set(known).size > 1;
 }
 
 /** Why the written output of each of `overwriting` must stay, if it must. `judged` are all blocks of the chapter. */
@@ -65,6 +78,7 @@ export async function overwriteRefusals(
   for (const result of overwriting) {
     if (!printsSameIn(unaided, result)) refusals.set(result.block, "supplied");
     else if (await mayDependOnUnrunCode(labs, judged, result)) refusals.set(result.block, "unrunProgram");
+    else if (await mayMeanOtherCluster(labs, result.block)) refusals.set(result.block, "severalAddresses");
   }
   return refusals;
 }
