@@ -133,7 +133,7 @@ export function judge(run: Evidence, baseline?: Evidence): Verdict {
   const kinds = [...new Set([...harmful(findings), ...symptoms].map(({ kind }) => kind))];
   const harm = kinds.filter((kind) => !isAccepted(kind, run));
   const failures = failuresOf(run, symptoms);
-  const gaps = gapsOf(run, baseline);
+  const gaps = gapsOf(run, baseline, findings);
 
   let status: Verdict["status"] = "passed";
   if (failures.length > 0 || harm.length > 0) status = "failed";
@@ -198,7 +198,7 @@ function failuresOf(run: Evidence, symptoms: Symptom[]): string[] {
   ].filter((failure) => failure !== undefined);
 }
 
-function gapsOf(run: Evidence, baseline: Evidence | undefined): string[] {
+function gapsOf(run: Evidence, baseline: Evidence | undefined, findings: Finding[]): string[] {
   // `run.incomplete` says which limit of the findings was exceeded.
   const gaps = [describeMissingWork(run), run.ignoredSigterm ? NO_SHUTDOWN : undefined, run.incomplete];
   if (run.mayHaveStopped && !isAccepted("stopped-consumer", run)) gaps.push(MAY_HAVE_STOPPED);
@@ -206,7 +206,7 @@ function gapsOf(run: Evidence, baseline: Evidence | undefined): string[] {
   // Only a check can tell whether these results are right.
   if (!run.check) {
     if (run.wasEnded && !run.isService && run.isHit) gaps.push(NO_EXIT_CODE);
-    if (!isAccepted("unfinished-work", run)) gaps.push(describeShortOutput(run, baseline));
+    if (!isAccepted("unfinished-work", run)) gaps.push(describeShortOutput(run, baseline, findings));
     if (!isAccepted("duplicate", run)) gaps.push(describeAddedOutput(run, baseline));
   }
   return gaps.filter((gap) => gap !== undefined);
@@ -337,6 +337,9 @@ function describeAddedOutput(run: Evidence, baseline: Evidence | undefined): str
   return `The command wrote ${counted(added, "record")} more than without a fault. Pass --check to tell whether it sent one again.`;
 }
 
+const reportsLoss = (findings: Finding[]): boolean =>
+  findings.some(({ kind }) => kind === "lost" || kind === "rejected");
+
 /**
  * Describes records that the fault has kept from being written, unless a finding already reports them.
  * A lower count than the baseline's proves nothing by itself, because a producer may send for a fixed time.
@@ -346,8 +349,7 @@ function describeMissingRecords(
   baseline: Evidence | undefined,
   findings: Finding[],
 ): string | undefined {
-  const isLossFound = findings.some(({ kind }) => kind === "lost" || kind === "rejected");
-  if (!run.isHit || isLossFound) return undefined;
+  if (!run.isHit || reportsLoss(findings)) return undefined;
 
   // A restarted process may send its last records again with other values, so that the originals look dropped.
   // Nothing is missing if it has written as many as the baseline. Without a baseline, there is no way to tell.
@@ -363,15 +365,17 @@ function describeMissingRecords(
 }
 
 /**
- * Describes a run that has written less than expected after a restart. Records may be lost, but an application that
- * aggregates its input can look the same, so this is a gap and not harm.
+ * Describes a run that has written less than expected. Records may be lost, but an application that aggregates its
+ * input, or sends for a fixed time, can look the same. So this is a gap and not harm.
  */
-function describeShortOutput(run: Evidence, baseline: Evidence | undefined): string | undefined {
-  if (run.restarts === 0) return undefined;
+function describeShortOutput(run: Evidence, baseline: Evidence | undefined, findings: Finding[]): string | undefined {
+  if (!baseline) {
+    const message =
+      "Some of the command's output is missing after its restart. Pass --check to tell whether it is lost.";
+    return run.restarts > 0 && run.traffic.dropped > 0 ? message : undefined;
+  }
 
-  const message = "Some of the command's output is missing after its restart. Pass --check to tell whether it is lost.";
-  if (!baseline) return run.traffic.dropped > 0 ? message : undefined;
-
-  const consumes = run.traffic.fetched > 0;
-  return consumes && committedRecords(run) < committedRecords(baseline) ? message : undefined;
+  const missing = committedRecords(baseline) - committedRecords(run);
+  if (!run.isHit || missing <= 0 || reportsLoss(findings)) return undefined;
+  return `The command wrote ${counted(missing, "record")} fewer than without a fault. Pass --check to tell whether it has lost any.`;
 }
