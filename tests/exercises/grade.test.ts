@@ -44,6 +44,16 @@ test("a complete file for an IDE gets the verdict of its fragment, at its own li
   assert.match(grade("survive-a-failover", whole("survive-a-failover", "Shop").replace('"1"', '"all"')), /^Passed/);
 });
 
+test("the table of several files tells an incomplete check from a failed one", () => {
+  const folder = temporaryDirectory("table");
+  const manySteps = 'for (int i = 0; i < 1100; i++) db.put("seen", "row", "");\n';
+  writeFileSync(join(folder, "ann.java"), manySteps + sample("send-before-exit/futures.java").toString());
+  writeFileSync(join(folder, "bob.java"), sample("send-before-exit/close-only.java"));
+
+  const { stdout } = spawnSync(steplog, ["grade", "send-before-exit", folder], { encoding: "utf8" });
+  assert.match(stdout, /ann.java +incomplete .*\n.*bob.java +failed /);
+});
+
 test("a file whose name is in GBK is graded", { skip: !isLinux }, () => {
   const folder = temporaryDirectory("names");
   const name = Buffer.from("/\xd7\xf7\xd2\xb5.java", "latin1");

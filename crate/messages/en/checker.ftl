@@ -159,6 +159,7 @@ grade-result = Result
 grade-reason = Reason
 grade-passed = passed
 grade-failed = failed
+grade-incomplete = incomplete
 grade-invalid = error
 grade-total = { $passed } of { $count } passed.
 grade-total-skipped = { $passed } of { $count } passed, and { $skipped } skipped.

@@ -154,6 +154,7 @@ grade-result = 结果
 grade-reason = 原因
 grade-passed = 通过
 grade-failed = 未通过
+grade-incomplete = 检查不完整
 grade-invalid = 无法检查
 grade-total = 共 { $count } 份，通过 { $passed } 份。
 grade-total-skipped = 共 { $count } 份，通过 { $passed } 份；另有 { $skipped } 项已跳过。

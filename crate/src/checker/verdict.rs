@@ -21,6 +21,8 @@ pub struct Verdict {
     /// The failing run, or the one that has made the check incomplete. It is absent if the program has passed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) failure: Option<Failure>,
+    #[serde(skip)]
+    pub(crate) is_incomplete: bool,
 }
 
 #[derive(Debug, Clone, Default)]
@@ -89,12 +91,12 @@ impl Verdict {
             ),
         };
 
-        Verdict { summary, runs: runs.clone(), survived, failure: Some(failure) }
+        Verdict { summary, runs: runs.clone(), survived, failure: Some(failure), is_incomplete: false }
     }
 
     pub(super) fn incomplete(runs: &RunCounts, failure: Failure) -> Verdict {
         let summary = message!("check-incomplete", count = runs.total());
-        Verdict { summary, runs: runs.clone(), survived: Vec::new(), failure: Some(failure) }
+        Verdict { summary, runs: runs.clone(), survived: Vec::new(), failure: Some(failure), is_incomplete: true }
     }
 
     pub(super) fn passed(runs: &RunCounts, data_sets: &[DataSet], uncaught: Option<Message>) -> Verdict {
@@ -118,6 +120,7 @@ impl Verdict {
             runs: runs.clone(),
             survived: runs.single.iter().map(|(fault, _)| *fault).collect(),
             failure: None,
+            is_incomplete: false,
         }
     }
 }

@@ -201,11 +201,12 @@ impl Grade<'_> {
         let mut rows = table::new(&headings.each_ref().map(String::as_str));
 
         for Graded { path, used_paths, verdict } in graded {
-            let (result, reason) = match verdict.as_ref().map(|verdict| &verdict.failure) {
-                Ok(None) => (message!("grade-passed"), String::new()),
-                Ok(Some(Failure { problem, causes, .. })) => {
+            let (result, reason) = match verdict {
+                Ok(Verdict { failure: None, .. }) => (message!("grade-passed"), String::new()),
+                Ok(Verdict { failure: Some(Failure { problem, causes, .. }), is_incomplete, .. }) => {
                     let reason: Vec<_> = std::iter::once(problem).chain(causes.first()).map(cell).collect();
-                    (message!("grade-failed"), reason.join(" "))
+                    let result = if *is_incomplete { message!("grade-incomplete") } else { message!("grade-failed") };
+                    (result, reason.join(" "))
                 }
                 Err(why) => (message!("grade-invalid"), cell(why)),
             };
