@@ -72,7 +72,12 @@ test("two tabs that were both used keep their work, also after Start over in one
   await expect(saved(later)).toHaveText([/tea \(2 actions\)/, /plums \(1 action\)/]);
   await openSaved(later, "plums", [/plums/]);
   await openSaved(later, "tea", [/figs/, /tea/]);
+  await button(saved(later), "Delete").dblclick();
+  await later.reload();
+  await showHistory(later);
+  await expect(saved(later), "the second click has restored it").toHaveText([/plums/]);
   await button(saved(later), "Delete").click();
+  await expect(button(saved(later), "Restore")).toBeVisible();
   await later.reload();
   await showHistory(later);
   await expect(actions(later)).toHaveText([/figs/, /tea/]);

@@ -160,7 +160,7 @@ const en = {
   historyHint: "Choose an action to go back to it. Acting in the past starts a new branch.",
   branches: "Branches",
   branch: (actions: number, last: string): string => `${last} (${counted(actions, "action")})`,
-  saved: { heading: "Saved in this browser", unlabelled: "Earlier work", delete: "Delete" },
+  saved: { heading: "Saved in this browser", unlabelled: "Earlier work", delete: "Delete", restore: "Restore" },
   charts: {
     throughput: "Records a second",
     produced: "produced",
@@ -354,7 +354,7 @@ const zh: PlaygroundMessages = {
   historyHint: "点击一项可回到那个时刻。回到过去再操作，会产生新的分支。",
   branches: "分支",
   branch: (actions, last) => `${last}（共 ${actions} 个操作）`,
-  saved: { heading: "保存在此浏览器中", unlabelled: "以前的操作", delete: "删除" },
+  saved: { heading: "保存在此浏览器中", unlabelled: "以前的操作", delete: "删除", restore: "恢复" },
   charts: {
     throughput: "每秒消息数",
     produced: "生产",

@@ -442,6 +442,8 @@ export class StepPlayground extends Viewer<LiveRun> {
         return this.#openSaved(command.link);
       case "delete-saved":
         return this.#savedBranches?.delete(command.link);
+      case "restore-saved":
+        return this.#savedBranches?.restore(command.link);
       case "download-file":
         return downloadExperiment(await this.#currentFile());
       case "show-java":

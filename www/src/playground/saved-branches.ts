@@ -33,6 +33,8 @@ export class SavedBranches {
   readonly #own = new Map<number, SavedBranch>();
   /** The saved branches that the run lacks. Reading them at each render would take too long. */
   #others: SavedBranch[] = [];
+  /** The branches that the reader has deleted. Their rows stay, so that no other row moves under the pointer. */
+  #deleted: SavedBranch[] = [];
 
   /** `link`, here and below, is the link to the run's current branch. */
   constructor(run: LiveRun, stored: SavedScenario, link: Link, language: Language) {
@@ -61,14 +63,22 @@ export class SavedBranches {
   }
 
   delete(link: Link): void {
+    this.#deleted.push(...this.#others.filter((branch) => isSameRun(branch.link, link)));
     this.#stored.changeBranches([], [link]);
+    this.refresh();
+  }
+
+  restore(link: Link): void {
+    this.#stored.changeBranches(this.#deleted.filter((branch) => isSameRun(branch.link, link)));
     this.refresh();
   }
 
   /** Reads the storage again, which another tab may have changed. */
   refresh(): void {
     const own = [...this.#own.values()];
-    this.#others = this.#stored.branches.filter(({ link }) => !own.some((branch) => continues(branch.link, link)));
+    const stored = this.#stored.branches;
+    this.#others = stored.filter(({ link }) => !own.some((branch) => continues(branch.link, link)));
+    this.#deleted = this.#deleted.filter(({ link }) => !stored.some((branch) => continues(branch.link, link)));
   }
 
   /** Records the current branch. Returns its earlier state, and the branches that the run no longer has. */
@@ -87,20 +97,24 @@ export class SavedBranches {
   }
 
   render(language: Language): TemplateResult | typeof nothing {
-    if (this.#others.length === 0) return nothing;
+    const listed = [...this.#others, ...this.#deleted].sort((one, other) => other.savedAtMs - one.savedAtMs);
+    if (listed.length === 0) return nothing;
 
     const text = playgroundMessages[language];
     const time = new Intl.DateTimeFormat(language, { dateStyle: "medium", timeStyle: "short" });
-    const items = this.#others.map(
-      ({ link, label, savedAtMs }) =>
-        html`<li>
-          <button @click=${requests({ do: "open-saved", link })}>
-            <span>${text.branch(link.actions.length, label || text.saved.unlabelled)}</span>
-            <small>${time.format(savedAtMs)}</small>
-          </button>
-          <button @click=${requests({ do: "delete-saved", link })}>${text.saved.delete}</button>
-        </li>`,
-    );
+    const items = listed.map((branch) => {
+      const { link, label, savedAtMs } = branch;
+      const isDeleted = this.#deleted.includes(branch);
+      return html`<li>
+        <button ?disabled=${isDeleted} @click=${requests({ do: "open-saved", link })}>
+          <span>${text.branch(link.actions.length, label || text.saved.unlabelled)}</span>
+          <small>${time.format(savedAtMs)}</small>
+        </button>
+        <button @click=${requests({ do: isDeleted ? "restore-saved" : "delete-saved", link })}>
+          ${isDeleted ? text.saved.restore : text.saved.delete}
+        </button>
+      </li>`;
+    });
     return html`<h3>${text.saved.heading}</h3>
       <ol class="saved">
         ${items}

@@ -34,7 +34,7 @@ export type PlaygroundCommand =
   | { do: "show-picture"; picture: PictureName }
   | { do: "explain-record"; row: RecordRow; anchor: Element }
   | { do: "open-preset"; preset: string }
-  | { do: "open-saved" | "delete-saved"; link: Link }
+  | { do: "open-saved" | "delete-saved" | "restore-saved"; link: Link }
   | { do: "run-file"; toml: string }
   | { do: "follow" | "save-report" }
   | { do: "inject"; fault: Record<string, string> }
