@@ -264,13 +264,23 @@ test("an update keeps the author's output where the text alone does not determin
       create + java('Orders.load().forEach(order -> kafkaTemplate.send("u", order));') + offsets,
     "a URL": create + fence("", "http://localhost:8080/send?count=3") + offsets,
     "a query": create + fence("sql", "INSERT INTO u SELECT * FROM orders;") + offsets,
+    "a setting in a sentence": "Set `num.partitions=3` first.\n\n" + create + offsets,
+    "a command in a sentence": `${create}Run \`${tool("topics", "--alter --topic u --partitions 2")}\`.\n\n${offsets}`,
     "a later program": CREATE + produce("a") + sh(CONSUME) + prints("a\nb") + sh("java -jar shop.jar"),
   };
   const folder = new Folder(chapters);
   const { status, stderr } = await folder.run("--update");
 
   expect([status, folder.texts]).toEqual([1, Object.values(chapters)]);
-  expect(stderr.match(/not updated, because the (new )?output (may )?depends?/g)).toHaveLength(8);
+  expect(stderr.match(/not updated, because the (new )?output (may )?depends?/g)).toHaveLength(10);
+});
+
+test("inline code that changes nothing does not keep an update from correcting an output", async () => {
+  const prose = "`kafka-topics.sh` has `--create`, and `kafka-topics.sh --list` shows `t`. Use `acks=all`.\n\n";
+  const text = prose + CREATE + sh(tool("topics", "--list"));
+  const folder = folderWith(text + prints("u"));
+  await folder.run("--update");
+  expect(folder.texts).toEqual([text + prints("t")]);
 });
 
 test("an update keeps the author's output if the text may have two clusters", async () => {

@@ -150,7 +150,7 @@ const en = {
     supplied:
       "not updated, because the new output depends on what steplog has supplied. To accept that, empty the mark. If the hidden markup describes your cluster, remove its data-step-supplied",
     unrunProgram:
-      "not updated, because the output may depend on a code block that has not run in full. To accept the new output, empty the mark",
+      "not updated, because the output may depend on code of the text that has not run in full. To accept the new output, empty the mark",
     severalAddresses:
       "not updated, because the text has several addresses, which may belong to different clusters. To accept the new output, empty the mark",
     encoding: "not updated, because the file is not UTF-8",
@@ -301,7 +301,7 @@ const zh: ChapterMessages = {
     notChecked: "没有更新：对应的代码块有一部分没有运行",
     supplied:
       "没有更新：新的输出取决于 steplog 补全的内容。如果接受这个结果，请清空标记的输出。如果隐藏标记描述的正是你的集群，请删除其中的 data-step-supplied",
-    unrunProgram: "没有更新：输出可能取决于没有完整运行的代码块。如果接受新的输出，请清空标记的输出",
+    unrunProgram: "没有更新：输出可能取决于正文中没有完整运行的代码。如果接受新的输出，请清空标记的输出",
     severalAddresses: "没有更新：正文中有多个地址，它们可能属于不同的集群。如果接受新的输出，请清空标记的输出",
     encoding: "没有更新：文件不是 UTF-8 编码",
     included: "未更新，因为它引入自另一个文件。请修改那个文件",

@@ -3,6 +3,7 @@
 
 import { BROKERS, SUPPLIED } from "../../chapter/attributes.js";
 import { hasSuppliedMarkup, type Block, type Fence } from "../../chapter/blocks.js";
+import { hasStepAmong } from "../../chapter/plan/missed-steps.js";
 import { planOf } from "../../chapter/plan/plan.js";
 import { outcomeOf } from "../../chapter/runner.js";
 import { writtenAddresses } from "./broker-address.js";
@@ -13,6 +14,8 @@ import type { JudgedBlock } from "./report.js";
 import { type ReadOptions, readAgain, runBlocks } from "./run-blocks.js";
 
 type Refusal = "supplied" | "unrunProgram" | "severalAddresses";
+
+const INLINE_CODE = /(?<!`)`([^`]+)`(?!`)/g;
 
 /** Runs the chapter without the hidden markup of each cluster for which `--update` has guessed that. */
 async function runWithoutGuesses(labs: FileLabs, options: ReadOptions): Promise<JudgedBlock[]> {
@@ -38,8 +41,17 @@ function unrunCode({ chapter }: FileLabs, judged: JudgedBlock[], { section }: Bl
   return inSection.map(({ fence }) => fence);
 }
 
+/** Whether a sentence before the block has a step, such as "Set `num.partitions=3`". */
+async function followsInlineStep(labs: FileLabs, block: Block): Promise<boolean> {
+  const earlier = labs.file.source.lines.filter(({ line }) => line < lineOf(block));
+  const codes = earlier.flatMap(({ text }) => Array.from(text.matchAll(INLINE_CODE), ([, code = ""]) => code));
+  return hasStepAmong(await labs.loadEngine(), codes, block);
+}
+
 async function mayDependOnUnrunCode(labs: FileLabs, judged: JudgedBlock[], result: JudgedBlock): Promise<boolean> {
   const { block } = result;
+  if (await followsInlineStep(labs, block)) return true;
+
   const unrun = unrunCode(labs, judged, block);
   if (outcomeOf(result).stop === undefined) return unrun.some((fence) => lineOf(fence) < lineOf(block));
 

@@ -22,8 +22,7 @@ const CALL_WITH_OPTION = /^\s*(\$ )?((docker|kubectl|sudo) .*)?[\w$./{}-]+ +--?[
 /** A line such as `python3 shop.py`. */
 const CALL_OF_SCRIPT = /^(\$ )?[a-z]\w* [\w./-]+\.(py|[mc]?js|sh)\s*$/m;
 
-const mayHaveCommands = (fence: Fence): boolean =>
-  isShell(fence) || CALL_WITH_OPTION.test(fence.text) || CALL_OF_SCRIPT.test(fence.text);
+const hasCall = ({ text }: Fence): boolean => CALL_WITH_OPTION.test(text) || CALL_OF_SCRIPT.test(text);
 const isComposeUp = ({ program, operands: [verb] }: Call): boolean => program === "docker" && verb === "up";
 const stopsBroker = (call: Call): boolean => commandUses(call).some(({ kind }) => kind === "stopBroker");
 
@@ -56,6 +55,16 @@ function rootCommandsIn(engine: Engine, fences: Fence[]): Map<Tag, Message> {
     }
   });
   return found;
+}
+
+/** Whether any of these pieces of inline code is a broker's setting, or a command that could change a cluster. */
+export function hasStepAmong(engine: Engine, codes: string[], { tags }: Fence): boolean {
+  if (codes.some((code) => engine.brokerSettingIn(code) !== undefined)) return true;
+
+  const commands = codes.map((text) => ({ text, language: "text", tags, isOptional: true })).filter(hasCall);
+  return withReader(engine, { fences: [], hasLab: false }, (reader) =>
+    commands.some((command) => reader.read(command).firstChange !== undefined),
+  );
 }
 
 export interface ClusterText {
@@ -100,7 +109,7 @@ export class MissedSteps {
     this.#rootCommands = rootCommandsIn(engine, this.#fences);
 
     const listings = blocks.filter(({ language }) => language === "java");
-    const shellFences = [...unrun, ...listings].filter(mayHaveCommands);
+    const shellFences = [...unrun, ...listings].filter((fence) => isShell(fence) || hasCall(fence));
     if (shellFences.length === 0) return;
     // These blocks get a console of their own, because no Run sets their variables or writes their files.
     withReader(engine, { fences: chapter.fences, hasLab }, (reader) => {
