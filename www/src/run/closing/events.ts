@@ -113,9 +113,10 @@ export class RunEvents {
     const latest = this.#handled.get(key);
     if (!latest || handledUs(latest) <= handledUs(frame)) this.#handled.set(key, frame);
 
-    // A fetch that returns nothing must not replace the one that has returned records.
+    // A fetch that returns nothing must not replace the one that has returned records. Nor must the last fetch of a
+    // consumer that has closed, whose response is lost.
     const isFetch = frame.api === "Fetch" || frame.api === "ShareFetch";
-    if (!isResponse || (isFetch && frame.background)) return;
+    if (!isResponse || (isFetch && (frame.background || frame.outcome === "lost"))) return;
 
     const firstFetch = `${frame.to} first fetch`;
     if (isFetch && !this.#responses.has(firstFetch)) this.#responses.set(firstFetch, frame);
