@@ -65,9 +65,9 @@ test("without a lab, a stepped listing crashes at its line, starts again, and lo
   host,
   page,
 }) => {
-  await host.open(
-    chapter(`<div data-step-setup hidden>${FILL}</div>`, pre(`${"// …\n".repeat(30)}${COMMITS_LAST}`, "java")),
-  );
+  // Without a lab, the group's first rebalance takes 3 s.
+  const listing = "// …\n".repeat(30) + COMMITS_LAST.replace("ofSeconds(3)", "ofSeconds(4)");
+  await host.open(chapter(`<div data-step-setup hidden>${FILL}</div>`, pre(listing, "java")));
   const block = nth(page, 0);
   const line = page.locator(".listing [aria-current]");
   await button(block, "Step through").click();

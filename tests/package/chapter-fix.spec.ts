@@ -90,7 +90,7 @@ test("prompts, comments, indentation and line endings stay, and a second run cha
       "\uFEFF1. Create it:  ",
       "",
       "   ```console",
-      `     [根@host ~]$ echo 主题; docker exec kafka kafka-topics.sh   --create \\`,
+      `     [根@host ~]$ echo 主题; sudo kafka-topics.sh   --create \\`,
       `     \t${address} \\`,
       "         --topic orders # 订单",
       "     Created topic orders.",
@@ -146,13 +146,15 @@ test("nothing is guessed, and a block that would still fail stays as it is", asy
     fence(`kafka-topics.sh ${OLD} --alter --topic orders --partitions 2 --delete-config retention.ms`),
     fence(`kafka-topics.sh ${NEW} # the broker\n  --list`),
     marked("data-step-fails", fence(`kafka-topics.sh ${OLD} --list`)),
-    fence("kafka-topics.sh --list --zookeeper zk:2181--exclude-internal"),
   ].join("");
 
   const { status, stderr, text } = await fix(chapter);
   expect(text).toBe(chapter);
   expect(stderr).toBe("a.md:5: not fixed, because the block would still fail\n");
   expect(status).toBe(1);
+
+  const joined = LIST + fence("kafka-topics.sh --list --zookeeper zk:2181--exclude-internal");
+  expect(await fix(joined)).toMatchObject({ status: 1, stderr: "", text: joined });
 });
 
 test("no correction is written that would change what a block means", async () => {
