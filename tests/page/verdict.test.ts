@@ -29,6 +29,7 @@ const command = (changes: Partial<CommandOutcome>, output = ""): Outcome => ({
       edits: [],
       sent: 0,
       isReduced: false,
+      reliesOnEarlyAssignment: false,
       hints: [],
       lastLines: [],
       ...changes,

@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+use crate::experiment::KAFKA_INITIAL_REBALANCE_DELAY;
 use crate::message::Message;
 use crate::sh::{Edit, Repair};
 use crate::tools::{RunningConsumer, ToolActivity};
@@ -42,6 +43,9 @@ pub struct LineOutcome {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) received: Option<u64>,
     pub(super) is_reduced: bool,
+    /// Whether a consumer has received records, although its timeout is over before a Kafka with default settings
+    /// assigns the partitions of a new group.
+    pub(super) relies_on_early_assignment: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) consumer: Option<RunningConsumer>,
 }
@@ -93,6 +97,10 @@ impl LineOutcome {
         self.is_reduced |= activity.is_reduced;
         if let Some(received) = activity.received {
             *self.received.get_or_insert(0) += received;
+
+            let timeout = activity.classic_group_timeout;
+            let gives_up_early = timeout.is_some_and(|timeout| timeout <= KAFKA_INITIAL_REBALANCE_DELAY);
+            self.relies_on_early_assignment |= received > 0 && gives_up_early;
         }
         if activity.error.is_some() {
             self.add_failure(CommandFailure { error: activity.error.clone(), ..CommandFailure::exit(command, 0) });

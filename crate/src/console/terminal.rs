@@ -242,6 +242,8 @@ impl Terminal {
             outcome.add_tool(&job.pipeline.current.source, tool.activity());
             outcome.consumer = tool.running_consumer();
         }
+        // On a cluster with Kafka's delay, such a consumer has joined a group that had members already.
+        outcome.relies_on_early_assignment &= cluster.experiment().shortens_first_rebalance();
         outcome
     }
 

@@ -186,6 +186,14 @@ impl Experiment {
             .filter(|node| node.roles.contains(&Role::Broker))
     }
 
+    /// Whether a new classic group gets its partitions sooner than on a Kafka with default settings.
+    pub(crate) fn shortens_first_rebalance(&self) -> bool {
+        // A broker that does not set the delay has none.
+        self.brokers()
+            .filter_map(|node| node.config.get(INITIAL_REBALANCE_DELAY_KEY)?.parse().ok())
+            .all(|ms: u64| ms < KAFKA_INITIAL_REBALANCE_DELAY.as_ms())
+    }
+
     /// `bootstrap.servers` in the simulated network.
     pub(crate) fn simulated_bootstrap(&self) -> String {
         let brokers: Vec<String> = self

@@ -59,21 +59,19 @@ fn replace_call(text: &mut String, at: Position, replacement: &str) -> Option<St
 /// The `subscribe` may be in an earlier listing, so only a listing that assigns its own partitions is known not to wait.
 pub(super) fn relies_on_waiting(listing: &Listing<'_>, calls: &[Position]) -> bool {
     let text = &listing.source.text;
-    let mentions = |name: &str| words(text).any(|word| word == name);
-
-    let may_subscribe = mentions("subscribe") || !mentions("assign");
-    let needs_partitions = NEED_PARTITIONS.into_iter().any(mentions);
+    let may_subscribe = mentions_any(text, &["subscribe"]) || !mentions_any(text, &["assign"]);
+    let needs_partitions = mentions_any(text, &NEED_PARTITIONS);
     may_subscribe && (needs_partitions || calls.iter().take(CALLS_MAX).any(|at| may_only_wait(text, *at)))
 }
 
 /// Whether a listing uses partitions that it has not got itself, and so goes on with an earlier listing's consumer.
 #[cfg(target_arch = "wasm32")]
 pub(crate) fn uses_earlier_partitions(text: &str) -> bool {
-    let mentions = |name: &str| words(text).any(|word| word == name);
-    let gets_partitions = ["assign", "subscribe", "onPartitionsAssigned"]
-        .into_iter()
-        .any(mentions);
-    NEED_PARTITIONS.into_iter().any(mentions) && !gets_partitions
+    mentions_any(text, &NEED_PARTITIONS) && !mentions_any(text, &["assign", "subscribe", "onPartitionsAssigned"])
+}
+
+fn mentions_any(text: &str, names: &[&str]) -> bool {
+    words(text).any(|word| names.contains(&word))
 }
 
 /// Whether the poll at `at` has a timeout of 0, or discards its records and has a timeout that may be 0.
@@ -83,10 +81,7 @@ fn may_only_wait(text: &str, at: Position) -> bool {
     if matches!(timeout.kind, ExpressionKind::Constant(_)) {
         return matches!(*spelling, "0" | "0L" | "0l");
     }
-
-    let before_receiver = text[..bytes.start].trim_end_matches(|c| syntax::is_word(c) || c == '.');
-    let begins_statement = !before_receiver.trim_end().ends_with(['=', '(', ',', ':', '?']);
-    begins_statement && text[bytes.end..].starts_with(';')
+    syntax::is_statement(text, &bytes)
 }
 
 /// A correction that adds all missing imports to a whole file, if the name at `at` is a class that needs an import.

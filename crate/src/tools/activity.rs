@@ -2,6 +2,8 @@
 
 use serde::Serialize;
 
+use crate::node::Duration;
+
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ToolActivity {
     /// A line of the first error after which Kafka's tool still exits with 0.
@@ -11,6 +13,8 @@ pub(crate) struct ToolActivity {
     pub sent: u64,
     /// How many records the tool has received, if it is a consumer.
     pub received: Option<u64>,
+    /// How long the tool waits for a record before it ends, if it has such a limit and joins a classic group.
+    pub classic_group_timeout: Option<Duration>,
 }
 
 /// A tool that is waiting for records to print.

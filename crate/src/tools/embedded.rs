@@ -7,7 +7,8 @@ use std::collections::VecDeque;
 
 use crate::client::{Client, ConsumerPlugins, ConsumerSettings, ConsumerState, ProducerPlugins, ProducerSettings};
 use crate::node::{
-    At, CallId, Command, Effect, EffectKind, Input, Instant, Node, Note, Outbox, ProducerRecord, Reply, ToolNote,
+    At, CallId, Command, Duration, Effect, EffectKind, Input, Instant, Node, Note, Outbox, ProducerRecord, Reply,
+    ToolNote,
 };
 
 /// How many records of one poll are noted. A view lists no more.
@@ -24,6 +25,8 @@ pub struct EmbeddedClient {
     pub received: u64,
     /// How many records the tool uses in all. A poll may return more, which are neither counted nor noted.
     pub received_max: u64,
+    /// How long the tool waits for a record before it ends, if it has such a limit and joins a classic group.
+    pub classic_group_timeout: Option<Duration>,
     next_call: u64,
     commands: VecDeque<(CallId, Command)>,
     replies: VecDeque<(CallId, Reply)>,
@@ -54,9 +57,18 @@ impl EmbeddedClient {
             sent: 0,
             received: 0,
             received_max: u64::MAX,
+            classic_group_timeout: None,
             next_call: 0,
             commands: VecDeque::new(),
             replies: VecDeque::new(),
+        }
+    }
+
+    /// Records that the tool joins a group, and ends once it has had no record for `timeout`.
+    pub fn set_group_timeout(&mut self, timeout: Option<Duration>) {
+        let state = self.client.any_consumer_state();
+        if state.is_some_and(|state| !state.uses_consumer_protocol) {
+            self.classic_group_timeout = timeout;
         }
     }
 

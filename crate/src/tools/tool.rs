@@ -145,7 +145,10 @@ impl Tool {
 
         match self.embedded() {
             Some(embedded) if embedded.client.producer_config().is_some() => self.activity.sent = embedded.sent,
-            Some(embedded) => self.activity.received = Some(embedded.received),
+            Some(&EmbeddedClient { received, classic_group_timeout, .. }) => {
+                self.activity.received = Some(received);
+                self.activity.classic_group_timeout = classic_group_timeout;
+            }
             None => {}
         }
     }

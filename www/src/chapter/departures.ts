@@ -53,8 +53,10 @@ export function missedStepOf(outcome: Outcome): Message | undefined {
   const leftOut = leftOutOf(outcome).find(({ mayChangeCluster }) => mayChangeCluster);
   if (leftOut) return leftOutMessage(leftOut);
 
-  // The cluster lacks Kafka's delay of a first rebalance, which matters to this listing.
-  if (outcome.program?.reliesOnEarlyAssignment) return inBoth((language) => planMessages[language].earlyAssignment);
+  // The cluster lacks Kafka's delay of a first rebalance, which matters to this block.
+  const { program, commands = [] } = outcome;
+  if ([program, ...commands].some((part) => part?.reliesOnEarlyAssignment))
+    return inBoth((language) => planMessages[language].earlyAssignment);
   return reductionOf(outcome);
 }
 

@@ -317,6 +317,10 @@ export const playgroundStyles = css`
   .journal .saved li {
     display: flex;
   }
+  .journal .saved button:disabled {
+    color: var(--_soft);
+    text-decoration: line-through;
+  }
   .journal .saved button + button {
     flex: none;
     width: auto;

@@ -102,6 +102,21 @@ pub(super) fn call_at(source: &str, at: Position) -> Option<(Range<usize>, Vec<A
     Some((start..parser.end(), arguments.collect()))
 }
 
+/// Whether the call at these bytes is a statement of its own, so that its result is discarded.
+pub(super) fn is_statement(source: &str, call: &Range<usize>) -> bool {
+    let tokens = lexer::tokens(source, 1).unwrap_or_default();
+    let is_in_receiver = |token: &&Token<'_>| {
+        let is_name = matches!(token.kind, TokenKind::Word) && !matches!(token.text, "else" | "do" | "return");
+        token.start >= call.start || token.text == "." || is_name
+    };
+
+    // A statement follows another one, a brace, the head of an `if` or a loop, or one of these two words.
+    let before = tokens.iter().rev().find(|token| !is_in_receiver(token));
+    let after = tokens.iter().find(|token| token.start >= call.end);
+    before.is_none_or(|token| matches!(token.text, ";" | "{" | "}" | ")" | "->" | "else" | "do"))
+        && after.is_some_and(|token| token.text == ";")
+}
+
 /// The text of the last argument of the call at a position.
 pub(crate) fn last_argument(source: &str, at: Position) -> Option<&str> {
     let (_, mut arguments) = call_at(source, at)?;

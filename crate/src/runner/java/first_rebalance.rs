@@ -7,8 +7,8 @@
 //! The runner therefore follows each consumer's calls, estimates when they would happen on Kafka, and sets
 //! [`FirstRebalance::is_relied_on`] if the program needs its partitions before Kafka would have assigned them.
 
-use crate::experiment::{Experiment, INITIAL_REBALANCE_DELAY_KEY, KAFKA_INITIAL_REBALANCE_DELAY as DELAY};
-use crate::node::{Command, Duration, Instant, Reply};
+use crate::experiment::{Experiment, KAFKA_INITIAL_REBALANCE_DELAY as DELAY};
+use crate::node::{Command, Duration, Instant, Reply, SeekTo};
 use crate::ordered::BTreeMap;
 
 /// What one consumer has done around its first rebalance.
@@ -24,6 +24,9 @@ pub(super) struct FirstRebalance {
     poll_deadline: Option<Instant>,
     /// Whether the program has made a poll that is not in a loop with a fixed count, and so may wait for records.
     has_waited: bool,
+    /// Whether the program has found its assignment empty, and so has shown what it does without partitions.
+    has_seen_no_assignment: bool,
+    polls: u64,
     last_records_at: Option<Instant>,
     is_last_poll_empty: bool,
     /// Whether the program would behave differently with Kafka's default delay.
@@ -36,12 +39,7 @@ impl FirstRebalance {
         let is_classic = config
             .get("group.protocol")
             .is_none_or(|protocol| protocol.eq_ignore_ascii_case("classic"));
-        // A broker that does not set the delay has the shorter default of our clusters.
-        let mut delays_ms = experiment
-            .brokers()
-            .filter_map(|node| node.config.get(INITIAL_REBALANCE_DELAY_KEY)?.parse().ok());
-        let is_shortened = is_classic && delays_ms.all(|ms: u64| ms < DELAY.as_ms());
-        is_shortened.then(FirstRebalance::default)
+        (is_classic && experiment.shortens_first_rebalance()).then(FirstRebalance::default)
     }
 
     /// Follows a command to the consumer. `is_counted` says whether a poll at this line runs a given number of times.
@@ -54,8 +52,12 @@ impl FirstRebalance {
                 // Even with a longer timeout, a poll on Kafka has its partitions after `DELAY`.
                 self.poll_deadline = Some(now + DELAY.min(*timeout));
                 self.has_waited |= !is_counted;
+                self.polls += 1;
             }
             // These two calls throw unless the partition is assigned.
+            Command::Seek { to, .. } if !self.is_reason_to_seek_known(to) => {
+                self.is_relied_on |= self.is_before_assignment(now)
+            }
             Command::Seek { .. } | Command::Position { .. } => self.is_relied_on |= self.is_too_early(now),
             _ => {}
         }
@@ -71,7 +73,8 @@ impl FirstRebalance {
                     self.last_records_at = self.last_records_at.max(Some(now));
                 }
             }
-            Reply::Assignment(partitions) => self.is_relied_on |= !partitions.is_empty() && self.is_too_early(now),
+            Reply::Assignment(partitions) if partitions.is_empty() => self.has_seen_no_assignment = true,
+            Reply::Assignment(_) => self.is_relied_on |= self.is_too_early(now),
             _ => {}
         }
     }
@@ -100,13 +103,26 @@ impl FirstRebalance {
         self.is_subscribed = false;
     }
 
-    /// Whether, on Kafka, the program would reach its current point before its partitions are assigned.
-    ///
-    /// It would not if it has waited for records. Nor would it inside a poll: the program then runs only in a rebalance
-    /// listener, which is called once the partitions are assigned.
+    /// Whether a seek follows something that would happen later on Kafka too: an assignment for which the program has
+    /// waited, or a record that it wants to read again. A rewind after the first poll is neither.
+    fn is_reason_to_seek_known(&self, to: &SeekTo) -> bool {
+        let is_first_rewind = self.polls == 1 && !matches!(to, SeekTo::Offset(_));
+        let follows_records = self.last_records_at.is_some() && !is_first_rewind;
+        self.has_seen_no_assignment || follows_records
+    }
+
+    /// Whether, on Kafka, the program would reach its current point before its partitions are assigned. It would not if
+    /// it has waited for records.
     fn is_too_early(&self, now: Instant) -> bool {
+        !self.has_waited && self.is_before_assignment(now)
+    }
+
+    /// Whether the program's polls so far would have returned on Kafka before its partitions are assigned.
+    ///
+    /// Inside a poll the program runs only in a rebalance listener, which is called once they are assigned.
+    fn is_before_assignment(&self, now: Instant) -> bool {
         let is_in_poll = self.poll_deadline.is_some();
-        if !self.is_subscribed || self.has_waited || is_in_poll {
+        if !self.is_subscribed || is_in_poll {
             return false;
         }
 

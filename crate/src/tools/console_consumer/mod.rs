@@ -92,8 +92,11 @@ impl ConsoleConsumer {
         for command in subscription {
             client.call(command);
         }
-        let consumer =
+        let mut consumer =
             ConsoleConsumer::with_client(client, config.get("group.id").cloned(), None, invocation, console)?;
+        if !options.has("partition") {
+            consumer.client.set_group_timeout(consumer.timeout);
+        }
 
         let is_classic = config
             .get("group.protocol")

@@ -126,6 +126,7 @@ impl ConsumerPerfTest {
         }
 
         let mut client = EmbeddedClient::consumer(USAGE.name, settings, environment.seed);
+        client.set_group_timeout(Some(timeout));
         client.call(Command::Subscribe { to, listener: true });
         client.call(Command::Poll { timeout: Duration::ZERO });
         let counts = Counts { start: now, ..Counts::default() };

@@ -40,8 +40,8 @@ export function brokerAddressOf(engine: Engine, chapter: Chapter): BrokerAddress
   // An address such as `localhost:9092` means something else in each container.
   const places = new Set(written.map(({ container }) => container));
 
-  const [address] = brokers;
-  if (brokers.size <= 1 && address === undefined) return { refusal: "noAddress" };
   const isAmbiguous = [brokers, zookeepers, places].some(({ size }) => size > 1);
-  return isAmbiguous || address === undefined ? { refusal: "severalAddresses" } : { address };
+  const [address] = brokers;
+  if (address === undefined) return { refusal: brokers.size > 1 ? "severalAddresses" : "noAddress" };
+  return isAmbiguous ? { refusal: "severalAddresses" } : { address };
 }

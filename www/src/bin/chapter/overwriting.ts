@@ -3,19 +3,18 @@
 
 import { BROKERS, SUPPLIED } from "../../chapter/attributes.js";
 import { hasSuppliedMarkup, type Block, type Fence } from "../../chapter/blocks.js";
-import { hasStepAmong } from "../../chapter/plan/missed-steps.js";
+import { indexOfFirstStep } from "../../chapter/plan/missed-steps.js";
 import { planOf } from "../../chapter/plan/plan.js";
 import { outcomeOf } from "../../chapter/runner.js";
 import { writtenAddresses } from "./broker-address.js";
 import type { FileLabs } from "./file-labs.js";
+import { textContent } from "./html-text.js";
 import { MarkdownTag, lineOf } from "./markdown.js";
 import { printsSameIn } from "./preparation.js";
 import type { JudgedBlock } from "./report.js";
 import { type ReadOptions, readAgain, runBlocks } from "./run-blocks.js";
 
 type Refusal = "supplied" | "unrunProgram" | "severalAddresses";
-
-const INLINE_CODE = /(?<!`)`([^`]+)`(?!`)/g;
 
 /** Runs the chapter without the hidden markup of each cluster for which `--update` has guessed that. */
 async function runWithoutGuesses(labs: FileLabs, options: ReadOptions): Promise<JudgedBlock[]> {
@@ -41,17 +40,15 @@ function unrunCode({ chapter }: FileLabs, judged: JudgedBlock[], { section }: Bl
   return inSection.map(({ fence }) => fence);
 }
 
-/** Whether a sentence before the block has a step, such as "Set `num.partitions=3`". */
-async function followsInlineStep(labs: FileLabs, block: Block): Promise<boolean> {
-  const earlier = labs.file.source.lines.filter(({ line }) => line < lineOf(block));
-  const codes = earlier.flatMap(({ text }) => Array.from(text.matchAll(INLINE_CODE), ([, code = ""]) => code));
-  return hasStepAmong(await labs.loadEngine(), codes, block);
+/** The first piece of inline code that is a step, as in "Set `num.partitions=3`". */
+async function firstInlineStep(labs: FileLabs): Promise<MarkdownTag | undefined> {
+  const codes = labs.file.tags.filter(({ localName }) => localName === "code");
+  const fences = codes.map((tag): Fence => ({ text: textContent(tag.element), language: "text", tags: [tag] }));
+  return codes[indexOfFirstStep(await labs.loadEngine(), fences)];
 }
 
 async function mayDependOnUnrunCode(labs: FileLabs, judged: JudgedBlock[], result: JudgedBlock): Promise<boolean> {
   const { block } = result;
-  if (await followsInlineStep(labs, block)) return true;
-
   const unrun = unrunCode(labs, judged, block);
   if (outcomeOf(result).stop === undefined) return unrun.some((fence) => lineOf(fence) < lineOf(block));
 
@@ -60,16 +57,21 @@ async function mayDependOnUnrunCode(labs: FileLabs, judged: JudgedBlock[], resul
   return unrun.length > 0 || missedSteps.find() !== undefined;
 }
 
-/** Whether only steplog's guess makes one cluster of the several addresses in a block's section. */
-async function mayMeanOtherCluster(labs: FileLabs, block: Block): Promise<boolean> {
-  const hasOwnBrokers = block.section?.getAttribute(BROKERS) != null && !hasSuppliedMarkup(block);
-  if (hasOwnBrokers || labs.labOf(block)) return false;
-
+/** The sections in which only steplog's guess makes one cluster of several addresses. */
+async function sectionsWithSeveralAddresses(labs: FileLabs, blocks: Block[]): Promise<Block["section"][]> {
   const { chapter } = labs;
-  const inSection = chapter.blocks.filter(({ section }) => section === block.section);
-  const addresses = writtenAddresses(await labs.loadEngine(), chapter, inSection);
-  const known = addresses.flatMap(({ text, isZookeeper }) => (isZookeeper ? [] : (text ?? [])));
-  return new Set(known).size > 1;
+  const engine = await labs.loadEngine();
+  return [...new Set(blocks.map(({ section }) => section))].filter((section) => {
+    const inSection = chapter.blocks.filter((block) => block.section === section);
+    const addresses = writtenAddresses(engine, chapter, inSection);
+    const known = addresses.flatMap(({ text, isZookeeper }) => (isZookeeper ? [] : (text ?? [])));
+    return new Set(known).size > 1;
+  });
+}
+
+function hasGuessedCluster(labs: FileLabs, block: Block): boolean {
+  const hasOwnBrokers = block.section?.getAttribute(BROKERS) != null && !hasSuppliedMarkup(block);
+  return !hasOwnBrokers && !labs.labOf(block);
 }
 
 /** Why the written output of each of `overwriting` must stay, if it must. `judged` are all blocks of the chapter. */
@@ -79,6 +81,8 @@ export async function overwriteRefusals(
   overwriting: JudgedBlock[],
   options: ReadOptions,
 ): Promise<Map<Block, Refusal>> {
+  if (overwriting.length === 0) return new Map();
+
   const hasGuesses = overwriting.some(({ block }) => hasSuppliedMarkup(block));
   const withoutGuesses = hasGuesses ? await runWithoutGuesses(labs, options) : judged;
   // A block that fails without the guesses needs them, and so do the blocks after it.
@@ -86,11 +90,17 @@ export async function overwriteRefusals(
   const beforeFailure = firstFailure < 0 ? withoutGuesses : withoutGuesses.slice(0, firstFailure);
   const unaided = beforeFailure.filter(({ verdict }) => !verdict.isSupplied);
 
+  const inlineStepLine = (await firstInlineStep(labs))?.line ?? Infinity;
+  const guessed = overwriting.map(({ block }) => block).filter((block) => hasGuessedCluster(labs, block));
+  const ambiguous = await sectionsWithSeveralAddresses(labs, guessed);
+
   const refusals = new Map<Block, Refusal>();
   for (const result of overwriting) {
-    if (!printsSameIn(unaided, result)) refusals.set(result.block, "supplied");
-    else if (await mayDependOnUnrunCode(labs, judged, result)) refusals.set(result.block, "unrunProgram");
-    else if (await mayMeanOtherCluster(labs, result.block)) refusals.set(result.block, "severalAddresses");
+    const { block } = result;
+    if (!printsSameIn(unaided, result)) refusals.set(block, "supplied");
+    else if (inlineStepLine < lineOf(block)) refusals.set(block, "unrunProgram");
+    else if (await mayDependOnUnrunCode(labs, judged, result)) refusals.set(block, "unrunProgram");
+    else if (guessed.includes(block) && ambiguous.includes(block.section)) refusals.set(block, "severalAddresses");
   }
   return refusals;
 }

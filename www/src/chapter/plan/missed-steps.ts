@@ -17,12 +17,14 @@ const KAFKA_IMAGE = /\bimage: *\S*(kafka|cp-server|confluent-local)/i;
 /** A broker's variable in an excerpt of such a file. The excluded ones are those of clients and of the JVM. */
 const BROKER_VARIABLE = /^[\s-]*(ENV )?KAFKA_(?!\w*(BOOTSTRAP|BROKERS\b|HOME|OPTS|TOPIC\b|VERSION))\w+ *[:=]/m;
 
-/** A line such as `java -jar shop.jar`. It is a command, whatever language its code block is marked with. */
-const CALL_WITH_OPTION = /^\s*(\$ )?((docker|kubectl|sudo) .*)?[\w$./{}-]+ +--?[a-z]/m;
-/** A line such as `python3 shop.py`. */
-const CALL_OF_SCRIPT = /^(\$ )?[a-z]\w* [\w./-]+\.(py|[mc]?js|sh)\s*$/m;
+/**
+ * A line such as `java -jar shop.jar` or `python3 shop.py`. It is a command, whatever language its code block is marked
+ * with. So this accepts less than the test for a line of a shell block, which `return self.key` would pass.
+ */
+const CALL_IN_ANY_LANGUAGE =
+  /^\s*(\$ )?((docker|kubectl|sudo) .*)?[\w$./{}-]+ +--?[a-z]|^(\$ )?[a-z]\w* [\w./-]+\.(py|[mc]?js|sh)\s*$/m;
 
-const hasCall = ({ text }: Fence): boolean => CALL_WITH_OPTION.test(text) || CALL_OF_SCRIPT.test(text);
+const hasCall = ({ text }: Fence): boolean => CALL_IN_ANY_LANGUAGE.test(text);
 const isComposeUp = ({ program, operands: [verb] }: Call): boolean => program === "docker" && verb === "up";
 const stopsBroker = (call: Call): boolean => commandUses(call).some(({ kind }) => kind === "stopBroker");
 
@@ -57,13 +59,13 @@ function rootCommandsIn(engine: Engine, fences: Fence[]): Map<Tag, Message> {
   return found;
 }
 
-/** Whether any of these pieces of inline code is a broker's setting, or a command that could change a cluster. */
-export function hasStepAmong(engine: Engine, codes: string[], { tags }: Fence): boolean {
-  if (codes.some((code) => engine.brokerSettingIn(code) !== undefined)) return true;
-
-  const commands = codes.map((text) => ({ text, language: "text", tags, isOptional: true })).filter(hasCall);
+/** Finds the first piece of inline code that is a broker's setting, or a command that could change a cluster. */
+export function indexOfFirstStep(engine: Engine, codes: Fence[]): number {
   return withReader(engine, { fences: [], hasLab: false }, (reader) =>
-    commands.some((command) => reader.read(command).firstChange !== undefined),
+    codes.findIndex((code) => {
+      if (engine.brokerSettingIn(code.text) !== undefined) return true;
+      return hasCall(code) && reader.read({ ...code, isOptional: true }).firstChange !== undefined;
+    }),
   );
 }
 
