@@ -229,12 +229,11 @@ impl Session {
         from_us: f64,
         traffic: Ts<ShownTraffic>,
         scope: Option<Ts<Scope>>,
+        until_us: Option<f64>,
     ) -> Result<Ts<SequenceView>> {
+        let span_us = from_us as i64..=until_us.map_or(i64::MAX, |us| us as i64);
         let scope = scope.map(|scope| scope.to_rust()).transpose()?;
-        to_js(
-            self.0
-                .sequence_in(scope.as_ref(), from_us as i64, traffic.to_rust()?)?,
-        )
+        to_js(self.0.sequence_in(scope.as_ref(), span_us, traffic.to_rust()?)?)
     }
 
     pub fn beats(&self, traffic: Ts<ShownTraffic>) -> Result<Float64Array> {

@@ -108,7 +108,7 @@ impl Session {
     /// The frames and marks between `from_us` and the session's position. `fold` leaves out background traffic.
     pub fn sequence(&self, from_us: i64, fold: bool) -> Result<SequenceView, SessionError> {
         let typed::SequenceView { us, event, frames, marks } =
-            self.sequence_in(None, from_us, ShownTraffic::from_fold(fold))?;
+            self.sequence_in(None, from_us..=i64::MAX, ShownTraffic::from_fold(fold))?;
         let story = self.run()?.story();
         Ok(SequenceView { us, event, frames, marks: marks.into_iter().map(|mark| released(story, mark)).collect() })
     }

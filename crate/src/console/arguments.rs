@@ -54,6 +54,12 @@ impl Arguments {
         self.flags().any(|flag| flag.name == name)
     }
 
+    /// Whether each flag has one of these names, which are separated by spaces.
+    pub fn has_only(&self, names: &str) -> bool {
+        self.flags()
+            .all(|flag| names.split(' ').any(|name| name == flag.name))
+    }
+
     pub fn values(&self, name: &str) -> Vec<&str> {
         self.flags()
             .filter(|flag| flag.name == name)

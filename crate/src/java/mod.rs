@@ -34,9 +34,9 @@ pub(crate) use self::junit::{test_refusal, test_statements};
 pub use self::machine::Location;
 pub(crate) use self::machine::{Caller, Clock, Data, Exit, Host, Machine, Race, Stream, ThreadState};
 pub(crate) use self::syntax::tree::Position;
-#[cfg(target_arch = "wasm32")]
-pub(crate) use self::syntax::with_client_settings_through;
 pub(crate) use self::syntax::{Item, ItemKind, Outline, PartKind, erase_members, last_argument, redirect_references};
+#[cfg(target_arch = "wasm32")]
+pub(crate) use self::syntax::{Part, with_client_settings_through};
 
 /// The library's own package, which programs cannot use.
 const INTERNAL_PACKAGE: &str = "steplog";

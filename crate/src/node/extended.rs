@@ -47,6 +47,8 @@ pub enum ExtendedCommand {
     /// `batches` again from there.
     Unread {
         positions: Vec<(TopicPartition, OffsetAndMetadata)>,
+        /// How many of the poll's records the program gets all the same.
+        returned: usize,
         batches: Vec<FetchedBatch>,
     },
     /// Commits offsets with their metadata. Replies as `CommitSync` or `CommitAsync` does.

@@ -1,4 +1,4 @@
-//! Decides whether the reader has solved a lesson's challenge at the position.
+//! Decides whether the reader has solved a lesson's challenge by the position. Once solved, it stays so on that branch.
 //!
 //! A challenge has a goal and conditions of failure, all of which are expressions over the run's history. A long run
 //! discards parts of that history: it summarizes old records as counts, and drops its oldest events. If an expression
@@ -7,10 +7,13 @@
 use serde::Serialize;
 
 use super::{Session, SessionError};
-use crate::experiment::Text;
+use crate::experiment::{Challenge, Text};
 use crate::history::observer::Observer;
 use crate::history::run::Run;
 use crate::script::expression::{ClientObservation, Expr, Ids, Observation, SendObservation, Value};
+
+/// A run is searched for its solution at the first event of each such interval.
+const WATCH_EVERY_US: i64 = 250_000;
 
 /// The lists of sends that read single records. A summarized history keeps only the newest records.
 const RECORD_LISTS: [Ids; 3] = [Ids::Log, Ids::Landed, Ids::FailedButLanded];
@@ -101,37 +104,15 @@ impl Session {
         let run = self.run()?;
         let observer = Observer::new(run.snapshot());
 
-        let discarded = Discarded::of(run, &observer);
-        let is_incomplete = |condition: &Expr| {
-            discarded.affects(condition) || observer.snapshot.lab.programs().lacks_items_for(condition)
-        };
-
-        let is_reached = challenge.goal.evaluate(&observer) == Some(Value::Bool(true));
-        // Whether a condition of failure is true, or might be true if the history were complete.
-        let may_hold = |condition: &Expr| match condition.evaluate(&observer) {
-            Some(value) => value == Value::Bool(true) || is_incomplete(condition),
-            // A function that needs a whole log has no value in a summarized history. That matters only once the goal
-            // is reached, because the success cannot be confirmed then.
-            None => discarded.records && is_reached,
-        };
-
-        // A challenge has two kinds of conditions of failure. Each of `failures` has a reason to show, and `failed` has
-        // none.
+        let was_solved = self
+            .replay
+            .solved_at()
+            .is_some_and(|ordinal| ordinal <= run.ordinal());
+        let state = if was_solved { ChallengeState::Solved } else { state_of(challenge, run, &observer) };
         let failure = challenge
             .failures
             .iter()
-            .find(|(when, _)| when.evaluate(&observer) == Some(Value::Bool(true)));
-        let mut failure_conditions = challenge
-            .failed
-            .iter()
-            .chain(challenge.failures.iter().map(|(when, _)| when));
-        let state = if failure_conditions.any(may_hold) || is_incomplete(&challenge.goal) {
-            ChallengeState::Failed
-        } else if is_reached {
-            ChallengeState::Solved
-        } else {
-            ChallengeState::Open
-        };
+            .find(|(when, _)| !was_solved && when.evaluate(&observer) == Some(Value::Bool(true)));
 
         Ok(Some(ChallengeView {
             task: challenge.task.clone(),
@@ -142,5 +123,64 @@ impl Session {
             timed: challenge.timed,
             solution: challenge.solution.clone(),
         }))
+    }
+}
+
+/// The state of a challenge at the observer's instant alone.
+fn state_of(challenge: &Challenge, run: &Run, observer: &Observer<'_>) -> ChallengeState {
+    let discarded = Discarded::of(run, observer);
+    let is_incomplete =
+        |condition: &Expr| discarded.affects(condition) || observer.snapshot.lab.programs().lacks_items_for(condition);
+
+    let is_reached = challenge.goal.evaluate(observer) == Some(Value::Bool(true));
+    // Whether a condition of failure is true, or might be true if the history were complete.
+    let may_hold = |condition: &Expr| match condition.evaluate(observer) {
+        Some(value) => value == Value::Bool(true) || is_incomplete(condition),
+        // A function that needs a whole log has no value in a summarized history. That matters only once the goal is
+        // reached, because the success cannot be confirmed then.
+        None => discarded.records && is_reached,
+    };
+
+    // A challenge has two kinds of conditions of failure. Each of `failures` has a reason to show, and `failed` has
+    // none.
+    let mut failure_conditions = challenge
+        .failed
+        .iter()
+        .chain(challenge.failures.iter().map(|(when, _)| when));
+    if failure_conditions.any(may_hold) || is_incomplete(&challenge.goal) {
+        ChallengeState::Failed
+    } else if is_reached {
+        ChallengeState::Solved
+    } else {
+        ChallengeState::Open
+    }
+}
+
+/// Finds the moment from which a challenge stays solved. It looks while the run is computed, so a replay of the same
+/// journal finds the same moment.
+pub(super) struct SolutionWatch {
+    challenge: Challenge,
+    /// How many events had happened when the challenge was first found solved.
+    pub solved_at: Option<u64>,
+}
+
+impl SolutionWatch {
+    pub fn new(challenge: &Challenge) -> SolutionWatch {
+        SolutionWatch { challenge: challenge.clone(), solved_at: None }
+    }
+
+    /// Call this after each new event of the run.
+    pub fn observe(&mut self, run: &Run) {
+        let ordinal = run.story().next_ordinal();
+        let interval_of = |events_back: u64| run.at_event(ordinal.saturating_sub(events_back)) / WATCH_EVERY_US;
+        if self.solved_at.is_none() && interval_of(1) != interval_of(2) {
+            let state = state_of(&self.challenge, run, &Observer::new(run.frontier_snapshot()));
+            self.solved_at = (state == ChallengeState::Solved).then_some(ordinal);
+        }
+    }
+
+    /// Call this when the run has discarded what followed its position.
+    pub fn discard_future(&mut self, run: &Run) {
+        self.solved_at.take_if(|ordinal| *ordinal > run.ordinal());
     }
 }

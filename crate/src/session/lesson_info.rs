@@ -44,6 +44,10 @@ pub struct LessonInfo {
     is_exercise: bool,
     pub has_output: bool,
     pub has_chart: bool,
+    /// Whether the experiment injects faults of its own.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    pub(crate) has_faults: bool,
     pub run_modes: Vec<String>,
     pub clients: Vec<ClientInfo>,
     pub topics: Vec<TopicInfo>,
@@ -201,6 +205,7 @@ impl Session {
             is_exercise: presentation.exercise.is_some(),
             has_output: experiment.has_java() || experiment.programs.iter().any(prints),
             has_chart: !presentation.bars.is_empty(),
+            has_faults: !experiment.faults.is_empty(),
             run_modes: experiment.places.iter().map(|mode| mode.name().to_owned()).collect(),
             clients: clients.map(|client| self.client_info(client)).collect(),
             topics: topics

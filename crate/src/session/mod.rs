@@ -316,10 +316,10 @@ impl Session {
     pub(crate) fn sequence_in(
         &self,
         scope: Option<&Scope>,
-        from_us: i64,
+        span_us: std::ops::RangeInclusive<i64>,
         traffic: ShownTraffic,
     ) -> Result<SequenceView, SessionError> {
-        Ok(sequence(self.run()?, self.replay.steps(), scope, from_us, traffic))
+        Ok(sequence(self.run()?, self.replay.steps(), scope, span_us, traffic))
     }
 
     /// The bytes of a frame of the sequence view, with their fields.

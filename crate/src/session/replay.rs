@@ -11,6 +11,7 @@
 
 use std::sync::Arc;
 
+use super::challenge::SolutionWatch;
 use super::journal::Journal;
 use crate::experiment::{Experiment, Lesson, Presentation};
 use crate::history::action::{Entry, TimePosition, UserAction};
@@ -36,6 +37,8 @@ pub(super) struct Replay {
     is_ready: bool,
     /// The narrator, which only a scripted run has.
     narrator: Option<Narrator>,
+    /// The watch of the lesson's challenge, if it has one.
+    solution: Option<SolutionWatch>,
     /// How far to compute after the last action, if the run is live.
     horizon_us: Option<i64>,
 }
@@ -110,6 +113,7 @@ impl Replay {
             remaining: journal.timed.iter().rev().cloned().collect(),
             is_ready: false,
             narrator: journal.is_scripted().then(|| Narrator::new(presentation)),
+            solution: presentation.challenge.as_ref().map(SolutionWatch::new),
             // A live run starts with its horizon at t = 0.
             horizon_us: journal.timed.iter().any(needs_live_run).then_some(0),
         })
@@ -123,6 +127,7 @@ impl Replay {
             remaining: Vec::new(),
             is_ready: false,
             narrator: None,
+            solution: None,
             horizon_us: Some(0),
         }
     }
@@ -233,6 +238,9 @@ impl Replay {
             Some(narrator) if run.has_ended() => narrator.finish(&run.frontier_snapshot()),
             _ => {}
         }
+        if has_advanced && let Some(solution) = &mut self.solution {
+            solution.observe(run);
+        }
 
         // The run becomes ready once the last action has had its event. The position then moves to that event.
         let has_taken_all_actions = self.remaining.is_empty() && (run.is_live() || !run.awaits_action());
@@ -254,6 +262,9 @@ impl Replay {
 
         let Stage::Running(run) = &mut self.stage else { return Vec::new() };
         run.act(intervention);
+        if let Some(solution) = &mut self.solution {
+            solution.discard_future(run);
+        }
         self.is_ready = run.is_live();
         self.narrator = None;
         self.horizon_us = run.is_live().then(|| run.at());
@@ -263,9 +274,12 @@ impl Replay {
     /// Removes an action of a live run that is ready, with everything after it, and moves to where it was taken.
     /// Returns the remaining actions, or `None` if the journal has to be replayed instead.
     pub fn remove_action(&mut self, index: usize) -> Result<Option<Vec<Entry>>, RunError> {
-        let Some(run) = self.run_mut().filter(|run| run.is_live()) else { return Ok(None) };
-        if !run.remove_action(index)? {
+        let Stage::Running(run) = &mut self.stage else { return Ok(None) };
+        if !self.is_ready || !run.is_live() || !run.remove_action(index)? {
             return Ok(None);
+        }
+        if let Some(solution) = &mut self.solution {
+            solution.discard_future(run);
         }
 
         let us = run.at();
@@ -291,6 +305,11 @@ impl Replay {
 
     pub fn is_done(&self) -> bool {
         self.run().is_some_and(Run::is_computed)
+    }
+
+    /// How many events had happened when the lesson's challenge was first found solved.
+    pub fn solved_at(&self) -> Option<u64> {
+        self.solution.as_ref()?.solved_at
     }
 
     /// The narration steps reached so far.

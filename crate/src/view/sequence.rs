@@ -4,6 +4,8 @@
 //! lane. The run's *story* has a row for each frame and mark, including those after the position. This file selects
 //! rows, and adds the names and values that the page shows. *Background* rows are routine traffic.
 
+use std::ops::RangeInclusive;
+
 use serde::Serialize;
 
 use super::narration::StepView;
@@ -219,7 +221,7 @@ fn mark_count(run: &Run) -> usize {
         .partition_point(|mark| mark.event < run.ordinal())
 }
 
-/// The frames and marks of a scope between `from_us` and the position.
+/// The frames and marks of a scope in a span of time, as far as the position.
 ///
 /// A request and its response are shown whatever `traffic` says, if one of the lesson's `steps` has selected either of
 /// them.
@@ -227,9 +229,10 @@ pub(crate) fn sequence(
     run: &Run,
     steps: &[StepView],
     scope: Option<&Scope>,
-    from_us: i64,
+    span_us: RangeInclusive<i64>,
     traffic: ShownTraffic,
 ) -> SequenceView {
+    let (from_us, until_us) = span_us.into_inner();
     let story = run.story();
     let is_selected_by_step = |frame: &FrameRow| {
         let reached_steps = steps.iter().filter(|step| step.event < run.ordinal());
@@ -237,7 +240,7 @@ pub(crate) fn sequence(
         selected.any(|other| other.conn == frame.conn && other.correlation_id == frame.correlation_id)
     };
     let is_frame_shown = |frame: &FrameRow| {
-        let is_in_time_span = frame.event < run.ordinal() && frame.end >= from_us;
+        let is_in_time_span = frame.event < run.ordinal() && frame.end >= from_us && frame.sent <= until_us;
         is_in_time_span && (traffic.includes(frame.background) || is_selected_by_step(frame))
     };
     let shown_frames = story.numbered_frames().filter(|(_, frame)| is_frame_shown(frame));
@@ -249,10 +252,12 @@ pub(crate) fn sequence(
     let is_mark_shown =
         |mark: &MarkRow| traffic.includes(mark.background) && scope.is_none_or(|scope| scope.has_mark(run, mark));
     let first_mark = story.mark_rows.partition_point(|mark| mark.at < from_us);
-    let mark_indices = (first_mark..mark_count(run)).filter(|index| is_mark_shown(&story.mark_rows[*index]));
+    let end_mark = story.mark_rows.partition_point(|mark| mark.at <= until_us);
+    let mark_indices =
+        (first_mark..end_mark.min(mark_count(run))).filter(|index| is_mark_shown(&story.mark_rows[*index]));
 
     SequenceView {
-        us: run.at(),
+        us: run.at().min(until_us),
         event: run.last_event(),
         frames: story
             .in_sending_order(frame_ids)

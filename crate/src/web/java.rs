@@ -5,7 +5,7 @@ use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 
 use super::{Result, Session, to_js};
-use crate::experiment::java::{ClientListing, jvm_files};
+use crate::experiment::java::{ClientListing, DividedSetup, jvm_files};
 use crate::experiment::{Knob, Lesson};
 use crate::java::Source;
 use crate::ordered::BTreeMap;
@@ -28,6 +28,13 @@ pub struct CreatedConfig(Vec<(String, String)>);
 #[wasm_bindgen(js_name = checkJava)]
 pub fn check_java(sources: Ts<JavaSources>, earlier: Option<usize>) -> Result<Ts<JavaCheck>> {
     to_js(JavaCheck::in_text(sources.to_rust()?.0, earlier))
+}
+
+/// Moves what the hidden set-up of these sources does to the cluster into a program of its own. The sources are those
+/// that `checkJava` has accepted. The result is undefined if nothing can move.
+#[wasm_bindgen(js_name = divideSetup)]
+pub fn divide_setup(sources: Ts<JavaSources>) -> Result<Option<Ts<DividedSetup>>> {
+    DividedSetup::of(&sources.to_rust()?.0).map(to_js).transpose()
 }
 
 /// Converts sources that `checkJava` has accepted into files that javac accepts. If the program uses a consumer without

@@ -106,7 +106,10 @@ fn unread_records_return_in_the_next_poll_without_a_fetch() {
     let consumer = cluster.assigned(&[]);
     let Reply::Polled { batches, .. } = cluster.call(consumer, poll(8000)) else { panic!("the poll failed") };
     cluster.fault(Fault::Kill(cluster.brokers[0]));
-    cluster.ok(consumer, Command::Extended(ExtendedCommand::Unread { positions: vec![(t(0), 1.into())], batches }));
+    cluster.ok(
+        consumer,
+        Command::Extended(ExtendedCommand::Unread { positions: vec![(t(0), 1.into())], returned: 1, batches }),
+    );
     assert_eq!(cluster.call(consumer, Command::Position { partition: t(0) }), Reply::Offset(1));
     assert_eq!(cluster.poll(consumer), [1, 2]);
 }

@@ -16,7 +16,7 @@ import { LocalizedError, textsOf } from "../messages/error-message.js";
 import { proseMessages } from "../messages/prose.js";
 import type { LiveRun } from "../run/live-run.js";
 import { startAction } from "../run/processes.js";
-import type { Block, Tag } from "./blocks.js";
+import type { Tag } from "./blocks.js";
 import type { Job, Runnable } from "./job.js";
 import {
   BACKGROUND_QUIET_S,
@@ -186,7 +186,7 @@ export class ChapterCluster {
   }
 
   /** Starts a listing. No time passes after the start, so a reader can step from the first line. */
-  async startProgram(block: Block, name: string, check: JavaCheck): Promise<ProgramJob> {
+  async startProgram(block: Runnable, name: string, check: JavaCheck): Promise<ProgramJob> {
     const { run } = this;
     // The listing of a lab's client is started by the lab's scenario.
     const isStartedByLab = Boolean(block.client);

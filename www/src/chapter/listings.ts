@@ -1,7 +1,7 @@
 // Compiles a chapter's Java listings. The compiler gets the listing with its hidden set-up, and also all other listings
 // of the chapter, because the listing may use their classes.
 
-import type { JavaCheck, Source } from "../engine/index.js";
+import type { DividedSetup, JavaCheck, Source } from "../engine/index.js";
 import { LocalizedError } from "../messages/error-message.js";
 import { positionText } from "../messages/java-position.js";
 import { javaMessages } from "../messages/java.js";
@@ -18,6 +18,7 @@ const PROGRAM_NAME_LENGTH_MAX = 50;
 
 export interface Compiler {
   checkJava(sources: Source[], earlier: number): JavaCheck;
+  divideSetup(sources: Source[]): DividedSetup | undefined;
 }
 
 const className = (text: string): string | undefined => TYPE_NAME.exec(text)?.[1];

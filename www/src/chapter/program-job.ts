@@ -5,8 +5,7 @@ import type { Checks, ConsumerOwner, JavaCheck, Message, PrintedLine, ProgramOut
 import { SAMPLES_PROGRAM, belongsTo } from "../messages/client-labels.js";
 import type { LiveRun } from "../run/live-run.js";
 import { isAlive } from "../run/processes.js";
-import type { Block } from "./blocks.js";
-import { Job, withScrollback } from "./job.js";
+import { Job, withScrollback, type Runnable } from "./job.js";
 import { ENDLESS_LOOP_SENDS_MAX, SENDS_MAX, UNACKNOWLEDGED_SENDS_MAX } from "./limits.js";
 import type { Outcome, Stop } from "./outcome.js";
 
@@ -32,7 +31,7 @@ export class ProgramJob extends Job {
   #actionCount: number;
 
   /** Create the job just after the program has been started, or before its lab starts it. */
-  constructor(run: LiveRun, block: Block, name: string, check: JavaCheck) {
+  constructor(run: LiveRun, block: Runnable, name: string, check: JavaCheck) {
     super(run, block);
     this.name = name;
     this.check = check;

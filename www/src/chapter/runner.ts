@@ -6,10 +6,14 @@
 // set-ups that the author has written. A block with a `client` is a listing that is the program of one of its lab's
 // clients. It runs in the lab's scenario, on a new cluster each time.
 //
+// Each set-up runs once on a cluster. Of a set-up in Java, that is the part with effects on the cluster, which the
+// compiler makes a program of its own. Its declarations stay in front of the listing.
+//
 // A block is identified by its `<pre>`, `tags[0]`, because reading the page again makes new objects for its blocks.
 
 import type { JavaCheck, Session } from "../engine/index.js";
 import { LocalizedError, textsOf } from "../messages/error-message.js";
+import { SETUP_PROGRAM } from "../messages/client-labels.js";
 import { javaMessages } from "../messages/java.js";
 import type { Language } from "../messages/language.js";
 import { proseMessages } from "../messages/prose.js";
@@ -71,8 +75,8 @@ export interface BlockRun {
   plan: BlockPlan & Departures;
   /** Those steps of the plan that have run for this block, since no earlier one had needed them. */
   steps: Step[];
-  /** Whether the cluster had run just the blocks before it, in their order. */
-  wasInOrder: boolean;
+  /** "kept" if the cluster had run just the blocks before it, in their order, and "repeated" if then this one too. */
+  order: "kept" | "repeated" | "broken";
 }
 
 /** What `runAll` returns for one block. */
@@ -133,16 +137,29 @@ export class Runner<L extends Lab> {
     if (isStepped) await this.#rewindBefore(block);
     const prepared = await this.#prepare(chapter, block, choices);
     const { cluster, plan } = prepared;
+    const listing = check && (await this.#runJavaSetup(cluster, chapter, block, check));
     if (isStepped) cluster.run.pause();
 
     const planned = Object.assign(block, { plan });
-    const job = check
-      ? await cluster.startProgram(planned, programName(chapter, block, javaMessages[language].listing), check)
+    const job = listing
+      ? await cluster.startProgram(planned, programName(chapter, block, javaMessages[language].listing), listing)
       : await cluster.startCommands(planned);
 
     const run = { ...prepared, job };
     this.#runs.set(block.tags[0], run);
     return run;
+  }
+
+  /** Carries out the effects of a listing's set-up, unless the cluster has had them. Resolves to the rest. */
+  async #runJavaSetup(cluster: ChapterCluster, { java }: Chapter, block: Block, check: JavaCheck): Promise<JavaCheck> {
+    const [setup] = java.find(({ fence }) => fence === block)?.setup ?? [];
+    if (!setup || block.client) return check;
+
+    const divided = (await this.#host.loadCompiler()).divideSetup(check.sources);
+    if (!divided) return check;
+
+    if (!cluster.history.includes(setup.tags[0])) await runSetup(cluster, setup, divided.setup);
+    return { ...check, sources: divided.listing };
   }
 
   /** Takes a listing's cluster back to where the listing's last Run began, and forgets all that has run since. */
@@ -225,6 +242,25 @@ export class Runner<L extends Lab> {
     return scenarioStart < 0 ? before : before.slice(scenarioStart);
   }
 
+  /** The blocks before this one whose results it would have, if they had run. */
+  async unrunBefore(chapter: Chapter, block: Block): Promise<Block[]> {
+    const lab = this.#host.labOf(block);
+    const earlier = this.earlier(chapter, block);
+    const isOnLessonCopy = lab !== undefined && lab.mode !== "playground" && !earlier[0]?.client;
+    if (block.client || isOnLessonCopy) return [];
+
+    const clusterPlan = planOf(this.#host, chapter, block);
+    const unrun: Block[] = [];
+    for (const other of earlier)
+      if (!this.#runs.has(other.tags[0]) && (await clusterPlan.starts(other))) unrun.push(other);
+    return unrun;
+  }
+
+  /** Whether a block has run on this block's cluster. */
+  hasClusterFor(block: Block): boolean {
+    return [...this.#clusters.values()].includes(this.ownerOf(block));
+  }
+
   /** All blocks that have the same cluster as this one. */
   #blocksOnSameCluster(chapter: Chapter, block: Block): Block[] {
     return blocksOn(this.ownerOf(block), chapter, (other) => this.ownerOf(other));
@@ -275,9 +311,9 @@ export class Runner<L extends Lab> {
       if (!history.includes(setup.tags[0])) await runSetup(cluster, setup);
     }
 
-    const wasInOrder = await isInOrder(startedBlocks, dueBlocks, (other) => clusterPlan.starts(other));
+    const order = await orderOf(startedBlocks, dueBlocks, (other) => clusterPlan.starts(other));
     const departures = await this.#departuresOf(cluster, chapter, block, dueBlocks);
-    return { cluster, plan: { ...plan, ...departures }, steps, wasInOrder };
+    return { cluster, plan: { ...plan, ...departures }, steps, order };
   }
 
   /** How a cluster differs from the text's when a block starts. `dueBlocks` end with that block. */
@@ -387,14 +423,22 @@ function removeFromHistory(history: Tag[], listing: Tag, discarded: Job[]): void
   history.push(...ownSetups);
 }
 
-/** Whether the `started` blocks are just the `due` ones, in their order. A block that starts nothing may be missing. */
-async function isInOrder(started: Tag[], due: Block[], starts: (block: Block) => Promise<boolean>): Promise<boolean> {
+/** Compares the `started` blocks with the `due` ones, which end with the same block. One that starts nothing may lack. */
+async function orderOf(
+  started: Tag[],
+  due: Block[],
+  starts: (block: Block) => Promise<boolean>,
+): Promise<BlockRun["order"]> {
+  const firstStart = started.findIndex((pre) => pre === started.at(-1));
+  const isOnlyRepeated = started.slice(firstStart).every((pre) => pre === started.at(-1));
+
   const hasStarted = ({ tags }: Block): boolean => started.includes(tags[0]);
   const expectedOrder = due.filter(hasStarted);
-  if (started.some((pre, index) => pre !== expectedOrder[index]?.tags[0])) return false;
+  const isInOrder = started.slice(0, firstStart + 1).every((pre, index) => pre === expectedOrder[index]?.tags[0]);
+  if (!isOnlyRepeated || !isInOrder) return "broken";
 
-  for (const block of due) if (!hasStarted(block) && (await starts(block))) return false;
-  return true;
+  for (const block of due) if (!hasStarted(block) && (await starts(block))) return "broken";
+  return firstStart < started.length - 1 ? "repeated" : "kept";
 }
 
 /** Moves a new run to the moment at which its first block starts. */
@@ -424,11 +468,11 @@ async function runPrograms(run: LiveRun): Promise<void> {
 }
 
 /**
- * Runs a set-up to its end, and rejects if it fails.
+ * Runs a set-up to its end, and rejects if it fails. `program` is that of a set-up in Java.
  * Commands that the console had to repair are accepted here, because no reader copies a hidden set-up into bash.
  */
-async function runSetup(cluster: ChapterCluster, setup: Fence): Promise<void> {
-  const job = await cluster.startCommands(setup);
+async function runSetup(cluster: ChapterCluster, setup: Fence, program?: JavaCheck): Promise<void> {
+  const job = await (program ? cluster.startProgram(setup, SETUP_PROGRAM, program) : cluster.startCommands(setup));
   await cluster.settle(job);
   await cluster.finish(job);
 

@@ -40,7 +40,7 @@ import { BlockEdit } from "./block-edit.js";
 import { BlockLayout } from "./block-layout.js";
 import { awaitsLaterBlock, closingView, remarksView, skippedView } from "./block-remarks.js";
 import { pageChapter, preOf } from "./page-chapter.js";
-import type { PageRunner, ShownRun } from "./page-runner.js";
+import type { PageRunner, ShownRun, Surprise } from "./page-runner.js";
 import type { StepCommand } from "./step-command.js";
 
 /** The styles that hide a host's block. They leave `display` alone, with which the host's tabs select a block. */
@@ -74,6 +74,10 @@ export abstract class BlockControls extends LitElement {
   @state() private skipReason: string | undefined;
   /** Whether the picture is left out, because the block's job has done nothing that a picture would show. */
   @state() private isStageOmitted = false;
+  /** What the reader should know before this block's first Run. */
+  @state() private surprise: Surprise | undefined;
+  /** Whether the block has come into view. Only then is `surprise` kept up to date. */
+  #isPreloaded = false;
   /** Whether this block has started last. Only that block may take the stage or scroll without being asked to. */
   #isLatest = false;
   #isSkipReasonKnown = false;
@@ -87,7 +91,7 @@ export abstract class BlockControls extends LitElement {
   readonly #verdict = new Memo<Verdict>();
   /** The block's frame, while the editor or the stepped listing takes its place. */
   #hiddenFrame: HTMLElement | undefined;
-  /** The job that ran this element's previous text, if the host has replaced the text. It must not be shown. */
+  /** A job that must not be shown: the host has replaced its text, or a later Run has failed to start. */
   #staleJob: Job | undefined;
   /** Whether the job was running at the previous render. */
   #wasRunning = false;
@@ -126,6 +130,9 @@ export abstract class BlockControls extends LitElement {
     const { chapter, block } = this.locate();
     for (const controls of [this, ...allControls]) await controls.#findSkipReason(chapter);
 
+    this.#isPreloaded = true;
+    this.surprise = await loadedRunner.surpriseOf(chapter, block);
+
     const isAnyStarting = [...allControls].some(({ starting }) => starting);
     if (!this.skipReason && !isAnyStarting) await loadedRunner.prepare(chapter, block, languageOf(this));
   }
@@ -134,6 +141,15 @@ export abstract class BlockControls extends LitElement {
     const { PageRunner } = await loadChunk(import("./page-runner.js"));
     runner ??= new PageRunner((cluster) => allControls.forEach((controls) => controls.#redrawIfAffected(cluster)));
     return runner;
+  }
+
+  /** Updates what the blocks say before their first Run. Call this once other blocks have run, or been reset. */
+  async #findSurprises(): Promise<void> {
+    const { chapter } = this.locate();
+    for (const controls of allControls) {
+      const block = chapter.blocks.find((block) => preOf(block) === controls.#edit?.block.pre);
+      if (block && controls.#isPreloaded) controls.surprise = await runner?.surpriseOf(chapter, block);
+    }
   }
 
   /** Asks the plan why the block cannot run, and stores the answer. Only an optional block can be skipped. */
@@ -223,8 +239,21 @@ export abstract class BlockControls extends LitElement {
 
   /** The block's latest run, with its job and its cluster. Undefined before the first Run. */
   protected get run(): ShownRun | undefined {
-    const run = this.#edit && runner?.runOf(this.#edit.block.pre);
+    const run = this.#latestRun;
     return run?.job === this.#staleJob ? undefined : run;
+  }
+
+  get #latestRun(): ShownRun | undefined {
+    return this.#edit && runner?.runOf(this.#edit.block.pre);
+  }
+
+  /** Removes the output, sentences, remarks and picture of a Run that has ended, because a later Run replaces them. */
+  protected forgetEndedRun(): void {
+    if (!this.run || this.isRunning) return;
+
+    this.#staleJob = this.run.job;
+    if (runner?.stage.isOf(this)) void runner.stage.remove();
+    this.requestUpdate();
   }
 
   protected get isRunning(): boolean {
@@ -268,6 +297,7 @@ export abstract class BlockControls extends LitElement {
         <div class="buttons" lang=${languageOf(this)}>
           ${this.buttons()} ${canEdit ? editButton : nothing}
           ${canReset ? this.button(text.reset, this.#resetPage, "link") : nothing}
+          ${!run && this.surprise === "unrunBlocks" ? this.button(text.runWithEarlier, this.#runWithEarlier, "link") : nothing}
           ${run && this.isStageOmitted ? this.button(text.showStage, () => this.#openStage(), "link") : nothing}
           ${stepped ? nothing : this.#editStatus()} ${this.#engineStatus.render(languageOf(this), () => undefined)}
           ${stepped ? nothing : this.#forRealButton()}
@@ -275,11 +305,17 @@ export abstract class BlockControls extends LitElement {
         <div class="output ${isReadFromStart ? "from-start" : ""}">
           ${this.realRun ? html`<step-real-steps .run=${this.realRun} .language=${languageOf(this)} @keydown=${stopPropagation}></step-real-steps>` : nothing}
           ${this.below()} ${failure ? html`<p role="alert">${failure}</p>` : nothing}
+          ${!run && this.surprise === "savedActions" ? this.#savedActionsRemark() : nothing}
           ${run && verdict && !stepped ? this.#remarks(run, verdict) : nothing}
         </div>
         ${this.stage ? html`<div class="picture">${this.stage}</div>` : nothing}
       </div>
     </div>`;
+  }
+
+  #savedActionsRemark(): TemplateResult {
+    const { savedActions, startOver } = this.text;
+    return html`<p class="remark">${savedActions} ${this.button(startOver, this.#startClusterOver)}</p>`;
   }
 
   #forRealButton(): TemplateResult {
@@ -343,20 +379,24 @@ export abstract class BlockControls extends LitElement {
   /** If the result is unexpected, a remark that the cause may be the order in which the reader has run things. */
   #orderRemark(run: ShownRun, { problems, hasOtherOutput, caveats }: Verdict): string | undefined {
     // If the console refuses the author's own text, the block fails in any order.
-    const failsAnyway = isRefused(run.plan) && textOf(run.job.block) === run.job.block.text;
+    const isUnedited = textOf(run.job.block) === run.job.block.text;
+    const failsAnyway = isRefused(run.plan) && isUnedited;
     const lacksRecords = caveats.includes("noData") && !awaitsLaterBlock(run);
     const isUnexpected = problems.length > 0 || hasOtherOutput || lacksRecords;
     if (failsAnyway || !isUnexpected) return undefined;
 
-    if (!run.wasInOrder) return this.text.outOfOrder;
+    if (run.order === "broken") return this.text.outOfOrder;
+    // A block that was edited since its last Run more likely fails because of that edit.
+    if (run.order === "repeated") return isUnedited ? this.text.repeated : undefined;
     return run.cluster.hasEarlierActions ? this.text.earlierActions : undefined;
   }
 
   #remarks(run: ShownRun, verdict: Verdict): TemplateResult {
     const cause = this.#orderRemark(run, verdict);
+    const rerunButton = this.button(run.order === "repeated" ? this.text.runAnew : this.text.runEarlier, this.#runAnew);
     const goTo = (us: number): void => void this.attempt(() => this.#showMoment(run, us));
     return html`${closingView(run, languageOf(this), goTo)} ${remarksView(run, verdict, languageOf(this))}
-    ${cause ? html`<p class="remark">${cause} ${this.button(this.text.runEarlier, this.#runEarlier)}</p>` : nothing}`;
+    ${cause ? html`<p class="remark">${cause} ${rerunButton}</p>` : nothing}`;
   }
 
   protected override updated(): void {
@@ -394,11 +434,8 @@ export abstract class BlockControls extends LitElement {
   }
 
   readonly #editorListener = {
-    run: (): void => {
-      // Only a scenario block can be started again while it runs.
-      const isScenarioBlock = Boolean(this.command.as);
-      if (!this.isRunning || isScenarioBlock) void this.attempt(() => this.start());
-    },
+    // If the block is running, the runner first ends that job.
+    run: (): void => void this.attempt(() => this.start()),
     changed: (text: string): void => {
       if (this.#edit) this.#edit.text = text;
       this.#closeRealRuns();
@@ -453,12 +490,16 @@ export abstract class BlockControls extends LitElement {
     if (commands !== undefined) block.edited = commands;
     this.realRun = undefined;
     // The chosen knobs belong to the block's previous run. After a Reset, that run is gone.
-    if (!this.run) this.#knobs = undefined;
+    if (!this.#latestRun) this.#knobs = undefined;
 
     // The engine's download takes longest, so it starts first. The runner reports a failure.
     loadEngine().catch(() => undefined);
-    const run = await this.waitFor(this.#startAndShowStage({ chapter, block }, choices));
+    const run = await this.waitFor(this.#startAndShowStage({ chapter, block }, choices)).catch((error: unknown) => {
+      this.forgetEndedRun();
+      throw error;
+    });
 
+    void this.#findSurprises();
     if (!choices.isStepped) this.followResult();
     return run;
   }
@@ -525,13 +566,21 @@ export abstract class BlockControls extends LitElement {
     if (!cluster.isRewound && !paced.java.isHeld) paced.java.resume();
   }
 
-  /** Starts the cluster over, runs the blocks before this one in the page's order, and then runs this block. */
-  readonly #runEarlier = async (): Promise<void> => {
-    if (runner) {
-      const { chapter, block } = this.locate();
-      await this.waitFor(runner.runEarlier(chapter, block, languageOf(this)));
-    }
+  readonly #startClusterOver = async (): Promise<void> => {
+    if (runner) await this.waitFor(runner.startClusterOver(this.locate().block));
+    await this.#findSurprises();
+  };
+
+  /** Runs the blocks before this one that have not run, in the page's order, and then runs this block. */
+  readonly #runWithEarlier = async (): Promise<void> => {
+    const { chapter, block } = this.locate();
+    if (runner) await this.waitFor(runner.runEarlier(chapter, block, languageOf(this)));
     await this.start();
+  };
+
+  readonly #runAnew = async (): Promise<void> => {
+    await this.#startClusterOver();
+    await this.#runWithEarlier();
   };
 
   /** Loads the editor. Meanwhile the page shows the author's text, so the buttons, which run the edit, are disabled. */
@@ -560,6 +609,7 @@ export abstract class BlockControls extends LitElement {
   readonly #resetPage = async (): Promise<void> => {
     await runner?.startOver();
     for (const controls of allControls) controls.reset();
+    await this.#findSurprises();
   };
 
   protected reset(): void {

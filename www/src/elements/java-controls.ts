@@ -19,7 +19,6 @@ import { positionText } from "../messages/java-position.js";
 import { javaMessages } from "../messages/java.js";
 import { PUNCTUATION, languageOf } from "../messages/language.js";
 import { startButtons, type JavaPrograms, type StartMode } from "../playground/java-programs.js";
-import { hasFiles, isAlive } from "../run/processes.js";
 import { preparationStyles, preparationView } from "../views/java/preparation.js";
 import "../views/java/process-view.js";
 import type { StepJava } from "../views/java/process-view.js";
@@ -96,13 +95,17 @@ export class JavaControls extends BlockControls {
     const compiler = await this.waitFor(loadJava());
     const { chapter, block } = this.locate();
     this.check = compileBlock(compiler, chapter, block, this.#args);
-    return this.check.errors.length > 0 ? undefined : this.check;
+    if (this.check.errors.length === 0) return this.check;
+
+    this.forgetEndedRun();
+    return undefined;
   }
 
   protected override async start(mode: StartMode = "run"): Promise<void> {
     this.files = undefined;
     const check = await this.#compile();
     if (check?.canRun) await this.#startSources(check.sources, mode);
+    else if (check) this.forgetEndedRun();
   }
 
   /** Starts the compiled listing. `sources` are those of the compilation, to which a demo may have added code. */
@@ -110,7 +113,7 @@ export class JavaControls extends BlockControls {
     if (!this.check) return;
 
     const startsStepped = mode === "step";
-    const hasSameSources = hasFiles(this.#programs?.process(this.#name), sources);
+    const hasSameText = this.#programs?.process(this.#name)?.files[0]?.text === sources[0]?.text;
     const { cluster, paced } = await this.startJob({
       check: { ...this.check, sources },
       args: this.#args,
@@ -118,7 +121,7 @@ export class JavaControls extends BlockControls {
     });
 
     // Breakpoints stay only while the same text is stepped again.
-    const keepsBreakpoints = startsStepped && hasSameSources;
+    const keepsBreakpoints = startsStepped && hasSameText;
     if (!keepsBreakpoints) cluster.run.breakpoints.delete(this.#name);
 
     // `isHeld` means that another program is paused at a line. A plain Run must then not resume time.
@@ -197,8 +200,6 @@ export class JavaControls extends BlockControls {
     const programs = this.#programs;
     const process = programs?.process(this.#name);
     if (!programs || !process) return nothing;
-    // The errors of a later edit replace the output of a program that has ended.
-    if (this.check?.errors.length && !isAlive(process)) return nothing;
 
     const language = languageOf(this);
     const shownProcess = { ...process, idle: this.#awaitsScenarioRecords(process) ? [] : this.#untold(process.idle) };

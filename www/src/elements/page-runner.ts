@@ -33,12 +33,21 @@ export interface ShownRun extends BlockRun {
   closing: JobClosing | undefined;
 }
 
+/** A block's cluster has actions from before its first block, or lacks the results of the blocks before this one. */
+export type Surprise = "savedActions" | "unrunBlocks";
+
 /** Keeps the link that the reader has clicked in its place, while the output above it is cleared. */
 function keepLinkInPlace(lab: StepLab): void {
   const link = document.querySelector("step-link:is(:hover, :focus-within)");
   if (!link || labBeside(link) !== lab) return;
   const { top } = link.getBoundingClientRect();
   requestAnimationFrame(() => scrollBy({ top: link.getBoundingClientRect().top - top, behavior: "instant" }));
+}
+
+async function restartPlayground(lab: StepLab): Promise<void> {
+  // A lab gives its <step-playground> element if it still shows one, and otherwise its lesson's run.
+  const content = await lab.playgroundOrLessonRun();
+  if (content instanceof HTMLElement) await content.startOver();
 }
 
 export class PageRunner {
@@ -149,14 +158,28 @@ export class PageRunner {
     this.#draw();
   };
 
-  /**
-   * Starts a block's cluster over, and runs the earlier blocks with the reader's edits. Rejects if one of them fails.
-   */
+  /** What would surprise a reader who ran this block now, if anything. */
+  async surpriseOf(chapter: Chapter, block: Block): Promise<Surprise | undefined> {
+    const runner = this.#runner;
+    const lab = this.#labs.labOf(block);
+    if (!runner.hasClusterFor(block) && lab?.hasSavedActions) return "savedActions";
+    return (await runner.unrunBefore(chapter, block)).length > 0 ? "unrunBlocks" : undefined;
+  }
+
+  /** Starts a block's cluster over, also if only saved work has used it so far. */
+  async startClusterOver(block: Block): Promise<void> {
+    const lab = this.#labs.labOf(block);
+    if (lab?.hasSavedActions && !this.#runner.hasClusterFor(block)) await restartPlayground(lab);
+
+    const blockOwner = this.#runner.ownerOf(block);
+    await this.startOver((owner) => owner === blockOwner);
+  }
+
+  /** Runs those blocks before this one that have not run, with the reader's edits. Rejects if one of them fails. */
   async runEarlier(chapter: Chapter, block: Block, language: Language): Promise<void> {
     const runner = this.#runner;
-    const blockOwner = runner.ownerOf(block);
-    await this.startOver((owner) => owner === blockOwner);
-    const results = await runner.runAll(chapter, runner.earlier(chapter, block), language);
+    const unrun = runner.earlier(chapter, block).filter(({ tags: [pre] }) => !runner.runOf(pre));
+    const results = await runner.runAll(chapter, unrun, language);
     this.#draw();
 
     // A block that is still running, or that is a lab's client, is not judged.
@@ -193,11 +216,7 @@ export class PageRunner {
       return true;
     });
 
-    for (const lab of labsWithPlayground) {
-      // A lab gives its <step-playground> element if it still shows one, and otherwise its lesson's run.
-      const content = await lab.playgroundOrLessonRun();
-      if (content instanceof HTMLElement) await content.startOver();
-    }
+    for (const lab of labsWithPlayground) await restartPlayground(lab);
     this.#draw();
   }
 }

@@ -74,7 +74,7 @@ export class Stage extends Viewer<LiveRun> {
   protected override readonly ownsRun = false;
   readonly #cachedPart = new Memo<ShownPart>();
   /** Describes the reader's actions in the picture. The block's own run has its sentences below its output. */
-  readonly #caption = new Caption(this);
+  #caption: Caption | undefined;
   /** After an action in the picture, time keeps running until this instant, even if the block has ended. */
   #runsUntilUs = -1;
   /** The stage's width when its height was last fitted. */
@@ -364,11 +364,11 @@ export class Stage extends Viewer<LiveRun> {
     return lines && process?.crashLine ? { program: lines, crashLine: process.crashLine - 1 } : undefined;
   }
 
-  #activity(run: LiveRun, scene: Scene): Parts["activity"] {
-    if (this.hasAttribute("acted")) return this.#caption.render(run, scene, this.language);
+  #activity(run: LiveRun): Parts["activity"] {
+    if (!this.hasAttribute("acted")) return "";
 
-    this.#caption.skip(run, scene);
-    return "";
+    this.#caption ??= new Caption(this, run);
+    return this.#caption.render(this.language) ?? "";
   }
 
   protected override parts(run: LiveRun, scene: Scene): Parts {
@@ -388,7 +388,7 @@ export class Stage extends Viewer<LiveRun> {
       counters: isScenario ? scene.counters : [],
       // The totals count the records of all blocks, including those of topics that were deleted since.
       showsOnlyAlarms: !isScenario,
-      activity: this.#activity(run, scene),
+      activity: this.#activity(run),
       picture:
         panel === "cluster"
           ? undefined

@@ -256,7 +256,11 @@ export class StepLab extends LitElement implements StepLabElement {
 
   /** The link that the reader has followed. One in the page's URL overrides one in the attribute `state`. */
   get #followedLink(): Link | undefined {
-    return linkTo(this.#name) ?? (this.state ? parseLink(this.state) : undefined);
+    return linkTo(this.#name) ?? this.#stateLink;
+  }
+
+  get #stateLink(): Link | undefined {
+    return this.state ? parseLink(this.state) : undefined;
   }
 
   /** Opens the playground if the reader has saved work there, or if the attribute `mode` or the link asks for it. */
@@ -418,6 +422,13 @@ export class StepLab extends LitElement implements StepLabElement {
 
     // A run cannot be read while it replays a branch.
     return nextTask().then(() => this.playgroundOrLessonRun());
+  }
+
+  /** Whether the lab is a playground on the screen, and opens with actions that the browser has saved. */
+  get hasSavedActions(): boolean {
+    if (this.hidden || this.mode !== "playground") return false;
+    const { name } = sourceOf(this, labMessages[this.#language]);
+    return Boolean(new SavedWork(name, linkTo(name) ?? this.#stateLink).scenario.link?.actions.length);
   }
 
   /** The current values of the lesson's knobs. Undefined until the lesson has loaded. */

@@ -66,7 +66,7 @@ export function readingsOf(outcome: Outcome, language: Language, comparedWith?: 
   const names = new Set([...totalsShown(outcome), ...(comparedWith ? totalsShown(comparedWith) : [])]);
   return [...names].map((name) => ({
     label: hasRealClients && name === "duplicates" ? text.possiblyDuplicated : corrected(text.totals[name]),
-    value: totals[name],
+    value: name === "lag" && totals.isLagPartial ? `≥ ${totals.lag}` : totals[name],
     alarm: ALARMS.includes(name) && (totals[name] ?? 0) > 0,
   }));
 }

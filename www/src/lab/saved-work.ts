@@ -6,10 +6,11 @@
 //
 // - `:run`: the scenario. The reader's own scenario has no suffix.
 // - `:java` and `:files`: what the reader has typed in the editors.
+// - `:solution`: the code with which the reader has last solved an exercise.
 
 import { readStored, savedWorkKey, store } from "../dom/storage.js";
 import { parseLink, type Link } from "../run/parse-link.js";
-import { SavedScenario } from "./saved-scenario.js";
+import { SavedScenario, continues } from "./saved-scenario.js";
 import { SavedTexts } from "./saved-texts.js";
 
 export const FILE_NAME = "experiment.toml";
@@ -40,6 +41,23 @@ export class SavedWork {
     this.scenario = new SavedScenario(origin ? `${this.#key}:run${origin.text}` : this.#key);
     this.java = new SavedTexts(`${this.#key}:java${this.#originText}`);
     this.files = new SavedTexts(`${this.#key}:files${this.#originText}`);
+  }
+
+  /** The origin, if `opened` is the reader's saved work on it, and is another run or scenario. */
+  originReplacedBy(opened: Link): Link | undefined {
+    const { origin } = this;
+    if (!origin || opened.text !== this.scenario.link?.text) return undefined;
+    // A link may leave out the seed and the knobs, which saved work always has.
+    return continues(opened, { ...origin, seed: opened.seed, knobs: opened.knobs }) ? undefined : origin;
+  }
+
+  /** Empty if the reader has not solved the exercise. */
+  get solution(): string {
+    return this.#read(`:solution${this.#originText}`);
+  }
+
+  set solution(code: string) {
+    this.#write(`:solution${this.#originText}`, code);
   }
 
   get #originText(): string {

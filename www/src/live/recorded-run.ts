@@ -121,9 +121,12 @@ export class RecordedRun extends LiveRun {
     if (isRewound) this.#marks = [];
 
     const { marks } = this.session.sequence(fromUs, "foreground");
-    const notable = marks
-      .filter((mark) => isNotable(mark, timeline))
-      .map((mark) => asIsolation(mark, timeline, this.controls));
+    // Only an isolated node accepts the command "reconnect".
+    const isIsolated = ({ lane }: MarkView): boolean =>
+      this.controls.nodes.some(
+        ({ id, commands }) => String(id) === timeline.lanes[lane]?.name && commands.includes("reconnect"),
+      );
+    const notable = marks.filter((mark) => isNotable(mark, timeline)).map((mark) => asIsolation(mark, isIsolated));
 
     const latest = notable.at(-1);
     if (latest) this.#marks = notable.filter(({ event }) => event === latest.event);

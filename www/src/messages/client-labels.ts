@@ -11,6 +11,9 @@ export type LabelOf = (name: string) => string;
 /** The name of the program that sends sample records. It has a space, so that no class of the reader has this name. */
 export const SAMPLES_PROGRAM = "Sample records";
 const SAMPLES = { en: SAMPLES_PROGRAM, zh: "示例消息" };
+/** The name of the program that does what a listing's hidden set-up does to the cluster. */
+export const SETUP_PROGRAM = "Hidden set-up";
+const SETUP = { en: SETUP_PROGRAM, zh: "准备代码" };
 
 const TOOLS = {
   en: { consumer: "Console consumer", producer: "Console producer" },
@@ -24,6 +27,9 @@ const TOOL_MEMBERS = ["console-consumer", "console-share-consumer"];
 
 /** Whether a client is one of a terminal or a Java program. Such a client is named `OWNER` or `OWNER/…`. */
 export const belongsTo = (client: string, owner: string): boolean => client === owner || client.startsWith(`${owner}/`);
+
+/** The terminal or the Java program that a client belongs to. */
+export const ownerOf = (client: string): string => client.replace(/\/.*/, "");
 
 /** The role of a console tool's client. The engine reserves these names. */
 function toolRole(name: string): "producer" | "consumer" | undefined {
@@ -48,6 +54,7 @@ function toolLabel(name: string, cards: { name: string }[], language: Language):
 export function clientLabels(clients: Named[], language: Language, cards: { name: string }[] = []): LabelOf {
   return (name) => {
     if (name === SAMPLES_PROGRAM) return SAMPLES[language];
+    if (belongsTo(name, SETUP_PROGRAM)) return name.replace(SETUP_PROGRAM, SETUP[language]);
     const client = clients.find((client) => client.name === name);
     if (!client && TOOL_MEMBERS.includes(name)) return TOOLS[language].consumer;
     return toolLabel(name, cards, language) ?? client?.label?.[language] ?? name;

@@ -3,7 +3,7 @@
 import type { Language } from "./language.js";
 import { counted, nounFor } from "./plural.js";
 
-/** A number of records. It is a lower bound if the run's oldest events have been discarded. */
+/** A number of records. It is a lower bound if some could not be counted. */
 export interface Amount {
   count: number;
   isAtLeast?: boolean;
@@ -20,6 +20,8 @@ const namesEn = (names: string[], noun: string): string =>
   names.length > NAMES_MAX ? counted(names.length, noun) : listEn(names);
 
 const recordsEn = ({ count, isAtLeast }: Amount): string => (isAtLeast ? "at least " : "") + counted(count, "record");
+
+const numberEn = ({ count, isAtLeast }: Amount): string => `${isAtLeast ? "at least " : ""}${count}`;
 
 const code = (text: string): string => `\`${text}\``;
 
@@ -42,6 +44,8 @@ const en = {
     `${counted(count, "record")} ${were(count)} reported as sent, but ${were(count)} lost.`,
   skipped: (count: number): string => `${counted(count, "record")} ${were(count)} never processed.`,
   repeated: (count: number): string => `${counted(count, "record")} ${were(count)} processed again.`,
+  receivedAgain: (who: string, count: number): string => `${who} received ${counted(count, "record")} again.`,
+  notReceivedAgain: "The records that were committed were not received again, whether or not they had been processed.",
   notYetCommitted: (who: string): string => `${who} had not committed any offset.`,
   harmless: "No record was lost or duplicated.",
   restarted: (who: string): string => `${who} started again.`,
@@ -65,18 +69,21 @@ const en = {
   // ---- the effect ----
   wrote: (who: string, amount: Amount, topics: string[], partitions: string[]): string =>
     `${who} wrote ${recordsEn(amount)} to ${partitions.length > 1 && topics.length === 1 ? `${partitions.length} partitions of ` : ""}${namesEn(topics, "topic")}.`,
+  wroteAborted: (who: string, amount: Amount, topics: string[]): string =>
+    `The ${recordsEn(amount)} that ${who} wrote to ${namesEn(topics, "topic")} ${were(amount.count)} aborted, and \`read_committed\` consumers skip ${amount.count === 1 ? "it" : "them"}.`,
   received: (who: string, amount: Amount, topics: string[]): string =>
     `${who} received ${recordsEn(amount)}${topics.length > 0 ? ` from ${namesEn(topics, "topic")}` : ""}.`,
   producers: (count: number): string => `The ${count} producers`,
   theConsumers: "The consumers",
   receivedInAll: (consumers: number, amount: Amount): string =>
     `${consumers} consumers received ${recordsEn(amount)} in all.`,
-  committed: (group: string, offsets: [partition: string, offset: number][], lag: number): string => {
+  committed: (group: string, offsets: [partition: string, offset: number][], lag: Amount): string => {
     const each = offsets.map(([partition, offset]) => `${offset} for ${partition}`);
     const what = offsets.length > NAMES_MAX ? `offsets for ${offsets.length} partitions` : `offset ${listEn(each)}`;
-    return `Group ${group} has now committed ${what}${lag > 0 ? `, and its lag is ${lag}` : ""}.`;
+    return `Group ${group} has now committed ${what}${lag.count > 0 ? `, and its lag is ${numberEn(lag)}` : ""}.`;
   },
-  lagBefore: (lag: number): string => (lag > 0 ? `Before that, its lag was ${lag}.` : "Before that, it had no lag."),
+  lagBefore: (lag: Amount): string =>
+    lag.count > 0 || lag.isAtLeast ? `Before that, its lag was ${numberEn(lag)}.` : "Before that, it had no lag.",
   offsetsUnchanged: "The group already had those offsets.",
   dryRun: "This was a dry run, so the group's offsets have not changed. `--execute` applies the new ones.",
   beyondEnd: (partitions: string[]): string =>
@@ -118,10 +125,8 @@ const en = {
   logStart: (partition: string, offset: number): string => `The log of ${partition} now starts at offset ${offset}.`,
   reassigned: (partition: string, brokers: number[]): string =>
     `${partition} was reassigned to ${nounFor(brokers.length, "broker")} ${listEn(brokers.map(String))}.`,
-  accepted: (node: string, apis: string[]): string =>
-    `${node} accepted the ${listEn(apis)} ${nounFor(apis.length, "request")}.`,
-  settingsAccepted: (node: string): string =>
-    `${node} accepted the change of settings. It is stored in the cluster's metadata, and needs no restart.`,
+  settingsAccepted:
+    "The change of settings was accepted. It is stored in the cluster's metadata, and needs no restart.",
   topicDescribed: (topic: string, partitions: number, replicas: number, leaders: number[]): string =>
     `Topic ${topic} has ${counted(partitions, "partition")} with ${counted(replicas, "replica")}${partitions > 1 ? " each" : ""}, led by ${nounFor(leaders.length, "broker")} ${listEn(leaders.map(String))}.`,
   inSync: "All replicas are in sync, so each ISR lists them all.",
@@ -131,17 +136,14 @@ const en = {
     `Group ${group} has a lag of ${lag}: its committed offsets are ${counted(lag, "record")} behind the end of the log${members > 0 ? "" : ", and it has no member that could catch up"}.`,
   caughtUp: (group: string, members: number): string =>
     `Group ${group} has no lag, because ${members > 0 ? "it still has a running consumer, which has committed" : "it has committed"} the end of the log.`,
-  responded: (node: string, apis: string[]): string => `${node} responded to ${listEn(apis)}.`,
-  failedAfter: (node: string, apis: string[]): string =>
-    `The command failed after ${node} had responded to ${listEn(apis)}.`,
+  partialLag: (group: string, lag: number, uncommitted: string[]): string =>
+    `Group ${group} has a lag of ${lag} where it has committed. It has committed no offset for ${namesEn(uncommitted, "partition")}, whose records that lag leaves out.`,
   topicBack: "A running client asked for the topic, so it was created again automatically.",
   noTopics: "The cluster has no user topics.",
   noOverrides: "No topic overrides a setting, so each has the broker's defaults.",
   noGroups: "The cluster has no groups.",
   leadersArePreferred: "Every partition was already led by its preferred replica, so no leader changed.",
   allInSync: "No partition matches the command's filter. Each has a leader, and all its replicas are in sync.",
-  onlyRead: (node: string, apis: string[]): string =>
-    `This only read the cluster's state: ${node} responded to ${listEn(apis)}.`,
 };
 
 const namesZh = (names: string[], noun: string): string =>
@@ -164,6 +166,8 @@ const zh: typeof en = {
   lost: (count) => `${count} 条消息已报告发送成功，却丢失了。`,
   skipped: (count) => `${count} 条消息从未被处理。`,
   repeated: (count) => `${count} 条消息被重复处理。`,
+  receivedAgain: (who, count) => `${who} 再次收到了 ${count} 条消息。`,
+  notReceivedAgain: "已提交的消息没有再次收到，无论它们是否已经处理完。",
   notYetCommitted: (who) => `${who} 此前没有提交过位移。`,
   harmless: "没有消息丢失或重复。",
   restarted: (who) => `${who} 已重新启动。`,
@@ -180,6 +184,8 @@ const zh: typeof en = {
 
   wrote: (who, amount, topics, partitions) =>
     `${who} 向 ${namesZh(topics, " topic")} ${partitions.length > 1 && topics.length === 1 ? `的 ${partitions.length} 个分区` : ""}写入了${recordsZh(amount)}。`,
+  wroteAborted: (who, amount, topics) =>
+    `${who} 向 ${namesZh(topics, " topic")} 写入的${recordsZh(amount)}所在的事务已中止，\`read_committed\` 的消费者读不到。`,
   received: (who, amount, topics) =>
     `${who} ${topics.length > 0 ? `从 ${namesZh(topics, " topic")} ` : ""}收到${recordsZh(amount)}。`,
   producers: (count) => `${count} 个生产者共`,
@@ -188,9 +194,9 @@ const zh: typeof en = {
   committed: (group, offsets, lag) => {
     const each = offsets.map(([partition, offset]) => `${partition} 的位移 ${offset}`);
     const what = offsets.length > NAMES_MAX ? `${offsets.length} 个分区的位移` : each.join("、");
-    return `消费组 ${group} 现已提交 ${what}${lag > 0 ? `，积压 ${lag} 条` : ""}。`;
+    return `消费组 ${group} 现已提交 ${what}${lag.count > 0 ? `，积压${recordsZh(lag)}` : ""}。`;
   },
-  lagBefore: (lag) => (lag > 0 ? `此前它积压 ${lag} 条。` : "此前它没有积压。"),
+  lagBefore: (lag) => (lag.count > 0 || lag.isAtLeast ? `此前它积压${recordsZh(lag)}。` : "此前它没有积压。"),
   offsetsUnchanged: "消费组的位移原本就是这些值。",
   dryRun: "这只是试运行，消费组的位移没有改变。加上 `--execute` 才会应用新的位移。",
   beyondEnd: (partitions) =>
@@ -223,8 +229,7 @@ const zh: typeof en = {
   groupDeleted: (group) => `消费组 ${group} 及其位移已删除。`,
   logStart: (partition, offset) => `${partition} 的日志起始位移变为 ${offset}。`,
   reassigned: (partition, brokers) => `${partition} 被重新分配到 broker ${brokers.join("、")}。`,
-  accepted: (node, apis) => `${node} 接受了 ${apis.join("、")} 请求。`,
-  settingsAccepted: (node) => `${node} 接受了配置变更。变更保存在集群元数据中，不需要重启。`,
+  settingsAccepted: "配置变更已被接受。变更保存在集群元数据中，不需要重启。",
   topicDescribed: (topic, partitions, replicas, leaders) =>
     `topic ${topic} 有 ${partitions} 个分区，副本数为 ${replicas}，leader 在 broker ${leaders.join("、")} 上。`,
   inSync: "所有副本都保持同步，因此都在 ISR 中。",
@@ -233,15 +238,14 @@ const zh: typeof en = {
     `消费组 ${group} 积压 ${lag} 条：已提交的位移比日志末尾落后 ${lag} 条消息${members > 0 ? "" : "，而且没有成员在消费"}。`,
   caughtUp: (group, members) =>
     `消费组 ${group} 没有积压，因为${members > 0 ? "它的消费者仍在运行，已读完全部消息并提交了位移" : "它提交的位移已到日志末尾"}。`,
-  responded: (node, apis) => `${node} 响应了 ${apis.join("、")} 请求。`,
-  failedAfter: (node, apis) => `${node} 响应 ${apis.join("、")} 请求之后，命令失败。`,
+  partialLag: (group, lag, uncommitted) =>
+    `消费组 ${group} 在已提交位移的分区上积压 ${lag} 条。它在 ${namesZh(uncommitted, "分区")} 上没有提交过位移，那里的消息不计入积压。`,
   topicBack: "仍在运行的客户端请求了这个 topic，因此它又被自动创建。",
   noTopics: "集群中没有用户创建的 topic。",
   noOverrides: "没有 topic 覆盖任何配置，因此都使用 broker 的默认值。",
   noGroups: "集群中没有消费组。",
   leadersArePreferred: "每个分区的 leader 本来就是它的优先副本，因此 leader 没有变化。",
   allInSync: "没有分区符合命令的筛选条件。每个分区都有 leader，且所有副本都在 ISR 中。",
-  onlyRead: (node, apis) => `这里只读取了集群的状态：${node} 响应了 ${apis.join("、")} 请求。`,
 };
 
 export type ClosingMessages = typeof en;

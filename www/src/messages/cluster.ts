@@ -150,7 +150,7 @@ const en = {
     `${api} ${response ? "response" : "request"} ${fault === "held" ? "delayed" : "lost"}`,
   group: (id: string): string => `Group ${id}`,
   notMember: (group: string): string => `not in group ${group}`,
-  lag: (lag: number): string => `lag ${lag}`,
+  lag: (lag: number | string): string => `lag ${lag}`,
   rebalancing: "rebalancing",
   generation: (generation: number, classic: boolean): string => `${classic ? "generation" : "epoch"} ${generation}`,
   transaction: (id: string): string => `Transaction ${id}`,
@@ -160,7 +160,7 @@ const en = {
   truncatedTo: (offset: number): string => `truncated to ${offset}`,
   elrLegend: "ELR: may still lead, as the ISR fell below min ISR when it left",
   notReplicated: "not yet confirmed by the followers",
-  laneRoles: { leader: "leader", follower: "follower", coordinator: "coordinator" },
+  laneRoles: { leader: "leader", staleLeader: "old leader", follower: "follower", coordinator: "coordinator" },
   leaderDecides: "The only ISR member leads, and the others must match its log",
   retryQueue: "retries: the last to fail goes first",
   assignors: {
@@ -336,7 +336,7 @@ const zh: ClusterMessages = {
   truncatedTo: (offset) => `已截断到 ${offset}`,
   elrLegend: "ELR：它离开后 ISR 已少于 min ISR，所以仍可当选",
   notReplicated: "follower 尚未全部确认",
-  laneRoles: { leader: "leader", follower: "follower", coordinator: "协调器" },
+  laneRoles: { leader: "leader", staleLeader: "旧 leader", follower: "follower", coordinator: "协调器" },
   leaderDecides: "ISR 仅剩的副本任 leader，其他副本以它的日志为准",
   retryQueue: "重试：最后失败的先发",
   assignors: {

@@ -9,6 +9,10 @@ const en = {
   hint: "Send a record, or open ⋯ on a broker or client to make it fail. You can undo and rewind everything.",
   noQuorum: (running: number, all: number): string =>
     `No working controller (${running} of ${all} running). Until a majority is connected, leaders and ISRs cannot change.`,
+  electing: (running: number, all: number): string =>
+    `No working controller. ${running} of ${all} are running and connected, which is a majority, so they will elect one.`,
+  linkReplaced: "This is what you did after you last opened this link, and not the shared run.",
+  openLinked: "Open the shared run",
   newPartitions:
     "Running clients see new partitions at their next metadata refresh: up to 5 minutes (metadata.max.age.ms).",
   waitsForController: (action: string): string =>
@@ -226,6 +230,10 @@ const zh: PlaygroundMessages = {
   hint: "发一条消息，或点 broker、客户端上的 ⋯ 制造故障。所有操作都可以撤销和回放。",
   noQuorum: (running, all) =>
     `当前没有可用的控制器（${all} 个中有 ${running} 个在运行）。多数派恢复连通之前，leader 和 ISR 都无法变更。`,
+  electing: (running, all) =>
+    `当前没有可用的控制器。${all} 个中有 ${running} 个在运行且相互连通，已构成多数派，它们会选出新的控制器。`,
+  linkReplaced: "这是你上次打开这个链接之后所做的操作，不是分享的那次运行。",
+  openLinked: "打开分享的运行",
   newPartitions: "运行中的客户端要等下次刷新元数据才能看到新分区，最长 5 分钟（metadata.max.age.ms）。",
   waitsForController: (action) => `“${action}”正在等待控制器。如果 60 秒内多数控制器没有恢复，请求就会失败。`,
   actionFailed: (action, error) => `“${action}”失败：${error}`,

@@ -4,42 +4,21 @@
 import { css, html, nothing, type TemplateResult } from "lit";
 
 import type { Catalog } from "../catalog/catalog.js";
-import type { ChallengeView } from "../engine/index.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import type { LiveRun } from "../run/live-run.js";
-import { currentBranch } from "../run/run-state.js";
 import { requests } from "../views/playground-commands.js";
 
 export const CHALLENGE_PREFIX = "challenge-";
 
 export class ChallengeBanner {
   showsHint = false;
-  /** When and on which branch the challenge was solved. On that branch it stays solved, whatever happens later. */
-  #solved: { branch: number | undefined; us: number; view: ChallengeView } | undefined;
-
   /** Whether the challenge was solved at the last `render`. */
-  get isSolved(): boolean {
-    return this.#solved !== undefined;
-  }
-
-  /**
-   * Reads the challenge's state at the run's position, and updates `#solved`. A change of branch, or a rewind to before
-   * the solution, makes the challenge open again.
-   */
-  #refresh({ session, state: { branches, position } }: LiveRun): ChallengeView | undefined {
-    const branch = currentBranch(branches)?.id;
-    const solved = this.#solved;
-    const staysSolved = solved !== undefined && solved.branch === branch && solved.us <= position.us;
-    if (staysSolved) return solved.view;
-
-    const view = session.challenge();
-    this.#solved = view?.state === "solved" ? { branch, us: position.us, view } : undefined;
-    return view;
-  }
+  isSolved = false;
 
   render(run: LiveRun, catalog: Catalog | undefined, language: Language): TemplateResult | typeof nothing {
-    const challenge = this.#refresh(run);
+    const challenge = run.session.challenge();
+    this.isSolved = challenge?.state === "solved";
     if (!challenge) return nothing;
 
     const text = playgroundMessages[language].challenge;

@@ -2,7 +2,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { Scene } from "../engine/index.js";
+import type { NodeView, Scene } from "../engine/index.js";
 import { clientLabels } from "../messages/client-labels.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
@@ -10,14 +10,22 @@ import type { LiveRun } from "../run/live-run.js";
 import { actionText } from "./history.js";
 
 /**
- * Says that the controllers have no quorum, or returns undefined if they have one. An active controller is not enough:
+ * Says that no controller works, or returns undefined if one does. An active controller is not enough:
  * one that has lost its majority stays active for some seconds, but commits nothing.
  */
-export function noQuorumSentence({ nodes }: Scene, language: Language): string | undefined {
+export function noQuorumSentence({ nodes, cutLinks }: Scene, language: Language): string | undefined {
+  const text = playgroundMessages[language];
   const controllers = nodes.filter(({ controller }) => controller);
   const running = controllers.filter(({ status }) => status === "running");
-  const hasQuorum = running.some(({ activeController }) => activeController) && 2 * running.length > controllers.length;
-  return hasQuorum ? undefined : playgroundMessages[language].noQuorum(running.length, controllers.length);
+
+  const isCut = (one: NodeView, other: NodeView): boolean =>
+    one !== other && cutLinks.some((ends) => ends.includes(String(one.id)) && ends.includes(String(other.id)));
+  const reachOf = (node: NodeView): number => running.filter((other) => !isCut(node, other)).length;
+  const withMajority = running.filter((node) => 2 * reachOf(node) > controllers.length);
+
+  if (withMajority.some(({ activeController }) => activeController)) return undefined;
+  if (withMajority.length === 0) return text.noQuorum(running.length, controllers.length);
+  return text.electing(Math.max(...withMajority.map(reachOf)), controllers.length);
 }
 
 /**

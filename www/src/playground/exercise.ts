@@ -16,6 +16,7 @@ import { withInlineCode } from "../dom/inline-code.js";
 import { landingPage } from "../engine/assets.js";
 import type { CheckProgress, ExerciseView, Verdict } from "../engine/index.js";
 import { nextTask } from "../engine/scheduler.js";
+import type { SavedWork } from "../lab/saved-work.js";
 import { exerciseMessages } from "../messages/exercise.js";
 import type { Language } from "../messages/language.js";
 import type { LiveRun } from "../run/live-run.js";
@@ -27,7 +28,7 @@ const SLICE_MS = 25;
 
 interface Listener {
   changed(): void;
-  checked(verdict: Verdict): void;
+  checked(verdict: Verdict, code: string): void;
   /** The run has been replaced, or is now known to fail. */
   linkChanged(): void;
   showCode(): void;
@@ -150,16 +151,18 @@ export class Exercise {
 
     // A run without a failure opens at its start, where the code has done nothing yet.
     if (!verdict.failure) this.#programs.resume();
-    this.#listener.checked(verdict);
+    this.#listener.checked(verdict, code);
   }
 
   /**
    * If the opened link leads to a failing run, checks its code again. The link's own faults cannot be trusted: they
    * have exact times, and in another release the program may be at another line at those times.
    *
+   * Code that has passed in an earlier visit is checked again too, so that it is shown as solved.
+   *
    * `origin` is the link that the reader followed. `link` is what was opened: either `origin`, or work saved since.
    */
-  async checkLink(link: Link, origin: Link | undefined): Promise<void> {
+  async checkLink(link: Link, { origin, solution }: SavedWork): Promise<void> {
     const run = this.#run;
     const { program } = this.view;
     const faults = this.#linkedFailure(link, origin);
@@ -167,7 +170,7 @@ export class Exercise {
     const [code] = run.journal.flatMap(({ action }) =>
       action.kind === "program" && action.client === program ? action.text : [],
     );
-    if (!faults || code === undefined || link.truncated) return;
+    if (code === undefined || link.truncated || (!faults && code !== solution)) return;
 
     const openRun = async ({ failure }: Verdict): Promise<string | undefined> => {
       this.#claimedFailure = undefined;
@@ -179,8 +182,8 @@ export class Exercise {
       return this.#journalKey;
     };
 
-    this.#claimedFailure = { faults, journalKey: this.#journalKey };
-    await this.#runChecker({ code, firstFaults: faults, openRun });
+    this.#claimedFailure = faults && { faults, journalKey: this.#journalKey };
+    await this.#runChecker({ code, firstFaults: faults ?? [], openRun });
   }
 
   /**

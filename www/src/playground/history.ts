@@ -123,13 +123,20 @@ export function historyPanel(
   </div>`;
 }
 
+/** Names a branch by its last action. If another ends alike, the first action in which they differ comes before it. */
+export function branchName(actions: string[], all: string[][]): string | undefined {
+  const last = actions.at(-1);
+  const twins = all.filter((other) => other !== actions && other.at(-1) === last);
+  const own = actions.slice(0, -1).find((action, index) => twins.some((twin) => twin[index] !== action));
+  return own === undefined ? last : `${own} … ${last}`;
+}
+
 function branchList(branches: BranchInfo[], labelOf: LabelOf, language: Language): TemplateResult {
   const text = playgroundMessages[language];
+  const histories = branches.map(({ actions }) => actions.map((action) => actionText(action, labelOf, language)));
   const items = branches.map(({ id, current, actions }, index) => {
-    const last = actions.at(-1);
-    const label = last
-      ? text.branch(actions.length, actionText(last, labelOf, language))
-      : labMessages[language].originalRun;
+    const name = branchName(histories[index] ?? [], histories);
+    const label = name ? text.branch(actions.length, name) : labMessages[language].originalRun;
     return html`<li aria-current=${current}>
       <button @click=${raises({ do: "switch", branch: id })}>
         <b>${index + 1}</b>

@@ -51,7 +51,7 @@ import { freeName } from "./forms.js";
 import { historyPanel } from "./history.js";
 import { JavaPrograms } from "./java-programs.js";
 import { renderTrial } from "./live-cluster.js";
-import { openingNotice } from "./opening-notice.js";
+import { openingNotice, replacedLinkNotice } from "./opening-notice.js";
 import { loadStoredOpening } from "./opening-picture.js";
 import { PANEL_MODULES, needsConsole, type Panels } from "./panels.js";
 import { SavedBranches } from "./saved-branches.js";
@@ -66,6 +66,7 @@ interface OpenPlayground {
   run: LiveRun;
   scenario: Scenario;
   java: JavaPrograms;
+  caption: Caption;
   exercise: Exercise | undefined;
 }
 
@@ -89,7 +90,6 @@ export class StepPlayground extends Viewer<LiveRun> {
   @state() private catalog: Catalog | undefined;
   /** Slows time while replicas are reassigned, so that the reader can follow that. */
   readonly #slowMotion = new SlowMotion();
-  readonly #caption = new Caption(this);
   readonly #engineStatus = new EngineStatus(this);
   /** The buttons that the reader has clicked in the opening picture. They are clicked again once the run is live. */
   readonly #earlyClicks: Element[] = [];
@@ -97,6 +97,8 @@ export class StepPlayground extends Viewer<LiveRun> {
   #savedBranches: SavedBranches | undefined;
   /** What Undo has removed. It is offered back until the journal changes in another way. */
   #undone: UndoneWork | undefined;
+  /** The link that the reader has followed, while their saved work is shown in its place and does not continue it. */
+  #replacedLink: Link | undefined;
   /** Aborting this cancels the current load. */
   #abortLoad = new AbortController();
   /** Resolves when the latest load has ended, whether or not it has succeeded. */
@@ -307,6 +309,7 @@ export class StepPlayground extends Viewer<LiveRun> {
     this.toggleAttribute("exercise", exercise !== undefined);
     this.#resetView(run);
     this.notice = openingNotice(run, link, scenario.unread, this.language);
+    this.#replacedLink = link && !exercise ? saved.originReplacedBy(link) : undefined;
     if (!this.#opensPaused(this.open, link)) run.play();
 
     // A replacement is saved at once. A draft in the file editor belongs to the old scenario, and becomes a backup.
@@ -314,9 +317,9 @@ export class StepPlayground extends Viewer<LiveRun> {
       saved.files.discard(FILE_NAME);
       this.#journalChanged();
     }
-    // If a link claims that the exercise's code fails, that code is checked again.
+    // If a link claims that the exercise's code fails, or if that code has passed before, it is checked again.
     if (link && exercise) {
-      exercise.checkLink(link, saved.origin).catch((error: unknown) => this.showError(messageOf(error, this.language)));
+      exercise.checkLink(link, saved).catch((error: unknown) => this.showError(messageOf(error, this.language)));
     }
 
     if (isFirstRun) this.#emit("step-ready", this.#status(run));
@@ -340,11 +343,13 @@ export class StepPlayground extends Viewer<LiveRun> {
     // The programs of an exercise or of a lesson must run from the start, to meet its records and faults.
     const rerunsDeclared = view !== undefined || (this.opening.isLesson && !isReplacement);
     const java = new JavaPrograms(run, changed, { rerunsDeclared });
-    if (!view) return { run, scenario, java, exercise: undefined };
+    const caption = new Caption(this, run);
+    if (!view) return { run, scenario, java, caption, exercise: undefined };
 
     const exercise = new Exercise(view, run, java, {
       changed,
-      checked: ({ failure }: Verdict) => {
+      checked: ({ failure }: Verdict, code: string) => {
+        if (!failure) this.opening.saved.solution = code;
         this.#emit("step-verdict", { experiment: run.state.lesson.name, passed: failure === undefined });
       },
       linkChanged: () => {
@@ -354,7 +359,7 @@ export class StepPlayground extends Viewer<LiveRun> {
       },
       showCode: () => this.showPanel("java"),
     });
-    return { run, scenario, java, exercise };
+    return { run, scenario, java, caption, exercise };
   }
 
   #choosePanel(run: LiveRun): void {
@@ -390,6 +395,7 @@ export class StepPlayground extends Viewer<LiveRun> {
   #journalChanged(): void {
     if (!this.open) return;
     this.#undone = undefined;
+    this.#replacedLink = undefined;
     this.#save();
     this.#emit("step-change", this.#status(this.open.run));
   }
@@ -615,25 +621,22 @@ export class StepPlayground extends Viewer<LiveRun> {
       // Only a challenge shows the experiment's own counters. A lesson's counters describe its script, and would leave
       // out what the reader sends.
       counters: scene.counters.length > 0 && run.session.challenge() ? scene.counters : [],
-      activity: this.#activity(run, scene),
+      activity: this.#activity(run),
       panels: this.#panels(run),
       clock: html`${this.#undone?.render(run, language)} ${controllerWait(run, scene, language)}
-      ${clockBar(run, language)}`,
+      ${replacedLinkNotice(this.#replacedLink, language)} ${clockBar(run, language)}`,
       popover: (shown) => ("menu" in shown ? scenarioMenu(shown, menuContext) : undefined),
     };
   }
 
   /** The text below the picture. Call this after the challenge's banner has been rendered. */
-  #activity(run: LiveRun, scene: Scene): Parts["activity"] {
+  #activity(run: LiveRun): Parts["activity"] {
     const text = playgroundMessages[this.language];
-    const { isSolved } = this.#challenge;
-    if (run.journal.length > 0 && !isSolved) return this.#caption.render(run, scene, this.language);
-
-    this.#caption.skip(run, scene);
-    if (isSolved) return text.challenge.solved;
+    if (this.#challenge.isSolved) return text.challenge.solved;
 
     const hasBanner = this.open?.exercise || run.session.challenge();
-    return hasBanner ? "" : text.hint;
+    const needsHint = run.journal.length === 0 && !hasBanner;
+    return this.open?.caption.render(this.language) ?? (needsHint ? text.hint : "");
   }
 
   #panels(run: LiveRun): Panels {

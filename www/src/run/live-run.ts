@@ -16,6 +16,7 @@
 import type { Controls, FoundStop, JournalEntry, Location, Message, Session, UserAction } from "../engine/index.js";
 import { freeAfterRender, nextTask } from "../engine/scheduler.js";
 import { textsOf } from "../messages/error-message.js";
+import { isAlive } from "./processes.js";
 import type { OpenRun, RunState } from "./run-state.js";
 
 export const SPEEDS = [0.002, 0.01, 0.1, 1, 10, 60];
@@ -288,8 +289,17 @@ export class LiveRun implements OpenRun {
   }
 
   #moveToPreviousStop(program: string): void {
-    const stop = this.session.findStop({ program, isBackward: true });
-    if (stop) this.session.seekEvent(stop.event);
+    const { session } = this;
+    const hasEnded = (): boolean => !isAlive(session.programOutcome(program));
+    const stepBack = (): void => {
+      const stop = session.findStop({ program, isBackward: true });
+      if (stop) session.seekEvent(stop.event);
+    };
+
+    // A program's end is a stop too. Going there from a later event would change nothing that the reader sees.
+    const hadEnded = hasEnded();
+    stepBack();
+    if (hadEnded && hasEnded()) stepBack();
     this.#refresh("jump");
   }
 

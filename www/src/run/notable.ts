@@ -1,6 +1,6 @@
 // Which events the caption of a recording shows, and the steps of an export that has no narration.
 
-import type { Controls, MarkView, TimelineInfo } from "../engine/index.js";
+import type { MarkView, TimelineInfo } from "../engine/index.js";
 
 /** Routine events would replace the caption faster than anyone can read. */
 const ROUTINE: ReadonlySet<MarkView["kind"]> = new Set([
@@ -40,15 +40,11 @@ export function isOver({ kind, lane, event }: MarkView, marks: MarkView[]): bool
 }
 
 /**
- * If a mark is a cut link of an isolated node, relabels it as that node's isolation. Isolating a node cuts its links
- * one by one, so the caption would otherwise name only the last link.
+ * Relabels a cut link as its node's isolation, if `isIsolation` says so. Isolating a node cuts its links one by one, so
+ * the caption would otherwise name only the last link.
  */
-export function asIsolation(mark: MarkView, { lanes }: TimelineInfo, { nodes }: Controls): MarkView {
-  const { what, lane } = mark;
-  // Only an isolated node accepts the command "reconnect".
-  const isIsolated = nodes.some(
-    ({ id, commands }) => String(id) === lanes[lane]?.name && commands.includes("reconnect"),
-  );
-  if (what.type !== "fault" || mark.kind !== "link-cut" || !isIsolated) return mark;
+export function asIsolation(mark: MarkView, isIsolation: (mark: MarkView) => boolean): MarkView {
+  const { what } = mark;
+  if (what.type !== "fault" || mark.kind !== "link-cut" || !isIsolation(mark)) return mark;
   return { ...mark, what: { ...what, fault: { ...what.fault, verb: "isolate" } } };
 }

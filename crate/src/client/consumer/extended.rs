@@ -56,7 +56,7 @@ impl Consumer {
             ExtendedCommand::InvalidOffsets => {
                 Ok(Some(ExtendedReply::InvalidOffsets(self.invalid_offsets.clone()).into()))
             }
-            ExtendedCommand::Unread { positions, batches } => self.unread(&positions, &batches, outbox),
+            ExtendedCommand::Unread { positions, batches, .. } => self.unread(&positions, &batches, outbox),
             ExtendedCommand::Commit { offsets, is_async } => {
                 let kind = if is_async { CommitKind::Async(call) } else { CommitKind::Sync(call) };
                 self.commit(kind, Ok(offsets.into_iter().collect()), timeout_ms, outbox)

@@ -17,6 +17,8 @@ mod limits;
 mod listing;
 mod scheduled;
 mod settings;
+#[cfg(target_arch = "wasm32")]
+mod setup;
 mod supply;
 
 use std::sync::Arc;
@@ -32,6 +34,8 @@ pub(crate) use self::library::prepare_library;
 pub use self::listing::JavaCheck;
 pub(crate) use self::listing::needed;
 pub(crate) use self::scheduled::{generate_scheduled, schedule_generation};
+#[cfg(target_arch = "wasm32")]
+pub use self::setup::DividedSetup;
 pub(crate) use self::supply::first_line;
 use super::{Client, Experiment};
 use crate::java::{CompileError, Source};

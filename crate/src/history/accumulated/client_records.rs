@@ -44,6 +44,10 @@ pub(crate) struct ClientRecords {
     pub missed: Vec<Missed>,
     /// A producer's sent records, or a consumer's received ones.
     pub meters: TopicMeters,
+    /// How many of the received records an earlier poll of this client had returned too.
+    pub received_again: usize,
+    /// How many records the last poll has taken from the consumer.
+    pub(super) last_poll_size: usize,
     /// The offsets that the client has received, by leader epoch.
     received_offsets: BTreeMap<i32, OffsetsByPartition>,
     processed_offsets: OffsetsByPartition,
@@ -130,8 +134,23 @@ impl ClientRecords {
             .entry(record.partition.clone())
             .or_default()
             .insert(record.offset);
+        self.received_again += usize::from(!is_new);
         self.received
             .push(Received { is_repeated: !is_new, restarts, ..Received::new(record) });
+    }
+
+    /// Takes back the records of the last poll, except for the first `returned`, and returns how many those are. A
+    /// deserializer has failed, so the program has not got them.
+    pub(super) fn take_back(&mut self, returned: usize) -> usize {
+        let count = std::mem::take(&mut self.last_poll_size).saturating_sub(returned);
+        for record in self.received.drain(self.received.len().saturating_sub(count)..) {
+            if record.is_repeated {
+                self.received_again -= 1;
+            } else if let Some(offsets) = self.received_offsets.get_mut(&record.leader_epoch) {
+                offsets.entry(record.partition).or_default().remove(record.offset);
+            }
+        }
+        count
     }
 
     /// Remembers a range of missed offsets, and forgets the oldest range beyond [`MISSED_MAX`].

@@ -10,8 +10,8 @@ use super::{History, PartitionHistory, Send, SendState, Sender};
 use crate::history::recording::Recording;
 use crate::lab::Lab;
 use crate::node::{
-    CallId, Command, ConsumerRecord, EffectKind, Input, Instant, Note, RawResponse, RebalanceEvent, Reply,
-    TopicPartition, TransactionCommand,
+    CallId, Command, ConsumerRecord, EffectKind, ExtendedCommand, Input, Instant, Note, RawResponse, RebalanceEvent,
+    Reply, TopicPartition, TransactionCommand,
 };
 use crate::ordered::BTreeMap;
 use crate::sim::{Event, EventKind, WriteId};
@@ -39,8 +39,6 @@ pub(crate) struct ClientHistory {
     pub positions: BTreeMap<TopicPartition, i64>,
     pub records: ClientRecords,
     client_id: String,
-    /// Its `acks` as in a Produce request: 0, 1, or -1 for all.
-    acks: i16,
     transactional_id: Option<String>,
     /// Its last call that begins or ends a transaction.
     transaction_call: Option<TransactionCall>,
@@ -68,11 +66,6 @@ pub(crate) fn acks(config: &BTreeMap<String, String>) -> &str {
 }
 
 impl ClientHistory {
-    fn set_acks(&mut self, config: &BTreeMap<String, String>) {
-        // `all` is no number, and is -1 in a request.
-        self.acks = acks(config).parse().unwrap_or(-1);
-    }
-
     /// Counts a send that a summarized history no longer keeps one by one.
     pub(super) fn add_older_send(&mut self, send: &Send) {
         let older = self.records.older.entry(send.topic.clone()).or_default();
@@ -127,7 +120,6 @@ impl History {
 
     pub(super) fn configure(&mut self, index: usize, config: &BTreeMap<String, String>) {
         let Some(client) = self.clients.get_mut(index) else { return };
-        client.set_acks(config);
         client.transactional_id = config.get("transactional.id").cloned();
         if let Some(id) = config.get("client.id") {
             client.client_id.clone_from(id);
@@ -138,21 +130,14 @@ impl History {
     /// sends are abandoned.
     pub(super) fn restart(&mut self, index: usize) {
         let Some(client) = self.clients.get_mut(index) else { return };
-        let ClientHistory { restarts, records, client_id, acks, transactional_id, sends, .. } = std::mem::take(client);
+        let ClientHistory { restarts, records, client_id, transactional_id, sends, .. } = std::mem::take(client);
         for id in sends.into_values() {
             self.sends.set_pending_state(&[id], SendState::Abandoned);
         }
 
         let restarts = restarts + 1;
-        *client = ClientHistory {
-            is_active: true,
-            restarts,
-            records,
-            client_id,
-            acks,
-            transactional_id,
-            ..Default::default()
-        };
+        *client =
+            ClientHistory { is_active: true, restarts, records, client_id, transactional_id, ..Default::default() };
     }
 
     /// Adds an event that the client with this index has handled.
@@ -169,7 +154,7 @@ impl History {
         for (effect_index, effect) in (0..).zip(event.effects()) {
             match &effect.kind {
                 EffectKind::Note(note) => {
-                    self.apply_client_note(index, note, WriteId { ordinal, effect: effect_index + 1 });
+                    self.apply_client_note(index, note, event, WriteId { ordinal, effect: effect_index + 1 });
                 }
                 EffectKind::Reply(call, reply) => self.apply_reply(index, *call, reply, event.at),
                 _ => {}
@@ -183,20 +168,20 @@ impl History {
         client.is_active |= !command.is_internal();
         match command {
             Command::Send(record) => {
-                let acks_all = client.acks == -1;
                 // In a scripted run, a send that equals an earlier one counts as a copy of that record.
                 let match_by_value = is_scripted && !self.is_summarized;
                 let id = self
                     .sends
-                    .add(Some(Sender::Client(index)), record, SendOptions { acks_all, match_by_value });
-                self.sends.has_acks_zero |= client.acks == 0;
+                    .add(Some(Sender::Client(index)), record, SendOptions { match_by_value });
                 client.sends.insert(call, id);
                 client.records.meters.add(&record.topic, at, 1);
             }
             Command::Close { .. } => client.closing = Some(call),
             Command::Assign { partitions } => client.assigned = partitions.clone(),
             Command::Subscribe { .. } | Command::Unsubscribe => client.assigned.clear(),
-            Command::Configure { keys, .. } => client.set_acks(keys),
+            Command::Extended(ExtendedCommand::Unread { returned, .. }) => {
+                self.consumed -= client.records.take_back(*returned) as u64;
+            }
             Command::Transaction(TransactionCommand::Begin) => {
                 client.transaction_call = Some(TransactionCall::Begin(call))
             }
@@ -208,7 +193,7 @@ impl History {
     }
 
     /// Applies a client's note. `next_effect` follows the note. After a `RequestSent`, it has the request's bytes.
-    fn apply_client_note(&mut self, index: usize, note: &Note, next_effect: WriteId) {
+    fn apply_client_note(&mut self, index: usize, note: &Note, event: &Event, next_effect: WriteId) {
         let Some(client) = self.clients.get_mut(index) else { return };
         match note {
             Note::BatchCreated { batch, partition } => {
@@ -222,7 +207,8 @@ impl History {
             }
             Note::RequestSent { batches, .. } if !batches.is_empty() => {
                 let batches = batches.iter().filter_map(|batch| client.batches.get(batch));
-                self.sends.enter_network(next_effect, batches.cloned().collect());
+                self.sends
+                    .enter_network(event, next_effect, batches.cloned().collect());
             }
             Note::BatchRetried { batch, error_code, .. } => {
                 client.error = Some(ErrorCode(*error_code).name());
@@ -262,6 +248,7 @@ impl History {
             }
             Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
                 self.consumed += records.len() as u64;
+                client.records.last_poll_size = records.len();
                 for record in records {
                     client.receive(record);
                     client.records.meters.add(&record.partition.topic, at, 1);

@@ -37,6 +37,13 @@ impl OffsetSet {
         is_new
     }
 
+    pub fn remove(&mut self, offset: i64) {
+        let (first, word, bit) = locate(offset);
+        if let Ok(index) = self.0.binary_search_by_key(&first, |(first, _)| *first) {
+            Arc::make_mut(&mut self.0[index].1)[word] &= !bit;
+        }
+    }
+
     pub fn contains(&self, offset: i64) -> bool {
         let (first, word, bit) = locate(offset);
         self.0

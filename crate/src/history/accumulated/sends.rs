@@ -12,11 +12,15 @@ use bytes::Bytes;
 
 use super::partitions::is_user_topic;
 use super::{History, TAIL_OFFSETS, kept_prefix};
+use crate::history::story::sent_bytes;
 use crate::node::{ObservedRecord, ProducerRecord, TopicPartition};
 use crate::numbered;
 use crate::ordered::BTreeMap;
 use crate::record::one_record_size_upper_bound;
-use crate::sim::{ProcessId, WriteId};
+use crate::sim::{Cause, Event, ProcessId, WriteId};
+use crate::wire::RequestFrame;
+use crate::wire::frame::without_prefix;
+use crate::wire::messages::produce::ProduceRequest;
 
 /// How many of the newest sends a summarized history keeps, besides the pending ones and those at the end of each log.
 const RECENT_SENDS: usize = 128;
@@ -71,6 +75,7 @@ pub(crate) struct Send {
     pub observed_id: Option<u64>,
     /// Whether lists and totals leave this send out, because another send stands for the same record of a real client.
     pub is_extra_attempt: bool,
+    /// Whether the last request that carried it had `acks=all`.
     pub acks_all: bool,
     pub state: SendState,
     /// The partition, which is known once the record is in a batch.
@@ -119,7 +124,6 @@ pub(crate) enum SendState {
 
 #[derive(Clone, Copy, Default)]
 pub(super) struct SendOptions {
-    pub acks_all: bool,
     /// Whether a record that equals an earlier one counts as a copy of it.
     pub match_by_value: bool,
 }
@@ -226,7 +230,7 @@ impl Sends {
             original,
             observed_id: None,
             is_extra_attempt: false,
-            acks_all: options.acks_all,
+            acks_all: false,
             state: SendState::Buffered,
             partition: None,
             appends: Vec::new(),
@@ -293,12 +297,15 @@ impl Sends {
         });
     }
 
-    /// Records that a Produce request with these batches was sent.
-    pub(super) fn enter_network(&mut self, request: WriteId, batches: Vec<ProducerBatch>) {
+    /// Records that a Produce request with these batches was sent in `event`.
+    pub(super) fn enter_network(&mut self, event: &Event, request: WriteId, batches: Vec<ProducerBatch>) {
+        let acks = requested_acks(event, request.effect);
+        self.has_acks_zero |= acks == Some(0);
         for batch in &batches {
             self.update(&batch.sends, |send| {
                 send.state = SendState::InFlight;
                 send.in_network = true;
+                send.acks_all = acks == Some(-1);
             });
         }
         self.requests.insert(request, batches.into());
@@ -436,4 +443,11 @@ impl History {
                 .retain(|_, sends| sends.iter().any(|id| self.sends.index_of(*id).is_some()));
         }
     }
+}
+
+/// The `acks` of the Produce request that an effect sends.
+fn requested_acks(event: &Event, effect: u32) -> Option<i16> {
+    let bytes = sent_bytes(event, Cause { event: event.id, effect: Some(effect) })?;
+    let request: ProduceRequest = RequestFrame::new(without_prefix(&bytes)).ok()?.read()?;
+    Some(request.acks)
 }

@@ -8,13 +8,9 @@ use std::sync::Arc;
 
 use super::sends::{ProducerBatch, SendOptions, Sends};
 use super::{History, SendState, Sender};
-use crate::history::story::sent_bytes;
 use crate::node::{CallId, EffectKind, Input, Note, Observation, ProducerRecord};
 use crate::ordered::BTreeMap;
-use crate::sim::{Cause, Event, EventKind, ProcessId, WriteId};
-use crate::wire::RequestFrame;
-use crate::wire::frame::without_prefix;
-use crate::wire::messages::produce::ProduceRequest;
+use crate::sim::{Event, EventKind, ProcessId, WriteId};
 
 /// The pending sends of the tool that runs in a terminal.
 #[derive(Debug, Clone, Default)]
@@ -59,15 +55,9 @@ impl TerminalHistory {
     }
 
     /// Records a Produce request with these batches.
-    fn send_request(&self, sends: &mut Sends, request: WriteId, acks: Option<i16>, batch_ids: &[u64]) {
+    fn send_request(&self, sends: &mut Sends, event: &Event, request: WriteId, batch_ids: &[u64]) {
         let known = batch_ids.iter().filter_map(|id| self.batches.get(id));
-        let batches: Vec<_> = known.map(|entry| entry.batch.clone()).collect();
-
-        sends.has_acks_zero |= acks == Some(0);
-        for batch in &batches {
-            sends.update(&batch.sends, |send| send.acks_all = acks == Some(-1));
-        }
-        sends.enter_network(request, batches);
+        sends.enter_network(event, request, known.map(|entry| entry.batch.clone()).collect());
     }
 
     fn complete_batch(&mut self, sends: &mut Sends, batch: u64, state: SendState) {
@@ -105,7 +95,7 @@ impl History {
                 Note::RequestSent { batches, .. } if !batches.is_empty() => {
                     // A request's bytes are the effect after its note.
                     let request = WriteId { ordinal: event.id.ordinal, effect: index + 1 };
-                    terminal.send_request(&mut self.sends, request, requested_acks(event, request.effect), batches);
+                    terminal.send_request(&mut self.sends, event, request, batches);
                 }
                 Note::BatchCompleted { batch, .. } => {
                     terminal.complete_batch(&mut self.sends, *batch, SendState::Acknowledged)
@@ -155,11 +145,4 @@ impl History {
             }
         }
     }
-}
-
-/// The `acks` of the Produce request that an effect sends.
-fn requested_acks(event: &Event, effect: u32) -> Option<i16> {
-    let bytes = sent_bytes(event, Cause { event: event.id, effect: Some(effect) })?;
-    let request: ProduceRequest = RequestFrame::new(without_prefix(&bytes)).ok()?.read()?;
-    Some(request.acks)
 }

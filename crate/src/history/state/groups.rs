@@ -27,6 +27,11 @@ pub struct GroupView {
     pub members: Vec<MemberView>,
     /// Every partition that is assigned or has an offset, sorted.
     pub offsets: Vec<OffsetView>,
+    /// The partitions that have records and no committed offset, of the topics in which the group has committed one.
+    /// Their records are in no lag.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    pub(crate) uncommitted: Vec<TopicPartition>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -90,6 +95,7 @@ fn group(lab: &Lab, node: i32, group: GroupSnapshot) -> Option<GroupView> {
     Some(GroupView {
         coordinator: coordinator(lab, node, &group.group_id, "__consumer_offsets", partitions)?,
         offsets: offsets(lab, &group),
+        uncommitted: uncommitted(lab, &group),
         id: group.group_id,
         protocol: group.group_type,
         state: group.state,
@@ -129,4 +135,24 @@ fn offsets(lab: &Lab, group: &GroupSnapshot) -> Vec<OffsetView> {
 
     let partitions: BTreeSet<_> = assigned.chain(stored).collect();
     partitions.into_iter().map(view).collect()
+}
+
+fn uncommitted(lab: &Lab, group: &GroupSnapshot) -> Vec<TopicPartition> {
+    let committed = BTreeSet::from_iter(group.offsets.iter().map(|(partition, _)| partition));
+    let topics = BTreeSet::from_iter(committed.iter().map(|partition| &partition.topic));
+
+    let mut uncommitted = Vec::new();
+    for topic in topics {
+        let Some(image) = lab.metadata().and_then(|metadata| metadata.topic(topic)) else { continue };
+        for partition in 0..image.partitions.len() as i32 {
+            let name = TopicPartition { topic: topic.clone(), partition };
+            if !committed.contains(&name)
+                && latest_leader(lab, topic, partition)
+                    .is_some_and(|(_, ends)| ends.log_start_offset < ends.high_watermark)
+            {
+                uncommitted.push(name);
+            }
+        }
+    }
+    uncommitted
 }

@@ -10,7 +10,7 @@ use crate::history::fault::{Appearance, FaultEvent, NamedError, lane_process};
 use crate::history::kinds::MarkKind;
 use crate::history::state::MarkerView;
 use crate::lab::Lab;
-use crate::node::{CallId, Command, Effect, EffectKind, Input, Note, Reply, TopicPartition};
+use crate::node::{CallId, Command, Effect, EffectKind, ExtendedCommand, Input, Note, Reply, TopicPartition};
 use crate::sim::{Event, EventKind, Fault, WriteId};
 use crate::wire::ApiKey;
 
@@ -125,7 +125,19 @@ impl StoryBuilder {
             Command::Configure { set, .. } => {
                 self.mark(lane, Label::shown(MarkEvent::Configured { setting: set.clone() }))
             }
+            Command::Extended(ExtendedCommand::Unread { returned, .. }) => self.shorten_last_poll(lane, *returned),
             _ => {}
+        }
+    }
+
+    /// Corrects the mark of a lane's last poll, of whose records only the first `returned` have reached the program.
+    fn shorten_last_poll(&mut self, lane: usize, returned: usize) {
+        for mark in self.story.mark_rows.iter_mut().rev().filter(|mark| mark.lane == lane) {
+            if let MarkEvent::Polled { records, .. } = &mut mark.what {
+                *records = returned;
+                mark.background |= returned == 0;
+                return;
+            }
         }
     }
 

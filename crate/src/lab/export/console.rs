@@ -11,6 +11,10 @@ use crate::node::Duration;
 use crate::ordered::BTreeMap;
 use crate::tools::ToolKind;
 
+/// The options of console producers and consumers that a client of the file carries out, or that change only output.
+const CLIENT_OPTIONS: &str = "bootstrap-server topic group from-beginning isolation-level timeout-ms release reject \
+    command-property producer-property consumer-property reader-property property formatter formatter-property";
+
 /// A console producer or consumer that has become a client of the file.
 struct ToolClient {
     name: String,
@@ -152,7 +156,7 @@ impl Export<'_> {
     }
 
     /// Makes a console producer or consumer a client of the file, and returns the control that adds it. Returns `None`
-    /// for any other tool, and for a consumer with `--partition`.
+    /// for any other tool, and for one with an option such as `--partition` or `--max-messages`.
     fn add_tool_client(
         &mut self,
         terminal: usize,
@@ -172,10 +176,9 @@ impl Export<'_> {
         config.retain(|key, _| key != "bootstrap.servers" && is_known(key));
 
         let NewClient { client, control, input } = match kind {
+            _ if !arguments.has_only(CLIENT_OPTIONS) => return None,
             ToolKind::ConsoleProducer => producer(name.clone(), topic, config, arguments),
-            ToolKind::ConsoleConsumer if !arguments.has("partition") => {
-                consumer(name.clone(), topic, config, arguments)
-            }
+            ToolKind::ConsoleConsumer => consumer(name.clone(), topic, config, arguments),
             ToolKind::ConsoleShareConsumer => share_consumer(name.clone(), topic, config, arguments),
             _ => return None,
         };

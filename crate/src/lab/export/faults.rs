@@ -66,6 +66,10 @@ impl NodeFaults {
         Ok(())
     }
 
+    pub fn is_empty(&self) -> bool {
+        self.outages.is_empty()
+    }
+
     /// Ends the node's last outage of one of these kinds, unless that has ended already.
     fn end(&mut self, at: Duration, node: i32, begun_by: &[NodeCommand]) -> Option<&mut Outage> {
         let last = self

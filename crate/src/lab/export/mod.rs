@@ -26,8 +26,8 @@ use super::Lab;
 use super::added_clients::consumer_source;
 use crate::experiment::writer::{duration, word};
 use crate::experiment::{
-    Client, ClientKind, Control, Expected, Experiment, Fact, FactKind, Focus, INTERNAL_TOPIC_KEYS, NodeCommand,
-    Opening, Presentation, Source, Stream, Target, Text, Topic,
+    Client, ClientCommand, ClientKind, Control, Expected, Experiment, Fact, FactKind, Focus, INTERNAL_TOPIC_KEYS,
+    NodeCommand, Opening, Presentation, Source, Stream, Target, Text, Topic,
 };
 use crate::node::{ConfigResource, Duration};
 use crate::ordered::{BTreeMap, BTreeSet};
@@ -231,7 +231,14 @@ impl<'a> Export<'a> {
     fn drive_client(&mut self, at: Duration, control: &Control) -> Result<(), String> {
         let now = self.advance_clock(at);
         match control {
-            Control::Client { name, command } => self.script_of(name, at, command.name())?.command(&now, *command),
+            Control::Client { name, command } => {
+                let script = self.script_of(name, at, command.name())?;
+                let is_late = script.is_polling() && *command != ClientCommand::Close;
+                script.command(&now, *command);
+                if is_late {
+                    return Err(format!("{} {name} at once. In the file, it ends its poll first", command.name()));
+                }
+            }
             Control::Send { client, topic, key, value, partition } => {
                 self.used_topics.insert(topic.clone());
                 self.sending_script_of(client, at)?
@@ -343,10 +350,17 @@ impl<'a> Export<'a> {
     fn configure(&mut self, at: Duration, target: &Target, key: &str, value: &str) -> Result<(), String> {
         let change = format!("{key}={}", word(value));
         match (target, self.lab.scenario.dynamic_resource(target, key)) {
+            (Target::Client { name }, _)
+                if key == "acks"
+                    && let Some(client) = self.unaffected_producer(name) =>
+            {
+                client.config.insert(key.to_owned(), value.to_owned());
+            }
             (Target::Client { name }, _) => {
                 let now = self.advance_clock(at);
                 self.script_of(name, at, &format!("set {change} on"))?
                     .configure(&now, key, value);
+                return Err(format!("set {change} on {name} while it runs. The file restarts it for that"));
             }
             (Target::Topic { name }, _) => {
                 self.run_as_operator(at, Some(name), &format!("alter_config({}, {change})", word(name)))
@@ -358,6 +372,17 @@ impl<'a> Export<'a> {
             (Target::Brokers, _) => return Err(format!("set {change} on all brokers")),
         }
         Ok(())
+    }
+
+    /// A producer of the experiment for which `acks` has made no difference yet, so that a new value can apply from the
+    /// start. That holds until there is a fault, or the reader acts on the producer.
+    fn unaffected_producer(&mut self, name: &str) -> Option<&mut Client> {
+        let has_faults = !self.faults.is_empty() || !self.experiment.faults.is_empty();
+        let has_script = self.scripts.iter().any(|script| script.client.name == name);
+        if has_faults || has_script || self.experiment.is_created_by_program(name) {
+            return None;
+        }
+        self.experiment.clients.iter_mut().find(|client| client.name == name)
     }
 
     /// Adds the next broker. A file has all its nodes from the start, so the broker is shut down until `at`.

@@ -232,6 +232,11 @@ impl Script {
         self.client.kind == ClientKind::Producer && self.activity.is_none()
     }
 
+    /// Whether it is a consumer in its loop, which notices an action only between two polls.
+    pub fn is_polling(&self) -> bool {
+        self.client.kind.is_consumer() && self.activity.is_some() && self.status == Status::Open
+    }
+
     /// Runs statements at an instant.
     pub fn run(&mut self, now: &Moment, statements: &str) {
         self.continue_until(now);

@@ -49,6 +49,8 @@ pub(crate) struct Activity {
     /// The first line of each exception that the program has printed with its stack trace, or that an executor's task
     /// has thrown into its `Future`.
     pub exceptions: Vec<String>,
+    /// The topics of the records of each consumer's last poll, in their order, each with its number of records.
+    last_polls: BTreeMap<usize, Vec<(String, usize)>>,
     /// The calls that have no result yet, sorted by id.
     pending: VecDeque<(CallId, Pending)>,
     /// The records and calls whose outcome is final, except for those in `failed_sends` and `unsent`.
@@ -155,6 +157,9 @@ impl Activity {
                     self.finished
                         .add_record(Outcome::Received, &record.partition.topic, &record.value);
                 }
+                let runs = records.chunk_by(|first, second| first.partition.topic == second.partition.topic);
+                let topics = runs.map(|run| (run[0].partition.topic.clone(), run.len()));
+                self.last_polls.insert(client, topics.collect());
                 return;
             }
             // These replies to a send come before its result.
@@ -169,6 +174,16 @@ impl Activity {
         match failure {
             None => self.count_success(client, pending),
             Some(exception) => self.count_failure(pending, exception),
+        }
+    }
+
+    /// Takes back the records of a consumer's last poll, except for the first `returned`.
+    pub(super) fn take_back(&mut self, client: usize, mut returned: usize) {
+        for (topic, count) in self.last_polls.remove(&client).unwrap_or_default() {
+            let unreturned = count.saturating_sub(returned);
+            returned = returned.saturating_sub(count);
+            self.received = self.received.map(|received| received - unreturned as u64);
+            self.finished.remove_last(Outcome::Received, &topic, unreturned);
         }
     }
 
@@ -335,6 +350,15 @@ impl Tallies {
             tally.count += 1;
             tally.add_example(example);
         }
+    }
+
+    /// Takes the last `count` records out of their tally.
+    fn remove_last(&mut self, outcome: Outcome, subject: &str, count: usize) {
+        if let Some(tally) = self.entry(outcome, subject) {
+            tally.count = tally.count.saturating_sub(count);
+            tally.examples.truncate(tally.count);
+        }
+        self.0.retain(|tally| tally.count > 0);
     }
 
     /// Adds the counts and examples of `others` under `outcome`, whatever outcome they had.

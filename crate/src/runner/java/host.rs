@@ -12,7 +12,7 @@ use super::output::Output;
 use crate::experiment::ClientKind;
 use crate::java::{Caller, Data, Exit, Host, Location, Stream};
 use crate::message::{Message, message};
-use crate::node::{CallId, Command};
+use crate::node::{CallId, Command, ExtendedCommand};
 use crate::ordered::BTreeMap;
 use crate::runner::context::Context;
 use crate::script::program::JavaProgram;
@@ -202,6 +202,10 @@ impl Clients for ProgramClients<'_, '_> {
 
         if let Some(rebalance) = self.activity.first_rebalances.get_mut(&client) {
             rebalance.called(&command, self.is_counted_poll, self.cx.now);
+        }
+
+        if let Command::Extended(ExtendedCommand::Unread { returned, .. }) = command {
+            self.activity.take_back(client, returned);
         }
 
         // The command is moved into the order, so first take what the checker and the activity need of it.

@@ -72,6 +72,7 @@ impl Card<'_, '_> {
             acknowledged: send_list(&[SendState::Acknowledged], |older| older.acknowledged),
             failed: send_list(&[SendState::Failed, SendState::Abandoned], |older| older.failed),
             received: record_lists::received(observer, sender, received.collect(), self.limits(|older| older.received)),
+            received_again: Some(history.records.received_again).filter(|count| *count > 0),
             processed: None,
             threads: Vec::new(),
             assignment: Vec::new(),

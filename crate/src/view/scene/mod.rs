@@ -64,7 +64,8 @@ impl Snapshot<'_> {
         let cards_list_all_topics = self.is_live() && options.cards.is_none();
         let is_on_cards = |topic: &str| cards_list_all_topics || is_drawn(topic);
 
-        let clients = observer.drawn_clients(presentation);
+        let mut clients = observer.lesson_clients(presentation);
+        clients.retain(|client| options.with_replaced_clients || !observer.is_replaced(*client));
         let tools = tools::drawn(&observer, options);
         let Outcome { counters, totals } = observer.outcome(presentation);
 
@@ -152,12 +153,12 @@ impl Observer<'_> {
             let alarm = counter.alarm && matches!(reading.value, Some(ReadingValue::Number(1..)));
             Reading { alarm, ..reading }
         });
-        Outcome { counters: counters.collect(), totals: self.totals(&self.drawn_clients(presentation)) }
+        Outcome { counters: counters.collect(), totals: self.totals(&self.lesson_clients(presentation)) }
     }
 
     /// The lesson's clients, with those that their Java programs have created. A live run adds every other client that
     /// is not an admin client.
-    fn drawn_clients(&self, presentation: &Presentation) -> Vec<usize> {
+    fn lesson_clients(&self, presentation: &Presentation) -> Vec<usize> {
         let clients = &self.snapshot.lab.experiment().clients;
         let programs = self.snapshot.lab.programs();
 
@@ -165,7 +166,7 @@ impl Observer<'_> {
             .clients
             .iter()
             .filter_map(|name| clients.iter().position(|client| client.name == *name));
-        let mut drawn: Vec<usize> = listed.collect();
+        let mut found: Vec<usize> = listed.collect();
 
         for (index, client) in clients.iter().enumerate() {
             let is_listed = presentation.clients.contains(&client.name);
@@ -173,12 +174,11 @@ impl Observer<'_> {
                 continue;
             }
 
-            let is_wanted = self.snapshot.is_live() || presentation.clients.contains(programs.declared_name(index));
-            if is_wanted && !self.is_replaced(index) {
-                drawn.push(index);
+            if self.snapshot.is_live() || presentation.clients.contains(programs.declared_name(index)) {
+                found.push(index);
             }
         }
-        drawn
+        found
     }
 
     /// Whether a program has replaced this client: the client has ended, and the program has created another of the

@@ -19,20 +19,20 @@ struct Processing {
 }
 
 impl Observer<'_> {
-    /// The totals at this position. The counts of consumption cover only the `drawn` clients and the real ones.
-    pub(in crate::view) fn totals(&self, drawn: &[usize]) -> Totals {
+    /// The totals at this position. The counts of consumption cover only the `declared` clients and the real ones.
+    pub(in crate::view) fn totals(&self, declared: &[usize]) -> Totals {
         let sends = &self.history.sends;
         let (acknowledged, failed) = sends.results();
         let logs = self.logs().totals(self.snapshot.lab);
 
-        let clients = self.drawn_and_real_clients(drawn);
+        let clients = self.declared_and_real_clients(declared);
         let older = |count: fn(&OlderRecords) -> usize| -> usize {
             let older_by_topic = clients.iter().flat_map(|client| client.records.older.values());
             older_by_topic.map(count).sum()
         };
         let recently_received: usize = clients.iter().map(|client| client.records.received.len()).sum();
-        let recent = self.recent_processing(drawn);
-        let missed_ranges = self.missed_offsets(drawn).into_values().flatten();
+        let recent = self.recent_processing(declared);
+        let missed_ranges = self.missed_offsets(declared).into_values().flatten();
         let group_lags = self.groups().iter().filter_map(GroupView::lag);
 
         Totals {
@@ -51,11 +51,12 @@ impl Observer<'_> {
             repeated: recent.repeated + older(|counts| counts.repeated),
             missed: missed_ranges.map(Iterator::count).sum(),
             lag: group_lags.reduce(i64::saturating_add),
+            is_lag_partial: self.groups().iter().any(|group| !group.uncommitted.is_empty()),
         }
     }
 
-    fn drawn_and_real_clients(&self, drawn: &[usize]) -> Vec<&ClientHistory> {
-        let mut clients: Vec<_> = drawn
+    fn declared_and_real_clients(&self, declared: &[usize]) -> Vec<&ClientHistory> {
+        let mut clients: Vec<_> = declared
             .iter()
             .filter_map(|client| self.history.clients.get(*client))
             .collect();

@@ -35,6 +35,9 @@ pub struct SceneOptions {
     /// Whether partitions have no columns, so that many replicas can be drawn without their records.
     #[serde(default)]
     pub(crate) without_cells: bool,
+    /// Whether a client that its program has closed and replaced has a card too.
+    #[serde(default)]
+    pub(crate) with_replaced_clients: bool,
     /// The names of the clients to draw, if not all.
     #[serde(default)]
     pub(crate) cards: Option<Vec<String>>,
@@ -190,6 +193,10 @@ pub struct Totals {
     /// The total lag of all groups, once any of them has committed an offset.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lag: Option<i64>,
+    /// Whether `lag` leaves out a partition with records, for which a group has committed no offset.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    pub(crate) is_lag_partial: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -434,6 +441,9 @@ pub struct ClientView {
     pub failed: RecordList,
     /// The records of drawn topics that `poll()` has returned.
     pub received: RecordList,
+    /// How many records of any topic `poll()` has returned to it more than once, if any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) received_again: Option<usize>,
     /// The records that it has processed, if its program has `handle`. Skipped records are listed in place.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub processed: Option<RecordList>,
@@ -511,6 +521,7 @@ impl SceneOptions {
             topics: Vec::new(),
             around: None,
             without_cells: false,
+            with_replaced_clients: false,
             cards: None,
             tools_since_us: None,
             is_narrowable: false,

@@ -121,12 +121,12 @@ function deletedOffsets(account: Account): Sentence[] {
 }
 
 export function changeSentences(account: Account): Sentence[] {
-  const { text } = account;
+  const { text, facts } = account;
   return [
     ...createdTopics(account),
     ...deletedTopics(account),
     ...grownTopics(account),
-    ...(account.responseOf("IncrementalAlterConfigs") ? changedSettings(account) : []),
+    ...(!facts.block || account.responseOf("IncrementalAlterConfigs") ? changedSettings(account) : []),
     ...changedPartitions(account, "DeleteRecords", logStartOf, text.logStart),
     ...changedPartitions(account, "AlterPartitionReassignments", brokersOf, text.reassigned),
     ...deletedOffsets(account),

@@ -3,7 +3,9 @@
 import { partitionName } from "../../basics/partition-name.js";
 import { sum } from "../../basics/sum.js";
 import type { ClientView, GroupView, MarkView } from "../../engine/index.js";
+import { ownerOf } from "../../messages/client-labels.js";
 import type { Amount } from "../../messages/closing.js";
+import type { RunEvent } from "./events.js";
 import { latestUs, totalOf, unique, type Account, type Sentence } from "./facts.js";
 
 /** More consumers than this share one sentence. */
@@ -15,38 +17,64 @@ export const isConsumer = ({ role }: ClientView): boolean => role === "consumer"
 export const topicOf = ({ partition = "", partitionNumber }: MarkView): string =>
   partition.slice(0, -`-${partitionNumber}`.length);
 
-export const lagOf = ({ offsets }: GroupView): number => sum(offsets.map(({ lag }) => lag ?? 0));
+export function lagOf({ offsets, uncommitted }: GroupView): Amount {
+  const isUnknown = offsets.some(({ committed, lag }) => committed !== undefined && lag === undefined);
+  return { count: sum(offsets.map(({ lag = 0 }) => Math.max(0, lag))), isAtLeast: isUnknown || Boolean(uncommitted) };
+}
 
+/** Whether all of these appends were in transactions that have been aborted since. */
+function areAborted(account: Account, lane: number, appends: RunEvent[]): boolean {
+  const id = account.cards.find((card) => account.laneOf(card) === lane)?.transactionalId;
+  const changes = account.all("transaction-state").filter(({ what }) => what.transactionalId === id);
+  const lastEventOf = (state: string): number => changes.find(({ what }) => what.state === state)?.last.event ?? -1;
+  return appends.every(
+    ({ first, last }) => lastEventOf("PrepareAbort") > last.event && lastEventOf("PrepareCommit") < first.event,
+  );
+}
+
+/** What each program has written. Its aborted records get a sentence of their own. */
 function writes(account: Account): Sentence[] {
+  const { facts, text } = account;
   const appended = account.own("appended");
-  return unique(appended.map(({ origin }) => origin)).map((lane) => {
-    const events = appended.filter(({ origin }) => origin === lane);
+  const isAborted = (lane: number): boolean =>
+    areAborted(
+      account,
+      lane,
+      appended.filter(({ origin }) => origin === lane),
+    );
+  const writerOf = ({ origin }: RunEvent): string =>
+    [ownerOf(facts.timeline.lanes[origin]?.name ?? ""), isAborted(origin)].join();
+
+  return unique(appended.map(writerOf)).map((writer) => {
+    const events = appended.filter((event) => writerOf(event) === writer);
+    const [lane = 0, ...otherLanes] = unique(events.map(({ origin }) => origin));
     const topics = unique(events.map(({ last }) => topicOf(last)));
     const partitions = unique(events.flatMap(({ last }) => last.partition ?? []));
     // The commands of one terminal share a lane.
-    const producers = account.facts.block?.sendingCommands ?? 0;
-    const who = producers > 1 ? account.text.producers(producers) : account.clientName(lane, "producer");
+    const producers = Math.max(1 + otherLanes.length, facts.block?.sendingCommands ?? 0);
+    const who = producers > 1 ? text.producers(producers) : account.clientName(lane, "producer");
 
-    const text = account.text.wrote(who, account.amount(events), topics, partitions);
-    return { text, us: latestUs(events) };
+    const amount = account.amount(events);
+    return {
+      text: isAborted(lane) ? text.wroteAborted(who, amount, topics) : text.wrote(who, amount, topics, partitions),
+      us: latestUs(events),
+    };
   });
 }
 
-/** How many records a consumer has received, and when it got the last. */
+/** How many records `poll` has returned to a consumer, and when it got the last. */
 export function receivedBy(account: Account, card: ClientView): Amount & { us: number } {
-  const { before, nowUs } = account.facts;
+  const { nowUs } = account.facts;
   const lane = account.laneOf(card);
-  if (!account.isTool(card)) {
-    const polls = account.own("polled").filter(({ origin }) => origin === lane);
-    return { ...account.amount(polls), us: latestUs(polls) };
-  }
+  const count = account.growthOf(card, ({ received }) => received.total);
+  const polls = account.own("polled").filter(({ origin }) => origin === lane);
+  if (polls.length > 0) return { count, us: latestUs(polls) };
 
   // The polls of a console tool have no marks.
-  const earlier = before?.scene.clients.find(({ name }) => name === card.name)?.received.total ?? 0;
   const fetches = account.responses.filter(({ to, api }) => to === lane && (api === "Fetch" || api === "ShareFetch"));
   const isLastOfTerminal = card === account.cards.findLast((tool) => isConsumer(tool) && account.laneOf(tool) === lane);
   const fetch = isLastOfTerminal ? fetches.at(-1) : fetches[0];
-  return { count: card.received.total - earlier, us: Math.min(fetch?.endUs ?? nowUs, nowUs) };
+  return { count, us: Math.min(fetch?.endUs ?? nowUs, nowUs) };
 }
 
 /** The topics of a consumer's last `count` records. The list is empty if its card leaves out too many to tell. */
@@ -74,7 +102,7 @@ function reads(account: Account): Sentence[] {
   const readers = account.cards.filter((card) => isConsumer(card) && receivedBy(account, card).count > 0);
   if (readers.length > READERS_MAX) {
     const each = readers.map((card) => receivedBy(account, card));
-    const total = { count: sum(each.map(({ count }) => count)), isAtLeast: account.facts.isIncomplete };
+    const total = { count: sum(each.map(({ count }) => count)) };
     return [{ text: account.text.receivedInAll(readers.length, total), us: latestUs(each) }];
   }
 
@@ -120,7 +148,7 @@ function commits(account: Account): Sentence[] {
 
     // Offsets that are set from outside the group matter for what they make it read again, or skip.
     const previous = earlier(group);
-    const isReset = !ownGroups.includes(group.id) && previous !== undefined;
+    const isReset = !ownGroups.includes(group.id) && previous !== undefined && offsetsOf(previous) !== "";
     if (isReset) sentences.push(hasChanged(group) ? text.lagBefore(lagOf(previous)) : text.offsetsUnchanged);
 
     const beyondEnd = group.offsets.filter(({ lag = 0 }) => lag < 0).map(({ partition }) => partitionName(partition));
@@ -193,7 +221,10 @@ function assignments(account: Account): Sentence[] {
   return settled.flatMap(({ what: { group }, us }) => {
     const members = scene.clients.filter((card) => card.group === group && card.isMember);
     const isNews = members.length > 1 || hasLostMember || !account.facts.block;
-    if (!isNews || !cards.some((card) => members.includes(card))) return [];
+    // In a playground, the reader may have closed the member whose partitions the others have got.
+    const isInvolved = cards.some((card) => (account.facts.block ? members.includes(card) : card.group === group));
+    const isCurrent = scene.groups.some(({ id, state }) => id === group && state === "Stable");
+    if (!isNews || !isInvolved || !isCurrent || members.length === 0) return [];
 
     const assigned = members.map(({ name, assignment }): [string, string[]] => [
       account.cardName(name),
@@ -203,8 +234,12 @@ function assignments(account: Account): Sentence[] {
   });
 }
 
-/** The effects of producers and consumers, with the most important first. */
-export function effectSentences(account: Account): Sentence[] {
-  const kinds = [writes, reads, transactions, acknowledgements, assignments, commits, missingCommits];
-  return kinds.flatMap((sentencesOf) => sentencesOf(account));
+/** The effects of producers and consumers, with the most important first. `affected` has the clients of `account`. */
+export function effectSentences(account: Account, affected: Account): Sentence[] {
+  const ofAccount = (kinds: ((account: Account) => Sentence[])[]): Sentence[] => kinds.flatMap((kind) => kind(account));
+  return [
+    ...ofAccount([writes, reads, transactions, acknowledgements]),
+    ...assignments(affected),
+    ...ofAccount([commits, missingCommits]),
+  ];
 }

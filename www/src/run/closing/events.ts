@@ -84,7 +84,7 @@ export class RunEvents {
   }
 
   /** Adds the marks and frames from `toUs` on. Those that it has seen already are ignored. */
-  add({ marks, frames, us, event }: SequenceView): void {
+  add({ marks, frames, us }: SequenceView): void {
     const isHandled = ({ kind, outcome, endUs }: FrameView): boolean =>
       kind === "response" || (kind === "request" && outcome === "delivered" && endUs <= us);
     // The latest frame comes first, so that `pop` takes them in the order of time.
@@ -104,7 +104,7 @@ export class RunEvents {
     handleUntil(us);
 
     this.toUs = us;
-    this.#lastEvent = event;
+    this.#lastEvent = Math.max(this.#lastEvent, marks.at(-1)?.event ?? -1);
   }
 
   #addFrame(frame: FrameView): void {

@@ -1,12 +1,26 @@
 // What the closing sentences are written from, and the queries that their three ranks share.
 
 import { sum } from "../../basics/sum.js";
-import type { ClientView, FrameView, MarkEvent, Scene, TimelineInfo, TopicSummary } from "../../engine/index.js";
+import type {
+  ClientView,
+  FrameView,
+  MarkEvent,
+  Scene,
+  SceneOptions,
+  TimelineInfo,
+  TopicSummary,
+} from "../../engine/index.js";
 import { belongsTo, clientLabels } from "../../messages/client-labels.js";
 import { closingMessages, type Amount, type ClosingMessages } from "../../messages/closing.js";
 import type { Language } from "../../messages/language.js";
 import { laneName, markSentence } from "../../messages/mark-captions.js";
 import type { RunEvent } from "./events.js";
+
+/** How many records are read from each list on a client's card. They show from which topics it has received. */
+const CHIPS = 32;
+
+/** The scene from which sentences are made. It has every client that a program has had, and no log's cells. */
+export const WHOLE_SCENE: SceneOptions = { columns: 1, chips: CHIPS, withoutCells: true, withReplacedClients: true };
 
 export interface Sentence {
   /** The text, with code between backticks. */
@@ -35,13 +49,15 @@ export interface RunFacts {
   before: ClusterState | undefined;
   now: ClusterState;
   nowUs: number;
-  /** Undefined in a playground, where every client is described, and the reasons for waiting have their own box. */
+  /** The lanes of the clients whose work the reader has caused. These clients are "described". */
+  lanes: number[];
+  /** The lanes of the clients on which a fault or a setting may have had a consequence, if those are more. */
+  affectedLanes?: number[];
+  /** Undefined in a playground, where the reasons for waiting have their own box. */
   block?: {
-    /** The lanes of the block's own clients. */
-    lanes: number[];
     hasEnded: boolean;
-    /** Undefined for a listing, and if only some of the block's commands have failed. */
-    commands: "succeeded" | "failed" | undefined;
+    /** Whether it has commands for Kafka, and all of them have succeeded. */
+    hasSucceeded: boolean;
     /** Whether it has ended without printing anything. */
     isSilent: boolean;
     /** The words of its code, which may name topics and groups. */
@@ -80,13 +96,22 @@ export class Account {
     return this.scene.clients.filter((card) => this.isOwn(this.laneOf(card)));
   }
 
+  /** A count on a client's card, without what it was at the start. It is 0 if the start is not known. */
+  growthOf(card: ClientView, countOf: (card: ClientView) => number | undefined): number {
+    const { before } = this.facts;
+    if (!before) return 0;
+
+    const earlier = before.scene.clients.find(({ name }) => name === card.name);
+    return (countOf(card) ?? 0) - ((earlier && countOf(earlier)) ?? 0);
+  }
+
   isClient(lane: number): boolean {
     return this.facts.timeline.lanes[lane]?.kind === "client";
   }
 
   /** Whether a lane is that of a client that is described. */
   isOwn(lane: number): boolean {
-    return this.isClient(lane) && (this.facts.block?.lanes.includes(lane) ?? true);
+    return this.isClient(lane) && this.facts.lanes.includes(lane);
   }
 
   laneOf({ name }: ClientView): number {

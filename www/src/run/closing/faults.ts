@@ -1,7 +1,8 @@
 // The first rank of closing sentences: a fault, and what came of it.
 
 import { partitionName } from "../../basics/partition-name.js";
-import type { Totals, Verb } from "../../engine/index.js";
+import type { ClientView, Totals, Verb } from "../../engine/index.js";
+import { isConsumer, lagOf, receivedBy } from "./effects.js";
 import type { RunEvent } from "./events.js";
 import { latestUs, totalOf, unique, type Account, type ClusterState, type EventOf, type Sentence } from "./facts.js";
 import { failedSends } from "./reasons.js";
@@ -53,7 +54,13 @@ function recoverySentence(account: Account, recovery: Fault): Sentence {
   return account.caption(serving ?? recovery);
 }
 
-/** The records that were lost, stored twice, skipped or processed twice. `faultUs` is the moment of the last fault. */
+/** The consumers whose programs do not say what they have processed, so that only their polls are known. */
+const pollingOnly = ({ cards }: Account): ClientView[] => cards.filter((card) => isConsumer(card) && !card.processed);
+
+const receivedAgainBy = (account: Account, card: ClientView): number =>
+  account.growthOf(card, ({ receivedAgain }) => receivedAgain);
+
+/** The records that were lost, stored twice, skipped, or processed or received twice. None is dated before `faultUs`. */
 function harm(account: Account, faultUs: number): Sentence[] {
   const { before, now } = account.facts;
   if (!before) return [];
@@ -67,17 +74,38 @@ function harm(account: Account, faultUs: number): Sentence[] {
     repeated: processedUs,
   };
 
-  return (["lost", "duplicates", "skipped", "repeated"] as const).flatMap((kind) => {
+  const counted = (["lost", "duplicates", "skipped", "repeated"] as const).flatMap((kind) => {
     const count = now.scene.totals[kind] - before.scene.totals[kind];
     return count > 0 ? { text: account.text[kind](count), us: moments[kind] ?? faultUs } : [];
   });
+  // A program may also seek back by itself. A fault can only repeat what was received before it.
+  const hadReceived = (card: ClientView): boolean =>
+    before.scene.clients.some(({ name, received }) => name === card.name && received.total > 0) ||
+    account.own("polled").some(({ origin, first }) => origin === account.laneOf(card) && first.us <= faultUs);
+  const receivedAgain = pollingOnly(account)
+    .filter(hadReceived)
+    .flatMap((card) => {
+      const count = receivedAgainBy(account, card);
+      const text = account.text.receivedAgain(account.cardName(card.name), count);
+      return count > 0 ? { text, us: Math.max(faultUs, receivedBy(account, card).us) } : [];
+    });
+  return [...counted, ...receivedAgain];
+}
+
+/** Whether a fault has hit a consumer that had received records. A share consumer has no offsets, and does not count. */
+function hitsReader(account: Account, { origin, us }: Fault): boolean {
+  const isShareConsumer = account.cards.some(
+    (card) => card.role === "share-consumer" && account.laneOf(card) === origin,
+  );
+  return !isShareConsumer && account.own("polled").some((poll) => poll.origin === origin && poll.first.us <= us);
 }
 
 /** What the group had committed at a fault. It explains why a consumer then skips records, or processes them again. */
 function commitBefore(account: Account, fault: Fault): Sentence[] {
   const { before, now, block } = account.facts;
   const progress = ({ scene: { totals } }: ClusterState): number => totals.skipped + totals.repeated;
-  if (!before || progress(now) <= progress(before)) return [];
+  const wasReading = hitsReader(account, fault);
+  if (!before || (progress(now) <= progress(before) && !wasReading)) return [];
 
   const commits = account.own("offset-committed").filter(({ last }) => last.event < fault.last.event);
   const [latest] = commits.sort((a, b) => b.last.event - a.last.event);
@@ -85,8 +113,7 @@ function commitBefore(account: Account, fault: Fault): Sentence[] {
 
   const hasNoEarlierCommit =
     block && before.scene.groups.every(({ offsets }) => offsets.every(({ committed }) => committed === undefined));
-  const isConsumer = account.own("polled").some(({ origin }) => origin === fault.origin);
-  if (!hasNoEarlierCommit || !isConsumer) return [];
+  if (!hasNoEarlierCommit || !wasReading) return [];
   return [{ text: account.text.notYetCommitted(account.laneName(fault.origin)), us: fault.us }];
 }
 
@@ -135,6 +162,38 @@ function leaderless({ scene, text, facts }: Account): Sentence[] {
   return partitions.length > 0 ? [{ text: text.leaderless(partitions.map(partitionName)), us: facts.nowUs }] : [];
 }
 
+/**
+ * That nothing came of a fault, where that was observed. It needs the end of the run, records that were at risk, and
+ * programs that say what they have done with them.
+ */
+function absenceOfHarm(account: Account, faults: Fault[]): Sentence[] {
+  const { cards, scene, text } = account;
+  const { block, nowUs: us } = account.facts;
+  if (!block || failedSends(account).length > 0 || leaderless(account).length > 0) return [];
+
+  const hasCrashed = faults.some(({ origin, frame }) => !frame && account.isClient(origin));
+  const hasWritten = account.own("appended").length > 0;
+  const hasPendingSends = cards.some(({ buffered, inFlight }) => buffered.total + inFlight.total > 0);
+  // A program that starts again may send the same values again, and those are new records to Kafka.
+  if (hasPendingSends || (hasCrashed && hasWritten)) return [];
+
+  const readers = pollingOnly(account).filter((card) => receivedBy(account, card).count > 0);
+  if (readers.length === 0) {
+    const hasHadRecords = hasWritten || account.own("processed").length > 0;
+    return block.hasEnded && hasHadRecords ? [{ text: text.harmless, us }] : [];
+  }
+
+  // No record can come again once the group has committed the end of each log.
+  const hasCommittedAll = ({ group }: ClientView): boolean =>
+    scene.groups.some((view) => {
+      const { count, isAtLeast } = lagOf(view);
+      return view.id === group && view.offsets.some(({ lag }) => lag === 0) && count === 0 && !isAtLeast;
+    });
+  // Each consumer knows only its own repeats, so nothing is known of a record that another has received again.
+  const wasOnlyReader = readers.length === 1 && faults.some((fault) => !fault.frame && hitsReader(account, fault));
+  return wasOnlyReader && readers.every(hasCommittedAll) ? [{ text: text.notReceivedAgain, us }] : [];
+}
+
 export interface FaultSentences {
   /** The latest fault and its consequences, the most important first. */
   first: Sentence[];
@@ -143,7 +202,7 @@ export interface FaultSentences {
 }
 
 export function faultSentences(account: Account): FaultSentences {
-  const { before, block, nowUs } = account.facts;
+  const { block, nowUs } = account.facts;
   const relevant = account.all("fault").filter((fault) => isRelevant(account, fault));
   const [fault, ...earlier] = lastOfEachLane(relevant.filter((event) => !isRecovery(event)));
   const isNews = ({ origin, what, us }: Fault): boolean => {
@@ -154,13 +213,19 @@ export function faultSentences(account: Account): FaultSentences {
   };
   const recovered = lastOfEachLane(relevant.filter(isRecovery)).filter(isNews);
   const recoveries = recovered.map((event) => recoverySentence(account, event));
-  if (!fault) return { first: recoveries.slice(0, 2), spare: [] };
+  if (!fault) {
+    // In a playground, the fault may have been an earlier action. A block may read records again on purpose.
+    const harmed = !block || recoveries.length > 0 ? harm(account, recovered[0]?.us ?? nowUs) : [];
+    return { first: [...harmed, ...recoveries.slice(0, 2)], spare: [] };
+  }
 
   const harmed = harm(account, fault.us);
   const hitsNode = [fault, ...earlier].some(({ origin, frame }) => !frame && !account.isClient(origin));
   const first = [
     faultSentence(account, fault),
     ...harmed,
+    // In a playground, a recovery is the reader's latest action.
+    ...(block ? [] : recoveries.slice(0, 1)),
     ...commitBefore(account, fault),
     ...failedSends(account),
     ...retries(account),
@@ -168,9 +233,6 @@ export function faultSentences(account: Account): FaultSentences {
     ...(hitsNode ? [...elections(account), ...leaderless(account)] : []),
   ];
 
-  // That nothing came of a fault is a claim, which needs records that were at risk, and the end of the run.
-  const hasHadRecords = account.own("appended", "processed").length > 0;
-  const isHarmless = before !== undefined && harmed.length === 0 && failedSends(account).length === 0;
-  const verdict = block?.hasEnded && hasHadRecords && isHarmless ? [{ text: account.text.harmless, us: nowUs }] : [];
+  const verdict = harmed.length === 0 ? absenceOfHarm(account, [fault, ...earlier]) : [];
   return { first: [...first, ...verdict], spare: recoveries };
 }

@@ -1,27 +1,41 @@
-// Reads a run's latest marks and frames from its session, as the closing sentences need them.
+// Reads a run's marks and frames from its session, as the closing sentences need them.
 
-import type { MarkView, SequenceView, ShownTraffic } from "../../engine/index.js";
+import type { MarkView, SequenceView, ShownTraffic, UserAction } from "../../engine/index.js";
+import { ownerOf } from "../../messages/client-labels.js";
 import type { LiveRun } from "../live-run.js";
 import { asIsolation } from "../notable.js";
 
-/**
- * Whether a mark says that a client was killed, although its program has not crashed there. The engine also kills the
- * clients that a Java program leaves open when it exits, and each further client of a program that has crashed.
- */
-function isCleanup(mark: MarkView, marks: MarkView[], { session, state }: LiveRun): boolean {
-  const lane = state.timeline.lanes[mark.lane];
-  if (mark.kind !== "killed" || lane?.kind !== "client") return false;
+const actionsAt = ({ journal }: LiveRun, us: number): UserAction[] =>
+  journal.flatMap((entry) => (entry.us === us ? entry.action : []));
 
-  const [program = "", client] = lane.name.split("/");
-  const ending = session.programOutcome(program)?.state.kind;
-  if (ending === undefined) return false;
+/**
+ * A mark as the reader should be told it. The engine kills each client of a Java program that crashes, and those that
+ * a program leaves open when it exits. The first is the program's crash, and the second is nothing.
+ */
+function asProgramEvent(mark: MarkView, marks: MarkView[], run: LiveRun): MarkView[] {
+  const { lanes } = run.state.timeline;
+  const lane = lanes[mark.lane];
+  if (mark.kind !== "killed" || lane?.kind !== "client") return [mark];
+
+  const program = ownerOf(lane.name);
+  const ending = run.session.programOutcome(program)?.state.kind;
+  if (ending === undefined) return [mark];
+
+  const isByReader = actionsAt(run, mark.us).some((action) => action.kind === "client" && action.command === "crash");
+  // The marks of a client that has made no call yet count as background, but the reader's crash does not.
+  const programLane = lanes.findIndex(({ kind, name }) => kind === "client" && name === program);
+  if (isByReader) return [{ ...mark, lane: programLane, background: false }];
 
   const isRestarted = marks.some((later) => later.kind === "started" && later.lane === mark.lane && later.us > mark.us);
-  return client !== undefined || (ending !== "killed" && !isRestarted);
+  return lane.name === program && (ending === "killed" || isRestarted) ? [mark] : [];
 }
 
-export function readSince(run: LiveRun, fromUs: number, traffic: ShownTraffic): SequenceView {
-  const view = run.session.sequence(fromUs, traffic);
-  const marks = view.marks.filter((mark) => !isCleanup(mark, view.marks, run));
-  return { ...view, marks: marks.map((mark) => asIsolation(mark, run.state.timeline, run.controls)) };
+/** Reads from `fromUs` to `untilUs`, or to the run's position if that comes first. */
+export function readEvents(run: LiveRun, traffic: ShownTraffic, fromUs: number, untilUs?: number): SequenceView {
+  const view = run.session.sequence(fromUs, traffic, undefined, untilUs);
+  const isIsolation = ({ us }: MarkView): boolean =>
+    actionsAt(run, us).some((action) => action.kind === "node" && action.command === "isolate");
+
+  const marks = view.marks.flatMap((mark) => asProgramEvent(mark, view.marks, run));
+  return { ...view, marks: marks.map((mark) => asIsolation(mark, isIsolation)) };
 }

@@ -30,23 +30,31 @@ function failedCalls(account: Account): Sentence[] {
 
 /** The failed sends of console producers. They have no marks, and are counted on the tool's card. */
 function toolFailures(account: Account): Sentence[] {
-  const { nowUs, block } = account.facts;
   const tools = account.cards.filter((card) => account.isTool(card));
-  // In a playground, the card also counts the sends before the reader's last action.
-  const failing = tools.filter(({ failed }) => block && failed.total > 0);
-  return failing.map(({ name, failed }) => ({
-    text: account.text.failed(account.cardName(name), { count: failed.total }, ""),
-    us: nowUs,
-  }));
+  return tools.flatMap((card) => {
+    const count = account.growthOf(card, ({ failed }) => failed.total);
+    const text = account.text.failed(account.cardName(card.name), { count }, "");
+    return count > 0 ? { text, us: account.facts.nowUs } : [];
+  });
 }
 
 /** The members and transactions that a coordinator has given up on. */
 function timeouts(account: Account): Sentence[] {
-  const { cards, facts } = account;
+  const { cards, scene, facts } = account;
   const members = account.all("session-timed-out", "rebalance-timed-out", "member-replaced", "lock-expired");
   const transactions = account.all("transaction-timed-out");
+  // A coordinator that is cut off and has been replaced still expires its members, to no effect.
+  const coordinatorOf = ({ group }: ClientView): string =>
+    String(scene.groups.find(({ id }) => id === group)?.coordinator.node);
+  const isOwnMember = ({ what, last }: (typeof members)[number]): boolean =>
+    cards.some(
+      (card) =>
+        card.name === what.member &&
+        (what.type === "lock-expired" || coordinatorOf(card) === facts.timeline.lanes[last.lane]?.name),
+    );
+
   const own = [
-    ...members.filter(({ what }) => !facts.block || cards.some(({ name }) => name === what.member)),
+    ...members.filter(isOwnMember),
     ...transactions.filter(({ what }) => cards.some(({ transactionalId }) => transactionalId === what.transactionalId)),
   ];
   return own.map((event) => account.caption(event));

@@ -3,29 +3,30 @@
 //
 // 1. A fault, and what came of it (faults.ts).
 // 2. Why something that the reader expected did not happen (reasons.ts).
-// 3. The effect (effects.ts and changes.ts), or else what was found (requests.ts).
+// 3. The effect (effects.ts and changes.ts), or else what was found (findings.ts).
 
 import { fixSpacing } from "../../messages/client-labels.js";
 import type { Language } from "../../messages/language.js";
 import { automaticTopics, changeSentences } from "./changes.js";
 import { effectSentences } from "./effects.js";
-import { Account, type RunFacts, type Sentence } from "./facts.js";
+import { Account, unique, type RunFacts, type Sentence } from "./facts.js";
 import { elections, faultSentences, retries } from "./faults.js";
+import { findingSentences } from "./findings.js";
 import { reasonSentences, spareReasons } from "./reasons.js";
-import { requestSentences } from "./requests.js";
 
 const SENTENCES_MAX = 3;
 
 /** The sentences of the highest ranks. Those of one rank are in the order of their moments. */
 export function closingSentences(facts: RunFacts, language: Language): Sentence[] {
   const account = new Account(facts, language);
-  const faults = faultSentences(account);
+  const affected = new Account({ ...facts, lanes: facts.affectedLanes ?? facts.lanes }, language);
+  const faults = faultSentences(affected);
   const ranks = [
     faults.first,
-    [...reasonSentences(account), ...retries(account)],
-    [...changeSentences(account), ...effectSentences(account), ...elections(account)],
+    [...reasonSentences(affected), ...retries(affected)],
+    [...changeSentences(account), ...effectSentences(account, affected), ...elections(account)],
   ];
-  if (ranks.flat().length === 0) ranks.push(requestSentences(account));
+  if (facts.block && ranks.flat().length === 0) ranks.push(findingSentences(account));
   ranks.push(faults.spare, automaticTopics(account), spareReasons(account));
 
   const all = ranks.flat();
@@ -34,5 +35,5 @@ export function closingSentences(facts: RunFacts, language: Language): Sentence[
   const ordered = ranks.flatMap((rank) =>
     chosen.filter((sentence) => rank.includes(sentence)).sort((a, b) => a.us - b.us),
   );
-  return ordered.map((sentence) => ({ ...sentence, text: fixSpacing(sentence.text) }));
+  return unique(ordered).map((sentence) => ({ ...sentence, text: fixSpacing(sentence.text) }));
 }

@@ -4,6 +4,7 @@ import { bookMessages } from "../../messages/book.js";
 import { languageOf } from "../../messages/language.js";
 import { addCopyButtons } from "./copy-buttons.js";
 import { widenPlaygrounds } from "./labs.js";
+import { keepSectionAcrossLanguages } from "./other-language.js";
 import type { LoadIndex } from "./search-dialog.js";
 
 const SHORTCUTS: Record<string, string> = {
@@ -13,13 +14,23 @@ const SHORTCUTS: Record<string, string> = {
 };
 /** These elements use the keys themselves. */
 const WITH_OWN_KEYS = "step-lab, dialog, pre, .table-wrapper, input, textarea, select, video, audio, [contenteditable]";
+/** A reader who has just used one of these is working with a cluster, and does not mean to leave the chapter. */
+const CONTROLS = "step-lab, step-link, step-command";
+
+/** What the reader has clicked last. The focus cannot tell, because a button such as Run is replaced after its click. */
+let lastClicked: EventTarget | null = null;
+
+const isInside = (target: EventTarget | null, selector: string): boolean =>
+  target instanceof Element && target.closest(selector) !== null;
 
 export function startLayout(loadIndex: LoadIndex): void {
   widenPlaygrounds();
   addCopyButtons(languageOf(document.documentElement));
   enableSearch(loadIndex);
   enableContents();
+  keepSectionAcrossLanguages();
   document.addEventListener("keydown", followShortcut);
+  document.addEventListener("click", ({ target }) => (lastClicked = target), { capture: true });
 }
 
 function enableSearch(loadIndex: LoadIndex): void {
@@ -54,7 +65,8 @@ function followShortcut(event: KeyboardEvent): void {
   // Some keyboards need Shift for the slash. With an arrow key, Shift selects text.
   const hasModifier = ctrlKey || metaKey || altKey || (shiftKey && key !== "/");
   if (!selector || hasModifier) return;
-  if (target instanceof Element && target.closest(WITH_OWN_KEYS)) return;
+  if (isInside(target, WITH_OWN_KEYS)) return;
+  if (key !== "/" && (isInside(target, CONTROLS) || isInside(lastClicked, CONTROLS))) return;
 
   const control = document.querySelector<HTMLElement>(selector);
   if (!control) return;

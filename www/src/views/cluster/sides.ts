@@ -78,6 +78,9 @@ function groupHeader(
   const label = (shareMessages ?? text).group(id);
   const lags = group?.offsets.flatMap(({ lag }) => lag ?? []) ?? [];
   const totalLag = lags.reduce((sum, value) => sum + value, 0);
+  // The lag leaves out the partitions for which the group has committed no offset.
+  const lagText = text.lag(group?.uncommitted ? `≥ ${totalLag}` : totalLag);
+  const hasCaughtUp = totalLag <= 0 && !group?.uncommitted;
   const lagHint = (shareMessages ?? text.terms).lag;
   // A sentence that says how the group's assignor distributes the partitions.
   const rule = details.includes("assignor") ? text.assignors[group?.assignor ?? ""] : undefined;
@@ -86,7 +89,7 @@ function groupHeader(
 
   return html`<header>
       <h3 title=${id}>${picture.live ? shortName(label, GROUP_END_CHARACTERS) : label}</h3>
-      ${lags.length > 0 ? pill(text.lag(totalLag), totalLag > 0 ? "warn" : "good", lagHint) : nothing} ${state}
+      ${lags.length > 0 ? pill(lagText, hasCaughtUp ? "good" : "warn", lagHint) : nothing} ${state}
     </header>
     ${rule ? html`<p class="note assignor">${group?.assignor}${PUNCTUATION[text.language].colon}${rule}</p>` : nothing}
     ${lagChart(id, totalLag, picture)}`;

@@ -150,7 +150,7 @@ public class KafkaConsumer<K, V> implements Consumer<K, V> {
             positions.putIfAbsent(Wire.partition(it[0]),
                 new OffsetAndMetadata((Long) it[1], Optional.of((Integer) it[7]), ""));
         }
-        delegate.call("unread", (Object) Wire.ofOffsets(positions));
+        delegate.call("unread", Wire.ofOffsets(positions), (long) from);
     }
     private Map<TopicPartition, OffsetAndMetadata> positions() { return Wire.offsets(delegate.call("positions")); }
 

@@ -305,7 +305,7 @@ impl<'a> Outline<'a> {
         self.mentioned.contains(&name) && !self.declares(name)
     }
 
-    pub(super) fn tokens_of(&self, part: &Part<'_>) -> &[&'a str] {
+    pub fn tokens_of(&self, part: &Part<'_>) -> &[&'a str] {
         self.tokens.get(part.tokens.clone()).unwrap_or_default()
     }
 

@@ -57,7 +57,9 @@ fn extended(name: &str, args: &mut Arguments, batches: &[FetchedBatch]) -> Optio
         "positions" => ExtendedCommand::Positions,
         "invalidOffsets" => ExtendedCommand::InvalidOffsets,
         "seekWithEpoch" => ExtendedCommand::Seek { partition: args.take()?, to: args.take()? },
-        "unread" => ExtendedCommand::Unread { positions: args.take()?, batches: batches.to_vec() },
+        "unread" => {
+            ExtendedCommand::Unread { positions: args.take()?, returned: args.take()?, batches: batches.to_vec() }
+        }
         "commit" => ExtendedCommand::Commit { offsets: args.take()?, is_async: args.take()? },
         "committed" => ExtendedCommand::Committed { partitions: args.take()? },
         "watchSkips" => ExtendedCommand::WatchSkips,

@@ -1,4 +1,4 @@
-// The closing sentences of a run without any other effect: what its requests have found, or why they changed nothing.
+// The closing sentences of a block without any other effect: what its requests have found, or why they changed nothing.
 
 import { partitionName } from "../../basics/partition-name.js";
 import { sum } from "../../basics/sum.js";
@@ -11,7 +11,6 @@ import { unique, type Account, type Sentence } from "./facts.js";
 const ROUTINE_APIS = /^(ApiVersions|FindCoordinator|InitProducerId|Produce|(Share)?Fetch|.*Heartbeat|.*Group)$/;
 const READING_APIS = /^(List.*|.*Describe.*|Metadata|OffsetFetch)$/;
 const DESCRIBING_APIS = /^(Metadata|Describe.*|ListPartitionReassignments)$/;
-const APIS_MAX = 3;
 
 const isUserTopic = (name: string): boolean => !name.startsWith("__");
 
@@ -53,10 +52,15 @@ function emptiness(account: Account, apis: string[]): string | undefined {
   return isFiltered && hasDescribed && holdsForAll(account, isInSync) ? text.allInSync : undefined;
 }
 
-function lagSentence({ text }: Account, group: GroupView): string {
-  const { id, members } = group;
-  const lag = lagOf(group);
-  return lag > 0 ? text.lagging(id, lag, members.length) : text.caughtUp(id, members.length);
+/** A group's lag. Nothing is said if that of a committed offset is unknown, or if the offset is beyond the log. */
+function lagSentence({ text }: Account, group: GroupView): string[] {
+  const { id, members, offsets, uncommitted } = group;
+  const committed = offsets.filter(({ committed }) => committed !== undefined);
+  if (committed.length === 0 || committed.some(({ lag }) => lag === undefined || lag < 0)) return [];
+
+  const { count } = lagOf(group);
+  if (uncommitted) return [text.partialLag(id, count, uncommitted.map(partitionName))];
+  return [count > 0 ? text.lagging(id, count, members.length) : text.caughtUp(id, members.length)];
 }
 
 /** The lag of each group whose offsets the block has looked up. */
@@ -64,8 +68,7 @@ function lags(account: Account): string[] {
   if (!account.responseOf("OffsetFetch")) return [];
 
   const named = account.scene.groups.filter(({ id }) => account.facts.block?.words.includes(id));
-  const hasCommitted = ({ offsets }: GroupView): boolean => offsets.some(({ committed }) => committed !== undefined);
-  return named.filter(hasCommitted).map((group) => lagSentence(account, group));
+  return named.flatMap((group) => lagSentence(account, group));
 }
 
 /** A topic's size and leaders, and whether it is in sync. A scene that omits partitions cannot show that. */
@@ -92,14 +95,13 @@ function descriptions(account: Account): string[] {
 }
 
 /** What the requests have found, if they have changed nothing. */
-function findings(account: Account, nodes: string, apis: string[]): string[] {
+function findings(account: Account, apis: string[]): string[] {
   const whyEmpty = emptiness(account, apis);
   const words = account.facts.block?.words ?? [];
   const isDryRun = words.includes("--reset-offsets") && !words.includes("--execute");
 
   const found = [...lags(account), ...(whyEmpty ? [whyEmpty] : descriptions(account))];
-  if (isDryRun) found.unshift(account.text.dryRun);
-  return found.length > 0 ? found : [account.text.onlyRead(nodes, apis)];
+  return isDryRun ? [account.text.dryRun, ...found] : found;
 }
 
 /** Whether a topic was deleted, and yet none is missing, because a client of another block still uses it. */
@@ -109,32 +111,27 @@ function isTopicBack(account: Account): boolean {
   return hasOnlyDeleted && hasRunningClient && deletedTopics(account).length === 0;
 }
 
-/** The requests of an admin client or a tool. They are all that is known of a run without any other effect. */
-export function requestSentences(account: Account): Sentence[] {
+/** What an admin client or a tool has found. A request that has nothing to show for itself gets no sentence. */
+export function findingSentences(account: Account): Sentence[] {
   const { text, facts } = account;
   const responses = account.responses.filter(({ api }) => !ROUTINE_APIS.test(api)).sort((a, b) => a.endUs - b.endUs);
   const changing = responses.filter(({ api }) => !READING_APIS.test(api));
   const specific = responses.filter(({ api }) => api !== "Metadata");
-  const named = [changing, specific, responses].find(({ length }) => length > 0)?.slice(-APIS_MAX) ?? [];
+  const named = [changing, specific, responses].find(({ length }) => length > 0) ?? [];
 
   const last = named.at(-1);
   if (!last) return [];
 
-  const nodes = text.list(unique(named.map(({ from }) => account.laneName(from))).sort());
   const apis = unique(named.map(({ api }) => api));
   const us = Math.min(last.endUs, facts.nowUs);
   // A Metadata request can create its topic.
   const hasOnlyRead = changing.length === 0 && newTopics(account).length === 0;
+  if (hasOnlyRead) return findings(account, apis).map((finding) => ({ text: finding, us }));
+
   // A frame does not say whether its response has an error. Only the exit status of a tool does.
-  const commands = facts.block?.hasEnded ? facts.block.commands : undefined;
-  if (commands === "failed") return [{ text: text.failedAfter(nodes, apis), us }];
+  if (!facts.block?.hasEnded || !facts.block.hasSucceeded) return [];
+  if (apis.join() === "IncrementalAlterConfigs") return [{ text: text.settingsAccepted, us }];
 
-  if (hasOnlyRead) return findings(account, nodes, apis).map((finding) => ({ text: finding, us }));
-  if (commands !== "succeeded") return [{ text: text.responded(nodes, apis), us }];
-
-  if (apis.join() === "IncrementalAlterConfigs") return [{ text: text.settingsAccepted(nodes), us }];
-
-  const accepted = { text: text.accepted(nodes, apis), us };
   const whyUnchanged = isTopicBack(account) ? text.topicBack : emptiness(account, apis);
-  return whyUnchanged ? [accepted, { text: whyUnchanged, us: facts.nowUs }] : [accepted];
+  return whyUnchanged ? [{ text: whyUnchanged, us: facts.nowUs }] : [];
 }
