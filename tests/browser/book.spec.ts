@@ -170,6 +170,26 @@ test("a Java listing runs with its hidden set-up, and its lesson stays beside it
   await expect(page.locator(".with-lab", { has: listing })).toHaveCSS("display", "grid");
 });
 
+test("the link to the other language opens the same section", async ({ page }) => {
+  await page.goto("/book/en/consumer-groups.html#the-cost-of-a-rebalance");
+  await expect(page.locator("#the-cost-of-a-rebalance")).toBeInViewport();
+  await page.locator("header a[hreflang]").click();
+  await expect(page.locator("h2:target")).toHaveText(/再均衡的代价/);
+  await expect(page.locator("h2:target")).toBeInViewport();
+});
+
+test("an arrow key leaves the chapter only if the reader is not working with a block", async ({ page }) => {
+  await page.goto("/book/en/first-steps.html");
+  const block = page.locator("step-command").first();
+  await button(block, "Run").click();
+  await page.keyboard.press("ArrowRight");
+  await expect(block.locator(".result")).toHaveAttribute("data-status", "passed");
+
+  await page.locator("h1").click();
+  await page.keyboard.press("ArrowRight");
+  await expect(page).not.toHaveURL(/first-steps/);
+});
+
 test("in the exercise on flush.ms, only the flushed order survives a power cut", async ({ page }) => {
   await page.goto("/book/en/log.html");
   const write = page.locator("step-command", { hasText: "--config flush.ms" });

@@ -66,6 +66,22 @@ test("a new consumer joins the challenge's group, also before that has a member"
   await expect(lab.popover.locator('input[name="group"]')).toHaveValue("billing");
 });
 
+test("a solved challenge stays solved after a later failure, and after a reload", async ({ lab, page }) => {
+  await lab.open("challenge-5-rolling-restart", 'mode="playground"');
+  const status = lab.element.locator(".challenge").getByRole("status");
+  await lab.button("Show a solution").click();
+  await lab.button("+60 s").click();
+  await expect(status).toContainText("Solved");
+
+  for (const broker of [1, 2]) {
+    await lab.button(`Actions for Broker ${broker}`).click();
+    await lab.popover.getByRole("button", { name: "Kill" }).click();
+  }
+  await lab.button("+60 s").click();
+  await page.reload();
+  await expect(status).toContainText("Solved");
+});
+
 test("a failed challenge says why, and starts again", async ({ lab }) => {
   await lab.open("challenge-5-rolling-restart", 'mode="playground"');
   const status = lab.element.locator(".challenge").getByRole("status");

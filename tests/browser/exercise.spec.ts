@@ -120,6 +120,7 @@ test("the reader's code survives a reload, passes, and is in its link", async ({
   await expect(verdict(lab)).toContainText("Solved");
   await page.reload();
   await expect(editor(lab)).toHaveText(CURE);
+  await expect(verdict(lab)).toContainText("Solved");
 
   const { link } = await lab.status();
   await lab.button("Reset").click();

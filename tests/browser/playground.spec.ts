@@ -282,7 +282,8 @@ test("the caption says what has come of the last action, and leads to its moment
   await choose(lab, "Broker 1", "Kill");
   await choose(lab, "Broker 1", "Start");
   await lab.button("+60 s").click();
-  await expect(sentences.first()).toHaveText("Broker 1 is ready to serve requests.");
+  await expect(sentences.first()).toHaveText("Broker 1 crashed.");
+  await expect(sentences.filter({ hasText: "Broker 1 is ready to serve requests." })).toBeVisible();
   const slider = lab.element.getByRole("slider");
   const presentUs = Number(await slider.inputValue());
   await sentences.first().click();

@@ -56,6 +56,19 @@ test("closing an older tab leaves the work of a newer one", async ({ context }) 
   await expect(saved(later)).toHaveCount(0);
 });
 
+test("a link that opens the reader's own later work says so, and offers the shared run", async ({ context }) => {
+  const page = await openTab(context, linkWith("figs"));
+  await button(page, "Scenarios").click();
+  await button(page, "Start over").click();
+  await expect(actions(page)).toHaveCount(0);
+  await close(page);
+
+  const later = await openTab(context, linkWith("figs"));
+  await button(later, "Open the shared run").click();
+  await showHistory(later);
+  await expect(actions(later)).toHaveText([/figs/]);
+});
+
 test("two tabs that were both used keep their work, also after Start over in one", async ({ context }) => {
   const one = await openTab(context);
   const other = await openTab(context);

@@ -112,6 +112,8 @@ const MAIN: Parts = {
 
 const damagedChapters = nodeTests("damaged chapters", "tests/chapters/damage.test.ts", published);
 
+const truth = nodeTests("the sentences against the tools", filesIn("tests/truth"), published);
+
 /** What CI runs after `npm test`. Most of it needs the published wasm, so lint yields to that build. */
 const REST: Parts = {
   build: [native, published],
@@ -152,6 +154,7 @@ const REST: Parts = {
   ],
   book: [nodeTests("the book", filesIn("tests/book"), published)],
   damage: [damagedChapters],
+  truth: [truth],
   codecs: [using([install.referenceCodecs], nodeTests("reference codecs", filesIn("tests/codecs"), native, published))],
   page: [nodeTests("the page's logic", filesIn("tests/page"), published)],
   scripts: [
@@ -180,6 +183,7 @@ const RELEASE: Parts = {
     browserTests("every chapter in the page and in check", "same-outcome", 4795, published, { CHAPTERS: "all" }),
     using([install.java], withEnv({ CHAPTERS: "all" }, { ...damagedChapters, name: "damaged chapters in bash" })),
   ],
+  "all-truth": [withEnv({ TRUTH: "all" }, { ...truth, name: "the sentences, with every crash and more walks" })],
   tarball: [packageTests("npm package in other projects", "--all", published)],
   platforms: [
     // Clippy is `cargo check` with lints. No other check sees the code for Windows.

@@ -70,9 +70,8 @@ const group = (committed: number, lag = 0): object => ({
 });
 
 const BLOCK = {
-  lanes: [LISTING, TERMINAL],
   hasEnded: true,
-  commands: "succeeded" as const,
+  hasSucceeded: true,
   isSilent: false,
   words: ["t", "g"],
   sendingCommands: 1,
@@ -95,6 +94,7 @@ function factsOf(rows: (MarkView | FrameView)[], now: ClusterState, changes: Par
     before: state(),
     now,
     nowUs: END_US,
+    lanes: [LISTING, TERMINAL],
     block: BLOCK,
     ...changes,
   };
@@ -137,7 +137,7 @@ test("a fault is called harmless only once the run has ended with records writte
   const pause = fault(5, BROKER, "pause", "dying");
   const isHarmless = (facts: RunFacts): boolean => told(facts).includes("100 No record was lost or duplicated.");
   const rows = [pause, ...write(10, LISTING, 0, 1)];
-  const running = { ...BLOCK, lanes: [LISTING], hasEnded: false, commands: undefined };
+  const running = { ...BLOCK, hasEnded: false, hasSucceeded: false };
 
   assert.ok(isHarmless(factsOf(rows, state())));
   assert.ok(!isHarmless(factsOf([pause], state())));
@@ -261,17 +261,28 @@ test("a reset of offsets says what it has changed", () => {
   assert.match(reset(group(1), group(3, -2)), /beyond the end of the log/);
 });
 
-test("a request is called accepted only if its command has succeeded", () => {
+test("a request is told only by its result, and a setting only if its command has succeeded", () => {
   const rows = [response(5, TERMINAL, "Metadata"), response(7, TERMINAL, "CreateTopics")];
-  const failed = { ...BLOCK, lanes: [TERMINAL], commands: "failed" as const };
-
   assert.deepEqual(told(factsOf(rows, state({}, {}, ["t"]))), [
     "8 Topic t was created with 1 partition and replication factor 1.",
   ]);
-  assert.deepEqual(told(factsOf(rows, state())), ["8 Broker 1 accepted the CreateTopics request."]);
-  assert.deepEqual(told(factsOf(rows, state(), { block: failed })), [
-    "8 The command failed after Broker 1 had responded to CreateTopics.",
-  ]);
+  assert.deepEqual(told(factsOf(rows, state())), []);
+
+  const setting = [response(5, TERMINAL, "IncrementalAlterConfigs")];
+  assert.match(told(factsOf(setting, state())).join(), /The change of settings was accepted/);
+  assert.deepEqual(told(factsOf(setting, state(), { block: { ...BLOCK, hasSucceeded: false } })), []);
+});
+
+test("a crash of a consumer that only polls is never called harmless", () => {
+  const rows = [mark(10, LISTING, { type: "polled", records: 1, offset: 0 }), fault(20, LISTING, "kill", "killed")];
+  const after = (receivedAgain: number | undefined): string[] => {
+    const clients = [{ ...card("Listing", "consumer", 2), receivedAgain }];
+    return told(factsOf(rows, state({ clients, groups: [group(1)] })));
+  };
+
+  assert.ok(after(1).includes("20 Listing received 1 record again."));
+  assert.match(after(undefined).join(), /whether or not they had been processed/);
+  assert.doesNotMatch([...after(1), ...after(undefined)].join(), /No record was lost/);
 });
 
 test("the topics of a cluster that stops are not called deleted, nor created when it starts", () => {
@@ -291,7 +302,7 @@ test("a deleted topic that is back is explained", () => {
   const before = state({ clients: [{ ...card("Other", "consumer"), status: "running" }] }, {}, ["t"]);
 
   assert.deepEqual(told(factsOf(rows, state(), { before })), ["6 Topic t was deleted."]);
-  assert.match(told(factsOf(rows, before, { before })).join(), /DeleteTopics.*created again automatically/);
+  assert.match(told(factsOf(rows, before, { before })).join(), /created again automatically/);
 });
 
 test("an empty list is explained by the empty cluster", () => {
@@ -301,8 +312,7 @@ test("an empty list is explained by the empty cluster", () => {
 
   assert.deepEqual(told(factsOf(topicList, state())), ["6 The cluster has no user topics."]);
   assert.deepEqual(told(factsOf(groupList, state())), ["8 The cluster has no groups."]);
-  for (const rows of [topicList, groupList])
-    assert.match(told(factsOf(rows, filled, { before: filled })).join(), /only read the cluster/);
+  for (const rows of [topicList, groupList]) assert.deepEqual(told(factsOf(rows, filled, { before: filled })), []);
 });
 
 test("a terminal's lane has the name of its tool's card, and without a card that of its tab", () => {
@@ -346,7 +356,7 @@ test("a changed setting is named, and so is a removed one", () => {
 test("a command that finds nothing gets a reason only if the state proves it", () => {
   const last = (api: string, partitions: object[]): string | undefined => {
     const cluster = state({ partitions }, {}, ["t"]);
-    const block = { ...BLOCK, lanes: [TERMINAL], isSilent: true };
+    const block = { ...BLOCK, isSilent: true };
     return told(factsOf([response(5, TERMINAL, api)], cluster, { before: cluster, block })).at(-1);
   };
   const healthy = { topic: "t", partition: 0, leader: 2, isr: [1, 2], replicas: [{ node: 2 }, { node: 1 }] };
@@ -355,7 +365,7 @@ test("a command that finds nothing gets a reason only if the state proves it", (
   assert.match(last("ElectLeaders", [healthy]) ?? "", /already led by its preferred replica/);
   assert.match(last("DescribeTopicPartitions", [healthy]) ?? "", /all its replicas are in sync/);
   for (const partitions of [[degraded], []]) {
-    assert.equal(last("ElectLeaders", partitions), "6 Broker 1 accepted the ElectLeaders request.");
-    assert.match(last("DescribeTopicPartitions", partitions) ?? "", /only read the cluster/);
+    assert.equal(last("ElectLeaders", partitions), undefined);
+    assert.equal(last("DescribeTopicPartitions", partitions), undefined);
   }
 });
