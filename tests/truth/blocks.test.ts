@@ -84,9 +84,7 @@ async function judgeRun(labs: FileLabs, block: Block, claims: Claims, crashLine?
     await cluster.finish(job);
     const sentences = closing.sentences("en").map(({ text }) => text);
 
-    // A crash explains the counts of records that follow it.
-    const told = sentences.join(" ");
-    if (crashLine && /wrote|received/.test(told)) assert.match(told, / crashed\./, `line ${lineOf(block)}`);
+    if (crashLine) assert.match(sentences.join(" "), / crashed\./, `line ${lineOf(block)}`);
 
     const printed = job.printed.map(({ text }) => text);
     const totals = printed.flatMap((line) => /^Processed a total of (\d+)/.exec(line)?.[1] ?? []);

@@ -159,7 +159,9 @@ test("the files of quick walks give the same run, or name what they cannot carry
   let carried = 0;
   for (let seed = 1; seed <= 5 * SEEDS; seed++) {
     const run = await open();
-    for (const action of randomActions(1000 + seed).take(2 * ACTIONS)) {
+    let count = 0;
+    for (const action of randomActions(1000 + seed)) {
+      if (++count > 2 * ACTIONS) break;
       // Few of these can be carried, and one such action would leave the others untested.
       if (action.kind === "console" || action.kind === "client") continue;
       await run.apply(action).then(

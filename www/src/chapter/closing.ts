@@ -125,8 +125,18 @@ export class JobClosing implements Watcher {
         isSilent: !job.isRunning && job.printed.length === 0,
         words: subject.words,
         sendingCommands: job.outcome.commands?.filter(({ sent }) => sent > 0).length ?? 0,
+        crash: this.#latestCrash(),
       },
     };
+  }
+
+  #latestCrash(): { program: string; us: number } | undefined {
+    const { journal, nowUs } = this.#cluster.run;
+    const crashes = journal.slice(this.#earlierActions).flatMap(({ action, us }) => {
+      const isCrash = action.kind === "client" && action.command === "crash" && us <= nowUs;
+      return isCrash && this.#job.owns(action.name) ? { program: action.name, us } : [];
+    });
+    return crashes.at(-1);
   }
 }
 

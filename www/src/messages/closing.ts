@@ -48,6 +48,7 @@ const en = {
   notReceivedAgain: "The records that were committed were not received again, whether or not they had been processed.",
   notYetCommitted: (who: string): string => `${who} had not committed any offset.`,
   harmless: "No record was lost or duplicated.",
+  crashed: (who: string): string => `${who} crashed.`,
   restarted: (who: string): string => `${who} started again.`,
   elected: (brokers: string[], partitions: string[]): string =>
     `${listEn(brokers)} became the ${brokers.length > 1 ? "leaders" : "leader"} of ${namesEn(partitions, "partition")}.`,
@@ -170,6 +171,7 @@ const zh: typeof en = {
   notReceivedAgain: "已提交的消息没有再次收到，无论它们是否已经处理完。",
   notYetCommitted: (who) => `${who} 此前没有提交过位移。`,
   harmless: "没有消息丢失或重复。",
+  crashed: (who) => `${who} 崩溃。`,
   restarted: (who) => `${who} 已重新启动。`,
   elected: (brokers, partitions) => `${brokers.join("、")} 成为 ${namesZh(partitions, "分区")} 的 leader。`,
   leaderless: (partitions) => `${namesZh(partitions, "分区")} 没有可用的 leader。`,

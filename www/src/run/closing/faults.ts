@@ -216,7 +216,8 @@ export function faultSentences(account: Account): FaultSentences {
   if (!fault) {
     // In a playground, the fault may have been an earlier action. A block may read records again on purpose.
     const harmed = !block || recoveries.length > 0 ? harm(account, recovered[0]?.us ?? nowUs) : [];
-    return { first: [...harmed, ...recoveries.slice(0, 2)], spare: [] };
+    const crash = block?.crash && { text: account.text.crashed(block.crash.program), us: block.crash.us };
+    return { first: [crash ?? [], harmed, recoveries.slice(0, 2)].flat(), spare: [] };
   }
 
   const harmed = harm(account, fault.us);

@@ -22,9 +22,8 @@ function asProgramEvent(mark: MarkView, marks: MarkView[], run: LiveRun): MarkVi
   if (ending === undefined) return [mark];
 
   const isByReader = actionsAt(run, mark.us).some((action) => action.kind === "client" && action.command === "crash");
-  // The marks of a client that has made no call yet count as background, but the reader's crash does not.
   const programLane = lanes.findIndex(({ kind, name }) => kind === "client" && name === program);
-  if (isByReader) return [{ ...mark, lane: programLane, background: false }];
+  if (isByReader) return [{ ...mark, lane: programLane }];
 
   const isRestarted = marks.some((later) => later.kind === "started" && later.lane === mark.lane && later.us > mark.us);
   return lane.name === program && (ending === "killed" || isRestarted) ? [mark] : [];
