@@ -173,7 +173,8 @@ test("a Java listing runs with its hidden set-up, and its lesson stays beside it
 test("the link to the other language opens the same section", async ({ page }) => {
   await page.goto("/book/en/consumer-groups.html#the-cost-of-a-rebalance");
   await expect(page.locator("#the-cost-of-a-rebalance")).toBeInViewport();
-  await page.locator("header a[hreflang]").click();
+  // Playwright would scroll before a click on the header.
+  await page.locator("header a[hreflang]").dispatchEvent("click");
   await expect(page.locator("h2:target")).toHaveText(/再均衡的代价/);
   await expect(page.locator("h2:target")).toBeInViewport();
 });

@@ -47,8 +47,8 @@ test("an edit that fails has none of the earlier Run's results, and is not blame
   await expect(block.locator(".closing")).toContainText("wrote 1 record");
 
   await button(block, "Edit").click();
-  await runEdit(block, SEND.slice(0, -1));
-  await expect(block.getByRole("list", { name: "Errors" })).toBeVisible();
+  await runEdit(block, `int count = ;\n${SEND}`);
+  await expect(block.getByRole("list", { name: "Errors" })).toContainText("Line 1");
   await expect(page.locator(".closing, step-stage")).toHaveCount(0);
 
   await runEdit(block, `producer.close();\n${SEND}`);

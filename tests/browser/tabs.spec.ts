@@ -65,8 +65,8 @@ test("a link that opens the reader's own later work says so, and offers the shar
 
   const later = await openTab(context, linkWith("figs"));
   await button(later, "Open the shared run").click();
-  await showHistory(later);
-  await expect(actions(later)).toHaveText([/figs/]);
+  await expect(button(later, "figs").first()).toBeVisible();
+  await expect(button(later, "Open the shared run")).toHaveCount(0);
 });
 
 test("two tabs that were both used keep their work, also after Start over in one", async ({ context }) => {

@@ -174,8 +174,9 @@ export class Exercise {
 
     const openRun = async ({ failure }: Verdict): Promise<string | undefined> => {
       this.#claimedFailure = undefined;
-      // If the code passes, the link's own run stays in the picture.
-      if (!failure) return undefined;
+      // If the code passes, the link's own run stays in the picture. Without other actions, it is one of the check's.
+      const isPlainRun = String(run.session.linkActions()) === String(run.session.programActions(program, code));
+      if (!failure) return isPlainRun ? this.#journalKey : undefined;
 
       await this.#programs.load(program, code, failure.actions, run.state.position.us);
       this.#offerReplacedRun(link, origin, code);
