@@ -132,6 +132,14 @@ test("after a reload, a block that fails on a playground's saved work says so, a
   await expect(block.locator(".remark")).toContainText("kept your earlier actions");
   await button(block, "Start over and run the earlier blocks").click();
   await expect(block.getByRole("log")).toContainText("Created topic t.");
+
+  // It says so before the first Run too.
+  await page.reload();
+  await expect(block.locator(".remark")).toContainText("still has your earlier actions");
+  await button(block, "Start over").click();
+  await expect(block.locator(".remark")).toHaveCount(0);
+  await button(block, "Run").click();
+  await expect(block.getByRole("log")).toContainText("Created topic t.");
 });
 
 test("a console consumer that has run too early starts over", async ({ host, page }) => {

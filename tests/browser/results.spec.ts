@@ -48,7 +48,7 @@ test("an edit that fails has none of the earlier Run's results, and is not blame
 
   await button(block, "Edit").click();
   await runEdit(block, `int count = ;\n${SEND}`);
-  await expect(block.getByRole("list", { name: "Errors" })).toContainText("Line 1");
+  await expect(block.getByRole("alert")).toContainText("Line 1");
   await expect(page.locator(".closing, step-stage")).toHaveCount(0);
 
   await runEdit(block, `producer.close();\n${SEND}`);
@@ -77,19 +77,4 @@ test("a later block offers the earlier ones before its first Run", async ({ host
   await offer.click();
   await expect(nth(page, 1).getByRole("log")).toContainText("PartitionCount: 2");
   await expect(offer).toHaveCount(0);
-});
-
-test("after a reload, a block says that its playground has saved actions", async ({ host, page }) => {
-  const playground = '<step-lab mode="playground" experiment="playground-single"></step-lab>';
-  await host.open(chapter(pre(tool("topics", "--create --topic t"), "sh"), playground));
-  const block = nth(page, 0);
-  await button(block, "Run").click();
-  await expect(block.getByRole("log")).toContainText("Created topic t.");
-
-  await page.reload();
-  await expect(block.locator(".remark")).toContainText("still has your earlier actions");
-  await button(block, "Start over").click();
-  await expect(block.locator(".remark")).toHaveCount(0);
-  await button(block, "Run").click();
-  await expect(block.getByRole("log")).toContainText("Created topic t.");
 });

@@ -14,7 +14,7 @@ import { compileBlock } from "../../www/src/chapter/listings.js";
 import { planOf } from "../../www/src/chapter/plan/plan.js";
 import { ProgramJob } from "../../www/src/chapter/program-job.js";
 import { Runner, type BlockRun } from "../../www/src/chapter/runner.js";
-import { EXAMPLES } from "../chapters/examples.js";
+import { EXAMPLES, SEND, java } from "../chapters/examples.js";
 import { Claims, type Evidence } from "./claims.js";
 import { witnessBefore, witnessOf } from "./witness.js";
 
@@ -98,8 +98,6 @@ async function judgeRun(labs: FileLabs, block: Block, claims: Claims, crashLine?
       after: await witnessOf(cluster.run),
       before: await witnessBefore(cluster.run, job.beginUs),
     };
-    if (process.env.SHOW)
-      console.log(`${labs.file.path.split("/").at(-1)}:${lineOf(block)} ${crashLine ?? ""} ${sentences.join(" | ")}`);
     claims.judge(sentences, evidence, `line ${lineOf(block)}${crashLine ? `, crashed at its line ${crashLine}` : ""}`);
   }
   delete block.edited;
@@ -109,7 +107,12 @@ async function judgeRun(labs: FileLabs, block: Block, claims: Claims, crashLine?
 let crashLines = 0;
 let confirmed = 0;
 
-async function assertTrue(file: InstanceType<typeof MarkdownFile>): Promise<void> {
+type ChapterFile = InstanceType<typeof MarkdownFile>;
+
+const chapterOf = (markdown: string): ChapterFile =>
+  new MarkdownFile("chapter.md", "en", undefined, undefined, markdown);
+
+async function assertTrue(file: ChapterFile): Promise<void> {
   const labs = readLabs(file, { marked: false, language: "en" });
   const claims = new Claims();
 
@@ -134,9 +137,13 @@ for (const name of readdirSync(directory))
 for (const [index, [chapter, failure]] of EXAMPLES.entries()) {
   // A wrong chapter may not even start, and a flood takes minutes to count.
   if (failure || /step-lab|fails="compile"|while \(true\) producer/.test(chapter) || index % SAMPLE_EVERY > 0) continue;
-  test(`the sentences below the blocks of test chapter ${index} are true`, () =>
-    assertTrue(new MarkdownFile("chapter.md", "en", undefined, undefined, chapter)));
+  test(`the sentences below the blocks of test chapter ${index} are true`, () => assertTrue(chapterOf(chapter)));
 }
+
+test("the records of an aborted transaction are not just called written", () => {
+  const aborts = `producer.initTransactions();\nproducer.beginTransaction();\n${SEND}\nproducer.flush();\nproducer.abortTransaction();`;
+  return assertTrue(chapterOf(java(aborts)));
+});
 
 test("the tools and the programs' output have confirmed most claims", () => {
   assert.ok(confirmed >= 80, `only ${confirmed} claims`);
