@@ -78,3 +78,16 @@ test("a later block offers the earlier ones before its first Run", async ({ host
   await expect(nth(page, 1).getByRole("log")).toContainText("PartitionCount: 2");
   await expect(offer).toHaveCount(0);
 });
+
+test("a lab's listing goes on after the reader has crashed it and started it again", async ({ page }) => {
+  await page.goto("/book/en/delivery.html");
+  const block = page.locator("step-command[as]").first();
+  await button(block, "Step through").click();
+  await button(block, "Breakpoint on line 6").click();
+  await button(block, "Continue").click();
+  await button(block, "Crash at this line").click();
+  await block.getByRole("button", { name: /^Start it again/ }).click();
+  await expect(block.locator(".listing [aria-current]")).toContainText("enable.auto.commit");
+  await button(block, "Stop stepping").click();
+  await expect(block.locator(".stdout").first()).toContainText("@0");
+});

@@ -274,14 +274,16 @@ test("a request is told only by its result, and a setting only if its command ha
 });
 
 test("a crash of a consumer that only polls is never called harmless", () => {
-  const rows = [mark(10, LISTING, { type: "polled", records: 1, offset: 0 }), fault(20, LISTING, "kill", "killed")];
+  const poll = mark(10, LISTING, { type: "polled", records: 2, offset: 0 });
+  const rows = [poll, ...commit(15, 1), fault(20, LISTING, "kill", "killed")];
   const after = (receivedAgain: number | undefined): string[] => {
     const clients = [{ ...card("Listing", "consumer", 2), receivedAgain }];
     return told(factsOf(rows, state({ clients, groups: [group(1)] })));
   };
 
   assert.ok(after(1).includes("20 Listing received 1 record again."));
-  assert.match(after(undefined).join(), /whether or not they had been processed/);
+  for (const sentences of [after(1), after(undefined)])
+    assert.match(sentences.join(), /committed offset 1 .* whether or not the earlier records were processed/);
   assert.doesNotMatch([...after(1), ...after(undefined)].join(), /No record was lost/);
 });
 

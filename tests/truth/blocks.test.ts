@@ -39,11 +39,18 @@ const WAIT_US = { line: 15e6, session: 60e6, restart: 10e6 };
 const POLL = /\bconsumer\.poll\((?:[^()]|\((?:[^()]|\([^()]*\))*\))*\)/g;
 const PROBE = `
 static <K, V> ConsumerRecords<K, V> probed(ConsumerRecords<K, V> records) {
-    for (var it : records) System.err.println("polled " + it.topic() + "-" + it.partition() + "@" + it.offset());
+    for (var it : records)
+        System.err.println("polled " + it.topic() + "-" + it.partition() + "@" + it.offset() + " " + it.deliveryCount());
     return records;
 }`;
 
 const isProbed = ({ text, language }: Block): boolean => language === "java" && text.search(POLL) >= 0;
+
+/** The records that the probe has printed. A share consumer's renewal returns one again, with the same delivery count. */
+const deliveriesIn = (printed: string[]): string[] =>
+  printed
+    .filter((line, index) => line.endsWith("Optional.empty") || printed.indexOf(line) === index)
+    .flatMap((line) => /^polled (\S+)/.exec(line)?.[1] ?? []);
 
 const killedBy = ({ text }: Block): string[] =>
   [...text.matchAll(/docker kill kafka(?:-(\d))?/g)].map(([, id = 1]) => `Broker ${id}`);
@@ -78,6 +85,9 @@ async function judgeRun(labs: FileLabs, block: Block, claims: Claims, crashLine?
   const started = await runner.start(chapter, block, "en", check && { check });
   const { cluster, job } = started;
   const closing = new JobClosing(cluster, job);
+  // The tools cannot tell a set-up's records from the listing's, if both run in one program.
+  if (job instanceof ProgramJob)
+    assert.doesNotMatch(job.check.sources[0]?.setup ?? "", /^(producer\.send|db\.insert)\(/m, `line ${lineOf(block)}`);
 
   if (crashLine === undefined || (await crashAt(started, crashLine))) {
     await cluster.settle(job);
@@ -89,7 +99,7 @@ async function judgeRun(labs: FileLabs, block: Block, claims: Claims, crashLine?
     const printed = job.printed.map(({ text }) => text);
     const totals = printed.flatMap((line) => /^Processed a total of (\d+)/.exec(line)?.[1] ?? []);
     const evidence: Evidence = {
-      polled: isProbed(block) ? printed.flatMap((line) => /^polled (.*)/.exec(line)?.[1] ?? []) : undefined,
+      polled: isProbed(block) ? deliveriesIn(printed) : undefined,
       handled: /\bhandle\(/.test(block.text) ? printed.flatMap((line) => /^\S+@\d+/.exec(line) ?? []) : undefined,
       hasThreads: /Executors|new Thread/.test(block.text),
       consumedByTools: totals.length === 1 ? Number(totals[0]) : undefined,

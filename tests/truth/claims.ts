@@ -142,13 +142,13 @@ const JUDGES: [RegExp, Judge][] = [
   [/^(Broker .+) became the leaders? of (\D.*)\.$/, leads],
   [/^(.+?) crashed\b.*\.$/, ({ crashed }, who = "") => isEqual(true, crashed.includes(who))],
   [/^No record was lost or duplicated\.$/, harmless],
-  [/^The records that were committed were not received again/, ({ polled }) => isEqual(0, repeatsIn(polled))],
 ];
 
 /** The sentences for which no tool or output has a second opinion. */
 const UNJUDGED = [
   /^Broker \d+ (is|was|has|resumed|shut|lost|discarded|rejected|began)\b/,
   /^Group \S+ (assigned|divided|has now committed offsets for)/,
+  /^(The \w+ response to|The connection was cut) /,
   /^(The group committed|Before that,|The group already had)/,
   /^(Transaction \S+ (was|is)|Of the transactions of)/,
   / (accepted|released|rejected) \d+ records?/,

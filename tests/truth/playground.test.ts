@@ -93,6 +93,7 @@ function* randomActions(seed: number): Generator<UserAction> {
       node(pick(1, 2, 3), pick("kill", "pause", "isolate")),
       node(pick(1, 2, 3), pick("start", "resume", "reconnect")),
       { kind: "client", name: pick("c1", "c2"), command: pick("crash", "close", "restart") },
+      { kind: "lose-response", node: pick(1, 2, 3) },
       { kind: "add-producer", name: `p${count}`, config: {} },
       typed(tool("topics", pick("--list", "--create --topic orders", `--create --topic t${count} --partitions 2`))),
     );
@@ -222,4 +223,34 @@ test("the file names a consumer's limit, a crash during a poll, and a setting th
 test("the caption follows the faults of the experiment's own file", async () => {
   const run = await open([], 12e6, builtIn("acks-1-loss"));
   assert.match(captionOf(new ActionClosing(run))?.join(" ") ?? "", /Broker \d crashed.*lost/);
+});
+
+test("a lost response has the same sentence while the run plays and in a link", async () => {
+  const run = await played({ kind: "lose-response", node: 1 });
+  const closing = new ActionClosing(run);
+  await run.apply(send("fig"));
+  for (let step = 0; step < 110; step++) {
+    await run.skip(step < 100 ? 100 : 2e5);
+    captionOf(closing);
+  }
+
+  assert.equal(captionOf(closing)?.[0], "The Produce response to Shop was lost.");
+  assert.deepEqual(captionOf(new ActionClosing(await open(run.session.linkActions(), run.nowUs))), captionOf(closing));
+});
+
+test("a coordinator that only loads a group has assigned nothing, and a caption is in the order of time", async () => {
+  const run = await played({ kind: "client", name: "c1", command: "crash" });
+  await run.skip(12e6);
+  await run.apply(node(3, "pause"));
+  const closing = new ActionClosing(run);
+  const generation = (): number | undefined => run.session.scene({ columns: 1, chips: 1 }).groups[0]?.generation;
+  const first = generation();
+
+  for (let second = 0; second < 25; second++) {
+    await run.skip(1e6);
+    if (generation() === first) assert.doesNotMatch(captionOf(closing)?.join() ?? "", /assigned/);
+  }
+  await run.apply(node(3, "resume"));
+  await run.skip(10e6);
+  assert.match(captionOf(closing)?.join(" ") ?? "", /stopped responding.* was removed .* resumed/);
 });

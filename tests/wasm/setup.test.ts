@@ -30,6 +30,11 @@ test("an effect through a method of the set-up runs once too", () => {
   assert.ok(result?.once.includes("sell(producer);") && !result.kept.includes("sell(producer);"));
 });
 
+test("a method that polls, and has a local variable, does not keep a send with the listing", () => {
+  const method = `int count() { var records = ${POLL} return records.count(); }`;
+  assert.deepEqual(divided([send("tea"), method], "count();"), { once: [send("tea"), method], kept: [method] });
+});
+
 test("a set-up without an effect is left whole", () => {
   assert.equal(divided([TOPIC, SUBSCRIBE]), undefined);
 });

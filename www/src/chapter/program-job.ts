@@ -125,8 +125,14 @@ export class ProgramJob extends Job {
     const isForThisProgram = action.name === this.name || action.name.startsWith(`${this.name}/`);
     if (!isForThisProgram) return;
 
-    if (action.command === "restart") this.stop = undefined;
-    else this.stop ??= { reason: "reader" };
+    if (action.command !== "restart") {
+      this.stop ??= { reason: "reader" };
+      return;
+    }
+
+    // A scenario whose last program the reader had crashed goes on.
+    this.stop = undefined;
+    this.checks = undefined;
   }
 
   override get exceededLimit(): Stop | undefined {

@@ -310,12 +310,17 @@ export class JavaPrograms {
 
     const canCrash = !run.state.lesson.isExercise && isAlive(process) && !run.playing;
     const crash = (): Promise<void> => run.apply({ kind: "client", name, command: "crash" }, { advancesTime: false });
-    const leaveLabel = this.#isOfScenario(name) && hasEditor ? text.edit : text.leave;
+    // In the playground's panel, a scenario's program leads back to its editor, and time stays paused.
+    const returnsToEditor = this.#isOfScenario(name) && hasEditor;
+    const leave = (): void => {
+      this.leaveSteps(name);
+      if (!returnsToEditor && isAlive(process)) this.resume();
+    };
 
     const mainButton = this.#mainSteppingButton(name, process, options);
     return html`${mainButton} ${button(text.stepBack, () => run.stepProgram(name, "previous"))}
     ${hasStepsLeft(process) ? this.#playButton(name, options) : nothing}
-    ${canCrash ? button(text.crash, crash) : nothing} ${button(leaveLabel, () => this.leaveSteps(name), "link")}
+    ${canCrash ? button(text.crash, crash) : nothing} ${button(returnsToEditor ? text.edit : text.leave, leave, "link")}
     ${this.#samplesButton(name, options)}`;
   }
 

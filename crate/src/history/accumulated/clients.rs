@@ -246,6 +246,8 @@ impl History {
                 let error = ErrorCode(*error_code);
                 client.error = error.is_error().then(|| error.name());
             }
+            // A poll also returns the records whose locks the program has renewed. They have not been delivered again.
+            Reply::Acquired { batches, .. } if batches.is_empty() => client.records.last_poll_size = 0,
             Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
                 self.consumed += records.len() as u64;
                 client.records.last_poll_size = records.len();

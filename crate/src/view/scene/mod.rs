@@ -45,6 +45,9 @@ const LAG_POINTS_MAX: usize = 60;
 /// A heartbeat that is later than this counts as overdue.
 const HEARTBEAT_DELAY_MAX: Duration = Duration::from_ms(500);
 
+/// How many of a program's ended clients of one kind a live run draws, besides the program's own.
+const ENDED_CLIENTS_MAX: usize = 3;
+
 /// Whether a topic is drawn.
 type TopicFilter<'a> = &'a dyn Fn(&str) -> bool;
 
@@ -181,8 +184,8 @@ impl Observer<'_> {
         found
     }
 
-    /// Whether a program has replaced this client: the client has ended, and the program has created another of the
-    /// same kind since. Such a client is not drawn, because a program that creates a client for each record would
+    /// Whether a program has replaced this client: the client has ended, and the program has created others of the same
+    /// kind after it. Such a client is not drawn, because a program that creates a client for each record would
     /// otherwise fill the scene. The program's own client, which is the owner of the others, is always drawn.
     fn is_replaced(&self, client: usize) -> bool {
         let clients = &self.snapshot.lab.experiment().clients;
@@ -190,9 +193,14 @@ impl Observer<'_> {
         let owner = programs.owner_of(client);
         let is_successor =
             |later: usize| programs.owner_of(later) == owner && clients[later].kind == clients[client].kind;
+        // The clients of a reader's program may have worked side by side, in threads.
+        let successors_max = if self.snapshot.is_live() { ENDED_CLIENTS_MAX - 1 } else { 0 };
         owner != client
             && matches!(self.client_status(client), Status::Closed | Status::Crashed)
-            && (client + 1..clients.len()).any(is_successor)
+            && (client + 1..clients.len())
+                .filter(|later| is_successor(*later))
+                .count()
+                > successors_max
     }
 
     fn lag_charts(&self) -> Vec<LagChart> {

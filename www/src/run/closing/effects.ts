@@ -223,7 +223,11 @@ function assignments(account: Account): Sentence[] {
     const isNews = members.length > 1 || hasLostMember || !account.facts.block;
     // In a playground, the reader may have closed the member whose partitions the others have got.
     const isInvolved = cards.some((card) => (account.facts.block ? members.includes(card) : card.group === group));
-    const isCurrent = scene.groups.some(({ id, state }) => id === group && state === "Stable");
+    // A new coordinator that loads a group makes it stable too, but in the same generation.
+    const earlier = account.facts.before?.scene.groups.find(({ id }) => id === group);
+    const isCurrent = scene.groups.some(
+      ({ id, state, generation }) => id === group && state === "Stable" && generation !== earlier?.generation,
+    );
     if (!isNews || !isInvolved || !isCurrent || members.length === 0) return [];
 
     const assigned = members.map(({ name, assignment }): [string, string[]] => [

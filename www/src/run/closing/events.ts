@@ -103,6 +103,11 @@ export class RunEvents {
     }
     handleUntil(us);
 
+    // That a frame was lost shows only at its end, which may be added later than the fault's mark.
+    const lost = frames.filter(({ outcome }) => outcome === "lost");
+    for (const event of this.#events.values())
+      if (FRAME_FAULTS.has(event.last.kind)) event.frame = affectedFrame(event.last, lost) ?? event.frame;
+
     this.toUs = us;
     this.#lastEvent = Math.max(this.#lastEvent, marks.at(-1)?.event ?? -1);
   }

@@ -2,7 +2,7 @@
 
 import { partitionName } from "../../basics/partition-name.js";
 import type { ClientView, Totals, Verb } from "../../engine/index.js";
-import { isConsumer, lagOf, receivedBy } from "./effects.js";
+import { isConsumer, receivedBy } from "./effects.js";
 import type { RunEvent } from "./events.js";
 import { latestUs, totalOf, unique, type Account, type ClusterState, type EventOf, type Sentence } from "./facts.js";
 import { failedSends } from "./reasons.js";
@@ -109,7 +109,12 @@ function commitBefore(account: Account, fault: Fault): Sentence[] {
 
   const commits = account.own("offset-committed").filter(({ last }) => last.event < fault.last.event);
   const [latest] = commits.sort((a, b) => b.last.event - a.last.event);
-  if (latest) return [account.caption(latest)];
+  if (latest) {
+    const { text, us } = account.caption(latest);
+    // What such a program has not finished cannot be counted, so the reader is told where to look.
+    const isUncounted = wasReading && pollingOnly(account).length > 0;
+    return [{ text: isUncounted ? [text, account.text.resumesAtCommit].join(account.text.separator) : text, us }];
+  }
 
   const hasNoEarlierCommit =
     block && before.scene.groups.every(({ offsets }) => offsets.every(({ committed }) => committed === undefined));
@@ -167,7 +172,7 @@ function leaderless({ scene, text, facts }: Account): Sentence[] {
  * programs that say what they have done with them.
  */
 function absenceOfHarm(account: Account, faults: Fault[]): Sentence[] {
-  const { cards, scene, text } = account;
+  const { cards, text } = account;
   const { block, nowUs: us } = account.facts;
   if (!block || failedSends(account).length > 0 || leaderless(account).length > 0) return [];
 
@@ -177,21 +182,9 @@ function absenceOfHarm(account: Account, faults: Fault[]): Sentence[] {
   // A program that starts again may send the same values again, and those are new records to Kafka.
   if (hasPendingSends || (hasCrashed && hasWritten)) return [];
 
-  const readers = pollingOnly(account).filter((card) => receivedBy(account, card).count > 0);
-  if (readers.length === 0) {
-    const hasHadRecords = hasWritten || account.own("processed").length > 0;
-    return block.hasEnded && hasHadRecords ? [{ text: text.harmless, us }] : [];
-  }
-
-  // No record can come again once the group has committed the end of each log.
-  const hasCommittedAll = ({ group }: ClientView): boolean =>
-    scene.groups.some((view) => {
-      const { count, isAtLeast } = lagOf(view);
-      return view.id === group && view.offsets.some(({ lag }) => lag === 0) && count === 0 && !isAtLeast;
-    });
-  // Each consumer knows only its own repeats, so nothing is known of a record that another has received again.
-  const wasOnlyReader = readers.length === 1 && faults.some((fault) => !fault.frame && hitsReader(account, fault));
-  return wasOnlyReader && readers.every(hasCommittedAll) ? [{ text: text.notReceivedAgain, us }] : [];
+  const hasUnknownWork = pollingOnly(account).some((card) => receivedBy(account, card).count > 0);
+  const hasHadRecords = hasWritten || account.own("processed").length > 0;
+  return block.hasEnded && hasHadRecords && !hasUnknownWork ? [{ text: text.harmless, us }] : [];
 }
 
 export interface FaultSentences {

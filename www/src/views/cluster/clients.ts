@@ -173,6 +173,8 @@ function breakable(name: string): TemplateResult[] {
 function listLabel(client: ClientView, name: ListName, list: RecordList, { text }: Picture): string {
   if (marksOf(list).includes("skipped")) return text.processedOrSkipped;
   if (name === "buffered" && client.status === "crashed") return text.neverSent;
+  // The list also has the sends that were pending when the producer crashed.
+  if (name === "failed" && client.restarts > 0) return text.notAcknowledged;
 
   // Record ids grow in the order of sending. So if a record waits behind a later one, it is being retried.
   const ids = list.items.flatMap((item) => ("record" in item ? (item.record.record ?? []) : []));
