@@ -146,7 +146,7 @@ const JUDGES: [RegExp, Judge][] = [
 
 /** The sentences for which no tool or output has a second opinion. */
 const UNJUDGED = [
-  /^Broker \d+ (is|was|has|resumed|shut|lost|discarded|rejected|began)\b/,
+  /^Broker \d+ (is|was|has|stopped|resumed|shut|lost|discarded|rejected|began)\b/,
   /^Group \S+ (assigned|divided|has now committed offsets for)/,
   /^(The \w+ response to|The connection was cut) /,
   /^(The group committed|Before that,|The group already had)/,

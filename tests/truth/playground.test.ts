@@ -164,7 +164,7 @@ test("the files of quick walks give the same run, or name what they cannot carry
     for (const action of randomActions(1000 + seed)) {
       if (++count > 2 * ACTIONS) break;
       // Few of these can be carried, and one such action would leave the others untested.
-      if (action.kind === "console" || action.kind === "client") continue;
+      if (["console", "client", "lose-response"].includes(action.kind)) continue;
       await run.apply(action).then(
         () => run.skip(1e6),
         () => undefined,
@@ -253,4 +253,18 @@ test("a coordinator that only loads a group has assigned nothing, and a caption 
   await run.apply(node(3, "resume"));
   await run.skip(10e6);
   assert.match(captionOf(closing)?.join(" ") ?? "", /stopped responding.* was removed .* resumed/);
+});
+
+test("an isolation is told once, and not again for a client that is added meanwhile", async () => {
+  const run = await played(node(1, "isolate"));
+  assert.match(captionOf(new ActionClosing(run))?.[0] ?? "", /^Broker 1 was cut off/);
+
+  await run.skip(20e6);
+  await run.apply({ kind: "add-producer", name: "p", config: {} });
+  await run.skip(1e6);
+  assert.deepEqual(captionOf(new ActionClosing(run)), []);
+
+  await run.apply(node(1, "reconnect"));
+  await run.skip(1e6);
+  assert.ok(captionOf(new ActionClosing(run))?.includes("Broker 1 was reconnected."));
 });

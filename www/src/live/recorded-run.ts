@@ -126,7 +126,9 @@ export class RecordedRun extends LiveRun {
       this.controls.nodes.some(
         ({ id, commands }) => String(id) === timeline.lanes[lane]?.name && commands.includes("reconnect"),
       );
-    const notable = marks.filter((mark) => isNotable(mark, timeline)).map((mark) => asIsolation(mark, isIsolated));
+    const notable = marks
+      .filter((mark) => isNotable(mark, timeline))
+      .map((mark) => (isIsolated(mark) ? asIsolation(mark) : mark));
 
     const latest = notable.at(-1);
     if (latest) this.#marks = notable.filter(({ event }) => event === latest.event);

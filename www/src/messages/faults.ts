@@ -139,12 +139,13 @@ export const faultMessages: Record<Verb, Record<Language, FaultMessages>> = {
   "cut-link": cutLink,
   heal: {
     en: {
-      caption: (m) => `The network between ${m.who} and ${m.peer || "another node"} was restored.`,
+      caption: (m) =>
+        m.peer ? `The network between ${m.who} and ${m.peer} was restored.` : `${m.who} was reconnected.`,
       label: (m) => (m.peer ? `link to ${m.peer} restored` : "link restored"),
       why: undefined,
     },
     zh: {
-      caption: (m) => `${m.who} 与${peerZh(m)}之间的网络恢复。`,
+      caption: (m) => (m.peer ? `${m.who} 与 ${m.peer} 之间的网络恢复。` : `${m.who} 的网络已恢复。`),
       label: (m) => (m.peer ? `与 ${m.peer} 的网络恢复` : "网络恢复"),
       why: undefined,
     },

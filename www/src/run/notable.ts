@@ -40,11 +40,11 @@ export function isOver({ kind, lane, event }: MarkView, marks: MarkView[]): bool
 }
 
 /**
- * Relabels a cut link as its node's isolation, if `isIsolation` says so. Isolating a node cuts its links one by one, so
- * the caption would otherwise name only the last link.
+ * Relabels a cut link as its node's isolation. Isolating a node cuts its links one by one, so the caption would
+ * otherwise name only the last link.
  */
-export function asIsolation(mark: MarkView, isIsolation: (mark: MarkView) => boolean): MarkView {
+export function asIsolation(mark: MarkView): MarkView {
   const { what } = mark;
-  if (what.type !== "fault" || mark.kind !== "link-cut" || !isIsolation(mark)) return mark;
+  if (what.type !== "fault" || mark.kind !== "link-cut") return mark;
   return { ...mark, what: { ...what, fault: { ...what.fault, verb: "isolate" } } };
 }

@@ -29,12 +29,30 @@ function asProgramEvent(mark: MarkView, marks: MarkView[], run: LiveRun): MarkVi
   return lane.name === program && (ending === "killed" || isRestarted) ? [mark] : [];
 }
 
+/**
+ * A mark as the reader should be told it. The engine isolates and reconnects a node link by link. It also cuts the link
+ * of each client that is created meanwhile, which is no new fault.
+ */
+function asNodeEvent(mark: MarkView, { journal, state }: LiveRun): MarkView[] {
+  const { what, lane, us } = mark;
+  if (what.type !== "fault") return [mark];
+
+  const latestUsOf = (command: "isolate" | "reconnect"): number =>
+    journal.findLast(({ action, us: actionUs }) => {
+      const isForNode = action.kind === "node" && String(action.node) === state.timeline.lanes[lane]?.name;
+      return isForNode && action.command === command && actionUs <= us;
+    })?.us ?? -1;
+
+  if (mark.kind === "link-cut" && latestUsOf("isolate") > latestUsOf("reconnect"))
+    return latestUsOf("isolate") === us ? [asIsolation(mark)] : [];
+
+  const isReconnection = what.fault.verb === "heal" && latestUsOf("reconnect") === us;
+  return [isReconnection ? { ...mark, what: { ...what, fault: { ...what.fault, peerLane: undefined } } } : mark];
+}
+
 /** Reads from `fromUs` to `untilUs`, or to the run's position if that comes first. */
 export function readEvents(run: LiveRun, traffic: ShownTraffic, fromUs: number, untilUs?: number): SequenceView {
   const view = run.session.sequence(fromUs, traffic, undefined, untilUs);
-  const isIsolation = ({ us }: MarkView): boolean =>
-    actionsAt(run, us).some((action) => action.kind === "node" && action.command === "isolate");
-
   const marks = view.marks.flatMap((mark) => asProgramEvent(mark, view.marks, run));
-  return { ...view, marks: marks.map((mark) => asIsolation(mark, isIsolation)) };
+  return { ...view, marks: marks.flatMap((mark) => asNodeEvent(mark, run)) };
 }
