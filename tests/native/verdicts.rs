@@ -135,7 +135,7 @@ fn a_challenge_is_not_solved_once_the_records_that_it_needs_are_discarded() {
         ("handled.count > 2000", "last(handled.offsets) < 0", ChallengeState::Solved),
         ("handled.count > 2000", "first(handled.offsets) == 0", ChallengeState::Failed),
         ("count(printed) < 500", "total_failed() > 0", ChallengeState::Failed),
-        ("count(processed(C)) < 2000", "total_failed() > 0", ChallengeState::Failed),
+        ("total_sent() > 2000 and count(processed(C)) < 2000", "total_failed() > 0", ChallengeState::Failed),
     ] {
         let challenge = format!("challenge = {{ task = 't', goal = '{goal}', failed = '{failed}' }}\n{consumer}");
         let mut session = session(&file(&[STREAM], &challenge));

@@ -301,10 +301,18 @@ test("the topics of a cluster that stops are not called deleted, nor created whe
 
 test("a deleted topic that is back is explained", () => {
   const rows = [response(5, TERMINAL, "DeleteTopics")];
-  const before = state({ clients: [{ ...card("Other", "consumer"), status: "running" }] }, {}, ["t"]);
+  const withTopic = (id: string, ...config: [string, string][]): ClusterState => ({
+    ...state(),
+    topics: [{ name: "t", partitions: 1, replicationFactor: 1, config, id }],
+  });
+  const before = withTopic("a", ["retention.ms", "5"]);
 
   assert.deepEqual(told(factsOf(rows, state(), { before })), ["6 Topic t was deleted."]);
-  assert.match(told(factsOf(rows, before, { before })).join(), /created again automatically/);
+  const back = factsOf(rows, withTopic("b"), { before });
+  assert.match(told(back).join(), /was deleted.*created again automatically/);
+
+  delete back.block;
+  assert.match(told(back).join(), /^6 Topic t was deleted\.,100 Topic t was created with 1 partition[^,]*$/);
 });
 
 test("an empty list is explained by the empty cluster", () => {

@@ -15,6 +15,7 @@ function sceneOf(statuses: string[], rest: object = {}): Scene {
 test("two connected controllers of three are a majority, and two that are cut apart are not", () => {
   const statuses = ["killed", "running", "running"];
   assert.match(noQuorumSentence(sceneOf(statuses), "en") ?? "", /2 of 3 .* is a majority/);
+  assert.match(noQuorumSentence(sceneOf(["killed", "starting", "running"]), "en") ?? "", /2 of 3 .* is a majority/);
   assert.match(noQuorumSentence(sceneOf(statuses, { cutLinks: [["2", "3"]] }), "en") ?? "", /Until a majority/);
 });
 

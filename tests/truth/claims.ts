@@ -148,6 +148,7 @@ const JUDGES: [RegExp, Judge][] = [
 const UNJUDGED = [
   /^Broker \d+ (is|was|has|stopped|resumed|shut|lost|discarded|rejected|began)\b/,
   /^Group \S+ (assigned|divided|has now committed offsets for)/,
+  /^\d+ sends? had no acknowledgement/,
   /^(The \w+ response to|The connection was cut) /,
   /^(The group committed|Before that,|The group already had)/,
   /^(Transaction \S+ (was|is)|Of the transactions of)/,

@@ -268,3 +268,11 @@ test("an isolation is told once, and not again for a client that is added meanwh
   await run.skip(1e6);
   assert.ok(captionOf(new ActionClosing(run))?.includes("Broker 1 was reconnected."));
 });
+
+test("a leader that restarts does not make the lag negative", async () => {
+  const run = await played(node(3, "kill"), node(2, "kill"), node(2, "start"));
+  for (let step = 0; step < 100; step++) {
+    assert.equal(run.session.scene({ columns: 1, chips: 1 }).totals.lag ?? 0, 0);
+    await run.skip(0.2e6);
+  }
+});

@@ -51,6 +51,9 @@ pub struct TopicSummary {
     pub replication_factor: i16,
     /// The settings that the topic overrides. They are unknown while it is being created, and on native nodes.
     pub(crate) config: Vec<(String, String)>,
+    /// Kafka's id, by which it differs from a deleted topic of the same name. It is unknown whenever `config` is.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) id: Option<String>,
 }
 
 #[derive(Clone)]
@@ -153,6 +156,7 @@ impl Scenario {
                     partitions: topic.partitions.len() as i32,
                     replication_factor: first.map_or(0, |first| first.replicas.len() as i16),
                     config: overrides.map(|(key, value)| (key.clone(), value.clone())).collect(),
+                    id: Some(topic.id.to_string()),
                 });
             }
         }
@@ -175,6 +179,7 @@ impl Scenario {
                     partitions,
                     replication_factor,
                     config: Vec::new(),
+                    id: None,
                 });
             }
         }

@@ -16,7 +16,8 @@ import { actionText } from "./history.js";
 export function noQuorumSentence({ nodes, cutLinks }: Scene, language: Language): string | undefined {
   const text = playgroundMessages[language];
   const controllers = nodes.filter(({ controller }) => controller);
-  const running = controllers.filter(({ status }) => status === "running");
+  // A node is "starting" until its broker serves, which its controller does not wait for.
+  const running = controllers.filter(({ status }) => status === "running" || status === "starting");
 
   const isCut = (one: NodeView, other: NodeView): boolean =>
     one !== other && cutLinks.some((ends) => ends.includes(String(one.id)) && ends.includes(String(other.id)));

@@ -71,6 +71,12 @@ impl GroupView {
         self.protocol == "share"
     }
 
+    /// Whether [`Self::lag`] leaves out a partition: one without a committed offset, or one whose end is not known.
+    pub(crate) fn is_lag_partial(&self) -> bool {
+        let is_unknown = |offset: &OffsetView| offset.committed.is_some() && offset.lag.is_none();
+        !self.uncommitted.is_empty() || self.offsets.iter().any(is_unknown)
+    }
+
     /// The sum of the lags of its partitions. It is `None` until the group has committed an offset.
     pub(crate) fn lag(&self) -> Option<i64> {
         self.offsets
@@ -110,6 +116,14 @@ fn member(member: MemberSnapshot) -> MemberView {
     MemberView { id, client_id, instance_id, epoch, assignment, target_assignment }
 }
 
+/// `None` while the partition's end is not known. A leader that has just restarted has not loaded its log, and then has
+/// an old high watermark until its followers have fetched.
+fn lag(lab: &Lab, partition: &TopicPartition, committed: i64) -> Option<i64> {
+    let (_, ends) = latest_leader(lab, &partition.topic, partition.partition)?;
+    let is_outdated = ends.high_watermark < committed && committed <= ends.log_end_offset;
+    (ends.active_segment.is_some() && !is_outdated).then(|| ends.high_watermark.saturating_sub(committed))
+}
+
 fn offsets(lab: &Lab, group: &GroupSnapshot) -> Vec<OffsetView> {
     let assigned = group.members.iter().flat_map(|member| &member.assignment);
     let stored = group
@@ -126,10 +140,7 @@ fn offsets(lab: &Lab, group: &GroupSnapshot) -> Vec<OffsetView> {
                 .map(|(_, offset)| *offset)
         };
         let committed = find(&group.offsets);
-        let end = latest_leader(lab, &partition.topic, partition.partition).map(|(_, ends)| ends.high_watermark);
-        let lag = end
-            .zip(committed)
-            .map(|(end, committed)| end.saturating_sub(committed));
+        let lag = committed.and_then(|committed| lag(lab, partition, committed));
         OffsetView { partition: partition.clone(), committed, pending: find(&group.pending_offsets), lag }
     };
 

@@ -104,6 +104,9 @@ impl Export<'_> {
                     self.omit(*at, &format!("$ {source}"));
                     return Vec::new();
                 };
+                if self.consoles.clients.contains_key(terminal) && !arguments.has_only(CLIENT_OPTIONS) {
+                    self.omit(*at, &format!("$ {source}. The file's client lacks some of these options"));
+                }
                 controls
             }
         }
@@ -156,7 +159,7 @@ impl Export<'_> {
     }
 
     /// Makes a console producer or consumer a client of the file, and returns the control that adds it. Returns `None`
-    /// for any other tool, and for one with an option such as `--partition` or `--max-messages`.
+    /// for any other tool, and for a consumer of one partition.
     fn add_tool_client(
         &mut self,
         terminal: usize,
@@ -176,9 +179,10 @@ impl Export<'_> {
         config.retain(|key, _| key != "bootstrap.servers" && is_known(key));
 
         let NewClient { client, control, input } = match kind {
-            _ if !arguments.has_only(CLIENT_OPTIONS) => return None,
             ToolKind::ConsoleProducer => producer(name.clone(), topic, config, arguments),
-            ToolKind::ConsoleConsumer => consumer(name.clone(), topic, config, arguments),
+            ToolKind::ConsoleConsumer if !arguments.has("partition") => {
+                consumer(name.clone(), topic, config, arguments)
+            }
             ToolKind::ConsoleShareConsumer => share_consumer(name.clone(), topic, config, arguments),
             _ => return None,
         };

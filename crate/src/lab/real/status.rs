@@ -58,6 +58,7 @@ impl Status {
                     .first()
                     .map_or(0, |first| first.replica_nodes.len() as i16),
                 config: Vec::new(),
+                id: None,
             });
             self.topics = summaries.collect();
         }

@@ -33,6 +33,8 @@ pub(crate) struct Activity {
     pub sends: u64,
     /// How many records its polls have returned. `None` before the first poll.
     pub received: Option<u64>,
+    /// Whether more than one poll has returned.
+    has_polled_again: bool,
     /// How many bytes it has written to standard output.
     pub printed_bytes: usize,
     /// The deserializers of each consumer, with the client's index.
@@ -152,6 +154,7 @@ impl Activity {
 
         let failure = match reply {
             Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
+                self.has_polled_again = self.received.is_some();
                 *self.received.get_or_insert(0) += records.len() as u64;
                 for record in records {
                     self.finished
@@ -248,8 +251,9 @@ impl Activity {
         let has_no_sends_to_report = self.unsent.is_empty() && self.failed_sends.is_empty();
         match self.received {
             None if has_consumer => lines.push(message!("activity-no-poll")),
-            Some(0) if has_consumer => lines.push(message!("activity-empty-polls")),
-            _ if lines.is_empty() && has_no_sends_to_report => lines.push(message!("activity-none")),
+            Some(0) if has_consumer && self.has_polled_again => lines.push(message!("activity-empty-polls")),
+            Some(0) if has_consumer => lines.push(message!("activity-empty-poll")),
+            _ if lines.is_empty() && has_no_sends_to_report && self.sends == 0 => lines.push(message!("activity-none")),
             _ => {}
         }
 

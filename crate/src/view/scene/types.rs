@@ -193,7 +193,7 @@ pub struct Totals {
     /// The total lag of all groups, once any of them has committed an offset.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lag: Option<i64>,
-    /// Whether `lag` leaves out a partition with records, for which a group has committed no offset.
+    /// Whether `lag` leaves out a partition that has records but no committed offset, or whose end is not known.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) is_lag_partial: bool,

@@ -17,9 +17,17 @@ function earlierTopics({ facts: { before, now } }: Account): TopicSummary[] | un
   return before && isUp(before) && isUp(now) ? before.topics : undefined;
 }
 
+/** A topic that was deleted and created again has another id. One that is being created has none yet. */
+const isSameTopic = (one: TopicSummary, other: TopicSummary): boolean =>
+  one.name === other.name && (one.id === other.id || !one.id || !other.id);
+
+/** The present state of a topic, unless it has been deleted. */
+const presentOf = ({ facts }: Account, earlier: TopicSummary): TopicSummary | undefined =>
+  facts.now.topics.find((topic) => isSameTopic(topic, earlier));
+
 export function newTopics(account: Account): TopicSummary[] {
   const earlier = earlierTopics(account);
-  return account.facts.now.topics.filter((topic) => earlier?.every(({ name }) => name !== topic.name));
+  return account.facts.now.topics.filter((topic) => earlier?.every((other) => !isSameTopic(topic, other)));
 }
 
 /** The new topics that a broker has created because a producer was about to write to them. */
@@ -47,18 +55,25 @@ function createdTopics(account: Account): Sentence[] {
   return sentences;
 }
 
-export function deletedTopics(account: Account): Sentence[] {
-  const remaining = account.facts.now.topics.map(({ name }) => name);
-  const deleted = (earlierTopics(account) ?? []).map(({ name }) => name).filter((name) => !remaining.includes(name));
-  return deleted.length > 0
-    ? [{ text: account.text.topicsDeleted(deleted), us: momentOf(account, "DeleteTopics") }]
-    : [];
+function deletedTopics(account: Account): Sentence[] {
+  const { text, facts } = account;
+  const deleted = (earlierTopics(account) ?? []).filter((topic) => !presentOf(account, topic)).map(({ name }) => name);
+  if (deleted.length === 0) return [];
+
+  // A block's own creation has its sentence, and so has any new topic in a playground.
+  const isBack = facts.now.topics.some(({ name }) => deleted.includes(name));
+  const isBackByItself = isBack && facts.block !== undefined && !account.responseOf("CreateTopics");
+  return [
+    { text: text.topicsDeleted(deleted), us: momentOf(account, "DeleteTopics") },
+    ...(isBackByItself ? [{ text: text.topicBack, us: facts.nowUs }] : []),
+  ];
 }
 
 function grownTopics(account: Account): Sentence[] {
-  const { text, facts } = account;
-  return (earlierTopics(account) ?? []).flatMap(({ name, partitions }) => {
-    const current = facts.now.topics.find((topic) => topic.name === name)?.partitions;
+  const { text } = account;
+  return (earlierTopics(account) ?? []).flatMap((topic) => {
+    const { name, partitions } = topic;
+    const current = presentOf(account, topic)?.partitions;
     if (current === undefined || current <= partitions) return [];
     return { text: text.topicGrown(name, partitions, current), us: momentOf(account, "CreatePartitions") };
   });
@@ -66,11 +81,12 @@ function grownTopics(account: Account): Sentence[] {
 
 /** The settings that have been set or removed on topics that existed before. */
 function changedSettings(account: Account): Sentence[] {
-  const { text, facts } = account;
+  const { text } = account;
   const us = momentOf(account, "IncrementalAlterConfigs");
 
-  return (earlierTopics(account) ?? []).flatMap(({ name, config }) => {
-    const current = facts.now.topics.find((topic) => topic.name === name);
+  return (earlierTopics(account) ?? []).flatMap((topic) => {
+    const { name, config } = topic;
+    const current = presentOf(account, topic);
     if (!current) return [];
 
     const before = new Map(config);
@@ -123,8 +139,8 @@ function deletedOffsets(account: Account): Sentence[] {
 export function changeSentences(account: Account): Sentence[] {
   const { text, facts } = account;
   return [
-    ...createdTopics(account),
     ...deletedTopics(account),
+    ...createdTopics(account),
     ...grownTopics(account),
     ...(!facts.block || account.responseOf("IncrementalAlterConfigs") ? changedSettings(account) : []),
     ...changedPartitions(account, "DeleteRecords", logStartOf, text.logStart),

@@ -1,5 +1,6 @@
 // The third rank of closing sentences: what producers and consumers have written, read and committed.
 
+import { isLagPartial } from "../../basics/lag.js";
 import { partitionName } from "../../basics/partition-name.js";
 import { sum } from "../../basics/sum.js";
 import type { ClientView, GroupView, MarkView } from "../../engine/index.js";
@@ -17,9 +18,8 @@ export const isConsumer = ({ role }: ClientView): boolean => role === "consumer"
 export const topicOf = ({ partition = "", partitionNumber }: MarkView): string =>
   partition.slice(0, -`-${partitionNumber}`.length);
 
-export function lagOf({ offsets, uncommitted }: GroupView): Amount {
-  const isUnknown = offsets.some(({ committed, lag }) => committed !== undefined && lag === undefined);
-  return { count: sum(offsets.map(({ lag = 0 }) => Math.max(0, lag))), isAtLeast: isUnknown || Boolean(uncommitted) };
+export function lagOf(group: GroupView): Amount {
+  return { count: sum(group.offsets.map(({ lag = 0 }) => Math.max(0, lag))), isAtLeast: isLagPartial(group) };
 }
 
 /** Whether all of these appends were in transactions that have been aborted since. */
@@ -193,7 +193,7 @@ function acknowledgements(account: Account): Sentence[] {
   return [{ text: account.text.archived(totalOf(archived)), us: latestUs(archived) }, ...ofMembers];
 }
 
-function transactions(account: Account): Sentence[] {
+export function transactions(account: Account): Sentence[] {
   const { text, scene, facts } = account;
   return unique(account.cards.flatMap(({ transactionalId }) => transactionalId ?? [])).flatMap((id) => {
     const changes = account.all("transaction-state").filter(({ what }) => what.transactionalId === id);

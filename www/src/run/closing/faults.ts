@@ -1,8 +1,9 @@
 // The first rank of closing sentences: a fault, and what came of it.
 
 import { partitionName } from "../../basics/partition-name.js";
+import { sum } from "../../basics/sum.js";
 import type { ClientView, Totals, Verb } from "../../engine/index.js";
-import { isConsumer, receivedBy } from "./effects.js";
+import { isConsumer, receivedBy, transactions } from "./effects.js";
 import type { RunEvent } from "./events.js";
 import { latestUs, totalOf, unique, type Account, type ClusterState, type EventOf, type Sentence } from "./facts.js";
 import { failedSends } from "./reasons.js";
@@ -82,7 +83,9 @@ function harm(account: Account, faultUs: number): Sentence[] {
   const hadReceived = (card: ClientView): boolean =>
     before.scene.clients.some(({ name, received }) => name === card.name && received.total > 0) ||
     account.own("polled").some(({ origin, first }) => origin === account.laneOf(card) && first.us <= faultUs);
-  const receivedAgain = pollingOnly(account)
+  // A record that was processed again was received again too, which need not be said.
+  const hasRepeatedWork = now.scene.totals.repeated > before.scene.totals.repeated;
+  const receivedAgain = (hasRepeatedWork ? pollingOnly(account) : account.cards.filter(isConsumer))
     .filter(hadReceived)
     .flatMap((card) => {
       const count = receivedAgainBy(account, card);
@@ -120,6 +123,20 @@ function commitBefore(account: Account, fault: Fault): Sentence[] {
     block && before.scene.groups.every(({ offsets }) => offsets.every(({ committed }) => committed === undefined));
   if (!hasNoEarlierCommit || !wasReading) return [];
   return [{ text: account.text.notYetCommitted(account.laneName(fault.origin)), us: fault.us }];
+}
+
+/** What a crash has cut short: the sends without a result, and the transactions that were aborted. */
+function unfinishedWork(account: Account, { origin, frame, us }: Fault): Sentence[] {
+  if (frame || !account.isClient(origin) || !account.facts.block) return [];
+
+  // After a restart, a card lists those sends with the failed ones.
+  const listed = sum(account.cards.map((card) => account.growthOf(card, ({ failed }) => failed.total)));
+  const count = account.cards.some((card) => account.isTool(card)) ? 0 : listed - totalOf(account.own("failed"));
+  const hasAborted = account.all("transaction-state").some(({ what }) => what.state === "PrepareAbort");
+  return [
+    ...(count > 0 ? [{ text: account.text.cutShort(count), us }] : []),
+    ...(hasAborted ? transactions(account) : []),
+  ];
 }
 
 /** The retries of producers, and the duplicates that brokers have discarded. */
@@ -221,6 +238,7 @@ export function faultSentences(account: Account): FaultSentences {
     // In a playground, a recovery is the reader's latest action.
     ...(block ? [] : recoveries.slice(0, 1)),
     ...commitBefore(account, fault),
+    ...unfinishedWork(account, fault),
     ...failedSends(account),
     ...retries(account),
     ...earlier.slice(0, 1).map((event) => faultSentence(account, event)),

@@ -3,7 +3,7 @@
 import { partitionName } from "../../basics/partition-name.js";
 import { sum } from "../../basics/sum.js";
 import type { GroupView, PartitionView, TopicSummary } from "../../engine/index.js";
-import { deletedTopics, newTopics } from "./changes.js";
+import { newTopics } from "./changes.js";
 import { lagOf } from "./effects.js";
 import { unique, type Account, type Sentence } from "./facts.js";
 
@@ -104,13 +104,6 @@ function findings(account: Account, apis: string[]): string[] {
   return isDryRun ? [account.text.dryRun, ...found] : found;
 }
 
-/** Whether a topic was deleted, and yet none is missing, because a client of another block still uses it. */
-function isTopicBack(account: Account): boolean {
-  const hasOnlyDeleted = account.responseOf("DeleteTopics") !== undefined && !account.responseOf("CreateTopics");
-  const hasRunningClient = account.scene.clients.some(({ status }) => status === "running");
-  return hasOnlyDeleted && hasRunningClient && deletedTopics(account).length === 0;
-}
-
 /** What an admin client or a tool has found. A request that has nothing to show for itself gets no sentence. */
 export function findingSentences(account: Account): Sentence[] {
   const { text, facts } = account;
@@ -132,6 +125,6 @@ export function findingSentences(account: Account): Sentence[] {
   if (!facts.block?.hasEnded || !facts.block.hasSucceeded) return [];
   if (apis.join() === "IncrementalAlterConfigs") return [{ text: text.settingsAccepted, us }];
 
-  const whyUnchanged = isTopicBack(account) ? text.topicBack : emptiness(account, apis);
+  const whyUnchanged = emptiness(account, apis);
   return whyUnchanged ? [{ text: whyUnchanged, us: facts.nowUs }] : [];
 }

@@ -5,6 +5,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
+import { isLagPartial } from "../../basics/lag.js";
 import { icon } from "../../dom/icons.js";
 import { shortName } from "../../dom/short-name.js";
 import type { GroupView, RowView } from "../../engine/index.js";
@@ -78,9 +79,9 @@ function groupHeader(
   const label = (shareMessages ?? text).group(id);
   const lags = group?.offsets.flatMap(({ lag }) => lag ?? []) ?? [];
   const totalLag = lags.reduce((sum, value) => sum + value, 0);
-  // The lag leaves out the partitions for which the group has committed no offset.
-  const lagText = text.lag(group?.uncommitted ? `≥ ${totalLag}` : totalLag);
-  const hasCaughtUp = totalLag <= 0 && !group?.uncommitted;
+  const isPartial = group !== undefined && isLagPartial(group);
+  const lagText = text.lag(isPartial ? `≥ ${totalLag}` : totalLag);
+  const hasCaughtUp = totalLag <= 0 && !isPartial;
   const lagHint = (shareMessages ?? text.terms).lag;
   // A sentence that says how the group's assignor distributes the partitions.
   const rule = details.includes("assignor") ? text.assignors[group?.assignor ?? ""] : undefined;
