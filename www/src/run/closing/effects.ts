@@ -1,11 +1,11 @@
 // The third rank of closing sentences: what producers and consumers have written, read and committed.
 
-import { isLagPartial } from "../../basics/lag.js";
 import { partitionName } from "../../basics/partition-name.js";
 import { sum } from "../../basics/sum.js";
 import type { ClientView, GroupView, MarkView } from "../../engine/index.js";
 import { ownerOf } from "../../messages/client-labels.js";
 import type { Amount } from "../../messages/closing.js";
+import { isLagPartial } from "../lag.js";
 import type { RunEvent } from "./events.js";
 import { latestUs, totalOf, unique, type Account, type Sentence } from "./facts.js";
 

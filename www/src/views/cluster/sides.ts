@@ -5,12 +5,12 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import { isLagPartial } from "../../basics/lag.js";
 import { icon } from "../../dom/icons.js";
 import { shortName } from "../../dom/short-name.js";
 import type { GroupView, RowView } from "../../engine/index.js";
 import { PUNCTUATION } from "../../messages/language.js";
 import type { ShareMessages } from "../../messages/shares.js";
+import { isLagPartial } from "../../run/lag.js";
 import { pill } from "./card.js";
 import { placeholder, type ClientCard } from "./cards.js";
 import { clientCard, shareText } from "./clients.js";
