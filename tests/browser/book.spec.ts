@@ -171,7 +171,9 @@ test("a Java listing runs with its hidden set-up, and its lesson stays beside it
 });
 
 test("the link to the other language opens the same section", async ({ page }) => {
+  const script = page.waitForResponse(/other-language/);
   await page.goto("/book/en/consumer-groups.html#the-cost-of-a-rebalance");
+  await page.evaluate((url) => import(url), (await script).url());
   await expect(page.locator("#the-cost-of-a-rebalance")).toBeInViewport();
   // Playwright would scroll before a click on the header.
   await page.locator("header a[hreflang]").dispatchEvent("click");

@@ -21,3 +21,6 @@ trackProgress((finished) => {
   for (const link of document.querySelectorAll<HTMLElement>("a[data-lesson]"))
     if (finished.includes(link.dataset["lesson"] ?? "")) link.dataset["finished"] = text.finished;
 });
+
+// Drawing the page does not need it, so it is not part of this script.
+void import("./other-language.js");

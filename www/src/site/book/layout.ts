@@ -4,7 +4,6 @@ import { bookMessages } from "../../messages/book.js";
 import { languageOf } from "../../messages/language.js";
 import { addCopyButtons } from "./copy-buttons.js";
 import { widenPlaygrounds } from "./labs.js";
-import { keepSectionAcrossLanguages } from "./other-language.js";
 import type { LoadIndex } from "./search-dialog.js";
 
 const SHORTCUTS: Record<string, string> = {
@@ -28,7 +27,6 @@ export function startLayout(loadIndex: LoadIndex): void {
   addCopyButtons(languageOf(document.documentElement));
   enableSearch(loadIndex);
   enableContents();
-  keepSectionAcrossLanguages();
   document.addEventListener("keydown", followShortcut);
   document.addEventListener("click", ({ target }) => (lastClicked = target), { capture: true });
 }
