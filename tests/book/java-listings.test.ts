@@ -41,13 +41,6 @@ const RESULTS: Record<string, RegExp | number> = {
   "unique-key": /^e1 saved\ne2 saved\ne1 ignored$/,
 };
 
-const MODELLED_TIME = "The time that sends take is modelled. It shows which setting is faster, not how fast Kafka is.";
-/** The other listings have none. These read the clock. */
-const NOTES: Record<string, string[]> = {
-  retries: [MODELLED_TIME],
-  outage: [MODELLED_TIME],
-};
-
 /** `check` runs these, but has nothing to compare them with. */
 const NOT_CHECKED: Record<string, string[]> = {
   "process-first": ["None of the lab's facts applies to these knob values."],
@@ -82,12 +75,11 @@ for (const listing of listings)
     const index = listings.filter(({ page }) => page === listing.page).indexOf(listing);
     const ofPage = blocks.filter(({ file, language }) => language === "java" && file.endsWith(`${listing.page}.md`));
     const { status, reasons, notes, output, sent } = ofPage[index] ?? assert.fail();
-    const ownNotes = NOTES[listing.lab ?? ""] ?? [];
     const ownReasons = NOT_CHECKED[listing.lab ?? ""];
     assert.deepEqual([status, reasons], ownReasons ? ["skipped", ownReasons] : ["passed", []]);
     assert.deepEqual(
       notes.filter((note) => !note.startsWith("It failed, as marked")),
-      ownNotes,
+      [],
     );
     const printed = output.join("\n");
     const expected = RESULTS[listing.lab ?? ""];

@@ -25,3 +25,5 @@ openLinkedSection();
 // A link can also be opened from its context menu, or with the middle button.
 const link = document.querySelector<HTMLAnchorElement>("header a[hreflang]");
 for (const type of ["pointerdown", "click"]) link?.addEventListener(type, () => linkToSection(link));
+
+export {};
