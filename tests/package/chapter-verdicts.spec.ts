@@ -17,11 +17,12 @@ const POLL = "for (var record : consumer.poll(Duration.ofSeconds(9)))";
 const POLLS_ONCE = java(
   'consumer.subscribe(List.of("t"));\nSystem.out.println(consumer.poll(Duration.ofSeconds(1)).count());',
 );
-const SEEKS_IN_LOOP = java(`props.put("group.id", "g"); props.put("auto.offset.reset", "latest");
+const seeksInLoop = (pollMs: number): string =>
+  java(`props.put("group.id", "g"); props.put("auto.offset.reset", "latest");
 var consumer = new KafkaConsumer<String, String>(props);
 consumer.subscribe(List.of("t"));
 for (boolean isFirst = true; ; isFirst = false) {
-  for (var record : consumer.poll(Duration.ofMillis(1000))) System.out.println(record.value());
+  for (var record : consumer.poll(Duration.ofMillis(${pollMs}))) System.out.println(record.value());
   if (isFirst) consumer.seekToBeginning(consumer.assignment());
 }`);
 const IMPATIENT = sh(tool("console-consumer", "--topic t --from-beginning --timeout-ms 2000"));
@@ -125,13 +126,13 @@ test("a run without evidence is not checked", () =>
     [java(`if (isUrgent) ${SEND}`), /`isUrgent`/],
     [PLAYGROUND + produce("a") + POLLS_ONCE, /group\.initial\.rebalance\.delay\.ms/],
     [PLAYGROUND + produce("a") + IMPATIENT, /group\.initial\.rebalance\.delay\.ms/],
-    [PLAYGROUND + produce("a") + SEEKS_IN_LOOP, /group\.initial\.rebalance\.delay\.ms/],
+    [PLAYGROUND + produce("a") + seeksInLoop(1000), /group\.initial\.rebalance\.delay\.ms/],
     [java(`for (int i = 0; i < 9000; i++) { ${SEND} Thread.sleep(1000); }`), /still running/],
   ]));
 
 // On Kafka 4.3.0 with its defaults, none of these consumers gets the record.
 test("a new group waits 3 s for its first rebalance, as on Kafka", async () => {
-  const chapters = [POLLS_ONCE, IMPATIENT, SEEKS_IN_LOOP + prints("a")].map((block) => produce("a") + block);
+  const chapters = [POLLS_ONCE, IMPATIENT, seeksInLoop(100) + prints("a")].map((block) => produce("a") + block);
 
   expect(await lastBlocks(chapters)).toMatchObject([
     { status: "skipped", output: ["0"] },
