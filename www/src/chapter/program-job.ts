@@ -122,8 +122,7 @@ export class ProgramJob extends Job {
 
     const action = journal.at(-1)?.action;
     if (action?.kind !== "client") return;
-    const isForThisProgram = action.name === this.name || action.name.startsWith(`${this.name}/`);
-    if (!isForThisProgram) return;
+    if (!belongsTo(action.name, this.name)) return;
 
     if (action.command !== "restart") {
       this.stop ??= { reason: "reader" };

@@ -22,8 +22,9 @@ export function lagOf(group: GroupView): Amount {
   return { count: sum(group.offsets.map(({ lag = 0 }) => Math.max(0, lag))), isAtLeast: isLagPartial(group) };
 }
 
-/** Whether all of these appends were in transactions that have been aborted since. */
-function areAborted(account: Account, lane: number, appends: RunEvent[]): boolean {
+/** Whether all appends of a lane's producer were in transactions that have been aborted since. */
+function isAborted(account: Account, lane: number): boolean {
+  const appends = account.own("appended").filter(({ origin }) => origin === lane);
   const id = account.cards.find((card) => account.laneOf(card) === lane)?.transactionalId;
   const changes = account.all("transaction-state").filter(({ what }) => what.transactionalId === id);
   const lastEventOf = (state: string): number => changes.find(({ what }) => what.state === state)?.last.event ?? -1;
@@ -36,14 +37,8 @@ function areAborted(account: Account, lane: number, appends: RunEvent[]): boolea
 function writes(account: Account): Sentence[] {
   const { facts, text } = account;
   const appended = account.own("appended");
-  const isAborted = (lane: number): boolean =>
-    areAborted(
-      account,
-      lane,
-      appended.filter(({ origin }) => origin === lane),
-    );
   const writerOf = ({ origin }: RunEvent): string =>
-    [ownerOf(facts.timeline.lanes[origin]?.name ?? ""), isAborted(origin)].join();
+    [ownerOf(facts.timeline.lanes[origin]?.name ?? ""), isAborted(account, origin)].join();
 
   return unique(appended.map(writerOf)).map((writer) => {
     const events = appended.filter((event) => writerOf(event) === writer);
@@ -56,7 +51,9 @@ function writes(account: Account): Sentence[] {
 
     const amount = account.amount(events);
     return {
-      text: isAborted(lane) ? text.wroteAborted(who, amount, topics) : text.wrote(who, amount, topics, partitions),
+      text: isAborted(account, lane)
+        ? text.wroteAborted(who, amount, topics)
+        : text.wrote(who, amount, topics, partitions),
       us: latestUs(events),
     };
   });

@@ -6,7 +6,7 @@ import type { ClientView, Totals, Verb } from "../../engine/index.js";
 import { isConsumer, receivedBy, transactions } from "./effects.js";
 import type { RunEvent } from "./events.js";
 import { latestUs, totalOf, unique, type Account, type ClusterState, type EventOf, type Sentence } from "./facts.js";
-import { failedSends } from "./reasons.js";
+import { failedSends, pendingOf } from "./reasons.js";
 
 type Fault = EventOf<"fault">;
 
@@ -61,6 +61,9 @@ const pollingOnly = ({ cards }: Account): ClientView[] => cards.filter((card) =>
 const receivedAgainBy = (account: Account, card: ClientView): number =>
   account.growthOf(card, ({ receivedAgain }) => receivedAgain);
 
+const hasPolledBy = (account: Account, lane: number, us: number): boolean =>
+  account.own("polled").some(({ origin, first }) => origin === lane && first.us <= us);
+
 /** The records that were lost, stored twice, skipped, or processed or received twice. None is dated before `faultUs`. */
 function harm(account: Account, faultUs: number): Sentence[] {
   const { before, now } = account.facts;
@@ -82,7 +85,7 @@ function harm(account: Account, faultUs: number): Sentence[] {
   // A program may also seek back by itself. A fault can only repeat what was received before it.
   const hadReceived = (card: ClientView): boolean =>
     before.scene.clients.some(({ name, received }) => name === card.name && received.total > 0) ||
-    account.own("polled").some(({ origin, first }) => origin === account.laneOf(card) && first.us <= faultUs);
+    hasPolledBy(account, account.laneOf(card), faultUs);
   // A record that was processed again was received again too, which need not be said.
   const hasRepeatedWork = now.scene.totals.repeated > before.scene.totals.repeated;
   const receivedAgain = (hasRepeatedWork ? pollingOnly(account) : account.cards.filter(isConsumer))
@@ -100,7 +103,7 @@ function hitsReader(account: Account, { origin, us }: Fault): boolean {
   const isShareConsumer = account.cards.some(
     (card) => card.role === "share-consumer" && account.laneOf(card) === origin,
   );
-  return !isShareConsumer && account.own("polled").some((poll) => poll.origin === origin && poll.first.us <= us);
+  return !isShareConsumer && hasPolledBy(account, origin, us);
 }
 
 /** What the group had committed at a fault. It explains why a consumer then skips records, or processes them again. */
@@ -195,7 +198,7 @@ function absenceOfHarm(account: Account, faults: Fault[]): Sentence[] {
 
   const hasCrashed = faults.some(({ origin, frame }) => !frame && account.isClient(origin));
   const hasWritten = account.own("appended").length > 0;
-  const hasPendingSends = cards.some(({ buffered, inFlight }) => buffered.total + inFlight.total > 0);
+  const hasPendingSends = cards.some((card) => pendingOf(card) > 0);
   // A program that starts again may send the same values again, and those are new records to Kafka.
   if (hasPendingSends || (hasCrashed && hasWritten)) return [];
 

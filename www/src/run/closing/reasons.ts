@@ -60,7 +60,7 @@ function timeouts(account: Account): Sentence[] {
   return own.map((event) => account.caption(event));
 }
 
-const pendingOf = ({ buffered, inFlight }: ClientView): number => buffered.total + inFlight.total;
+export const pendingOf = ({ buffered, inFlight }: ClientView): number => buffered.total + inFlight.total;
 
 /** Why a consumer gets no records, or no more, and why the records of a producer are not acknowledged. */
 function waitOf(account: Account, card: ClientView): Sentence[] {
