@@ -1,4 +1,4 @@
-// The sentences below a block are true: after a plain Run, and after a crash at each line that polls, sends, commits or
+// The sentences and the picture below a block are true: after a plain Run, and after a crash at each line that polls, sends, commits or
 // prints. `TRUTH=all` crashes every such line, and the default a sample.
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
@@ -16,6 +16,7 @@ import { ProgramJob } from "../../www/src/chapter/program-job.js";
 import { Runner, type BlockRun } from "../../www/src/chapter/runner.js";
 import { EXAMPLES, SEND, java } from "../chapters/examples.js";
 import { Claims, type Evidence } from "./claims.js";
+import { assertPicture, sceneOf } from "./picture.js";
 import { witnessBefore, witnessOf } from "./witness.js";
 
 // The command's sources look for the site beside their bundle.
@@ -98,17 +99,24 @@ async function judgeRun(labs: FileLabs, block: Block, claims: Claims, crashLine?
 
     const printed = job.printed.map(({ text }) => text);
     const totals = printed.flatMap((line) => /^Processed a total of (\d+)/.exec(line)?.[1] ?? []);
+    const where = `line ${lineOf(block)}${crashLine ? `, crashed at its line ${crashLine}` : ""}`;
+    const isShared = cluster.running.length > 0 || job.supplies.length > 0;
+    const after = await witnessOf(cluster.run);
+    const scene = sceneOf(cluster.run);
+    const isAtRest = cluster.running.length === 0 && scene.nodes.every(({ status }) => status === "running");
+    if (after && isAtRest) assertPicture(scene, after, where);
+
     const evidence: Evidence = {
       polled: isProbed(block) ? deliveriesIn(printed) : undefined,
       handled: /\bhandle\(/.test(block.text) ? printed.flatMap((line) => /^\S+@\d+/.exec(line) ?? []) : undefined,
       hasThreads: /Executors|new Thread/.test(block.text),
       consumedByTools: totals.length === 1 ? Number(totals[0]) : undefined,
       crashed: crashLine !== undefined && job instanceof ProgramJob ? [job.name] : killedBy(block),
-      isShared: cluster.running.length > 0 || job.supplies.length > 0,
-      after: await witnessOf(cluster.run),
+      isShared,
+      after,
       before: await witnessBefore(cluster.run, job.beginUs),
     };
-    claims.judge(sentences, evidence, `line ${lineOf(block)}${crashLine ? `, crashed at its line ${crashLine}` : ""}`);
+    claims.judge(sentences, evidence, where);
   }
   delete block.edited;
   runner.discard();

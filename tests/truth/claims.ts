@@ -139,6 +139,11 @@ const JUDGES: [RegExp, Judge][] = [
   [/^Topic (\S+) did not exist, so it was created automatically, with (\d+) /, hasPartitions],
   [/^Topic (\S+) now has (\d+) partitions instead/, hasPartitions],
   [/^Topic (\S+) has (\d+) partitions? with (\d+) replica/, hasPartitions],
+  [
+    /^Topic (\S+) accepted the write with (\d+) replica/,
+    ({ after }, topic, count) =>
+      isEqual(Number(count), after?.partitions.find((partition) => partition.topic === topic)?.replicas),
+  ],
   [/^(Broker .+) became the leaders? of (\D.*)\.$/, leads],
   [/^(.+?) crashed\b.*\.$/, ({ crashed }, who = "") => isEqual(true, crashed.includes(who))],
   [/^No record was lost or duplicated\.$/, harmless],

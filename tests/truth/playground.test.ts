@@ -11,7 +11,8 @@ import { ActionClosing } from "../../www/src/run/closing/stretch.js";
 import { LiveRun } from "../../www/src/run/live-run.js";
 import { tool } from "../support/chapters.js";
 import { Claims } from "./claims.js";
-import { witnessBefore, witnessOf } from "./witness.js";
+import { assertPicture, sceneOf } from "./picture.js";
+import { valuesOf, witnessBefore, witnessOf } from "./witness.js";
 
 const SEEDS = process.env.TRUTH === "all" ? 40 : 4;
 const ACTIONS = 6;
@@ -108,8 +109,34 @@ function crashedIn({ journal }: LiveRun): string[] {
   });
 }
 
+const BADGES: Partial<Record<NodeCommand, string>> = {
+  kill: "crashed",
+  pause: "paused",
+  start: "running",
+  resume: "running",
+};
+
+/** Asserts that each node's badge follows from the reader's last action on it. */
+function assertBadges(run: LiveRun, where: string): void {
+  const commands = run.journal.flatMap(({ action }) => (action.kind === "node" ? action : []));
+  for (const { id, status } of sceneOf(run).nodes) {
+    const last = commands.findLast(({ node, command }) => node === id && command in BADGES)?.command ?? "start";
+    // A node that has no quorum cannot finish its start.
+    if (status !== "starting" || last === "kill" || last === "pause")
+      assert.equal(status, BADGES[last], `Broker ${id}: ${where}`);
+  }
+}
+
+/** Asserts the counters of sends against the values in the log, of which the walk sends each once. */
+function assertCounters({ sent, acknowledged, lost, duplicates }: Totals, run: LiveRun, values: string[]): void {
+  const where = run.session.linkActions().join("&");
+  const stored = new Set(values).size;
+  assert.equal(duplicates, values.length - stored, `duplicates: ${where}`);
+  assert.ok(acknowledged - lost <= stored && stored <= sent - lost, `acknowledged and lost: ${where}`);
+}
+
 for (let seed = 1; seed <= SEEDS; seed++)
-  test(`walk ${seed}: the caption is true, and the same after a rewind and in a link`, async () => {
+  test(`walk ${seed}: the caption and the picture are true, and the same after a rewind and in a link`, async () => {
     const run = await open();
     const closing = new ActionClosing(run);
     const claims = new Claims();
@@ -145,6 +172,12 @@ for (let seed = 1; seed <= SEEDS; seed++)
         ({ commands }) => commands.includes("pause") && commands.includes("isolate"),
       );
       const after = await witnessOf(linked);
+      assertBadges(run, where);
+      if (isHealthy && after) {
+        const scene = sceneOf(linked);
+        assertPicture(scene, after, where);
+        assertCounters(scene.totals, linked, (await valuesOf(linked, "orders")) ?? assert.fail(where));
+      }
       const before = await witnessBefore(linked, actionUs);
       const isShared = !isHealthy || action.kind === "node";
       claims.judge(caption, { before, after, crashed: crashedIn(run), isShared }, where);
@@ -267,6 +300,12 @@ test("an isolation is told once, and not again for a client that is added meanwh
   await run.apply(node(1, "reconnect"));
   await run.skip(1e6);
   assert.ok(captionOf(new ActionClosing(run))?.includes("Broker 1 was reconnected."));
+});
+
+test("the file of an isolation does not tell it as its last link", async () => {
+  const run = await played(node(1, "isolate"));
+  const file = await open([], run.nowUs, engine.compile("file", "file.toml", run.session.exportToml()));
+  assert.match(captionOf(new ActionClosing(file))?.join(" ") ?? "", /\d network links of Broker 1 were cut/);
 });
 
 test("a leader that restarts does not make the lag negative", async () => {

@@ -73,6 +73,10 @@ async function recordsOf(run: LiveRun, topics: string[], level: string): Promise
   return counts;
 }
 
+/** The value of each record of a small topic. Undefined if not all could be read. */
+export const valuesOf = (run: LiveRun, topic: string): Promise<string[] | undefined> =>
+  outputOf(run, `kcat -b localhost:9092 -C -e -q -t ${topic}`);
+
 async function progressOf(run: LiveRun): Promise<Progress[] | undefined> {
   const lines = await outputOf(run, tool("consumer-groups", "--describe --all-groups"));
   const numberOf = (cell = "-"): number | undefined => (cell === "-" ? undefined : Number(cell));

@@ -54,7 +54,10 @@ fn link_ends(fault: &Fault) -> Option<(ProcessId, ProcessId)> {
 /// The process in whose lane of the sequence diagram a fault is shown: the affected process, or the first end of the
 /// affected link. A frame fault has none.
 pub(super) fn lane_process(fault: &Fault) -> Option<ProcessId> {
-    link_ends(fault).map(|(first, _)| first).or(fault.process())
+    match *fault {
+        Fault::Isolate(process) | Fault::Reconnect(process) => Some(process),
+        _ => link_ends(fault).map(|(first, _)| first).or(fault.process()),
+    }
 }
 
 /// A fault as a mark or a link shows it.

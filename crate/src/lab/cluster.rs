@@ -15,7 +15,7 @@ use crate::gateway::Gateway;
 use crate::gateway::real_client::FrameObserver;
 use crate::message::message;
 use crate::metadata::MetadataImage;
-use crate::node::{Causes, Duration, EventId, Instant};
+use crate::node::{Duration, EventId, Instant};
 use crate::ordered::{BTreeMap, BTreeSet};
 use crate::runner::ProcessIds;
 use crate::server::Server;
@@ -28,7 +28,7 @@ pub(super) struct SimulatedCluster {
     servers: BTreeMap<i32, ProcessId>,
     /// Each client's process, in the order of [`Experiment::clients`].
     clients: Vec<ProcessId>,
-    /// The nodes that the reader has cut off from every other process.
+    /// The nodes that the reader has cut off. A command counts here at once, and in the world only at its own event.
     isolated: BTreeSet<ProcessId>,
     /// The nodes that have new static settings for their next start.
     reconfigured_nodes: BTreeSet<i32>,
@@ -162,19 +162,9 @@ impl SimulatedCluster {
         self.world.fault(self.world.now(), fault, Some(event.into()));
     }
 
-    /// Adds a process, which is cut off from the isolated nodes like every other.
-    pub fn add_process(&mut self, spec: ProcessSpec, member: Member, cause: Option<EventId>) -> ProcessId {
-        let process = self.world.add(spec, member);
-        for node in &self.isolated {
-            let cut = Fault::CutLink { between: (*node, process), one_way: false };
-            self.world.fault(self.world.now(), cut, cause.map(Causes::from));
-        }
-        process
-    }
-
     pub fn start_node(&mut self, experiment: &Experiment, node: &ServerNode, event: EventId) -> Check {
         let member = Member::for_node(experiment, node).map_err(|error| error.why)?;
-        let process = self.add_process(ProcessSpec::named(&node.host()), member, Some(event));
+        let process = self.world.add(ProcessSpec::named(&node.host()), member);
         self.servers.insert(node.id, process);
         if self.has_relays {
             self.use_relays();
@@ -183,9 +173,9 @@ impl SimulatedCluster {
         Ok(())
     }
 
-    pub fn add_client(&mut self, experiment: &Experiment, client: &Client, event: EventId) -> Check {
+    pub fn add_client(&mut self, experiment: &Experiment, client: &Client) -> Check {
         let member = Member::for_client(experiment, client).map_err(|error| error.why)?;
-        let process = self.add_process(ProcessSpec::named(&client.name), member, Some(event));
+        let process = self.world.add(ProcessSpec::named(&client.name), member);
         self.clients.push(process);
         Ok(())
     }
@@ -210,18 +200,15 @@ impl SimulatedCluster {
         }
     }
 
-    /// Injects the faults of a command. `delay` is how long the node takes to exit or to boot. With a delay, a kill
-    /// becomes `Fault::Die`, which pauses the process first.
+    /// Injects the fault of a command. `delay` is how long the node takes to exit or to boot.
     pub fn command_node(&mut self, node: i32, command: NodeCommand, delay: Duration, event: EventId) {
         let Some(&process) = self.servers.get(&node) else { return };
-        for fault in command.faults(process, self.world.process_ids(), &mut self.isolated) {
-            let fault = match fault {
-                Fault::Kill(process) if delay != Duration::ZERO => Fault::Die { process, dying: delay },
-                Fault::Start { process, .. } if delay != Duration::ZERO => Fault::Start { process, boot: delay },
-                _ => fault,
-            };
-            self.inject(fault, event);
+        match command {
+            NodeCommand::Isolate => _ = self.isolated.insert(process),
+            NodeCommand::Reconnect => _ = self.isolated.remove(&process),
+            _ => {}
         }
+        self.inject(command.fault(process, delay), event);
     }
 
     pub fn mark_reconfigured(&mut self, node: i32) {

@@ -79,7 +79,7 @@ impl console::ClusterAccess for Scenario {
             }
             None => {
                 let spec = ProcessSpec::named(&format!("terminal-{terminal}"));
-                self.cluster.add_process(spec, member, Some(event))
+                self.cluster.world.add(spec, member)
             }
         };
 

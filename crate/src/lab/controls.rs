@@ -212,7 +212,7 @@ impl Execution<'_> {
         let initial = if is_created_by_program { client.placeholder() } else { client.clone() };
         self.scenario
             .cluster
-            .add_client(self.scenario.programs.experiment(), &initial, self.event)?;
+            .add_client(self.scenario.programs.experiment(), &initial)?;
 
         let experiment = self.scenario.programs.experiment_mut();
         experiment.clients.push(client);

@@ -292,7 +292,7 @@ impl Driver {
     /// A command from a program line is not delivered at once. The line first gets an event of its own, which the trace
     /// then shows as the command's cause.
     fn submit(&mut self, scenario: &mut Scenario, orders: Vec<Order>, event: EventId) {
-        scenario.add_created_clients(event);
+        scenario.add_created_clients();
         for order in orders {
             // The owner is the client whose program has given the order.
             let owner = scenario.programs.owner_of(order.client);

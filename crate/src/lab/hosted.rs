@@ -131,7 +131,7 @@ impl HostInputs {
             self.clients.push(process);
             // The name selects the client's random seeds, so it does not depend on other processes.
             let name = format!("client-{}", cluster.servers().len() + self.clients.len());
-            cluster.add_process(ProcessSpec::named(&name), member, None);
+            cluster.world.add(ProcessSpec::named(&name), member);
         } else {
             cluster.world.replace_machine(process, member);
         }
@@ -181,7 +181,7 @@ fn start_gateway(cluster: &mut SimulatedCluster, at: Instant, gateway: Gateway) 
     let name = format!("gateway-{}", next_process(cluster).0);
     // All gateways have the host name 127.0.0.1, but each process needs a name of its own.
     let spec = ProcessSpec { name, ..ProcessSpec::named("127.0.0.1") };
-    let process = cluster.add_process(spec, Member::gateway(gateway), None);
+    let process = cluster.world.add(spec, Member::gateway(gateway));
     cluster
         .world
         .fault(at, Fault::Start { process, boot: Duration::ZERO }, None);

@@ -1,24 +1,11 @@
-//! When a [`NodeCommand`] applies, and which faults implement it.
+//! When a [`NodeCommand`] applies, and which fault implements it.
 
 use crate::experiment::NodeCommand;
 use crate::message::{Message, message};
-use crate::ordered::BTreeSet;
-use crate::sim::{Fault, ProcessId, ProcessState, Verb};
+use crate::node::Duration;
+use crate::sim::{Fault, ProcessId, ProcessState};
 
 impl NodeCommand {
-    const fn verb(self) -> Verb {
-        match self {
-            NodeCommand::Kill => Verb::Kill,
-            NodeCommand::ShutDown => Verb::Shutdown,
-            NodeCommand::Pause => Verb::Pause,
-            NodeCommand::Resume => Verb::Resume,
-            NodeCommand::CutPower => Verb::PowerCut,
-            NodeCommand::Isolate => Verb::Isolate,
-            NodeCommand::Reconnect => Verb::Heal,
-            NodeCommand::Start => Verb::Restart,
-        }
-    }
-
     /// Why the command does not apply to a node in this state. `node` is the node's name, such as `node 1`.
     pub(crate) fn obstacle(
         self,
@@ -53,30 +40,18 @@ impl NodeCommand {
         }
     }
 
-    /// The faults that carry out this command on `process`. `all` are the processes of the world.
-    ///
-    /// `Isolate` and `Reconnect` also update the set of `isolated` processes, and need a fault for each link.
-    pub(super) fn faults(
-        self,
-        process: ProcessId,
-        all: impl Iterator<Item = ProcessId>,
-        isolated: &mut BTreeSet<ProcessId>,
-    ) -> Vec<Fault> {
-        let verb = self.verb();
-        match verb {
-            Verb::Isolate => isolated.insert(process),
-            Verb::Heal => isolated.remove(&process),
-            _ => return Vec::from_iter(verb.on_process(process)),
-        };
-
-        // The link to another isolated node is cut already, and stays so.
-        let links = all
-            .filter(|other| *other != process && !isolated.contains(other))
-            .map(|other| (process, other));
-        let fault = |between| match verb {
-            Verb::Isolate => Fault::CutLink { between, one_way: false },
-            _ => Fault::MendLink { between, one_way: false },
-        };
-        links.map(fault).collect()
+    /// The fault that carries out this command on `process`. `delay` is how long the node takes to exit or to boot.
+    pub(super) fn fault(self, process: ProcessId, delay: Duration) -> Fault {
+        match self {
+            NodeCommand::Kill if delay != Duration::ZERO => Fault::Die { process, dying: delay },
+            NodeCommand::Kill => Fault::Kill(process),
+            NodeCommand::ShutDown => Fault::Shutdown(process),
+            NodeCommand::Pause => Fault::Stop(process),
+            NodeCommand::Resume => Fault::Continue(process),
+            NodeCommand::CutPower => Fault::PowerCut { process, batches: None },
+            NodeCommand::Isolate => Fault::Isolate(process),
+            NodeCommand::Reconnect => Fault::Reconnect(process),
+            NodeCommand::Start => Fault::Start { process, boot: delay },
+        }
     }
 }

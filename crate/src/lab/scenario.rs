@@ -134,10 +134,10 @@ impl Scenario {
     }
 
     /// Gives a process to each client that a program has added to the experiment.
-    pub fn add_created_clients(&mut self, event: EventId) {
+    pub fn add_created_clients(&mut self) {
         // Both lists have the same order, so the first client without a process is at the index `clients().len()`.
         while let Some(client) = self.programs.experiment().clients.get(self.cluster.clients().len()) {
-            if let Err(why) = self.cluster.add_client(self.programs.experiment(), client, event) {
+            if let Err(why) = self.cluster.add_client(self.programs.experiment(), client) {
                 self.programs.stop(why);
                 return;
             }

@@ -429,3 +429,15 @@ pub enum Reply {
     #[doc(hidden)]
     Extended(super::ExtendedReply),
 }
+
+impl Reply {
+    /// The records that a poll has delivered. A share consumer's poll also returns those whose locks the program has
+    /// renewed, but they have not been delivered again.
+    pub(crate) fn delivered_records(&self) -> &[ConsumerRecord] {
+        match self {
+            Reply::Acquired { batches, .. } if batches.is_empty() => &[],
+            Reply::Polled { records, .. } | Reply::Acquired { records, .. } => records,
+            _ => &[],
+        }
+    }
+}

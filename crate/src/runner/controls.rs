@@ -212,7 +212,9 @@ impl Programs {
     fn stop_program(&mut self, client: usize) {
         self.processes[client].end();
         if let Some(program) = &mut self.programs[client] {
-            self.recorder.notes.extend(program.stop().map(|note| (client, note)));
+            self.recorder
+                .notes
+                .extend(program.stop().into_iter().map(|note| (client, note)));
         }
     }
 

@@ -42,9 +42,9 @@ pub(super) trait Program: Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
 
     fn inject(&mut self, _fault: JavaFault) {}
 
-    /// Abandons the current statement. If the program is resumed again, it starts from its first line. Returns a note
-    /// if the page steps through this program's lines and must stop here.
-    fn stop(&mut self) -> Option<ProgramNote>;
+    /// Abandons the current statement. If the program is resumed again, it starts from its first line. Returns the
+    /// notes that tell of this end, because no event does.
+    fn stop(&mut self) -> Vec<ProgramNote>;
 
     /// Drops what the process had in memory, including its pending callbacks.
     fn on_killed(&mut self) {}

@@ -36,6 +36,8 @@ type SendIds = BTreeMap<Arc<str>, BTreeMap<Arc<str>, usize>>;
 pub(crate) enum ProgramNote {
     /// A thread is about to execute this line. `None` at the program's end.
     Stopped(Option<Location>),
+    /// The program was killed while it ran.
+    Killed,
     /// The program has created this client with these settings.
     Created { client: usize, config: BTreeMap<String, String> },
     /// The program has done something that the checker follows. `line` counts from 1 in its own file.

@@ -49,10 +49,14 @@ pub enum Fault {
     FailLogDir { process: ProcessId, log_dir: u32 },
     /// A power cut that can leave part of a batch; see [`DiskLoss::Tail`].
     TornWrite { process: ProcessId, bytes: u32 },
+    /// Blocks all traffic between this process and every other, including those that are added later.
+    Isolate(ProcessId),
+    /// Ends an isolation. A link that [`Fault::CutLink`] has cut stays cut.
+    Reconnect(ProcessId),
 }
 
 impl Fault {
-    /// The affected process. `None` for frame and link faults.
+    /// The affected process. `None` for a fault of a frame or of the network.
     pub fn process(&self) -> Option<ProcessId> {
         match self {
             Fault::Kill(process)
@@ -65,7 +69,11 @@ impl Fault {
             | Fault::TornWrite { process, .. }
             | Fault::LoseDisk(process)
             | Fault::FailLogDir { process, .. } => Some(*process),
-            Fault::Frame { .. } | Fault::CutLink { .. } | Fault::MendLink { .. } => None,
+            Fault::Frame { .. }
+            | Fault::CutLink { .. }
+            | Fault::MendLink { .. }
+            | Fault::Isolate(_)
+            | Fault::Reconnect(_) => None,
         }
     }
 
@@ -128,9 +136,9 @@ impl<M: Machine> World<M> {
                 self.kill(process, HostPower::Off, fault_cause)
             }
             Fault::CutLink { between: (from, to), one_way } => {
-                self.cut_link(from, to, stepped.event);
+                self.cut_link(from, to);
                 if !one_way {
-                    self.cut_link(to, from, stepped.event);
+                    self.cut_link(to, from);
                 }
             }
             Fault::MendLink { between: (from, to), one_way } => {
@@ -139,6 +147,8 @@ impl<M: Machine> World<M> {
                     self.restore_link(to, from, stepped.event);
                 }
             }
+            Fault::Isolate(process) => self.isolate(process),
+            Fault::Reconnect(process) => self.reconnect(process, stepped.event),
             // This fault affects only the disk, which is handled below.
             Fault::FailLogDir { .. } => {}
         }

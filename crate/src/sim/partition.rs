@@ -6,7 +6,7 @@
 //! time of the sender's next attempt.
 //!
 //! A `connection` is the number of a TCP connection, `tcp` is its state, and `side` is the index of the sending end.
-//! `by` is the event of the fault that cuts or restores a link.
+//! `by` is the event of the fault that restores a link.
 
 use super::Machine;
 use super::link::{ACCEPTING, CONNECTING, opposite};
@@ -15,7 +15,7 @@ use super::queue::Item;
 use super::trace::Cause;
 use super::world::World;
 use crate::node::{Duration, EventId, Instant};
-use crate::ordered::BTreeMap;
+use crate::ordered::{BTreeMap, BTreeSet};
 
 /// Linux's initial retransmission timeouts (`TCP_RTO_MIN`, `TCP_TIMEOUT_INIT`) and its maximum (`TCP_RTO_MAX`).
 const DATA_TIMEOUT: Duration = Duration::from_ms(200);
@@ -24,8 +24,10 @@ const TIMEOUT_MAX: Duration = Duration::from_ms(120_000);
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Outages {
-    /// The blocked (sender, receiver) pairs, with the event that cut each.
-    cuts: BTreeMap<(ProcessId, ProcessId), EventId>,
+    /// The blocked (sender, receiver) pairs.
+    cuts: BTreeSet<(ProcessId, ProcessId)>,
+    /// The processes that are cut off from every other.
+    isolated: BTreeSet<ProcessId>,
     /// The segments that await retransmission, by connection and sending side.
     undelivered: BTreeMap<(u64, usize), Undelivered>,
 }
@@ -46,18 +48,38 @@ impl Outages {
             .values()
             .map(|undelivered| undelivered.items.len() as u64)
             .sum();
-        (self.cuts.len() as u64, segments)
+        ((self.cuts.len() + self.isolated.len()) as u64, segments)
+    }
+
+    fn is_empty(&self) -> bool {
+        self.cuts.is_empty() && self.isolated.is_empty() && self.undelivered.is_empty()
+    }
+
+    fn is_cut(&self, (from, to): (ProcessId, ProcessId)) -> bool {
+        // A node that is both broker and controller still reaches itself.
+        let is_isolated = from != to && (self.isolated.contains(&from) || self.isolated.contains(&to));
+        is_isolated || self.cuts.contains(&(from, to))
     }
 }
 
 impl<M: Machine> World<M> {
-    pub(super) fn cut_link(&mut self, from: ProcessId, to: ProcessId, by: EventId) {
-        self.outages.cuts.entry((from, to)).or_insert(by);
+    pub(super) fn cut_link(&mut self, from: ProcessId, to: ProcessId) {
+        self.outages.cuts.insert((from, to));
+    }
+
+    pub(super) fn isolate(&mut self, process: ProcessId) {
+        self.outages.isolated.insert(process);
+    }
+
+    pub(super) fn reconnect(&mut self, process: ProcessId, by: EventId) {
+        if self.outages.isolated.remove(&process) {
+            self.schedule_retransmissions(|sender, receiver| sender == process || receiver == process, by);
+        }
     }
 
     /// Restores one direction of a link. Undelivered segments arrive with the sender's next retransmission.
     pub(super) fn restore_link(&mut self, from: ProcessId, to: ProcessId, by: EventId) {
-        if self.outages.cuts.remove(&(from, to)).is_some() {
+        if self.outages.cuts.remove(&(from, to)) {
             self.schedule_retransmissions(|sender, receiver| sender == from && receiver == to, by);
         }
     }
@@ -104,7 +126,7 @@ impl<M: Machine> World<M> {
     /// the item.
     pub(super) fn defer_if_unreachable(&mut self, item: Item, cause: Option<Cause>) -> Option<Item> {
         // The fast path: without an outage, only a SYN can be undeliverable, if its target is powered off.
-        if self.outages.cuts.is_empty() && self.outages.undelivered.is_empty() && !matches!(item, Item::Syn { .. }) {
+        if self.outages.is_empty() && !matches!(item, Item::Syn { .. }) {
             return Some(item);
         }
 
@@ -120,7 +142,7 @@ impl<M: Machine> World<M> {
         let Some((from, to)) = self.between(connection, side) else { return Some(item) };
         let is_powered_off = matches!(item, Item::Syn { .. }) && self.process(to).is_some_and(|host| host.powered_off);
         let outages = &mut self.outages;
-        let is_cut = outages.cuts.contains_key(&(from, to));
+        let is_cut = outages.is_cut((from, to));
         // Even on a restored link, a segment must queue behind those that still await retransmission.
         let has_backlog = outages.undelivered.contains_key(&(connection, side));
         if !is_powered_off && !is_cut && !has_backlog {
@@ -140,7 +162,7 @@ impl<M: Machine> World<M> {
     /// outage.
     pub(super) fn retransmit(&mut self, connection: u64, side: usize, restored_by: Option<Cause>) {
         let Some(direction) = self.between(connection, side) else { return };
-        if self.outages.cuts.contains_key(&direction) {
+        if self.outages.is_cut(direction) {
             return;
         }
 

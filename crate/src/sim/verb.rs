@@ -3,7 +3,7 @@
 //! Experiment files, exercises, links, sweeps, `--on`, `steplog cluster` and the page all take their words from this
 //! table.
 
-use super::{Fault, FrameAction, ProcessId};
+use super::{Fault, FrameAction};
 use crate::node::Duration;
 
 /// Declares `Verb` and the conversions to and from its names. Each row is `Variant = "name" | "alias" | ...`.
@@ -62,20 +62,6 @@ impl Verb {
         one == other || Verb::named(one).is_some_and(|verb| Verb::named(other) == Some(verb))
     }
 
-    /// The fault on one process, with default parameters. `None` if the verb needs more than a process.
-    pub(crate) fn on_process(self, process: ProcessId) -> Option<Fault> {
-        Some(match self {
-            Verb::Kill => Fault::Kill(process),
-            Verb::Shutdown => Fault::Shutdown(process),
-            Verb::PowerCut => Fault::PowerCut { process, batches: None },
-            Verb::DiskLost => Fault::LoseDisk(process),
-            Verb::Restart => Fault::Start { process, boot: Duration::ZERO },
-            Verb::Pause => Fault::Stop(process),
-            Verb::Resume => Fault::Continue(process),
-            _ => return None,
-        })
-    }
-
     /// The action on a frame. `None` if the verb does not apply to frames, or needs an error code.
     pub(crate) fn on_frame(self, span: Duration) -> Option<FrameAction> {
         Some(match self {
@@ -113,7 +99,8 @@ impl Fault {
             Fault::Continue(_) => Verb::Resume,
             Fault::FailLogDir { .. } => Verb::LogDirFails,
             Fault::CutLink { .. } => Verb::CutLink,
-            Fault::MendLink { .. } => Verb::Heal,
+            Fault::Isolate(_) => Verb::Isolate,
+            Fault::MendLink { .. } | Fault::Reconnect(_) => Verb::Heal,
             Fault::Frame { action, .. } => action.verb(),
         }
     }

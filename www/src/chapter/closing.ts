@@ -7,7 +7,6 @@ import { withToolLabels } from "../messages/client-labels.js";
 import type { Language } from "../messages/language.js";
 import { RunEvents } from "../run/closing/events.js";
 import { WHOLE_SCENE, type ClusterState, type RunFacts, type Sentence } from "../run/closing/facts.js";
-import { readEvents } from "../run/closing/read.js";
 import { closingSentences } from "../run/closing/sentences.js";
 import type { Watcher } from "../run/live-run.js";
 import type { ChapterCluster } from "./cluster.js";
@@ -28,7 +27,6 @@ export class JobClosing implements Watcher {
   /** How many entries the journal had once the job had started. */
   readonly #earlierActions: number;
   #events: RunEvents;
-  #isIncomplete = false;
   /** The topics as they were before anything but the job could change them. */
   #topics: TopicSummary[];
   /** Undefined until the job has ended or settled. */
@@ -81,17 +79,12 @@ export class JobClosing implements Watcher {
   /** Brings the events to the run's position. */
   #follow(): void {
     const { run } = this.#cluster;
-    const { controls, journal, state } = run;
+    const { controls, journal } = run;
     const isAlone = !journal.slice(this.#earlierActions).some((entry) => this.#mayChangeTopics(entry));
     if (isAlone) this.#topics = controls.topics;
 
-    // The events are read anew if the reader has gone back, and has given the run another future.
-    if (run.nowUs < this.#events.toUs) this.#events = new RunEvents(this.#job.beginUs);
-    const events = this.#events;
-
-    this.#isIncomplete ||= events.toUs < state.timeline.rewindFromUs;
     // The requests of an admin client count as background traffic.
-    events.add(readEvents(run, "all", events.toUs));
+    this.#events = this.#events.follow(run, "all");
   }
 
   /** Whether an action that is not the job's own can create a topic, as another block or a supply of samples can. */
@@ -101,7 +94,7 @@ export class JobClosing implements Watcher {
   }
 
   #readFacts(): RunFacts {
-    const { events, responses } = this.#events;
+    const { events, responses, isIncomplete } = this.#events;
     const job = this.#job;
     const { session, state, nowUs } = this.#cluster.run;
     const whole = session.scene({ ...WHOLE_SCENE, toolsSinceUs: job.beginUs });
@@ -113,7 +106,7 @@ export class JobClosing implements Watcher {
     return {
       events,
       responses,
-      isIncomplete: this.#isIncomplete,
+      isIncomplete,
       timeline,
       before: this.#before,
       now: { scene, topics: this.#topics },
@@ -125,18 +118,8 @@ export class JobClosing implements Watcher {
         isSilent: !job.isRunning && job.printed.length === 0,
         words: subject.words,
         sendingCommands: job.outcome.commands?.filter(({ sent }) => sent > 0).length ?? 0,
-        crash: this.#latestCrash(),
       },
     };
-  }
-
-  #latestCrash(): { program: string; us: number } | undefined {
-    const { journal, nowUs } = this.#cluster.run;
-    const crashes = journal.slice(this.#earlierActions).flatMap(({ action, us }) => {
-      const isCrash = action.kind === "client" && action.command === "crash" && us <= nowUs;
-      return isCrash && this.#job.owns(action.name) ? { program: action.name, us } : [];
-    });
-    return crashes.at(-1);
   }
 }
 

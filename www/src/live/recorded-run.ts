@@ -8,7 +8,7 @@
 
 import type { MarkView, RecordingInfo, Session, UserAction } from "../engine/index.js";
 import { LiveRun, type Listener, type TimeRange } from "../run/live-run.js";
-import { asIsolation, isNotable, isOver } from "../run/notable.js";
+import { isNotable, isOver } from "../run/notable.js";
 import { HostError, PART_BYTES, type Host, type HostAction } from "./host.js";
 
 /** The pause between two downloads. While following, it is the delay with which a request appears. */
@@ -121,14 +121,7 @@ export class RecordedRun extends LiveRun {
     if (isRewound) this.#marks = [];
 
     const { marks } = this.session.sequence(fromUs, "foreground");
-    // Only an isolated node accepts the command "reconnect".
-    const isIsolated = ({ lane }: MarkView): boolean =>
-      this.controls.nodes.some(
-        ({ id, commands }) => String(id) === timeline.lanes[lane]?.name && commands.includes("reconnect"),
-      );
-    const notable = marks
-      .filter((mark) => isNotable(mark, timeline))
-      .map((mark) => (isIsolated(mark) ? asIsolation(mark) : mark));
+    const notable = marks.filter((mark) => isNotable(mark, timeline));
 
     const latest = notable.at(-1);
     if (latest) this.#marks = notable.filter(({ event }) => event === latest.event);

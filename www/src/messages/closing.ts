@@ -49,7 +49,9 @@ const en = {
   cutShort: (count: number): string => `${counted(count, "send")} had no acknowledgement yet.`,
   notYetCommitted: (who: string): string => `${who} had not committed any offset.`,
   harmless: "No record was lost or duplicated.",
-  crashed: (who: string): string => `${who} crashed.`,
+  minimumCapped: (topic: string, minimum: number, replicas: number): string =>
+    `Topic ${topic} accepted the write with ${counted(replicas, "replica")}, because Kafka caps \`min.insync.replicas=${minimum}\` at the number of replicas.`,
+  linksCut: (who: string, count: number): string => `${count} network links of ${who} were cut.`,
   restarted: (who: string): string => `${who} started again.`,
   elected: (brokers: string[], partitions: string[]): string =>
     `${listEn(brokers)} became the ${brokers.length > 1 ? "leaders" : "leader"} of ${namesEn(partitions, "partition")}.`,
@@ -173,7 +175,9 @@ const zh: typeof en = {
   cutShort: (count) => `当时还有 ${count} 次发送没有得到确认。`,
   notYetCommitted: (who) => `${who} 此前没有提交过位移。`,
   harmless: "没有消息丢失或重复。",
-  crashed: (who) => `${who} 崩溃。`,
+  minimumCapped: (topic, minimum, replicas) =>
+    `topic ${topic} 只有 ${replicas} 个副本，却接受了写入：\`min.insync.replicas=${minimum}\` 实际生效的值不会超过副本数。`,
+  linksCut: (who, count) => `${who} 的 ${count} 条网络链路中断。`,
   restarted: (who) => `${who} 已重新启动。`,
   elected: (brokers, partitions) => `${brokers.join("、")} 成为 ${namesZh(partitions, "分区")} 的 leader。`,
   leaderless: (partitions) => `${namesZh(partitions, "分区")} 没有可用的 leader。`,

@@ -18,19 +18,6 @@ interface FaultMessages {
 
 const peerZh = ({ peer }: MarkFacts): string => (peer ? ` ${peer} ` : "另一个节点");
 
-const cutLink: Record<Language, FaultMessages> = {
-  en: {
-    caption: (m) => `The network between ${m.who} and ${m.peer || "another node"} was cut.`,
-    label: (m) => (m.peer ? `link to ${m.peer} cut` : "link cut"),
-    why: ({ who, peer }) => `the link between ${who} and ${peer} was cut`,
-  },
-  zh: {
-    caption: (m) => `${m.who} 与${peerZh(m)}之间的网络中断。`,
-    label: (m) => (m.peer ? `与 ${m.peer} 的网络中断` : "网络中断"),
-    why: ({ who, peer }) => `${who} 与 ${peer} 之间的网络中断`,
-  },
-};
-
 const crashedZh = ({ isClient }: { isClient: boolean }): string => (isClient ? "崩溃" : "宕机");
 
 export const faultMessages: Record<Verb, Record<Language, FaultMessages>> = {
@@ -133,10 +120,29 @@ export const faultMessages: Record<Verb, Record<Language, FaultMessages>> = {
   },
   // The engine reports an isolation as one cut link for each peer.
   isolate: {
-    en: { ...cutLink.en, caption: (m) => `${m.who} was cut off from the network.` },
-    zh: { ...cutLink.zh, caption: (m) => `${m.who} 被隔离，网络全部中断。` },
+    en: {
+      caption: (m) => `${m.who} was cut off from the network.`,
+      label: () => "cut off",
+      why: ({ who }) => `${who} was cut off from the network`,
+    },
+    zh: {
+      caption: (m) => `${m.who} 被隔离，网络全部中断。`,
+      label: () => "被隔离",
+      why: ({ who }) => `${who} 被隔离`,
+    },
   },
-  "cut-link": cutLink,
+  "cut-link": {
+    en: {
+      caption: (m) => `The network between ${m.who} and ${m.peer || "another node"} was cut.`,
+      label: (m) => (m.peer ? `link to ${m.peer} cut` : "link cut"),
+      why: ({ who, peer }) => `the link between ${who} and ${peer} was cut`,
+    },
+    zh: {
+      caption: (m) => `${m.who} 与${peerZh(m)}之间的网络中断。`,
+      label: (m) => (m.peer ? `与 ${m.peer} 的网络中断` : "网络中断"),
+      why: ({ who, peer }) => `${who} 与 ${peer} 之间的网络中断`,
+    },
+  },
   heal: {
     en: {
       caption: (m) =>

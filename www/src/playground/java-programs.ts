@@ -246,10 +246,10 @@ export class JavaPrograms {
     this.#changed();
   }
 
-  /** Stops stepping a program. Time then runs again, unless the program is one of the scenario's. */
-  leaveSteps(name: string): void {
+  /** Stops stepping a program, and lets time run again. By default, time stays paused for a program of the scenario. */
+  leaveSteps(name: string, staysPaused = this.#isOfScenario(name)): void {
     if (!this.#run.breakpoints.delete(name)) return;
-    if (this.#isOfScenario(name)) this.#changed();
+    if (staysPaused) this.#changed();
     else this.resume();
   }
 
@@ -312,10 +312,7 @@ export class JavaPrograms {
     const crash = (): Promise<void> => run.apply({ kind: "client", name, command: "crash" }, { advancesTime: false });
     // In the playground's panel, a scenario's program leads back to its editor, and time stays paused.
     const returnsToEditor = this.#isOfScenario(name) && hasEditor;
-    const leave = (): void => {
-      this.leaveSteps(name);
-      if (!returnsToEditor && isAlive(process)) this.resume();
-    };
+    const leave = (): void => this.leaveSteps(name, returnsToEditor);
 
     const mainButton = this.#mainSteppingButton(name, process, options);
     return html`${mainButton} ${button(text.stepBack, () => run.stepProgram(name, "previous"))}

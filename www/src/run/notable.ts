@@ -38,13 +38,3 @@ export function isOver({ kind, lane, event }: MarkView, marks: MarkView[]): bool
   const later = marks.filter((mark) => mark.lane === lane && mark.event > event);
   return later.some((mark) => mark.kind === "ok" || mark.kind === "closed");
 }
-
-/**
- * Relabels a cut link as its node's isolation. Isolating a node cuts its links one by one, so the caption would
- * otherwise name only the last link.
- */
-export function asIsolation(mark: MarkView): MarkView {
-  const { what } = mark;
-  if (what.type !== "fault" || mark.kind !== "link-cut") return mark;
-  return { ...mark, what: { ...what, fault: { ...what.fault, verb: "isolate" } } };
-}

@@ -96,12 +96,6 @@ fn keeps_receiver(call: &Reference) -> bool {
     }
 }
 
-/// The top-level methods and variables, without the local variables of those methods.
-fn members_of<'a>(outline: &'a Outline<'a>) -> impl Iterator<Item = &'a Item<'a>> {
-    let is_member = |item: &&Item<'_>| item.kind == ItemKind::Method || outline.function_at(item.at).is_none();
-    outline.top_level().filter(is_member)
-}
-
 /// The parts of a listing and its set-up, with what each names and calls.
 struct Parts<'a> {
     program: &'a Source,
@@ -124,7 +118,7 @@ impl<'a> Parts<'a> {
         }
 
         let mut declared = Vec::from_iter(outline.parts.iter().map(|part| Vec::from_iter(part.class())));
-        for item in members_of(outline) {
+        for item in outline.top_level() {
             declared[outline.part_at(item.at)].push(item.name);
         }
 
@@ -234,7 +228,7 @@ impl<'a> Parts<'a> {
 
         // Both programs would initialize a field, or a variable that was supplied.
         let is_in_both = |index: &usize| *index < setup.start || !self.is_statement(*index);
-        let variables = members_of(outline).filter(|item| item.kind != ItemKind::Method);
+        let variables = outline.top_level().filter(|item| item.kind != ItemKind::Method);
         let has_shared_effect = variables
             .map(|item| outline.part_at(item.at))
             .filter(|index| *index < setup.end && is_in_both(index))

@@ -46,6 +46,10 @@ pub(crate) struct ClientRecords {
     pub meters: TopicMeters,
     /// How many of the received records an earlier poll of this client had returned too.
     pub received_again: usize,
+    /// How many sends had no result when the producer went down, and has started again since.
+    pub abandoned: usize,
+    /// Whether the producer has sent any record with `acks=0`.
+    pub has_acks_zero: bool,
     /// How many records the last poll has taken from the consumer.
     pub(super) last_poll_size: usize,
     /// The offsets that the client has received, by leader epoch.

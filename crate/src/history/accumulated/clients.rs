@@ -130,10 +130,13 @@ impl History {
     /// sends are abandoned.
     pub(super) fn restart(&mut self, index: usize) {
         let Some(client) = self.clients.get_mut(index) else { return };
-        let ClientHistory { restarts, records, client_id, transactional_id, sends, .. } = std::mem::take(client);
-        for id in sends.into_values() {
-            self.sends.set_pending_state(&[id], SendState::Abandoned);
-        }
+        let ClientHistory { restarts, mut records, client_id, transactional_id, sends, .. } = std::mem::take(client);
+        self.sends.update(&Vec::from_iter(sends.into_values()), |send| {
+            if send.is_pending() {
+                send.state = SendState::Abandoned;
+                records.abandoned += 1;
+            }
+        });
 
         let restarts = restarts + 1;
         *client =
@@ -207,8 +210,10 @@ impl History {
             }
             Note::RequestSent { batches, .. } if !batches.is_empty() => {
                 let batches = batches.iter().filter_map(|batch| client.batches.get(batch));
-                self.sends
+                let acks = self
+                    .sends
                     .enter_network(event, next_effect, batches.cloned().collect());
+                client.records.has_acks_zero |= acks == Some(0);
             }
             Note::BatchRetried { batch, error_code, .. } => {
                 client.error = Some(ErrorCode(*error_code).name());
@@ -246,9 +251,8 @@ impl History {
                 let error = ErrorCode(*error_code);
                 client.error = error.is_error().then(|| error.name());
             }
-            // A poll also returns the records whose locks the program has renewed. They have not been delivered again.
-            Reply::Acquired { batches, .. } if batches.is_empty() => client.records.last_poll_size = 0,
-            Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
+            Reply::Polled { .. } | Reply::Acquired { .. } => {
+                let records = reply.delivered_records();
                 self.consumed += records.len() as u64;
                 client.records.last_poll_size = records.len();
                 for record in records {

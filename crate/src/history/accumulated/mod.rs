@@ -79,7 +79,9 @@ pub(crate) struct History {
     /// How each process last went down.
     pub went_down: BTreeMap<ProcessId, Status>,
     /// The two ends of each cut link, with the lower process id first.
-    pub cut_links: Vec<(ProcessId, ProcessId)>,
+    cut_links: Vec<(ProcessId, ProcessId)>,
+    /// The nodes that are cut off from every other process.
+    isolated: Vec<ProcessId>,
     /// The newest epoch of the metadata quorum, and its leader.
     pub quorum: (i32, Option<i32>),
     /// Frames that were held or lost in the network.
@@ -117,9 +119,16 @@ impl History {
             group
                 .offsets
                 .insert(index, OffsetView { partition, committed: Some(share.start_offset), pending: None, lag });
+            group.update_is_lag_partial();
         }
 
         groups
+    }
+
+    /// Whether the network between two processes is cut, in either direction.
+    pub fn is_cut(&self, one: ProcessId, other: ProcessId) -> bool {
+        let is_isolated = self.isolated.contains(&one) || self.isolated.contains(&other);
+        one != other && (is_isolated || self.cut_links.contains(&(one.min(other), one.max(other))))
     }
 
     /// Adds the next event. `lab` is at or after it.
@@ -194,6 +203,8 @@ impl History {
             }
             Fault::CutLink { between, .. } => self.cut_links.push(ordered(between)),
             Fault::MendLink { between, .. } => self.cut_links.retain(|link| *link != ordered(between)),
+            Fault::Isolate(process) => self.isolated.push(process),
+            Fault::Reconnect(process) => self.isolated.retain(|isolated| *isolated != process),
             Fault::Frame { write, action: FrameAction::Hold(_) } => _ = self.frame_faults.insert(write),
             _ => {}
         }

@@ -145,7 +145,7 @@ impl Send {
     }
 
     /// Whether its callback has yet to run.
-    fn is_pending(&self) -> bool {
+    pub(super) fn is_pending(&self) -> bool {
         matches!(self.state, SendState::Buffered | SendState::InFlight)
     }
 }
@@ -297,8 +297,13 @@ impl Sends {
         });
     }
 
-    /// Records that a Produce request with these batches was sent in `event`.
-    pub(super) fn enter_network(&mut self, event: &Event, request: WriteId, batches: Vec<ProducerBatch>) {
+    /// Records that a Produce request with these batches was sent in `event`, and returns its `acks`.
+    pub(super) fn enter_network(
+        &mut self,
+        event: &Event,
+        request: WriteId,
+        batches: Vec<ProducerBatch>,
+    ) -> Option<i16> {
         let acks = requested_acks(event, request.effect);
         self.has_acks_zero |= acks == Some(0);
         for batch in &batches {
@@ -309,6 +314,7 @@ impl Sends {
             });
         }
         self.requests.insert(request, batches.into());
+        acks
     }
 
     /// Records that a frame has arrived or is lost. Returns whether it is a Produce request.

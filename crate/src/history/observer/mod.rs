@@ -210,11 +210,17 @@ impl<'a> Observer<'a> {
         let is_process_down = process.is_some_and(|process| lab.world().state(*process) == ProcessState::Down);
         // A program's `crash` takes effect in a later event, which kills its process. A run that ends with that `crash`
         // never reaches the kill, and a live run may be stepped to just before it. The program's own state counts then.
-        let may_stop_before_kill = lab.programs().ended() || self.snapshot.is_live();
-        let is_down = is_process_down || (may_stop_before_kill && lab.programs().is_down(client));
+        // The mark of a Java program's crash comes before that event too.
+        let programs = lab.programs();
+        let is_java = programs.is_started_by_program(client);
+        let may_stop_before_kill = programs.ended() || self.snapshot.is_live() || is_java;
+        let is_down = is_process_down || (may_stop_before_kill && programs.is_down(client));
+        let is_java_running = is_java && programs.lifecycle(programs.owner_of(client)).is_running;
 
         match self.history.clients.get(client) {
             Some(history) if history.is_closed => Status::Closed,
+            // The program has started again, and has not yet created this client.
+            _ if is_down && is_java_running => Status::Idle,
             _ if is_down => Status::Crashed,
             Some(history) if history.is_active => Status::Running,
             _ => Status::Idle,

@@ -44,8 +44,7 @@ impl Observer<'_> {
         let process = *lab.servers().get(&node)?;
         lab.world().machine(process)?.as_server()?;
 
-        let link = (process.min(peer), process.max(peer));
-        let is_cut_off = lab.is_isolated(node) || self.history.cut_links.contains(&link);
+        let is_cut_off = self.history.is_cut(process, peer);
         match self.node_status(node)? {
             Status::Running => is_cut_off.then_some(Outage::Unreachable),
             Status::Starting => Some(Outage::Starting),

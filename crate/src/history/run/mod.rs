@@ -167,7 +167,7 @@ impl Run {
 
         self.builder
             .observe(event, lab, &self.recording, self.recording.processing(ordinal));
-        self.builder.observe_java(self.recording.java_notes(ordinal));
+        self.builder.observe_java(self.recording.java_notes(ordinal), lab);
         self.history.add(event, lab, &self.recording);
         if let Some(taken) = self.taken.last_mut() {
             taken.observe(event);

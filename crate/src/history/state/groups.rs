@@ -32,6 +32,10 @@ pub struct GroupView {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) uncommitted: Vec<TopicPartition>,
+    /// Whether the lag leaves out a partition: one of `uncommitted`, or one whose end is not known.
+    #[serde(rename = "isLagPartial", skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    pub(crate) is_lag_partial: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -71,10 +75,10 @@ impl GroupView {
         self.protocol == "share"
     }
 
-    /// Whether [`Self::lag`] leaves out a partition: one without a committed offset, or one whose end is not known.
-    pub(crate) fn is_lag_partial(&self) -> bool {
+    /// Call this after any change to `offsets`.
+    pub(crate) fn update_is_lag_partial(&mut self) {
         let is_unknown = |offset: &OffsetView| offset.committed.is_some() && offset.lag.is_none();
-        !self.uncommitted.is_empty() || self.offsets.iter().any(is_unknown)
+        self.is_lag_partial = !self.uncommitted.is_empty() || self.offsets.iter().any(is_unknown);
     }
 
     /// The sum of the lags of its partitions. It is `None` until the group has committed an offset.
@@ -98,17 +102,20 @@ pub(crate) fn groups(lab: &Lab) -> Vec<GroupView> {
 
 fn group(lab: &Lab, node: i32, group: GroupSnapshot) -> Option<GroupView> {
     let partitions = broker_key!("offsets.topic.num.partitions" as i32);
-    Some(GroupView {
+    let mut view = GroupView {
         coordinator: coordinator(lab, node, &group.group_id, "__consumer_offsets", partitions)?,
         offsets: offsets(lab, &group),
         uncommitted: uncommitted(lab, &group),
+        is_lag_partial: false,
         id: group.group_id,
         protocol: group.group_type,
         state: group.state,
         assignor: group.protocol,
         generation: group.generation,
         members: group.members.into_iter().map(member).collect(),
-    })
+    };
+    view.update_is_lag_partial();
+    Some(view)
 }
 
 fn member(member: MemberSnapshot) -> MemberView {

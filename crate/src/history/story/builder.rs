@@ -101,7 +101,9 @@ impl StoryBuilder {
             self.story.violation_times.push(at);
         }
 
-        self.observe_process(event, lab);
+        if let Some(process) = event.process() {
+            self.observe_process(process, lab);
+        }
         self.observe_partitions(event);
         self.observe_outages(event);
         self.observe_records(event, lab, events);
@@ -121,10 +123,11 @@ impl StoryBuilder {
     }
 
     /// Adds what the Java programs did during the last event.
-    pub(in crate::history) fn observe_java(&mut self, notes: &[JavaNote]) {
+    pub(in crate::history) fn observe_java(&mut self, notes: &[JavaNote], lab: &Lab) {
         for JavaNote { event, owner, note } in notes.iter().cloned() {
             match note {
                 ProgramNote::Operation { .. } => {}
+                ProgramNote::Killed => self.mark_killed_program(owner, lab),
                 ProgramNote::Stopped(at) => self.story.stops.push(Stop { event, client: owner, at }),
                 ProgramNote::Created { client, config } => _ = self.created_configs.insert(client, config),
             }

@@ -30,6 +30,11 @@ impl StoryBuilder {
         match &event.what {
             // A terminal's process is started and killed for each command. That is no failure, so it gets no mark.
             EventKind::Fault(fault) if fault.process().is_some() && self.terminals.contains(&lane) => {}
+            // A Java program's clients are killed whenever it ends. Only the program's own crash is a failure.
+            EventKind::Fault(Fault::Kill(_))
+                if self
+                    .client(lane)
+                    .is_some_and(|client| lab.programs().is_started_by_program(client)) => {}
             EventKind::Fault(fault) => self.mark_fault(lane, fault, None),
             EventKind::Handled { process, input, effects } => {
                 if let Input::Command(call, command) = input
@@ -44,6 +49,16 @@ impl StoryBuilder {
             }
             _ => {}
         }
+    }
+
+    /// Marks the crash of the Java program whose first client is `owner`, whether or not it has used that client.
+    pub(super) fn mark_killed_program(&mut self, owner: usize, lab: &Lab) {
+        let Some(&process) = lab.clients().get(owner) else { return };
+        self.observe_process(process, lab);
+        let Some(lane) = self.lane(process) else { return };
+
+        let fault = FaultEvent::of(&Fault::Kill(process), |_| None);
+        self.push_mark(lane, MarkEvent::Fault { fault, kind: MarkKind::Killed, real_sender: None }, None, false);
     }
 
     /// Marks a fault that affects the frame `write`, in the lane of the frame's sender.
@@ -96,10 +111,12 @@ impl StoryBuilder {
             _ => {}
         }
 
-        let event = self.story.events.end - 1;
-        let at = self.story.end;
-        let background = background || self.is_unused_client(lane, event);
-        let mark = MarkRow { event, at, lane, what, partition, background };
+        let is_unused = self.is_unused_client(lane, self.story.events.end - 1);
+        self.push_mark(lane, what, partition, background || is_unused);
+    }
+
+    fn push_mark(&mut self, lane: usize, what: MarkEvent, partition: Option<usize>, background: bool) {
+        let mark = MarkRow { event: self.story.events.end - 1, at: self.story.end, lane, what, partition, background };
         self.story.add_released_mark(&mark);
         self.story.mark_rows.push(mark);
     }
@@ -155,7 +172,8 @@ impl StoryBuilder {
                 let what = MarkEvent::Failed { record_id, exception: exception.class, message, text_id };
                 self.mark(lane, Label::shown(what));
             }
-            Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
+            Reply::Polled { .. } | Reply::Acquired { .. } => {
+                let records = reply.delivered_records();
                 let offset = records.first().map(|record| record.offset);
                 let what = MarkEvent::Polled { records: records.len(), offset };
                 self.mark(lane, Label { what, background: records.is_empty() });

@@ -38,13 +38,11 @@ impl StoryBuilder {
         }
     }
 
-    /// A process that is added during the run gets its lane with its first event.
-    pub(super) fn observe_process(&mut self, event: &Event, lab: &Lab) {
-        if let Some(process) = event.process()
-            && !self.processes.contains_key(&process)
-        {
+    /// Gives a process that was added during the run its lane, when the story first needs one.
+    pub(super) fn observe_process(&mut self, process: ProcessId, lab: &Lab) {
+        if !self.processes.contains_key(&process) {
             self.experiment = lab.experiment().clone();
-            self.add_process(process, lab, self.at(event));
+            self.add_process(process, lab, self.story.end);
         }
     }
 

@@ -108,7 +108,8 @@ impl<'a> Past<'a> {
 /// Whether the action `end` repairs `fault`, as a restart repairs a kill.
 fn ends(end: &Fault, fault: &Fault) -> bool {
     match (*end, *fault) {
-        (Fault::MendLink { between, .. }, _) => cuts(fault, between.0, between.1),
+        (Fault::MendLink { between, .. }, Fault::CutLink { .. }) => cuts(fault, between.0, between.1),
+        (Fault::Reconnect(reconnected), Fault::Isolate(isolated)) => reconnected == isolated,
         (Fault::Continue(resumed), Fault::Stop(paused)) => resumed == paused,
         (Fault::Start { process, .. }, _) => fault.process() == Some(process),
         _ => false,
@@ -117,5 +118,9 @@ fn ends(end: &Fault, fault: &Fault) -> bool {
 
 /// Whether a fault cuts the network between two processes, in either direction.
 pub(super) fn cuts(fault: &Fault, one: ProcessId, other: ProcessId) -> bool {
-    matches!(*fault, Fault::CutLink { between, .. } if between == (one, other) || between == (other, one))
+    match *fault {
+        Fault::CutLink { between, .. } => between == (one, other) || between == (other, one),
+        Fault::Isolate(process) => one != other && (process == one || process == other),
+        _ => false,
+    }
 }

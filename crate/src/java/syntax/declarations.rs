@@ -239,7 +239,7 @@ impl Parser<'_> {
         if method.modifiers.is_abstract || method.modifiers.is_native {
             self.expect(";")?;
         } else {
-            method.body = Some(self.statements()?);
+            method.body = Some(self.nested(Self::statements)?);
         }
         method.end = self.token(self.next - 1).at;
         Ok(method)

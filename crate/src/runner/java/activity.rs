@@ -153,7 +153,8 @@ impl Activity {
         }
 
         let failure = match reply {
-            Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
+            Reply::Polled { .. } | Reply::Acquired { .. } => {
+                let records = reply.delivered_records();
                 self.has_polled_again = self.received.is_some();
                 *self.received.get_or_insert(0) += records.len() as u64;
                 for record in records {

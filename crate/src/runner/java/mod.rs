@@ -486,13 +486,16 @@ impl Program for Java {
         }
     }
 
-    /// Marks the process as killed. The note makes stepping by line stop at a crash, as it does at an exit.
-    fn stop(&mut self) -> Option<ProgramNote> {
+    /// Marks the process as killed. Stepping by line stops at a crash, as it does at an exit.
+    fn stop(&mut self) -> Vec<ProgramNote> {
         if self.ending().is_some() {
-            return None;
+            return Vec::new();
         }
+
+        let killed = self.jvm().map(|_| ProgramNote::Killed);
         self.state = State::Ended(Ending::Killed);
-        self.setup.stops_at_lines.then_some(ProgramNote::Stopped(None))
+        let stopped = self.setup.stops_at_lines.then_some(ProgramNote::Stopped(None));
+        killed.into_iter().chain(stopped).collect()
     }
 
     /// A run ends when every program has ended or is endless. It does not wait for a program that the reader has added.

@@ -165,10 +165,10 @@ impl Program for Script {
         self.state = Interpreter::new(self, cx).on_timeout(state);
     }
 
-    fn stop(&mut self) -> Option<ProgramNote> {
+    fn stop(&mut self) -> Vec<ProgramNote> {
         self.state = State::Ready;
         self.scope.cursor = Default::default();
-        None
+        Vec::new()
     }
 
     fn on_killed(&mut self) {

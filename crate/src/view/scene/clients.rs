@@ -73,6 +73,8 @@ impl Card<'_, '_> {
             failed: send_list(&[SendState::Failed, SendState::Abandoned], |older| older.failed),
             received: record_lists::received(observer, sender, received.collect(), self.limits(|older| older.received)),
             received_again: Some(history.records.received_again).filter(|count| *count > 0),
+            abandoned: Some(history.records.abandoned).filter(|count| *count > 0),
+            has_acks_zero: history.records.has_acks_zero,
             processed: None,
             threads: Vec::new(),
             assignment: Vec::new(),

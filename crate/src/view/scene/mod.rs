@@ -262,10 +262,16 @@ impl Observer<'_> {
             Some(client) => Some(lab.experiment().clients.get(client)?.name.clone()),
             None => Some(node_of(lab, process)?.to_string()),
         };
-        self.history
-            .cut_links
-            .iter()
-            .filter_map(|(one, other)| name(*one).zip(name(*other)))
+        let processes: Vec<_> = lab.servers().values().chain(lab.clients()).copied().collect();
+        let links = processes.iter().flat_map(|one| {
+            processes
+                .iter()
+                .filter(move |other| one < *other)
+                .map(move |other| (*one, *other))
+        });
+        links
+            .filter(|(one, other)| self.history.is_cut(*one, *other))
+            .filter_map(|(one, other)| name(one).zip(name(other)))
             .collect()
     }
 

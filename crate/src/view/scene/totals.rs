@@ -51,7 +51,7 @@ impl Observer<'_> {
             repeated: recent.repeated + older(|counts| counts.repeated),
             missed: missed_ranges.map(Iterator::count).sum(),
             lag: group_lags.reduce(i64::saturating_add),
-            is_lag_partial: self.groups().iter().any(GroupView::is_lag_partial),
+            is_lag_partial: self.groups().iter().any(|group| group.is_lag_partial),
         }
     }
 

@@ -444,6 +444,13 @@ pub struct ClientView {
     /// How many records of any topic `poll()` has returned to it more than once, if any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) received_again: Option<usize>,
+    /// How many of the `failed` sends only had no result when the producer went down, if any.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) abandoned: Option<usize>,
+    /// Whether it has sent any record with `acks=0`, which no broker acknowledges.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    pub(crate) has_acks_zero: bool,
     /// The records that it has processed, if its program has `handle`. Skipped records are listed in place.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub processed: Option<RecordList>,

@@ -5,7 +5,6 @@ import { sum } from "../../basics/sum.js";
 import type { ClientView, GroupView, MarkView } from "../../engine/index.js";
 import { ownerOf } from "../../messages/client-labels.js";
 import type { Amount } from "../../messages/closing.js";
-import { isLagPartial } from "../lag.js";
 import type { RunEvent } from "./events.js";
 import { latestUs, totalOf, unique, type Account, type Sentence } from "./facts.js";
 
@@ -19,7 +18,7 @@ export const topicOf = ({ partition = "", partitionNumber }: MarkView): string =
   partition.slice(0, -`-${partitionNumber}`.length);
 
 export function lagOf(group: GroupView): Amount {
-  return { count: sum(group.offsets.map(({ lag = 0 }) => Math.max(0, lag))), isAtLeast: isLagPartial(group) };
+  return { count: sum(group.offsets.map(({ lag = 0 }) => Math.max(0, lag))), isAtLeast: group.isLagPartial === true };
 }
 
 /** Whether all appends of a lane's producer were in transactions that have been aborted since. */

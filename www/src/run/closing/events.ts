@@ -4,7 +4,8 @@
 // A "mark" is one thing that happened on the "lane" of a node or a client, and a "frame" is a request or a response.
 // A mark on a broker's lane, such as an append, does not say which client has caused it. The frames around it do.
 
-import type { FrameView, MarkEvent, MarkView, SequenceView } from "../../engine/index.js";
+import type { FrameView, MarkEvent, MarkView, SequenceView, ShownTraffic } from "../../engine/index.js";
+import type { LiveRun } from "../live-run.js";
 
 /** All marks that say the same about one lane, such as a broker's appends of one producer's records to a partition. */
 export interface RunEvent {
@@ -17,6 +18,9 @@ export interface RunEvent {
   /** The frame that a fault has affected. */
   frame?: FrameView | undefined;
 }
+
+/** The events are read in pieces of this length, between which the work can stop. */
+const PIECE_US = 1_000_000;
 
 const PRODUCE = ["Produce"];
 const ACKNOWLEDGE = ["ShareFetch", "ShareAcknowledge"];
@@ -61,6 +65,8 @@ export class RunEvents {
   readonly fromUs: number;
   /** The instant up to which the events have been added. */
   toUs: number;
+  /** Whether some events were no longer in the run's history when they were to be read. */
+  isIncomplete = false;
   #lastEvent = -1;
   #faultCount = 0;
   readonly #events = new Map<string, RunEvent>();
@@ -81,6 +87,22 @@ export class RunEvents {
 
   get responses(): FrameView[] {
     return [...this.#responses.values()];
+  }
+
+  /**
+   * The events up to the run's position, or as far as they could be read before `mustStop` said so. They are read anew
+   * if the run has gone back, because it may then get another future.
+   */
+  follow(run: LiveRun, traffic: ShownTraffic, mustStop: () => boolean = () => false): RunEvents {
+    if (run.nowUs < this.toUs) return new RunEvents(this.fromUs).follow(run, traffic, mustStop);
+
+    const { rewindFromUs } = run.state.timeline;
+    this.isIncomplete ||= this.toUs < rewindFromUs;
+    do {
+      const fromUs = Math.max(this.toUs, rewindFromUs);
+      this.add(run.session.sequence(fromUs, traffic, undefined, fromUs + PIECE_US));
+    } while (this.toUs < run.nowUs && !mustStop());
+    return this;
   }
 
   /** Adds the marks and frames from `toUs` on. Those that it has seen already are ignored. */

@@ -64,8 +64,6 @@ export interface RunFacts {
     words: string[];
     /** How many of its commands have sent records. Their producers share one card. */
     sendingCommands: number;
-    /** The reader's latest crash of its program. That leaves no mark if the program has no client in use. */
-    crash?: { program: string; us: number } | undefined;
   };
 }
 

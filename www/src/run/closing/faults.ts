@@ -29,6 +29,10 @@ function lastOfEachLane(events: Fault[]): Fault[] {
 
 function faultSentence(account: Account, fault: Fault): Sentence {
   const { frame, what, us } = fault;
+  // A file has no fault that isolates a node, and cuts each of its links instead.
+  if (what.fault.verb === "cut-link" && fault.count > 1 && fault.first.us === us)
+    return { text: account.text.linksCut(account.laneName(fault.origin), fault.count), us };
+
   const isOfClient = frame && account.isClient(frame.kind === "request" ? frame.from : frame.to);
   if (!isOfClient) return account.caption(fault);
 
@@ -132,9 +136,7 @@ function commitBefore(account: Account, fault: Fault): Sentence[] {
 function unfinishedWork(account: Account, { origin, frame, us }: Fault): Sentence[] {
   if (frame || !account.isClient(origin) || !account.facts.block) return [];
 
-  // After a restart, a card lists those sends with the failed ones.
-  const listed = sum(account.cards.map((card) => account.growthOf(card, ({ failed }) => failed.total)));
-  const count = account.cards.some((card) => account.isTool(card)) ? 0 : listed - totalOf(account.own("failed"));
+  const count = sum(account.cards.map((card) => account.growthOf(card, ({ abandoned }) => abandoned)));
   const hasAborted = account.all("transaction-state").some(({ what }) => what.state === "PrepareAbort");
   return [
     ...(count > 0 ? [{ text: account.text.cutShort(count), us }] : []),
@@ -229,8 +231,7 @@ export function faultSentences(account: Account): FaultSentences {
   if (!fault) {
     // In a playground, the fault may have been an earlier action. A block may read records again on purpose.
     const harmed = !block || recoveries.length > 0 ? harm(account, recovered[0]?.us ?? nowUs) : [];
-    const crash = block?.crash && { text: account.text.crashed(block.crash.program), us: block.crash.us };
-    return { first: [crash ?? [], harmed, recoveries.slice(0, 2)].flat(), spare: [] };
+    return { first: [...harmed, ...recoveries.slice(0, 2)], spare: [] };
   }
 
   const harmed = harm(account, fault.us);

@@ -98,6 +98,16 @@ function outages({ facts, scene, text, language }: Account, us: number): Sentenc
   return names.length > 0 ? [{ text: text.down(names), us }] : [];
 }
 
+/** The topics that have accepted a write although they have fewer replicas than their `min.insync.replicas`. */
+function cappedMinimums(account: Account): Sentence[] {
+  return account.facts.now.topics.flatMap(({ name, replicationFactor, config }) => {
+    const minimum = Number(new Map(config).get("min.insync.replicas"));
+    const append = account.own("appended").find(({ last }) => topicOf(last) === name);
+    if (!append || !(minimum > replicationFactor)) return [];
+    return { text: account.text.minimumCapped(name, minimum, replicationFactor), us: append.us };
+  });
+}
+
 export function reasonSentences(account: Account): Sentence[] {
   const sends = failedSends(account);
   const failed = [...sends, ...failedCalls(account), ...timeouts(account)];
@@ -105,7 +115,7 @@ export function reasonSentences(account: Account): Sentence[] {
 
   const waits = account.cards.flatMap((card) => waitOf(account, card));
   const brokersDown = sends.length > 0 ? outages(account, Math.min(...sends.map(({ us }) => us))) : [];
-  return [...brokersDown, ...failed, ...waits];
+  return [...brokersDown, ...failed, ...waits, ...cappedMinimums(account)];
 }
 
 /** What explains the result of a block that has worked all the same. It is said only if there is room. */

@@ -16,7 +16,7 @@ import { reasonSentences, spareReasons } from "./reasons.js";
 
 const SENTENCES_MAX = 3;
 
-/** The sentences of the highest ranks. Those of one rank, and all those of a playground, are in the order of time. */
+/** The sentences of the highest ranks. They are in the order of time, unless they tell of a block without a fault. */
 export function closingSentences(facts: RunFacts, language: Language): Sentence[] {
   const account = new Account(facts, language);
   const affected = new Account({ ...facts, lanes: facts.affectedLanes ?? facts.lanes }, language);
@@ -32,7 +32,7 @@ export function closingSentences(facts: RunFacts, language: Language): Sentence[
   const all = ranks.flat();
   const distinct = all.filter((sentence) => all.find(({ text }) => text === sentence.text) === sentence);
   const chosen = distinct.slice(0, SENTENCES_MAX);
-  const ordered = (facts.block ? ranks : [all]).flatMap((rank) =>
+  const ordered = (facts.block && faults.first.length === 0 ? ranks : [all]).flatMap((rank) =>
     chosen.filter((sentence) => rank.includes(sentence)).sort((a, b) => a.us - b.us),
   );
   return unique(ordered).map((sentence) => ({ ...sentence, text: fixSpacing(sentence.text) }));

@@ -9,11 +9,7 @@ import { currentBranch } from "../run-state.js";
 import { topicOf } from "./effects.js";
 import { RunEvents } from "./events.js";
 import { WHOLE_SCENE, type ClusterState, type RunFacts, type Sentence } from "./facts.js";
-import { readEvents } from "./read.js";
 import { closingSentences } from "./sentences.js";
-
-/** The events are read in pieces of this length, between which the work can stop. */
-const PIECE_US = 1_000_000;
 
 interface Stretch {
   /** Identifies the stretch within its run. */
@@ -23,7 +19,6 @@ interface Stretch {
   /** Undefined if the run can no longer be rewound that far. */
   before: ClusterState | undefined;
   events: RunEvents;
-  isIncomplete: boolean;
 }
 
 /** Whether an action only ends what an earlier one has begun, whose results must still be told. */
@@ -116,19 +111,21 @@ export class ActionClosing {
    * The sentences at the run's position. Reading a long stretch takes time. If that is not done when `mustStop` says
    * so, the result is undefined, and the next call goes on.
    */
-  sentences(language: Language, mustStop: () => boolean = () => false): Sentence[] | undefined {
+  sentences(language: Language, mustStop?: () => boolean): Sentence[] | undefined {
     const run = this.#run;
     const stretch = this.#currentStretch();
     this.#stretch = stretch;
     if (!stretch) return [];
-    if (!this.#follow(stretch, mustStop)) return undefined;
 
-    const { events, responses, fromUs } = stretch.events;
+    stretch.events = stretch.events.follow(run, "foreground", mustStop);
+    const { events, responses, isIncomplete, fromUs, toUs } = stretch.events;
+    if (toUs < run.nowUs) return undefined;
+
     const scene = sceneSince(run.session, fromUs);
     const facts: RunFacts = {
       events,
       responses,
-      isIncomplete: stretch.isIncomplete,
+      isIncomplete,
       timeline: withToolLabels(run.state.timeline, scene.clients),
       before: stretch.before,
       now: { scene, topics: run.controls.topics },
@@ -149,24 +146,6 @@ export class ActionClosing {
     if (this.#stretch?.key === key) return this.#stretch;
 
     const before = us >= state.timeline.rewindFromUs ? stateBefore(session, us) : undefined;
-    return { key, action, before, events: new RunEvents(us), isIncomplete: false };
-  }
-
-  /** Reads the stretch's events up to the run's position, and returns whether it has got there. */
-  #follow(stretch: Stretch, mustStop: () => boolean): boolean {
-    const { nowUs, state } = this.#run;
-    const { rewindFromUs } = state.timeline;
-    if (nowUs < stretch.events.toUs) {
-      stretch.events = new RunEvents(stretch.events.fromUs);
-      stretch.isIncomplete = false;
-    }
-
-    const { events } = stretch;
-    stretch.isIncomplete ||= events.toUs < rewindFromUs;
-    do {
-      const fromUs = Math.max(events.toUs, rewindFromUs);
-      events.add(readEvents(this.#run, "foreground", fromUs, fromUs + PIECE_US));
-    } while (events.toUs < nowUs && !mustStop());
-    return events.toUs >= nowUs;
+    return { key, action, before, events: new RunEvents(us) };
   }
 }

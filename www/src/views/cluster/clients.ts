@@ -173,15 +173,16 @@ function breakable(name: string): TemplateResult[] {
 function listLabel(client: ClientView, name: ListName, list: RecordList, { text }: Picture): string {
   if (marksOf(list).includes("skipped")) return text.processedOrSkipped;
   if (name === "buffered" && client.status === "crashed") return text.neverSent;
-  // The list also has the sends that were pending when the producer crashed.
-  if (name === "failed" && client.restarts > 0) return text.notAcknowledged;
+  if (name === "failed" && client.abandoned) return text.notAcknowledged;
 
   // Record ids grow in the order of sending. So if a record waits behind a later one, it is being retried.
   const ids = list.items.flatMap((item) => ("record" in item ? (item.record.record ?? []) : []));
   const isOutOfOrder = ids.some((id, index) => id < (ids[index - 1] ?? id));
   if ((name === "buffered" || name === "inFlight") && isOutOfOrder) return text.retryQueue;
 
-  return name === "acknowledged" && client.acks === "0" ? text.reportedAsSent : text.lists[name];
+  // A record that was acknowledged was reported as sent too, so that label is true of a mixed list.
+  const mayLackAcks = client.hasAcksZero === true || (client.acks === "0" && list.total === 0);
+  return name === "acknowledged" && mayLackAcks ? text.reportedAsSent : text.lists[name];
 }
 
 function recordList(client: ClientView, name: ListName, list: RecordList, picture: Picture): TemplateResult {

@@ -10,7 +10,6 @@ import { shortName } from "../../dom/short-name.js";
 import type { GroupView, RowView } from "../../engine/index.js";
 import { PUNCTUATION } from "../../messages/language.js";
 import type { ShareMessages } from "../../messages/shares.js";
-import { isLagPartial } from "../../run/lag.js";
 import { pill } from "./card.js";
 import { placeholder, type ClientCard } from "./cards.js";
 import { clientCard, shareText } from "./clients.js";
@@ -79,7 +78,7 @@ function groupHeader(
   const label = (shareMessages ?? text).group(id);
   const lags = group?.offsets.flatMap(({ lag }) => lag ?? []) ?? [];
   const totalLag = lags.reduce((sum, value) => sum + value, 0);
-  const isPartial = group !== undefined && isLagPartial(group);
+  const isPartial = group?.isLagPartial === true;
   const lagText = text.lag(isPartial ? `≥ ${totalLag}` : totalLag);
   const hasCaughtUp = totalLag <= 0 && !isPartial;
   const lagHint = (shareMessages ?? text.terms).lag;
