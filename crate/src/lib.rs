@@ -40,64 +40,103 @@
 #![warn(clippy::iter_over_hash_type)]
 
 #[doc(hidden)]
+#[path = "kafka/broker/mod.rs"]
 pub mod broker;
+#[path = "presentation/checker/mod.rs"]
 mod checker;
 #[doc(hidden)]
+#[path = "kafka/client/mod.rs"]
 pub mod client;
 #[cfg(not(target_arch = "wasm32"))]
 #[doc(hidden)]
+#[path = "protocol/codecs/mod.rs"]
 pub mod codecs;
+#[path = "presentation/commands/mod.rs"]
 mod commands;
 #[cfg(any(test, all(target_arch = "wasm32", feature = "compact-maps")))]
 #[doc(hidden)]
+#[path = "basics/compact/mod.rs"]
 pub mod compact;
 mod compat;
+#[path = "protocol/config/mod.rs"]
 pub mod config;
+#[path = "lab/console/mod.rs"]
 mod console;
 #[doc(hidden)]
+#[path = "kafka/controller/mod.rs"]
 pub mod controller;
+#[path = "kafka/coordinator/mod.rs"]
 mod coordinator;
+#[path = "protocol/disk/mod.rs"]
 pub mod disk;
 #[doc(hidden)]
+#[path = "lab/embedded/mod.rs"]
 pub mod embedded;
+#[path = "simulator/experiment/mod.rs"]
 pub mod experiment;
 #[doc(hidden)]
+#[path = "lab/findings/mod.rs"]
 pub mod findings;
+#[path = "lab/gateway/mod.rs"]
 mod gateway;
+#[path = "presentation/history/mod.rs"]
 mod history;
+#[path = "simulator/intercept/mod.rs"]
 mod intercept;
 mod java;
+#[path = "lab/simulation/mod.rs"]
 mod lab;
 #[doc(hidden)]
+#[path = "kafka/log/mod.rs"]
 pub mod log;
+#[path = "basics/message.rs"]
 mod message;
 #[doc(hidden)]
+#[path = "kafka/metadata/mod.rs"]
 pub mod metadata;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod native;
+#[path = "kafka/network/mod.rs"]
 mod network;
+#[path = "protocol/node/mod.rs"]
 pub mod node;
+#[path = "basics/numbered.rs"]
 mod numbered;
+#[path = "basics/pasted.rs"]
 mod pasted;
 #[doc(hidden)]
+#[path = "kafka/raft/mod.rs"]
 pub mod raft;
+#[path = "protocol/record/mod.rs"]
 pub mod record;
+#[path = "simulator/runner/mod.rs"]
 mod runner;
+#[path = "simulator/script/mod.rs"]
 mod script;
+#[path = "basics/scrollback.rs"]
 mod scrollback;
+#[path = "kafka/server/mod.rs"]
 pub mod server;
+#[path = "presentation/session/mod.rs"]
 mod session;
+#[path = "basics/sh/mod.rs"]
 mod sh;
+#[path = "simulator/sim/mod.rs"]
 pub mod sim;
+#[path = "basics/sorting.rs"]
 mod sorting;
+#[path = "basics/spelling.rs"]
 mod spelling;
 #[doc(hidden)]
+#[path = "kafka/tools/mod.rs"]
 pub mod tools;
 #[doc(hidden)]
+#[path = "presentation/view/mod.rs"]
 pub mod view;
 #[cfg(target_arch = "wasm32")]
 #[doc(hidden)]
 pub mod web;
+#[path = "protocol/wire/mod.rs"]
 pub mod wire;
 
 #[doc(hidden)]

@@ -2,7 +2,7 @@
 import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import COMMANDS from "../../crate/src/commands/commands.json" with { type: "json" };
+import COMMANDS from "../../crate/src/presentation/commands/commands.json" with { type: "json" };
 import { root } from "../../www/scripts/root.mjs";
 import { steplog as nativeBinary } from "../support/binary.mjs";
 import { expect, test } from "./fixtures.ts";

@@ -19,7 +19,7 @@ interface Entry {
 
 const read = (path: string): string => readFileSync(join(root, path), "utf8").replaceAll("\r\n", "\n");
 
-const TABLE = JSON.parse(read("crate/src/commands/commands.json")) as Entry[];
+const TABLE = JSON.parse(read("crate/src/presentation/commands/commands.json")) as Entry[];
 const TRANSCRIPT = read("tests/package/transcript.txt").replace(/^#.*\n/gm, "");
 const ORDERS = read("tests/examples/html/orders.toml");
 

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import PROMPTS from "../../crate/src/sh/prompts.json";
+import PROMPTS from "../../crate/src/basics/sh/prompts.json";
 import type { TerminalView } from "../../www/src/engine/index.js";
 import { LineQueue, type Origin } from "../../www/src/run/line-queue.js";
 import { withoutShellPrompt } from "../../www/src/run/prompt.js";

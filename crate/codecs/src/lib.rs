@@ -5,7 +5,7 @@
 #![cfg(target_arch = "wasm32")]
 #![forbid(unsafe_code)]
 
-#[path = "../../src/codecs/mod.rs"]
+#[path = "../../src/protocol/codecs/mod.rs"]
 mod codecs;
 #[cfg(feature = "web")]
 pub mod web;

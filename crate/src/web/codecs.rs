@@ -6,7 +6,7 @@ use std::cell::RefCell;
 use js_sys::{Function, Uint8Array};
 use wasm_bindgen::prelude::*;
 
-#[path = "../codecs/codec.rs"]
+#[path = "../protocol/codecs/codec.rs"]
 mod codec;
 
 pub use self::codec::{Codec, Refused};

@@ -1,6 +1,6 @@
 // The help, from the tables of commands and options. It includes those of the native binary, if that is installed.
 
-import COMMANDS from "../../../crate/src/commands/commands.json";
+import COMMANDS from "../../../crate/src/presentation/commands/commands.json";
 import { type Command, installNative } from "./command.js";
 import { commandMessages } from "./messages.js";
 import { hasNative } from "./native.js";

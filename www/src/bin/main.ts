@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // The npm package's `steplog` command. It runs the wasm engine, and has the native command's exit codes.
 
-import TABLE from "../../../crate/src/commands/commands.json";
+import TABLE from "../../../crate/src/presentation/commands/commands.json";
 import { messageOf } from "../messages/error-message.js";
 import type { Language } from "../messages/language.js";
 import { type Command, UsageError, didYouMean, NeedsNative } from "./command.js";

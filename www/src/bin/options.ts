@@ -1,9 +1,9 @@
 // Parses a command's arguments by the table of options that the native binary uses too.
-// crate/src/commands/mod.rs describes that table, and the fields of its entries.
+// crate/src/presentation/commands/mod.rs describes that table, and the fields of its entries.
 
 import { parseArgs } from "node:util";
 
-import TABLE from "../../../crate/src/commands/options.json";
+import TABLE from "../../../crate/src/presentation/commands/options.json";
 import { UsageError, didYouMean, NeedsNative } from "./command.js";
 import { hasNative } from "./native.js";
 

@@ -1,6 +1,6 @@
-// The shell prompts in pasted text. The list is the engine's, and `crate/src/sh/prompt.rs` describes it.
+// The shell prompts in pasted text. The list is the engine's, and `crate/src/basics/sh/prompt.rs` describes it.
 
-import LIST from "../../../crate/src/sh/prompts.json";
+import LIST from "../../../crate/src/basics/sh/prompts.json";
 
 export interface Prompted {
   prompt: string;

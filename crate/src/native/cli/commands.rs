@@ -20,7 +20,7 @@ struct Entry {
 }
 
 static TABLE: LazyLock<Vec<Entry>> = LazyLock::new(|| {
-    serde_json::from_str(include_str!("../../commands/commands.json")).expect("commands.json is valid")
+    serde_json::from_str(include_str!("../../presentation/commands/commands.json")).expect("commands.json is valid")
 });
 
 fn native() -> impl Iterator<Item = &'static Entry> {

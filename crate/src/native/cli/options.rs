@@ -11,7 +11,7 @@ use serde::Deserialize;
 use serde_json::Value;
 
 static TABLE: LazyLock<Value> =
-    LazyLock::new(|| serde_json::from_str(include_str!("../../commands/options.json")).expect("options.json is valid"));
+    LazyLock::new(|| serde_json::from_str(include_str!("../../presentation/commands/options.json")).expect("options.json is valid"));
 
 /// An option or an argument in the table.
 #[derive(Clone, Copy)]

@@ -185,7 +185,7 @@ fn partition_change(records: &[MetadataRecord]) -> Value {
 
 #[test]
 fn partition_state_matches_kafka_during_outages() {
-    let outages = include_str!("../../../tests/fixtures/controller/outages.json");
+    let outages = include_str!("../../../../tests/fixtures/controller/outages.json");
     let outages: Vec<Value> = serde_json::from_str(outages).expect("JSON");
     for outage in &outages {
         let mut cluster = OnePartition::new(outage);

@@ -35,8 +35,8 @@ mod tests {
 
     #[test]
     fn a_batch_reads_as_in_kafkas_dump_log() {
-        let file = include_bytes!("../../../tests/fixtures/segments/one-by-one/00000000000000000000.log");
-        let recorded = include_str!("../../../tests/fixtures/segments/one-by-one/00000000000000000000.log.dump.txt");
+        let file = include_bytes!("../../../../tests/fixtures/segments/one-by-one/00000000000000000000.log");
+        let recorded = include_str!("../../../../tests/fixtures/segments/one-by-one/00000000000000000000.log.dump.txt");
         let first = &file[..72];
         let second = &file[72..144];
         let text = file_text([first, second]);

@@ -14,7 +14,7 @@ struct Recording {
 
 #[test]
 fn patterns_have_the_errors_and_the_matches_of_re2j() {
-    let compressed = include_bytes!("../../../../tests/fixtures/broker/patterns.json.gz");
+    let compressed = include_bytes!("../../../../../tests/fixtures/broker/patterns.json.gz");
     let Recording { names, patterns } = serde_json::from_reader(GzDecoder::new(&compressed[..])).unwrap();
     assert!(patterns.len() > 1_000);
 
