@@ -25,141 +25,137 @@
 //! # Ok::<(), steplog::testing::Error>(())
 //! ```
 //!
-//! # What is documented
+//! # The modules
 //!
 //! | Module | Use |
 //! |---|---|
 //! | [`testing`] | A cluster in a test |
 //! | [`experiment`], [`native::experiment`], [`sim`] | Read an experiment file, run it and check its facts |
+//! | [`client`], [`native::client`] | Produce and consume with our own clients |
 //! | [`wire`], [`record`] | Encode and decode Kafka's messages and record batches |
 //! | [`node`], [`server`], [`config`], [`disk`] | Drive a server from a shell of your own |
-//!
-//! Other public items are hidden. They keep working, but gain nothing new.
 
 #![forbid(unsafe_code)]
 #![warn(clippy::iter_over_hash_type)]
+// The page's build lacks `native` and `internals`, so only the native build can tell what is unused.
+#![cfg_attr(not(target_arch = "wasm32"), warn(unreachable_pub))]
+#![cfg_attr(target_arch = "wasm32", allow(dead_code, unused_imports))]
 
-#[doc(hidden)]
-#[path = "kafka/broker/mod.rs"]
-pub mod broker;
-#[path = "presentation/checker/mod.rs"]
-mod checker;
-#[doc(hidden)]
-#[path = "kafka/client/mod.rs"]
-pub mod client;
-#[cfg(not(target_arch = "wasm32"))]
-#[doc(hidden)]
-#[path = "protocol/codecs/mod.rs"]
-pub mod codecs;
-#[path = "presentation/commands/mod.rs"]
-mod commands;
-#[cfg(any(test, all(target_arch = "wasm32", feature = "compact-maps")))]
-#[doc(hidden)]
-#[path = "basics/compact/mod.rs"]
-pub mod compact;
-mod compat;
-#[path = "protocol/config/mod.rs"]
-pub mod config;
-#[path = "lab/console/mod.rs"]
-mod console;
-#[doc(hidden)]
-#[path = "kafka/controller/mod.rs"]
-pub mod controller;
-#[path = "kafka/coordinator/mod.rs"]
-mod coordinator;
-#[path = "protocol/disk/mod.rs"]
-pub mod disk;
-#[doc(hidden)]
-#[path = "lab/embedded/mod.rs"]
-pub mod embedded;
-#[path = "simulator/experiment/mod.rs"]
-pub mod experiment;
-#[doc(hidden)]
-#[path = "lab/findings/mod.rs"]
-pub mod findings;
-#[path = "lab/gateway/mod.rs"]
-mod gateway;
-#[path = "presentation/history/mod.rs"]
-mod history;
-#[path = "simulator/intercept/mod.rs"]
-mod intercept;
+// The layers, lowest first. ARCHITECTURE.md describes them.
+mod basics;
+
+mod protocol;
+
+mod kafka;
+
 mod java;
-#[path = "lab/simulation/mod.rs"]
+
+mod simulator;
+
 mod lab;
-#[doc(hidden)]
-#[path = "kafka/log/mod.rs"]
-pub mod log;
-#[path = "basics/message.rs"]
-mod message;
-#[doc(hidden)]
-#[path = "kafka/metadata/mod.rs"]
-pub mod metadata;
+
+mod presentation;
+
 #[cfg(not(target_arch = "wasm32"))]
 pub mod native;
-#[path = "kafka/network/mod.rs"]
-mod network;
-#[path = "protocol/node/mod.rs"]
-pub mod node;
-#[path = "basics/numbered.rs"]
-mod numbered;
-#[path = "basics/pasted.rs"]
-mod pasted;
-#[doc(hidden)]
-#[path = "kafka/raft/mod.rs"]
-pub mod raft;
-#[path = "protocol/record/mod.rs"]
-pub mod record;
-#[path = "simulator/runner/mod.rs"]
-mod runner;
-#[path = "simulator/script/mod.rs"]
-mod script;
-#[path = "basics/scrollback.rs"]
-mod scrollback;
-#[path = "kafka/server/mod.rs"]
-pub mod server;
-#[path = "presentation/session/mod.rs"]
-mod session;
-#[path = "basics/sh/mod.rs"]
-mod sh;
-#[path = "simulator/sim/mod.rs"]
-pub mod sim;
-#[path = "basics/sorting.rs"]
-mod sorting;
-#[path = "basics/spelling.rs"]
-mod spelling;
-#[doc(hidden)]
-#[path = "kafka/tools/mod.rs"]
-pub mod tools;
-#[doc(hidden)]
-#[path = "presentation/view/mod.rs"]
-pub mod view;
 #[cfg(target_arch = "wasm32")]
 #[doc(hidden)]
+#[warn(dead_code, unused_imports)]
+#[allow(private_interfaces, reason = "its callers are in JavaScript, and get plain values")]
 pub mod web;
-#[path = "protocol/wire/mod.rs"]
-pub mod wire;
 
 #[doc(hidden)]
-pub use crc32c as checksum;
+pub mod internals;
+
+pub use basics::message::{Language, Message};
 #[cfg(not(target_arch = "wasm32"))]
 #[doc(inline)]
 pub use native::testing;
-// Maps and sets with a deterministic iteration order.
-#[cfg(all(target_arch = "wasm32", feature = "compact-maps"))]
-#[doc(hidden)]
-pub use compact as ordered;
-#[cfg(not(all(target_arch = "wasm32", feature = "compact-maps")))]
-#[doc(hidden)]
-pub use std::collections as ordered;
-#[cfg(target_arch = "wasm32")]
-#[doc(hidden)]
-pub use web::codecs;
+pub use protocol::wire;
 
-// The Java library is embedded in native builds, and downloaded by the page.
+// Native builds embed the Java library and the codecs. The page downloads each when it needs it.
+#[cfg(target_arch = "wasm32")]
+use web::{codecs, java_library};
 #[cfg(not(target_arch = "wasm32"))]
-use native::java_library;
-#[cfg(target_arch = "wasm32")]
-use web::java_library;
+use {native::java_library, protocol::codecs};
 
-#[doc(hidden)]
-pub use crate::compat::{small_crc32c, sorted};
+/// Experiments as data: a cluster, its clients' programs, faults, and the expected facts.
+///
+/// An `experiment.toml` compiles to a [`Lesson`](experiment::Lesson), whose variants each hold an
+/// [`Experiment`](experiment::Experiment). A [`Lab`](experiment::Lab) runs one in the simulator, and reports its facts.
+///
+/// ```
+/// use steplog::experiment::{Lab, RunMode};
+/// use steplog::sim::NoTrace;
+///
+/// let mut lab = Lab::new(steplog::native::experiment::find("hello")?.into(), None)?;
+/// lab.warm_up(&mut NoTrace)?;
+/// lab.run(None, &mut NoTrace);
+/// assert!(lab.report(RunMode::Run, /* judged */ true).ok);
+/// # Ok::<(), Box<dyn std::error::Error>>(())
+/// ```
+pub mod experiment {
+    pub use crate::lab::simulation::{Lab, WarmUpError};
+    pub use crate::simulator::experiment::{
+        BadConfig, Expected, Experiment, FactKind, Judged, Lesson, Report, RunMode, Text, UnknownChoice, Variant,
+    };
+    pub use crate::simulator::script::Measures;
+}
+
+/// The deterministic simulator. The same experiment, seed and actions give the same trace on every platform.
+pub mod sim {
+    pub use crate::simulator::sim::{NoTrace, Trace};
+}
+
+/// The interface between a node, which is a server or a client, and the shell that drives it.
+///
+/// A [`Node`](node::Node) owns no socket, clock, thread or source of randomness. The shell delivers one
+/// [`Input`](node::Input) at a time, and executes the resulting [`Effect`](node::Effect)s in order.
+pub mod node {
+    pub use crate::protocol::node::{
+        AcknowledgeType, Address, AdminCommand, At, CallId, Causes, CloseReason, ClusterMetadata, ClusterNode, Command,
+        ConfigEntry, ConfigResource, ConnId, ConnectToken, ConsumerRecord, CreatedTopic, DeletionReason, Duration,
+        Effect, EffectKind, EventId, Exception, ExitReason, FetchedBatch, FlushToken, GroupDescription, GroupListing,
+        GroupMetadata, GroupState, Input, Instant, ListenerId, MemberDescription, NewTopic, Node, Note, Now,
+        OffsetAndMetadata, OffsetAndTimestamp, OffsetSource, OpenedBy, PartitionInfo, PartitionState, ProducerRecord,
+        QuorumState, RebalanceEvent, RecordMetadata, RemovalReason, ReplicaRead, Reply, Rng, SeekTo, SliceToken,
+        SubscribeTo, TopicDescription, TopicPartition, TransactionCommand, TransactionDescription,
+    };
+}
+
+/// Kafka's producer and consumer, as a [`Node`](node::Node). `native::client` runs one over TCP.
+pub mod client {
+    pub use crate::kafka::client::{Client, ConsumerConfig, ProducerConfig};
+}
+
+/// One Kafka server process as a [`Node`](node::Node): a broker, a controller, or both.
+pub mod server {
+    pub use crate::kafka::server::Server;
+}
+
+/// A server's configuration: Kafka's `server.properties`, parsed and validated.
+pub mod config {
+    pub use crate::protocol::config::{ConfigError, Listener, ProcessRoles, ServerConfig};
+}
+
+/// The storage interface: named files in directories, behind the [`Disk`](disk::Disk) trait.
+///
+/// Appending and reading are synchronous, because they go through the page cache. An fsync is an effect that completes
+/// later.
+pub mod disk {
+    pub use crate::protocol::disk::{
+        Disk, DiskError, FileId, FileRange, MemoryDisk, RangeSource, Slice, is_blank, read_file,
+    };
+}
+
+/// Record batches, magic 2: the bytes that producers send, brokers store and consumers fetch.
+pub mod record {
+    pub use crate::protocol::record::{
+        Batch, BatchBuilder, BatchError, Batches, Codec, Compression, CompressionRatio, CompressionType,
+        ControlRecordType, EndTransactionMarker, HeaderRef, Headers, LOG_OVERHEAD, MAGIC_VALUE_V2, MIN_RECORD_OVERHEAD,
+        NO_PARTITION_LEADER_EPOCH, NO_PRODUCER_EPOCH, NO_PRODUCER_ID, NO_SEQUENCE, NO_TIMESTAMP, ProducerIdentity,
+        RECORD_BATCH_OVERHEAD, Record, RecordError, Records, Refused, TimestampType, add_to_sequence,
+        decompressed_bytes_max, end_transaction_marker_batch, one_record_size_upper_bound, put_uvarint, put_varlong,
+        read_uvarint, read_varint, read_varlong, record_size, size_of_varint, size_of_varlong, without_last_batches,
+    };
+}

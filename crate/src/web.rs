@@ -1,4 +1,4 @@
-//! The wasm-bindgen interface: a thin layer over [`crate::session`]. `tsify` generates the TypeScript types.
+//! The wasm-bindgen interface: a thin layer over [`crate::presentation::session`]. `tsify` generates the TypeScript types.
 //!
 //! Times, ordinals and indices are JavaScript numbers. Every error is thrown as an `Error`.
 
@@ -26,22 +26,22 @@ use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 use web_sys::Performance;
 
-use crate::disk::wasm_memory;
-use crate::experiment::Lesson;
-use crate::history::action::UserAction;
-use crate::history::story::{ShownTraffic, StepDirection, StepKind, Stride};
-use crate::history::why::WhyQuery;
-use crate::message::Message;
-use crate::ordered::BTreeMap;
-use crate::session::{
+use crate::basics::message::Message;
+use crate::basics::ordered::BTreeMap;
+use crate::presentation::history::action::UserAction;
+use crate::presentation::history::story::{ShownTraffic, StepDirection, StepKind, Stride};
+use crate::presentation::history::why::WhyQuery;
+use crate::presentation::session::{
     self, BranchInfo, ChallengeView, Checks, CodeView, LessonInfo, Position, Progress, Series, SettingKey, SettingKind,
     Shot, TimelineInfo,
 };
-use crate::view::inspect::{Field, Inspected};
-use crate::view::scene::{Scene, SceneOptions};
-use crate::view::scope::Scope;
-use crate::view::sequence::{MarkView, SequenceView, latest_marks};
-use crate::view::why::Why;
+use crate::presentation::view::inspect::{Field, Inspected};
+use crate::presentation::view::scene::{Scene, SceneOptions};
+use crate::presentation::view::scope::Scope;
+use crate::presentation::view::sequence::{MarkView, SequenceView};
+use crate::presentation::view::why::Why;
+use crate::protocol::disk::wasm_memory;
+use crate::simulator::experiment::Lesson;
 
 type Result<T = ()> = std::result::Result<T, error::Thrown>;
 
@@ -103,17 +103,14 @@ impl Session {
     /// `seed` replaces the experiment's seed. Throws if the bytes are not a compiled lesson, or a knob is unknown.
     #[wasm_bindgen(constructor)]
     pub fn new(compiled: &[u8], seed: Option<u64>, knobs: Ts<Knobs>) -> Result<Session> {
-        let session = session::Session::create(Lesson::from_bytes(compiled)?, seed, &knobs.to_rust()?.0);
-        Ok(Session(session.map_err(|error| error.message)?))
+        let session = session::Session::new(Lesson::from_bytes(compiled)?, seed, &knobs.to_rust()?.0);
+        Ok(Session(session?))
     }
 
     /// Simulates for about `budget_ms`. If an action keeps the cluster from starting, this throws and returns to the
     /// previous branch, which the next call replays.
     pub fn work(&mut self, budget_ms: f64) -> Result<Ts<Progress>> {
-        let progress = self
-            .0
-            .simulate(&mut deadline_after(budget_ms))
-            .map_err(|error| error.message)?;
+        let progress = self.0.work(&mut deadline_after(budget_ms))?;
         to_js(progress)
     }
 
@@ -146,7 +143,7 @@ impl Session {
     pub fn prepare(&self, action: Ts<UserAction>, budget_ms: f64) -> Result<bool> {
         self.0.schedule_code(&action.to_rust()?)?;
         let mut is_late = deadline_after(budget_ms);
-        while crate::experiment::java::generate_scheduled() {
+        while crate::simulator::experiment::java::generate_scheduled() {
             if is_late() {
                 return Ok(false);
             }
@@ -156,7 +153,7 @@ impl Session {
 
     /// Starts a branch. If the action is refused, this throws Kafka's message and changes nothing.
     pub fn apply(&mut self, action: Ts<UserAction>) -> Result {
-        Ok(self.0.take_action(action.to_rust()?).map_err(|error| error.message)?)
+        Ok(self.0.apply(action.to_rust()?)?)
     }
 
     pub fn branches(&self) -> Result<Vec<Ts<BranchInfo>>> {
@@ -176,7 +173,7 @@ impl Session {
 
     #[wasm_bindgen(js_name = openLink)]
     pub fn open_link(&mut self, actions: Vec<String>) -> Result {
-        Ok(self.0.replay_link(&actions).map_err(|error| error.message)?)
+        Ok(self.0.open_link(&actions)?)
     }
 
     #[wasm_bindgen(js_name = openVersion1Link)]
@@ -212,7 +209,7 @@ impl Session {
     pub fn step(&mut self, kind: Ts<StepKind>, direction: i32, traffic: Ts<ShownTraffic>) -> Result {
         let direction = if direction > 0 { StepDirection::Forward } else { StepDirection::Back };
         let stride = Stride { kind: kind.to_rust()?, direction, traffic: traffic.to_rust()? };
-        Ok(self.0.seek_stop(stride)?)
+        Ok(self.0.step(stride)?)
     }
 
     pub fn scene(&self, options: Ts<SceneOptions>) -> Result<Ts<Scene>> {
@@ -233,11 +230,11 @@ impl Session {
     ) -> Result<Ts<SequenceView>> {
         let span_us = from_us as i64..=until_us.map_or(i64::MAX, |us| us as i64);
         let scope = scope.map(|scope| scope.to_rust()).transpose()?;
-        to_js(self.0.sequence_in(scope.as_ref(), span_us, traffic.to_rust()?)?)
+        to_js(self.0.sequence(scope.as_ref(), span_us, traffic.to_rust()?)?)
     }
 
     pub fn beats(&self, traffic: Ts<ShownTraffic>) -> Result<Float64Array> {
-        let beats = self.0.run()?.story().beats_of(traffic.to_rust()?);
+        let beats = self.0.beats(traffic.to_rust()?)?;
         let array = Float64Array::new_with_length(beats.len() as u32);
         for (index, us) in (0..).zip(beats) {
             array.set_index(index, us as f64);
@@ -247,7 +244,7 @@ impl Session {
 
     #[wasm_bindgen(js_name = latestMarks)]
     pub fn latest_marks(&self) -> Result<Vec<Ts<MarkView>>> {
-        list_to_js(latest_marks(self.0.run()?))
+        list_to_js(self.0.latest_marks()?)
     }
 
     pub fn code(&self, client: &str) -> Result<Ts<CodeView>> {
@@ -255,7 +252,7 @@ impl Session {
     }
 
     pub fn checks(&self) -> Result<Ts<Checks>> {
-        to_js(self.0.check_results()?)
+        to_js(self.0.checks()?)
     }
 
     pub fn frame(&self, id: usize) -> Result<Ts<Bytes>> {
@@ -263,7 +260,7 @@ impl Session {
     }
 
     pub fn why(&self, query: Ts<WhyQuery>) -> Result<Ts<Why>> {
-        to_js(Why::of(self.0.run()?, &query.to_rust()?))
+        to_js(self.0.why(&query.to_rust()?)?)
     }
 
     /// The trace hash at the position. At the end it is the one that `steplog run --json` prints.

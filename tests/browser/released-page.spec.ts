@@ -27,7 +27,7 @@ test("the facts, links and code blocks of a released page work", async ({ page, 
 
 test("the Java blocks and the exercise of a released page work", async ({ page, host }) => {
   for (const name of ["clients.toml", "ship.toml"])
-    host.files.set(`/blog/${name}`, fixture(`0.3.0/javascript/${name}`).toString());
+    host.files.set(`/blog/${name}`, fixture(`0.3.0/files/${name}`).toString());
   await host.open(fixture("0.3.0/page/post.html").toString());
 
   const blocks = page.locator("step-command");
@@ -48,7 +48,7 @@ test("the Java blocks and the exercise of a released page work", async ({ page, 
 });
 
 test("a released page has its reader's saved edits, and its listing is a lab's client", async ({ page, host }) => {
-  host.files.set("/blog/crash.toml", fixture("0.4.0/javascript/book/labs/crash.toml").toString());
+  host.files.set("/blog/crash.toml", fixture("0.4.0/files/book/labs/crash.toml").toString());
   await page.addInitScript(`Object.assign(localStorage, ${fixture("0.4.0/page/block-edits.json").toString()})`);
   await host.open(fixture("0.4.0/page/post.html").toString());
 

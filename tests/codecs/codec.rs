@@ -6,7 +6,7 @@
 use std::error::Error;
 use std::io::{Read, Write, stdin, stdout};
 
-use steplog::codecs::{Codec, compress, decompress};
+use steplog::internals::codecs::{Codec, compress, decompress};
 
 const USAGE: &str = "usage: codec (gzip | snappy | lz4 | zstd) (compress LEVEL | decompress LIMIT)";
 

@@ -145,7 +145,7 @@ fn output_comes_in_bounded_pieces_and_stops_on_request() {
     };
     let mut disk = one_segment(&(0..2000).flat_map(batch).collect::<Vec<u8>>());
     let mut sizes = Vec::new();
-    steplog::tools::dump_log::run(&[SEGMENT.to_owned()], &mut disk, &mut |_, text| {
+    steplog::internals::tools::dump_log(&[SEGMENT.to_owned()], &mut disk, &mut |_, text| {
         sizes.push(text.len());
         if sizes.len() < 3 { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
     });

@@ -1,23 +1,26 @@
-//! The crate's top-level modules form layers: each may refer only to those before it. So do the parts of some.
+//! The crate's folders form layers: each may refer only to those below it. So do the modules inside most of them.
 
 use std::path::{Path, PathBuf};
 
-/// From the first diagram in ARCHITECTURE.md, lowest first.
-fn layers() -> Vec<&'static str> {
+/// Each layer with its modules, from the first diagram in ARCHITECTURE.md, lowest first.
+fn layers() -> Vec<(&'static str, Vec<&'static str>)> {
     let (diagram, _) = include_str!("../../ARCHITECTURE.md").split_once('┘').unwrap();
-    let rows = diagram.lines().rev().filter_map(|line| line.split('│').nth(2));
-    rows.flat_map(str::split_whitespace).collect()
+    let layer = |line: &'static str| {
+        let mut cells = line.split('│').skip(1);
+        Some((cells.next()?.trim(), cells.next()?.split_whitespace().collect()))
+    };
+    diagram.lines().rev().filter_map(layer).collect()
 }
 
 const PARTS: &[(&str, &str)] = &[
-    ("history", "unplayable action status kinds fault state recording story accumulated run observer why"),
+    ("presentation::history", "error action status kinds fault state recording story accumulated run observer why"),
     (
-        "view",
+        "presentation::view",
         "inspect log_sizes files format expressions scene step_action step_frame narration scope sequence why flow \
          record_table java_editor",
     ),
     (
-        "commands",
+        "presentation::commands",
         "output table topic_option file_text explanation report input_kind java_run submissions grade search listing \
          new_lesson cluster_command",
     ),
@@ -43,29 +46,21 @@ fn modules() -> Vec<(Vec<String>, String)> {
             .map(|name| name.to_str().unwrap().to_owned())
             .filter(|name| name != "mod")
             .collect();
-        (names[0] != "lib" && names[0] != "main").then(|| (names, std::fs::read_to_string(&file).unwrap()))
+        (!["lib", "main", "internals"].contains(&names[0].as_str()))
+            .then(|| (names, std::fs::read_to_string(&file).unwrap()))
     };
     files(root.clone(), "rs").into_iter().filter_map(module).collect()
 }
 
-/// Without comments, and without the re-exports that keep released paths.
+/// A file without its comments, on one line.
 fn code(source: &str) -> String {
-    let lines: Vec<&str> = source
-        .lines()
-        .map(str::trim)
-        .filter(|line| !line.starts_with("//"))
-        .collect();
-    lines
-        .join(" ")
-        .replace("#[doc(hidden)] pub use crate::", "")
-        .replace("#[doc(inline)] pub use crate::", "")
+    let lines = source.lines().map(str::trim).filter(|line| !line.starts_with("//"));
+    lines.collect::<Vec<_>>().join(" ")
 }
 
-/// The names after `prefix` in the paths of a file. With `depth`, it is that many modules below the one that `prefix` names.
-fn references(source: &str, prefix: &str, depth: Option<usize>) -> Vec<String> {
-    let code = depth
-        .into_iter()
-        .fold(code(source), |code, depth| code.replace(&"super::".repeat(depth), prefix));
+/// The names after `prefix` in the paths of a file. The file is `depth` modules below the one that `prefix` names.
+fn references(source: &str, prefix: &str, depth: usize) -> Vec<String> {
+    let code = code(source).replace(&"super::".repeat(depth), prefix);
     let paths = code
         .split(prefix)
         .skip(1)
@@ -85,14 +80,16 @@ fn backward_imports(parent: Option<&str>, order: &[&str]) -> Vec<String> {
     let rank = |name: &str| order.iter().position(|known| *known == name);
     let mut found = Vec::new();
     let mut unseen = order.to_vec();
-    for (path, source) in modules()
+    let parents: Vec<String> = parent
         .iter()
-        .filter(|(path, _)| parent.is_none_or(|parent| path[0] == parent))
-    {
-        let below @ [child, ..] = &path[usize::from(parent.is_some())..] else { continue };
+        .flat_map(|path| path.split("::"))
+        .map(str::to_owned)
+        .collect();
+    for (path, source) in modules() {
+        let Some(below @ [child, ..]) = path.strip_prefix(&parents[..]) else { continue };
         assert!(rank(child).is_some(), "add {prefix}{child} to the diagram in ARCHITECTURE.md, or to PARTS");
         unseen.retain(|name| name != child);
-        let later = references(source, &prefix, Some(below.len()))
+        let later = references(&source, &prefix, below.len())
             .into_iter()
             .filter(|name| rank(name) > rank(child));
         found.extend(later.map(|name| format!("{} uses {prefix}{name}", path.join("::"))));
@@ -103,7 +100,11 @@ fn backward_imports(parent: Option<&str>, order: &[&str]) -> Vec<String> {
 
 #[test]
 fn a_module_imports_only_from_the_layers_before_it() {
-    assert_eq!(backward_imports(None, &layers()), [""; 0]);
+    let names: Vec<_> = layers().into_iter().map(|(name, _)| name).collect();
+    assert_eq!(backward_imports(None, &names), [""; 0]);
+    for (layer, modules) in layers().iter().filter(|(_, modules)| !modules.is_empty()) {
+        assert_eq!(backward_imports(Some(layer), modules), [""; 0]);
+    }
 }
 
 #[test]
@@ -113,33 +114,9 @@ fn a_part_imports_only_from_the_parts_before_it() {
     }
 }
 
-/// An import through one of them would hide its direction from the tests above.
-#[test]
-fn the_crate_does_not_use_the_released_paths_of_view() {
-    let modules = modules();
-    let is_part = |name: &str| modules.iter().any(|(path, _)| *path == ["view", name]);
-    for (path, source) in &modules {
-        let depth = (path[0] == "view" && path.len() > 1).then(|| path.len() - 1);
-        for name in references(source, "crate::view::", depth) {
-            assert!(is_part(&name), "{} uses view::{name}", path.join("::"));
-        }
-    }
-}
-
-#[test]
-fn only_the_story_and_compat_know_the_released_form_of_marks() {
-    let is_owner = |path: &[String]| path[0] == "compat" || path.join("::").starts_with("history::story");
-    for (path, source) in modules().iter().filter(|(path, _)| !is_owner(path)) {
-        let code = code(source).replace(" .", ".");
-        for text in ["story.marks", "story().marks", "story::numbers"] {
-            assert!(!code.contains(text), "{} uses {text}: read `mark_rows`", path.join("::"));
-        }
-    }
-}
-
 #[test]
 fn plain_grouped_and_relative_imports_are_found() {
-    let source = "// crate::web\n#[doc(hidden)]\npub use crate::server::Server;\nuse crate::{log::Log, sim};\n\
+    let source = "// crate::web\nuse crate::{log::Log, sim};\n\
                   use super::super::broker;\nfn f() { crate::view::f() }";
-    assert_eq!(references(source, "crate::", Some(2)), ["log", "sim", "broker", "view"]);
+    assert_eq!(references(source, "crate::", 2), ["log", "sim", "broker", "view"]);
 }

@@ -69,9 +69,6 @@ function withPackage(cwd: string) {
   return new Project(cwd);
 }
 
-const RELEASED = "../fixtures/release-0.3.0/helpers";
-/** The released tests inject this fault and send nothing, which has failed a test since 0.7.0. All else must work. */
-const RELEASED_FAULT = "cut-after api=Produce";
 const JAVA_TESTS = "src/test/java/example";
 const maven = (...args: string[]) => ["mvn", "-B", "-q", "test", "-DfailIfNoTests", ...args];
 
@@ -99,10 +96,6 @@ async function tryInstalled(binary: string) {
     assert.ok(listed.includes(`"${name}"`), `the experiment ${name} is missing`);
   output(["run", "acks-1-loss"]);
   output(["run", "hello", "--real"]);
-
-  const lab = spawnSync(binary, ["lab", "--port", "0"], { cwd, encoding: "utf8", timeout: 30_000 });
-  assert.equal(lab.status, 2);
-  assert.match(lab.stderr, /npm install/);
 }
 
 const parts: Record<string, () => void | Promise<void>> = {
@@ -131,10 +124,6 @@ const parts: Record<string, () => void | Promise<void>> = {
     project.passes(pytest, binary);
     project.sweep(pytest);
 
-    project.add(`${RELEASED}/test_released.py`);
-    project.passes([...pytest, "test_released.py::test_own_cluster"]);
-    project.failsOnUnusedFault([...pytest, "test_released.py::test_fixture"], RELEASED_FAULT);
-
     project.add("test_checks.py");
     project.passes([...only("bad_input"), "test_checks.py::test_skipped"]);
     project.savesReport(only("fails"));
@@ -153,9 +142,6 @@ const parts: Record<string, () => void | Promise<void>> = {
     project.passes(maven());
     project.passes(maven(), nativeBinary());
     project.sweep(maven());
-
-    project.add(`${RELEASED}/ReleasedTest.java`, JAVA_TESTS);
-    project.failsOnUnusedFault(maven("-Dtest=ReleasedTest"), RELEASED_FAULT);
 
     project.add("ChecksTest.java", JAVA_TESTS);
     project.add("PerClassTest.java", JAVA_TESTS);
@@ -183,9 +169,6 @@ const parts: Record<string, () => void | Promise<void>> = {
     project.passes(go);
     project.passes(go, nativeBinary());
     project.sweep(["go", "test", "./..."]);
-
-    project.add(`${RELEASED}/released_test.go`);
-    project.failsOnUnusedFault([...go, "released_test.go"], RELEASED_FAULT);
 
     project.add("checks_test.go");
     project.passes([...go, "-run=TestBadInput|TestSkipped"]);

@@ -24,9 +24,9 @@ const directory = temporaryDirectory("grade");
 writeFileSync(join(directory, "Broken.java"), 'int number = "one";\n');
 const sample = (name: string): Buffer => readFileSync(join(import.meta.dirname, name));
 for (const folder of ["ann", "empty"]) mkdirSync(join(directory, "class", folder), { recursive: true });
-// 作业 in GBK.
-const gbk = Buffer.from('if ("\xd7\xf7\xd2\xb5".charAt(1) != 0x4e1a) return;\n', "latin1");
-writeFileSync(join(directory, "class/ann/A.java"), Buffer.concat([gbk, sample("send-before-exit/futures.java")]));
+const chinese = `\uFEFFif ("作业".charAt(1) != 0x4e1a) return;\n${sample("send-before-exit/futures.java").toString()}`;
+writeFileSync(join(directory, "class/ann/A.java"), chinese, "utf16le");
+writeFileSync(join(directory, "Gbk.java"), 'int count = 0;\nString name = "\xd7\xf7\xd2\xb5";\n', "latin1");
 for (const name of ["bob.java", "._bob.java", "notes.txt"])
   writeFileSync(join(directory, "class", name), sample("send-before-exit/close-only.java"));
 
@@ -161,7 +161,8 @@ for (const [name, command] of Object.entries({ npm: npmSteplog, native: () => [s
         stdout,
         /ann.A.java +passed\n.*bob.java +failed +order-1 .*\n.*Broken.java +error +Broken.java:1:.*\n(.* skipped .*\n){3}\n1 of 3 passed, and 3 skipped/,
       );
-      assert.match(stderr, /A.java is not valid UTF-8, and was read as GBK/);
+      assert.equal(stderr, "");
+      assert.match(grade("send-before-exit", "Gbk.java", "class").stdout, /line 2 is not valid UTF-8: .*iconv/);
       const { passed, files } = JSON.parse(grade("send-before-exit", "class", "Absent.java", "--json").stdout);
       const rows = files.map(({ file, passed, error }: Report & { file: string }) => [
         file,

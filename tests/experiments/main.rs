@@ -17,10 +17,11 @@ use std::sync::Arc;
 
 use libtest_mimic::{Arguments, Trial};
 use steplog::experiment::{Experiment, FactKind, Lab, Lesson, RunMode, Variant};
+use steplog::internals::session::Session;
+use steplog::internals::sim::{Event, EventKind, TraceHash};
 use steplog::native::experiment;
 use steplog::node::Input;
-use steplog::sim::{Event, EventKind, NoTrace, Trace, TraceHash};
-use steplog::view::session::Session;
+use steplog::sim::{NoTrace, Trace};
 
 const SEEDS: [u64; 3] = [1, 2, 3];
 

@@ -29,7 +29,8 @@ fn main() -> Result<(), Box<dyn Error>> {
     let burst_interval = Duration::from_secs(BURST) / rate.parse::<NonZeroU32>()?.get();
     let keys = [("bootstrap.servers", bootstrap.as_str()), ("linger.ms", "2"), ("client.id", "load")];
     let config = ProducerConfig::parse(&keys.map(|(key, value)| (key.to_owned(), value.to_owned())).into())?;
-    let mut producer = NativeClient::start(Client::producer("load", config, u64::from(std::process::id())))?;
+    let mut producer =
+        NativeClient::start(Client::producer("load", config, Default::default(), u64::from(std::process::id())))?;
 
     let (stop, stopped) = std::sync::mpsc::channel::<()>();
     std::thread::spawn(move || {

@@ -12,7 +12,7 @@ use std::error::Error;
 use std::io::{self, Read};
 use std::time::Duration;
 
-use steplog::client::{Client, ConsumerSettings, ProducerSettings};
+use steplog::client::{Client, ConsumerConfig, ProducerConfig};
 use steplog::native::client::NativeClient;
 use steplog::node::{
     Command, ConsumerRecord, Duration as Span, ProducerRecord, Reply, SeekTo, SubscribeTo, TransactionCommand,
@@ -86,8 +86,8 @@ impl Worker {
                 .map(|(key, value)| ((*key).to_owned(), (*value).to_owned()))
                 .collect()
         };
-        let settings = ProducerSettings::parse(&keys(&[("transactional.id", name)]))?;
-        let mut producer = NativeClient::start(Client::producer_from(name, settings, Default::default(), seed))?;
+        let settings = ProducerConfig::parse(&keys(&[("transactional.id", name)]))?;
+        let mut producer = NativeClient::start(Client::producer(name, settings, Default::default(), seed))?;
         call!(producer, Command::Transaction(TransactionCommand::Init));
 
         let mut own = vec![
@@ -100,8 +100,8 @@ impl Worker {
         if protocol == "classic" {
             own.extend([("session.timeout.ms", "1500"), ("heartbeat.interval.ms", "300")]);
         }
-        let settings = ConsumerSettings::parse(&keys(&own))?;
-        let mut consumer = NativeClient::start(Client::consumer_from(name, settings, Default::default(), seed))?;
+        let settings = ConsumerConfig::parse(&keys(&own))?;
+        let mut consumer = NativeClient::start(Client::consumer(name, settings, Default::default(), seed))?;
         call!(consumer, Command::Subscribe { to: SubscribeTo::Topics(vec!["input".to_owned()]), listener: false });
         Ok(Worker { consumer, producer, topics: ["output", "compacted"].map(|topic| format!("{topic}-{protocol}")) })
     }
@@ -123,7 +123,7 @@ impl Worker {
                     ..ProducerRecord::default()
                 }));
             }
-            offsets.insert(input.partition.clone(), input.offset + 1);
+            offsets.insert(input.partition.clone(), (input.offset + 1).into());
         }
         std::thread::sleep(HOLD);
         let group = call!(self.consumer, Command::GroupMetadata, Reply::GroupMetadata(group) => group);
@@ -142,11 +142,12 @@ impl Worker {
         call!(self.producer, Command::Transaction(TransactionCommand::Abort));
         let assigned = call!(self.consumer, Command::Assignment, Reply::Assignment(partitions) => partitions);
         let committed = Command::Committed { partitions: assigned.clone() };
-        let committed = BTreeMap::from_iter(call!(self.consumer, committed, Reply::Offsets(offsets) => offsets));
+        let committed =
+            BTreeMap::from_iter(call!(self.consumer, committed, Reply::CommittedOffsets(offsets) => offsets));
         for partition in assigned {
             let to = committed
                 .get(&partition)
-                .map_or(SeekTo::Beginning, |offset| SeekTo::Offset(*offset));
+                .map_or(SeekTo::Beginning, |committed| SeekTo::Offset(committed.offset));
             call!(self.consumer, Command::Seek { partition, to });
         }
         Ok(())

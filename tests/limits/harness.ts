@@ -12,7 +12,7 @@ const MEMORY_MIB = 2048;
 const SAMPLE_MS = 20;
 
 /** What serves a case's `broker()`. All but the first run the embedded cluster, with one replica of each partition. */
-export const HOSTS = ["broker", "createCluster", "recording createCluster", "npm lab", "native lab"] as const;
+export const HOSTS = ["broker", "createCluster", "recording createCluster", "lab"] as const;
 export type Host = (typeof HOSTS)[number];
 
 /** Beyond a native broker's: the recording, and copies between WebAssembly and Node. */
@@ -147,10 +147,11 @@ export class Harness {
 
   /** The npm package's `broker` is `createCluster` with `listen()`. */
   #embedded({ memoryMiB = MEMORY_MIB, ...options }: BrokerOptions): Promise<Process> {
-    const steplog = this.host === "native lab" ? [this.binary] : npmSteplog();
-    const args = this.host.endsWith("lab")
-      ? ["lab", "--listen", "0", "--site", join(root, "www/dist")]
-      : ["broker", ...(this.host === "createCluster" ? [] : ["--record"])];
+    const steplog = npmSteplog();
+    const args =
+      this.host === "lab"
+        ? ["lab", "--listen", "0", "--site", join(root, "www/dist")]
+        : ["broker", ...(this.host === "createCluster" ? [] : ["--record"])];
     const settings = {
       "log.retention.bytes": -1,
       "log.segment.bytes": 2 ** 30,

@@ -1,9 +1,11 @@
 //! steplog's clients over TCP.
 
+use std::assert_matches;
 use std::collections::BTreeMap;
 
 use rustix::process::Signal;
-use steplog::client::{AdminConfig, Client, ConsumerConfig, ProducerConfig};
+use steplog::client::{Client, ConsumerConfig, ProducerConfig};
+use steplog::internals::client::AdminConfig;
 use steplog::native::client::NativeClient;
 use steplog::node::{
     AdminCommand, Command, ConfigResource, Duration as Span, NewTopic, ProducerRecord, Reply, SeekTo, TopicPartition,
@@ -23,7 +25,10 @@ pub struct Producer(NativeClient);
 impl Producer {
     pub fn start(bootstrap: &str, more: &[(&str, &str)]) -> Producer {
         let config = ProducerConfig::parse(&keys(bootstrap, more)).expect("a valid configuration");
-        Producer(NativeClient::start(Client::producer("test", config, 1)).expect("a client can be started"))
+        Producer(
+            NativeClient::start(Client::producer("test", config, Default::default(), 1))
+                .expect("a client can be started"),
+        )
     }
 
     /// Sends a record to partition 0 and waits for the result.
@@ -47,7 +52,7 @@ pub fn administer(bootstrap: &str, command: AdminCommand) -> Reply {
 /// Creates a topic with one partition on these brokers.
 pub fn create(bootstrap: &str, topic: &str, replicas: Vec<i32>) {
     let topic = NewTopic { name: topic.to_owned(), assignment: vec![replicas], ..NewTopic::default() };
-    assert_eq!(administer(bootstrap, AdminCommand::CreateTopics { topics: vec![topic] }), Reply::Done);
+    assert_matches!(administer(bootstrap, AdminCommand::create_topics(vec![topic])), Reply::CreatedTopics(_));
 }
 
 /// The leader of partition 0.
@@ -62,7 +67,8 @@ pub fn leader(bootstrap: &str, topic: &str) -> i32 {
 /// The first `count` values of partition 0.
 pub fn read(bootstrap: &str, topic: &str, count: usize) -> Vec<Vec<u8>> {
     let config = ConsumerConfig::parse(&keys(bootstrap, &[])).expect("a valid configuration");
-    let mut consumer = NativeClient::start(Client::consumer("test", config, 1)).expect("a client can be started");
+    let mut consumer =
+        NativeClient::start(Client::consumer("test", config, Default::default(), 1)).expect("a client can be started");
     let partition = TopicPartition { topic: topic.to_owned(), partition: 0 };
     consumer
         .call(Command::Assign { partitions: vec![partition.clone()] }, TIMEOUT)
@@ -156,28 +162,28 @@ fn an_admin_client_changes_topics_and_configurations() {
         Reply::Failed(exception) => exception.to_string(),
         other => panic!("{other:?}"),
     };
-    let Reply::Cluster(nodes) = call(AdminCommand::DescribeCluster) else { panic!("no cluster") };
-    let nodes: Vec<(i32, String)> = nodes
+    let Reply::Metadata(cluster) = call(AdminCommand::DescribeCluster) else { panic!("no cluster") };
+    let nodes: Vec<(i32, String)> = cluster
+        .brokers
         .iter()
-        .map(|node| (node.id, format!("{}:{}", node.address.host, node.address.port)))
+        .map(|(node, _)| (node.id, format!("{}:{}", node.address.host, node.address.port)))
         .collect();
     assert_eq!(nodes, [(1, broker.address.clone())]);
     let name = "orders".to_owned();
     let topic = NewTopic { name: name.clone(), partitions: 1, replication_factor: 1, ..NewTopic::default() };
-    assert_eq!(call(AdminCommand::CreateTopics { topics: vec![topic.clone()] }), Reply::Done);
+    assert_matches!(call(AdminCommand::create_topics(vec![topic.clone()])), Reply::CreatedTopics(_));
     assert_eq!(
-        failure(call(AdminCommand::CreateTopics { topics: vec![topic] })),
+        failure(call(AdminCommand::create_topics(vec![topic]))),
         "TopicExistsException: Topic 'orders' already exists."
     );
-    assert_eq!(call(AdminCommand::CreatePartitions { topic: name.clone(), total: 3 }), Reply::Done);
+    assert_eq!(call(AdminCommand::create_partitions(name.clone(), 3)), Reply::Done);
     assert_eq!(
-        failure(call(AdminCommand::CreatePartitions { topic: name.clone(), total: 2 })),
+        failure(call(AdminCommand::create_partitions(name.clone(), 2))),
         "InvalidPartitionsException: The topic orders currently has 3 partition(s); 2 would not be an increase."
     );
     let resource = ConfigResource::Topic(name.clone());
-    let change = |value: &str| AdminCommand::AlterConfigs {
-        resource: resource.clone(),
-        changes: vec![("retention.ms".to_owned(), Some(value.to_owned()))],
+    let change = |value: &str| {
+        AdminCommand::alter_configs(resource.clone(), vec![("retention.ms".to_owned(), Some(value.to_owned()))])
     };
     assert_eq!(call(change("1000")), Reply::Done);
     assert_eq!(

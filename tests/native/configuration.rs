@@ -32,8 +32,8 @@ fn value(broker: &Broker, node: i32, key: &str) -> String {
 }
 
 fn advertised(bootstrap: &str) -> Address {
-    let Reply::Cluster(nodes) = administer(bootstrap, AdminCommand::DescribeCluster) else { panic!("no cluster") };
-    nodes[0].address.clone()
+    let Reply::Metadata(cluster) = administer(bootstrap, AdminCommand::DescribeCluster) else { panic!("no cluster") };
+    cluster.brokers[0].0.address.clone()
 }
 
 fn has_ipv6() -> bool {
@@ -125,9 +125,11 @@ fn broker_id_is_an_alias_for_node_id() {
 
 #[test]
 fn a_wildcard_listener_advertises_the_host_name() {
-    let config =
-        steplog::native::server_settings::load(None, &["listeners=PLAINTEXT://:9092,CONTROLLER://:9093".into()])
-            .unwrap();
+    let config = steplog::internals::native::load_server_settings(
+        None,
+        &["listeners=PLAINTEXT://:9092,CONTROLLER://:9093".into()],
+    )
+    .unwrap();
     let host_name = gethostname::gethostname();
     for listeners in [&config.advertised_listeners, &config.advertised_controller_listeners] {
         assert_eq!(listeners[0].address.host.as_str(), host_name);

@@ -128,7 +128,6 @@ fn a_port_above_65535_is_rejected() {
     for line in [
         "cluster 3 --port 65531",
         "cluster 1 --port 65536",
-        "lab --port 65536",
         "broker --set listeners=PLAINTEXT://127.0.0.1:65536",
         "broker --set controller.quorum.voters=1@127.0.0.1:65536",
         "broker --set controller.quorum.bootstrap.servers=127.0.0.1:65536",

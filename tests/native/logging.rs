@@ -7,9 +7,11 @@ use std::process::Command;
 
 use rustix::process::Signal;
 use serde_json::Value;
-use steplog::client::{Client, ConsumerPlugins, ConsumerSettings};
+use steplog::client::{Client, ConsumerConfig};
+use steplog::internals::client::ConsumerPlugins;
 use steplog::native::client::NativeClient;
-use steplog::node::{self, AdminCommand, ConfigResource, NewTopic, Reply};
+use steplog::node;
+use steplog::node::{AdminCommand, ConfigResource, NewTopic, Reply};
 
 use super::broker_process::{Broker, TIMEOUT};
 use super::clients::{Producer, administer};
@@ -100,7 +102,7 @@ fn an_idle_timeout_is_logged() {
 fn rejected_requests_and_keys_without_effect_are_logged() {
     let broker = Broker::start(&["--memory", "--log-level", "info", "--topic", "orders:1"]);
     let topic = NewTopic { name: "wide".to_owned(), partitions: 1, replication_factor: 3, ..NewTopic::default() };
-    administer(&broker.address, AdminCommand::CreateTopics { topics: vec![topic] });
+    administer(&broker.address, AdminCommand::create_topics(vec![topic]));
     let orders = || ConfigResource::Topic("orders".to_owned());
     for (resource, key, value) in [
         (orders(), "preallocate", "true"),
@@ -108,7 +110,7 @@ fn rejected_requests_and_keys_without_effect_are_logged() {
         (ConfigResource::Broker(1), "num.io.threads", "9"),
     ] {
         let changes = vec![(key.to_owned(), Some(value.to_owned()))];
-        assert_eq!(administer(&broker.address, AdminCommand::AlterConfigs { resource, changes }), Reply::Done);
+        assert_eq!(administer(&broker.address, AdminCommand::alter_configs(resource, changes)), Reply::Done);
     }
     assert!(matches!(Producer::start(&broker.address, &[]).send("orders", &[0; 200]), Some(Reply::Failed(_))));
     let log = stop(broker);
@@ -127,9 +129,8 @@ fn rebalances_are_logged() {
     Producer::start(&broker.address, &[]).send("orders", b"one");
     let keys =
         [("bootstrap.servers", broker.address.as_str()), ("group.id", "billing"), ("auto.offset.reset", "earliest")];
-    let settings =
-        ConsumerSettings::parse(&BTreeMap::from(keys.map(|(key, value)| (key.to_owned(), value.to_owned()))));
-    let consumer = Client::consumer_from("test", settings.unwrap(), ConsumerPlugins::default(), 1);
+    let settings = ConsumerConfig::parse(&BTreeMap::from(keys.map(|(key, value)| (key.to_owned(), value.to_owned()))));
+    let consumer = Client::consumer("test", settings.unwrap(), ConsumerPlugins::default(), 1);
     let mut consumer = NativeClient::start(consumer).unwrap();
     let to = node::SubscribeTo::Topics(vec!["orders".to_owned()]);
     consumer

@@ -20,7 +20,6 @@ mod frame_faults;
 mod java_command;
 mod java_run;
 mod knobs;
-mod lab;
 mod limits;
 mod log_sizes;
 mod logging;

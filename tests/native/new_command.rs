@@ -67,7 +67,7 @@ fn a_mistake_in_a_files_own_twin_is_reported_at_its_line() {
         ("[twin.fixed]\n[[twin.fixed.step]]", 3, "`step` has no effect in a twin"),
     ] {
         let error = read_lesson("mine", "mine.toml", &format!("{knob}\n{twin}")).unwrap_err();
-        assert!(error.line == line && error.message.contains(message), "{twin}: {error}");
+        assert!(error.line == line && error.message.to_string().contains(message), "{twin}: {error}");
     }
 }
 

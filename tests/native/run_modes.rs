@@ -57,7 +57,7 @@ fn a_scenario_exported_from_the_playground_has_the_same_counts_on_real_processes
         "do.2200000_0.add-broker",
     ];
     let lesson = steplog::native::experiment::find_lesson("playground-single").unwrap();
-    let mut session = steplog::view::session::Session::new(lesson, None, &Default::default()).unwrap();
+    let mut session = steplog::internals::session::Session::new(lesson, None, &Default::default()).unwrap();
     session.open_link(&actions.map(String::from)).unwrap();
     session.run_until(5_000_000);
     assert_eq!(session.work(&mut || false).unwrap().unapplied, [""; 0]);
@@ -153,13 +153,10 @@ fn the_released_hook_names_are_aliases() {
                 .collect::<Vec<_>>(),
         ))
     };
-    for pause in ["stop=true", "pause=true"] {
-        assert!(missing(&[pause]).contains("need a `kill` command"));
-        assert!(missing(&[pause, "kill=true"]).contains("need a `restart` command"));
-    }
-    assert!(missing(&["stop=true"]).starts_with("steplog: warning: `--on stop=` is the old name of `pause`"));
+    assert!(missing(&["pause=true"]).contains("need a `kill` command"));
+    assert!(missing(&["pause=true", "kill=true"]).contains("need a `restart` command"));
     for restart in ["start=true", "restart=true"] {
-        assert!(missing(&["stop=true", "kill=true", restart]).contains("cannot reach a Kafka cluster"));
+        assert!(missing(&["pause=true", "kill=true", restart]).contains("cannot reach a Kafka cluster"));
     }
 }
 
@@ -314,5 +311,19 @@ fn faults_that_an_external_cluster_does_not_support_are_rejected_before_the_run(
         let arguments = ["run", file.to_str().unwrap(), "--bootstrap", "127.0.0.1:9", "--on", "power-cut=cut {node}"];
         let output = steplog(&arguments);
         assert_eq!((output.status.code(), stderr(&output)), (Some(3), format!("steplog: {expected}\n")));
+    }
+}
+
+#[test]
+fn a_failure_of_the_host_is_reported_in_chinese() {
+    let not_a_directory = tempfile::NamedTempFile::new().unwrap();
+    for (language, expected) in [("en", "cannot create a temporary directory: "), ("zh", "无法创建临时目录：")]
+    {
+        let mut command = std::process::Command::new(crate::support::binary());
+        command
+            .args(["run", "hello", "--real", "--lang", language])
+            .env("TMPDIR", not_a_directory.path());
+        let message = stderr(&command.output().unwrap());
+        assert!(message.contains(expected), "{message}");
     }
 }

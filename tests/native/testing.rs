@@ -5,7 +5,8 @@ use std::net::TcpStream;
 use std::path::Path;
 use std::time::Duration;
 
-use steplog::client::{Client, ConsumerSettings, ShareConsumerSettings};
+use steplog::client::{Client, ConsumerConfig};
+use steplog::internals::client::ShareConsumerConfig;
 use steplog::native::client::NativeClient;
 use steplog::node::{AdminCommand, Command, ConfigResource, Duration as Span, Reply, SubscribeTo};
 use steplog::testing::{Cluster, Error, NewTopic, ProducerRecord, TopicPartition};
@@ -244,9 +245,8 @@ fn a_group_of_either_protocol_is_described_with_its_members_and_lag() -> Result<
             ("enable.auto.commit", "false"),
             ("auto.offset.reset", "earliest"),
         ];
-        let settings = ConsumerSettings::parse(&keys(&cluster.bootstrap_servers(), &config)).unwrap();
-        let mut consumer =
-            NativeClient::start(Client::consumer_from("billing", settings, Default::default(), 1)).unwrap();
+        let settings = ConsumerConfig::parse(&keys(&cluster.bootstrap_servers(), &config)).unwrap();
+        let mut consumer = NativeClient::start(Client::consumer("billing", settings, Default::default(), 1)).unwrap();
         consumer.call(Command::Subscribe { to: SubscribeTo::Topics(vec!["t".into()]), listener: false }, TIMEOUT);
         wait_until("the consumer has records", || {
             let reply = consumer.call(Command::Poll { timeout: Span::from_ms(100) }, TIMEOUT);
@@ -262,7 +262,7 @@ fn a_group_of_either_protocol_is_described_with_its_members_and_lag() -> Result<
         assert_eq!(members, [("billing", vec![partition.clone()])]);
         assert_eq!((group.offsets[0].committed, group.offsets[0].end_offset, group.lag), (None, 5, None));
 
-        consumer.call(Command::CommitSync { offsets: Some(vec![(partition.clone(), 2)]) }, TIMEOUT);
+        consumer.call(Command::CommitSync { offsets: Some(vec![(partition.clone(), 2.into())]) }, TIMEOUT);
         let group = cluster.describe_group(protocol)?;
         assert_eq!((group.offsets[0].committed, group.offsets[0].lag, group.lag), (Some(2), Some(3), Some(3)));
     }
@@ -273,7 +273,7 @@ fn a_group_of_either_protocol_is_described_with_its_members_and_lag() -> Result<
 fn a_share_group_needs_no_broker_keys() -> Result<(), Error> {
     for brokers in 1..=3 {
         let cluster = Cluster::builder().brokers(brokers).topic("t", 1).start()?;
-        let settings = ShareConsumerSettings::parse(&keys(&cluster.bootstrap_servers(), &[("group.id", "g")])).unwrap();
+        let settings = ShareConsumerConfig::parse(&keys(&cluster.bootstrap_servers(), &[("group.id", "g")])).unwrap();
         let mut consumer = NativeClient::start(Client::share_consumer("worker", settings, 1)).unwrap();
         consumer.call(Command::Subscribe { to: SubscribeTo::Topics(vec!["t".into()]), listener: false }, TIMEOUT);
         wait_until("the consumer has records", || {

@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use steplog::experiment::RunVerdict;
+use steplog::internals::experiment::RunVerdict;
+use steplog::internals::session::{ChallengeState, Session};
 use steplog::native::experiment;
-use steplog::view::session::{ChallengeState, Session};
 
 use crate::broker_process::{stderr, steplog};
 
@@ -57,7 +57,7 @@ fn the_page_and_explain_report_a_run_that_the_time_limit_cut_off() {
     session.work(&mut || false).unwrap();
     let checks = session.checks().unwrap();
     assert_eq!(checks.facts[0].holds, None);
-    assert_eq!(checks.failures, ["P0: it did not finish within the time limit of 600 s"]);
+    assert_eq!(in_english(&checks.failures), ["P0: it did not finish within the time limit of 600 s"]);
     assert_exit("explain", &text, 1, "did not finish within the time limit");
 }
 
@@ -75,7 +75,7 @@ fn a_run_whose_fault_never_began_is_incomplete_everywhere() {
 
     let missed = checks(&lab(""));
     assert_eq!((missed.verdict, missed.facts[0].holds), (Some(RunVerdict::Incomplete), None));
-    assert_eq!(missed.failures, ["fault 1 of the lab never began, so the program has not met it"]);
+    assert_eq!(in_english(&missed.failures), ["fault 1 of the lab never began, so the program has not met it"]);
     assert_exit("run", &lab(""), 1, "INCOMPLETE: no fact can hold without its faults; 1 of 1 faults never began");
     assert_exit("run --json", &lab(""), 1, r#""ok":false,"verdict":"incomplete""#);
     assert_exit("simulate --seeds 2", &lab(""), 1, "0 passed, 0 failed, 2 incomplete");
@@ -144,4 +144,8 @@ fn a_challenge_is_not_solved_once_the_records_that_it_needs_are_discarded() {
         session.seek(END_US).unwrap();
         assert_eq!(session.challenge().unwrap().unwrap().state, state, "{goal}, {failed}");
     }
+}
+
+fn in_english(messages: &[steplog::Message]) -> Vec<String> {
+    messages.iter().map(ToString::to_string).collect()
 }

@@ -11,7 +11,7 @@ import { caseNames, outcomesOf, recordingOf, variantsNamed } from "./cases.ts";
 
 const RUNS_MIN = 3;
 
-/** What we print in place of Kafka's lines, by variant and title. docs/reference/clients.md gives the reasons. */
+/** What we print in place of Kafka's lines, by variant and title. docs/reference/clients.md or tests/oracle/README.md gives the reasons. */
 const DIFFERENCES = parse(readFileSync(join(import.meta.dirname, "cases/differences.toml"), "utf8")) as Partial<
   Record<string, Record<string, string[]>>
 >;

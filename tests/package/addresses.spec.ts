@@ -18,7 +18,6 @@ const SERVERS: Record<string, [program: string, ...args: string[]]> = {
   "npm: broker": ["node", bin, "broker", `--brokers=${BROKERS}`, "--port"],
   "npm: lab": ["node", bin, ...LAB, "--listen"],
   "native: cluster": [nativeBinary, "cluster", String(BROKERS), "--memory", "--port"],
-  "native: lab": [nativeBinary, ...LAB, "--listen"],
 };
 
 const portOf = (server: Server): number => (server.address() as AddressInfo).port;

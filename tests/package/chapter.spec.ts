@@ -103,7 +103,7 @@ test("check follows links, reads figures, and runs the author's labs and solutio
     ['<step-lab src="ship.toml"></step-lab>'],
     ['<step-lab src="solved.toml"></step-lab>', /starter already passes/],
   ];
-  const exercise = readFileSync(new URL("../fixtures/release-0.4.0/javascript/ship.toml", import.meta.url), "utf8");
+  const exercise = readFileSync(new URL("../fixtures/release-0.4.0/files/ship.toml", import.meta.url), "utf8");
   const directory = project({
     "a.md": elements.map(([markup]) => markup).join("\n\n"),
     "货车.toml": KNOB_LAB,

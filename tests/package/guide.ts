@@ -2,7 +2,6 @@
 import { appendFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 
-import { escapeRegExp } from "../../www/src/basics/escape-regexp.js";
 import { root } from "../../www/scripts/root.mjs";
 import { steplog as nativeBinary } from "../support/binary.mjs";
 import { projectWithNative } from "./native-project.ts";
@@ -57,7 +56,7 @@ const withoutFileSizes = (output: string): string => output.replace(FILE_SIZE, "
  */
 export function shows(documented: string, printed: string): boolean {
   const lines = withoutFileSizes(documented).match(/.*\n/g) ?? [];
-  const pattern = lines.map((line) => (line === "…\n" ? "(?:.*\n)+" : escapeRegExp(line).replaceAll("…", ".*")));
+  const pattern = lines.map((line) => (line === "…\n" ? "(?:.*\n)+" : RegExp.escape(line).replaceAll("…", ".*")));
   return new RegExp(`^${pattern.join("")}$`).test(withoutFileSizes(printed));
 }
 

@@ -37,8 +37,8 @@ const FILES = {
 /** A number in a command's help, and arguments whose error has the same number. */
 const NUMBERS_IN_HELP: [builds: Build[], command: string, help: RegExp, args: string, error: string][] = [
   [["npm"], "broker", /up to (\d+)/, "--brokers 0", "from 1 to N\n"],
-  [["npm", "native"], "lab", /Serve (\d+) brokers/, "--listen 19092 --advertise localhost:1,1", "needs N,"],
-  [["npm", "native"], "lab", /REPLICAS defaults to (\d+)/, "--listen 19092 --advertise localhost:1,1", "needs N,"],
+  [["npm"], "lab", /Serve (\d+) brokers/, "--listen 19092 --advertise localhost:1,1", "needs N,"],
+  [["npm"], "lab", /REPLICAS defaults to (\d+)/, "--listen 19092 --advertise localhost:1,1", "needs N,"],
   [["npm"], "sweep", /implies --brokers (\d+)/, "--faults failover --topic t:1:99 -- node", "only N broker"],
 ];
 

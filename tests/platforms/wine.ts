@@ -221,11 +221,3 @@ test("a cluster stops, kills and starts nodes, and they exit with it", async () 
   for (const address of restarted.address.split(","))
     await eventually(async () => assert.equal(await isListening(address), false));
 });
-
-test("lab serves the site, and no device", async () => {
-  mkdirSync(onHost("site"));
-  writeFileSync(onHost("site/index.html"), "the site");
-  const url = await steplog("lab", "--port", "0", "--site", inWine("site")).line(0);
-  assert.equal(await (await fetch(url)).text(), "the site");
-  assert.equal((await fetch(new URL("/NUL", url))).status, 404);
-});

@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use steplog::experiment::{Lab, Programs};
+use steplog::experiment::Lab;
+use steplog::internals::experiment::Programs;
 use steplog::node::{Address, Duration};
 use steplog::sim::NoTrace;
 
@@ -241,6 +242,6 @@ fn an_error_is_reported_on_its_line_with_the_fix() {
     let first_line = error("admin", "nonsense").line;
     for (kind, program, expected) in cases {
         let error = error(kind, program);
-        assert!(error.line == first_line && error.message.contains(expected), "{program}: {error}");
+        assert!(error.line == first_line && error.message.to_string().contains(expected), "{program}: {error}");
     }
 }

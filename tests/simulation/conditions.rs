@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use steplog::internals::view::{Explanation, SceneOptions, Status};
 use steplog::native::experiment::read_lesson;
-use steplog::view::{Explanation, SceneOptions, Status};
 
 use crate::experiment_language::{TOPIC, client, experiment, measured};
 
@@ -140,7 +140,7 @@ fn mistakes_in_a_decision_say_how_to_fix_them() {
         ("if true:\n  close\nelif false:\n  close", "unknown statement `elif`: use `else if`"),
     ] {
         let error = experiment("", &(TOPIC.to_string() + &client("C", "consumer", program))).unwrap_err();
-        assert!(error.message.contains(expected), "{program}: {error}");
+        assert!(error.message.to_string().contains(expected), "{program}: {error}");
     }
 }
 
@@ -173,9 +173,9 @@ fn knobs_may_be_chinese_and_their_labels_plain_strings() {
         .replace("dlq =", "\"死信\" =");
     assert!(conclusion(&text, "对策", "死信").contains("处理了 2 条"));
     let error = read_lesson("mine", "mine.toml", &text.replace("\"死信\" =", "死信 =")).unwrap_err();
-    assert!(error.message.ends_with("put this key in quotes"), "{error}");
+    assert!(error.message.to_string().ends_with("put this key in quotes"), "{error}");
     let error = read_lesson("mine", "mine.toml", &text.replace("{handled.count}", "{对策}")).unwrap_err();
-    assert!(error.message.contains("write `text.knob = \"对策\"`"), "{error}");
+    assert!(error.message.to_string().contains("write `text.knob = \"对策\"`"), "{error}");
 }
 
 #[test]
@@ -202,7 +202,7 @@ fn warnings(rest: &str) -> Vec<String> {
         .unwrap()
         .warnings
         .into_iter()
-        .map(|warning| warning.message)
+        .map(|warning| warning.message.to_string())
         .collect()
 }
 
@@ -271,5 +271,5 @@ fn a_condition_that_can_become_true_gets_none() {
 #[test]
 fn a_json_file_is_told_the_format() {
     let error = read_lesson("mine", "mine.json", "{\n  \"topic\": []\n}").unwrap_err();
-    assert_eq!(error.message, "this looks like JSON, but an experiment file is TOML");
+    assert_eq!(error.message.to_string(), "this looks like JSON, but an experiment file is TOML");
 }

@@ -1,7 +1,7 @@
 //! The engine behind `createCluster`. tests/package has the tests of the JavaScript API.
 
-use steplog::embedded::{BrokerState, Cluster, Event, Setup, SocketEvent, SocketInput};
-use steplog::experiment::NodeCommand;
+use steplog::internals::embedded::{BrokerState, Cluster, Event, Setup, SocketEvent, SocketInput};
+use steplog::internals::experiment::NodeCommand;
 use steplog::node::{Address, CallId, Duration, Instant, Reply};
 use steplog::wire::decode_response;
 use steplog::wire::messages::metadata::MetadataResponse;

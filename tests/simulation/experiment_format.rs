@@ -2,9 +2,11 @@
 
 use std::sync::Arc;
 
-use steplog::experiment::expression::Value;
 use steplog::experiment::{Experiment, Lab, RunMode};
-use steplog::native::experiment::{diagnose, read, vocabulary};
+use steplog::internals::experiment::vocabulary;
+use steplog::internals::native::diagnose;
+use steplog::internals::script::Value;
+use steplog::native::experiment::read;
 use steplog::sim::NoTrace;
 
 const TOPIC: &str = "[[topic]]\nname = 't'\n";

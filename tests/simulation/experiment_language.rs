@@ -2,7 +2,8 @@
 
 use std::sync::Arc;
 
-use steplog::experiment::{Experiment, FaultKind, Lab, Measures, NodeSelector, Party, StopMode, Until, When};
+use steplog::experiment::{Experiment, Lab, Measures};
+use steplog::internals::experiment::{FaultKind, NodeSelector, Party, StopMode, Until, When};
 use steplog::native::experiment::{FileError, read};
 use steplog::node::Duration;
 use steplog::sim::NoTrace;
@@ -64,7 +65,7 @@ fn a_fault_is_parsed_with_its_target_and_end() {
     let experiment = experiment("", &[TOPIC, &admin, &producer, &faults].concat()).unwrap_or_else(|e| panic!("{e}"));
     assert_eq!((experiment.topics[0].partitions, experiment.topics[0].replication_factor), (2, 1));
     let FaultKind::Down {
-        node: NodeSelector::Told(_),
+        node: NodeSelector::Expression(_),
         how: StopMode::PowerCut { batches: Some(5) },
         restart: Some(restart),
     } = &experiment.faults[0].what
@@ -150,13 +151,19 @@ fn invalid_cluster_topic_and_fault_keys_are_reported_with_a_hint() {
     ];
     for (cluster, rest, expected) in cases {
         let error = experiment(cluster, &[TOPIC, &producer, rest].concat()).expect_err(expected);
-        assert_eq!(error.message, expected);
+        assert_eq!(error.message.to_string(), expected);
     }
     let real = file("[cluster]\nrules_off = [\"truncation-by-leader-epoch\"]", TOPIC)
         .replace("\"page\", \"run\"", "\"page\", \"run\", \"real\"")
         .replacen("[[left_out]]\nplace = \"real\"\nreason = { en = \"r\", zh = \"r\" }\n", "", 1);
     let error = read("made-up", "experiment.toml", &real).expect_err("rules cannot be disabled on real nodes");
-    assert!(error.message.contains("rules cannot be disabled on real nodes"), "{error}");
+    assert!(
+        error
+            .message
+            .to_string()
+            .contains("rules cannot be disabled on real nodes"),
+        "{error}"
+    );
 }
 
 pub fn measured(rest: &str) -> Measures {
@@ -185,11 +192,13 @@ fn a_node_expression_is_evaluated_when_its_own_fault_begins() {
 }
 
 fn holds(measures: &Measures, condition: &str) -> bool {
-    use steplog::experiment::{Names, QueryKind, expression};
+    use steplog::internals::experiment::{Names, QueryKind};
+    use steplog::internals::script::parse_fact;
     let kept = vec![("x", QueryKind::Describe), ("ends", QueryKind::Offsets), ("held", QueryKind::Logs)];
     let names = Names { kept, nodes: vec![1], labels: vec!["over"], ..Names::default() };
-    expression::parse(condition, &names)
+    parse_fact(condition, &names)
         .unwrap_or_else(|error| panic!("{condition}: {error}"))
+        .0
         .holds(measures)
 }
 

@@ -7,12 +7,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use serde_json::{Value as Json, json};
-use steplog::experiment::expression::Value;
-use steplog::experiment::program::StatementKind;
-use steplog::experiment::{
-    Acked, Client, ClientKind, Drained, Expected, Experiment, Fact, FactKind, Lesson, Measures, Outcome, RunMode, Sent,
-    ServerNode, Source, Thrown,
+use steplog::experiment::{Expected, Experiment, FactKind, Lesson, Measures, RunMode};
+use steplog::internals::experiment::{
+    Acked, Client, ClientKind, Drained, Fact, Outcome, Sent, ServerNode, Source, Thrown,
 };
+use steplog::internals::script::StatementKind;
+use steplog::internals::script::Value;
 use steplog::native::experiment;
 use steplog::node::Duration;
 

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use steplog::experiment::expression::Value;
 use steplog::experiment::{Experiment, Lab, Report, RunMode};
+use steplog::internals::script::Value;
 use steplog::native::experiment;
 use steplog::node::Duration;
 use steplog::sim::NoTrace;

@@ -1,12 +1,16 @@
 //! Findings whose causes need exact frames or timing. tests/package/findings.test.ts causes each kind with a real client.
 
 use bytes::Bytes;
-use steplog::embedded::SocketInput;
-use steplog::experiment::NodeCommand;
-use steplog::findings::{FindingCause, FindingKind};
+use steplog::internals::embedded::SocketInput;
+use steplog::internals::experiment::NodeCommand;
+use steplog::internals::findings::{FindingCause, FindingKind};
 use steplog::record::{BatchBuilder, Codec, Compression, CompressionRatio, ProducerIdentity};
+use steplog::wire::messages::fetch::*;
 use steplog::wire::messages::init_producer_id::{InitProducerIdRequest, InitProducerIdResponse};
-use steplog::wire::messages::{fetch::*, join_group::*, leave_group::*, offset_commit::*, sync_group::*};
+use steplog::wire::messages::join_group::*;
+use steplog::wire::messages::leave_group::*;
+use steplog::wire::messages::offset_commit::*;
+use steplog::wire::messages::sync_group::*;
 use steplog::wire::{ErrorCode, Uuid};
 
 use crate::embedded::advance;

@@ -3,8 +3,10 @@
 
 use std::sync::Arc;
 
-use steplog::experiment::expression::{self, Value};
-use steplog::experiment::{Experiment, Lab, Measures, Names};
+use steplog::experiment::{Experiment, Lab, Measures};
+use steplog::internals::experiment::Names;
+use steplog::internals::script::Value;
+use steplog::internals::script::parse_fact;
 use steplog::native::experiment;
 use steplog::node::Duration;
 use steplog::sim::NoTrace;
@@ -32,7 +34,7 @@ fn run(config: &str, fault: &str) -> Measures {
 
 fn value(measures: &Measures, expression: &str) -> Value {
     let names = Names { clients: vec!["producer"], nodes: vec![1], faults: 1, ..Names::default() };
-    let expression = expression::parse(expression, &names).unwrap_or_else(|error| panic!("{error}"));
+    let (expression, _) = parse_fact(expression, &names).unwrap_or_else(|error| panic!("{error}"));
     expression
         .value(measures)
         .unwrap_or_else(|| panic!("{expression:?} was not measured"))
@@ -155,6 +157,6 @@ fn an_invalid_fault_is_reported_with_a_hint() {
             "[[fault]] has no key `start_at` (did you mean `start_after`?)",
         ),
     ] {
-        assert_eq!(error_for(&fault), message, "{fault}");
+        assert_eq!(error_for(&fault).to_string(), message, "{fault}");
     }
 }

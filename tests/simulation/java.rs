@@ -1,6 +1,6 @@
 //! The Java listing of a program. `tests/java` compiles and runs the complete programs.
 
-use steplog::experiment::program::{JavaListing, Program, StatementKind};
+use steplog::internals::script::{JavaListing, Program, StatementKind};
 use steplog::native::experiment::all;
 
 use crate::experiment_language::{TOPIC, client, experiment};
@@ -137,7 +137,7 @@ fn every_listing_is_part_of_its_complete_program_and_raw_clients_have_none() {
                     .iter()
                     .any(|it| matches!(it.what, StatementKind::Java(_)))
             };
-            let is_raw = client.kind == steplog::experiment::ClientKind::Raw;
+            let is_raw = client.kind == steplog::internals::experiment::ClientKind::Raw;
             let program = if is_raw { None } else { program.filter(is_script) };
             let java = experiment.java(&client.name);
             assert_eq!(java.is_some(), program.is_some(), "{label}");

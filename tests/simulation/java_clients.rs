@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use steplog::experiment::{Lab, Lesson, RunMode};
+use steplog::internals::session::Session;
 use steplog::native::experiment::read_lesson;
 use steplog::sim::NoTrace;
-use steplog::view::session::Session;
 
 const LESSON: &str = include_str!("../java/java-clients.toml");
 
@@ -29,7 +29,7 @@ fn facts_hold_for_each_knob_value_and_a_rewind_repeats_the_trace() {
 
         let mut session = Session::new(lesson.clone(), None, &variant.choices).unwrap();
         session.work(&mut || false).unwrap();
-        assert_eq!(session.timeline().unwrap().problems, [""; 0]);
+        assert_eq!(session.timeline().unwrap().problems, []);
         let end = session.timeline().unwrap().end_us;
         let hashes = [end / 100, end, end / 100, end].map(|us| session.seek(us).and_then(|()| session.hash()).unwrap());
         assert_eq!(hashes, [hashes[0], report.trace_hash, hashes[0], report.trace_hash]);
@@ -99,7 +99,10 @@ fn a_mistake_is_reported_at_its_place_in_the_file() {
         let (before, after) = marked.split_once('§').unwrap();
         let position = (before.split('\n').count() as u32, before.rsplit('\n').next().unwrap().len() as u32 + 1);
         let error = read_lesson("a", "a.toml", &format!("{before}{after}")).expect_err(words);
-        assert!((error.line, error.column) == position && error.message.contains(words), "{marked}\n{error}");
+        assert!(
+            (error.line, error.column) == position && error.message.to_string().contains(words),
+            "{marked}\n{error}"
+        );
     }
 }
 

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use serde_json::Value as Json;
-use steplog::experiment::expression::Value;
 use steplog::experiment::{Lab, Report, RunMode};
+use steplog::internals::script::Value;
 use steplog::native::experiment;
 use steplog::sim::NoTrace;
 

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use steplog::experiment::expression::Value;
-use steplog::experiment::{Anchor, Expected, Fragment, Lesson, RunMode, Variant};
+use steplog::experiment::{Expected, Lesson, RunMode, Variant};
+use steplog::internals::experiment::{Anchor, Fragment};
+use steplog::internals::script::Value;
 use steplog::native::experiment::{self, read_lesson};
 
 /// The complete example in the guide to lessons.
@@ -264,7 +265,7 @@ fn a_truncated_or_corrupt_lesson_never_panics() {
 fn deep_nesting_is_an_error_and_not_a_stack_overflow() {
     let open = format!("{} = {{ ", ["a"; 40].join("."));
     let error = read_lesson("deep", "deep.toml", &format!("{}b = 1{}", open.repeat(40), " }".repeat(40))).unwrap_err();
-    assert_eq!(error.message, "this is nested more than 32 levels deep");
+    assert_eq!(error.message.to_string(), "this is nested more than 32 levels deep");
 }
 
 #[test]

@@ -4,7 +4,6 @@
 
 mod application_programs;
 mod clients;
-mod compat;
 mod conditions;
 mod embedded;
 mod exercise_files;

@@ -2,12 +2,17 @@
 
 use steplog::record::{BatchBuilder, ProducerIdentity};
 use steplog::testing::RequestFault;
+use steplog::wire::messages::add_partitions_to_txn::*;
+use steplog::wire::messages::create_topics::*;
+use steplog::wire::messages::delete_topics::*;
+use steplog::wire::messages::fetch::*;
+use steplog::wire::messages::list_offsets::*;
+use steplog::wire::messages::metadata::*;
+use steplog::wire::messages::offset_commit::*;
+use steplog::wire::messages::offset_fetch::*;
+use steplog::wire::messages::produce::*;
 use steplog::wire::messages::share::fetch::{
     self as share, ShareAcknowledgeRequest, ShareAcknowledgeResponse, ShareFetchRequest, ShareFetchResponse,
-};
-use steplog::wire::messages::{
-    add_partitions_to_txn::*, create_topics::*, delete_topics::*, fetch::*, list_offsets::*, metadata::*,
-    offset_commit::*, offset_fetch::*, produce::*,
 };
 use steplog::wire::{ErrorCode, Records, Uuid};
 

@@ -1,11 +1,12 @@
 //! An embedded cluster's recording, and its replay in a session.
 
-use steplog::embedded::{Event, Setup, SocketEvent, SocketInput};
-use steplog::experiment::{Control, NodeCommand};
-use steplog::findings::{FindingCause, FindingKind};
+use steplog::internals::embedded::{Event, Setup, SocketEvent, SocketInput};
+use steplog::internals::experiment::{Control, NodeCommand};
+use steplog::internals::findings::{FindingCause, FindingKind};
+use steplog::internals::session::Session;
+use steplog::internals::session::UserAction;
+use steplog::internals::view::{Scene, SceneOptions};
 use steplog::node::CloseReason;
-use steplog::view::session::Session;
-use steplog::view::{Scene, SceneOptions, UserAction};
 use steplog::wire::messages::find_coordinator::{FindCoordinatorRequest, FindCoordinatorResponse};
 use steplog::wire::messages::share::fetch::{FetchPartition, FetchTopic, ShareFetchRequest, ShareFetchResponse};
 use steplog::wire::messages::share::heartbeat::{ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse};
@@ -53,7 +54,7 @@ fn a_replay_has_the_hosts_trace_after_every_kind_of_input() {
         |client| client.client_id = "other",
         |client| {
             let list = r#"{"control":{"kind":"console","terminal":0,"line":"kafka-topics --bootstrap-server localhost:9092 --list"}}"#;
-            client.cluster.act(list).unwrap();
+            client.cluster.apply_page_action(list).unwrap();
         },
         |client| client.cluster.command_broker(1, NodeCommand::Kill).unwrap(),
     ];
@@ -117,6 +118,7 @@ fn at_its_limit_a_recording_stops_and_stays_viewable_while_the_cluster_serves() 
             .stopped
             .as_ref()
             .unwrap()
+            .to_string()
             .contains("the brokers' logs exceed 256 MiB")
     );
 

@@ -2,22 +2,38 @@
 
 use bytes::Bytes;
 use serde_json::{Value, json};
-use steplog::embedded::{Cluster, Event, Setup, SocketEvent, SocketInput};
-use steplog::experiment::ClientKind;
+use steplog::internals::embedded::{Cluster, Event, Setup, SocketEvent, SocketInput};
+use steplog::internals::experiment::ClientKind;
+use steplog::internals::session::Session;
+use steplog::internals::view::{Anomaly, WhyQuery};
 use steplog::node::{AdminCommand, CallId, Command, NewTopic};
 use steplog::record::{BatchBuilder, ProducerIdentity};
 use steplog::testing::RequestOutcome::{Disconnected, NoResponse, Pending, Responded};
 use steplog::testing::{LoggedRequest, RequestFault, RequestFilter, RequestOutcome};
-use steplog::view::session::{Anomaly, Session, WhyQuery};
+use steplog::wire::messages::add_offsets_to_txn::*;
+use steplog::wire::messages::add_partitions_to_txn::*;
+use steplog::wire::messages::configs::*;
+use steplog::wire::messages::consumer_group_heartbeat::*;
+use steplog::wire::messages::create_topics::*;
+use steplog::wire::messages::delete_topics::*;
+use steplog::wire::messages::end_txn::*;
+use steplog::wire::messages::fetch::*;
+use steplog::wire::messages::find_coordinator::*;
+use steplog::wire::messages::heartbeat::*;
+use steplog::wire::messages::init_producer_id::*;
+use steplog::wire::messages::join_group::*;
+use steplog::wire::messages::leave_group::*;
+use steplog::wire::messages::list_offsets::*;
+use steplog::wire::messages::metadata::*;
+use steplog::wire::messages::offset_commit::*;
+use steplog::wire::messages::offset_fetch::*;
+use steplog::wire::messages::offset_for_leader_epoch::*;
+use steplog::wire::messages::produce::*;
 use steplog::wire::messages::share::fetch::{ShareFetchRequest, ShareFetchResponse};
 use steplog::wire::messages::share::heartbeat::ShareGroupHeartbeatRequest;
 use steplog::wire::messages::share::offsets::AlterShareGroupOffsetsRequest;
-use steplog::wire::messages::{
-    add_offsets_to_txn::*, add_partitions_to_txn::*, configs::*, consumer_group_heartbeat::*, create_topics::*,
-    delete_topics::*, end_txn::*, fetch::*, find_coordinator::*, heartbeat::*, init_producer_id::*, join_group::*,
-    leave_group::*, list_offsets::*, metadata::*, offset_commit::*, offset_fetch::*, offset_for_leader_epoch::*,
-    produce::*, sync_group::*, txn_offset_commit::*,
-};
+use steplog::wire::messages::sync_group::*;
+use steplog::wire::messages::txn_offset_commit::*;
 use steplog::wire::schema::Slot;
 use steplog::wire::{ApiKey, ErrorCode, Message, Records, RequestHeader, Uuid, decode_response, encode_request};
 
@@ -50,7 +66,7 @@ impl Client {
             ..NewTopic::default()
         };
         let topics = vec![topic("orders"), topic("audit")];
-        cluster.call(admin, CallId(1), Command::Admin(AdminCommand::CreateTopics { topics }));
+        cluster.call(admin, CallId(1), Command::Admin(AdminCommand::create_topics(topics)));
         advance(&mut cluster, 1_000);
         let mut client = Client { cluster, client_id: "app", socket: 0, correlation_id: 0, is_closed: false };
         client.connect();
@@ -68,7 +84,7 @@ impl Client {
     }
 
     pub fn inject(&mut self, fault: &str) -> u32 {
-        self.cluster.inject(fault.parse().unwrap()).unwrap()
+        self.cluster.inject_request_fault(fault.parse().unwrap()).unwrap()
     }
 
     pub fn hits(&self) -> Vec<u32> {
@@ -204,10 +220,10 @@ fn requests_behind_a_cut_neither_match_nor_take_effect() {
     let fault = client.inject("cut-after times=Infinity");
     assert_eq!(client.produce(&["orders"; 3]), []);
     assert_eq!((client.hits(), client.outcomes()), (vec![1], vec![Disconnected; 3]));
-    client.cluster.cancel_fault(fault).unwrap();
+    client.cluster.cancel_request_fault(fault).unwrap();
     client.connect();
     assert_eq!(client.produce(&["orders"]), [Ok(1)]);
-    assert_eq!(client.cluster.cancel_fault(2).unwrap_err(), "there is no fault 2");
+    assert_eq!(client.cluster.cancel_request_fault(2).unwrap_err().to_string(), "there is no fault 2");
 }
 
 #[test]
@@ -446,12 +462,9 @@ fn why_names_the_injected_error_that_reordered_a_record() {
     session.run_until(end_us);
     assert!(session.work(&mut || false).unwrap().done);
     session.seek(end_us).unwrap();
-    let mut query = WhyQuery::default();
-    query.record = Some(0);
-    query.offset = Some(1);
-    query.anomaly = Some(Anomaly::Reordered);
-    let fault = json!(session.explain(&query).unwrap().cause.unwrap().fault);
-    assert_eq!([&fault["verb"], &fault["detail"]], ["error", "NOT_ENOUGH_REPLICAS"]);
+    let query = WhyQuery { record: Some(0), offset: Some(1), anomaly: Some(Anomaly::Reordered), ..Default::default() };
+    let fault = &json!(session.why(&query).unwrap().cause.unwrap().fault.what)["fault"];
+    assert_eq!([&fault["verb"], &fault["error"]], ["error", "NOT_ENOUGH_REPLICAS"]);
 }
 
 #[test]
@@ -508,13 +521,17 @@ fn a_misspelt_fault_or_one_that_cannot_match_is_refused() {
         ("error error=7", "needs `api`"),
         ("error api=ApiVersions error=7", "one of Produce, Fetch,"),
     ] {
-        let message = text.parse().and_then(|fault| cluster.inject(fault)).unwrap_err();
+        let message = text
+            .parse()
+            .and_then(|fault| cluster.inject_request_fault(fault).map_err(|error| error.to_string()))
+            .unwrap_err();
         assert!(message.contains(expected), "{text}: {message}");
     }
     assert!(
         cluster
-            .inject(RequestFault::hold(std::time::Duration::MAX))
+            .inject_request_fault(RequestFault::hold(std::time::Duration::MAX))
             .unwrap_err()
+            .to_string()
             .contains("at most")
     );
     assert!(

@@ -4,10 +4,12 @@
 use std::collections::BTreeMap;
 
 use serde_json::Value as Json;
-use steplog::experiment::expression::{Type, Value};
-use steplog::experiment::program::StatementKind;
-use steplog::experiment::{Acked, Drained, Experiment, Measures, Outcome, QueryResult, Sent, Thrown};
-use steplog::node::{Duration, FetchedBatch, RawResponse, TopicPartition};
+use steplog::experiment::{Experiment, Measures};
+use steplog::internals::experiment::{Acked, Drained, Outcome, QueryResult, Sent, Thrown};
+use steplog::internals::node::RawResponse;
+use steplog::internals::script::StatementKind;
+use steplog::internals::script::{Type, Value};
+use steplog::node::{Duration, FetchedBatch, TopicPartition};
 use steplog::record::Batch;
 
 /// The logs come from the broker's files, in the order in which the programs drain the topics.

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use steplog::experiment::expression::Value;
-use steplog::experiment::{Expected, Field, Lab};
+use steplog::experiment::{Expected, Lab};
+use steplog::internals::experiment::Field;
+use steplog::internals::script::Value;
 use steplog::native::experiment::read;
 use steplog::sim::NoTrace;
 
@@ -62,7 +63,7 @@ fn what_a_client_lacks_is_an_error_with_the_fix() {
         ("consumer", "for each record:\n  if delivery_count > 1:\n    handle", "`kind = \"share-consumer\"`"),
     ] {
         let error = experiment("", &[TOPIC, &client("C", kind, program), GROUP].concat()).expect_err(program);
-        assert!(error.message.contains(expected), "{program}: {error}");
+        assert!(error.message.to_string().contains(expected), "{program}: {error}");
     }
 }
 
@@ -75,5 +76,5 @@ fn alter_config_tells_a_group_from_a_topic_named_group() {
         .unwrap()
         .complete;
     assert!(java.contains("Type.TOPIC"), "{java}");
-    assert_eq!(file("alter_config(group h, a=1)").unwrap_err().message, "no client has the group.id `h`");
+    assert_eq!(file("alter_config(group h, a=1)").unwrap_err().message.to_string(), "no client has the group.id `h`");
 }

@@ -1,7 +1,7 @@
 //! An embedded cluster's limits on buffered bytes, with small values. `npm run test:limits` has the full sizes.
 
 use bytes::Bytes;
-use steplog::embedded::{Event, Setup, SocketEvent, SocketInput};
+use steplog::internals::embedded::{Event, Setup, SocketEvent, SocketInput};
 use steplog::wire::messages::fetch::FetchRequest;
 use steplog::wire::{Uuid, WireErrorKind, tree};
 

@@ -47,11 +47,11 @@ pub fn copy(prefix: &str, disk: &mut MemoryDisk) {
 
 /// Runs our dump-log with space-separated arguments.
 pub fn dump_log(disk: &mut MemoryDisk, line: &str) -> Dump {
-    use steplog::tools::dump_log::{Stream, run};
+    use steplog::internals::tools::Stream;
     let args: Vec<String> = line.split_whitespace().map(str::to_owned).collect();
     let mut stdout = String::new();
     let mut stderr = String::new();
-    let exit_code = run(&args, disk, &mut |stream, text| {
+    let exit_code = steplog::internals::tools::dump_log(&args, disk, &mut |stream, text| {
         (if stream == Stream::Stdout { &mut stdout } else { &mut stderr }).push_str(text);
         std::ops::ControlFlow::Continue(())
     });

@@ -117,7 +117,7 @@ const JUDGES: [RegExp, Judge][] = [
   ],
   [/^.+ received (\d+) records? again\.$/, ({ polled }, count) => isEqual(Number(count), repeatsIn(polled))],
   [
-    /^(\d+) records? w\w+ processed again\.$/,
+    /^(?:Records were processed again, )?(\d+) (?:times in all|record was processed again)\.$/,
     ({ polled, handled }, count) => {
       if (handled) return isEqual(Number(count), repeatsIn(handled));
       if (polled) assert.ok(Number(count) <= (repeatsIn(polled) ?? 0));

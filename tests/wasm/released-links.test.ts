@@ -83,7 +83,7 @@ test("a fault finds a Fetch that the validation of a position has delayed", () =
   expect(() => open(7_680_000, "2.Consumer.Fetch.at7670000.1")).toThrow("Fetch.at7670000");
 });
 
-// Otherwise the engine could place only the first action of a version 1 link: see crate/src/session/link/version_1.rs.
+// Otherwise the engine could place only the first action of a version 1 link: see crate/src/presentation/session/link/version_1.rs.
 test("every experiment of release 0.1.0 still has the event numbers that its links use", () => {
   const files = readdirSync(inRepository("www/public/links-v1"));
   expect(files).toHaveLength(58);

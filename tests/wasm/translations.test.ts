@@ -65,7 +65,9 @@ test("every error in a damaged file has a translation", () => {
 
 test("the console's help and hints have a translation", () => {
   const session = new engine.Session(readFileSync(join(root, "www/public/experiments/playground.bin")), undefined, {});
-  const absent = [...read("crate/src/kafka/tools/absent.rs").matchAll(/^ {4}\("([a-z\d-]+)", /gm)].map(([, name]) => name);
+  const absent = [...read("crate/src/kafka/tools/absent.rs").matchAll(/^ {4}\("([a-z\d-]+)", /gm)].map(
+    ([, name]) => name,
+  );
   const lines =
     `help; echo $X; cd nowhere; cat /a/meta.properties; tail -f a; tail server.log; seq 1000000; sort; cp; sleep x
     echo a | awk; echo a | head -z; tar x; zkServer.sh; nc; watch kafka-topics; kill 1; kill -1 1; docker x; docker exec a sh

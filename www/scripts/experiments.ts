@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { type CompiledExperiment, compileCatalog, setJavaLibrary, summarize } from "../pkg/steplog.js";
 import { SOURCES_FILE, SUMMARIES_FILE, type Sources } from "../src/bin/authoring-files.js";
 import { didYouMean } from "../src/bin/command.js";
-import { experimentName, readExperiment } from "../src/bin/experiment-file.js";
+import { experimentName, readTextFile } from "../src/bin/experiment-file.js";
 import { loadEngine } from "../src/engine/node.js";
 import type { Catalog, Entry } from "../src/catalog/catalog.js";
 import type { Curriculum } from "../src/catalog/curriculum.js";
@@ -32,7 +32,7 @@ function builtInSources(): Sources {
   return readdirSync(join(root, "book/experiments"))
     .filter((name) => existsSync(fileOf(name)))
     .sort((a, b) => a.localeCompare(b, "en", { numeric: true }))
-    .map((name) => [name, readExperiment(fileOf(name))]);
+    .map((name) => [name, readTextFile(fileOf(name))]);
 }
 
 /** Writes the files that the package's `list` and `new` read. They are outside its site, because no page loads them. */
@@ -49,7 +49,7 @@ export function compileExperiments(files: string[] = []): Experiments {
   setJavaLibrary(readJavaLibrary());
 
   const builtIn = builtInSources();
-  const extra = files.map((file): [string, string, string] => [experimentName(file), file, readExperiment(file)]);
+  const extra = files.map((file): [string, string, string] => [experimentName(file), file, readTextFile(file)]);
   const all = compileCatalog({ experiments: builtIn, files: extra });
   const sources = new Map([...builtIn, ...extra.map(([name, , text]) => [name, text] as const)]);
 

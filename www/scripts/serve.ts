@@ -5,7 +5,7 @@ import { mkdirSync } from "node:fs";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
 
-import { experimentName, readExperiment } from "../src/bin/experiment-file.js";
+import { experimentName, readTextFile } from "../src/bin/experiment-file.js";
 import { LIVE_BROKERS, LIVE_NOTICE, type Live, liveView } from "../src/bin/live.js";
 import { requestHandler } from "../src/bin/site-server.js";
 import { firstPort } from "../src/cluster/arguments.js";
@@ -88,7 +88,7 @@ export async function start(files: string[]): Promise<void> {
   const port = portFrom("PORT", 8080);
   const brokerPort = portFrom("BROKER_PORT", 9092, LIVE_BROKERS);
   // An unreadable file is reported before the long build.
-  files.forEach(readExperiment);
+  files.forEach(readTextFile);
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.once(signal, () => process.exit(0));
 
   const state: Built = { steps: [] };

@@ -142,9 +142,7 @@ file-not-found = cannot read { $path }: { $why }
 file-warning = warning: { $warning }
 file-error-count = { $count } errors in { $path }
 file-too-large = an experiment file can have at most { $max } MiB
-file-invalid-utf16 = it is not valid UTF-16: save it as UTF-8
-file-read-as-gbk = { $path } is not valid UTF-8, and was read as GBK
-file-invalid-utf8 = line { $line } is not valid UTF-8: save the file as UTF-8
+file-invalid-utf8 = line { $line } is not valid UTF-8: save the file as UTF-8, or convert it, as with `iconv -f GBK -t UTF-8`
 
 ## Steps, counters and the console
 

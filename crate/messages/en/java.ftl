@@ -31,9 +31,9 @@ java-too-complex = this code is too large or too complex for steplog's Java comp
 ## Names
 
 java-unknown-class = cannot find the class `{ $name }`: add its source
-java-other-library = `{ $name }` is not part of Java 17 or kafka-clients: add its source, or run this code on a JVM and watch it with `steplog lab --listen`
+java-other-library = `{ $name }` is not part of Java 17 or kafka-clients: add its source, or run this code on a JVM and watch it with `npx steplog lab --listen`
 java-no-such-class = there is no class `{ $name }`
-java-absent = steplog's Java interpreter does not have `{ $name }`. Run this code on a JVM, and watch it with `steplog lab --listen`
+java-absent = steplog's Java interpreter does not have `{ $name }`. Run this code on a JVM, and watch it with `npx steplog lab --listen`
 java-absent-overload = steplog's Java interpreter does not have `{ $name }`. Run this code on a JVM, or use { $instead }
 java-removed = Kafka { $release } removed `{ $name }`
 java-use-instead = { $message }: use { $instead }
@@ -47,7 +47,7 @@ java-is-method = `{ $name }` is a method of `{ $owner }`: add parentheses
 java-is-field = `{ $name }` is a field of `{ $owner }`: remove the parentheses
 java-no-constructor = the constructor of `{ $owner }` is private: get an instance from a method
 java-serialization = Java serialization
-java-foreign = `{ $name }` needs { $library }, which steplog's Java interpreter does not have. Run this code on a JVM, and watch it with `steplog lab --listen`
+java-foreign = `{ $name }` needs { $library }, which steplog's Java interpreter does not have. Run this code on a JVM, and watch it with `npx steplog lab --listen`
 java-reflection = reflection
 java-files-and-sockets = file or socket I/O
 java-missing-import = cannot find the class `{ $name }`: add `import { $import };`

@@ -31,9 +31,9 @@ java-too-complex = 这段代码对 steplog 的 Java 编译器来说过大或过�
 ## Names
 
 java-unknown-class = 找不到类 `{ $name }`：请加入它的源码
-java-other-library = `{ $name }` 不属于 Java 17 或 kafka-clients：请加入它的源码，或在 JVM 上运行这段代码，并用 `steplog lab --listen` 观察
+java-other-library = `{ $name }` 不属于 Java 17 或 kafka-clients：请加入它的源码，或在 JVM 上运行这段代码，并用 `npx steplog lab --listen` 观察
 java-no-such-class = 不存在类 `{ $name }`
-java-absent = steplog 的 Java 解释器不提供 `{ $name }`。请在 JVM 上运行这段代码，并用 `steplog lab --listen` 观察
+java-absent = steplog 的 Java 解释器不提供 `{ $name }`。请在 JVM 上运行这段代码，并用 `npx steplog lab --listen` 观察
 java-absent-overload = steplog 的 Java 解释器不提供 `{ $name }`。请在 JVM 上运行这段代码，或改用 { $instead }
 java-removed = Kafka { $release } 已移除 `{ $name }`
 java-use-instead = { $message }：请改用 { $instead }
@@ -47,7 +47,7 @@ java-is-method = `{ $name }` 是 `{ $owner }` 的方法：请加上括号
 java-is-field = `{ $name }` 是 `{ $owner }` 的字段：请去掉括号
 java-no-constructor = `{ $owner }` 的构造方法是私有的：请通过方法获取实例
 java-serialization = Java 序列化
-java-foreign = `{ $name }` 依赖 { $library }，steplog 的 Java 解释器不提供它。请在 JVM 上运行这段代码，并用 `steplog lab --listen` 观察
+java-foreign = `{ $name }` 依赖 { $library }，steplog 的 Java 解释器不提供它。请在 JVM 上运行这段代码，并用 `npx steplog lab --listen` 观察
 java-reflection = Java 反射
 java-files-and-sockets = I/O（文件或 socket）
 java-missing-import = 找不到类 `{ $name }`：请加上 `import { $import };`

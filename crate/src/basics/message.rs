@@ -12,7 +12,8 @@
 use std::fmt;
 use std::sync::Arc;
 
-use serde::ser::{Serialize, SerializeStruct, Serializer};
+use serde::ser::SerializeStruct;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 include!(concat!(env!("OUT_DIR"), "/messages.rs"));
 
@@ -23,9 +24,9 @@ macro_rules! message {
     (@value $name:ident) => { $name };
     (@value $name:ident $value:expr) => { $value };
     ($id:literal $(, $name:ident $(= $value:expr)?)* $(,)?) => {{
-        const ID: $crate::message::Id = $crate::message::Id::of(concat!($id $(, " ", stringify!($name))*))
+        const ID: $crate::basics::message::Id = $crate::basics::message::Id::of(concat!($id $(, " ", stringify!($name))*))
             .expect(concat!("crate/messages/en has no `", $id, "` with these arguments, in this order"));
-        $crate::message::Message::new(ID, &[$(&$crate::message::message!(@value $name $($value)?)),*])
+        $crate::basics::message::Message::new(ID, &[$(&$crate::basics::message::message!(@value $name $($value)?)),*])
     }};
 }
 pub(crate) use message;
@@ -33,13 +34,14 @@ pub(crate) use message;
 /// The [`Id`]s of these messages, checked at compile time.
 macro_rules! ids {
     ($($id:literal),* $(,)?) => {
-        &[$(const { $crate::message::Id::named($id).expect(concat!("crate/messages/en has no `", $id, "`")) }),*]
+        &[$(const { $crate::basics::message::Id::named($id).expect(concat!("crate/messages/en has no `", $id, "`")) }),*]
     };
 }
 pub(crate) use ids;
 
+/// A language in which every [`Message`] has a text.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Language {
+pub enum Language {
     #[default]
     English,
     Chinese,
@@ -127,6 +129,11 @@ impl Message {
         Content::Translated([english, chinese]).into()
     }
 
+    /// The message as it is after it has been stored.
+    pub(crate) fn to_stored(&self) -> Message {
+        Message::translated(self.text(Language::English), self.text(Language::Chinese))
+    }
+
     /// Joins the parts with a separator that is the same in every language, such as a line break.
     pub(crate) fn joined(parts: Vec<Message>, separator: &str) -> Message {
         Content::Joined { parts, separator: Message::verbatim(separator) }.into()
@@ -153,7 +160,8 @@ impl Message {
         }
     }
 
-    pub(crate) fn text(&self, language: Language) -> String {
+    /// The message's text in this language.
+    pub fn text(&self, language: Language) -> String {
         match &*self.0 {
             Content::Catalog { id, arguments } => fill(template(*id, arguments, language), arguments, language),
             Content::Verbatim(text) => text.clone(),
@@ -241,6 +249,19 @@ impl Serialize for Message {
     }
 }
 
+impl<'de> Deserialize<'de> for Message {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Message, D::Error> {
+        #[derive(Deserialize)]
+        struct Texts {
+            en: String,
+            zh: String,
+        }
+
+        let Texts { en, zh } = Texts::deserialize(deserializer)?;
+        Ok(Content::Translated([en, zh]).into())
+    }
+}
+
 /// What a message can have in its text: a number, a name, or another message.
 pub(crate) trait Argument {
     fn to_message(&self) -> Message;
@@ -263,18 +284,6 @@ impl Argument for std::io::Error {
     fn to_message(&self) -> Message {
         let message = self.get_ref().and_then(|inner| inner.downcast_ref::<Message>());
         message.cloned().unwrap_or_else(|| Message::verbatim(self))
-    }
-}
-
-/// An error of a released type, whose fields hold only English text, together with a message that has every language.
-pub(crate) struct Localized<E> {
-    pub error: E,
-    pub message: Message,
-}
-
-impl<E, T: Argument + Into<E>> From<T> for Localized<E> {
-    fn from(error: T) -> Localized<E> {
-        Localized { message: error.to_message(), error: error.into() }
     }
 }
 

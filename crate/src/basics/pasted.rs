@@ -5,7 +5,7 @@
 
 use std::fmt;
 
-use crate::message::{Argument, Message, message};
+use crate::basics::message::{Argument, Message, message};
 
 /// HTML entities, each with the text that it stands for.
 pub(crate) const ENTITIES: [(&str, &str); 9] = [
@@ -45,7 +45,7 @@ pub(crate) enum Pasted {
 
 impl Pasted {
     /// The first suspect thing in a key, a value or an argument.
-    pub fn find(text: &str) -> Option<Pasted> {
+    pub(crate) fn find(text: &str) -> Option<Pasted> {
         if let Some(pasted) = Pasted::find_in_any_text(text) {
             return Some(pasted);
         }
@@ -71,7 +71,7 @@ impl Pasted {
     }
 
     /// The first thing that is suspect even in a sentence.
-    pub fn find_in_any_text(text: &str) -> Option<Pasted> {
+    pub(crate) fn find_in_any_text(text: &str) -> Option<Pasted> {
         for c in text.chars() {
             if is_invisible(c) {
                 return Some(Pasted::Invisible(c));
@@ -88,7 +88,7 @@ impl Pasted {
     }
 
     /// The first character that looks like an ASCII one.
-    pub fn find_lookalike(characters: impl Iterator<Item = char>) -> Option<Pasted> {
+    pub(crate) fn find_lookalike(characters: impl Iterator<Item = char>) -> Option<Pasted> {
         for c in characters {
             if half_width(c) != c {
                 return Some(Pasted::Punctuation(c));

@@ -37,7 +37,7 @@ pub struct ScrolledLines {
 }
 
 impl Scrollback {
-    pub fn push(&mut self, text: &str, is_error: bool) {
+    pub(crate) fn push(&mut self, text: &str, is_error: bool) {
         if self.bytes > BYTES_MAX {
             self.omitted += 1;
             return;
@@ -52,7 +52,7 @@ impl Scrollback {
         }
     }
 
-    pub fn lines(&self) -> ScrolledLines {
+    pub(crate) fn lines(&self) -> ScrolledLines {
         let lines = self.chunks.iter().flat_map(|chunk| chunk.iter().cloned()).collect();
         ScrolledLines { lines, omitted: self.omitted }
     }

@@ -1,9 +1,9 @@
 //! Helpers for error messages about a misspelt word: finding the word that was probably meant, and shortening a quote.
 
-use crate::message::{Message, message};
+use crate::basics::message::{Message, message};
 
 /// The candidate with the fewest edits, if it is near enough to be meant.
-pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
+pub(crate) fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> Option<&'a str> {
     let lowercase = word.to_ascii_lowercase();
     // A candidate is too far if it needs more edits than a third of the longer word's length, plus one.
     let edits_max = |candidate: &str| 1 + word.chars().count().max(candidate.chars().count()) / 3;
@@ -69,7 +69,7 @@ impl Message {
 }
 
 /// ` (did you mean X?)` or nothing, for a text that is only in English.
-pub fn did_you_mean<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> String {
+pub(crate) fn did_you_mean<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) -> String {
     Message::verbatim("").suggesting(word, candidates).to_string()
 }
 
@@ -80,5 +80,18 @@ pub(crate) fn excerpt(text: &str) -> String {
     match text.char_indices().nth(CHARS_MAX) {
         Some((end, _)) => format!("{}…", &text[..end]),
         None => text.to_string(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_nearest_word_is_named_only_when_it_is_near() {
+        assert_eq!(nearest("partitons", ["partitions", "topics"]), Some("partitions"));
+        assert_eq!(nearest("TOPICS", ["partitions", "topics"]), Some("topics"));
+        assert_eq!(nearest("普通", ["db", "send"]), None);
+        assert_eq!(nearest("frobnicate", ["partitions", "topics"]), None);
     }
 }

@@ -154,7 +154,7 @@ pub(super) enum Primitive {
 }
 
 impl Primitive {
-    pub fn zero(self) -> Value {
+    pub(crate) fn zero(self) -> Value {
         match self {
             Primitive::Long => Value::Long(0),
             Primitive::Float => Value::Float(0),
@@ -292,14 +292,14 @@ macro_rules! natives {
         }
 
         impl Native {
-            pub fn named(name: &str) -> Option<Native> {
+            pub(crate) fn named(name: &str) -> Option<Native> {
                 match name {
                     $($name => Some(Native::$variant),)*
                     _ => None,
                 }
             }
 
-            pub fn arguments(self) -> usize {
+            pub(crate) fn arguments(self) -> usize {
                 match self {
                     $(Native::$variant => $arguments,)*
                 }

@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use super::syntax::{self, Outline};
 use super::{Context, Library, Source, compiler};
-use crate::sorting::SharedSort;
+use crate::basics::sorting::SharedSort;
 
 pub(super) const CURSOR: &str = "$cursor";
 
@@ -34,7 +34,12 @@ impl Library {
     /// What can replace the word at `offset` in the first text, which counts UTF-16 units.
     ///
     /// The result is sorted, and not filtered by that word.
-    pub fn complete(&self, sources: &[Source], context: fn(&Outline<'_>) -> Context, offset: usize) -> Vec<Completion> {
+    pub(crate) fn complete(
+        &self,
+        sources: &[Source],
+        context: fn(&Outline<'_>) -> Context,
+        offset: usize,
+    ) -> Vec<Completion> {
         let Some(Source { text, .. }) = sources.first() else { return Vec::new() };
 
         let (before, after) = text.split_at(byte_offset(text, offset));

@@ -5,7 +5,7 @@ use serde::Serialize;
 use super::fragment::{Listing, words};
 use super::syntax::tree::{Expression, ExpressionKind, Position};
 use super::syntax::{self, Argument};
-use crate::message::{Message, message};
+use crate::basics::message::{Message, message};
 
 /// The limit for the calls that one correction rewrites. The text is parsed again for each.
 const CALLS_MAX: usize = 40;

@@ -8,7 +8,7 @@
 
 use super::syntax::{Outline, PartKind};
 use super::{Library, Source};
-use crate::sorting::SharedSort;
+use crate::basics::sorting::SharedSort;
 
 /// The listings of a page from which a program may take classes.
 pub(crate) struct OtherListings<'a> {
@@ -17,7 +17,7 @@ pub(crate) struct OtherListings<'a> {
 }
 
 impl<'a> OtherListings<'a> {
-    pub fn new(sources: &'a [Source]) -> OtherListings<'a> {
+    pub(crate) fn new(sources: &'a [Source]) -> OtherListings<'a> {
         OtherListings {
             sources,
             outlines: sources
@@ -28,7 +28,7 @@ impl<'a> OtherListings<'a> {
     }
 
     /// `source`, followed by the listings whose classes it needs.
-    pub fn with_dependencies(&self, source: &Source) -> Vec<Source> {
+    pub(crate) fn with_dependencies(&self, source: &Source) -> Vec<Source> {
         let needed = needed_sources(source, &self.outlines)
             .into_iter()
             .map(|index| &self.sources[index]);

@@ -19,8 +19,8 @@ use super::fragment::{Completed, Context, Listing, split_public_classes};
 use super::syntax::tree::{Access, Position, Removal, Unit};
 use super::syntax::{self, Outline, SyntaxError};
 use super::{Bytecode, INTERNAL_PACKAGE, Source, dependencies};
-use crate::message::{Message, message};
-use crate::sorting::SharedSort;
+use crate::basics::message::{Message, message};
+use crate::basics::sorting::SharedSort;
 
 const ERRORS_MAX: usize = 20;
 /// The limit for the tokens of all sources, which is about 3,000 lines. Some work grows with the square of their
@@ -45,11 +45,11 @@ pub(crate) struct CompileError {
 
 impl CompileError {
     /// The errors of a compilation that has failed as a whole: one error, at the start of the first source.
-    pub fn at_start(message: Message) -> Vec<CompileError> {
+    pub(crate) fn at_start(message: Message) -> Vec<CompileError> {
         vec![CompileError { source: 0, line: 1, column: 1, message, correction: None, unresolved: None }]
     }
 
-    pub fn at(&self) -> Position {
+    pub(crate) fn at(&self) -> Position {
         Position { line: self.line, column: self.column }
     }
 }
@@ -83,7 +83,7 @@ pub(crate) struct Listings<'a> {
 type Backend<'a, T> = dyn FnMut(&Declarations, Vec<Unit>) -> Result<T, Vec<Error>> + 'a;
 
 impl LibraryBuilder {
-    pub fn parse(&mut self, file: String, text: &str) -> Result<(), Message> {
+    pub(crate) fn parse(&mut self, file: String, text: &str) -> Result<(), Message> {
         let failed = |SyntaxError { at, message }| message!("java-library-error", file, line = at.line, message);
         self.units.push(match file.as_str() {
             // This file is not Java. It lists the names that the real libraries have and ours lacks.
@@ -94,7 +94,7 @@ impl LibraryBuilder {
         Ok(())
     }
 
-    pub fn build(self) -> Result<Library, Message> {
+    pub(crate) fn build(self) -> Result<Library, Message> {
         let LibraryBuilder { names, units } = self;
         let failed = |Error { unit, at, message, .. }| {
             message!("java-library-error", file = names.get(unit).map_or("", String::as_str), line = at.line, message)
@@ -107,7 +107,7 @@ impl LibraryBuilder {
 
 impl Library {
     /// The package and name of each top-level class that a program can use.
-    pub fn public_classes(&self) -> impl Iterator<Item = (&str, &str)> {
+    pub(crate) fn public_classes(&self) -> impl Iterator<Item = (&str, &str)> {
         self.declarations
             .units()
             .iter()
@@ -129,7 +129,7 @@ impl Library {
     }
 
     /// Outlines the sources, or fails with their syntax errors.
-    pub fn read<'a>(&'a self, sources: &'a [Source]) -> Result<Listings<'a>, Vec<CompileError>> {
+    pub(crate) fn read<'a>(&'a self, sources: &'a [Source]) -> Result<Listings<'a>, Vec<CompileError>> {
         let mut outlines = collect_results(self.names.len(), sources.iter().map(Outline::of))
             .map_err(|errors| self.report(errors, &[]))?;
         if outlines.iter().map(|outline| outline.tokens.len()).sum::<usize>() > TOKENS_MAX {
@@ -141,13 +141,13 @@ impl Library {
     }
 
     /// Generates one function of the code that all programs share. False once nothing is left.
-    pub fn generate_common(&self) -> bool {
+    pub(crate) fn generate_common(&self) -> bool {
         // `get_mut` fails only if a program shares the code, which is then complete.
         Rc::get_mut(&mut self.common.borrow_mut()).is_some_and(CommonCode::advance)
     }
 
     /// Generates the functions that are still missing. Returns `None` if the program has no `main` and no statements.
-    pub fn finish(&self, generation: Generation) -> Result<Option<Bytecode>, Vec<CompileError>> {
+    pub(crate) fn finish(&self, generation: Generation) -> Result<Option<Bytecode>, Vec<CompileError>> {
         generation.finish().map_err(|errors| self.report(errors, &[]))
     }
 
@@ -239,13 +239,13 @@ fn offer_replacement(errors: &[Error], calls: &[usize], listings: &[Listing<'_>]
 
 impl Listings<'_> {
     /// The name of the class that wraps the first source if it is a fragment.
-    pub fn fragment_class(&self) -> Option<String> {
+    pub(crate) fn fragment_class(&self) -> Option<String> {
         let Listings { library, sources, outlines } = self;
         Some(Listing { source: sources.first()?, outline: outlines.first()?, outlines, library }.class_name())
     }
 
     /// Finds the errors of the sources, and what they declare and use. `contexts` has one entry for each source.
-    pub fn check(&self, contexts: &[Context]) -> (Usage, Vec<CompileError>) {
+    pub(crate) fn check(&self, contexts: &[Context]) -> (Usage, Vec<CompileError>) {
         let mut usage = Usage::default();
         let result =
             self.translate(contexts, &mut |library, units| compiler::check(library, &units, self.sources, &mut usage));
@@ -253,7 +253,7 @@ impl Listings<'_> {
     }
 
     /// Begins to generate the program's code, after generating whatever the common code still lacks.
-    pub fn generate(&self, contexts: &[Context]) -> Result<Generation, Vec<CompileError>> {
+    pub(crate) fn generate(&self, contexts: &[Context]) -> Result<Generation, Vec<CompileError>> {
         while self.library.generate_common() {}
         let common = self.library.common.borrow();
         let (_, generation) =
@@ -262,7 +262,7 @@ impl Listings<'_> {
     }
 
     /// The sources as whole files for javac. They are only parsed, and not checked.
-    pub fn whole_files(&self, contexts: &[Context]) -> Result<Vec<Source>, Vec<CompileError>> {
+    pub(crate) fn whole_files(&self, contexts: &[Context]) -> Result<Vec<Source>, Vec<CompileError>> {
         let (files, ()) = self.translate(contexts, &mut |_, _| Ok(()))?;
         Ok(files
             .into_iter()

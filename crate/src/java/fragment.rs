@@ -24,7 +24,7 @@
 
 use super::syntax::{LineOrigin, Outline, Part, PartKind};
 use super::{Library, Source};
-use crate::sorting::SharedSort;
+use crate::basics::sorting::SharedSort;
 
 const INDENT: &str = "    ";
 const OVERRIDE: &str = "@Override";
@@ -80,7 +80,7 @@ pub(super) struct Listing<'a> {
 
 impl Listing<'_> {
     /// Completes the listing to a file. A listing that is a whole file stays as it is.
-    pub fn complete(&self, context: &Context) -> Completed {
+    pub(crate) fn complete(&self, context: &Context) -> Completed {
         let outline = self.outline;
         let class = self.file_class(context);
         let mut completed = Completed::default();
@@ -137,7 +137,7 @@ impl Listing<'_> {
     }
 
     /// The import lines that the listing lacks for the classes among `names`.
-    pub fn imports(&self, mut names: Vec<&str>, preferred: &[&str]) -> String {
+    pub(crate) fn imports(&self, mut names: Vec<&str>, preferred: &[&str]) -> String {
         names.retain(|name| name.starts_with(char::is_uppercase));
         names.shared_sort();
         names.dedup();
@@ -186,7 +186,7 @@ impl Listing<'_> {
     /// The name of the supplied class: the file's name without characters that Java forbids.
     ///
     /// If another class or variable has that name already, `Main` is appended.
-    pub fn class_name(&self) -> String {
+    pub(crate) fn class_name(&self) -> String {
         let stem = self.source.name.trim_end_matches(".java");
         let mut name: String = stem
             .chars()

@@ -2,7 +2,7 @@
 
 use super::compiler::DeclaredClass;
 use super::syntax::Outline;
-use crate::message::{Message, message};
+use crate::basics::message::{Message, message};
 
 /// The annotations with which JUnit 4 and 5 skip a class or a method.
 const SKIPPED: &[&str] = &["Ignore", "Disabled"];

@@ -7,7 +7,7 @@
 //! that javac refuses may misuse a value, and the machine stops it then.
 
 use super::bytecode::{Address, Bytecode, Class, Element, Function, Op, Value};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
 
 #[derive(Debug, PartialEq, Eq)]
 pub(super) struct Rejection {

@@ -6,8 +6,8 @@ use std::sync::mpsc::{Receiver, channel};
 use std::time::{Duration, Instant};
 
 use super::shell::{self, Clock, Handle, Parts, Report, Routes};
-use crate::client::{AdminConfig, Client};
-use crate::node::{CallId, Command, Reply};
+use crate::kafka::client::{AdminConfig, Client};
+use crate::protocol::node::{CallId, Command, Reply};
 
 /// A running client. Dropping it stops it at once. Submit [`Command::Close`] first to send buffered records.
 #[derive(Debug)]

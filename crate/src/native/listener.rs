@@ -26,7 +26,7 @@ pub(crate) struct BoundPort {
 
 impl BoundPort {
     /// Port 0 selects a free one. As in Java, a name's IPv4 addresses are tried first.
-    pub fn bind(host: &str, port: u16) -> io::Result<BoundPort> {
+    pub(crate) fn bind(host: &str, port: u16) -> io::Result<BoundPort> {
         let mut addresses: Vec<_> = (host, port).to_socket_addrs()?.collect();
         addresses.sort_by_key(SocketAddr::is_ipv6);
 
@@ -66,11 +66,11 @@ impl BoundPort {
     }
 
     /// Leaves the other address family to another listener with this port (KIP-797).
-    pub fn in_one_family(self) -> BoundPort {
+    pub(crate) fn in_one_family(self) -> BoundPort {
         BoundPort { other_family: None, ..self }
     }
 
-    pub fn listen(self) -> io::Result<Listener> {
+    pub(crate) fn listen(self) -> io::Result<Listener> {
         let port = self.port;
         let socket = self.socket.listen(BACKLOG)?;
         let other_family = match self.other_family.map(|socket| socket?.listen(BACKLOG)) {
@@ -98,11 +98,11 @@ pub(crate) struct Listener {
 }
 
 impl Listener {
-    pub fn bind(host: &str, port: u16) -> io::Result<Listener> {
+    pub(crate) fn bind(host: &str, port: u16) -> io::Result<Listener> {
         BoundPort::bind(host, port)?.listen()
     }
 
-    pub async fn accept(&self) -> io::Result<(TcpStream, SocketAddr)> {
+    pub(crate) async fn accept(&self) -> io::Result<(TcpStream, SocketAddr)> {
         let Some(other) = &self.other_family else { return self.socket.accept().await };
         tokio::select! {
             accepted = self.socket.accept() => accepted,

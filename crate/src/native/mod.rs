@@ -6,7 +6,7 @@
 //! - `nodes` runs nodes as child processes, and `proxy` injects faults between them.
 //! - `client` wraps our clients for Rust programs, and `probe` sends single requests to a cluster.
 //! - [`experiment`] reads experiment files, and `run_mode` runs an experiment in real time.
-//! - `cli` is the command line, and `lab` is the server of `steplog lab`.
+//! - `cli` is the command line.
 //! - `server_settings` loads a server's configuration, `quorum_discovery` completes it, and `logging` writes its log.
 //! - `simulation` runs random workloads under random faults, and [`testing`] runs a cluster inside a test.
 //! - `os` holds what differs between Unix and Windows.
@@ -15,13 +15,10 @@
 
 #[doc(hidden)]
 pub mod cli;
-#[doc(hidden)]
 pub mod client;
 pub mod experiment;
-#[doc(hidden)]
-pub mod file_disk;
+pub(crate) mod file_disk;
 pub(crate) mod java_library;
-mod lab;
 mod listener;
 mod logging;
 mod nodes;
@@ -30,21 +27,14 @@ pub(crate) mod power_cut;
 mod probe;
 mod proxy;
 mod quorum_discovery;
-#[doc(hidden)]
-pub mod run_mode;
+pub(crate) mod run_mode;
 mod server_disk;
-#[doc(hidden)]
-pub mod server_settings;
-#[doc(hidden)]
-pub mod shell;
-#[doc(hidden)]
-pub mod simulation;
+pub(crate) mod server_settings;
+pub(crate) mod shell;
+pub(crate) mod simulation;
 pub mod testing;
 mod text;
 mod user_file;
-
-#[doc(hidden)]
-pub use self::run_mode as place;
 
 /// A runtime on the calling thread, with sockets, timers and signals.
 fn runtime() -> std::io::Result<tokio::runtime::Runtime> {

@@ -9,8 +9,8 @@ use std::io::{self, Write};
 use std::path::Path;
 
 use super::os::{FileExt, file_identity};
-use crate::log::LOG_SUFFIX;
-use crate::record::without_last_batches;
+use crate::kafka::log::LOG_SUFFIX;
+use crate::protocol::record::without_last_batches;
 
 /// An entry of the flush log has two little-endian u64s: a file's inode, which survives renames, and its flushed
 /// length.
@@ -49,7 +49,7 @@ impl FlushLog {
 
 /// Truncates every file below `directory` to its flushed length in `flushes`. With `batches`, each log segment loses at
 /// most that many unflushed batches and other files stay intact, as if the kernel had written back the rest.
-pub fn cut(directory: &Path, flushes: &Path, batches: Option<u32>) -> io::Result<()> {
+pub(crate) fn cut(directory: &Path, flushes: &Path, batches: Option<u32>) -> io::Result<()> {
     cut_below(directory, &FlushLog::read(flushes)?, batches)
 }
 

@@ -7,16 +7,16 @@ use bytes::Bytes;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
-use crate::client::admin::requests;
-use crate::disk::Slice;
-use crate::message::{Argument, message};
-use crate::node::{Address, TopicPartition};
-use crate::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
-use crate::wire::messages::list_offsets::ListOffsetsResponse;
-use crate::wire::messages::metadata::{
+use crate::basics::message::{Argument, message};
+use crate::kafka::client::admin::requests;
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{Address, TopicPartition};
+use crate::protocol::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
+use crate::protocol::wire::messages::list_offsets::ListOffsetsResponse;
+use crate::protocol::wire::messages::metadata::{
     MetadataRequest, MetadataRequestTopic, MetadataResponse, MetadataResponsePartition, MetadataResponseTopic,
 };
-use crate::wire::{ErrorCode, Message, RequestHeader, decode_response, encode_request};
+use crate::protocol::wire::{ErrorCode, Message, RequestHeader, decode_response, encode_request};
 
 // Every Kafka from 2.4 on serves these two versions.
 const METADATA_VERSION: i16 = 9;
@@ -30,10 +30,10 @@ const RESPONSE_BYTES_MAX: u32 = 64 * 1024 * 1024;
 const REQUEST_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(5);
 
 /// The pause between two probes that wait for the same thing.
-pub const INTERVAL: std::time::Duration = std::time::Duration::from_millis(50);
+pub(crate) const INTERVAL: std::time::Duration = std::time::Duration::from_millis(50);
 
 /// The addresses of the registered, unfenced brokers, by id.
-pub async fn brokers(bootstrap: &str) -> io::Result<BTreeMap<i32, Address>> {
+pub(crate) async fn brokers(bootstrap: &str) -> io::Result<BTreeMap<i32, Address>> {
     let brokers = metadata(bootstrap, Some(Vec::new())).await?.brokers.into_iter();
     let address = |host: String, port: i32| Address { host, port: u16::try_from(port).unwrap_or(0) };
     Ok(brokers
@@ -41,7 +41,7 @@ pub async fn brokers(bootstrap: &str) -> io::Result<BTreeMap<i32, Address>> {
         .collect())
 }
 
-pub async fn topics(bootstrap: &str) -> io::Result<Vec<String>> {
+pub(crate) async fn topics(bootstrap: &str) -> io::Result<Vec<String>> {
     Ok(metadata(bootstrap, None)
         .await?
         .topics
@@ -51,7 +51,10 @@ pub async fn topics(bootstrap: &str) -> io::Result<Vec<String>> {
 }
 
 /// What one broker knows about a partition.
-pub async fn partition(broker: &str, partition: &TopicPartition) -> io::Result<Option<MetadataResponsePartition>> {
+pub(crate) async fn partition(
+    broker: &str,
+    partition: &TopicPartition,
+) -> io::Result<Option<MetadataResponsePartition>> {
     let topic = MetadataRequestTopic { name: Some(partition.topic.clone()), ..Default::default() };
     let topics = metadata(broker, Some(vec![topic])).await?.topics.into_iter();
     Ok(topics
@@ -61,7 +64,7 @@ pub async fn partition(broker: &str, partition: &TopicPartition) -> io::Result<O
 
 /// Whether the topics' leaders accept requests for their partitions. Kafka lists the leader of a new partition before
 /// that broker has created the log.
-pub async fn leaders_serve(bootstrap: &str, topics: &[String]) -> io::Result<bool> {
+pub(crate) async fn leaders_serve(bootstrap: &str, topics: &[String]) -> io::Result<bool> {
     let is_pending = |error_code| ErrorCode(error_code).is_retriable();
     let wanted = topics
         .iter()
@@ -110,7 +113,7 @@ async fn metadata(bootstrap: &str, topics: Option<Vec<MetadataRequestTopic>>) ->
 }
 
 /// The finalized feature levels. A missing feature is at level 0.
-pub async fn features(bootstrap: &str) -> io::Result<BTreeMap<String, i16>> {
+pub(crate) async fn features(bootstrap: &str) -> io::Result<BTreeMap<String, i16>> {
     let request = ApiVersionsRequest {
         client_software_name: "steplog".to_owned(),
         client_software_version: env!("CARGO_PKG_VERSION").to_owned(),
@@ -124,7 +127,7 @@ pub async fn features(bootstrap: &str) -> io::Result<BTreeMap<String, i16>> {
         .collect())
 }
 
-pub async fn send_request<Q: Message, R: Message>(bootstrap: &str, version: i16, request: &Q) -> io::Result<R> {
+pub(crate) async fn send_request<Q: Message, R: Message>(bootstrap: &str, version: i16, request: &Q) -> io::Result<R> {
     let exchange = async {
         let mut stream = connect(bootstrap).await?;
         stream.write_all(&frame(version, request)?).await?;

@@ -11,12 +11,12 @@ use tracing::{info, warn};
 use super::logging::CONTROLLER;
 use super::os::StopSignals;
 use super::probe;
-use crate::config::{ServerConfig, broker_key};
-use crate::node::Address;
-use crate::raft::METADATA_TOPIC;
-use crate::wire::ErrorCode;
-use crate::wire::messages::describe_cluster::{DescribeClusterRequest, DescribeClusterResponse};
-use crate::wire::messages::describe_quorum::{
+use crate::kafka::raft::METADATA_TOPIC;
+use crate::protocol::config::{ServerConfig, broker_key};
+use crate::protocol::node::Address;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::describe_cluster::{DescribeClusterRequest, DescribeClusterResponse};
+use crate::protocol::wire::messages::describe_quorum::{
     AskedPartition, AskedTopic, DescribeQuorumRequest, DescribeQuorumResponse,
 };
 

@@ -5,12 +5,12 @@ use std::path::Path;
 use super::file_disk::FileDisk;
 use super::logging::LoggedServer;
 use super::shell::FlushJob;
-use crate::config::ServerConfig;
-use crate::disk::{DiskError, FileId};
+use crate::protocol::config::ServerConfig;
+use crate::protocol::disk::{DiskError, FileId};
 
 /// Opens and locks the log directories. Only the metadata log's directory is required. The node takes any other failed
 /// directory offline by itself.
-pub fn open_disk(config: &ServerConfig) -> Result<FileDisk, DiskError> {
+pub(crate) fn open_disk(config: &ServerConfig) -> Result<FileDisk, DiskError> {
     let mut disk = FileDisk::open(Path::new(&config.metadata_log_dir))?;
     for path in config
         .log_dirs
@@ -25,6 +25,6 @@ pub fn open_disk(config: &ServerConfig) -> Result<FileDisk, DiskError> {
     Ok(disk)
 }
 
-pub fn flush_on_file(node: &LoggedServer<FileDisk>, file: FileId) -> FlushJob {
+pub(crate) fn flush_on_file(node: &LoggedServer<FileDisk>, file: FileId) -> FlushJob {
     Box::new(node.server.disk().flush_job(file))
 }

@@ -18,11 +18,11 @@ use self::environment::Environment;
 pub(super) use self::limits::{DynamicLimits, is_listener_limit, shell_limits, sockets_max};
 pub(super) use self::listeners::{advertise_chosen_ports, is_wildcard};
 use super::text;
-use crate::config::is_small_segment;
-use crate::config::properties;
-use crate::config::{BROKER_KEYS, ConfigError, ServerConfig, broker_name_of};
-use crate::node::Address;
-use crate::pasted::Pasted;
+use crate::basics::pasted::Pasted;
+use crate::protocol::config::is_small_segment;
+use crate::protocol::config::properties;
+use crate::protocol::config::{BROKER_KEYS, ConfigError, ServerConfig, broker_name_of};
+use crate::protocol::node::Address;
 
 /// The most notes about pasted characters in one error. A file that was pasted as a whole may have them in every line.
 const NOTES_MAX: usize = 5;
@@ -204,7 +204,7 @@ pub fn load(file: Option<&Path>, arguments: &[String]) -> Result<ServerConfig, S
 
 impl Sources<'_> {
     /// Returns the configuration, and the unknown keys that it ignores.
-    pub fn load(&self) -> Result<(ServerConfig, Vec<UnknownKey>), SourceError> {
+    pub(crate) fn load(&self) -> Result<(ServerConfig, Vec<UnknownKey>), SourceError> {
         let given = self.read()?;
         let mut known = given.clone();
         let unknown = remove_unknown(&mut known)?;
@@ -227,10 +227,10 @@ impl Sources<'_> {
     fn read(&self) -> Result<Given, SettingsError> {
         let mut given = Given::new();
         if let Some(file) = self.file {
-            let bytes =
-                std::fs::read(file).map_err(|error| SettingsError::Unreadable { file: file.to_owned(), error })?;
-            let properties = properties::parse(&text::decode(&bytes))
-                .map_err(|error| SettingsError::Malformed { file: file.to_owned(), error })?;
+            let text = std::fs::read(file).and_then(|bytes| text::decode_properties(&bytes));
+            let text = text.map_err(|error| SettingsError::Unreadable { file: file.to_owned(), error })?;
+            let properties =
+                properties::parse(&text).map_err(|error| SettingsError::Malformed { file: file.to_owned(), error })?;
             for property in properties {
                 let origin = Origin::File { file: file.to_owned(), line: property.line };
                 given.insert(property.key, (property.value, Source::Origin(origin)));

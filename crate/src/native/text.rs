@@ -1,27 +1,30 @@
-//! Decodes text from files and pipes whose encoding is unknown, and splits it into lines.
+//! Decodes the text of files and pipes, and splits it into lines.
 
 use std::io::{self, BufReader, Read};
 
-/// Decodes UTF-16 if a byte order mark says so, as PowerShell writes it. Otherwise each line is UTF-8 if it is valid, and
-/// ISO 8859-1 if not, which is how Java reads properties. Never fails.
-pub(super) fn decode(bytes: &[u8]) -> String {
-    let utf16 = |rest: &[u8], unit: fn([u8; 2]) -> u16| {
-        String::from_utf16_lossy(&rest.as_chunks::<2>().0.iter().copied().map(unit).collect::<Vec<_>>())
-    };
-    match bytes {
-        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
-        [0xef, 0xbb, 0xbf, rest @ ..] | rest => {
-            let mut text = String::with_capacity(rest.len());
-            for line in rest.split_inclusive(|byte| matches!(byte, b'\n' | b'\r')) {
-                match std::str::from_utf8(line) {
-                    Ok(line) => text.push_str(line),
-                    Err(_) => text.extend(line.iter().copied().map(char::from)),
-                }
-            }
-            text
-        }
+use crate::basics::message::message;
+
+/// Decodes UTF-8, or UTF-16 if a byte order mark says so. The error names the first line with other bytes.
+pub(super) fn decode(bytes: &[u8]) -> io::Result<String> {
+    decode_except(bytes, |_| false)
+}
+
+/// Decodes a properties file as [`decode`] does. Its comments may have any bytes, as they may in Java.
+pub(super) fn decode_properties(bytes: &[u8]) -> io::Result<String> {
+    decode_except(bytes, |line| line.trim_start().starts_with(['#', '!']))
+}
+
+fn decode_except(bytes: &[u8], is_ignored: fn(&str) -> bool) -> io::Result<String> {
+    let (text, _encoding, has_errors) = encoding_rs::UTF_8.decode(bytes);
+    let is_invalid = |line: &str| line.contains(char::REPLACEMENT_CHARACTER) && !is_ignored(line);
+    if has_errors
+        && let Some(index) = crate::basics::pasted::with_line_feeds(&text)
+            .lines()
+            .position(is_invalid)
+    {
+        return Err(io::Error::new(io::ErrorKind::InvalidData, message!("file-invalid-utf8", line = index + 1)));
     }
+    Ok(text.into_owned())
 }
 
 /// Lines that end in LF, CRLF or CR, as `BufferedReader.readLine` reads them. It does not wait for the byte after a CR.

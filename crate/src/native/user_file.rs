@@ -4,7 +4,9 @@ use std::fs::{self, File, Metadata};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
 
-use super::{os, random_seed};
+use tempfile::{Builder, NamedTempFile};
+
+use super::os;
 
 /// The most symbolic links to follow, as on Linux.
 const LINKS_MAX: usize = 40;
@@ -15,37 +17,24 @@ const LINKS_MAX: usize = 40;
 ///
 /// Install [`os::StopSignals`] first, so that Ctrl-C cannot leave the new file behind.
 pub(super) fn write(path: &Path, contents: &[u8]) -> io::Result<()> {
-    write_and_rename(path, contents).map_err(|error| with_outcome(&error, path))
+    let replace = || {
+        let target = follow_links(path)?;
+        temporary_beside(&target, contents, replaced_file(&target)?)?.persist(&target)?;
+        Ok(())
+    };
+    replace().map_err(|error| with_outcome(&error, path))
 }
 
 /// Creates a new file, and fails with `AlreadyExists` if the path exists. A failure leaves no part of the new file.
 pub(super) fn create(path: &Path, contents: &[u8]) -> io::Result<()> {
-    let file = File::create_new(path)?;
-    fill(file, contents, None).map_err(|error| {
-        discard(path);
-        with_outcome(&error, path)
-    })
+    let temporary = temporary_beside(path, contents, None).map_err(|error| with_outcome(&error, path))?;
+    temporary.persist_noclobber(path)?;
+    Ok(())
 }
 
 fn with_outcome(error: &io::Error, path: &Path) -> io::Error {
     let outcome = if path.exists() { "The file is unchanged." } else { "The file was not created." };
     io::Error::new(error.kind(), format!("{error}. {outcome}"))
-}
-
-fn write_and_rename(path: &Path, contents: &[u8]) -> io::Result<()> {
-    let target = follow_links(path)?;
-    let replaced = replaced_file(&target)?;
-
-    let temporary = target.with_file_name(format!(".steplog-{:016x}.tmp", random_seed()));
-    let file = File::create_new(&temporary)?;
-    fill(file, contents, replaced.as_ref())
-        .and_then(|()| os::rename(&temporary, &target))
-        .inspect_err(|_| discard(&temporary))
-}
-
-/// Removes a new file that is incomplete. A failure to do so is ignored, so that the caller reports the original error.
-fn discard(path: &Path) {
-    let _ = fs::remove_file(path);
 }
 
 /// The file that a path finally names. Unlike `canonicalize`, this also follows a link whose target does not exist yet.
@@ -75,12 +64,21 @@ fn replaced_file(path: &Path) -> io::Result<Option<Metadata>> {
     Ok(Some(file.metadata()?))
 }
 
-fn fill(mut file: File, contents: &[u8], replaced: Option<&Metadata>) -> io::Result<()> {
+/// A complete file in the directory of `path`, which is removed unless it is persisted.
+fn temporary_beside(path: &Path, contents: &[u8], replaced: Option<Metadata>) -> io::Result<NamedTempFile> {
+    // The builder's own files are private, whereas a user's new file gets the usual mode.
+    let mut temporary = Builder::new()
+        .prefix(".steplog-")
+        .suffix(".tmp")
+        .make_in(path.parent().unwrap_or(path), |path| File::create_new(path))?;
+
+    let file = temporary.as_file_mut();
     if let Some(replaced) = replaced {
-        os::copy_owner(replaced, &file);
+        os::copy_owner(&replaced, file);
         file.set_permissions(replaced.permissions())?;
     }
     file.write_all(contents)?;
     // Some file systems report a full disk only here.
-    file.sync_all()
+    file.sync_all()?;
+    Ok(temporary)
 }

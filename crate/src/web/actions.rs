@@ -4,20 +4,20 @@ use tsify::Ts;
 use wasm_bindgen::prelude::*;
 
 use super::{Result, ReturnedMessage, Session, list_to_js, to_js};
-use crate::console::TerminalView;
-use crate::session::{Controls, JournalEntry};
+use crate::lab::console::TerminalView;
+use crate::presentation::session::{Controls, JournalEntry};
 
 #[wasm_bindgen]
 impl Session {
     /// Removes the last action at or before the position, and those after it. Call `work` until the run is ready.
     pub fn undo(&mut self) -> Result<bool> {
-        Ok(self.0.undo_action().map_err(|error| error.message)?)
+        Ok(self.0.undo()?)
     }
 
     /// Why the first of `Progress.unapplied` could not be applied.
     #[wasm_bindgen(js_name = linkError)]
     pub fn link_error(&self) -> Result<Option<Ts<ReturnedMessage>>> {
-        let Some(message) = self.0.link_error_message() else { return Ok(None) };
+        let Some(message) = self.0.link_error() else { return Ok(None) };
         Ok(Some(to_js(ReturnedMessage(message.clone()))?))
     }
 

@@ -4,9 +4,9 @@ use tsify::Ts;
 use wasm_bindgen::prelude::*;
 
 use super::{Result, Session, to_js};
-use crate::node::TopicPartition;
-use crate::view::flow::Flow;
-use crate::view::record_table::{RecordQuery, RecordRow, RecordTable};
+use crate::presentation::view::flow::Flow;
+use crate::presentation::view::record_table::{RecordQuery, RecordRow, RecordTable};
+use crate::protocol::node::TopicPartition;
 
 #[wasm_bindgen]
 impl Session {

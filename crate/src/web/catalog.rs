@@ -11,15 +11,15 @@ use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 
 use super::{Result, list_to_js, to_js};
-use crate::commands::report::warmed_up;
-use crate::experiment::reader::{self, Catalog};
-use crate::experiment::{Lesson, Text};
-use crate::lab::Lab;
-use crate::message::Message;
-use crate::ordered::BTreeMap;
-use crate::script::Names;
-use crate::script::expression::{self, Value};
-use crate::sim::NoTrace;
+use crate::basics::message::Message;
+use crate::basics::ordered::BTreeMap;
+use crate::lab::simulation::Lab;
+use crate::presentation::commands::report::warmed_up;
+use crate::simulator::experiment::reader::{self, Catalog};
+use crate::simulator::experiment::{Lesson, Text};
+use crate::simulator::script::Names;
+use crate::simulator::script::expression::{self, Value};
+use crate::simulator::sim::NoTrace;
 
 #[derive(Deserialize, Tsify)]
 pub struct CatalogSources {

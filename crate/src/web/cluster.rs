@@ -11,19 +11,20 @@ use wasm_bindgen::prelude::*;
 
 use self::messages::{ClientRequest, ClusterEvent};
 use super::{Result, list_to_js, to_js};
-use crate::disk::wasm_memory;
-use crate::embedded::{BrokerStatus, Cluster, Setup, SocketInput};
-use crate::experiment::{BadConfig, ClientKind, NodeCommand};
-use crate::findings::Finding;
-use crate::findings::record_events::RecordEvent;
-use crate::findings::traffic::{ConsumerProgress, Traffic};
-use crate::gateway::{AddressOptions, ClientAddresses};
-use crate::history::state::{self, GroupView};
-use crate::intercept::{FaultStatus, LoggedRequest, RequestFault, RequestFilter};
-use crate::message::Message;
-use crate::node::{Address, CallId, Duration, Instant};
-use crate::ordered::BTreeMap;
-use crate::sim::ProcessId;
+use crate::basics::message::Message;
+use crate::basics::ordered::BTreeMap;
+use crate::lab::embedded::{BrokerStatus, Cluster, Setup, SocketInput};
+use crate::lab::findings::Finding;
+use crate::lab::findings::record_events::RecordEvent;
+use crate::lab::findings::traffic::{ConsumerProgress, Traffic};
+use crate::lab::gateway::{AddressOptions, ClientAddresses};
+use crate::presentation::history::state::{self, GroupView};
+use crate::protocol::disk::wasm_memory;
+use crate::protocol::node::{Address, CallId, Duration, Instant};
+use crate::simulator::experiment::{BadConfig, NodeCommand};
+use crate::simulator::intercept::{FaultStatus, LoggedRequest, RequestFault, RequestFilter};
+use crate::simulator::script::ClientKind;
+use crate::simulator::sim::ProcessId;
 
 #[derive(Deserialize, Tsify)]
 #[serde(rename_all = "camelCase")]

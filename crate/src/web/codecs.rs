@@ -30,7 +30,7 @@ pub fn set_codecs(compress: Function, decompress: Function) {
 /// Whether a setting or a link's action names a codec, so that the codecs must be loaded before it is applied.
 #[wasm_bindgen(js_name = textNamesCodec)]
 pub fn text_names_codec(text: &str) -> bool {
-    crate::experiment::may_name_codec(text)
+    crate::simulator::experiment::may_name_codec(text)
 }
 
 /// Calls the function that `select` chooses. `number` is the compression level, or the size limit for decompression.

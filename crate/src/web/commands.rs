@@ -12,27 +12,27 @@ use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 
 use super::{Knobs, Result, to_js};
-use crate::commands::cluster_command::{ClusterCommand, CommandParser};
-use crate::commands::explanation::explain;
-use crate::commands::grade::Grade;
-use crate::commands::input_kind::InputKind;
-use crate::commands::java_run::{
+use crate::basics::message::{Argument, Language, Message};
+use crate::java::Stream;
+use crate::lab::embedded::fixed_keys;
+use crate::presentation::commands::cluster_command::{ClusterCommand, CommandParser};
+use crate::presentation::commands::explanation::explain;
+use crate::presentation::commands::grade::Grade;
+use crate::presentation::commands::input_kind::InputKind;
+use crate::presentation::commands::java_run::{
     Conclusion, JavaOptions, JavaRun, check_arguments, client_listings, compile_files, is_java_file,
 };
-use crate::commands::listing::{Listing, default_entry, is_path};
-use crate::commands::new_lesson::NewLesson;
-use crate::commands::output::{ExitStatus, Output};
-use crate::commands::report::{self, RunOptions};
-use crate::commands::submissions::Submission;
-use crate::commands::topic_option::parse_topic;
-use crate::embedded::fixed_keys;
-use crate::experiment::java::ClientListing;
-use crate::experiment::reader::{Catalog, ReadError};
-use crate::experiment::{Lesson, Variant};
-use crate::java::Stream;
-use crate::message::{Argument, Language, Message};
-use crate::node::Duration;
-use crate::sim::Verb;
+use crate::presentation::commands::listing::{Listing, default_entry, is_path};
+use crate::presentation::commands::new_lesson::NewLesson;
+use crate::presentation::commands::output::{ExitStatus, Output};
+use crate::presentation::commands::report::{self, RunOptions};
+use crate::presentation::commands::submissions::Submission;
+use crate::presentation::commands::topic_option::parse_topic;
+use crate::protocol::node::Duration;
+use crate::simulator::experiment::java::ClientListing;
+use crate::simulator::experiment::reader::{Catalog, FileError};
+use crate::simulator::experiment::{Lesson, Variant};
+use crate::simulator::sim::Verb;
 
 /// What the native command prints, and its exit code. Each text is empty, or ends with a line break.
 #[derive(Serialize, Tsify)]
@@ -93,7 +93,7 @@ impl JavaCommand {
     }
 }
 
-fn one_error_per_line(errors: Vec<ReadError>) -> Message {
+fn one_error_per_line(errors: Vec<FileError>) -> Message {
     Message::joined(errors.iter().map(Argument::to_message).collect(), "\n")
 }
 
@@ -286,7 +286,7 @@ pub fn new_command(
     let catalog = Catalog { experiments: &experiments };
     let from = from.as_deref();
     let language = language(lang);
-    let lesson = NewLesson { name, from, language, template, schema, catalog, program: "npx steplog" };
+    let lesson = NewLesson { name, from, language, template, schema, catalog };
 
     output_to_js(lesson.write(&|path, text| {
         let existing = create.call2(&JsValue::NULL, &JsValue::from(path), &JsValue::from(text));
@@ -335,4 +335,10 @@ pub fn are_fault_synonyms(one: &str, other: &str) -> bool {
 pub fn parse_cluster_command(line: &str, nodes: &[i32], help: &str) -> Result<Ts<ClusterCommand>> {
     let parser = CommandParser { nodes, heals_links: false, help };
     to_js(parser.parse(line).map_err(Message::verbatim)?)
+}
+
+/// A duration such as `90s`, in microseconds. `undefined` if the text is none.
+#[wasm_bindgen(js_name = parseDuration)]
+pub fn parse_duration(text: &str) -> Option<f64> {
+    crate::simulator::script::syntax::duration(text).map(|duration| duration.0 as f64)
 }

@@ -3,7 +3,7 @@
 use js_sys::{Error, Object, Reflect};
 use wasm_bindgen::prelude::*;
 
-use crate::message::{Argument, Message};
+use crate::basics::message::{Argument, Message};
 
 #[wasm_bindgen(typescript_custom_section)]
 const MESSAGE: &str = "export interface Message { en: string; zh: string }";

@@ -6,12 +6,12 @@ use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 
 use super::{Result, Session, deadline_after, to_js};
-use crate::checker::{self, CheckError, Verdict};
-use crate::experiment::exercise::ExerciseFault;
-use crate::experiment::fault_points;
-use crate::message::{Argument, Message, message};
-use crate::session::ExerciseView;
-use crate::sim::Verb;
+use crate::basics::message::{Argument, Message, message};
+use crate::presentation::checker::{self, CheckError, Verdict};
+use crate::presentation::session::ExerciseView;
+use crate::simulator::experiment::exercise::ExerciseFault;
+use crate::simulator::experiment::fault_points;
+use crate::simulator::sim::Verb;
 
 /// The names of the APIs at which this kind of fault is injected.
 #[wasm_bindgen(js_name = faultApis)]

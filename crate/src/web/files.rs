@@ -6,8 +6,8 @@ use tsify::Ts;
 use wasm_bindgen::prelude::*;
 
 use super::{Result, Session, list_to_js, to_js};
-use crate::message::{Message, message};
-use crate::view::files::{self, FileInfo, FilePart, Lookup, ReplicaDirectory, SegmentPage};
+use crate::basics::message::{Message, message};
+use crate::presentation::view::files::{self, FileInfo, FilePart, Lookup, ReplicaDirectory, SegmentPage};
 
 /// A partition's files, from a broker or from the reader. Call `free` when it is no longer needed.
 #[wasm_bindgen]

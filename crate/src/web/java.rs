@@ -5,12 +5,12 @@ use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 
 use super::{Result, Session, to_js};
-use crate::experiment::java::{ClientListing, DividedSetup, jvm_files};
-use crate::experiment::{Knob, Lesson};
+use crate::basics::ordered::BTreeMap;
 use crate::java::Source;
-use crate::ordered::BTreeMap;
-use crate::session::{FoundStop, JavaProcess, StopQuery};
-use crate::view::java_editor::{JavaCheck, JavaCompletions};
+use crate::presentation::session::{FoundStop, JavaProcess, StopQuery};
+use crate::presentation::view::java_editor::{JavaCheck, JavaCompletions};
+use crate::simulator::experiment::java::{ClientListing, DividedSetup, jvm_files};
+use crate::simulator::experiment::{Knob, Lesson};
 
 /// Java sources. The first is the program, and the others have classes that it may use.
 #[derive(Serialize, Deserialize, Tsify)]

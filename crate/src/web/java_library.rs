@@ -24,7 +24,7 @@ pub fn set_java_library(library: Ts<JavaLibrary>) -> super::Result {
 /// preparation is complete.
 #[wasm_bindgen(js_name = prepareJavaLibrary)]
 pub fn prepare_java_library() -> super::Result<bool> {
-    Ok(crate::experiment::java::prepare_library()?)
+    Ok(crate::simulator::experiment::java::prepare_library()?)
 }
 
 /// Takes the files, in place of the native `java_library::files`. They are parsed only once, so no copy is kept.

@@ -5,9 +5,9 @@ use tsify::Ts;
 use wasm_bindgen::prelude::*;
 
 use super::{Result, Session, list_to_js, to_js};
-use crate::console::LineOutcome;
-use crate::scrollback::ScrolledLines;
-use crate::session::{BlockConsumer, ConsumerOwner, ProgramOutcome};
+use crate::basics::scrollback::ScrolledLines;
+use crate::lab::console::LineOutcome;
+use crate::presentation::session::{BlockConsumer, ConsumerOwner, ProgramOutcome};
 
 #[wasm_bindgen]
 impl Session {

@@ -4,9 +4,9 @@ use tsify::Ts;
 use wasm_bindgen::prelude::*;
 
 use super::{Result, to_js};
-use crate::console::{self, DryLine, LocalCommand};
-use crate::experiment::Lesson;
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::lab::console::{self, DryLine, LocalCommand};
+use crate::simulator::experiment::Lesson;
 
 /// A console without a cluster. It lists each command that needs the cluster, instead of running it.
 #[wasm_bindgen]
@@ -44,13 +44,13 @@ pub fn with_client_settings_through(file: &str, method: &str) -> Option<String> 
 
 #[wasm_bindgen(js_name = isTypo)]
 pub fn is_typo(name: &str, known: &str) -> bool {
-    crate::spelling::is_typo(name, known)
+    crate::basics::spelling::is_typo(name, known)
 }
 
 /// The first key to which a text, such as an excerpt of `server.properties`, gives another value than a broker's default.
 #[wasm_bindgen(js_name = brokerSettingIn)]
 pub fn broker_setting_in(text: &str) -> Option<String> {
-    crate::config::printed::broker_setting_in(text).map(str::to_owned)
+    crate::protocol::config::printed::broker_setting_in(text).map(str::to_owned)
 }
 
 /// Whether a listing goes on with the partitions for which an earlier listing has polled.

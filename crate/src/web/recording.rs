@@ -5,14 +5,14 @@ use tsify::Ts;
 use wasm_bindgen::prelude::*;
 
 use super::{Result, Session, to_js};
-use crate::session::{self, RecordingInfo};
+use crate::presentation::session::{self, RecordingInfo};
 
 #[wasm_bindgen]
 impl Session {
     /// Starts to replay a host's journal, of which `bytes` are the start.
     #[wasm_bindgen(js_name = ofRecording)]
     pub fn of_recording(bytes: &[u8]) -> Result<Session> {
-        Ok(Session(session::Session::open_recording(bytes).map_err(|error| error.message)?))
+        Ok(Session(session::Session::of_recording(bytes)?))
     }
 
     #[wasm_bindgen(js_name = appendRecording)]

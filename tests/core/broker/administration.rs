@@ -1,7 +1,7 @@
 //! Admin requests, and their effects after a restart.
 
-use steplog::controller::not_controller;
 use steplog::disk::{Disk, MemoryDisk};
+use steplog::internals::metadata::not_controller;
 use steplog::node::{ConnId, Duration};
 use steplog::record::{BatchBuilder, ProducerIdentity};
 use steplog::wire::messages::administration::client_quotas::{

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use serde_json::{Value, json};
-use steplog::broker::ServerConfig;
+use steplog::config::ServerConfig;
 use steplog::node::Duration;
 use steplog::wire::json::to_json;
 use steplog::wire::messages::configs::{

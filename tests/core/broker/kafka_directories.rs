@@ -1,8 +1,8 @@
 //! A node starts on directories that Apache Kafka wrote, and leaves what Kafka needs in them.
 
-use steplog::broker::ServerConfig;
+use steplog::config::ServerConfig;
 use steplog::disk::{Disk, MemoryDisk, read_file};
-use steplog::metadata::MetadataRecord;
+use steplog::internals::metadata::MetadataRecord;
 use steplog::node::{Duration, ExitReason};
 use steplog::record::Batches;
 

@@ -1,10 +1,11 @@
 //! A single node's startup, crash and shutdown, and the state that survives a restart.
 
 use bytes::Bytes;
-use steplog::broker::{ConfigError, ServerConfig};
+use steplog::config::ConfigError;
+use steplog::config::ServerConfig;
 use steplog::disk::{Disk, MemoryDisk, read_file};
-use steplog::log::{Log, LogConfig};
-use steplog::native::simulation::run_scripted;
+use steplog::internals::log::{Log, LogConfig};
+use steplog::internals::native::run_scripted;
 use steplog::node::{Duration, EffectKind, ExitReason, Input, ListenerId, Note, TopicPartition};
 use steplog::record::{BatchBuilder, Batches, ControlRecordType, ProducerIdentity};
 use steplog::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};

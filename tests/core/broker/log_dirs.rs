@@ -1,7 +1,7 @@
 //! Multiple log directories: partition placement, moves and directory failures.
 
 use bytes::Bytes;
-use steplog::broker::ServerConfig;
+use steplog::config::ServerConfig;
 use steplog::disk::{Disk, MemoryDisk, Slice, read_file};
 use steplog::node::{Duration, ExitReason, Note};
 use steplog::record::{BatchBuilder, ProducerIdentity};

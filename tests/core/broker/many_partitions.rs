@@ -1,7 +1,7 @@
 //! The cost of many partitions, counted in disk calls and in work per input, and what survives when disk work is deferred.
 
 use steplog::disk::{Disk, MemoryDisk, Slice, read_file};
-use steplog::log::{Log, LogConfig, OpenOptions};
+use steplog::internals::log::{Log, LogConfig, OpenOptions};
 use steplog::node::{Duration, EffectKind, Note};
 use steplog::record::{Batch, BatchBuilder, ProducerIdentity};
 use steplog::wire::ErrorCode;

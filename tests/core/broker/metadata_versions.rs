@@ -3,9 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use steplog::broker::ServerConfig;
+use steplog::config::ServerConfig;
 use steplog::disk::{Disk, MemoryDisk};
-use steplog::metadata::{MetadataRecord, MetadataVersion};
+use steplog::internals::metadata::{MetadataRecord, MetadataVersion};
 use steplog::node::{Duration, ExitReason};
 use steplog::record::{BatchBuilder, Batches, ProducerIdentity};
 use steplog::wire::messages::administration::scram::{

@@ -1,7 +1,8 @@
 //! Share partitions under random and extreme requests. `share_replies.rs` compares their responses with Kafka's.
 
 use steplog::disk::Slice;
-use steplog::node::{ConnId, Duration, EffectKind, Note, Rng, TransitionCause};
+use steplog::internals::node::TransitionCause;
+use steplog::node::{ConnId, Duration, EffectKind, Note, Rng};
 use steplog::record::{BatchBuilder, ProducerIdentity};
 use steplog::wire::messages::administration::update_features::*;
 use steplog::wire::messages::create_topics::*;

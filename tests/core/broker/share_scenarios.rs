@@ -7,7 +7,7 @@ use bytes::Bytes;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use steplog::disk::{Disk, MemoryDisk, read_file};
-use steplog::metadata::MetadataRecord;
+use steplog::internals::metadata::MetadataRecord;
 use steplog::node::Duration;
 use steplog::record::{BatchBuilder, Batches, ProducerIdentity};
 use steplog::wire::messages::create_partitions::{

@@ -1,7 +1,7 @@
 //! Topic deletion and dynamic config changes on a running broker.
 
 use steplog::disk::{Disk, Slice};
-use steplog::log::PartitionMetadata;
+use steplog::internals::log::PartitionMetadata;
 use steplog::node::{ConnId, Duration, EffectKind, Note};
 use steplog::record::{BatchBuilder, Batches, ProducerIdentity, TimestampType};
 use steplog::wire::messages::configs::{

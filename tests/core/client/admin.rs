@@ -9,7 +9,7 @@ fn create_topic(errors: &[ErrorCode]) -> Option<Reply> {
     let mut world = World::admin();
     world.broker.create_errors = errors.iter().map(|error| error.0).collect();
     let topic = NewTopic { name: "orders".to_owned(), partitions: 1, replication_factor: 1, ..NewTopic::default() };
-    let call = world.call(Command::Admin(AdminCommand::CreateTopics { topics: vec![topic] }));
+    let call = world.call(Command::Admin(AdminCommand::create_topics(vec![topic])));
     world.run(10_000);
     world.reply(call).cloned()
 }
@@ -26,5 +26,6 @@ fn a_topic_error_is_final_even_if_it_is_retriable() {
 
 #[test]
 fn not_controller_and_throttling_errors_are_retried() {
-    assert_eq!(create_topic(&[ErrorCode::NOT_CONTROLLER, ErrorCode::THROTTLING_QUOTA_EXCEEDED]), Some(Reply::Done));
+    let reply = create_topic(&[ErrorCode::NOT_CONTROLLER, ErrorCode::THROTTLING_QUOTA_EXCEEDED]);
+    assert!(matches!(reply, Some(Reply::CreatedTopics(_))), "{reply:?}");
 }

@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 use std::io::Read;
 
 use serde_json::Value;
-use steplog::client::config::KnownKey;
-use steplog::client::{AdminConfig, ConfigError, ConsumerConfig, ConsumerSettings, ProducerConfig, ProducerSettings};
+use steplog::client::{ConsumerConfig, ProducerConfig};
+use steplog::internals::client::KnownKey;
+use steplog::internals::client::{AdminConfig, ConfigError};
 
 fn recorded() -> Value {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/client/config.json.gz");
@@ -40,7 +41,7 @@ fn parse(case: &Value) -> Result<(), ConfigError> {
             .iter()
             .any(|start| case["case"].as_str().is_some_and(|name| name.starts_with(start)))
             || case["case"] == "no key.deserializer";
-    if is_consumer { ConsumerSettings::parse(&keys).map(drop) } else { ProducerSettings::parse(&keys).map(drop) }
+    if is_consumer { ConsumerConfig::parse(&keys).map(drop) } else { ProducerConfig::parse(&keys).map(drop) }
 }
 
 #[test]
@@ -75,7 +76,7 @@ fn every_key_of_kafkas_clients_is_known_with_its_default() {
     let recorded = recorded();
     let known = [
         ("producer", ProducerConfig::known_keys()),
-        ("consumer", ConsumerSettings::known_keys()),
+        ("consumer", ConsumerConfig::known_keys()),
         ("admin", AdminConfig::known_keys()),
     ];
     for (client, known) in known {
@@ -123,7 +124,7 @@ fn with_bootstrap(key: &str, value: &str) -> BTreeMap<String, String> {
 fn by_duration_takes_the_format_of_java_time_duration() {
     let parse = |text: &str| {
         let keys = with_bootstrap("auto.offset.reset", &format!("by_duration:{text}"));
-        ConsumerSettings::parse(&keys)
+        ConsumerConfig::parse(&keys)
             .ok()
             .map(|settings| settings.reset_by_duration_ms.unwrap())
     };
@@ -151,6 +152,6 @@ fn the_plain_configs_do_not_drop_group_or_transaction_keys_silently() {
 fn group_protocol_has_an_effect_without_a_group() {
     let keys = with_bootstrap("group.protocol", "consumer");
 
-    assert!(ConsumerSettings::parse(&keys).unwrap().consumer.no_effect.is_empty());
+    assert!(ConsumerConfig::parse(&keys).unwrap().no_effect.is_empty());
     assert_eq!(ConsumerConfig::parse(&keys).unwrap().no_effect, ["group.protocol"]);
 }

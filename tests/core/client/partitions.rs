@@ -3,7 +3,7 @@
 use std::io::Read;
 
 use serde_json::Value;
-use steplog::client::{Console, Partitioner, Partitions, ProducerPlugins, murmur2, partition_for_key};
+use steplog::internals::client::{Console, Partitioner, Partitions, ProducerPlugins, murmur2, partition_for_key};
 use steplog::node::{ProducerRecord, Reply};
 
 use super::world::World;

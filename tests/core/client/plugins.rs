@@ -1,6 +1,6 @@
 //! Interceptors: when they run, in which order, and how their exceptions are handled.
 
-use steplog::client::{Console, ProducerInterceptor, ProducerPlugins};
+use steplog::internals::client::{Console, ProducerInterceptor, ProducerPlugins};
 use steplog::node::{Command, Duration, Exception, Note, ProducerRecord, RecordMetadata, Reply};
 
 use super::world::World;

@@ -3,8 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use steplog::client::{AdminConfig, Client, ConsumerConfig, ProducerConfig, ProducerPlugins};
+use steplog::client::{Client, ConsumerConfig, ProducerConfig};
 use steplog::disk::Slice;
+use steplog::internals::client::{AdminConfig, ProducerPlugins};
 use steplog::node::{
     At, CallId, CloseReason, Command, ConnId, Effect, EffectKind, EventId, Input, Instant, Node, Note, Now, OpenedBy,
     ProducerRecord, Reply,
@@ -50,17 +51,17 @@ fn config(keys: &[(&str, &str)]) -> BTreeMap<String, String> {
 impl World {
     pub fn producer(keys: &[(&str, &str)]) -> World {
         let config = ProducerConfig::parse(&config(keys)).expect("a valid configuration");
-        World::new(Client::producer("p", config, 42))
+        World::new(Client::producer("p", config, Default::default(), 42))
     }
 
     pub fn producer_with(keys: &[(&str, &str)], plugins: ProducerPlugins) -> World {
         let config = ProducerConfig::parse(&config(keys)).expect("a valid configuration");
-        World::new(Client::producer_with("p", config, plugins, 42))
+        World::new(Client::producer("p", config, plugins, 42))
     }
 
     pub fn consumer(keys: &[(&str, &str)]) -> World {
         let config = ConsumerConfig::parse(&config(keys)).expect("a valid configuration");
-        World::new(Client::consumer("c", config, 42))
+        World::new(Client::consumer("c", config, Default::default(), 42))
     }
 
     pub fn admin() -> World {

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use steplog::disk::{Disk, MemoryDisk};
-use steplog::log::{Log, LogConfig, OpenOptions, ReplicationError, read_offset_checkpoint, segment_file};
+use steplog::internals::log::{Log, LogConfig, OpenOptions, ReplicationError, read_offset_checkpoint, segment_file};
 use steplog::native::experiment;
 use steplog::record::{BatchBuilder, ProducerIdentity};
 use steplog::wire::json::to_json;

@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use proptest::prelude::*;
 use steplog::disk::{MemoryDisk, Slice};
-use steplog::log::{AppendError, Appended, Log, LogConfig, ReadError};
+use steplog::internals::log::{AppendError, Appended, Log, LogConfig, ReadError};
 use steplog::record::{
     Batch, BatchBuilder, Batches, EndTransactionMarker, ProducerIdentity, TimestampType, end_transaction_marker_batch,
     one_record_size_upper_bound,

@@ -1,7 +1,7 @@
 //! Compaction of one log. The rules are those of Kafka's `Cleaner` and `LogCleanerManager`.
 
 use steplog::disk::{Disk, MemoryDisk};
-use steplog::log::{CleaningStep, CleanupConfig, Log, LogConfig, LogError};
+use steplog::internals::log::{CleaningStep, CleanupConfig, Log, LogConfig, LogError};
 use steplog::record::{BatchBuilder, Codec, Compression, CompressionRatio, CompressionType, ProducerIdentity};
 
 use super::partition::*;
@@ -258,7 +258,7 @@ fn a_damaged_batch_fails_the_pass_instead_of_getting_a_new_crc() {
 fn a_log_in_real_files_is_compacted_and_reopens() {
     let directory = tempfile::tempdir().unwrap();
     let config = LogConfig { compact: true, ..LogConfig::default() };
-    let mut disk = steplog::native::file_disk::FileDisk::open(directory.path()).unwrap();
+    let mut disk = steplog::internals::native::FileDisk::open(directory.path()).unwrap();
     let mut log = create(&mut disk, &config, compacting());
     ["a=1 b=1", "a=2", "z=1"]
         .iter()

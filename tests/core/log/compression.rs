@@ -6,9 +6,9 @@ use std::path::{Path, PathBuf};
 use bytes::Bytes;
 use proptest::prelude::*;
 use serde_json::Value;
-use steplog::codecs::{Codec, Refused, compress, decompress};
 use steplog::disk::MemoryDisk;
-use steplog::log::{AppendError, Log, LogConfig};
+use steplog::internals::codecs::{Codec, Refused, compress, decompress};
+use steplog::internals::log::{AppendError, Log, LogConfig};
 use steplog::record::{
     Batch, BatchBuilder, Batches, Compression, CompressionRatio, CompressionType, ProducerIdentity, TimestampType,
     decompressed_bytes_max,

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use steplog::disk::{Disk, DiskError, MemoryDisk, Slice, read_file};
-use steplog::native::file_disk::FileDisk;
+use steplog::internals::native::FileDisk;
 
 fn on_both(test: impl Fn(&mut dyn Disk)) {
     test(&mut MemoryDisk::new());

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use steplog::disk::{Disk, FileId, Slice, read_file};
-use steplog::native::file_disk::FileDisk;
+use steplog::internals::native::FileDisk;
 
 const DESCRIPTORS: usize = 16;
 

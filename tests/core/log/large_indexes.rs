@@ -1,7 +1,7 @@
 //! Indexes that are written in groups and searched in blocks, and reads of the newest batches.
 
 use steplog::disk::{Disk, MemoryDisk, read_file};
-use steplog::log::{CleanupConfig, Log, LogConfig};
+use steplog::internals::log::{CleanupConfig, Log, LogConfig};
 
 use super::partition::{NOW_MS, append, batches, create, open, roll};
 

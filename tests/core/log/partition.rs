@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use steplog::disk::{Disk, MemoryDisk};
-use steplog::log::{CleaningStats, CleaningStep, CleanupConfig, Log, LogConfig, LogError, OpenOptions};
+use steplog::internals::log::{CleaningStats, CleaningStep, CleanupConfig, Log, LogConfig, LogError, OpenOptions};
 use steplog::record::{
     Batch, BatchBuilder, Batches, EndTransactionMarker, ProducerIdentity, end_transaction_marker_batch,
 };

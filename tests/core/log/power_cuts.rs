@@ -3,7 +3,7 @@
 
 use bytes::Bytes;
 use steplog::disk::{Disk, DiskError, FileId, MemoryDisk, Slice};
-use steplog::log::{Log, LogConfig};
+use steplog::internals::log::{Log, LogConfig};
 
 use super::partition::*;
 

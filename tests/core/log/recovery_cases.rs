@@ -1,7 +1,7 @@
 //! Recovery of damaged and unusual directories: the cases recorded from Apache Kafka, gaps, and old message formats.
 
 use steplog::disk::{Disk, MemoryDisk, read_file};
-use steplog::log::{LogConfig, OpenOptions, PartitionMetadata};
+use steplog::internals::log::{LogConfig, OpenOptions, PartitionMetadata};
 use steplog::record::{Batch, BatchBuilder, ProducerIdentity};
 
 use super::partition::*;
@@ -83,7 +83,7 @@ fn a_gap_between_segments_does_not_cut_a_log_that_was_compacted_under_an_earlier
     clean(&mut log, &mut disk, 1000, NOW_MS);
     disk.process_kill();
     let options = OpenOptions { clean_shutdown: false, recovery_point: 0, log_start_offset: 0, now_ms: NOW_MS };
-    let recovery = steplog::log::Log::open(&mut disk, "t-0", config.clone(), options).unwrap();
+    let recovery = steplog::internals::log::Log::open(&mut disk, "t-0", config.clone(), options).unwrap();
     let (log, _) = recovery
         .with_first_dirty_offset(log.first_dirty_offset())
         .run(&mut disk)

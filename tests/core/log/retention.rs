@@ -1,7 +1,7 @@
 //! Retention of one log. Sizes, offsets and file names are from a run of Apache Kafka 4.3.0.
 
 use steplog::disk::MemoryDisk;
-use steplog::log::{CleanupConfig, Log, LogConfig};
+use steplog::internals::log::{CleanupConfig, Log, LogConfig};
 use steplog::node::DeletionReason;
 
 use super::partition::*;

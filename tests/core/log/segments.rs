@@ -4,8 +4,8 @@
 use std::path::Path;
 
 use steplog::disk::{Disk, MemoryDisk, read_file};
-use steplog::log::{Log, LogConfig, OpenOptions};
-use steplog::native::file_disk::FileDisk;
+use steplog::internals::log::{Log, LogConfig, OpenOptions};
+use steplog::internals::native::FileDisk;
 use steplog::record::{Batch, BatchBuilder, HeaderRef, ProducerIdentity};
 
 /// 2026-01-01T00:00:00Z, from which the recorded producer counted its timestamps.

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use steplog::disk::{Disk, MemoryDisk, Slice};
-use steplog::log::{Loaded, Log, LogConfig, OpenOptions, Progress};
+use steplog::internals::log::{Loaded, Log, LogConfig, OpenOptions, Progress};
 use steplog::record::{Batch, BatchBuilder, Batches, ProducerIdentity};
 
 const LOG_FILE: &str = "t-0/00000000000000000000.log";

@@ -3,7 +3,7 @@
 
 use bytes::Bytes;
 use steplog::disk::{Disk, MemoryDisk};
-use steplog::log::{Log, LogConfig, OpenOptions};
+use steplog::internals::log::{Log, LogConfig, OpenOptions};
 use steplog::record::Batches;
 
 const FIRST_INDEX: &str = "t-0/00000000000000000005.txnindex";

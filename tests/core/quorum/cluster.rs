@@ -5,13 +5,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use bytes::Bytes;
-use steplog::controller::{
-    MetadataRecord, Quorum, QuorumConfig, QuorumEvent, QuorumRequest, QuorumSend, SnapshotConfig,
-};
 use steplog::disk::{Disk, FileId, MemoryDisk};
-use steplog::log::LogConfig;
-use steplog::metadata::MetadataVersion;
-use steplog::node::{Address, At, Duration, Effect, EffectKind, EventId, FlushToken, Instant, Now, Outbox, Rng};
+use steplog::internals::log::LogConfig;
+use steplog::internals::metadata::MetadataRecord;
+use steplog::internals::metadata::MetadataVersion;
+use steplog::internals::node::Outbox;
+use steplog::internals::raft::{Quorum, QuorumConfig, QuorumEvent, QuorumRequest, QuorumSend, SnapshotConfig};
+use steplog::node::{Address, At, Duration, Effect, EffectKind, EventId, FlushToken, Instant, Now, Rng};
 use steplog::wire::messages::metadata_records::ProducerIdsRecord;
 use steplog::wire::schema::Message;
 use steplog::wire::{RequestFrame, RequestHeader, Uuid, encode_request, without_size};

@@ -1,6 +1,6 @@
 //! Random combinations of faults, for many seeds.
 
-use steplog::controller::QuorumConfig;
+use steplog::internals::raft::QuorumConfig;
 
 use super::cluster::{Cluster, ms};
 use super::snapshots::often_and_clean;

@@ -6,9 +6,10 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 use serde_json::Value;
-use steplog::controller::{Quorum, QuorumConfig, QuorumEvent, QuorumRequest};
 use steplog::disk::{Disk, MemoryDisk};
-use steplog::node::{Address, At, Duration, Effect, EffectKind, EventId, Instant, Now, Outbox, Rng};
+use steplog::internals::node::Outbox;
+use steplog::internals::raft::{Quorum, QuorumConfig, QuorumEvent, QuorumRequest};
+use steplog::node::{Address, At, Duration, Effect, EffectKind, EventId, Instant, Now, Rng};
 use steplog::wire::messages::fetch::FetchResponse;
 use steplog::wire::messages::quorum::{
     BeginQuorumEpochRequest, BeginQuorumEpochResponse, EndQuorumEpochRequest, EndQuorumEpochResponse,

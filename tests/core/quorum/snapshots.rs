@@ -1,7 +1,7 @@
 //! Metadata snapshots: loading at startup, fetching by a lagging voter, and deleting the log before them.
 
-use steplog::controller::{QuorumConfig, QuorumEvent, QuorumRequest};
 use steplog::disk::{Disk, MemoryDisk, read_file};
+use steplog::internals::raft::{QuorumConfig, QuorumEvent, QuorumRequest};
 use steplog::record::{Batches, ControlRecordType};
 
 use super::cluster::{Cluster, ms};

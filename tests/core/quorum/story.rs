@@ -1,6 +1,6 @@
 //! Quorum scenarios with one fault or event each.
 
-use steplog::controller::QuorumEvent;
+use steplog::internals::raft::QuorumEvent;
 use steplog::node::Duration;
 use steplog::wire::messages::quorum::{VotePartition, VoteRequest, VoteResponse, VoteTopic};
 use steplog::wire::{ApiKey, RequestFrame, RequestHeader, decode_response, encode_request, without_size};

@@ -130,7 +130,7 @@ impl Ids {
             if let Some((id, epoch)) = self.producers.get(&(id, i64::from(epoch))) {
                 batch[PRODUCER_ID_AT..PRODUCER_ID_AT + 8].copy_from_slice(&id.to_be_bytes());
                 batch[PRODUCER_EPOCH_AT..PRODUCER_EPOCH_AT + 2].copy_from_slice(&(*epoch as i16).to_be_bytes());
-                let crc = steplog::checksum::crc32c(&batch[SUMMED_FROM..]);
+                let crc = crc32c::crc32c(&batch[SUMMED_FROM..]);
                 batch[CRC_AT..CRC_AT + 4].copy_from_slice(&crc.to_be_bytes());
             }
             records = rest;

@@ -1,14 +1,14 @@
 //! One record batch: its codecs, its records, and what a log does with it.
 
 use bytes::Bytes;
-use steplog::codecs::{Codec, compress, decompress};
 use steplog::disk::MemoryDisk;
-use steplog::log::{Log, LogConfig, OpenOptions};
+use steplog::internals::codecs::{Codec, compress, decompress};
+use steplog::internals::log::{Log, LogConfig, OpenOptions};
+use steplog::internals::view::{BatchSizes, file_text};
 use steplog::record::{
     Batch, BatchBuilder, Batches, Compression, ControlRecordType, EndTransactionMarker, LOG_OVERHEAD, ProducerIdentity,
     RECORD_BATCH_OVERHEAD, TimestampType,
 };
-use steplog::view::{BatchSizes, file_text};
 
 use super::input::{bit, join, repair_checksums, with_extreme_integers};
 use super::server::WALL_MS;

@@ -2,9 +2,13 @@
 
 use std::sync::Arc;
 
-use steplog::experiment::expression::{self, Expr};
-use steplog::experiment::{Experiment, Lab, Lesson, Measures, Names};
-use steplog::native::experiment::{diagnose, read, read_lesson, vocabulary};
+use steplog::experiment::{Experiment, Lab, Lesson, Measures};
+use steplog::internals::experiment::Names;
+use steplog::internals::experiment::vocabulary;
+use steplog::internals::native::diagnose;
+use steplog::internals::script::Expr;
+use steplog::internals::script::{parse_condition, parse_fact, parse_narration, parse_node};
+use steplog::native::experiment::{read, read_lesson};
 use steplog::sim::NoTrace;
 
 use super::input::{extreme_numbers, join, words};
@@ -36,7 +40,7 @@ fn run(input: &[u8]) {
     let text = String::from_utf8_lossy(text);
     match mode {
         EXPRESSION => RUN.with(|(experiment, measures)| evaluate(&text, &names(experiment), measures)),
-        OBSERVATION if RUN.with(|(experiment, _)| expression::observation(&text, &names(experiment)).is_ok()) => {
+        OBSERVATION if RUN.with(|(experiment, _)| parse_narration(&text, &names(experiment)).is_ok()) => {
             if let Some(lesson) = base_with("[[counter]]\nlabel = 'c'", &text) {
                 lesson::play(lesson, &[]);
             }
@@ -86,10 +90,10 @@ fn base_with(table: &str, expression: &str) -> Option<Lesson> {
 fn evaluate(text: &str, names: &Names<'_>, measures: &Measures) {
     let queries = Names { asks: true, ..names.clone() };
     let results: [Result<Expr, _>; 4] = [
-        expression::parse(text, names),
-        expression::node(text, names),
-        expression::condition(text, &queries),
-        expression::observation(text, names).map(|(expr, _)| expr),
+        parse_fact(text, names).map(|(expr, _)| expr),
+        parse_node(text, names),
+        parse_condition(text, &queries),
+        parse_narration(text, names).map(|(expr, _)| expr),
     ];
     for result in &results {
         match result {
@@ -171,7 +175,7 @@ fn seeds() -> Vec<Vec<u8>> {
             let call = [function.clone()]
                 .into_iter()
                 .chain(calls)
-                .find(|call| expression::observation(call, &names).is_ok());
+                .find(|call| parse_narration(call, &names).is_ok());
             all.extend(
                 call.into_iter()
                     .flat_map(|call| [EXPRESSION, OBSERVATION].map(|mode| join(mode, [&call]))),

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, VecDeque};
 
 use bytes::Bytes;
 use steplog::disk::MemoryDisk;
-use steplog::metadata::{MetadataRecord, MetadataVersion};
+use steplog::internals::metadata::{MetadataRecord, MetadataVersion};
+use steplog::internals::view::frame_fields;
 use steplog::node::{ConnId, Duration, ListenerId};
-use steplog::view::frame_fields;
 use steplog::wire::frame::FrameSplitter;
 use steplog::wire::json::{frame_to_json, to_json};
 use steplog::wire::messages::administration::client_quotas;

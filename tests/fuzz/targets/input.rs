@@ -24,7 +24,7 @@ pub fn join<T: AsRef<[u8]>>(mode: u8, parts: impl IntoIterator<Item = T>) -> Vec
 
 /// Whether the input is also simulated. That takes a hundred times as long as parsing it, so only some are.
 pub fn is_sampled(input: &[u8]) -> bool {
-    steplog::checksum::crc32c(input).is_multiple_of(16)
+    crc32c::crc32c(input).is_multiple_of(16)
 }
 
 /// Appends line breaks to a seed until it is sampled.
@@ -49,7 +49,7 @@ pub fn repair_checksums(mut bytes: &mut [u8]) {
     {
         match batch.get(16) {
             Some(2) if batch.len() >= RECORD_BATCH_OVERHEAD => {
-                let crc = steplog::checksum::crc32c(&batch[21..]);
+                let crc = crc32c::crc32c(&batch[21..]);
                 batch[17..21].copy_from_slice(&crc.to_be_bytes());
             }
             // The message formats from before Kafka 0.11.

@@ -1,8 +1,8 @@
 //! Java listings: the compiler, completion, and the start of a run.
 
 use serde_json::{Value, json};
+use steplog::internals::view::{JavaCheck, JavaCompletions};
 use steplog::native::experiment::read_lesson;
-use steplog::view::java_editor::{JavaCheck, JavaCompletions};
 
 use super::input::{SEPARATOR, extreme_numbers, is_sampled, join, sampled, words};
 use super::{Target, lesson, seeds};

@@ -2,17 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use steplog::experiment::syntax::SyntaxError;
 use steplog::experiment::{Experiment, Lesson};
+use steplog::internals::script::ParseError;
+use steplog::internals::session::Session;
+use steplog::internals::view::SceneOptions;
 use steplog::native::experiment::read;
-use steplog::view::SceneOptions;
-use steplog::view::session::Session;
 
 /// Enough to start a node and run a short program.
 const EVENTS_MAX: usize = 1500;
 
 /// An error points into the text.
-pub fn check_position(text: &str, error: &SyntaxError) {
+pub fn check_position(text: &str, error: &ParseError) {
     let line = text
         .split('\n')
         .nth(error.line as usize - 1)

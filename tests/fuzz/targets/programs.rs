@@ -3,13 +3,15 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use steplog::experiment::program::{self, StatementKind};
-use steplog::experiment::{ClientKind, Experiment, Lesson, Names};
-use steplog::native::experiment::{read, read_lesson, vocabulary};
+use steplog::experiment::{Experiment, Lesson};
+use steplog::internals::experiment::vocabulary;
+use steplog::internals::experiment::{ClientKind, Names};
+use steplog::internals::script::Program;
+use steplog::internals::script::StatementKind;
+use steplog::internals::session::Session;
+use steplog::internals::tools::{Environment, Tool, ToolKind};
+use steplog::native::experiment::{read, read_lesson};
 use steplog::node::{At, EventId, Input, Instant, Node, Now};
-use steplog::tools::command_line::{self, Program};
-use steplog::tools::{Environment, Tool, ToolKind};
-use steplog::view::session::Session;
 
 use super::input::{SEPARATOR, extreme_numbers, is_sampled, join, sampled, words};
 use super::server::{PARTITIONS_MAX, WALL_MS};
@@ -66,7 +68,7 @@ fn programs(text: &str, runs: bool) {
         .filter_map(|client| client.split_once('\n'))
     {
         if let Some((_, kind)) = KINDS.iter().find(|(name, _)| head.starts_with(name))
-            && let Err(error) = program::parse("client", *kind, source, &names)
+            && let Err(error) = Program::parse("client", *kind, source, &names)
         {
             lesson::check_position(source, &error);
         }
@@ -139,17 +141,13 @@ fn link(text: &str, runs: bool) {
         .open_link(&actions);
 }
 
-/// Parses a command, and starts the tool, which parses its options.
+/// Starts the tool that a line names, which parses the words after its name as its options.
 fn console(line: &str) {
-    match command_line::parse(line).map(|line| line.program) {
-        Ok(Program::Tool { kind, args, .. }) => {
-            let at = At { event: EventId { branch: 0, ordinal: 0 }, now: Now { mono: Instant(0), wall_ms: WALL_MS } };
-            let mut effects = Vec::new();
-            Tool::new(kind, &args, Environment::new(1)).handle(at, Input::Started, &mut effects);
-        }
-        Ok(_) => {}
-        Err(message) => assert!(!message.is_empty()),
-    }
+    let mut words = line.split(' ');
+    let Some(kind) = words.find_map(ToolKind::from_name) else { return };
+    let args: Vec<String> = words.map(str::to_owned).collect();
+    let at = At { event: EventId { branch: 0, ordinal: 0 }, now: Now { mono: Instant(0), wall_ms: WALL_MS } };
+    Tool::new(kind, &args, Environment::new(1)).handle(at, Input::Started, &mut Vec::new());
 }
 
 fn seeds() -> Vec<Vec<u8>> {
@@ -162,7 +160,7 @@ fn seeds() -> Vec<Vec<u8>> {
         let clients = experiment
             .clients
             .iter()
-            .filter(|client| client.name != steplog::experiment::ADMIN)
+            .filter(|client| client.name != steplog::internals::experiment::ADMIN)
             .map(|client| {
                 let kind = KINDS.iter().find(|(_, kind)| *kind == client.kind).unwrap().0;
                 let config: String = client
@@ -200,7 +198,7 @@ fn dictionary() -> Vec<Vec<u8>> {
     let tokens = words(
         "{i} {key} {value} ms us s bytes forever until every null partition timestamp header of on ` \\u 好 ： “",
     );
-    let flags = ToolKind::ALL.into_iter().flat_map(ToolKind::flags);
+    let flags = ToolKind::KINDS.iter().copied().flat_map(ToolKind::flags);
     let vocabulary = vocabulary();
     let lines = vocabulary.statements.iter().map(|statement| format!("\n{statement}"));
     lines

@@ -2,12 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use steplog::client::{AdminConfig, ConsumerSettings, ProducerSettings};
-use steplog::config::{BROKER_KEYS, TOPIC_KEYS};
+use steplog::client::{ConsumerConfig, ProducerConfig};
 use steplog::disk::MemoryDisk;
-use steplog::native::server_settings;
+use steplog::internals::client::AdminConfig;
+use steplog::internals::config::{BROKER_KEYS, TOPIC_KEYS};
+use steplog::internals::native::load_server_settings;
+use steplog::internals::session::{SettingKind, setting_keys};
 use steplog::node::Duration;
-use steplog::view::session::{SettingKind, setting_keys};
 
 use super::input::{extreme_numbers, is_sampled, join, sampled, words};
 use super::server::{self, PARTITIONS_MAX, TestServer};
@@ -25,8 +26,8 @@ fn run(input: &[u8]) {
         [KEYS, text @ ..] => {
             let keys = pairs(text);
             let errors = [
-                ProducerSettings::parse(&keys).err(),
-                ConsumerSettings::parse(&keys).err(),
+                ProducerConfig::parse(&keys).err(),
+                ConsumerConfig::parse(&keys).err(),
                 AdminConfig::parse(&keys).err(),
             ];
             assert!(errors.iter().flatten().all(|error| !error.to_string().is_empty()));
@@ -59,7 +60,7 @@ fn load(bytes: &[u8], starts: bool) {
     let file = std::env::temp_dir().join(name);
     let small_topics = ["offsets.topic.num.partitions=1", "transaction.state.log.num.partitions=1"].map(str::to_owned);
     std::fs::write(&file, bytes).unwrap();
-    let loaded = server_settings::load(Some(&file), &small_topics);
+    let loaded = load_server_settings(Some(&file), &small_topics);
     std::fs::remove_file(&file).unwrap();
     match loaded {
         Ok(config) if starts && i64::from(config.num_partitions) <= PARTITIONS_MAX => {

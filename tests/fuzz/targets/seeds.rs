@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
-use steplog::codecs::{Codec, decompress};
+use steplog::internals::codecs::{Codec, decompress};
 
 /// The entries of a directory whose names end in `suffix`, sorted.
 pub fn list(directory: impl AsRef<Path>, suffix: &str) -> Vec<PathBuf> {

@@ -6,11 +6,11 @@ use std::ops::ControlFlow;
 
 use bytes::Bytes;
 use steplog::disk::{Disk, MemoryDisk};
-use steplog::log::{CleaningStep, CleanupConfig, Log, LogConfig, LogError, OpenOptions};
+use steplog::internals::log::{CleaningStep, CleanupConfig, Log, LogConfig, LogError, OpenOptions};
+use steplog::internals::tools::dump_log;
+use steplog::internals::view::Directory;
 use steplog::node::Duration;
 use steplog::record::{Batch, BatchBuilder, Batches, ProducerIdentity};
-use steplog::tools::dump_log;
-use steplog::view::files::Directory;
 
 use super::input::{SEPARATOR, bit, extreme_numbers, join, parts, repair_checksums, with_extreme_integers, words};
 use super::server::{self, TestServer, WALL_MS};
@@ -57,7 +57,7 @@ fn file(part: &[u8], options: u8) -> Option<(&str, Bytes)> {
     } else if name.contains(".log") || name.ends_with(".checkpoint") {
         repair_checksums(&mut bytes);
     } else if name.ends_with(".snapshot") && bytes.len() >= 6 {
-        let crc = steplog::checksum::crc32c(&bytes[6..]);
+        let crc = crc32c::crc32c(&bytes[6..]);
         bytes[2..6].copy_from_slice(&crc.to_be_bytes());
     }
     name.split('/')
@@ -72,7 +72,7 @@ fn dump(disk: &mut MemoryDisk, files: &BTreeMap<&str, Bytes>, options: u8) {
         arguments.push("--index-sanity-check".to_owned());
     }
     arguments.extend(files.keys().map(|name| format!("{PARTITION}/{name}")));
-    dump_log::run(&arguments, disk, &mut |_, _| ControlFlow::Continue(()));
+    dump_log(&arguments, disk, &mut |_, _| ControlFlow::Continue(()));
 }
 
 /// The page's Files tab, which also opens a reader's own files.

@@ -1,64 +1,16 @@
-//! What users of a release wrote and stored still works. Each release generated its own fixtures; their READMEs list the
-//! other compatibility tests.
+//! What users of a release stored still opens. Each release generated its own fixtures; their READMEs list the other
+//! compatibility tests.
 
 mod data_v1;
 mod data_v2;
 mod data_v3;
-mod programs;
-
-/// A downstream program. Compiling it is the test.
-#[allow(unused, clippy::all)]
-mod api_v2 {
-    include!("../../fixtures/release-0.2.0/api.rs");
-}
-
-#[allow(unused, clippy::all)]
-mod api_v3 {
-    include!("../../fixtures/release-0.2.0-be55118/api.rs");
-}
-
-#[allow(unused, clippy::all)]
-mod api_v4 {
-    include!("../../fixtures/release-0.3.0/api.rs");
-}
-
-#[allow(unused, clippy::all)]
-mod api_v5 {
-    include!("../../fixtures/release-0.4.0/api.rs");
-}
-
-#[allow(unused, clippy::all)]
-mod api_v6 {
-    include!("../../fixtures/release-0.5.0/api.rs");
-}
-
-#[allow(clippy::all)]
-mod testing {
-    include!("../../fixtures/release-0.2.0/testing.rs");
-}
-
-#[allow(clippy::all)]
-mod testing_v3 {
-    include!("../../fixtures/release-0.2.0-be55118/testing.rs");
-}
-
-#[allow(clippy::all)]
-mod testing_v4 {
-    include!("../../fixtures/release-0.3.0/testing.rs");
-}
+mod experiments;
 
 use std::process::Command;
 
 use tempfile::TempDir;
 
 use crate::broker_process::{Broker, steplog};
-
-#[test]
-fn the_released_programs_on_the_testing_module_run() {
-    testing::main().unwrap();
-    testing_v3::main().unwrap();
-    testing_v4::main().unwrap();
-}
 
 fn fixture(release: &str, name: &str) -> String {
     format!("{}/tests/fixtures/release-{release}/{name}", env!("CARGO_MANIFEST_DIR"))

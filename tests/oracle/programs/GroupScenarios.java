@@ -204,7 +204,7 @@ public class GroupScenarios {
         return manager.groupIds().contains(GROUP) ? manager.group(GROUP) : null;
     }
 
-    /** False once a scenario reaches one of the differences that docs/reference/consumer-groups.md lists. It ends there. */
+    /** False once a scenario reaches one of the differences that tests/fixtures/groups/README.md lists. It ends there. */
     boolean isComparable() throws Exception {
         if (group() instanceof ConsumerGroup group) {
             differs |= group.stateAsString().equals("Assigning") && group.numClassicProtocolMembers() == group.numMembers();

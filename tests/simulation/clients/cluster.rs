@@ -1,14 +1,18 @@
 //! A simulated cluster whose clients a test calls like a blocking API.
 
+use std::assert_matches;
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value;
-use steplog::broker::{Server, ServerConfig};
-use steplog::client::{AdminConfig, Client, ConsumerSettings, ProducerSettings};
+use steplog::client::{Client, ConsumerConfig, ProducerConfig};
+use steplog::config::ServerConfig;
 use steplog::disk::{DiskError, FileId, MemoryDisk};
-use steplog::experiment::Member;
+use steplog::internals::client::AdminConfig;
+use steplog::internals::experiment::Member;
+use steplog::internals::sim::{DiskLoss, Fault, Machine, ProcessId, ProcessSpec, World, WorldSetup};
 use steplog::node::*;
-use steplog::sim::{DiskLoss, Fault, Machine, NoTrace, ProcessId, ProcessSpec, World, WorldSetup};
+use steplog::server::Server;
+use steplog::sim::NoTrace;
 
 pub type Keys<'a> = &'a [(&'a str, &'a str)];
 
@@ -141,13 +145,13 @@ impl Cluster {
     }
 
     pub fn producer(&mut self, keys: Keys) -> ProcessId {
-        let settings = ProducerSettings::parse(&self.keys(keys)).unwrap();
-        self.client(|name| Client::producer_from(name, settings, Default::default(), 1))
+        let settings = ProducerConfig::parse(&self.keys(keys)).unwrap();
+        self.client(|name| Client::producer(name, settings, Default::default(), 1))
     }
 
     pub fn consumer_without_group(&mut self, keys: Keys) -> ProcessId {
-        let settings = ConsumerSettings::parse(&self.keys(keys)).unwrap();
-        self.client(|name| Client::consumer_from(name, settings, Default::default(), 1))
+        let settings = ConsumerConfig::parse(&self.keys(keys)).unwrap();
+        self.client(|name| Client::consumer(name, settings, Default::default(), 1))
     }
 
     /// In group `g`, reading from the earliest offset.
@@ -277,7 +281,7 @@ impl Cluster {
     pub fn create_topic(&mut self, name: &str, partitions: i32) {
         let replication_factor = self.brokers.len() as i16;
         let topics = vec![NewTopic { name: name.into(), partitions, replication_factor, ..Default::default() }];
-        assert_eq!(self.admin(AdminCommand::CreateTopics { topics }), Reply::Done);
+        assert_matches!(self.admin(AdminCommand::create_topics(topics)), Reply::CreatedTopics(_));
     }
 
     pub fn produce(&mut self, partition: i32, count: usize) {
@@ -322,8 +326,8 @@ impl Cluster {
 
     /// The committed offsets of `g`, by partition.
     pub fn committed(&mut self) -> Vec<i64> {
-        match self.admin(AdminCommand::ListGroupOffsets { group: "g".into(), require_stable: false }) {
-            Reply::Offsets(offsets) => offsets.into_iter().map(|(_, offset)| offset).collect(),
+        match self.admin(AdminCommand::list_group_offsets("g".into())) {
+            Reply::CommittedOffsets(offsets) => offsets.into_iter().map(|(_, committed)| committed.offset).collect(),
             other => panic!("{other:?}"),
         }
     }

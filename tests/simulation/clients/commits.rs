@@ -1,7 +1,7 @@
 //! Automatic and manual commits, and the admin client's view of them.
 
+use steplog::internals::sim::Fault;
 use steplog::node::{AdminCommand, Command, Reply, SeekTo};
-use steplog::sim::Fault;
 
 use super::cluster::*;
 
@@ -37,26 +37,29 @@ fn async_commits_keep_their_order_and_call_back_during_a_later_call() {
     let consumer = cluster.assigned(&[MANUAL]);
     // The first lookup of the coordinator fails, and would fail the commits.
     cluster.call(consumer, Command::Committed { partitions: vec![t(0)] });
-    let calls =
-        [7, 3].map(|offset| cluster.submit(consumer, Command::CommitAsync { offsets: Some(vec![(t(0), offset)]) }));
+    let calls = [7_i64, 3]
+        .map(|offset| cluster.submit(consumer, Command::CommitAsync { offsets: Some(vec![(t(0), offset.into())]) }));
     cluster.run(2000);
     assert_eq!((cluster.committed(), cluster.reply(calls[0])), (vec![3], None));
     cluster.ok(consumer, poll(0));
-    assert_eq!(calls.map(|call| cluster.reply(call)), [7, 3].map(|offset| Some(Reply::Offsets(vec![(t(0), offset)]))));
+    assert_eq!(
+        calls.map(|call| cluster.reply(call)),
+        [7_i64, 3].map(|offset| Some(Reply::CommittedOffsets(vec![(t(0), offset.into())])))
+    );
 }
 
 #[test]
 fn a_retriable_error_times_out_commit_sync_and_fails_commit_async() {
     let mut cluster = Cluster::new(1);
     let consumer = cluster.assigned(&[MANUAL, ("default.api.timeout.ms", "3000")]);
-    let offsets = Some(vec![(t(7), 2)]);
+    let offsets = Some(vec![(t(7), 2.into())]);
     let earlier = cluster.submit(consumer, Command::CommitAsync { offsets: offsets.clone() });
     assert_eq!(
         cluster.fails(consumer, Command::CommitSync { offsets }).to_string(),
         recorded("/offsets/commit_unknown_partition")
     );
     assert_eq!(failure(cluster.reply(earlier).unwrap()).class, "RetriableCommitFailedException");
-    let negative = Command::CommitSync { offsets: Some(vec![(t(0), -1)]) };
+    let negative = Command::CommitSync { offsets: Some(vec![(t(0), (-1).into())]) };
     assert_eq!(cluster.fails(consumer, negative).to_string(), recorded("/offsets/commit_negative"));
 }
 
@@ -66,12 +69,12 @@ fn the_admin_client_alters_offsets_only_while_the_group_is_empty() {
     cluster.produce(0, 5);
     let unknown = failure(cluster.admin(AdminCommand::DescribeGroup { group: "g".into() }));
     assert_eq!(unknown.to_string(), "GroupIdNotFoundException: Group g not found.");
-    let alter = AdminCommand::AlterGroupOffsets { group: "g".into(), offsets: vec![(t(0), 3)] };
-    assert_eq!(cluster.admin(alter.clone()), Reply::Done);
+    let alter = AdminCommand::AlterGroupOffsets { group: "g".into(), offsets: vec![(t(0), 3.into())] };
+    assert_eq!(cluster.admin(alter.clone()), Reply::PartitionErrors(Vec::new()));
     let consumer = cluster.subscriber(&[MANUAL]);
     assert_eq!(cluster.poll(consumer), [3, 4]);
     let committed = cluster.call(consumer, Command::Committed { partitions: vec![t(0), t(1)] });
-    assert_eq!(committed, Reply::Offsets(vec![(t(0), 3)]));
+    assert_eq!(committed, Reply::CommittedOffsets(vec![(t(0), 3.into())]));
     assert_eq!(
         failure(cluster.admin(alter)).to_string(),
         recorded("/groups/group_default/simple_commit_on_active_group")

@@ -1,23 +1,21 @@
 //! The calls that only Java programs make. tests/java/programs/kafka compares their results with Kafka's.
 
-use steplog::node::{
-    CallId, ClusterMetadata, Command, Duration, ExtendedCommand, ExtendedReply, OffsetAndMetadata, Reply,
-};
-use steplog::sim::{Fault, ProcessId};
+use steplog::internals::sim::{Fault, ProcessId};
+use steplog::node::{CallId, ClusterMetadata, Command, Duration, OffsetAndMetadata, Reply};
 
 use super::cluster::*;
 
 fn set_paused(partition: i32, paused: bool) -> Command {
-    Command::Extended(ExtendedCommand::SetPaused { partitions: vec![t(partition)], paused })
+    Command::SetPaused { partitions: vec![t(partition)], paused }
 }
 
 fn wakeup(call: CallId) -> Command {
-    Command::Extended(ExtendedCommand::Wakeup { call })
+    Command::Wakeup { call }
 }
 
 fn metadata(cluster: &mut Cluster, client: ProcessId, topic: Option<&str>) -> ClusterMetadata {
-    match cluster.call(client, Command::Extended(ExtendedCommand::TopicMetadata { topic: topic.map(Into::into) })) {
-        Reply::Extended(ExtendedReply::Metadata(metadata)) => metadata,
+    match cluster.call(client, Command::TopicMetadata { topic: topic.map(Into::into) }) {
+        Reply::Metadata(metadata) => metadata,
         other => panic!("{other:?}"),
     }
 }
@@ -41,7 +39,7 @@ fn a_paused_partition_keeps_its_buffered_records_and_does_not_block_others_on_it
 fn a_partition_is_no_longer_paused_after_it_was_revoked() {
     let mut cluster = Cluster::new(1);
     let consumer = cluster.join(&[]);
-    let paused = |cluster: &mut Cluster| cluster.call(consumer, Command::Extended(ExtendedCommand::Paused));
+    let paused = |cluster: &mut Cluster| cluster.call(consumer, Command::Paused);
     cluster.ok(consumer, set_paused(0, true));
     assert_eq!(paused(&mut cluster), Reply::Assignment(vec![t(0)]));
     cluster.join(&[]);
@@ -72,13 +70,13 @@ fn a_timeout_for_one_call_replaces_the_default() {
         (Command::Position { partition: t(0) }, "Timeout of 700ms expired before the position"),
         (Command::Committed { partitions: vec![t(0)] }, "Timeout of 700ms expired before the last committed"),
         (Command::EndOffsets { partitions: vec![t(0)] }, "Failed to get offsets by times in 700ms"),
-        (Command::Extended(ExtendedCommand::Commit { offsets, is_async: false }), "leaderEpoch=0, metadata='m'}"),
-        (Command::Extended(ExtendedCommand::TopicMetadata { topic: None }), "while fetching topic metadata"),
+        (Command::CommitSync { offsets: Some(offsets) }, "leaderEpoch=0, metadata='m'}"),
+        (Command::TopicMetadata { topic: None }, "while fetching topic metadata"),
     ] {
         let start = cluster.world.now();
         let timeout = Duration::from_ms(700);
-        let timed = ExtendedCommand::WithTimeout { timeout, command: Box::new(command) };
-        let exception = cluster.fails(consumer, Command::Extended(timed));
+        let timed = Command::WithTimeout { timeout, command: Box::new(command) };
+        let exception = cluster.fails(consumer, timed);
         assert!(exception.message.contains(expected), "{exception}");
         assert!((699..=701).contains(&cluster.world.now().since(start).as_ms()), "{exception}");
     }
@@ -106,10 +104,7 @@ fn unread_records_return_in_the_next_poll_without_a_fetch() {
     let consumer = cluster.assigned(&[]);
     let Reply::Polled { batches, .. } = cluster.call(consumer, poll(8000)) else { panic!("the poll failed") };
     cluster.fault(Fault::Kill(cluster.brokers[0]));
-    cluster.ok(
-        consumer,
-        Command::Extended(ExtendedCommand::Unread { positions: vec![(t(0), 1.into())], returned: 1, batches }),
-    );
+    cluster.ok(consumer, Command::Unread { positions: vec![(t(0), 1.into())], returned: 1, batches });
     assert_eq!(cluster.call(consumer, Command::Position { partition: t(0) }), Reply::Offset(1));
     assert_eq!(cluster.poll(consumer), [1, 2]);
 }

@@ -1,14 +1,14 @@
 //! Consumers whose coordinator crashes or hangs.
 
+use steplog::internals::sim::Fault;
 use steplog::node::Duration;
-use steplog::sim::Fault;
 
 use super::cluster::*;
 
 #[test]
 fn members_keep_their_partitions_and_commit_to_the_new_coordinator() {
     for key in [CLASSIC, KIP_848] {
-        for fault in [Fault::Kill, Fault::Stop] {
+        for fault in [Fault::Kill, Fault::Pause] {
             let mut cluster = Cluster::with(3, 1, 2);
             cluster.produce(0, 3);
             let consumer = cluster.join(&[key, MANUAL, ("request.timeout.ms", "5000")]);

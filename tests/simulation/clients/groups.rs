@@ -1,7 +1,7 @@
 //! Membership and rebalances.
 
+use steplog::internals::sim::Fault;
 use steplog::node::{AdminCommand, Command, RebalanceEvent, Reply, SeekTo, SubscribeTo};
-use steplog::sim::Fault;
 
 use super::cluster::*;
 
@@ -128,9 +128,9 @@ fn a_member_paused_beyond_its_session_rejoins() {
     for key in [CLASSIC, COOPERATIVE, KIP_848] {
         let mut cluster = Cluster::new(1);
         let a = cluster.join(&[key]);
-        cluster.fault(Fault::Stop(a));
+        cluster.fault(Fault::Pause(a));
         cluster.run(50_000);
-        cluster.fault(Fault::Continue(a));
+        cluster.fault(Fault::Resume(a));
         cluster.settle();
         assert_eq!(cluster.events(a), ["assigned [0]", "lost [0]", "assigned [0]"], "{key:?}");
     }
@@ -195,7 +195,7 @@ fn a_pattern_follows_new_topics_new_partitions_and_deletions() {
         assert_eq!(assigned(&mut cluster), ["t"], "{key:?}");
         cluster.create_topic("t2", 1);
         assert_eq!(assigned(&mut cluster), ["t", "t2"], "{key:?}");
-        cluster.admin(AdminCommand::CreatePartitions { topic: "t".into(), total: 2 });
+        cluster.admin(AdminCommand::create_partitions("t".into(), 2));
         assert_eq!(assigned(&mut cluster), ["t", "t", "t2"], "{key:?}");
         cluster.admin(AdminCommand::DeleteTopics { topics: vec!["t".into()] });
         assert_eq!(assigned(&mut cluster), ["t2"], "{key:?}");

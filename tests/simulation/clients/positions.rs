@@ -1,7 +1,7 @@
 //! `auto.offset.reset`, `seek()` and `offsetsForTimes()`.
 
+use steplog::internals::sim::ProcessId;
 use steplog::node::{Command, ProducerRecord, Reply, SeekTo};
-use steplog::sim::ProcessId;
 
 use super::cluster::*;
 
@@ -57,12 +57,9 @@ fn offsets_for_times_finds_the_first_record_at_or_after_a_timestamp() {
     let at = |time| Command::OffsetsForTimes { timestamps: vec![(t(0), time)] };
     for (ago, found) in recorded("/offsets/offsetsForTimes").as_object().unwrap() {
         let seconds: i64 = ago.trim_end_matches("s ago").parse().unwrap();
-        let kafkas = found["offset"]
-            .as_i64()
-            .map(|offset| (t(0), offset))
-            .into_iter()
-            .collect();
-        assert_eq!(cluster.call(consumer, at(now_ms - 1000 * seconds)), Reply::Offsets(kafkas), "{ago}");
+        let reply = cluster.call(consumer, at(now_ms - 1000 * seconds));
+        let Reply::Timestamps(ours) = reply else { panic!("{reply:?}") };
+        assert_eq!(ours[0].1.offset, found["offset"].as_i64().unwrap_or(-1), "{ago}");
     }
     assert_eq!(cluster.fails(consumer, at(-1)).to_string(), recorded("/offsets/offsetsForTimes_negative"));
     assert_eq!(

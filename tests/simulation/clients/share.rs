@@ -1,10 +1,11 @@
 //! The share consumer. The recorded scenarios are those of ShareGroups.java; `3x2` is offset 3 at its second delivery.
 
 use serde_json::{Value, json};
-use steplog::client::{Client, ConfigError, ShareConsumerSettings};
+use steplog::client::Client;
+use steplog::internals::client::{ConfigError, ShareConsumerConfig};
+use steplog::internals::sim::{Fault, ProcessId};
 use steplog::node::AcknowledgeType::{Accept, Reject, Release, Renew};
 use steplog::node::*;
-use steplog::sim::{Fault, ProcessId};
 
 use super::cluster::*;
 
@@ -46,12 +47,12 @@ impl Cluster {
             .map(|(key, value)| (key.to_string(), Some(value.to_string())))
             .collect();
         let resource = ConfigResource::Group("g".into());
-        assert_eq!(cluster.admin(AdminCommand::AlterConfigs { resource, changes }), Reply::Done);
+        assert_eq!(cluster.admin(AdminCommand::alter_configs(resource, changes)), Reply::Done);
         cluster
     }
 
-    fn share_settings(&self, keys: Keys) -> Result<ShareConsumerSettings, ConfigError> {
-        ShareConsumerSettings::parse(&self.keys(&[&[("group.id", "g")], keys].concat()))
+    fn share_settings(&self, keys: Keys) -> Result<ShareConsumerConfig, ConfigError> {
+        ShareConsumerConfig::parse(&self.keys(&[&[("group.id", "g")], keys].concat()))
     }
 
     fn member(&mut self, keys: Keys) -> ProcessId {
@@ -144,11 +145,11 @@ fn explicit_acknowledgements_are_sent_by_commit_and_close() {
 fn misuse_throws_what_java_throws() {
     let mut cluster = Cluster::new(1);
     let java = java("misuse");
-    let thrown = |settings: Result<ShareConsumerSettings, ConfigError>| match settings {
+    let thrown = |settings: Result<ShareConsumerConfig, ConfigError>| match settings {
         Err(ConfigError::Thrown(exception)) => as_recorded(&exception),
         other => panic!("{other:?}"),
     };
-    assert_eq!(thrown(ShareConsumerSettings::parse(&cluster.keys(&[]))), java["no group.id"]);
+    assert_eq!(thrown(ShareConsumerConfig::parse(&cluster.keys(&[]))), java["no group.id"]);
     for (label, expected) in java.as_object().unwrap() {
         if let Some(setting) = label.split_once('=') {
             assert_eq!(thrown(cluster.share_settings(&[setting])), *expected);
@@ -160,7 +161,7 @@ fn misuse_throws_what_java_throws() {
     assert_eq!(cluster.result(member, subscribe("")), java["empty topic name"]);
     cluster.ok(member, CLOSE);
     assert_eq!(cluster.deliveries(member), java["poll after close"]);
-    cluster.admin(AdminCommand::AlterGroupOffsets { group: "misuse".into(), offsets: vec![(t(0), 0)] });
+    cluster.admin(AdminCommand::AlterGroupOffsets { group: "misuse".into(), offsets: vec![(t(0), 0.into())] });
     let member = cluster.member(&[("group.id", "misuse")]);
     assert_eq!(cluster.deliveries(member), java["the id of a consumer group"]);
 }
@@ -309,7 +310,7 @@ fn a_member_opens_a_new_session_after_the_broker_restarts() {
 
 #[test]
 fn a_commit_fails_with_its_leader_and_the_next_leader_delivers_the_record() {
-    for fault in [Fault::Kill, Fault::Stop, Fault::Shutdown] {
+    for fault in [Fault::Kill, Fault::Pause, Fault::Shutdown] {
         let mut cluster = Cluster::for_share_group(3, &[]);
         cluster.produce(0, 2);
         let member = cluster.member(&[("max.poll.records", "1"), ("request.timeout.ms", "5000")]);
@@ -333,7 +334,7 @@ fn a_commit_to_a_former_leader_is_not_retried() {
     let member = cluster.member(&[]);
     cluster.deliveries(member);
     let replicas = vec![cluster.leader() % 3 + 1];
-    cluster.admin(AdminCommand::Reassign { partition: t(0), replicas });
+    cluster.admin(AdminCommand::Reassign { partition: t(0), replicas: Some(replicas) });
     cluster.run(1000);
     let start = cluster.world.now();
     cluster.fails(member, COMMIT_SYNC);
@@ -347,7 +348,7 @@ fn commit_and_close_keep_their_timeouts_and_close_ends_a_poll() {
     cluster.produce(0, 1);
     let member = cluster.member(&[("default.api.timeout.ms", "1000")]);
     cluster.deliveries(member);
-    cluster.fault(Fault::Stop(cluster.brokers[0]));
+    cluster.fault(Fault::Pause(cluster.brokers[0]));
     let start = cluster.world.now();
     assert_eq!(cluster.fails(member, COMMIT_SYNC).class, "TimeoutException");
     let polling = cluster.submit(member, poll(60_000));

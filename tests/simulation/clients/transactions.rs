@@ -1,8 +1,8 @@
 //! The transactional producer and `isolation.level`.
 
 use serde_json::Value;
-use steplog::node::{AdminCommand, Command, GroupMetadata, ProducerRecord, Reply, TransactionCommand};
-use steplog::sim::{Fault, ProcessId};
+use steplog::internals::sim::{Fault, ProcessId};
+use steplog::node::{AdminCommand, Command, GroupMetadata, OffsetSource, ProducerRecord, Reply, TransactionCommand};
 
 use super::cluster::*;
 
@@ -13,7 +13,7 @@ const ABORT: Command = Command::Transaction(TransactionCommand::Abort);
 const ID: (&str, &str) = ("transactional.id", "id");
 
 fn send_offset(offset: i64, group: GroupMetadata) -> Command {
-    Command::Transaction(TransactionCommand::SendOffsets { offsets: vec![(t(0), offset)], group })
+    Command::Transaction(TransactionCommand::SendOffsets { offsets: vec![(t(0), offset.into())], group })
 }
 
 impl Cluster {
@@ -63,8 +63,14 @@ fn replay(case: &Value, version: i16, keys: Keys) {
                 "{context}"
             );
         } else if step == "ends" {
-            let stable = cluster.admin(AdminCommand::LastStableOffset { partition: t(0) });
-            assert_eq!(stable, Reply::Offset(kafkas["read_committed"].as_i64().unwrap()), "{context}");
+            let stable = cluster.admin(AdminCommand::ListOffset {
+                partition: t(0),
+                timestamp: -1,
+                read_committed: true,
+                from: OffsetSource::Leader,
+            });
+            let Reply::ListedOffset(stable) = stable else { panic!("{stable:?}") };
+            assert_eq!(stable.offset, kafkas["read_committed"], "{context}");
         } else if let Some((_, command)) = calls.into_iter().find(|(name, _)| step.contains(name)) {
             if step == "second_send" {
                 cluster.ok(second, BEGIN);

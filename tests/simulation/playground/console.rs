@@ -1,7 +1,7 @@
 //! The console's terminals.
 
-use steplog::experiment::{Signal, TerminalLineKind};
-use steplog::view::Status;
+use steplog::internals::experiment::{Signal, TerminalLineKind};
+use steplog::internals::view::Status;
 
 use super::*;
 

@@ -1,7 +1,8 @@
 //! A lesson's Java program: its effects, the fault that kills it, and the reader's own version of it.
 
-use steplog::experiment::expression::Value;
-use steplog::experiment::{Field, Measures};
+use steplog::experiment::Measures;
+use steplog::internals::experiment::Field;
+use steplog::internals::script::Value;
 
 use super::*;
 
@@ -158,6 +159,6 @@ fn only_a_java_program_can_be_killed_by_a_fault() {
     let as_power_cut = file(COMMIT_LAST, "true").replace(r#""kill""#, r#""power-cut""#);
     for text in [of_script, as_power_cut] {
         let error = experiment::read_lesson("billing", "billing.toml", &text).unwrap_err();
-        assert!(error.line == 3 && error.message.contains("only to one with `java`"), "{error}");
+        assert!(error.line == 3 && error.message.to_string().contains("only to one with `java`"), "{error}");
     }
 }

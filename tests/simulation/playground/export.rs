@@ -1,10 +1,11 @@
 //! Experiment files written from an experiment and from a journal.
 
-use steplog::experiment::ClientCommand::{Crash, Restart};
-use steplog::experiment::NodeCommand::{Isolate, Kill, Reconnect, Start};
-use steplog::experiment::TransactionControl::{Abort, Begin, Commit};
-use steplog::experiment::expression::Value;
 use steplog::experiment::{Experiment, RunMode, Text};
+use steplog::internals::experiment::ClientCommand::Crash;
+use steplog::internals::experiment::ClientCommand::Restart;
+use steplog::internals::experiment::NodeCommand::{Isolate, Kill, Reconnect, Start};
+use steplog::internals::experiment::TransactionControl::{Abort, Begin, Commit};
+use steplog::internals::script::Value;
 
 use super::*;
 
@@ -131,7 +132,7 @@ fn console_commands_become_statements_or_comments() {
     let (facts, copy) = run(&text);
     assert_eq!(copy.log("t"), [(Some("k".to_owned()), Some("docker ps".to_owned()))]);
     assert_eq!(facts["processed"], Some(Value::Int(1)));
-    assert_eq!(copy.scene().nodes[0].status, steplog::view::Status::Paused);
+    assert_eq!(copy.scene().nodes[0].status, steplog::internals::view::Status::Paused);
     assert!(
         text.lines()
             .any(|line| line.starts_with('#') && line.ends_with("--describe")),

@@ -1,12 +1,15 @@
 //! Java programs that the reader runs, steps and stops.
 
 use serde_json::{Value as Json, json};
-use steplog::experiment::ClientCommand::{Close, Crash, Restart};
-use steplog::experiment::JavaSource;
-use steplog::experiment::expression::Value;
-use steplog::view::Status;
-use steplog::view::java_editor::{JavaCheck, JavaCompletions};
-use steplog::view::session::{JavaProcess, JavaState};
+use steplog::internals::experiment::ClientCommand::Restart;
+use steplog::internals::experiment::ClientCommand::{Close, Crash};
+use steplog::internals::experiment::JavaSource;
+use steplog::internals::script::Value;
+use steplog::internals::session::{JavaProcess, JavaState};
+use steplog::internals::view::Status;
+use steplog::internals::view::{JavaCheck, JavaCompletions};
+
+use steplog::internals::view::{ShownTraffic, WhyQuery};
 
 use super::*;
 
@@ -154,7 +157,14 @@ fn stepping_visits_each_line_in_both_directions_with_its_variables() {
 fn a_blocked_call_is_named_and_a_record_leads_to_its_line() {
     let mut playground = Playground::open(SINGLE);
     playground.act(java("p", PRODUCER)).wait(2_000);
-    let steps = serde_json::to_value(playground.0.why(1).unwrap()).unwrap();
+    let steps = serde_json::to_value(
+        playground
+            .0
+            .why(&WhyQuery { record: Some(1), ..Default::default() })
+            .unwrap()
+            .steps,
+    )
+    .unwrap();
     let send = steps
         .as_array()
         .unwrap()
@@ -212,7 +222,14 @@ fn a_restarted_listing_waits_for_its_old_member_and_not_for_a_pattern() {
             .contains("until its session times out")
     );
 
-    let marks = serde_json::to_string(&playground.0.sequence(0, false).unwrap().marks).unwrap();
+    let marks = serde_json::to_string(
+        &playground
+            .0
+            .sequence(None, 0..=i64::MAX, ShownTraffic::All)
+            .unwrap()
+            .marks,
+    )
+    .unwrap();
     assert!(marks.contains("subscribe()") && !marks.contains(".*"));
 }
 

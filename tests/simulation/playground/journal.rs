@@ -1,6 +1,6 @@
 //! Branches, undo, and links with their limits.
 
-use steplog::experiment::NodeCommand::Kill;
+use steplog::internals::experiment::NodeCommand::Kill;
 
 use super::*;
 
@@ -98,7 +98,7 @@ fn a_link_stops_at_its_first_bad_action_and_says_why() {
         playground.0.open_link(&actions).unwrap();
         let progress = playground.0.work(&mut || false).unwrap();
         assert_eq!(progress.unapplied, actions[applied..], "{expected}");
-        let message = playground.0.link_error().unwrap();
+        let message = playground.0.link_error().unwrap().to_string();
         assert!(message.contains(expected), "{message}");
     }
 }

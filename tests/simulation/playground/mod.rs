@@ -20,10 +20,12 @@ mod tutorials;
 
 use std::collections::BTreeMap;
 
-use steplog::experiment::{ClientCommand, Control, Lesson, NodeCommand, Target, TransactionControl};
+use steplog::experiment::Lesson;
+use steplog::internals::experiment::{ClientCommand, Control, NodeCommand, Target, TransactionControl};
+use steplog::internals::session::UserAction;
+use steplog::internals::session::{ClientControls, Session};
+use steplog::internals::view::{ClientView, Scene, SceneOptions};
 use steplog::native::experiment;
-use steplog::view::session::{ClientControls, Session};
-use steplog::view::{ClientView, Scene, SceneOptions, UserAction};
 
 /// A live session, driven as the page drives it.
 struct Playground(Session);
@@ -122,7 +124,11 @@ impl Playground {
     }
 
     fn errors(&self) -> Vec<String> {
-        self.0.actions().into_iter().filter_map(|entry| entry.error).collect()
+        self.0
+            .actions()
+            .into_iter()
+            .filter_map(|entry| Some(entry.error?.to_string()))
+            .collect()
     }
 
     /// Opens the link in a new session, which must reach the same trace.

@@ -1,6 +1,6 @@
 //! Every command that the console offers succeeds when it is taken.
 
-use steplog::experiment::TerminalLineKind::{Hint, Offer};
+use steplog::internals::experiment::TerminalLineKind::{Hint, Offer};
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! A playground of an author's own: its `[challenge]` and its `[console]`.
 
-use steplog::view::session::ChallengeState;
+use steplog::internals::session::ChallengeState;
 
 use super::*;
 

@@ -1,6 +1,6 @@
 //! Seeded random actions. `STEPLOG_RANDOM_ACTIONS=1000` and `STEPLOG_RANDOM_SEEDS=5` make the test longer.
 
-use steplog::experiment::Signal;
+use steplog::internals::experiment::Signal;
 use steplog::node::Rng;
 
 use super::*;

@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 
 use regex_lite::{Captures, Regex};
 use serde_json::{Value as Json, json};
+use steplog::internals::view::{GroupView, PartitionView, ReplicaView, Status};
 use steplog::node::Rng;
-use steplog::view::{GroupView, PartitionView, ReplicaView, Status};
 
 use super::random::{pick, setting};
 use super::*;

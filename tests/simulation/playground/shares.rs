@@ -1,9 +1,10 @@
 //! Share consumers that the reader adds or starts in the console.
 
-use steplog::experiment::Acknowledgement::{self, Accept, Implicit, Reject, Release};
-use steplog::node::{RecordState, TopicPartition};
-use steplog::view::WhyKind;
-use steplog::view::session::{WhyQuery, WhyReason};
+use steplog::internals::experiment::Acknowledgement::{self, Accept, Implicit, Reject, Release};
+use steplog::internals::node::RecordState;
+use steplog::internals::view::WhyKind;
+use steplog::internals::view::{WhyQuery, WhyReason};
+use steplog::node::TopicPartition;
 
 use super::*;
 
@@ -53,10 +54,12 @@ impl Playground {
     }
 
     fn cause_of_first_record(&self) -> (WhyKind, WhyReason) {
-        let mut query = WhyQuery::default();
-        query.partition = Some(TopicPartition { topic: "t".into(), partition: 0 });
-        query.offset = Some(0);
-        let cause = self.0.explain(&query).unwrap().cause.unwrap();
+        let query = WhyQuery {
+            partition: Some(TopicPartition { topic: "t".into(), partition: 0 }),
+            offset: Some(0),
+            ..Default::default()
+        };
+        let cause = self.0.why(&query).unwrap().cause.unwrap();
         (cause.fault.kind, cause.reason)
     }
 }

@@ -1,6 +1,6 @@
 //! The console's shell: syntax, files, pipes and limits.
 
-use steplog::experiment::TerminalLineKind::{Hint, Stderr, Stdout};
+use steplog::internals::experiment::TerminalLineKind::{Hint, Stderr, Stdout};
 
 use super::*;
 
@@ -285,7 +285,7 @@ fn no_part_of_a_line_makes_the_shell_panic() {
         for text in [&line_of_everything[..cut], &line_of_everything[cut..]] {
             playground
                 .act(line(0, text))
-                .act(Control::Signal { terminal: 0, signal: steplog::experiment::Signal::Interrupt });
+                .act(Control::Signal { terminal: 0, signal: steplog::internals::experiment::Signal::Interrupt });
         }
     }
     assert_eq!(playground.wait(10).run("echo alive"), ["alive"]);

@@ -3,8 +3,8 @@
 use std::path::Path;
 use std::process::Command;
 
-use steplog::experiment::Signal;
-use steplog::experiment::TerminalLineKind::{Hint, Stdout};
+use steplog::internals::experiment::Signal;
+use steplog::internals::experiment::TerminalLineKind::{Hint, Stdout};
 use steplog::node::Rng;
 
 use super::*;

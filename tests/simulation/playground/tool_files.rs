@@ -1,6 +1,6 @@
 //! The files and pipes that tools read. Kafka 4.3.0's tools and kcat 1.7.1 give the same, except as docs/reference/tools.md says.
 
-use steplog::experiment::TerminalLineKind::{Hint, Stderr};
+use steplog::internals::experiment::TerminalLineKind::{Hint, Stderr};
 
 use super::*;
 

@@ -1,7 +1,7 @@
 //! The kinds of commands that tutorials print for older versions of Kafka and for other machines.
 
-use steplog::experiment::TerminalLineKind::{Hint, Offer, Stdout};
-use steplog::view::Status::{Crashed, Running, ShutDown};
+use steplog::internals::experiment::TerminalLineKind::{Hint, Offer, Stdout};
+use steplog::internals::view::Status::{Crashed, Running, ShutDown};
 
 use super::*;
 
@@ -18,7 +18,7 @@ impl Playground {
         offer
     }
 
-    fn statuses(&self) -> Vec<steplog::view::Status> {
+    fn statuses(&self) -> Vec<steplog::internals::view::Status> {
         self.scene().nodes.iter().map(|node| node.status).collect()
     }
 
@@ -383,4 +383,25 @@ fn a_queue_tutorial_is_corrected_completed_and_exported() {
 
     let text = playground.0.export_toml().unwrap();
     assert_eq!(super::export::run(&text).1.processed("console-consumer"), 2, "{text}");
+}
+
+#[test]
+fn every_spelling_of_a_command_means_the_same() {
+    let mut playground = Playground::open("playground-single");
+    playground.run("kafka-topics --bootstrap-server localhost:9092 --create --topic 'a.b'");
+    let expected = playground.run("kafka-topics --describe --topic a.b --bootstrap-server localhost:9092");
+    assert!(expected[0].starts_with("Topic: a.b"), "{expected:?}");
+    for line in [
+        "$ bin/kafka-topics.sh --describe --topic 'a.b'",
+        "> ./kafka-topics.sh --describe \\\n    --topic \"a.b\"",
+        ".\\bin\\windows\\kafka-topics.bat --describe ^\r\n --topic “a.b”",
+        "$KAFKA_HOME/bin/kafka-topics.sh --describe \\ --topic ‘a.b’",
+        "sudo sh kafka-topics.sh –describe\u{3000}—topic\u{a0}a.b",
+        "kafka-run-class.sh org.apache.kafka.tools.TopicCommand --describe --topic a.b",
+        "docker exec -it broker /opt/kafka/bin/kafka-topics.sh --describe --topic a.b",
+        "docker compose exec broker kafka-topics --describe --topic a.b",
+    ] {
+        playground.run(&format!("{line} --bootstrap-server localhost:9092 # a comment"));
+        assert_eq!(playground.lines(0, Stdout), expected, "{line}");
+    }
 }

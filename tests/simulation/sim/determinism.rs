@@ -1,5 +1,6 @@
 use bytes::Bytes;
 use steplog::disk::Slice;
+use steplog::internals::sim::*;
 use steplog::node::*;
 use steplog::sim::*;
 

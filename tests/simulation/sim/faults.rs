@@ -1,3 +1,4 @@
+use steplog::internals::sim::*;
 use steplog::node::*;
 use steplog::sim::*;
 
@@ -63,14 +64,13 @@ fn a_lost_frame_is_traced_to_its_fault_and_its_sender() {
         .iter()
         .find(|event| matches!(event.what, EventKind::Lost { .. }))
         .expect("a loss");
-    let chain = why(&store, lost.id, 100);
+    let causes_of = |event| causes(&store, store.get(event).expect("recorded"), |_| true);
     let what = |id: EventId| &store.get(id).expect("recorded").what;
-    assert_eq!(*what(chain[1].event), EventKind::Fault(Fault::Kill(lab.server)));
-    assert!(matches!(what(chain[2].event), EventKind::Fault(Fault::Die { .. })));
-    let [write] = chain[0].also[..] else { panic!("{:?}", chain[0].also) };
-    let sender = why(&store, write, 100);
+    let [kill, write] = causes_of(lost.id)[..] else { panic!("{:?}", causes_of(lost.id)) };
+    assert_eq!(*what(kill), EventKind::Fault(Fault::Kill(lab.server)));
+    assert!(matches!(what(causes_of(kill)[0]), EventKind::Fault(Fault::Die { .. })));
     assert!(matches!(
-        what(sender[0].event),
+        what(write),
         EventKind::Handled { input: Input::Command(_, Command::Send(record)), .. } if record.value.as_deref() == Some(b"swallowed")
     ));
 }
@@ -106,10 +106,10 @@ fn a_process_killed_while_it_boots_never_starts() {
 #[test]
 fn a_paused_process_accepts_connections_and_handles_its_input_on_resume() {
     let mut lab = Lab::new(Server::default(), fixed_link());
-    lab.fault_at(5_000, Fault::Stop(lab.server));
+    lab.fault_at(5_000, Fault::Pause(lab.server));
     let first = lab.send_at(10_000, b"one");
     lab.send_at(20_000, b"two");
-    lab.fault_at(500_000, Fault::Continue(lab.server));
+    lab.fault_at(500_000, Fault::Resume(lab.server));
     lab.run_until(499_999);
     assert_eq!(lab.done_at(first), Some(12_000));
     assert_eq!(lab.stored().len(), 0);
@@ -121,8 +121,8 @@ fn a_paused_process_accepts_connections_and_handles_its_input_on_resume() {
 #[test]
 fn overdue_timers_fire_once_on_resume() {
     let mut lab = Lab::new(Server { every: Some(Duration(10_000)), ..Server::default() }, fixed_link());
-    lab.fault_at(25_000, Fault::Stop(lab.server));
-    lab.fault_at(77_000, Fault::Continue(lab.server));
+    lab.fault_at(25_000, Fault::Pause(lab.server));
+    lab.fault_at(77_000, Fault::Resume(lab.server));
     lab.run_until(100_000);
     let ticks: Vec<u64> = lab.server().ticks.iter().map(|at| at.0).collect();
     assert_eq!(ticks, [10_000, 20_000, 77_000, 87_000, 97_000]);

@@ -1,7 +1,7 @@
 //! Faults on a single frame: hold it, cut the connection before or after it, or send it again.
 
+use steplog::internals::sim::*;
 use steplog::node::*;
-use steplog::sim::*;
 
 use super::toy::*;
 
@@ -193,12 +193,6 @@ fn every_effect_of_a_frame_fault_is_traced_to_the_fault_and_the_sender() {
         let mut store = Store::default();
         while lab.world.step_until(Instant(100 * MS), &mut store).is_some() {}
         let fault = only_fault(store.events());
-        let leads_back = |event: &Event| {
-            let chain = why(&store, event.id, 100);
-            chain
-                .iter()
-                .any(|link| link.event == fault.id || link.also.contains(&fault.id))
-        };
         let consequences: Vec<&Event> = store
             .events()
             .iter()
@@ -213,10 +207,10 @@ fn every_effect_of_a_frame_fault_is_traced_to_the_fault_and_the_sender() {
             .collect();
         assert!(!consequences.is_empty(), "{action:?}");
         for event in consequences {
-            assert!(leads_back(event), "{action:?}: {event:?}");
+            assert!(all_causes(&store, event).contains(&fault), "{action:?}: {event:?}");
         }
-        let chain = why(&store, fault.id, 100);
-        let sent = |link: &Link| matches!(store.get(link.event).map(|event| &event.what), Some(EventKind::Handled { input: Input::Command(_, Command::Send(record)), .. }) if record.value.as_deref() == Some(b"this"));
+        let chain = all_causes(&store, fault);
+        let sent = |event: &&Event| matches!(&event.what, EventKind::Handled { input: Input::Command(_, Command::Send(record)), .. } if record.value.as_deref() == Some(b"this"));
         assert!(chain.iter().any(sent), "{action:?}: {chain:?}");
     }
 }
@@ -272,4 +266,15 @@ fn the_same_fault_leaves_the_same_trace() {
         (lab.world.trace_hash(), lab.world.state_hash())
     };
     assert_eq!(run(), run());
+}
+
+/// An event, its causes, their causes, and so on.
+fn all_causes<'a>(store: &'a Store, event: &'a Event) -> Vec<&'a Event> {
+    let direct = causes(store, event, |_| true)
+        .into_iter()
+        .filter_map(|id| store.get(id));
+    direct
+        .flat_map(|cause| all_causes(store, cause))
+        .chain([event])
+        .collect()
 }

@@ -1,5 +1,5 @@
+use steplog::internals::sim::*;
 use steplog::node::*;
-use steplog::sim::*;
 
 use super::toy::*;
 

@@ -1,5 +1,5 @@
+use steplog::internals::sim::*;
 use steplog::node::*;
-use steplog::sim::*;
 
 use super::toy::*;
 
@@ -8,7 +8,7 @@ fn cut(lab: &Lab, one_way: bool) -> Fault {
 }
 
 fn restore(lab: &Lab, one_way: bool) -> Fault {
-    Fault::MendLink { between: (lab.client, lab.server), one_way }
+    Fault::HealLink { between: (lab.client, lab.server), one_way }
 }
 
 #[test]
@@ -38,7 +38,7 @@ fn a_link_can_be_cut_in_one_direction() {
     lab.run_until(200_000);
     assert_eq!(lab.stored(), ["before", "heard"]);
     assert_eq!(lab.client().received.len(), 1, "the response is delayed");
-    lab.fault_at(250_000, Fault::MendLink { between: (lab.server, lab.client), one_way: true });
+    lab.fault_at(250_000, Fault::HealLink { between: (lab.server, lab.client), one_way: true });
     lab.run_until(1_000_000);
     assert_eq!(lab.client().received.len(), 2);
 }
@@ -85,7 +85,7 @@ fn a_host_without_power_does_not_retransmit() {
     lab.fault_at(20_000, Fault::CutLink { between: (lab.server, lab.client), one_way: true });
     lab.send_at(100_000, b"heard");
     lab.fault_at(200_000, Fault::PowerCut { process: lab.server, batches: None });
-    lab.fault_at(250_000, Fault::MendLink { between: (lab.server, lab.client), one_way: true });
+    lab.fault_at(250_000, Fault::HealLink { between: (lab.server, lab.client), one_way: true });
     let events = lab.run_until(10_000_000);
     assert_eq!(lab.client().received.len(), 1);
     assert_eq!(lost(&events), [(LostIn::SendBuffer, LostWhy::SenderDied)]);
@@ -107,7 +107,7 @@ fn after_a_power_cut_a_peer_gets_a_reset_on_its_next_write() {
 fn a_lost_disk_is_empty_at_the_next_start() {
     let mut lab = Lab::new(Server::default(), fixed_link());
     lab.send_at(10_000, b"a");
-    lab.fault_at(50_000, Fault::LoseDisk(lab.server));
+    lab.fault_at(50_000, Fault::DiskLost(lab.server));
     lab.fault_at(60_000, Fault::Start { process: lab.server, boot: Duration::ZERO });
     lab.send_at(90_000, b"b");
     lab.run_until(1_000_000);
@@ -118,10 +118,10 @@ fn a_lost_disk_is_empty_at_the_next_start() {
 #[test]
 fn a_start_waits_for_the_end_of_a_shutdown() {
     let mut lab = Lab::new(Server::default(), fixed_link());
-    lab.fault_at(20_000, Fault::Stop(lab.server));
+    lab.fault_at(20_000, Fault::Pause(lab.server));
     lab.fault_at(30_000, Fault::Shutdown(lab.server));
     lab.fault_at(40_000, Fault::Start { process: lab.server, boot: Duration(5_000) });
-    lab.fault_at(100_000, Fault::Continue(lab.server));
+    lab.fault_at(100_000, Fault::Resume(lab.server));
     lab.run_until(1_000_000);
     let lives = lab.world.runs(lab.server);
     assert_eq!((lives[0].dead_at, lives[0].exit_code), (Some(Instant(100_000)), Some(0)));

@@ -4,8 +4,8 @@ use std::collections::VecDeque;
 
 use bytes::{BufMut, Bytes, BytesMut};
 use steplog::disk::{DiskError, FileId, Slice};
+use steplog::internals::sim::*;
 use steplog::node::*;
-use steplog::sim::*;
 
 pub const PORT: u16 = 9000;
 pub const DELAY_US: u64 = 1000;

@@ -2,14 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use steplog::broker::{Server, ServerConfig};
-use steplog::client::{Client, ProducerSettings};
+use steplog::client::{Client, ProducerConfig};
+use steplog::config::ServerConfig;
 use steplog::disk::{DiskError, FileId, MemoryDisk};
-use steplog::experiment::Member;
+use steplog::internals::experiment::Member;
+use steplog::internals::node::{ConsoleInput, ConsoleOutput};
+use steplog::internals::sim::{DiskLoss, Fault, Machine, ProcessId, ProcessSpec, World, WorldSetup};
+use steplog::internals::tools::{Environment, Tool, ToolKind};
 use steplog::node::*;
-use steplog::sim::{DiskLoss, Fault, Machine, NoTrace, ProcessId, ProcessSpec, World, WorldSetup};
-use steplog::tools::command_line::{Program, parse};
-use steplog::tools::{Environment, Tool};
+use steplog::server::Server;
+use steplog::sim::NoTrace;
 
 pub const BOOTSTRAP: &str = "127.0.0.1:28092";
 /// The settings with which the share session was recorded.
@@ -157,8 +159,13 @@ impl Cluster {
 
     /// `localhost:9092` stands for node 1.
     pub fn start(&mut self, line: &str) -> ProcessId {
-        let parsed = parse(&line.replace("localhost:9092", BOOTSTRAP)).unwrap();
-        let Program::Tool { kind, args, input } = parsed.program else { panic!("not a tool: {line}") };
+        let line = line.replace("localhost:9092", BOOTSTRAP);
+        let (input, command) = match line.split_once(" | ") {
+            Some((source, command)) => (Some(printed_by(source)), command),
+            None => (None, line.as_str()),
+        };
+        let mut args = shlex::split(command).unwrap_or_else(|| panic!("not a command: {line}"));
+        let kind = ToolKind::from_name(&args.remove(0)).unwrap_or_else(|| panic!("not a tool: {line}"));
         self.environment.seed += 1;
         let mut environment = self.environment.clone();
         if let Some(lines) = &input
@@ -217,7 +224,7 @@ impl Cluster {
     pub fn transaction(&mut self, id: &str, topic: &str, end: &str) {
         let config =
             keys(&[("bootstrap.servers", BOOTSTRAP), ("transactional.id", id), ("transaction.timeout.ms", "600000")]);
-        let producer = Client::producer_from(id, ProducerSettings::parse(&config).unwrap(), Default::default(), 1);
+        let producer = Client::producer(id, ProducerConfig::parse(&config).unwrap(), Default::default(), 1);
         let producer = self.spawn(Process::Client(producer));
         let record = ProducerRecord {
             topic: topic.into(),
@@ -245,4 +252,15 @@ fn keys(pairs: &[(&str, &str)]) -> BTreeMap<String, String> {
         .iter()
         .map(|(key, value)| (key.to_string(), value.to_string()))
         .collect()
+}
+
+/// The lines that `echo TEXT` or `printf TEXT` prints.
+fn printed_by(command: &str) -> Vec<String> {
+    let words = shlex::split(command).unwrap();
+    let text = match words.as_slice() {
+        [name, text] if name == "echo" => format!("{text}\n"),
+        [name, text] if name == "printf" => text.replace(r"\n", "\n").replace(r"\t", "\t"),
+        _ => panic!("neither echo nor printf with one argument: {command}"),
+    };
+    text.lines().map(str::to_owned).collect()
 }

@@ -1,8 +1,9 @@
 //! The tools when brokers fail, and when the terminal interrupts them or cannot keep up.
 
-use steplog::node::{ConsoleInput, Duration};
-use steplog::sim::Fault;
-use steplog::tools::ToolKind;
+use steplog::internals::node::ConsoleInput;
+use steplog::internals::sim::Fault;
+use steplog::internals::tools::ToolKind;
+use steplog::node::Duration;
 
 use super::cluster::{Cluster, Output, SHARE_CONFIG};
 
@@ -80,7 +81,7 @@ fn without_a_broker_a_tool_warns_and_times_out() {
 #[test]
 fn an_interrupt_ends_every_tool_that_waits_for_a_broker() {
     let mut cluster = Cluster::new(1);
-    cluster.fault(Fault::Stop(cluster.brokers[0]));
+    cluster.fault(Fault::Pause(cluster.brokers[0]));
     for line in [
         "kafka-topics --list",
         "kafka-console-consumer --topic t --group g",
@@ -290,7 +291,7 @@ fn the_producer_test_keeps_to_its_throughput_and_reports_progress() {
 #[test]
 fn help_fits_a_screen() {
     let mut cluster = Cluster::new(1);
-    for kind in ToolKind::ALL {
+    for kind in ToolKind::KINDS.iter().filter(|kind| **kind != ToolKind::Kcat) {
         let help = stdout(&mut cluster, &format!("kafka-{} --help", kind.name()));
         assert!(help.contains("--bootstrap-server") && help.lines().count() < 40, "{help}");
     }

@@ -1,7 +1,7 @@
 //! What the recorded kcat session cannot show: typed lines, interrupts, several members and unsupported input.
 
-use steplog::node::ConsoleInput;
-use steplog::sim::Fault;
+use steplog::internals::node::ConsoleInput;
+use steplog::internals::sim::Fault;
 
 use super::cluster::{BOOTSTRAP, Cluster};
 

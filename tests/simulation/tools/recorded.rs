@@ -1,7 +1,7 @@
 //! Replays the sessions in tests/fixtures/tools and compares each command's output with that of Apache Kafka 4.3.0.
 
 use regex_lite::Regex;
-use steplog::sim::Fault;
+use steplog::internals::sim::Fault;
 
 use super::cluster::{Cluster, Output, SHARE_CONFIG};
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use steplog::internals::session::{ChallengeState, Session};
 use steplog::native::experiment;
-use steplog::view::session::{ChallengeState, Session};
 
 use super::session::finish;
 

@@ -3,11 +3,14 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
+use steplog::internals::session::{FrameFaultKind, UserAction};
+use steplog::internals::session::{Progress, Session};
+use steplog::internals::view::ShownTraffic;
+use steplog::internals::view::{Around, ListItem, RecordMark, Scene, SceneOptions, WhyKind};
 use steplog::native::experiment;
-use steplog::view::session::{Progress, Session};
-use steplog::view::{Around, FrameFaultKind, ListItem, RecordMark, Scene, SceneOptions, UserAction, WhyKind};
 
 use super::session::finish;
+use super::why_of;
 
 const SECOND: i64 = 1_000_000;
 
@@ -157,7 +160,10 @@ fn rewinding_and_acting_in_the_past_give_what_a_run_from_the_start_gives() {
     session.seek(9 * SECOND + 17).unwrap();
     node(&mut session, 1, "kill");
     run_for(&mut session, SECOND);
-    let frames = session.sequence(0, false).unwrap().frames;
+    let frames = session
+        .sequence(None, 0..=i64::MAX, ShownTraffic::All)
+        .unwrap()
+        .frames;
     let frame = frames
         .into_iter()
         .rfind(|frame| frame.api == "Produce")
@@ -170,7 +176,10 @@ fn rewinding_and_acting_in_the_past_give_what_a_run_from_the_start_gives() {
     run_to(&mut session, 12 * SECOND);
     let opened = replayed("playground", &session);
     assert_eq!((opened.hash(), scene(&opened)), (session.hash(), scene(&session)));
-    assert!(opened.sequence(0, false) == session.sequence(0, false));
+    assert!(
+        opened.sequence(None, 0..=i64::MAX, ShownTraffic::All)
+            == session.sequence(None, 0..=i64::MAX, ShownTraffic::All)
+    );
     assert_eq!(
         (opened.timeline(), opened.series(0, 12 * SECOND, 25)),
         (session.timeline(), session.series(0, 12 * SECOND, 25))
@@ -184,7 +193,14 @@ fn a_long_run_discards_old_events_and_keeps_its_totals() {
     let mut advance = |session: &mut Session| {
         us += 5 * SECOND;
         run_to(session, us);
-        (session.timeline().unwrap().rewind_from_us, session.sequence(0, false).unwrap().frames.len())
+        (
+            session.timeline().unwrap().rewind_from_us,
+            session
+                .sequence(None, 0..=i64::MAX, ShownTraffic::All)
+                .unwrap()
+                .frames
+                .len(),
+        )
     };
     let full = std::iter::repeat_with(|| advance(&mut session))
         .find(|(from, _)| *from > 0)
@@ -208,7 +224,7 @@ fn a_long_run_discards_old_events_and_keeps_its_totals() {
     assert_eq!((totals.lost, totals.duplicates, totals.repeated, totals.skipped), (0, 0, 0, 0));
     assert_eq!(session.checks().unwrap().violations, []);
     let ListItem::Record { record } = now.clients[0].acknowledged.items.last().unwrap() else { panic!() };
-    assert!(!session.why(record.record.unwrap()).unwrap().is_empty() && session.why(0).unwrap().is_empty());
+    assert!(!why_of(&session, record.record.unwrap()).is_empty() && why_of(&session, 0).is_empty());
 
     let series = session.series(0, us, 6).unwrap();
     assert_eq!((series.us.len(), series.lag[0].group.as_str()), (6, "analytics"));
@@ -261,7 +277,7 @@ fn a_run_whose_logs_outgrow_the_page_stops_with_a_message() {
     let mut session = single("", r"repeat forever every 10 ms:\n  await send(t, v{i} of 300000 bytes)");
     let progress = run_to(&mut session, 3_600 * SECOND);
     assert!(progress.done && progress.computed_us < 60 * SECOND, "{progress:?}");
-    assert!(progress.stopped.unwrap().contains("logs exceed 96 MB"));
+    assert!(progress.stopped.unwrap().to_string().contains("logs exceed 96 MB"));
     assert!(scene(&session).totals.in_log < 400);
 }
 
@@ -283,9 +299,12 @@ fn the_records_and_groups_of_console_tools_are_shown() {
     assert_eq!(groups[0].id, "readers");
     let cell = partitions[0].replicas[0].cells[1].clone().unwrap();
     assert_eq!((cell.record, cell.value.as_deref()), (Some(1), Some("same")));
-    let why: Vec<WhyKind> = session.why(1).unwrap().iter().map(|step| step.kind).collect();
+    let why: Vec<WhyKind> = why_of(&session, 1).iter().map(|step| step.kind).collect();
     assert!(why[0] == WhyKind::Ok && why.contains(&WhyKind::Appended), "{why:?}");
-    let frames = session.sequence(0, true).unwrap().frames;
+    let frames = session
+        .sequence(None, 0..=i64::MAX, ShownTraffic::Foreground)
+        .unwrap()
+        .frames;
     assert!(frames.iter().any(|frame| frame.api == "CreateTopics") && session.timeline().unwrap().outages.is_empty());
     let series = session.series(0, 30 * SECOND, 2).unwrap();
     assert_eq!((series.produced[1], series.consumed[1]), (2.0 / 30.0, 2.0 / 30.0));

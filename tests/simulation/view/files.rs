@@ -5,10 +5,10 @@ use std::path::Path;
 
 use serde_json::{Value as Json, json};
 use steplog::experiment::{Lesson, Variant};
+use steplog::internals::session::Session;
+use steplog::internals::view::{DamageKind, Directory, FileKind};
+use steplog::internals::view::{Explanation, SceneOptions};
 use steplog::native::experiment;
-use steplog::view::files::{DamageKind, Directory, FileKind};
-use steplog::view::session::Session;
-use steplog::view::{Explanation, SceneOptions};
 
 const LOG: &str = "00000000000000000000.log";
 const INDEX: &str = "00000000000000000000.index";

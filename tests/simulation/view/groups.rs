@@ -1,13 +1,15 @@
 //! Consumer groups and processed records in the view model. The figures are the facts recorded from Apache Kafka.
 
+use serde_json::json;
+use steplog::internals::view::ShownTraffic;
+use steplog::internals::view::{FrameKind, MarkKind, RecordMark};
 use steplog::native::experiment;
 use steplog::node::GroupState;
-use steplog::view::{FrameKind, MarkKind, RecordMark};
 use steplog::wire::ApiKey;
 
 use super::session::apply;
 use super::{
-    client, final_scene, offsets, open, open_experiment, reconfigure, records, scene, scenes_at_visible, texts,
+    client, fields_of, final_scene, offsets, open, open_experiment, reconfigure, records, scene, scenes_at_visible,
 };
 
 #[test]
@@ -24,7 +26,7 @@ fn at_most_once_has_committed_five_and_processed_three_when_it_crashes() {
     let listed = records(client(&crashed, "Consumer").processed.as_ref().unwrap());
     let processed = listed.filter(|record| record.mark != Some(RecordMark::Skipped));
     assert_eq!(processed.map(|record| record.offset.unwrap()).collect::<Vec<_>>(), [0, 1, 2]);
-    assert_eq!(texts(&session, MarkKind::SessionTimedOut), ["Consumer"]);
+    assert_eq!(fields_of(&session, MarkKind::SessionTimedOut, &["/member"]), json!([["Consumer"]]));
     assert!(session.timeline().unwrap().outages[0].serving_us.is_some(), "the restart ends the consumer's outage");
 }
 
@@ -50,7 +52,8 @@ fn a_script_processes_a_whole_poll_in_one_mark_and_stays_at_its_crash() {
         .lines
         .clone();
     assert_eq!(lines[client(&crashed, "Consumer").line.unwrap() as usize], "crash");
-    assert_eq!(texts(&session, MarkKind::Processed), ["refunds-0 @0–2", "refunds-0 @0–2"]);
+    let processed = fields_of(&session, MarkKind::Processed, &["/range/partition", "/range/first", "/range/last"]);
+    assert_eq!(processed, json!([["refunds-0", 0, 2], ["refunds-0", 0, 2]]));
     let scenes = scenes_at_visible(&mut session, MarkKind::Processed);
     assert_eq!(
         scenes
@@ -83,7 +86,10 @@ fn a_rebalance_shows_target_assignments_and_only_the_heartbeats_that_matter() {
         .flat_map(|group| group.members);
     assert!(members.any(|member| (member.assignment.len(), member.target_assignment.len()) == (4, 2)));
     session.seek(i64::MAX).unwrap();
-    let mut heartbeats = session.sequence(i64::MIN, false).unwrap().frames;
+    let mut heartbeats = session
+        .sequence(None, i64::MIN..=i64::MAX, ShownTraffic::All)
+        .unwrap()
+        .frames;
     heartbeats.retain(|frame| frame.api == ApiKey::HEARTBEAT.name());
     for frame in heartbeats.iter().filter(|frame| frame.kind == FrameKind::Response) {
         let bytes = session.frame(frame.id).unwrap().bytes;

@@ -1,8 +1,9 @@
 //! What a lesson shows with `label` in `[[client]]` and `frame` in `[[step]]`.
 
 use steplog::experiment::Lesson;
+use steplog::internals::view::ShownTraffic;
+use steplog::internals::view::{FrameKind, ReadingValue};
 use steplog::native::experiment::read_lesson;
-use steplog::view::{FrameKind, ReadingValue};
 
 use super::{final_scene, session};
 
@@ -44,7 +45,7 @@ fn with_frame(keys: &str) -> String {
 fn a_label_replaces_a_members_name_but_not_an_equal_value() {
     let mut session = session::start(lesson(FILE));
     let timeline = session.timeline().unwrap();
-    assert_eq!(timeline.problems, [""; 0]);
+    assert_eq!(timeline.problems, []);
     let text = &timeline.steps[1].text;
     assert_eq!((&*text.en, &*text.zh), (r"\*Billing\* C", "计费 C"));
     let counter = final_scene(&mut session).counters.remove(0);
@@ -90,7 +91,10 @@ fn a_step_has_the_fields_of_the_latest_matching_frame() {
 fn a_selected_background_request_is_drawn_with_its_response() {
     let mut session = session::start(lesson(&with_frame(r#"api = "FindCoordinator""#)));
     session.seek_step(1).unwrap();
-    let frames = session.sequence(0, true).unwrap().frames;
+    let frames = session
+        .sequence(None, 0..=i64::MAX, ShownTraffic::Foreground)
+        .unwrap()
+        .frames;
     let background: Vec<_> = frames
         .iter()
         .filter(|of| of.background)
@@ -110,7 +114,12 @@ fn a_missing_frame_or_field_is_a_problem() {
         (r#"api = "Produce", fields = ["header.acks"]"#, "the Produce request has no field `header.acks`"),
     ] {
         let problems = session::start(lesson(&with_frame(keys))).timeline().unwrap().problems;
-        assert!(problems.concat().starts_with(&format!("step 2: `frame`: {problem}")), "{problems:?}");
+        assert!(
+            problems[0]
+                .to_string()
+                .starts_with(&format!("step 2: `frame`: {problem}")),
+            "{problems:?}"
+        );
     }
 }
 

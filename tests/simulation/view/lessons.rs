@@ -1,8 +1,8 @@
 //! Narration: the lessons that ship, and how steps are found and filled in.
 
+use steplog::internals::session::Session;
+use steplog::internals::view::{Explanation, ReadingValue, SceneOptions};
 use steplog::native::experiment;
-use steplog::view::session::Session;
-use steplog::view::{Explanation, ReadingValue, SceneOptions};
 
 fn options() -> SceneOptions {
     SceneOptions::new(12, 8)

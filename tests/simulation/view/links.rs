@@ -2,9 +2,12 @@
 
 use std::collections::BTreeMap;
 
+use steplog::internals::experiment::Target;
+use steplog::internals::session::Session;
+use steplog::internals::session::{FrameFaultKind, UserAction};
+use steplog::internals::view::RecordStory;
+use steplog::internals::view::Story;
 use steplog::native::experiment;
-use steplog::view::session::Session;
-use steplog::view::{FrameFaultKind, Story, Target, UserAction};
 
 use super::session::{apply, final_hash, finish, produce_requests, setting};
 use super::{at_end, final_scene, open, reconfigure};
@@ -46,6 +49,22 @@ fn without_positions(actions: &[String]) -> Vec<Vec<&str>> {
         .collect()
 }
 
+/// A record's state at the end of its run, by the name that the fixture has for it.
+fn final_state(record: &RecordStory) -> &'static str {
+    let is_in_log = record.landing(u64::MAX).is_some();
+    // A record that never reaches a log can only be lost on its way. Any other is lost when a log drops it.
+    let is_lost = record.lost.is_some() || !record.landings.is_empty();
+    match (record.failed.is_some(), record.ok.is_some(), is_in_log) {
+        (true, _, true) => "FailedButInLog",
+        (true, _, false) => "Failed",
+        (false, true, true) => "OkInLog",
+        (false, true, false) if is_lost => "Lost",
+        (false, true, false) => "OkOnTheWay",
+        (false, false, true) => "InLog",
+        (false, false, false) => "Pending",
+    }
+}
+
 /// `open_link` returns the actions that it has applied, and the story of the whole run.
 pub(crate) fn assert_released_results(open_link: impl Fn(&Link) -> (Vec<String>, Story)) {
     let mut wrong = Vec::new();
@@ -54,9 +73,7 @@ pub(crate) fn assert_released_results(open_link: impl Fn(&Link) -> (Vec<String>,
         let expected = &link.version_2;
         let mut records = BTreeMap::new();
         for record in &story.records {
-            *records
-                .entry(format!("{:?}", record.state(u64::MAX).unwrap()))
-                .or_default() += 1;
+            *records.entry(final_state(record).to_owned()).or_default() += 1;
         }
         if (without_positions(&actions), &records) != (without_positions(expected), &link.records) {
             wrong.push(format!(
@@ -145,7 +162,7 @@ fn with_shifted_ordinals_the_table_places_the_first_action_and_no_later_one_is_g
     let mut changed = experiment::find("acks-0").unwrap();
     changed
         .topics
-        .push(steplog::experiment::Topic { name: "added".to_owned(), ..changed.topics[0].clone() });
+        .push(steplog::internals::experiment::Topic { name: "added".to_owned(), ..changed.topics[0].clone() });
     changed.cluster.nodes[0]
         .config
         .insert("broker.heartbeat.interval.ms".to_owned(), "333".to_owned());

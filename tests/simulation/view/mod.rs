@@ -16,12 +16,15 @@ mod shares;
 mod time_travel;
 mod transactions;
 
+use serde_json::json;
 use steplog::experiment::Experiment;
-use steplog::native::experiment;
-use steplog::view::session::{FactValue, Session};
-use steplog::view::{
-    ClientView, ListItem, MarkKind, RecordList, RecordMark, RecordView, ReplicaView, Scene, SceneOptions, UserAction,
+use steplog::internals::session::UserAction;
+use steplog::internals::session::{FactValue, Session};
+use steplog::internals::view::{
+    ClientView, ListItem, MarkKind, RecordList, RecordMark, RecordView, ReplicaView, Scene, SceneOptions,
 };
+use steplog::internals::view::{WhyQuery, WhyStep};
+use steplog::native::experiment;
 
 /// Computes the run to its end, and moves to its opening instant.
 fn open_experiment(experiment: Experiment) -> Session {
@@ -71,19 +74,26 @@ fn scenes_at_visible(session: &mut Session, kind: MarkKind) -> Vec<Scene> {
         .unwrap()
         .marks
         .iter()
-        .filter(|mark| mark.kind == kind && !mark.background);
+        .filter(|mark| mark.what.kind() == kind && !mark.background);
     let events = marks.map(|mark| mark.event).collect();
     scenes_after(session, events)
 }
 
-/// The texts of the visible marks of a kind, in the whole run.
-fn texts(session: &Session, kind: MarkKind) -> Vec<&str> {
-    let story = session.story().unwrap();
-    let marks = story
-        .marks
-        .iter()
-        .filter(|mark| mark.kind == kind && !mark.background);
-    marks.map(|mark| story.strings[mark.b as usize].as_str()).collect()
+/// These fields of each visible mark of a kind in the whole run, as the page gets them.
+fn fields_of(session: &Session, kind: MarkKind, pointers: &[&str]) -> serde_json::Value {
+    let marks = session.story().unwrap().marks.iter();
+    let visible = marks.filter(|mark| mark.what.kind() == kind && !mark.background);
+    let fields = |what: serde_json::Value| -> serde_json::Value {
+        let field = |pointer| what.pointer(pointer).unwrap_or_else(|| panic!("{what}")).clone();
+        pointers.iter().copied().map(field).collect()
+    };
+    visible.map(|mark| fields(json!(mark.what))).collect()
+}
+
+/// The chain of causes of a record's state.
+fn why_of(session: &Session, record: usize) -> Vec<WhyStep> {
+    let query = WhyQuery { record: Some(record), ..Default::default() };
+    session.why(&query).unwrap().steps
 }
 
 /// The value of a numeric fact at the end of the run.

@@ -1,9 +1,10 @@
 //! What a lesson draws of its subject, and what the reader does to begin a step.
 
 use serde_json::{Value, json};
+use steplog::internals::session::Session;
+use steplog::internals::view::{Anomaly, WhyQuery, WhyReason};
+use steplog::internals::view::{RecordMark, WhyKind};
 use steplog::native::experiment;
-use steplog::view::session::{Anomaly, Session, WhyQuery, WhyReason};
-use steplog::view::{RecordMark, WhyKind};
 
 use super::{cells, final_scene, scene, session};
 
@@ -79,12 +80,14 @@ fn the_records_that_retention_deleted_unread_are_missed_and_have_a_cause() {
     assert_eq!(values, ["b1", "b2", "b3", "b4", "b5"]);
     assert_eq!(json!(scene.totals)["missed"], 5);
 
-    let mut query = WhyQuery::default();
-    query.record = missed[0].record;
-    query.partition = missed[0].partition.clone();
-    query.offset = missed[0].offset;
-    query.anomaly = Some(Anomaly::Missed);
-    let why = session.explain(&query).unwrap();
+    let query = WhyQuery {
+        record: missed[0].record,
+        partition: missed[0].partition.clone(),
+        offset: missed[0].offset,
+        anomaly: Some(Anomaly::Missed),
+        ..Default::default()
+    };
+    let why = session.why(&query).unwrap();
     assert_eq!(why.cause.unwrap().reason, WhyReason::DeletedUnread { is_retention: true });
     assert_eq!([why.steps[0].kind, why.steps[1].kind], [WhyKind::PositionReset, WhyKind::Deleted]);
 }

@@ -1,11 +1,14 @@
 //! The acks-0 experiment in a session: lost records, their causes, frame bytes and branches.
 
 use serde_json::{Value, json};
-use steplog::view::session::{FrameOutcome, MarkView, Session};
-use steplog::view::{FrameFaultKind, MarkKind, RecordMark, StepKind, UserAction, WhyKind};
+use steplog::internals::session::Session;
+use steplog::internals::session::{FrameFaultKind, UserAction};
+use steplog::internals::view::{FrameOutcome, MarkView};
+use steplog::internals::view::{MarkKind, RecordMark, StepKind, WhyKind};
+use steplog::internals::view::{ShownTraffic, StepDirection, Stride};
 
 use super::session::{apply, final_hash, finish, frame_fault, produce_requests};
-use super::{acknowledged, at_end, cells, fact, final_scene, open, reconfigure, scene};
+use super::{acknowledged, at_end, cells, fact, final_scene, open, reconfigure, scene, why_of};
 
 fn lost(session: &Session) -> Vec<usize> {
     acknowledged(&scene(session), "AcksLab", Some(RecordMark::Lost))
@@ -24,7 +27,7 @@ fn the_lost_records_match_the_lost_fact() {
 #[test]
 fn a_lost_record_is_traced_to_its_lost_frame_and_the_kill() {
     let session = at_end("acks-0");
-    let steps = session.why(lost(&session)[0]).unwrap();
+    let steps = why_of(&session, lost(&session)[0]);
     let kinds: Vec<WhyKind> = steps.iter().map(|step| step.kind).collect();
     use WhyKind::{Dying, FrameLost, FrameSent, Killed, Ok, SendCalled, Written};
     assert_eq!(kinds, [FrameLost, Killed, Dying, FrameSent, SendCalled, Ok, Written]);
@@ -35,7 +38,7 @@ fn a_lost_record_is_traced_to_its_lost_frame_and_the_kill() {
 
 #[test]
 fn the_causes_of_a_stored_record_go_back_in_time_to_its_send() {
-    let steps = at_end("acks-0").why(0).unwrap();
+    let steps = why_of(&at_end("acks-0"), 0);
     assert!(steps.is_sorted_by(|later, earlier| later.us >= earlier.us), "{steps:?}");
     let kinds: Vec<WhyKind> = steps.iter().map(|step| step.kind).collect();
     assert_eq!((kinds.first(), kinds.last()), (Some(&WhyKind::Appended), Some(&WhyKind::SendCalled)));
@@ -55,16 +58,16 @@ fn before_the_kill_a_lost_record_is_reported_as_sent_and_in_flight() {
 #[test]
 fn stepping_back_undoes_stepping_forward_for_every_kind_of_step() {
     let mut session = open("acks-0");
-    let step = |session: &mut Session, kind, forward, fold| {
-        session.step(kind, forward, fold).unwrap();
+    let step = |session: &mut Session, kind, direction, traffic| {
+        session.step(Stride { kind, direction, traffic }).unwrap();
         session.position().unwrap().event
     };
     for kind in [StepKind::Event, StepKind::Frame, StepKind::Line, StepKind::Moment] {
-        for fold in [false, true] {
+        for traffic in [ShownTraffic::All, ShownTraffic::Foreground] {
             session.seek(2_950_000).unwrap();
-            let first = step(&mut session, kind, true, fold);
-            assert!(step(&mut session, kind, true, fold) > first);
-            assert_eq!(step(&mut session, kind, false, fold), first, "{kind:?}");
+            let first = step(&mut session, kind, StepDirection::Forward, traffic);
+            assert!(step(&mut session, kind, StepDirection::Forward, traffic) > first);
+            assert_eq!(step(&mut session, kind, StepDirection::Back, traffic), first, "{kind:?}");
         }
     }
 }
@@ -92,12 +95,11 @@ fn the_log_on_the_page_is_the_segment_on_the_disk() {
     let session = at_end("acks-0");
     let partition = scene(&session).partitions.remove(0);
     assert_eq!(partition.leader, Some(1));
-    let fields = session.segment(0).unwrap().fields;
-    assert!(fields.iter().any(|field| field.name == "batch"));
-    let records = fields
-        .iter()
-        .filter(|field| field.name.starts_with("record ["))
-        .count();
+    let directory = session.directory(1, &format!("{}-0", partition.topic)).unwrap();
+    let page = directory
+        .page("00000000000000000000.log", 0, std::num::NonZeroUsize::new(1_000).unwrap())
+        .unwrap();
+    let records: usize = page.batches.iter().map(|batch| batch.records.len()).sum();
     assert_eq!(records as i64, partition.replicas[0].log_end);
 }
 
@@ -121,7 +123,7 @@ fn a_fault_on_a_past_frame_starts_a_branch_and_keeps_the_original() {
     assert_ne!(fact(&session, "lost"), lost_before);
 
     // The chain continues into the events before the fork.
-    let kinds: Vec<WhyKind> = session.why(10).unwrap().iter().map(|step| step.kind).collect();
+    let kinds: Vec<WhyKind> = why_of(&session, 10).iter().map(|step| step.kind).collect();
     assert!(kinds.starts_with(&[WhyKind::FrameCut, WhyKind::Cut]), "{kinds:?}");
     assert!(kinds.contains(&WhyKind::SendCalled), "{kinds:?}");
     let link = session.link_actions();
@@ -156,13 +158,16 @@ fn acks(value: &str) -> UserAction {
     reconfigure("AcksLab", "acks", value)
 }
 
-/// The visible marks from the position to the end, except those of a setting's event, without event and string ids.
+/// The visible marks from the position to the end, except those of a setting's event, without event ids.
 fn later_marks(session: &mut Session) -> Vec<(i64, MarkKind, Value)> {
     let from_us = session.position().unwrap().us;
     session.seek(i64::MAX).unwrap();
-    let marks = session.sequence(from_us, true).unwrap().marks;
+    let marks = session
+        .sequence(None, from_us..=i64::MAX, ShownTraffic::Foreground)
+        .unwrap()
+        .marks;
     session.seek(from_us).unwrap();
-    let content = |mark: &MarkView| json!([mark.lane, mark.detail, serde_json::to_value(mark).unwrap()["quantities"]]);
+    let content = |mark: &MarkView| json!([mark.lane, mark.what]);
     let action = marks
         .iter()
         .find(|mark| mark.kind == MarkKind::Configured)

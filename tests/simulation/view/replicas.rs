@@ -1,11 +1,12 @@
 //! Replication in a session: replica logs, elections, ISR changes and invariant violations.
 
+use steplog::internals::session::ViolationEvent::AcknowledgedLost;
+use steplog::internals::session::{LaneKind, Session};
+use steplog::internals::view::{RecordMark, ReplicaView, Scene, WhyKind};
 use steplog::native::experiment;
-use steplog::view::session::{LaneKind, Session, ViolationKind};
-use steplog::view::{RecordMark, ReplicaView, Scene, WhyKind};
 
 use super::session::{apply, finish};
-use super::{acknowledged, at_end, cells, fact, open, open_experiment, reconfigure, scene};
+use super::{acknowledged, at_end, cells, fact, open, open_experiment, reconfigure, scene, why_of};
 
 /// Of the first partition.
 fn replica(scene: &Scene, node: i32) -> &ReplicaView {
@@ -23,15 +24,16 @@ fn an_acks_1_record_is_lost_when_a_replica_without_it_is_elected() {
     assert!(lost > 0);
     let violations = session.checks().unwrap().violations;
     let [violation] = &violations[..] else { panic!("{violations:?}") };
-    assert_eq!((violation.kind, violation.b), (ViolationKind::AcknowledgedLost, lost));
+    let AcknowledgedLost { offset: lost_offset, records } = violation.what else { panic!("{violation:?}") };
+    assert_eq!(records, lost);
 
     let records = &session.story().unwrap().records;
     let record = records
         .iter()
-        .position(|record| record.ok.is_some_and(|(_, offset)| offset == violation.a))
+        .position(|record| record.ok.is_some_and(|(_, offset)| offset == lost_offset))
         .unwrap();
     assert!(acknowledged(&scene(&session), "AcksLab", Some(RecordMark::Lost)).contains(&record));
-    let why: Vec<WhyKind> = session.why(record).unwrap().iter().map(|step| step.kind).collect();
+    let why: Vec<WhyKind> = why_of(&session, record).iter().map(|step| step.kind).collect();
     assert!(why.starts_with(&[WhyKind::Truncated, WhyKind::NewLeader]), "{why:?}");
     assert!(why.contains(&WhyKind::Killed) && why.contains(&WhyKind::SendCalled), "{why:?}");
 
@@ -44,12 +46,12 @@ fn an_acks_1_record_is_lost_when_a_replica_without_it_is_elected() {
 fn the_old_leader_has_another_epoch_at_the_lost_offset_until_it_truncates() {
     let mut session = at_end("acks-1-loss");
     let violation = session.checks().unwrap().violations.remove(0);
-    assert_eq!(violation.kind, ViolationKind::AcknowledgedLost);
+    let AcknowledgedLost { offset: lost_offset, .. } = violation.what else { panic!("{violation:?}") };
     // On node 1 and on the current leader.
     let epochs = |session: &Session| {
         let scene = scene(session);
         [1, scene.partitions[0].leader.unwrap()].map(|node| {
-            let cell = cells(replica(&scene, node)).find(|cell| cell.offset == Some(violation.a));
+            let cell = cells(replica(&scene, node)).find(|cell| cell.offset == Some(lost_offset));
             cell.map(|cell| cell.batch.unwrap().leader_epoch)
         })
     };

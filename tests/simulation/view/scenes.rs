@@ -1,10 +1,13 @@
 //! Scenes and narration functions, compared with the facts recorded on Apache Kafka.
 
-use steplog::experiment::expression::{Value, observation, parse};
-use steplog::experiment::{Expected, Experiment, FaultKind, Names, NodeSelector, Restart, StopMode, Until, When};
+use steplog::experiment::{Expected, Experiment};
+use steplog::internals::experiment::{FaultKind, Names, NodeSelector, Restart, StopMode, Until, When};
+use steplog::internals::script::Value;
+use steplog::internals::script::{parse_fact, parse_narration};
+use steplog::internals::session::Session;
+use steplog::internals::view::MarkEvent;
+use steplog::internals::view::{Around, MarkKind, NetworkFault, RecordMark, Scene, SceneOptions, Status};
 use steplog::node::Duration;
-use steplog::view::session::Session;
-use steplog::view::{Around, MarkKind, NetworkFault, RecordMark, Scene, SceneOptions, Status};
 
 use super::{at_end, cells, client, offsets, open, open_experiment, records, scene, scenes_after};
 
@@ -15,7 +18,7 @@ fn scenes_at(session: &mut Session, kinds: &[MarkKind]) -> Vec<Scene> {
         .unwrap()
         .marks
         .iter()
-        .filter(|mark| kinds.contains(&mark.kind) && mark.at > 0);
+        .filter(|mark| kinds.contains(&mark.what.kind()) && mark.at > 0);
     let events = marks.map(|mark| mark.event).collect();
     scenes_after(session, events)
 }
@@ -45,7 +48,7 @@ fn names(experiment: &Experiment) -> Names<'_> {
 }
 
 fn evaluate(session: &Session, text: &str) -> Value {
-    let expression = observation(text, &names(experiment_of(session))).unwrap().0;
+    let expression = parse_narration(text, &names(experiment_of(session))).unwrap().0;
     session
         .evaluate(&expression)
         .unwrap()
@@ -168,8 +171,9 @@ fn acks_0_records_are_lost_only_once_their_request_is() {
     assert_eq!(killed.totals.lost, 0);
     session.seek(i64::MAX).unwrap();
     holds(&session, "count(lost) > 0 and lost == tail(before(ok, first(failed)), count(lost))");
-    let drained = parse("lost", &Names::default())
+    let drained = parse_fact("lost", &Names::default())
         .unwrap()
+        .0
         .value(session.lab().unwrap().programs().measures());
     assert_eq!(Some(evaluate(&session, "lost")), drained);
 }
@@ -211,8 +215,9 @@ fn a_lost_response_shows_until_the_retry_which_is_a_duplicate() {
 #[test]
 fn every_record_after_a_later_one_is_reordered() {
     let session = at_end("reorder");
-    let Some(Value::List(log)) = parse("log", &Names::default())
+    let Some(Value::List(log)) = parse_fact("log", &Names::default())
         .unwrap()
+        .0
         .value(session.lab().unwrap().programs().measures())
     else {
         panic!("nothing was drained")
@@ -278,9 +283,12 @@ fn records_are_skipped_after_a_close_and_repeated_across_members() {
 fn a_member_loses_its_partitions_when_it_revokes_them() {
     let mut session = open("rebalance");
     let story = session.story().unwrap();
-    let mut calls = story.marks.iter().filter(|mark| mark.kind == MarkKind::Called);
-    let revoked = calls
-        .find(|mark| story.strings[mark.b as usize].starts_with("onPartitionsRevoked"))
+    let revoked = story
+        .marks
+        .iter()
+        .find(|mark| {
+            matches!(mark.what, MarkEvent::ListenerCalled { event: steplog::node::RebalanceEvent::Revoked, .. })
+        })
         .unwrap()
         .event;
     session.seek_event(revoked - 1).unwrap();
@@ -324,7 +332,7 @@ fn a_gap_in_a_compressed_batch_can_be_opened() {
 fn events_are_counted_by_the_name_of_their_kind() {
     let session = at_end("zombie-fenced");
     for mark in session.story().unwrap().marks.iter().filter(|mark| mark.at > 0) {
-        let name = serde_json::to_value(mark.kind).unwrap();
+        let name = serde_json::to_value(mark.what.kind()).unwrap();
         holds(&session, &format!("events({}) > 0", name.as_str().unwrap()));
     }
     holds(&session, "events(topic-created) == 0");

@@ -2,10 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use serde_json::json;
 use steplog::experiment::Lesson;
+use steplog::internals::experiment::Target;
+use steplog::internals::session::{FrameFaultKind, UserAction};
+use steplog::internals::session::{Progress, Session, SessionError, SettingKind, setting_keys};
+use steplog::internals::view::{ClientRole, MarkKind, SceneOptions};
+use steplog::internals::view::{FrameOutcome, FrameView};
+use steplog::internals::view::{MarkEvent, ShownTraffic};
 use steplog::native::experiment;
-use steplog::view::session::{FrameOutcome, FrameView, Progress, Session, SessionError, SettingKind, setting_keys};
-use steplog::view::{ClientRole, FrameFaultKind, MarkKind, SceneOptions, Target, UserAction};
 
 /// Broker 2 is paused from 50 ms to 2050 ms. Three records are sent at 100 ms, and the last step is at 600 ms.
 const LESSON: &str = r#"
@@ -96,7 +101,7 @@ fn reconfigure(key: &str, value: &str) -> UserAction {
 pub(super) fn produce_requests(session: &mut Session, value: &str) -> Vec<FrameView> {
     session.seek_event(u64::MAX).unwrap();
     session
-        .sequence(0, true)
+        .sequence(None, 0..=i64::MAX, ShownTraffic::Foreground)
         .unwrap()
         .frames
         .into_iter()
@@ -115,7 +120,7 @@ fn a_step_that_is_never_reached_is_reported() {
     finish(&mut session);
     let timeline = session.timeline().unwrap();
     assert_eq!(timeline.steps.len(), 2);
-    assert!(timeline.problems[0].starts_with("step 3: never reached"), "{:?}", timeline.problems);
+    assert!(timeline.problems[0].to_string().starts_with("step 3: never reached"), "{:?}", timeline.problems);
 }
 
 #[test]
@@ -176,9 +181,13 @@ fn topic_and_broker_settings_apply_from_the_start() {
         let mut session = start(lesson());
         apply(&mut session, setting(target, key, "20"));
         session.seek_event(u64::MAX).unwrap();
-        let marks = session.sequence(0, true).unwrap().marks;
+        let marks = session
+            .sequence(None, 0..=i64::MAX, ShownTraffic::Foreground)
+            .unwrap()
+            .marks;
         let refused = marks.iter().find(|mark| mark.kind == MarkKind::Refused).unwrap();
-        assert_eq!((refused.detail.as_str(), refused.partition.as_deref()), ("MESSAGE_TOO_LARGE", Some("orders.eu-0")));
+        assert_eq!(json!(refused.what)["error"], "MESSAGE_TOO_LARGE");
+        assert_eq!(refused.partition.as_deref(), Some("orders.eu-0"));
         let failed = marks.iter().filter(|mark| mark.kind == MarkKind::Failed);
         assert_eq!(failed.map(|mark| mark.record.as_deref().unwrap()).collect::<Vec<_>>(), ["v0", "v1", "v2"]);
     }
@@ -237,7 +246,7 @@ fn actions_give_the_trace_of_an_edited_experiment_and_survive_links_and_switches
     assert_eq!(produce_requests(&mut session, "v0").len(), 2);
     session.seek(105_000).unwrap();
     apply(&mut session, reconfigure("linger.ms", "50"));
-    assert_eq!(session.latest_marks().unwrap()[0].detail, "linger.ms=50");
+    assert_eq!(session.latest_marks().unwrap()[0].what, MarkEvent::Configured { setting: "linger.ms=50".into() });
     let position = session.position();
     let link = session.link_actions();
     let hash = final_hash(&mut session);
@@ -281,7 +290,10 @@ fn an_action_in_the_past_discards_the_later_ones() {
     let mut direct = start(lesson());
     apply(&mut direct, earlier);
     assert_eq!(final_hash(&mut session), final_hash(&mut direct));
-    assert_eq!(session.sequence(0, false), direct.sequence(0, false));
+    assert_eq!(
+        session.sequence(None, 0..=i64::MAX, ShownTraffic::All),
+        direct.sequence(None, 0..=i64::MAX, ShownTraffic::All)
+    );
 }
 
 #[test]
@@ -330,7 +342,11 @@ fn facts_are_judged_only_at_the_end_of_an_unmodified_run() {
 fn a_topic_that_is_created_during_the_run_is_shown() {
     let mut session = start(experiment::find_lesson("replication-factor-too-high").unwrap());
     session.seek_event(u64::MAX).unwrap();
-    let marks = session.sequence(0, true).unwrap().marks.into_iter();
+    let marks = session
+        .sequence(None, 0..=i64::MAX, ShownTraffic::Foreground)
+        .unwrap()
+        .marks
+        .into_iter();
     let mut led: Vec<_> = marks
         .filter(|mark| mark.kind == MarkKind::BecameLeader)
         .filter_map(|mark| mark.partition)

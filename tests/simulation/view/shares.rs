@@ -1,12 +1,16 @@
 //! Share groups in the view model. The lock of 30 s and the limit of five deliveries are Kafka's defaults.
 
+use serde_json::json;
+use steplog::internals::node::RecordState;
+use steplog::internals::session::Session;
+use steplog::internals::view::ShownTraffic;
+use steplog::internals::view::{FrameKind, MarkKind, Scene, WhyKind};
+use steplog::internals::view::{WhyQuery, WhyReason};
 use steplog::native::experiment;
-use steplog::node::{RecordState, TopicPartition};
-use steplog::view::session::{Session, WhyQuery, WhyReason};
-use steplog::view::{FrameKind, MarkKind, Scene, WhyKind};
+use steplog::node::TopicPartition;
 
 use super::session::start;
-use super::{final_scene, scenes_at_visible, texts};
+use super::{fields_of, final_scene, scenes_at_visible};
 
 /// Slow holds `a` until its lock expires. Fast then releases `b` every time, and rejects `c`.
 const LESSON: &str = r#"
@@ -72,7 +76,7 @@ fn states(scene: &Scene) -> Vec<(RecordState, i16)> {
 fn each_record_has_its_state_its_holder_and_its_delivery_count() {
     use RecordState::{Acknowledged, Acquired, Archived, Available};
     let mut session = open();
-    assert_eq!(session.timeline().unwrap().problems, [""; 0]);
+    assert_eq!(session.timeline().unwrap().problems, []);
     let first = scenes_at_visible(&mut session, MarkKind::Acquired).remove(0);
     assert_eq!(states(&first), [(Acquired, 1), (Available, 0), (Available, 0)]);
     let acquired = session
@@ -80,7 +84,7 @@ fn each_record_has_its_state_its_holder_and_its_delivery_count() {
         .unwrap()
         .marks
         .iter()
-        .find(|mark| mark.kind == MarkKind::Acquired)
+        .find(|mark| mark.what.kind() == MarkKind::Acquired)
         .unwrap()
         .at;
     let lock = first.partitions[0].shares[0].ranges[0].lock.as_ref().unwrap();
@@ -89,8 +93,10 @@ fn each_record_has_its_state_its_holder_and_its_delivery_count() {
     let end = final_scene(&mut session);
     assert_eq!(states(&end), [(Acknowledged, 2), (Archived, 5), (Archived, 1)]);
     assert_eq!((end.partitions[0].shares[0].start_offset, end.totals.lag, end.totals.skipped), (3, Some(0), 0));
-    assert_eq!(texts(&session, MarkKind::LockExpired), ["Slow ← [t-0 @0]"]);
-    assert_eq!(texts(&session, MarkKind::Archived), ["Fast ← [t-0 @1]"]);
+    let deliveries = |kind| fields_of(&session, kind, &["/member", "/range"]);
+    let record = |offset| json!({ "partition": "t-0", "first": offset, "last": offset });
+    assert_eq!(deliveries(MarkKind::LockExpired), json!([["Slow", record(0)]]));
+    assert_eq!(deliveries(MarkKind::Archived), json!([["Fast", record(1)]]));
 }
 
 #[test]
@@ -98,10 +104,12 @@ fn why_names_the_expired_lock_the_delivery_limit_and_the_rejection() {
     let mut session = open();
     session.seek(i64::MAX).unwrap();
     let causes = [0, 1, 2].map(|offset| {
-        let mut query = WhyQuery::default();
-        query.partition = Some(TopicPartition { topic: "t".into(), partition: 0 });
-        query.offset = Some(offset);
-        let cause = session.explain(&query).unwrap().cause.unwrap();
+        let query = WhyQuery {
+            partition: Some(TopicPartition { topic: "t".into(), partition: 0 }),
+            offset: Some(offset),
+            ..Default::default()
+        };
+        let cause = session.why(&query).unwrap().cause.unwrap();
         (cause.fault.kind, cause.reason)
     });
     assert_eq!(
@@ -132,14 +140,21 @@ fn the_storyboard_waits_for_the_lock_and_shows_the_record_and_its_acknowledgemen
 fn the_sequence_folds_empty_fetches_and_idle_heartbeats() {
     let mut session = open();
     session.seek(i64::MAX).unwrap();
-    let responses = |api: &str, fold| {
-        let frames = session.sequence(0, fold).unwrap().frames.into_iter();
+    let responses = |api: &str, traffic| {
+        let frames = session
+            .sequence(None, 0..=i64::MAX, traffic)
+            .unwrap()
+            .frames
+            .into_iter();
         frames
             .filter(|frame| frame.api == api && frame.kind == FrameKind::Response)
             .map(|frame| frame.records.concat())
             .collect::<Vec<_>>()
     };
-    assert_eq!(responses("ShareFetch", true), ["a", "bc", "b", "b", "b", "b", "a"]);
-    assert!(responses("ShareFetch", false).len() > 40);
-    assert!(responses("ShareGroupHeartbeat", false).len() >= responses("ShareGroupHeartbeat", true).len() + 8);
+    assert_eq!(responses("ShareFetch", ShownTraffic::Foreground), ["a", "bc", "b", "b", "b", "b", "a"]);
+    assert!(responses("ShareFetch", ShownTraffic::All).len() > 40);
+    assert!(
+        responses("ShareGroupHeartbeat", ShownTraffic::All).len()
+            >= responses("ShareGroupHeartbeat", ShownTraffic::Foreground).len() + 8
+    );
 }

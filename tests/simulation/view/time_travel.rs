@@ -1,10 +1,12 @@
 //! Seeking in a session: keyframes, replay, and the history before a branch's action.
 
 use steplog::experiment::Lab;
+use steplog::internals::session::Session;
+use steplog::internals::sim::Replayable;
+use steplog::internals::view::StepKind;
+use steplog::internals::view::{ShownTraffic, StepDirection, Stride};
 use steplog::native::experiment;
-use steplog::sim::{NoTrace, Replayable};
-use steplog::view::StepKind;
-use steplog::view::session::Session;
+use steplog::sim::NoTrace;
 
 use super::session::apply;
 use super::{open, reconfigure, scene};
@@ -52,9 +54,10 @@ fn a_step_goes_to_the_next_event_or_the_next_line() {
     let mut session = open("acks-0");
     session.seek(1_000_001).unwrap();
     let start = session.position().unwrap().event;
-    session.step(StepKind::Event, true, false).unwrap();
+    let forward = |kind| Stride { kind, direction: StepDirection::Forward, traffic: ShownTraffic::All };
+    session.step(forward(StepKind::Event)).unwrap();
     assert_eq!(session.position().unwrap().event, start + 1);
-    session.step(StepKind::Line, true, false).unwrap();
+    session.step(forward(StepKind::Line)).unwrap();
     let lines = session
         .story()
         .unwrap()

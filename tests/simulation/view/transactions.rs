@@ -1,9 +1,11 @@
 //! Transactions and database rows in the view model. The figures are the facts recorded from Apache Kafka.
 
-use steplog::view::session::{WhyQuery, WhyReason};
-use steplog::view::{MarkKind, RecordMark, RowView, Scene, WhyKind};
+use serde_json::json;
+use steplog::internals::view::ShownTraffic;
+use steplog::internals::view::{MarkKind, RecordMark, RowView, Scene, WhyKind};
+use steplog::internals::view::{WhyQuery, WhyReason};
 
-use super::{cells, final_scene, offsets, open, scene, scenes_at_visible, texts};
+use super::{cells, fields_of, final_scene, offsets, open, scene, scenes_at_visible};
 
 #[test]
 fn a_log_shows_its_markers_aborted_records_and_last_stable_offset() {
@@ -38,14 +40,16 @@ fn why_names_the_marker_that_aborted_a_record() {
         .iter()
         .flatten()
         .filter_map(|cell| {
-            let mut query = WhyQuery::default();
-            query.record = cell.record;
-            query.partition = cell.partition.clone();
-            query.offset = cell.offset;
-            let cause = session.explain(&query).unwrap().cause?;
-            Some((cell.offset, cause.reason, cause.fault.kind, cause.fault.a))
+            let query = WhyQuery {
+                record: cell.record,
+                partition: cell.partition.clone(),
+                offset: cell.offset,
+                ..Default::default()
+            };
+            let cause = session.why(&query).unwrap().cause?;
+            Some((cell.offset, cause.reason, cause.fault.kind, json!(cause.fault.what)["offset"].as_i64()))
         });
-    assert_eq!(causes.collect::<Vec<_>>(), [(Some(3), WhyReason::Aborted, WhyKind::AbortMarker, 4)]);
+    assert_eq!(causes.collect::<Vec<_>>(), [(Some(3), WhyReason::Aborted, WhyKind::AbortMarker, Some(4))]);
 }
 
 #[test]
@@ -58,10 +62,12 @@ fn the_coordinator_prepares_before_the_markers_and_completes_after_them() {
     let [transaction] = &transactions[..] else { panic!("{transactions:?}") };
     assert_eq!((transaction.id.as_str(), transaction.state, transaction.partitions.len()), ("bank", "Ongoing", 2));
     assert_eq!(final_scene(&mut session).transactions[0].state, "CompleteCommit");
-    assert!(texts(&session, MarkKind::TransactionState).ends_with(&["bank: PrepareCommit", "bank: CompleteCommit"]));
+    let states = fields_of(&session, MarkKind::TransactionState, &["/transactionalId", "/state"]);
+    let last_two = [json!(["bank", "PrepareCommit"]), json!(["bank", "CompleteCommit"])];
+    assert!(states.as_array().unwrap().ends_with(&last_two), "{states}");
     let state = MarkKind::TransactionState;
     let marker = MarkKind::CommitMarker;
-    let marks = session.sequence(0, false).unwrap().marks;
+    let marks = session.sequence(None, 0..=i64::MAX, ShownTraffic::All).unwrap().marks;
     let kinds = marks
         .iter()
         .map(|mark| mark.kind)

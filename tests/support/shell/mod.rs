@@ -8,13 +8,14 @@ pub mod recorded;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use bytes::Bytes;
-use steplog::broker::{Server, ServerConfig};
-use steplog::controller::SUPPORTED_FEATURES;
+use steplog::config::ServerConfig;
 use steplog::disk::{Disk, FileId, MemoryDisk, Slice};
+use steplog::internals::metadata::SUPPORTED_FEATURES;
 use steplog::node::{
     Address, At, CallId, CloseReason, Command, ConnId, Duration, Effect, EffectKind, EventId, ExitReason, FlushToken,
     Input, Instant, ListenerId, Node, Note, Now, OpenedBy,
 };
+use steplog::server::Server;
 use steplog::wire::messages::broker_lifecycle::{
     BrokerHeartbeatRequest, BrokerHeartbeatResponse, BrokerRegistrationRequest, BrokerRegistrationResponse, Feature,
     Listener,

@@ -4,9 +4,8 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, parse, resolve } from "node:path";
 
 import { messageOf } from "../messages/error-message.js";
-import type { Language } from "../messages/language.js";
 import { UsageError } from "./command.js";
-import { type CommandMessages, commandMessages } from "./messages.js";
+import type { CommandMessages } from "./messages.js";
 
 const FILE_MIB_MAX = 4;
 
@@ -28,37 +27,10 @@ export function experimentName(file: string): string {
   return parse(basename(file) === "experiment.toml" ? dirname(resolve(file)) : file).name;
 }
 
-/** UTF-8, or UTF-16 with a byte order mark, which Windows tools write. */
-function decodeUnicode(bytes: Buffer): string {
-  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)] ?? "utf-8";
-  return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-}
+export const readTextFile = (file: string | Buffer): string => readTextWithBytes(file).text;
 
-export const readExperiment = (file: string): string => read(file, decodeUnicode).text;
-
-/**
- * Reads a Java file, or other text such as Markdown. Unlike an experiment, it may also be in GBK, which is the default
- * of Java 17 on Chinese Windows. A warning then says so.
- */
-export function readTextFile(file: string | Buffer, language: Language): string {
-  return readTextWithBytes(file, language).text;
-}
-
-export function readTextWithBytes(file: string | Buffer, language: Language): TextFile {
-  return read(file, (bytes) => {
-    try {
-      return decodeUnicode(bytes);
-    } catch {
-      // GB 18030 includes GBK. Node's own "gbk" accepts invalid bytes.
-      const text = new TextDecoder("gb18030", { fatal: true }).decode(bytes);
-      const say = commandMessages[language];
-      console.error(`steplog: ${say.warning(say.readAsGbk(String(file)))}`);
-      return text;
-    }
-  });
-}
-
-function read(file: string | Buffer, decode: (bytes: Buffer) => string): TextFile {
+/** Reads UTF-8, or UTF-16 if a byte order mark says so. The error for other bytes names their first line. */
+export function readTextWithBytes(file: string | Buffer): TextFile {
   const unreadable = (why: (say: CommandMessages) => string): UsageError =>
     new UsageError((say) => say.unreadable(String(file), why(say)));
 
@@ -66,10 +38,19 @@ function read(file: string | Buffer, decode: (bytes: Buffer) => string): TextFil
   const stats = statSync(file);
   if (!stats.isFile()) throw unreadable((say) => say.notRegularFile);
   if (stats.size > FILE_MIB_MAX << 20) throw unreadable((say) => say.tooLarge(FILE_MIB_MAX));
+
+  let bytes: Buffer;
   try {
-    const bytes = readFileSync(file);
-    return { bytes, text: decode(bytes) };
+    bytes = readFileSync(file);
   } catch (error) {
-    throw unreadable((say) => (error instanceof TypeError ? say.notUtf8 : messageOf(error)));
+    throw unreadable(() => messageOf(error));
+  }
+
+  const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)] ?? "utf-8";
+  try {
+    return { bytes, text: new TextDecoder(encoding, { fatal: true }).decode(bytes) };
+  } catch {
+    const lines = new TextDecoder(encoding).decode(bytes).split(/\r\n?|\n/);
+    throw unreadable((say) => say.notUtf8(1 + lines.findIndex((line) => line.includes("\uFFFD"))));
   }
 }

@@ -12,7 +12,7 @@ import { messageOf } from "../messages/error-message.js";
 import type { Language } from "../messages/language.js";
 import { packagedSite } from "../report/packaged-site.js";
 import { UsageError, asUsage, didYouMean, pairs, seedOf } from "./command.js";
-import { experimentName, fileAt, readExperiment } from "./experiment-file.js";
+import { experimentName, fileAt, readTextFile } from "./experiment-file.js";
 import { requireKind } from "./file-kind.js";
 import { commandMessages } from "./messages.js";
 
@@ -112,7 +112,7 @@ export function compileFile(
   file: string,
   language: Language,
   listings: engine.ClientListing[] = [],
-  toml = readExperiment(file),
+  toml = readTextFile(file),
 ): { compiled: Uint8Array; toml: string } {
   const listed = listings.map(({ client }) => client);
   const compiled = compileText(file, toml, listed);

@@ -67,7 +67,7 @@ function isFolder(path: Buffer): boolean {
 function read(path: string, bytes: Buffer, language: Language): Submission {
   try {
     requireKind(path, "java");
-    return { path, content: { java: readTextFile(isUtf8(bytes) ? path : bytes, language) } };
+    return { path, content: { java: readTextFile(isUtf8(bytes) ? path : bytes) } };
   } catch (error) {
     return { path, content: { unreadable: messageOf(error, language) } };
   }

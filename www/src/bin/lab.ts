@@ -1,9 +1,8 @@
 // `steplog lab`: serves the site or a chapter on loopback.
-// It has the routes of the native server (crate/src/native/lab), but no real runs.
 //
 // It has these uses:
 //
-// - `steplog lab` serves the site, and opens the playground.
+// - `steplog lab` serves the site, and opens the playground. With the native binary, that can run on real processes.
 // - `steplog lab chapter.md` serves a chapter, or a folder of them. With `--watch`, its pages reload after a change.
 // - `steplog lab --watch file.toml` shows an experiment file, and prints its errors each time it is saved.
 // - `steplog lab --listen` also starts brokers for real clients, and opens the live view of them.
@@ -17,15 +16,18 @@ import type { Language } from "../messages/language.js";
 import { packagedSite } from "../report/packaged-site.js";
 import { isFolder, refuseOtherFormat } from "./chapter/folder.js";
 import { clusterOptions, listenOptions, listeningCluster } from "./cluster-options.js";
-import { type Command, UsageError, NeedsNative, oneOf, portOf } from "./command.js";
+import { type Command, UsageError, oneOf, portOf } from "./command.js";
 import { isChapter } from "./experiment-file.js";
 import { compileFile } from "./experiment.js";
 import { requireKind } from "./file-kind.js";
 import { interrupted } from "./interrupted.js";
 import { LIVE_BROKERS, LIVE_NOTICE, type Live, liveView } from "./live.js";
 import { commandMessages } from "./messages.js";
+import { hasNative } from "./native.js";
 import { parse } from "./options.js";
+import { PageRuns } from "./page-runs.js";
 import { type Routes, TEXT, read, serve } from "./site-server.js";
+import { newToken, refusal } from "./token.js";
 
 /** The address at which the page fetches the watched experiment file. */
 const WATCHED = "watched/experiment.toml";
@@ -63,11 +65,13 @@ function checkWatchedExperiment(path: string): void {
 }
 
 /** The page of our site to open, relative to the site. */
-function pageToOpen(watch: string | undefined, live: Live | undefined, language: Language): string {
-  const page =
+function pageToOpen(watch: string | undefined, live: Live | undefined, token: string, language: Language): string {
+  const lab =
     watch === undefined
-      ? (live?.page ?? "?experiment=playground")
+      ? "?experiment=playground"
       : `embed.html?src=${WATCHED}&watch=${encodeURIComponent(basename(watch))}`;
+  // A page that has no token shows how to run its scenario in a terminal instead.
+  const page = live?.page ?? (hasNative() ? `${lab}&token=${token}` : lab);
   return language === "zh" ? `${page}&lang=zh` : page;
 }
 
@@ -94,19 +98,24 @@ export const lab: Command = {
     const bookRoutes = chapterPath
       ? await routesOfChapters(chapterPath, chosenLanguage, { isWatched: watch !== undefined })
       : undefined;
-    const live = listen === undefined ? undefined : await startBrokers(listen, values);
-    const server = await serve(site, port, bookRoutes ?? routesOf(watch, live)).catch(async (error: unknown) => {
-      await live?.cluster.close();
-      throw new Error(`cannot listen on port ${port}: ${messageOf(error)}. Choose another with --port.`);
-    });
+    const token = newToken();
+    const runs = new PageRuns();
+    const live = listen === undefined ? undefined : liveView(await startBrokers(listen, values), token);
+    const server = await serve(site, port, bookRoutes ?? routesOf(watch, live, runs, token)).catch(
+      async (error: unknown) => {
+        await live?.cluster.close();
+        throw new Error(`cannot listen on port ${port}: ${messageOf(error)}. Choose another with --port.`);
+      },
+    );
 
     const stopped = interrupted();
     if (live) console.error(LIVE_NOTICE);
-    console.log(isOurSite && !bookRoutes ? server.url + pageToOpen(watch, live, lang) : server.url);
+    console.log(isOurSite && !bookRoutes ? server.url + pageToOpen(watch, live, token, lang) : server.url);
     if (live) console.log(`ready ${live.cluster.addresses.join(",")}`);
     if (watch !== undefined && !bookRoutes) printErrorsOf(watch, lang);
 
     await stopped;
+    await runs.stop();
     server.close();
     await live?.cluster.close();
     return 0;
@@ -125,18 +134,18 @@ async function routesOfChapters(
 async function startBrokers(
   listen: string,
   values: { topic?: string[]; set?: string[]; bind?: string; advertise?: string },
-): Promise<Live> {
+): Promise<Live["cluster"]> {
   const options = { ...clusterOptions(values), brokers: LIVE_BROKERS };
   const addresses = listenOptions({ ...values, port: listen }, LIVE_BROKERS, "--listen");
   const advice = "Choose another port with --listen PORT, or free ones with --listen 0.";
-  return liveView(await listeningCluster(options, { ...addresses, advice, live: true }));
+  return listeningCluster(options, { ...addresses, advice, live: true });
 }
 
-function routesOf(watch: string | undefined, live: Live | undefined): Routes {
+function routesOf(watch: string | undefined, live: Live | undefined, runs: PageRuns, token: string): Routes {
   return (path, request) => {
-    const { method } = request;
-    if (method === "POST" && path === "api/run") return { status: 501, body: new NeedsNative("A real run").message };
+    if (path === "api/run") return refusal(request, token) ?? runs.run(request);
 
+    const { method } = request;
     const isRead = method === "GET" || method === "HEAD";
     if (isRead && path === WATCHED && watch !== undefined) return read(watch, TEXT);
     return live?.routes(path, request);

@@ -6,7 +6,7 @@ import { buffer } from "node:stream/consumers";
 import type { WasmCluster } from "../cluster/cluster.js";
 import { textsOf } from "../messages/error-message.js";
 import type { Reply, Routes } from "./site-server.js";
-import { isToken, newToken } from "./token.js";
+import { newToken, refusal } from "./token.js";
 
 export const LIVE_BROKERS = 3;
 export const LIVE_NOTICE = "Data is kept in memory and is lost on exit.";
@@ -32,22 +32,12 @@ const ENDPOINTS = new Map<string, Endpoint>([
 ]);
 
 /** The routes of the live view. `cluster` must have been started with `live`. */
-export function liveView(cluster: WasmCluster): Live {
-  const token = newToken();
+export function liveView(cluster: WasmCluster, token = newToken()): Live {
   const routes: Routes = (path, request) => {
     const endpoint = ENDPOINTS.get(path);
     return endpoint && (refusal(request, token) ?? endpoint(cluster, request));
   };
   return { cluster, page: `embed.html?live&token=${token}`, routes };
-}
-
-/** The reply to a request that is not allowed. The server has checked the Host header already. */
-function refusal({ method, headers }: IncomingMessage, token: string): Reply | undefined {
-  if (method !== "POST") return { status: 405, body: "This path only serves POST." };
-  if (headers.origin !== `http://${headers.host}`)
-    return { status: 403, body: "Only this server's own pages may use its cluster." };
-  if (isToken(headers.authorization ?? "", `Bearer ${token}`)) return undefined;
-  return { status: 401, body: "Open the URL that `steplog lab` printed at its start." };
 }
 
 async function recording(cluster: WasmCluster, request: IncomingMessage): Promise<Reply> {

@@ -5,7 +5,7 @@ const en = {
   installNative: (file: string) =>
     `Add it with \`npm install PATH/${file}\`. ` +
     "In a clone of steplog's repository, `npm run release -- binary` builds that file.",
-  orWithCargo: "Or install the native `steplog` alone, with `cargo install --locked --path .` in that clone.",
+  orWithCargo: "Or put the native `steplog` on PATH, with `cargo install --locked --path .` in that clone.",
   needsNative: (what: string) => `${what} needs the native steplog binary; this is the npm package.`,
   unknownOption: (option: string, hint: string) => `unknown option ${option}${hint}. See --help.`,
   forJavaFiles: (option: string) =>
@@ -31,8 +31,12 @@ const en = {
   noSuchFile: "no such file",
   notRegularFile: "it is not a regular file",
   tooLarge: (mebibytes: number) => `a file can have at most ${mebibytes} MiB`,
-  notUtf8: "it is not valid UTF-8: save it as UTF-8",
-  readAsGbk: (file: string) => `${file} is not valid UTF-8, and was read as GBK`,
+  notUtf8: (line: number) =>
+    `line ${line} is not valid UTF-8: save the file as UTF-8, or convert it, as with \`iconv -f GBK -t UTF-8\``,
+  pageRunTooLarge: (bytes: number) => `The file must be at most ${bytes} bytes.`,
+  pageRunBusy: "Another run is in progress. Try again when it has ended.",
+  pageRunTimedOut: (seconds: number) => `The run was stopped after ${seconds} s.`,
+  pageRunStopped: "The server was stopped.",
   errorCount: (count: number, file: string) => `${count} errors in ${file}`,
   noErrors: (file: string) => `${file}: no errors`,
   warning: (warning: string) => `warning: ${warning}`,
@@ -44,7 +48,7 @@ const zh: CommandMessages = {
   didYouMean: (name) => `（是不是 \`${name}\`？）`,
   installNative: (file) =>
     `请执行 \`npm install PATH/${file}\`。` + "在 steplog 仓库的克隆中，`npm run release -- binary` 可以构建这个文件。",
-  orWithCargo: "也可以在克隆中执行 `cargo install --locked --path .`，单独安装原生的 `steplog`。",
+  orWithCargo: "也可以在克隆中执行 `cargo install --locked --path .`，把原生的 `steplog` 安装到 PATH 中。",
   needsNative: (what) => `${what} 需要原生的 steplog 程序，当前运行的是 npm 包。`,
   unknownOption: (option, hint) => `未知的选项 ${option}${hint}`,
   forJavaFiles: (option) => `${option} 只适用于 Java 文件。实验的节点和 topic 在实验文件中声明`,
@@ -67,8 +71,12 @@ const zh: CommandMessages = {
   noSuchFile: "文件不存在",
   notRegularFile: "它不是普通文件",
   tooLarge: (mebibytes) => `文件最大 ${mebibytes} MiB`,
-  notUtf8: "文件不是有效的 UTF-8：请另存为 UTF-8",
-  readAsGbk: (file) => `${file} 不是有效的 UTF-8，已按 GBK 读取`,
+  notUtf8: (line) =>
+    `第 ${line} 行不是有效的 UTF-8：请把文件另存为 UTF-8，或者转换编码，例如用 \`iconv -f GBK -t UTF-8\``,
+  pageRunTooLarge: (bytes) => `文件最多 ${bytes} 字节。`,
+  pageRunBusy: "另一次运行还在进行，请等它结束后再试。",
+  pageRunTimedOut: (seconds) => `运行已在 ${seconds} 秒后停止。`,
+  pageRunStopped: "服务器已停止。",
   errorCount: (count, file) => `${file} 中有 ${count} 个错误`,
   noErrors: (file) => `${file}：没有错误`,
   warning: (warning) => `警告：${warning}`,

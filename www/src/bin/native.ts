@@ -1,10 +1,11 @@
-// Hands a command to the native binary, if the package that has it for this platform is installed beside this one.
+// Finds the native binary, and hands a command to it.
 
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
+import { closeSync, openSync, readSync } from "node:fs";
 import { createRequire } from "node:module";
 import { constants } from "node:os";
-import { dirname, join } from "node:path";
+import { delimiter, dirname, isAbsolute, join } from "node:path";
 
 import { onStopSignals } from "./interrupted.js";
 
@@ -27,8 +28,7 @@ const load = createRequire(import.meta.url);
 /** This package's version. The path is relative to the bundle, which is in dist. */
 export const ownVersion = (): string => (load("../package.json") as { version: string }).version;
 
-/** The path of the native binary. Undefined unless it is installed, and has this package's version. */
-export function nativeBinary(): string | undefined {
+function packagedBinary(): string | undefined {
   try {
     const manifest = load.resolve(`${NATIVE_PACKAGE}/package.json`);
     const { version } = load(manifest) as { version: string };
@@ -36,6 +36,37 @@ export function nativeBinary(): string | undefined {
   } catch {
     return undefined;
   }
+}
+
+/** Whether a file is the native binary of this version. The package's own command has the same name, and is a script. */
+function isNativeBinary(path: string): boolean {
+  try {
+    const start = Buffer.alloc(2);
+    const file = openSync(path, "r");
+    try {
+      readSync(file, start);
+    } finally {
+      closeSync(file);
+    }
+    if (start.toString() === "#!") return false;
+    return execFileSync(path, ["--version"], { encoding: "utf8", stdio: "pipe" }).trim() === `steplog ${ownVersion()}`;
+  } catch {
+    return false;
+  }
+}
+
+function binaryOnPath(): string | undefined {
+  // A relative entry would run a file of whichever folder the user is in.
+  const directories = (process.env["PATH"] ?? "").split(delimiter).filter(isAbsolute);
+  return directories.map((directory) => join(directory, EXECUTABLE)).find(isNativeBinary);
+}
+
+let found: { binary: string | undefined } | undefined;
+
+/** The path of the native binary that has this package's version: in its own package, or else on PATH. */
+export function nativeBinary(): string | undefined {
+  found ??= { binary: packagedBinary() ?? binaryOnPath() };
+  return found.binary;
 }
 
 export const hasNative = (): boolean => nativeBinary() !== undefined;

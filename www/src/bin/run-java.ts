@@ -28,7 +28,7 @@ export function isJava(path: string): boolean {
 
 function readFiles(paths: string[], language: Language): [string, string][] {
   loadJava();
-  return paths.map((path) => [path, readTextFile(path, language)]);
+  return paths.map((path) => [path, readTextFile(path)]);
 }
 
 export function runJava(paths: string[], { seed, lang, others, ...cluster }: JavaOptions): number {

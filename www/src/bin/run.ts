@@ -1,14 +1,13 @@
 // `steplog run`: simulates an experiment and checks its facts, or runs Java files.
 
-import { runCommand } from "../../pkg/steplog.js";
+import { parseDuration, runCommand } from "../../pkg/steplog.js";
+import { loadEngine } from "../engine/node.js";
 import { type Command, UsageError, integer, oneOf, seedOf } from "./command.js";
 import { isChapter } from "./experiment-file.js";
 import { knobsOf, loadExperiment } from "./experiment.js";
 import { parse } from "./options.js";
 import { printOutput } from "./output.js";
 import { isJava, listingsIn, runJava } from "./run-java.js";
-
-const UNIT_US: Record<string, number> = { us: 1, ms: 1e3, s: 1e6, min: 60e6, h: 3600e6 };
 
 export const run: Command = {
   notes: `After an experiment, CHAPTER.md gives the listings that are its clients.
@@ -61,9 +60,9 @@ A Java program exits with its own status, or with 0 if it gets Ctrl-C at --until
   },
 };
 
-/** Unlike the engine's parser, this accepts any precision and size, as release 0.2.0 did. */
 function microseconds(option: string, text: string): number {
-  const [, amount, unit = ""] = /^(\d+(?:\.\d+)?) ?(us|ms|s|min|h)$/.exec(text) ?? [];
-  if (!amount) throw new UsageError((say) => say.expectedDuration(`${option} ${text}`));
-  return Math.round(Number(amount) * (UNIT_US[unit] ?? 1));
+  loadEngine();
+  const us = parseDuration(text);
+  if (us === undefined) throw new UsageError((say) => say.expectedDuration(`${option} ${text}`));
+  return us;
 }

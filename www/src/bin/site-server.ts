@@ -1,4 +1,4 @@
-// Serves a built site on loopback, by the same rules as the native command (crate/src/native/lab/files.rs).
+// Serves a built site on loopback.
 
 import { once } from "node:events";
 import { readFile, realpath, stat } from "node:fs/promises";
@@ -7,7 +7,7 @@ import type { AddressInfo } from "node:net";
 import { extname, join, sep } from "node:path";
 import { unescape } from "node:querystring";
 
-import MEDIA_TYPES from "../../../crate/src/native/lab/media-types.json";
+import MEDIA_TYPES from "./media-types.json";
 import { LOOPBACK, listenOnIpv6Too } from "../cluster/loopback.js";
 import { messageOf } from "../messages/error-message.js";
 

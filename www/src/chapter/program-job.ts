@@ -20,6 +20,8 @@ export class ProgramJob extends Job {
   readonly recordsLeft = undefined;
   /** The lab's facts and failures, as they were at the scenario's end. Later blocks may continue the run. */
   checks: Checks | undefined;
+  /** Whether the reader has crashed the program. The lab's facts are then measured at other moments than they name. */
+  wasCrashed = false;
   /** When `checks` were taken. */
   #endUs = 0;
   #program: ProgramOutcome | undefined;
@@ -124,6 +126,7 @@ export class ProgramJob extends Job {
     if (action?.kind !== "client") return;
     if (!belongsTo(action.name, this.name)) return;
 
+    this.wasCrashed ||= action.command === "crash";
     if (action.command !== "restart") {
       this.stop ??= { reason: "reader" };
       return;

@@ -227,7 +227,7 @@ export class JavaControls extends BlockControls {
 
   #scenarioResult({ files }: JavaProcess): TemplateResult {
     return html`<step-scenario-result
-      .checks=${this.#job?.checks}
+      .checks=${this.#job?.wasCrashed ? undefined : this.#job?.checks}
       .isEdited=${this.isEdited}
       .isCurrent=${files[0]?.text === this.code}
       .language=${languageOf(this)}

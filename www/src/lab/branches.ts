@@ -14,7 +14,7 @@ import { counter, countersOf, type Counter } from "./counters.js";
 
 /**
  * Captures from a frame's name: the API, the time if there is one, and the suffix of a response.
- * The name has one of two formats (crate/src/history/run/frame_names.rs):
+ * The name has one of two formats (crate/src/presentation/history/run/frame_names.rs):
  *
  * - `FROM.TO.API[_SUBJECT].N`, with `.response` after it if the frame is a response.
  * - `FROM.TO.API.atUS.N` in a live run. This format does not say whether the frame is a request or a response.

@@ -4,7 +4,6 @@
 // Each possible name in a scene is a regular expression, for English and Chinese. `nameFinder` joins them into one.
 // If several names match at the same position, the first in its list is taken. A name without shapes is left out.
 
-import { escapeRegExp } from "../basics/escape-regexp.js";
 import { partitionName } from "../basics/partition-name.js";
 import type { CellText, ClientView, LessonInfo, RecordView, Scene } from "../engine/index.js";
 import { isMarker, recordLabel, recordsOf } from "../views/cluster/labels.js";
@@ -47,7 +46,7 @@ const AMBIGUOUS_LABEL = /^[\d\s]*$|^null$/;
 
 /** A pattern that matches `text` as a name, but not as an ordinary English word. */
 function literal(text: string): string {
-  const escaped = escapeRegExp(text);
+  const escaped = RegExp.escape(text);
 
   // A record may have the value "first" or "small". In "the first" and "too small", the word does not mean that record.
   const isWord = /^[a-z]{2,}$/.test(text);
@@ -145,7 +144,7 @@ function clientNames(scene: Scene, lesson: LessonInfo): Name[] {
     const labels = label ? [label.en, label.en.toLowerCase(), label.zh] : [];
     // A label may follow an article, as in "the shop", which `literal` would exclude. Only a single letter needs
     // `literal`.
-    const patterns = labels.map((text) => (text.length > 1 ? escapeRegExp(text) : literal(text)));
+    const patterns = labels.map((text) => (text.length > 1 ? RegExp.escape(text) : literal(text)));
     return [literal(client.name), ...patterns].map((pattern) => ({ pattern, client }));
   });
   // Longer patterns come first, so that "Billing 2" is not matched as "Billing".

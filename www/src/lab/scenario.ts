@@ -90,16 +90,14 @@ export function downloadExperiment(toml: string): void {
 export async function compressFile(toml: string): Promise<string> {
   const stream = new Blob([toml]).stream().pipeThrough(new CompressionStream("deflate-raw"));
   const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
-  const binary = Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");
-  return btoa(binary).replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+  return bytes.toBase64({ alphabet: "base64url", omitPadding: true });
 }
 
 /** Decodes a link's file. It throws if the file is damaged, and stops reading and throws if it is too large. */
 export async function decompressFile(file: string, language: Language): Promise<string> {
   let toml = "";
   try {
-    const binary = atob(file.replaceAll("-", "+").replaceAll("_", "/"));
-    const bytes = Uint8Array.from(binary, (character) => character.charCodeAt(0));
+    const bytes = Uint8Array.fromBase64(file, { alphabet: "base64url" });
     const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("deflate-raw"));
     const reader = stream.pipeThrough(new TextDecoderStream()).getReader();
     for (let part = await reader.read(); !part.done; part = await reader.read()) {

@@ -43,7 +43,9 @@ const en = {
   lost: (count: number): string =>
     `${counted(count, "record")} ${were(count)} reported as sent, but ${were(count)} lost.`,
   skipped: (count: number): string => `${counted(count, "record")} ${were(count)} never processed.`,
-  repeated: (count: number): string => `${counted(count, "record")} ${were(count)} processed again.`,
+  // A record that is processed three times counts twice.
+  repeated: (count: number): string =>
+    count === 1 ? "1 record was processed again." : `Records were processed again, ${count} times in all.`,
   receivedAgain: (who: string, count: number): string => `${who} received ${counted(count, "record")} again.`,
   resumesAtCommit: "The group resumes there, whether or not the earlier records were processed.",
   cutShort: (count: number): string => `${counted(count, "send")} had no acknowledgement yet.`,
@@ -169,7 +171,7 @@ const zh: typeof en = {
   duplicates: (count) => `日志中多了 ${count} 条重复消息。`,
   lost: (count) => `${count} 条消息已报告发送成功，却丢失了。`,
   skipped: (count) => `${count} 条消息从未被处理。`,
-  repeated: (count) => `${count} 条消息被重复处理。`,
+  repeated: (count) => (count === 1 ? "1 条消息被重复处理。" : `消息被重复处理，共 ${count} 次。`),
   receivedAgain: (who, count) => `${who} 再次收到了 ${count} 条消息。`,
   resumesAtCommit: "消费组会从那里继续，无论之前的消息是否已经处理完。",
   cutShort: (count) => `当时还有 ${count} 次发送没有得到确认。`,

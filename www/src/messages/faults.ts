@@ -1,5 +1,5 @@
 // The texts of each fault, by its verb, such as "kill". In each entry, `m` has the fault's fields and its `MarkFacts`.
-// A fault's colour depends on its kind instead, which crate/src/history/fault.rs assigns.
+// A fault's colour depends on its kind instead, which crate/src/presentation/history/fault.rs assigns.
 
 import type { FaultEvent, Verb } from "../../pkg/steplog.js";
 import type { Language } from "./language.js";

@@ -11,7 +11,7 @@ const en = {
   host: {
     unreachable: "steplog has exited or does not respond.",
     wrongToken: "The token is missing or from an earlier start. Open the whole URL that steplog printed.",
-    notLive: "This server has no live cluster. Run steplog lab --listen, and open the URL that it prints.",
+    notLive: "This server has no live cluster. Run npx steplog lab --listen, and open the URL that it prints.",
   },
   stillViewable: "You can still rewind what was received, and save it as a report.",
   status: {
@@ -98,7 +98,7 @@ const zh: LiveMessages = {
   host: {
     unreachable: "steplog 已退出或没有响应。",
     wrongToken: "令牌缺失或已失效，请打开 steplog 本次启动时输出的完整 URL。",
-    notLive: "这个服务器没有实时集群。请运行 steplog lab --listen，再打开它输出的 URL。",
+    notLive: "这个服务器没有实时集群。请运行 npx steplog lab --listen，再打开它输出的 URL。",
   },
   stillViewable: "已收到的内容仍可回放，也可以保存为报告。",
   status: {

@@ -2,31 +2,20 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { NodeView, Scene } from "../engine/index.js";
+import type { Scene } from "../engine/index.js";
 import { clientLabels } from "../messages/client-labels.js";
 import type { Language } from "../messages/language.js";
 import { playgroundMessages } from "../messages/playground.js";
 import type { LiveRun } from "../run/live-run.js";
+import { quorumOf } from "../run/quorum.js";
 import { actionText } from "./history.js";
 
-/**
- * Says that no controller works, or returns undefined if one does. An active controller is not enough:
- * one that has lost its majority stays active for some seconds, but commits nothing.
- */
-export function noQuorumSentence({ nodes, cutLinks }: Scene, language: Language): string | undefined {
+/** Says that no controller works, or returns undefined if one does. */
+export function noQuorumSentence(scene: Scene, language: Language): string | undefined {
   const text = playgroundMessages[language];
-  const controllers = nodes.filter(({ controller }) => controller);
-  // A node is "starting" until its broker serves, which its controller does not wait for.
-  const running = controllers.filter(({ status }) => status === "running" || status === "starting");
-
-  const isCut = (one: NodeView, other: NodeView): boolean =>
-    one !== other && cutLinks.some((ends) => ends.includes(String(one.id)) && ends.includes(String(other.id)));
-  const reachOf = (node: NodeView): number => running.filter((other) => !isCut(node, other)).length;
-  const withMajority = running.filter((node) => 2 * reachOf(node) > controllers.length);
-
-  if (withMajority.some(({ activeController }) => activeController)) return undefined;
-  if (withMajority.length === 0) return text.noQuorum(running.length, controllers.length);
-  return text.electing(Math.max(...withMajority.map(reachOf)), controllers.length);
+  const { voters, running, connected, isWorking } = quorumOf(scene);
+  if (isWorking) return undefined;
+  return 2 * connected > voters ? text.electing(connected, voters) : text.noQuorum(running, voters);
 }
 
 /**

@@ -11,8 +11,6 @@ export const SINGLE_FILE_PATHS = "single-file.json";
 export const LICENSE_FILES = { notice: "NOTICE.txt", license: "LICENSE.txt", thirdParty: "third-party-licenses.txt" };
 
 const STYLESHEET = /<link rel="stylesheet"[^>]* href="(?:\.\/)?([^"]+)"[^>]*>/g;
-/** How many characters go to one call of `String.fromCharCode`. It stays below the limit on a call's arguments. */
-const CHARACTERS_PER_CALL = 8_192;
 
 /** Reads a file of the site. `path` is a URL relative to the site. */
 export type ReadSiteFile = (path: string) => Promise<Uint8Array>;
@@ -55,7 +53,7 @@ export async function embedPage(read: ReadSiteFile, language: Language, title: s
 }
 
 export const iconUrl = async (read: ReadSiteFile): Promise<string> =>
-  `data:image/svg+xml;base64,${btoa(binaryString(await read("favicon.svg")))}`;
+  `data:image/svg+xml;base64,${(await read("favicon.svg")).toBase64()}`;
 
 /** Adds the site's script to a page, with the files that the script fetches. */
 export async function singleFile(read: ReadSiteFile, page: string, contents: Contents = {}): Promise<Blob> {
@@ -107,22 +105,15 @@ async function fileElement(path: string, chunks: Iterable<Uint8Array>): Promise<
   return new Blob([`<script type="application/gzip" data-path="${path}">`, ...pieces, "</script>\n"]);
 }
 
-async function toBase64(reader: ReadableStreamDefaultReader<Uint8Array>): Promise<BlobPart[]> {
+async function toBase64(reader: ReadableStreamDefaultReader<Uint8Array<ArrayBuffer>>): Promise<BlobPart[]> {
   const pieces: Blob[] = [];
-  let rest = "";
+  let rest = new Uint8Array();
   for (let part = await reader.read(); !part.done; part = await reader.read()) {
-    const bytes = rest + binaryString(part.value);
+    const bytes = await new Blob([rest, part.value]).bytes();
     // Only the last piece may end in base64 padding, so the others encode a multiple of three bytes.
     const whole = bytes.length - (bytes.length % 3);
-    pieces.push(new Blob([btoa(bytes.slice(0, whole))]));
+    pieces.push(new Blob([bytes.subarray(0, whole).toBase64()]));
     rest = bytes.slice(whole);
   }
-  return [...pieces, btoa(rest)];
-}
-
-function binaryString(bytes: Uint8Array): string {
-  let text = "";
-  for (let at = 0; at < bytes.length; at += CHARACTERS_PER_CALL)
-    text += Reflect.apply(String.fromCharCode, undefined, bytes.subarray(at, at + CHARACTERS_PER_CALL)) as string;
-  return text;
+  return [...pieces, rest.toBase64()];
 }

@@ -8,11 +8,7 @@ import { messageOf } from "../messages/error-message.js";
 import { labMessages } from "../messages/lab.js";
 import { parseLink } from "../run/parse-link.js";
 
-async function base64Of(file: File): Promise<string> {
-  const reader = new FileReader();
-  await new Promise((resolve) => Object.assign(reader, { onloadend: resolve }).readAsDataURL(file));
-  return (reader.result as string).replace(/^.*?,/, "");
-}
+const base64Of = async (file: File): Promise<string> => (await file.bytes()).toBase64();
 
 async function run({ toml, link, page, theme, ...options }: Job): Promise<JobResult> {
   const name = new URLSearchParams(link).get("lab") ?? "";

@@ -8,7 +8,6 @@
 // 3. Each word with its synonyms becomes one "term", which is a regular expression.
 // 4. `rate` scores each document for the terms in its title, keywords and text. Rare terms weigh more.
 
-import { escapeRegExp } from "../basics/escape-regexp.js";
 import { sum } from "../basics/sum.js";
 
 export interface SearchDocument {
@@ -74,7 +73,7 @@ const normalize = (text: string): string => text.normalize("NFKC").toLowerCase()
  */
 function pattern(words: string[]): RegExp {
   const alternatives = words.map((word) => {
-    const stem = escapeRegExp(word.replace(SUFFIX, "")).replace(/[ -]/g, "[ _-]?");
+    const stem = word.replace(SUFFIX, "").split(/[ -]/).map(RegExp.escape).join("[ _-]?");
     return /^[a-z\d]/.test(word) ? `(?<![a-z\\d])${stem}[a-z]*` : stem;
   });
   return new RegExp(alternatives.join("|"), "gi");
@@ -95,7 +94,9 @@ export class Search {
     this.#index = index;
     const listed = [...index.ignored, ...index.synonyms.flat()].sort((a, b) => b.length - a.length);
     // A listed English word must not match the start of a longer word.
-    const whole = listed.map((word) => (/\w$/.test(word) ? `${escapeRegExp(word)}(?![.='-]?\\w)` : escapeRegExp(word)));
+    const whole = listed.map((word) =>
+      /\w$/.test(word) ? `${RegExp.escape(word)}(?![.='-]?\\w)` : RegExp.escape(word),
+    );
     this.#token = new RegExp(`(${whole.join("|")})|${WORD}|${HAN}`, "gu");
     this.#allText = index.documents.flatMap(({ title, keywords, text }) => [title, ...keywords, text]).join("\n");
   }

@@ -23,7 +23,7 @@ const HINT_RADIUS: usize = 3;
 ///
 /// The position after a chunk's last item is the start of the next chunk, if there is one.
 #[derive(Clone, Copy, Default, PartialEq, PartialOrd)]
-pub struct Position(usize);
+pub(crate) struct Position(usize);
 
 impl Position {
     fn new(chunk: usize, index: usize) -> Position {
@@ -35,7 +35,7 @@ impl Position {
     }
 }
 
-pub struct Chunks<T> {
+pub(crate) struct Chunks<T> {
     /// The items, in order. No chunk is empty.
     chunks: Vec<Vec<T>>,
     len: usize,
@@ -44,7 +44,7 @@ pub struct Chunks<T> {
 }
 
 impl<T> Chunks<T> {
-    pub const fn new() -> Self {
+    pub(crate) const fn new() -> Self {
         Chunks::of(Vec::new(), 0)
     }
 
@@ -52,32 +52,32 @@ impl<T> Chunks<T> {
         Chunks { chunks, len, hint: AtomicUsize::new(0) }
     }
 
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.len
     }
 
     #[inline(never)]
-    pub fn end(&self) -> Position {
+    pub(crate) fn end(&self) -> Position {
         self.chunks
             .last()
             .map_or(Position(0), |last| Position::new(self.chunks.len() - 1, last.len()))
     }
 
     #[inline(never)]
-    pub fn get(&self, at: Position) -> Option<&T> {
+    pub(crate) fn get(&self, at: Position) -> Option<&T> {
         let (chunk, index) = at.parts();
         self.chunks.get(chunk)?.get(index)
     }
 
     #[inline(never)]
-    pub fn get_mut(&mut self, at: Position) -> Option<&mut T> {
+    pub(crate) fn get_mut(&mut self, at: Position) -> Option<&mut T> {
         let (chunk, index) = at.parts();
         self.chunks.get_mut(chunk)?.get_mut(index)
     }
 
     /// The position of the previous item. `None` at the start.
     #[inline(never)]
-    pub fn before(&self, at: Position) -> Option<Position> {
+    pub(crate) fn before(&self, at: Position) -> Option<Position> {
         match at.parts() {
             // Before a chunk's first item comes the last item of the previous chunk.
             (chunk, 0) => {
@@ -90,7 +90,7 @@ impl<T> Chunks<T> {
 
     /// The position of the next item, or the end.
     #[inline(never)]
-    pub fn after(&self, at: Position) -> Position {
+    pub(crate) fn after(&self, at: Position) -> Position {
         let (chunk, index) = at.parts();
         match self.chunks.get(chunk..) {
             // After a chunk's last item comes the start of the next chunk, if there is one.
@@ -101,7 +101,7 @@ impl<T> Chunks<T> {
 
     /// Returns the position of `key`, or else the one where it belongs, like [`slice::binary_search_by`].
     #[inline(never)]
-    pub fn search<Q: ?Sized>(&self, key: &Q, compare: fn(&T, &Q) -> Ordering) -> Result<Position, Position> {
+    pub(crate) fn search<Q: ?Sized>(&self, key: &Q, compare: fn(&T, &Q) -> Ordering) -> Result<Position, Position> {
         let Some((_, all_but_last)) = self.chunks.split_last() else { return Err(Position(0)) };
         let found = if self.len >= HINTED_ITEMS_MIN
             && let Some(found) = self.search_near_hint(key, compare)
@@ -140,7 +140,7 @@ impl<T> Chunks<T> {
     }
 
     #[inline(never)]
-    pub fn insert(&mut self, at: Position, item: T) -> &mut T {
+    pub(crate) fn insert(&mut self, at: Position, item: T) -> &mut T {
         let (items, index) = self.make_room(at);
         items.insert(index, item);
         &mut items[index]
@@ -174,7 +174,7 @@ impl<T> Chunks<T> {
 
     /// Removes the item at `at`, and updates `at` to the position of the next item.
     #[inline(never)]
-    pub fn remove(&mut self, at: &mut Position) -> T {
+    pub(crate) fn remove(&mut self, at: &mut Position) -> T {
         let (chunk, index) = at.parts();
         let items = &mut self.chunks[chunk];
         let item = items.remove(index);
@@ -196,19 +196,19 @@ impl<T> Chunks<T> {
     }
 
     #[inline(never)]
-    pub fn pop_first(&mut self) -> Option<T> {
+    pub(crate) fn pop_first(&mut self) -> Option<T> {
         if self.len == 0 {
             return None;
         }
         Some(self.remove(&mut Position(0)))
     }
 
-    pub fn pop_last(&mut self) -> Option<T> {
+    pub(crate) fn pop_last(&mut self) -> Option<T> {
         let mut last = self.before(self.end())?;
         Some(self.remove(&mut last))
     }
 
-    pub fn retain(&mut self, mut keeps: impl FnMut(&mut T) -> bool) {
+    pub(crate) fn retain(&mut self, mut keeps: impl FnMut(&mut T) -> bool) {
         let mut at = Position(0);
         while let Some(item) = self.get_mut(at) {
             if keeps(item) {
@@ -220,7 +220,7 @@ impl<T> Chunks<T> {
     }
 
     /// Removes and returns the items from `at` on.
-    pub fn split_off(&mut self, at: Position) -> Self {
+    pub(crate) fn split_off(&mut self, at: Position) -> Self {
         let (chunk, index) = at.parts();
         let mut chunks = self.chunks.split_off(chunk);
         // The items before `at` in its chunk stay here.
@@ -234,19 +234,19 @@ impl<T> Chunks<T> {
         Chunks::of(chunks, len)
     }
 
-    pub fn iter(&self) -> Iter<'_, T> {
+    pub(crate) fn iter(&self) -> Iter<'_, T> {
         self.range(Position(0)..self.end())
     }
 
-    pub fn iter_mut(&mut self) -> IterMut<'_, T> {
+    pub(crate) fn iter_mut(&mut self) -> IterMut<'_, T> {
         self.chunks.iter_mut().flatten()
     }
 
-    pub fn range(&self, range: Range<Position>) -> Iter<'_, T> {
+    pub(crate) fn range(&self, range: Range<Position>) -> Iter<'_, T> {
         Iter { chunks: self, range }
     }
 
-    pub fn range_mut(&mut self, range: Range<Position>) -> impl DoubleEndedIterator<Item = &mut T> + use<'_, T> {
+    pub(crate) fn range_mut(&mut self, range: Range<Position>) -> impl DoubleEndedIterator<Item = &mut T> + use<'_, T> {
         let (first, start) = range.start.parts();
         let (last, end) = range.end.parts();
         let chunks = self.chunks.get_mut(first..=last).unwrap_or_default();
@@ -286,9 +286,9 @@ impl<T: Clone> Clone for Chunks<T> {
     }
 }
 
-pub type IterMut<'a, T> = std::iter::Flatten<std::slice::IterMut<'a, Vec<T>>>;
+pub(crate) type IterMut<'a, T> = std::iter::Flatten<std::slice::IterMut<'a, Vec<T>>>;
 
-pub struct Iter<'a, T> {
+pub(crate) struct Iter<'a, T> {
     chunks: &'a Chunks<T>,
     range: Range<Position>,
 }
@@ -301,7 +301,7 @@ impl<T> Clone for Iter<'_, T> {
 
 impl<'a, T> Iter<'a, T> {
     #[inline(never)]
-    pub fn next(&mut self) -> Option<&'a T> {
+    pub(crate) fn next(&mut self) -> Option<&'a T> {
         if self.range.is_empty() {
             return None;
         }
@@ -312,7 +312,7 @@ impl<'a, T> Iter<'a, T> {
     }
 
     #[inline(never)]
-    pub fn next_back(&mut self) -> Option<&'a T> {
+    pub(crate) fn next_back(&mut self) -> Option<&'a T> {
         if self.range.is_empty() {
             return None;
         }
@@ -322,14 +322,14 @@ impl<'a, T> Iter<'a, T> {
     }
 }
 
-pub struct IntoIter<T>(pub Chunks<T>);
+pub(crate) struct IntoIter<T>(pub Chunks<T>);
 
 impl<T> IntoIter<T> {
-    pub fn next(&mut self) -> Option<T> {
+    pub(crate) fn next(&mut self) -> Option<T> {
         self.0.pop_first()
     }
 
-    pub fn next_back(&mut self) -> Option<T> {
+    pub(crate) fn next_back(&mut self) -> Option<T> {
         self.0.pop_last()
     }
 }

@@ -14,8 +14,8 @@ mod set;
 #[cfg(test)]
 mod tests;
 
-pub use self::map::BTreeMap;
-pub use self::set::BTreeSet;
+pub(crate) use self::map::BTreeMap;
+pub(crate) use self::set::BTreeSet;
 
 /// Implements `Default`, `Extend`, `FromIterator` and `From` an array for a map or a set.
 ///

@@ -5,7 +5,7 @@
 //! multiplies the words so far: `{a,b}-{1..2}` gives `a` and `b`, and then `a-1`, `a-2`, `b-1` and `b-2`.
 
 use super::{check_length, unsupported};
-use crate::message::{Message, message};
+use crate::basics::message::{Message, message};
 
 /// How many braces one word may open. It bounds the search for a closing brace, and the depth of nested lists.
 const BRACES_MAX: usize = 100;
@@ -54,7 +54,7 @@ impl Group {
 
 impl Spelling {
     /// Appends one character, or a whole escape, quoted string or expansion.
-    pub fn push(&mut self, piece: &str) {
+    pub(crate) fn push(&mut self, piece: &str) {
         self.text += piece;
         if piece.len() == 1 {
             self.syntax += piece;
@@ -64,7 +64,7 @@ impl Spelling {
     }
 
     /// The words that the braces stand for, as they would be written. Returns `None` if there is nothing to expand.
-    pub fn expand_braces(&self) -> Result<Option<Vec<String>>, Message> {
+    pub(crate) fn expand_braces(&self) -> Result<Option<Vec<String>>, Message> {
         let has_separator = self.syntax.contains(',') || self.syntax.contains("..");
         if !self.syntax.contains('{') || !has_separator {
             return Ok(None);

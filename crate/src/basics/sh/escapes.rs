@@ -1,10 +1,10 @@
 //! Backslash escapes such as `\t` and `\x01`.
 
-use crate::message::{Message, message};
+use crate::basics::message::{Message, message};
 
 /// A dialect of escapes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Escapes {
+pub(crate) enum Escapes {
     /// `$'…'`.
     AnsiQuotes,
     Printf,
@@ -91,7 +91,7 @@ impl Escapes {
     /// Replaces the escapes in a text. A backslash that begins no escape stays.
     ///
     /// Returns `None` for an escape that the console lacks, such as `\c`. That never happens in kcat's dialect.
-    pub fn bytes(self, mut text: &str) -> Option<Vec<u8>> {
+    pub(crate) fn bytes(self, mut text: &str) -> Option<Vec<u8>> {
         let mut bytes = Vec::new();
         while let Some((before, after)) = text.split_once('\\') {
             bytes.extend_from_slice(before.as_bytes());

@@ -13,19 +13,19 @@ mod repairs;
 mod text;
 mod word;
 
-pub use self::escapes::Escapes;
-pub use self::filter::{FILTERS, Filter};
-pub use self::parser::{SyntaxError, parse};
-pub use self::prompt::without_prompt;
-pub use self::repairs::{Edit, Repair, with_edits};
-pub use self::text::{echo, printf, seq};
-pub use self::word::{Field, Scope, Word, is_name, quote, split_name};
-use crate::message::{Message, message};
+pub(crate) use self::escapes::Escapes;
+pub(crate) use self::filter::{FILTERS, Filter};
+pub(crate) use self::parser::{SyntaxError, parse};
+pub(crate) use self::prompt::without_prompt;
+pub(crate) use self::repairs::{Edit, Repair, with_edits};
+pub(crate) use self::text::{echo, printf, seq};
+pub(crate) use self::word::{Field, Scope, Word, is_name, quote, split_name};
+use crate::basics::message::{Message, message};
 
 /// The largest file, variable or argument, and the most text that a pipe or a filter holds.
-pub const TEXT_BYTES_MAX: usize = 128 << 10;
+pub(crate) const TEXT_BYTES_MAX: usize = 128 << 10;
 
-pub fn check_length(bytes: usize) -> Result<(), Message> {
+pub(crate) fn check_length(bytes: usize) -> Result<(), Message> {
     if bytes > TEXT_BYTES_MAX {
         return Err(message!("sh-text-limit", max = TEXT_BYTES_MAX >> 10));
     }
@@ -33,7 +33,7 @@ pub fn check_length(bytes: usize) -> Result<(), Message> {
 }
 
 /// The refusal of syntax that bash has and the console lacks. It quotes only the start of a long text.
-pub fn unsupported(syntax: &str, advice: Message) -> Message {
+pub(crate) fn unsupported(syntax: &str, advice: Message) -> Message {
     const CHARS_MAX: usize = 60;
 
     let mut what: String = syntax.chars().take_while(|c| *c != '\n').take(CHARS_MAX).collect();
@@ -45,7 +45,7 @@ pub fn unsupported(syntax: &str, advice: Message) -> Message {
 
 /// A parsed command line.
 #[derive(Debug)]
-pub struct Line {
+pub(crate) struct Line {
     pub script: Script,
     pub repairs: Vec<Repair>,
     /// The edits that make those repairs.
@@ -57,11 +57,11 @@ pub struct Line {
     pub repaired: Option<String>,
 }
 
-pub type Script = Vec<Operation>;
+pub(crate) type Script = Vec<Operation>;
 
 /// One step of a script. Each `usize` is the index of another operation.
 #[derive(Debug, Clone)]
-pub enum Operation {
+pub(crate) enum Operation {
     Statement(Statement),
     Pipeline(Vec<Command>),
     /// Jumps to `to` if the last command has failed, for `&&`, or if it has succeeded, for `||`. `has_failed` is true in
@@ -96,17 +96,17 @@ pub enum Operation {
 /// Whether one is a subshell can depend on later text, such as a `|` after a loop. It is one if that operation is
 /// [`Operation::BeginSubshell`].
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Nesting(Vec<usize>);
+pub(crate) struct Nesting(Vec<usize>);
 
 impl Nesting {
-    pub fn innermost_first(&self) -> impl Iterator<Item = usize> {
+    pub(crate) fn innermost_first(&self) -> impl Iterator<Item = usize> {
         self.0.iter().rev().copied()
     }
 }
 
 /// What precedes `bash` in `NAME=value sudo docker exec kafka bash -c SCRIPT`.
 #[derive(Debug, Clone)]
-pub struct InlineShell {
+pub(crate) struct InlineShell {
     pub assignments: Vec<(String, Word)>,
     /// The command that starts the shell, such as `sudo docker exec kafka`.
     pub launcher: Vec<Word>,
@@ -116,7 +116,7 @@ pub struct InlineShell {
 
 /// Marks the start of a top-level pipeline. It covers that pipeline, and those that `&&` or `||` join after it.
 #[derive(Debug, Clone, Default)]
-pub struct Statement {
+pub(crate) struct Statement {
     /// The command line that runs the statement again.
     pub text: String,
     /// Its position in the line without the prompt, up to the end of its here-documents.
@@ -125,7 +125,7 @@ pub struct Statement {
 
 impl Statement {
     /// The statement's text before and after `range`, which is a position in the whole line.
-    pub fn split_around(&self, range: std::ops::Range<usize>) -> Option<(&str, &str)> {
+    pub(crate) fn split_around(&self, range: std::ops::Range<usize>) -> Option<(&str, &str)> {
         let start = range.start.checked_sub(self.range.start)?;
         let end = range.end - self.range.start;
         Some((self.text.get(..start)?, self.text.get(end..)?))
@@ -133,7 +133,7 @@ impl Statement {
 }
 
 #[derive(Debug, Clone, Default)]
-pub struct Command {
+pub(crate) struct Command {
     /// The command as it was written.
     pub source: String,
     /// The position of `source` in the line without its prompt. It is unknown within a quoted script that has escapes.
@@ -149,7 +149,7 @@ pub struct Command {
 }
 
 #[derive(Debug, Clone)]
-pub enum Redirection {
+pub(crate) enum Redirection {
     Input(Word),
     /// A here-document or here-string.
     Text(Word),
@@ -164,19 +164,19 @@ pub enum Redirection {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Stream {
+pub(crate) enum Stream {
     Stdout,
     Stderr,
     Both,
 }
 
 /// The last part of a Unix or Windows path.
-pub fn file_name(path: &str) -> &str {
+pub(crate) fn file_name(path: &str) -> &str {
     path.rsplit(['/', '\\']).next().unwrap_or(path)
 }
 
 /// A program's name without directory and extension: `kafka-topics` for `bin\windows\kafka-topics.bat`.
-pub fn base_name(command: &str) -> &str {
+pub(crate) fn base_name(command: &str) -> &str {
     let name = file_name(command);
     [".sh", ".bat", ".cmd", ".exe"]
         .iter()

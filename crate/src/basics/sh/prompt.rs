@@ -19,7 +19,7 @@ static PROMPT: LazyLock<Option<Regex>> = LazyLock::new(|| {
 });
 
 /// The line after its prompt, and after a Python environment's name in front of that.
-pub fn without_prompt(line: &str) -> &str {
+pub(crate) fn without_prompt(line: &str) -> &str {
     let line = line.trim_start();
     let Some(groups) = PROMPT.as_ref().and_then(|prompt| prompt.captures(line)) else { return line };
 

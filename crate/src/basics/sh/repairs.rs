@@ -6,12 +6,12 @@ use std::ops::Range;
 
 use serde::Serialize;
 
-use crate::sorting::SharedSort;
+use crate::basics::sorting::SharedSort;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub enum Repair {
+pub(crate) enum Repair {
     /// A command continues on the next line without a backslash.
     MissingBackslash,
     /// A backslash that should continue the line is not its last character.
@@ -47,7 +47,7 @@ pub enum Repair {
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub struct Edit {
+pub(crate) struct Edit {
     pub start: usize,
     pub end: usize,
     pub text: String,
@@ -65,7 +65,7 @@ impl Edit {
 }
 
 #[derive(Debug, Default)]
-pub struct Repairs {
+pub(crate) struct Repairs {
     /// The kinds of repair in the line, each once.
     pub kinds: Vec<Repair>,
     /// The edits, sorted by start.
@@ -87,7 +87,7 @@ impl Repairs {
 }
 
 /// The line with its edits. An edit within an earlier one is left out.
-pub fn with_edits(line: &str, mut edits: Vec<Edit>) -> String {
+pub(crate) fn with_edits(line: &str, mut edits: Vec<Edit>) -> String {
     edits.shared_sort_by_key(|edit| edit.start);
 
     let mut edited = String::new();

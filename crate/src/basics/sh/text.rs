@@ -2,12 +2,12 @@
 //! or a format that the console does not support.
 
 use super::{Escapes, check_length};
-use crate::message::{Message, message};
+use crate::basics::message::{Message, message};
 
 const PRINTF_USAGE: &str = "printf FORMAT [VALUE]...";
 const SEQ_USAGE: &str = "seq [-f TEXT%g] [FIRST [STEP]] LAST";
 
-pub fn echo(args: &[String]) -> Result<String, Message> {
+pub(crate) fn echo(args: &[String]) -> Result<String, Message> {
     let is_option = |arg: &&String| {
         arg.strip_prefix('-')
             .is_some_and(|letters| !letters.is_empty() && letters.chars().all(|c| "neE".contains(c)))
@@ -27,7 +27,7 @@ pub fn echo(args: &[String]) -> Result<String, Message> {
 }
 
 /// Runs `printf`. The format is used again while there are arguments.
-pub fn printf(args: &[String]) -> Result<String, Message> {
+pub(crate) fn printf(args: &[String]) -> Result<String, Message> {
     let (format, values) = match args {
         [dashes, format, values @ ..] if dashes == "--" => (format, values),
         [flag, ..] if flag == "-v" => return Err(message!("sh-only", usage = PRINTF_USAGE)),
@@ -102,7 +102,7 @@ fn is_printed_as_written(value: &str, width: &str) -> bool {
     number.to_string() == value && (number >= 0 || !width.starts_with('0'))
 }
 
-pub fn seq(args: &[String]) -> Result<String, Message> {
+pub(crate) fn seq(args: &[String]) -> Result<String, Message> {
     // The real `seq` has more options and formats, and fractions. Invalid arguments that look like those are reported
     // as a limit of the console, and others as a mistake.
     let may_be_valid_in_bash = args.iter().any(|arg| arg.starts_with('-') || arg.contains('.'));

@@ -5,13 +5,13 @@
 //! `2`.
 
 use super::{Nesting, check_length};
-use crate::message::Message;
-use crate::pasted::is_dash;
+use crate::basics::message::Message;
+use crate::basics::pasted::is_dash;
 
 pub(super) const WILDCARDS: [char; 3] = ['*', '?', '['];
 
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct Word {
+pub(crate) struct Word {
     /// The word as it was written.
     pub source: String,
     /// The position of `source` in the line, as for [`Command::range`](super::Command::range).
@@ -37,7 +37,7 @@ pub(super) enum Part {
 
 /// One argument of a command, which results from expanding a word. POSIX calls it a field.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Field {
+pub(crate) struct Field {
     pub value: String,
     /// A spelling that gives the value when it is parsed again.
     pub source: String,
@@ -46,13 +46,13 @@ pub struct Field {
 }
 
 impl Field {
-    pub fn new(value: &str) -> Field {
+    pub(crate) fn new(value: &str) -> Field {
         Field { value: value.to_owned(), source: quote(value), is_pattern: false }
     }
 }
 
 /// Provides the values that words expand to.
-pub trait Scope {
+pub(crate) trait Scope {
     fn variable(&self, name: &str, nesting: &Nesting) -> Option<String>;
     fn output(&self, capture: usize) -> &str;
     /// Notes that a variable has no value, and so stays in the argument with its `spelling`, such as `${NAME}`.
@@ -109,7 +109,7 @@ impl Word {
     }
 
     /// The word's text with the quotes removed, and no variable set. Returns `None` if it has a command substitution.
-    pub fn unexpanded(&self) -> Option<String> {
+    pub(crate) fn unexpanded(&self) -> Option<String> {
         let mut text = String::new();
         for part in &self.parts {
             match part {
@@ -121,7 +121,7 @@ impl Word {
     }
 
     /// The word's value, unless it has a variable or a command substitution.
-    pub fn literal(&self) -> Option<String> {
+    pub(crate) fn literal(&self) -> Option<String> {
         let is_text = self.parts.iter().all(|part| matches!(part, Part::Text(_)));
         if is_text { self.unexpanded() } else { None }
     }
@@ -129,7 +129,7 @@ impl Word {
     /// The word without expansion, if it is a path such as `$KAFKA_BIN/kafka-topics.sh`.
     ///
     /// Only the end of such a path selects the program, so its variable needs no value.
-    pub fn path_of_program(&self) -> Option<Field> {
+    pub(crate) fn path_of_program(&self) -> Option<Field> {
         match self.parts.as_slice() {
             [_, .., Part::Text(end)] if end.contains(['/', '\\']) => {
                 Some(Field { value: self.unexpanded()?, source: self.source.clone(), is_pattern: false })
@@ -139,7 +139,7 @@ impl Word {
     }
 
     /// Whether the word has a variable or a command substitution whose value is split into fields.
-    pub fn is_split(&self) -> bool {
+    pub(crate) fn is_split(&self) -> bool {
         let is_unquoted = |part: &Part| {
             matches!(part, Part::Variable { is_quoted: false, .. } | Part::Output { is_quoted: false, .. })
         };
@@ -147,7 +147,7 @@ impl Word {
     }
 
     /// Expands the word into arguments. Unquoted values are split at white space.
-    pub fn fields(&self, scope: &mut dyn Scope) -> Result<Vec<Field>, Message> {
+    pub(crate) fn fields(&self, scope: &mut dyn Scope) -> Result<Vec<Field>, Message> {
         let mut expansion = Expansion { splits: self.is_split(), ..Expansion::default() };
         expansion.add_word(self, scope)?;
         expansion.end_field();
@@ -164,7 +164,7 @@ impl Word {
     }
 
     /// Expands the word without splitting it, as for an assignment or a here-document.
-    pub fn value(&self, scope: &mut dyn Scope) -> Result<String, Message> {
+    pub(crate) fn value(&self, scope: &mut dyn Scope) -> Result<String, Message> {
         let mut expansion = Expansion::default();
         expansion.add_word(self, scope)?;
         Ok(expansion.current.unwrap_or_default())
@@ -275,19 +275,19 @@ impl Expansion {
 }
 
 /// Whether the text is a valid name for a variable.
-pub fn is_name(name: &str) -> bool {
+pub(crate) fn is_name(name: &str) -> bool {
     let is_allowed = |c: char| c.is_ascii_alphanumeric() || c == '_';
     name.starts_with(|c: char| !c.is_ascii_digit()) && name.chars().all(is_allowed)
 }
 
 /// The letters, digits and underscores that a text begins with, and the rest.
-pub fn split_name(text: &str) -> (&str, &str) {
+pub(crate) fn split_name(text: &str) -> (&str, &str) {
     let end = text.find(|c: char| !c.is_ascii_alphanumeric() && c != '_');
     text.split_at(end.unwrap_or(text.len()))
 }
 
 /// Quotes the text, if necessary, so that a shell reads it as one word with exactly this value.
-pub fn quote(text: &str) -> String {
+pub(crate) fn quote(text: &str) -> String {
     if !text.is_empty() && text.chars().all(|c| c.is_alphanumeric() || "-_./:,=@+".contains(c)) {
         return text.to_owned();
     }

@@ -17,15 +17,15 @@
 use serde::Serialize;
 
 use super::symbols::{FieldId, VariableId};
+use crate::basics::ordered::BTreeMap;
 use crate::java::syntax::tree::Name;
-use crate::ordered::BTreeMap;
 
 /// The index of a vertex. It is always 0 while no graph is recorded.
-pub type VertexId = usize;
+pub(crate) type VertexId = usize;
 
 /// Something in the program that holds a value.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Holder {
+pub(crate) enum Holder {
     Variable(VariableId),
     Field(FieldId),
     /// A parameter, identified by the name of its method (or of its constructor's class) and by its index.
@@ -173,7 +173,7 @@ impl DataFlow {
     }
 
     /// The constants that can reach the vertex `id` unchanged.
-    pub fn constants(&self, id: VertexId) -> Constants {
+    pub(crate) fn constants(&self, id: VertexId) -> Constants {
         let mut constants = Constants::default();
         let mut is_visited = vec![false; self.vertices.len()];
         let mut pending = vec![id];
@@ -249,7 +249,7 @@ impl DataFlow {
     /// The lines that define a value which can influence a branch.
     ///
     /// It searches backwards from every condition, except those on a line for which `is_ignored` is true.
-    pub fn deciding_lines(&self, is_ignored: &dyn Fn(u32) -> bool) -> Vec<u32> {
+    pub(crate) fn deciding_lines(&self, is_ignored: &dyn Fn(u32) -> bool) -> Vec<u32> {
         let mut pending = Vec::new();
         for (id, line) in &self.conditions {
             if !line.is_some_and(is_ignored) {

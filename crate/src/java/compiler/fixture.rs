@@ -23,13 +23,13 @@ const LIBRARY: &str = "package java.lang;
     public interface Iterable<T> {}
     public interface List<E> extends Iterable<E> {}";
 
-pub struct Fixture<'a> {
+pub(crate) struct Fixture<'a> {
     pub symbols: &'a Symbols<'a>,
     place: Place,
 }
 
 /// Runs `test` on a program that is `interface Test` with these members.
-pub fn with_members(members: &str, test: impl FnOnce(Fixture<'_>)) {
+pub(crate) fn with_members(members: &str, test: impl FnOnce(Fixture<'_>)) {
     let units = [LIBRARY, &format!("interface Test {{ {members} }}")].map(|text| parse(text, &[]).unwrap());
     let no_members = ClassDeclaration::default();
     let mut symbols = Symbols::of_library(&units[..1], &no_members).unwrap();
@@ -39,17 +39,17 @@ pub fn with_members(members: &str, test: impl FnOnce(Fixture<'_>)) {
 
 impl Fixture<'_> {
     /// A type as it is written inside `Test`.
-    pub fn type_of(&self, text: &str) -> Type {
+    pub(crate) fn type_of(&self, text: &str) -> Type {
         let unit = parse(&format!("class C {{ {text} x; }}"), &[]).unwrap();
         let Member::Field(field) = &unit.classes[0].members[0] else { panic!("{text} is no type") };
         self.symbols.declared_type(field, &self.place).unwrap()
     }
 
-    pub fn inside(&self, class: &str) -> Place {
+    pub(crate) fn inside(&self, class: &str) -> Place {
         self.symbols.inside(self.type_of(class).class().unwrap())
     }
 
-    pub fn methods(&self, name: &str) -> Vec<MethodId> {
+    pub(crate) fn methods(&self, name: &str) -> Vec<MethodId> {
         self.symbols.all_methods(&self.type_of("Test"), name)
     }
 }

@@ -21,7 +21,7 @@ self_cell::self_cell!(
 );
 
 impl CommonCode {
-    pub fn of(library: &Rc<Declarations>) -> Checked<CommonCode> {
+    pub(crate) fn of(library: &Rc<Declarations>) -> Checked<CommonCode> {
         CommonCode::try_new(Rc::clone(library), |library| {
             let mut compiler = Compiler::with_symbols(library.borrow_dependent().clone());
             translate::common_entry_points(&mut compiler.translator())?;
@@ -30,7 +30,7 @@ impl CommonCode {
     }
 
     /// Compiles one function. Returns false once nothing is left.
-    pub fn advance(&mut self) -> bool {
+    pub(crate) fn advance(&mut self) -> bool {
         self.with_dependent_mut(|_, compiler| compiler.compile_next(Scope::WithLibrary))
     }
 }
@@ -67,7 +67,7 @@ impl Generation {
     }
 
     /// Compiles one function. Returns false once nothing is left.
-    pub fn advance(&mut self) -> bool {
+    pub(crate) fn advance(&mut self) -> bool {
         if self.is_complete {
             return false;
         }

@@ -41,8 +41,8 @@ use self::typing::{CLASS_WORK, Inference, Variables};
 use super::Source;
 use super::completion::Completion;
 use super::syntax::tree::{ClassDeclaration, Position, Removal, Unit};
-use crate::message::{Message, message};
-use crate::sorting::SharedSort;
+use crate::basics::message::{Message, message};
+use crate::basics::sorting::SharedSort;
 
 self_cell::self_cell!(
     /// The library's syntax trees and its symbols, which every compilation starts from.
@@ -54,13 +54,13 @@ self_cell::self_cell!(
 );
 
 impl Declarations {
-    pub fn of(units: Vec<Unit>) -> Checked<Declarations> {
+    pub(crate) fn of(units: Vec<Unit>) -> Checked<Declarations> {
         Declarations::try_new((units, ClassDeclaration::default()), |(units, no_members)| {
             Symbols::of_library(units, no_members)
         })
     }
 
-    pub fn units(&self) -> &[Unit] {
+    pub(crate) fn units(&self) -> &[Unit] {
         &self.borrow_owner().0
     }
 }
@@ -118,7 +118,7 @@ pub(super) struct Error {
 type Checked<T> = Result<T, Error>;
 
 impl Error {
-    pub fn new(unit: usize, at: Position, message: Message) -> Error {
+    pub(crate) fn new(unit: usize, at: Position, message: Message) -> Error {
         Error { unit, at, message, removal: None, unresolved: None }
     }
 

@@ -53,16 +53,16 @@ pub(crate) enum ReferenceKind {
 
 impl Reference {
     /// Whether this is a call of a method with one of these `names`, which are separated by spaces.
-    pub fn calls(&self, names: &str) -> bool {
+    pub(crate) fn calls(&self, names: &str) -> bool {
         self.kind == ReferenceKind::Call && names.split(' ').any(|name| name == self.name)
     }
 
-    pub fn is_constructor(&self) -> bool {
+    pub(crate) fn is_constructor(&self) -> bool {
         self.name == CONSTRUCTOR
     }
 
     /// Whether the member is one that a fragment's [`crate::java::Context`] supplies.
-    pub fn is_to_context(&self) -> bool {
+    pub(crate) fn is_to_context(&self) -> bool {
         self.declared_at.is_some_and(Position::is_supplied)
     }
 }

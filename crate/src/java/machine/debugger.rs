@@ -91,7 +91,7 @@ struct Item {
 
 impl Machine {
     /// The live threads, `main` first.
-    pub fn threads(&self) -> Vec<ThreadState> {
+    pub(crate) fn threads(&self) -> Vec<ThreadState> {
         if self.exit.is_some() {
             return Vec::new();
         }

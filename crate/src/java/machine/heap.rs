@@ -28,7 +28,7 @@ pub(super) enum Content {
 }
 
 impl Content {
-    pub fn array(element: Element, length: usize) -> Outcome<Content> {
+    pub(crate) fn array(element: Element, length: usize) -> Outcome<Content> {
         let fitting = |element_bytes: usize| {
             if length <= HEAP_BYTES_MAX / element_bytes { Ok(length) } else { Err(Fault::OutOfMemory) }
         };
@@ -40,7 +40,7 @@ impl Content {
         })
     }
 
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         match self {
             Content::Values(values) => values.len(),
             Content::Bytes(bytes) => bytes.len(),
@@ -48,7 +48,7 @@ impl Content {
         }
     }
 
-    pub fn get(&self, index: usize) -> Option<Value> {
+    pub(crate) fn get(&self, index: usize) -> Option<Value> {
         match self {
             Content::Values(values) => values.get(index).copied(),
             Content::Bytes(bytes) => bytes.get(index).map(|byte| Value::Int(byte.cast_signed().into())),
@@ -56,7 +56,7 @@ impl Content {
         }
     }
 
-    pub fn set(&mut self, index: usize, value: Value) -> Option<()> {
+    pub(crate) fn set(&mut self, index: usize, value: Value) -> Option<()> {
         match (self, value) {
             (Content::Values(values), _) => *values.get_mut(index)? = value,
             (Content::Bytes(bytes), Value::Int(byte)) => *bytes.get_mut(index)? = byte as u8,
@@ -66,7 +66,7 @@ impl Content {
         Some(())
     }
 
-    pub fn slice(&self, range: Range<usize>) -> Option<Content> {
+    pub(crate) fn slice(&self, range: Range<usize>) -> Option<Content> {
         Some(match self {
             Content::Values(values) => Content::Values(values.get(range)?.to_vec()),
             Content::Bytes(bytes) => Content::Bytes(bytes.get(range)?.to_vec()),
@@ -74,7 +74,7 @@ impl Content {
         })
     }
 
-    pub fn overwrite(&mut self, at: usize, with: &Content) -> Option<()> {
+    pub(crate) fn overwrite(&mut self, at: usize, with: &Content) -> Option<()> {
         let range = at..at.checked_add(with.len())?;
         match (self, with) {
             (Content::Values(to), Content::Values(from)) => to.get_mut(range)?.copy_from_slice(from),
@@ -86,7 +86,7 @@ impl Content {
     }
 
     /// The size that the object counts as. It is the same in every build, because collections and limits depend on it.
-    pub fn bytes(&self) -> usize {
+    pub(crate) fn bytes(&self) -> usize {
         const OVERHEAD: usize = 48;
         OVERHEAD
             + match self {
@@ -110,7 +110,7 @@ pub(super) struct Heap {
 }
 
 impl Heap {
-    pub fn allocate(&mut self, class: u32, content: Content) -> Value {
+    pub(crate) fn allocate(&mut self, class: u32, content: Content) -> Value {
         self.bytes += content.bytes();
         let object = Some(Object { class, hash: 0, content });
 
@@ -124,13 +124,13 @@ impl Heap {
     }
 
     #[inline]
-    pub fn get(&self, value: Value) -> Outcome<&Object> {
+    pub(crate) fn get(&self, value: Value) -> Outcome<&Object> {
         let Value::Object(index) = value else { return Err(Fault::Null) };
         self.objects.get(index as usize).and_then(Option::as_ref).or_invalid()
     }
 
     #[inline]
-    pub fn get_mut(&mut self, value: Value) -> Outcome<&mut Object> {
+    pub(crate) fn get_mut(&mut self, value: Value) -> Outcome<&mut Object> {
         let Value::Object(index) = value else { return Err(Fault::Null) };
         self.objects
             .get_mut(index as usize)
@@ -138,34 +138,34 @@ impl Heap {
             .or_invalid()
     }
 
-    pub fn chars(&self, value: Value) -> Outcome<&[u16]> {
+    pub(crate) fn chars(&self, value: Value) -> Outcome<&[u16]> {
         let Content::Chars(chars) = &self.get(value)?.content else { return Err(Fault::Invalid) };
         Ok(chars)
     }
 
     /// The text of a string. A lone surrogate becomes a question mark, as in Java's encoders.
-    pub fn text(&self, value: Value) -> Outcome<String> {
+    pub(crate) fn text(&self, value: Value) -> Outcome<String> {
         Ok(char::decode_utf16(self.chars(value)?.iter().copied())
             .map(|found| found.unwrap_or('?'))
             .collect())
     }
 
-    pub fn bytes(&self) -> usize {
+    pub(crate) fn bytes(&self) -> usize {
         self.bytes
     }
 
     /// Postpones the next collection as long as memory allows, by pretending that the heap is full of live objects.
-    pub fn keep_garbage(&mut self) {
+    pub(crate) fn keep_garbage(&mut self) {
         self.live_bytes = HEAP_BYTES_MAX;
     }
 
     /// Whether the heap has doubled since the last collection, and grown by at least `COLLECTION_BYTES_MIN`.
-    pub fn needs_collection(&self) -> bool {
+    pub(crate) fn needs_collection(&self) -> bool {
         self.bytes > self.live_bytes + self.live_bytes.max(COLLECTION_BYTES_MIN)
     }
 
     /// Frees every object that the roots do not reach. It fails if the live objects exceed the limit.
-    pub fn collect(&mut self, roots: Vec<Value>) -> Outcome<()> {
+    pub(crate) fn collect(&mut self, roots: Vec<Value>) -> Outcome<()> {
         let allocated = self.bytes;
         let marked = self.mark(roots)?;
         debug_assert!(self.bytes <= allocated, "an object has grown since its allocation");

@@ -12,9 +12,9 @@
 use super::heap::{Content, HEAP_BYTES_MAX};
 use super::{Clock, Fault, Frame, Handler, Host, Initialization, Machine, OrInvalid, Outcome, Thread};
 use super::{NO_LINE, STOPS_MAX};
+use crate::basics::message::message;
 use crate::java::arithmetic;
 use crate::java::bytecode::{Bytecode, Class, Element, Line, Op, Value};
-use crate::message::message;
 
 /// The virtual time that one instruction takes.
 const INSTRUCTION_NS: u64 = 20;
@@ -59,7 +59,7 @@ pub(super) struct Slice<'a> {
 }
 
 impl<'a> Slice<'a> {
-    pub fn new(
+    pub(crate) fn new(
         machine: &'a mut Machine,
         code: &'a Bytecode,
         thread: &'a mut Thread,
@@ -84,7 +84,7 @@ impl<'a> Slice<'a> {
 
     /// Makes the slice check whether it may continue, right after the current instruction.
     #[inline(always)]
-    pub fn request_check(&mut self) {
+    pub(crate) fn request_check(&mut self) {
         self.next_check = 0;
     }
 
@@ -93,37 +93,37 @@ impl<'a> Slice<'a> {
         self.instructions * INSTRUCTION_NS + self.added_work_ns
     }
 
-    pub fn elapsed_ns(&self) -> u64 {
+    pub(crate) fn elapsed_ns(&self) -> u64 {
         let Progress { work_ns, elapsed_ns } = self.speed_changed_at;
         let speedup = if self.thread.is_hot { HOT_SPEEDUP } else { 1 };
         elapsed_ns + (self.work_ns() - work_ns) / speedup
     }
 
     /// Changes the thread's speed, and returns whether it was hot before.
-    pub fn set_hot(&mut self, is_hot: bool) -> bool {
+    pub(crate) fn set_hot(&mut self, is_hot: bool) -> bool {
         self.speed_changed_at = Progress { work_ns: self.work_ns(), elapsed_ns: self.elapsed_ns() };
         std::mem::replace(&mut self.thread.is_hot, is_hot)
     }
 
     /// Lets `ns` pass, whatever the thread's speed.
-    pub fn spend(&mut self, ns: u64) {
+    pub(crate) fn spend(&mut self, ns: u64) {
         let was_hot = self.set_hot(false);
         self.add_work(ns);
         self.set_hot(was_hot);
     }
 
     /// Adds work that takes `ns` at normal speed, and less in a hot thread.
-    pub fn add_work(&mut self, ns: u64) {
+    pub(crate) fn add_work(&mut self, ns: u64) {
         self.added_work_ns += ns;
         self.request_check();
     }
 
-    pub fn end_us(&self) -> u64 {
+    pub(crate) fn end_us(&self) -> u64 {
         self.start.us + self.elapsed_ns().div_ceil(1_000)
     }
 
     /// Whether no other thread may run before this one continues: it is in the library, or in a static initializer.
-    pub fn is_atomic(&self) -> bool {
+    pub(crate) fn is_atomic(&self) -> bool {
         let mut functions = self
             .thread
             .frames
@@ -135,7 +135,7 @@ impl<'a> Slice<'a> {
     }
 
     /// Executes instructions until the slice ends. An error is a fault that ends the program.
-    pub fn run(&mut self) -> Outcome<()> {
+    pub(crate) fn run(&mut self) -> Outcome<()> {
         while self.instructions < self.next_check || self.may_continue()? {
             self.instructions += 1;
             match self.step() {
@@ -371,7 +371,7 @@ impl<'a> Slice<'a> {
     }
 
     /// Where the last `count` values of the stack begin.
-    pub fn base_of(&self, count: usize) -> Outcome<usize> {
+    pub(crate) fn base_of(&self, count: usize) -> Outcome<usize> {
         self.thread.stack.len().checked_sub(count).or_invalid()
     }
 
@@ -387,7 +387,7 @@ impl<'a> Slice<'a> {
     }
 
     /// Enters a function whose arguments are on the stack.
-    pub fn call(&mut self, function: u32) -> Outcome<()> {
+    pub(crate) fn call(&mut self, function: u32) -> Outcome<()> {
         // This tests for equality, because the code that creates the StackOverflowError runs above the limit.
         if self.thread.frames.len() == FRAMES_MAX {
             return Err(Fault::Raise(self.code.well_known.stack_overflow, Vec::new()));
@@ -492,28 +492,28 @@ impl<'a> Slice<'a> {
         true
     }
 
-    pub fn class(&self, class: u32) -> Outcome<&'a Class> {
+    pub(crate) fn class(&self, class: u32) -> Outcome<&'a Class> {
         self.code.classes.get(class as usize).or_invalid()
     }
 
-    pub fn is_subtype(&self, class: u32, supertype: u32) -> Outcome<bool> {
+    pub(crate) fn is_subtype(&self, class: u32, supertype: u32) -> Outcome<bool> {
         Ok(self.class(class)?.supertypes.binary_search(&supertype).is_ok())
     }
 
     /// Checks that a value can be assigned to the class `to`. If it cannot, returns the number of its actual class as
     /// an `int`, which is the argument of the library function that throws.
-    pub fn class_unless_assignable(&self, value: Value, to: u32) -> Outcome<Option<Value>> {
+    pub(crate) fn class_unless_assignable(&self, value: Value, to: u32) -> Outcome<Option<Value>> {
         let Value::Object(_) = value else { return Ok(None) };
         let class = self.machine.heap.get(value)?.class;
         if self.is_subtype(class, to)? { Ok(None) } else { Ok(Some(Value::Int(class as i32))) }
     }
 
     /// Counts work on this many bytes as instructions.
-    pub fn charge(&mut self, bytes: usize) {
+    pub(crate) fn charge(&mut self, bytes: usize) {
         self.instructions += (bytes / BYTES_PER_INSTRUCTION) as u64;
     }
 
-    pub fn allocate(&mut self, class: u32, content: Content) -> Value {
+    pub(crate) fn allocate(&mut self, class: u32, content: Content) -> Value {
         self.charge(content.bytes());
         let object = self.machine.heap.allocate(class, content);
         if self.machine.heap.needs_collection() {
@@ -532,7 +532,7 @@ impl<'a> Slice<'a> {
     }
 
     /// Creates an array of the array type `class`, with one length for each dimension that is allocated.
-    pub fn new_array(&mut self, class: u32, lengths: &[Value]) -> Outcome<Value> {
+    pub(crate) fn new_array(&mut self, class: u32, lengths: &[Value]) -> Outcome<Value> {
         // Every length is checked first, so `new int[0][-1]` throws (JLS 15.10.2).
         if let Some(negative) = lengths.iter().find(|length| matches!(length, Value::Int(..0))) {
             return Err(Fault::Raise(self.code.well_known.negative_size, vec![*negative]));

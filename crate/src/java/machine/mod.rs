@@ -22,7 +22,7 @@ mod text;
 use std::sync::Arc;
 
 pub(crate) use self::debugger::ThreadState;
-pub use self::host::Location;
+pub(crate) use self::host::Location;
 pub(crate) use self::host::{Caller, Clock, Data, Host, Stream};
 pub(crate) use self::races::Race;
 
@@ -30,9 +30,9 @@ use self::heap::{HEAP_BYTES_MAX, Heap};
 use self::interpreter::Slice;
 use self::races::{Access, RaceSearch};
 use super::bytecode::{Bytecode, Function, Line, Value};
-use crate::message::{Message, message};
-use crate::node::Rng;
-use crate::ordered::BTreeMap;
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::Rng;
 
 /// The most instructions that a program may execute without ever waiting. They take a few seconds.
 const BUSY_INSTRUCTIONS_MAX: u64 = 200_000_000;
@@ -218,7 +218,7 @@ impl Thread {
 }
 
 impl Machine {
-    pub fn new(code: Arc<Bytecode>, seed: u64, stops_at_lines: bool) -> Machine {
+    pub(crate) fn new(code: Arc<Bytecode>, seed: u64, stops_at_lines: bool) -> Machine {
         let mut machine = Machine {
             heap: Heap::default(),
             statics: code.statics.clone(),
@@ -244,7 +244,7 @@ impl Machine {
     }
 
     /// When [`Machine::run`] has something to do. `None` if every thread waits for the host, or it has exited.
-    pub fn next_run_us(&self) -> Option<u64> {
+    pub(crate) fn next_run_us(&self) -> Option<u64> {
         if self.exit.is_some() {
             return None;
         }
@@ -257,7 +257,7 @@ impl Machine {
     ///
     /// With `stops_at_lines` it also ends before a statement on a visible line, and returns that line. It does so once
     /// for each line entered, and again in each iteration of a loop.
-    pub fn run(&mut self, now: Clock, host: &mut dyn Host) -> Option<Location> {
+    pub(crate) fn run(&mut self, now: Clock, host: &mut dyn Host) -> Option<Location> {
         let number = self.next_thread(now.us)?;
         let code = Arc::clone(&self.code);
         // The thread is taken out of the machine, so that the slice can borrow both.
@@ -302,7 +302,7 @@ impl Machine {
     }
 
     /// Keeps the thread that has just stopped at a line from running for a random time.
-    pub fn delay_current_thread(&mut self) {
+    pub(crate) fn delay_current_thread(&mut self) {
         let Some(thread) = self
             .last_stopped_thread
             .and_then(|number| self.threads.get_mut(number))
@@ -315,17 +315,17 @@ impl Machine {
     }
 
     /// Whether a thread other than `main` has been on a line of the program.
-    pub fn is_threaded(&self) -> bool {
+    pub(crate) fn is_threaded(&self) -> bool {
         self.is_threaded
     }
 
     /// Whether the program's own code has asked for the time.
-    pub fn has_read_clock(&self) -> bool {
+    pub(crate) fn has_read_clock(&self) -> bool {
         self.has_read_clock
     }
 
     /// A notice for the reader, while the program has computed for long without waiting.
-    pub fn busy_notice(&self) -> Option<Message> {
+    pub(crate) fn busy_notice(&self) -> Option<Message> {
         let millions = BUSY_INSTRUCTIONS_MAX / 1_000_000;
         (self.busy_instructions > BUSY_INSTRUCTIONS_NOTICED).then(|| message!("java-busy", millions))
     }
@@ -343,23 +343,23 @@ impl Machine {
         due.get(self.rng.below(due.len() as u64) as usize).copied()
     }
 
-    pub fn wake(&mut self, thread: u32) {
+    pub(crate) fn wake(&mut self, thread: u32) {
         if let Some(thread) = self.threads.get_mut(thread as usize) {
             thread.unpark();
         }
     }
 
     /// Ctrl-C: runs the shutdown hooks, and then exits with 130.
-    pub fn signal(&mut self) {
+    pub(crate) fn signal(&mut self) {
         self.start(self.code.well_known.on_signal);
     }
 
-    pub fn exit(&self) -> Option<&Exit> {
+    pub(crate) fn exit(&self) -> Option<&Exit> {
         self.exit.as_ref()
     }
 
     /// An estimate of what a clone allocates.
-    pub fn clone_bytes(&self) -> usize {
+    pub(crate) fn clone_bytes(&self) -> usize {
         let values: usize = self
             .threads
             .iter()

@@ -5,8 +5,8 @@
 use super::heap::Content;
 use super::interpreter::Slice;
 use super::{Exit, Fault, OrInvalid, Outcome, Stream};
+use crate::basics::message::message;
 use crate::java::bytecode::{Element, Native, Value};
-use crate::message::message;
 
 /// What a call to the operating system takes. A loop that waits for the clock then needs few iterations.
 const SYSTEM_CALL_NS: u64 = 10_000;

@@ -14,9 +14,9 @@
 use super::heap::Heap;
 use super::interpreter::Slice;
 use super::{Exit, Location, Machine};
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::BTreeMap;
 use crate::java::bytecode::{Bytecode, Class, Function, Value};
-use crate::message::{Message, message};
-use crate::ordered::BTreeMap;
 
 /// How long a thread is held. It spans several polls, and the differences between the times that workers take.
 const HOLD_US: u64 = 1_000_000;
@@ -69,7 +69,7 @@ pub(super) struct RaceSearch {
 
 impl RaceSearch {
     /// Forgets the collections that the collector has freed, because their indexes will be used again.
-    pub fn forget_freed(&mut self, heap: &Heap) {
+    pub(crate) fn forget_freed(&mut self, heap: &Heap) {
         self.watched
             .retain(|index, _| heap.get(Value::Object(*index)).is_ok());
     }
@@ -77,12 +77,12 @@ impl RaceSearch {
 
 impl Machine {
     /// Watches the collections that the program creates from now on.
-    pub fn search_for_races(&mut self) {
+    pub(crate) fn search_for_races(&mut self) {
         self.race_search.get_or_insert_default();
     }
 
     /// Whether a thread is held inside a collection.
-    pub fn is_holding_thread(&self) -> bool {
+    pub(crate) fn is_holding_thread(&self) -> bool {
         self.race_search.is_some() && self.threads.iter().any(|thread| thread.held_in.is_some())
     }
 }

@@ -19,7 +19,7 @@ pub(super) struct Search {
 }
 
 impl Search {
-    pub fn new(string: Value, text: String) -> Search {
+    pub(crate) fn new(string: Value, text: String) -> Search {
         Search { string, text: text.into(), start_byte: 0, start_unit: 0 }
     }
 
@@ -27,7 +27,7 @@ impl Search {
     ///
     /// It returns the start and end of each group in UTF-16 units, and the number of bytes that were read. The list is
     /// empty if nothing matches, and has -1 for a group that took no part in the match.
-    pub fn find(&mut self, pattern: &str, from: usize) -> Option<(Vec<Value>, usize)> {
+    pub(crate) fn find(&mut self, pattern: &str, from: usize) -> Option<(Vec<Value>, usize)> {
         let regex = Regex::new(pattern).ok()?;
         if from < self.start_unit {
             self.start_byte = 0;

@@ -1,7 +1,7 @@
 //! Finds the places where a file creates one of Kafka's clients, so that their settings can be replaced.
 
 use super::Parser;
-use crate::sorting::SharedSort;
+use crate::basics::sorting::SharedSort;
 
 const CONSTRUCTED: [&str; 3] = ["KafkaProducer", "KafkaConsumer", "KafkaShareConsumer"];
 /// The classes that have the static method `create`.

@@ -1,7 +1,7 @@
 //! Repairs what copying from a web page does to a listing. Literals and comments stay as they are.
 
 use super::lexer::{Ignored, closing, split};
-use crate::pasted::{ENTITIES, half_width, is_dash};
+use crate::basics::pasted::{ENTITIES, half_width, is_dash};
 
 /// The label "copy code", which some sites join to the code itself.
 const JOINED_LABEL: &str = "复制代码";

@@ -8,7 +8,7 @@ use std::mem::take;
 
 use super::tree::*;
 use super::{DEPTH_MAX, ItemKind, Parsed, Parser, implied};
-use crate::message::message;
+use crate::basics::message::message;
 
 /// The limit for the members of a class, since a member is found by a linear search.
 const MEMBERS_MAX: usize = 2_000;

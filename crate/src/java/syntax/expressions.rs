@@ -10,8 +10,8 @@ use super::lexer::TokenKind;
 use super::statements::SwitchKind;
 use super::tree::{ExpressionKind as Kind, *};
 use super::{Parsed, Parser};
+use crate::basics::message::message;
 use crate::java::bytecode::{Operator, Primitive, Value};
-use crate::message::message;
 
 /// Below the precedence of every operator.
 pub(super) const NO_PRECEDENCE: u8 = 0;

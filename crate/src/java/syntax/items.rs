@@ -40,11 +40,11 @@ pub(crate) enum ItemKind<'a> {
 }
 
 impl Item<'_> {
-    pub fn is_declaration(&self) -> bool {
+    pub(crate) fn is_declaration(&self) -> bool {
         self.is_variable() || self.kind == ItemKind::Method
     }
 
-    pub fn is_variable(&self) -> bool {
+    pub(crate) fn is_variable(&self) -> bool {
         matches!(self.kind, ItemKind::Variable { .. } | ItemKind::HeaderVariable)
     }
 }

@@ -7,9 +7,9 @@ use std::ops::Range;
 
 use super::tree::{Constant, Position};
 use super::{Parsed, SyntaxError};
+use crate::basics::message::{Message, message};
+use crate::basics::pasted::is_invisible;
 use crate::java::bytecode::{Primitive, Value};
-use crate::message::{Message, message};
-use crate::pasted::is_invisible;
 
 /// The symbols of several characters, the longest first.
 ///
@@ -18,7 +18,7 @@ const SYMBOLS: &str = "... <<= -> :: ++ -- && || == != <= << += -= *= /= %= &= |
 const SINGLE_SYMBOLS: &str = "(){}[];,.@=><!~?:+-*/&|^%";
 
 #[derive(Debug)]
-pub struct Token<'a> {
+pub(crate) struct Token<'a> {
     pub at: Position,
     /// The offset of the token's first byte in the source.
     pub start: usize,
@@ -28,25 +28,25 @@ pub struct Token<'a> {
 }
 
 #[derive(Debug, PartialEq, Eq)]
-pub enum TokenKind {
+pub(crate) enum TokenKind {
     Word,
     Symbol,
     Constant(Constant),
 }
 
-pub fn tokens(source: &str, line: u32) -> Parsed<Vec<Token<'_>>> {
+pub(crate) fn tokens(source: &str, line: u32) -> Parsed<Vec<Token<'_>>> {
     split(source, line, &mut Vec::new())
 }
 
 /// Text between tokens that javac rejects: a space that is not ASCII, or dots in place of a statement or member.
-pub struct Ignored {
+pub(crate) struct Ignored {
     pub at: Position,
     pub bytes: Range<usize>,
     pub is_ellipsis: bool,
 }
 
 /// Splits a source that begins on `line` into tokens, and adds to `ignored` what it skips although javac would not.
-pub fn split<'a>(source: &'a str, line: u32, ignored: &mut Vec<Ignored>) -> Parsed<Vec<Token<'a>>> {
+pub(crate) fn split<'a>(source: &'a str, line: u32, ignored: &mut Vec<Ignored>) -> Parsed<Vec<Token<'a>>> {
     let mut lexer = Lexer { rest: source, at: Position { line, column: 1 } };
     check_unicode_escapes(source, lexer.at)?;
 
@@ -164,7 +164,7 @@ fn begins_ellipsis(rest: &str) -> bool {
         .any(|dots| rest.starts_with(dots))
 }
 
-pub fn is_word(c: char) -> bool {
+pub(crate) fn is_word(c: char) -> bool {
     c.is_alphanumeric() || c == '_' || c == '$'
 }
 
@@ -204,7 +204,7 @@ fn number(rest: &str, is_negated: bool) -> Result<(usize, Constant), Message> {
     let is_floating = !is_hex && text.contains(['.', 'e', 'f', 'd']);
     let constant = if is_floating { floating(&text) } else { integer(&text, is_negated) };
     let constant =
-        constant.ok_or_else(|| message!("java-invalid-number", number = crate::spelling::excerpt(written)))?;
+        constant.ok_or_else(|| message!("java-invalid-number", number = crate::basics::spelling::excerpt(written)))?;
     Ok((written.len(), constant))
 }
 
@@ -249,7 +249,7 @@ fn integer(text: &str, is_negated: bool) -> Option<Constant> {
 }
 
 /// Where a delimiter first stands in `text` without a backslash before it.
-pub fn closing(text: &str, delimiters: &[&str]) -> Option<usize> {
+pub(crate) fn closing(text: &str, delimiters: &[&str]) -> Option<usize> {
     let mut is_escaped = false;
     for (offset, c) in text.char_indices() {
         if !is_escaped

@@ -33,9 +33,9 @@ use std::ops::Range;
 
 use self::lexer::{Ignored, Token, TokenKind};
 use self::tree::{Expression, Name, Position, Unit, primitive_named};
-use crate::message::{Message, message};
-use crate::sorting::SharedSort;
-use crate::spelling::excerpt;
+use crate::basics::message::{Message, message};
+use crate::basics::sorting::SharedSort;
+use crate::basics::spelling::excerpt;
 
 /// The limit for the depth of the tree. The compiler recurses over it, also on the 1 MiB stack of a wasm module.
 const DEPTH_MAX: usize = 150;

@@ -8,7 +8,7 @@
 use super::expressions::NO_PRECEDENCE;
 use super::tree::{StatementKind as Kind, *};
 use super::{ItemKind, Parsed, Parser, SyntaxError};
-use crate::message::message;
+use crate::basics::message::message;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum SwitchKind {

@@ -4,19 +4,19 @@ use std::rc::Rc;
 
 use crate::java::bytecode::{Operator, Primitive, Value};
 
-pub type Name = Rc<str>;
+pub(crate) type Name = Rc<str>;
 
 /// A line and a column, both counted from 1. Code that was generated around a fragment has column 0, and is called
 /// supplied.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Position {
+pub(crate) struct Position {
     pub line: u32,
     pub column: u32,
 }
 
 /// A file.
 #[derive(Debug, Default)]
-pub struct Unit {
+pub(crate) struct Unit {
     pub package: String,
     pub imports: Vec<Import>,
     pub classes: Vec<ClassDeclaration>,
@@ -25,7 +25,7 @@ pub struct Unit {
 }
 
 #[derive(Debug)]
-pub struct Import {
+pub(crate) struct Import {
     /// The parts of the name, without the `*` of a wildcard.
     pub path: Vec<Name>,
     pub is_static: bool,
@@ -33,7 +33,7 @@ pub struct Import {
 }
 
 #[derive(Debug, Clone, Default)]
-pub struct Modifiers {
+pub(crate) struct Modifiers {
     pub access: Access,
     pub is_static: bool,
     pub is_final: bool,
@@ -48,7 +48,7 @@ pub struct Modifiers {
 
 /// What `@steplog.Removed` says about a method of the library.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Removal {
+pub(crate) struct Removal {
     /// The call to write instead, with `$1` for the first argument.
     pub replacement: Name,
     /// Whether the method waited for the consumer's partitions beyond its timeout, which its replacement does not.
@@ -58,7 +58,7 @@ pub struct Removal {
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Access {
+pub(crate) enum Access {
     Private,
     #[default]
     Package,
@@ -67,7 +67,7 @@ pub enum Access {
 }
 
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum ClassKind {
+pub(crate) enum ClassKind {
     #[default]
     Class,
     Interface,
@@ -76,7 +76,7 @@ pub enum ClassKind {
 }
 
 #[derive(Debug, Default)]
-pub struct ClassDeclaration {
+pub(crate) struct ClassDeclaration {
     pub at: Position,
     /// The simple name, which is empty for an anonymous class.
     pub name: Name,
@@ -93,13 +93,13 @@ pub struct ClassDeclaration {
 }
 
 #[derive(Debug)]
-pub struct TypeParameter {
+pub(crate) struct TypeParameter {
     pub name: Name,
     pub bounds: Vec<TypeName>,
 }
 
 #[derive(Debug)]
-pub enum Member {
+pub(crate) enum Member {
     Field(Variable),
     Method(MethodDeclaration),
     Class(ClassDeclaration),
@@ -108,7 +108,7 @@ pub enum Member {
 
 /// A field, a local variable or a parameter.
 #[derive(Debug)]
-pub struct Variable {
+pub(crate) struct Variable {
     pub at: Position,
     pub modifiers: Modifiers,
     /// The declared type, which `var` and a lambda's untyped parameter lack.
@@ -118,10 +118,10 @@ pub struct Variable {
 }
 
 /// The name of every constructor, as in the JVM.
-pub const CONSTRUCTOR: &str = "<init>";
+pub(crate) const CONSTRUCTOR: &str = "<init>";
 
 #[derive(Debug, Default)]
-pub struct MethodDeclaration {
+pub(crate) struct MethodDeclaration {
     pub at: Position,
     pub modifiers: Modifiers,
     pub type_parameters: Vec<TypeParameter>,
@@ -137,7 +137,7 @@ pub struct MethodDeclaration {
 }
 
 #[derive(Debug, Clone)]
-pub enum TypeName {
+pub(crate) enum TypeName {
     /// A class, a type variable, a primitive type or `void`. Empty `arguments` are the diamond.
     Named {
         at: Position,
@@ -153,13 +153,13 @@ pub enum TypeName {
 }
 
 #[derive(Debug)]
-pub struct Statement {
+pub(crate) struct Statement {
     pub at: Position,
     pub kind: StatementKind,
 }
 
 #[derive(Debug)]
-pub enum StatementKind {
+pub(crate) enum StatementKind {
     Block(Vec<Statement>),
     Variables(Vec<Variable>),
     Class(Box<ClassDeclaration>),
@@ -201,7 +201,7 @@ pub enum StatementKind {
 }
 
 #[derive(Debug)]
-pub struct Catch {
+pub(crate) struct Catch {
     pub at: Position,
     pub types: Vec<TypeName>,
     pub name: Name,
@@ -209,14 +209,14 @@ pub struct Catch {
 }
 
 #[derive(Debug)]
-pub struct Switch {
+pub(crate) struct Switch {
     /// The value that is compared with the labels.
     pub selector: Box<Expression>,
     pub cases: Vec<Case>,
 }
 
 #[derive(Debug)]
-pub struct Case {
+pub(crate) struct Case {
     /// The labels, of which `default` has none.
     pub labels: Vec<Expression>,
     pub body: Vec<Statement>,
@@ -225,20 +225,20 @@ pub struct Case {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Constant {
+pub(crate) enum Constant {
     Number(Primitive, Value),
     /// A string, in UTF-16.
     Text(Vec<u16>),
 }
 
 #[derive(Debug)]
-pub struct Expression {
+pub(crate) struct Expression {
     pub at: Position,
     pub kind: ExpressionKind,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Unary {
+pub(crate) enum Unary {
     Plus,
     Minus,
     Not,
@@ -246,7 +246,7 @@ pub enum Unary {
 }
 
 #[derive(Debug)]
-pub enum ExpressionKind {
+pub(crate) enum ExpressionKind {
     Constant(Constant),
     Null,
     Name(Name),
@@ -304,7 +304,7 @@ pub enum ExpressionKind {
 
 /// A `new` expression for an object, or an enum's constant.
 #[derive(Debug)]
-pub struct Creation {
+pub(crate) struct Creation {
     /// The `outer` of `outer.new Inner()`.
     pub outer: Option<Expression>,
     pub class: TypeName,
@@ -315,7 +315,7 @@ pub struct Creation {
 }
 
 #[derive(Debug)]
-pub struct Lambda {
+pub(crate) struct Lambda {
     pub parameters: Vec<Variable>,
     pub body: LambdaBody,
     /// Every identifier in its body. It captures the variables with these names.
@@ -323,7 +323,7 @@ pub struct Lambda {
 }
 
 #[derive(Debug)]
-pub enum LambdaBody {
+pub(crate) enum LambdaBody {
     Expression(Expression),
     Block {
         statements: Vec<Statement>,
@@ -336,12 +336,12 @@ pub enum LambdaBody {
 
 impl Position {
     /// Whether the code was generated around a fragment, and not written by the user.
-    pub fn is_supplied(self) -> bool {
+    pub(crate) fn is_supplied(self) -> bool {
         self.column == 0
     }
 
     /// The end of a text that begins here.
-    pub fn after(self, text: &str) -> Position {
+    pub(crate) fn after(self, text: &str) -> Position {
         text.chars().fold(self, |at, c| match c {
             '\n' => Position { line: at.line + 1, column: 1 },
             _ => Position { column: at.column + 1, ..at },
@@ -350,11 +350,11 @@ impl Position {
 }
 
 impl TypeName {
-    pub fn simple(at: Position, path: &[&str]) -> TypeName {
+    pub(crate) fn simple(at: Position, path: &[&str]) -> TypeName {
         TypeName::Named { at, path: path.iter().map(|part| Name::from(*part)).collect(), arguments: None }
     }
 
-    pub fn position(&self) -> Position {
+    pub(crate) fn position(&self) -> Position {
         match self {
             TypeName::Named { at, .. } => *at,
             TypeName::Array(inner) | TypeName::Wildcard { bound: Some(inner), .. } => inner.position(),
@@ -363,14 +363,14 @@ impl TypeName {
     }
 
     /// Whether the type has this simple name.
-    pub fn is(&self, name: &str) -> bool {
+    pub(crate) fn is(&self, name: &str) -> bool {
         matches!(self, TypeName::Named { path, .. } if path.last().is_some_and(|last| &**last == name))
     }
 }
 
 impl Expression {
     /// The parts of `a.b.c`.
-    pub fn path(&self) -> Option<Vec<Name>> {
+    pub(crate) fn path(&self) -> Option<Vec<Name>> {
         match &self.kind {
             ExpressionKind::Name(name) => Some(vec![name.clone()]),
             ExpressionKind::Field(inner, name) => Some([inner.path()?, vec![name.clone()]].concat()),
@@ -379,12 +379,12 @@ impl Expression {
     }
 
     /// Whether it can stand as a statement.
-    pub fn has_effect(&self) -> bool {
+    pub(crate) fn has_effect(&self) -> bool {
         matches!(self.kind, ExpressionKind::Call { .. } | ExpressionKind::New(_) | ExpressionKind::Assign { .. })
     }
 }
 
-pub const PRIMITIVES: [(Primitive, &str); 8] = [
+pub(crate) const PRIMITIVES: [(Primitive, &str); 8] = [
     (Primitive::Boolean, "boolean"),
     (Primitive::Byte, "byte"),
     (Primitive::Short, "short"),
@@ -395,14 +395,14 @@ pub const PRIMITIVES: [(Primitive, &str); 8] = [
     (Primitive::Double, "double"),
 ];
 
-pub fn primitive_named(name: &str) -> Option<Primitive> {
+pub(crate) fn primitive_named(name: &str) -> Option<Primitive> {
     PRIMITIVES
         .iter()
         .find(|(_, known)| *known == name)
         .map(|(primitive, _)| *primitive)
 }
 
-pub struct BinaryOperator {
+pub(crate) struct BinaryOperator {
     pub operator: Operator,
     pub symbol: &'static str,
     /// The highest precedence binds tightest.
@@ -410,7 +410,7 @@ pub struct BinaryOperator {
 }
 
 /// The binary operators, apart from `||`, `&&` and `instanceof`.
-pub static OPERATORS: [BinaryOperator; 17] = [
+pub(crate) static OPERATORS: [BinaryOperator; 17] = [
     BinaryOperator { operator: Operator::Or, symbol: "|", precedence: 3 },
     BinaryOperator { operator: Operator::Xor, symbol: "^", precedence: 4 },
     BinaryOperator { operator: Operator::And, symbol: "&", precedence: 5 },

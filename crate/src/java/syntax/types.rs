@@ -4,7 +4,7 @@
 
 use super::tree::{Access, Modifiers, Name, Removal, TypeName, TypeParameter, primitive_named};
 use super::{DEPTH_MAX, Parsed, Parser};
-use crate::message::message;
+use crate::basics::message::message;
 
 impl Parser<'_> {
     pub(super) fn type_name(&mut self) -> Parsed<TypeName> {

@@ -3,13 +3,13 @@
 
 use bytes::Bytes;
 
-use crate::network::connections::RequestId;
-use crate::network::controller_channel::{ControllerChannel, ControllerResponse, encode_controller_request};
-use crate::node::{EventId, Instant, Note, Outbox};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::ErrorCode;
-use crate::wire::messages::create_topics::{CreatableTopic, CreateTopicsRequest, CreateTopicsResponse};
-use crate::wire::schema::Message;
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::network::connections::RequestId;
+use crate::kafka::network::controller_channel::{ControllerChannel, ControllerResponse, encode_controller_request};
+use crate::protocol::node::{EventId, Instant, Note, Outbox};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::create_topics::{CreatableTopic, CreateTopicsRequest, CreateTopicsResponse};
+use crate::protocol::wire::schema::Message;
 
 use super::api::alter_configs::AlterConfigsCall;
 use super::coordinators::InternalTopic;
@@ -44,24 +44,24 @@ pub(crate) struct ControllerClient {
 }
 
 impl ControllerClient {
-    pub fn new(node_id: i32) -> ControllerClient {
+    pub(crate) fn new(node_id: i32) -> ControllerClient {
         ControllerClient { node_id, ..Default::default() }
     }
 
     /// Sends one of the broker's own requests.
-    pub fn call<M: Message>(&mut self, body: &M, call: ControllerCall, cause: EventId) {
+    pub(crate) fn call<M: Message>(&mut self, body: &M, call: ControllerCall, cause: EventId) {
         if let Some(frame) = encode_controller_request(self.node_id, body) {
             self.calls.insert(self.channel.send(frame, None, cause), call);
         }
     }
 
     /// Sends a request on behalf of a client, in an envelope.
-    pub fn forward(&mut self, frame: Bytes, call: ControllerCall, cause: EventId, now: Instant) {
+    pub(crate) fn forward(&mut self, frame: Bytes, call: ControllerCall, cause: EventId, now: Instant) {
         self.calls.insert(self.channel.send(frame, Some(now), cause), call);
     }
 
     /// Requests a topic, unless its creation is already in flight.
-    pub fn auto_create(&mut self, topic: CreatableTopic, cause: EventId) {
+    pub(crate) fn auto_create(&mut self, topic: CreatableTopic, cause: EventId) {
         if self.auto_creating.insert(topic.name.clone()) {
             let call = ControllerCall::AutoCreate { topic: topic.name.clone() };
             self.call(&CreateTopicsRequest { topics: vec![topic], ..Default::default() }, call, cause);
@@ -70,7 +70,7 @@ impl ControllerClient {
 
     /// Ends an automatic topic creation. If an internal topic failed with a permanent error, reports it once, because
     /// clients only see COORDINATOR_NOT_AVAILABLE and keep retrying.
-    pub fn auto_create_finished(
+    pub(crate) fn auto_create_finished(
         &mut self,
         out: &mut Outbox<'_>,
         topic: String,
@@ -94,7 +94,7 @@ impl ControllerClient {
         }
     }
 
-    pub fn take_call(&mut self, response: &ControllerResponse) -> Option<ControllerCall> {
+    pub(crate) fn take_call(&mut self, response: &ControllerResponse) -> Option<ControllerCall> {
         self.calls.remove(&response.number)
     }
 }

@@ -3,16 +3,16 @@
 //! The broker passes through the stages of [`BrokerState`] in order. It loads its logs, registers with the controller,
 //! and sends heartbeats. It opens its listeners when a heartbeat response says that it is no longer fenced.
 
-use crate::config::broker_key;
-use crate::log::LogError;
-use crate::metadata::SUPPORTED_FEATURES;
-use crate::network::Context;
-use crate::node::{CallId, Duration, EffectKind, ExitReason, Instant, ListenerId, Note, earliest};
-use crate::wire::messages::broker_lifecycle::{
+use crate::kafka::log::LogError;
+use crate::kafka::metadata::SUPPORTED_FEATURES;
+use crate::kafka::network::Context;
+use crate::protocol::config::broker_key;
+use crate::protocol::node::{CallId, Duration, EffectKind, ExitReason, Instant, ListenerId, Note, earliest};
+use crate::protocol::wire::messages::broker_lifecycle::{
     BrokerHeartbeatRequest, BrokerHeartbeatResponse, BrokerRegistrationRequest, BrokerRegistrationResponse, Feature,
     Listener,
 };
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 use super::Broker;
 use super::controller_client::ControllerCall;
@@ -67,18 +67,18 @@ pub(crate) struct Lifecycle {
 }
 
 impl Lifecycle {
-    pub fn new(incarnation_id: Uuid, previous_broker_epoch: i64) -> Lifecycle {
+    pub(crate) fn new(incarnation_id: Uuid, previous_broker_epoch: i64) -> Lifecycle {
         Lifecycle { broker_epoch: -1, incarnation_id, previous_broker_epoch, ..Default::default() }
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         earliest(&[self.next_heartbeat, self.failure_due, self.shutdown_due])
     }
 }
 
 impl Broker {
     /// Starts loading the logs, once the metadata says which topics they belong to.
-    pub fn begin_loading(&mut self, cx: &mut Context<'_>) -> Result<(), StartError> {
+    pub(crate) fn begin_loading(&mut self, cx: &mut Context<'_>) -> Result<(), StartError> {
         let has_just_begun = self.replicas.logs.begin_loading(cx, &self.metadata.image)?;
         if has_just_begun {
             self.continue_loading(cx)?;
@@ -87,7 +87,7 @@ impl Broker {
     }
 
     /// Loads the next few logs, and registers after the last.
-    pub fn continue_loading(&mut self, cx: &mut Context<'_>) -> Result<(), StartError> {
+    pub(crate) fn continue_loading(&mut self, cx: &mut Context<'_>) -> Result<(), StartError> {
         let is_done = self.replicas.logs.continue_loading(cx, &self.metadata.image)?;
         if is_done {
             self.register(cx);
@@ -96,7 +96,7 @@ impl Broker {
     }
 
     /// Takes a failed log directory offline and reports it to the controller. An error ends the process.
-    pub fn log_dir_failed(&mut self, cx: &mut Context<'_>, error: &LogError) -> Result<(), ExitReason> {
+    pub(crate) fn log_dir_failed(&mut self, cx: &mut Context<'_>, error: &LogError) -> Result<(), ExitReason> {
         let Some(dir_index) = self.replicas.logs.take_offline(cx, error)? else { return Ok(()) };
         for key in self.replicas.close_partitions_in(cx, dir_index) {
             self.shares.on_partition_change(&self.replicas, key);
@@ -113,13 +113,13 @@ impl Broker {
     }
 
     /// Closes all connections and logs for a clean shutdown.
-    pub fn stop(&mut self, cx: &mut Context<'_>) -> Result<(), String> {
+    pub(crate) fn stop(&mut self, cx: &mut Context<'_>) -> Result<(), String> {
         self.connections.close_all(cx);
         self.replicas
             .close(cx, self.lifecycle.is_publishing, self.lifecycle.previous_broker_epoch)
     }
 
-    pub fn tick_lifecycle(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn tick_lifecycle(&mut self, cx: &mut Context<'_>) {
         let now = cx.now();
 
         self.check_log_dir_failure_timeout(cx);
@@ -136,7 +136,7 @@ impl Broker {
         }
     }
 
-    pub fn register(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn register(&mut self, cx: &mut Context<'_>) {
         let advertised = if self.metadata.config.advertised_listeners.is_empty() {
             &self.metadata.config.listeners
         } else {
@@ -165,7 +165,7 @@ impl Broker {
         self.controller.call(&body, ControllerCall::Registration, cause);
     }
 
-    pub fn send_heartbeat(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn send_heartbeat(&mut self, cx: &mut Context<'_>) {
         if self.lifecycle.heartbeat_in_flight {
             return;
         }
@@ -199,7 +199,7 @@ impl Broker {
             .collect()
     }
 
-    pub fn handle_registration_response(&mut self, cx: &mut Context<'_>, response: &BrokerRegistrationResponse) {
+    pub(crate) fn handle_registration_response(&mut self, cx: &mut Context<'_>, response: &BrokerRegistrationResponse) {
         if response.error_code != ErrorCode::NONE.0 {
             // Typically the previous session of this broker id has not expired yet. Like Kafka, retry until it has.
             self.lifecycle.stage = BrokerState::Registering;
@@ -215,7 +215,7 @@ impl Broker {
 
     /// Once the broker has replayed its own registration record, whose offset is the broker epoch, applies the metadata
     /// to its partitions and sends a heartbeat to be unfenced.
-    pub fn begin_publishing(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn begin_publishing(&mut self, cx: &mut Context<'_>) {
         let registered_at = self.lifecycle.broker_epoch;
         if self.lifecycle.is_publishing || registered_at < 0 || self.metadata.image.end_offset <= registered_at {
             return;
@@ -227,7 +227,7 @@ impl Broker {
         self.send_heartbeat(cx);
     }
 
-    pub fn handle_heartbeat_response(&mut self, cx: &mut Context<'_>, response: &BrokerHeartbeatResponse) {
+    pub(crate) fn handle_heartbeat_response(&mut self, cx: &mut Context<'_>, response: &BrokerHeartbeatResponse) {
         self.lifecycle.heartbeat_in_flight = false;
         let is_accepted = response.error_code == ErrorCode::NONE.0;
 
@@ -278,7 +278,7 @@ impl Broker {
 
     /// Reports a failed log directory in an immediate heartbeat, so that its partitions get new leaders. The broker
     /// shuts down cleanly if the report is not acknowledged in time.
-    pub fn report_log_dir_failure(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn report_log_dir_failure(&mut self, cx: &mut Context<'_>) {
         let timeout = self
             .metadata
             .config
@@ -289,7 +289,7 @@ impl Broker {
         }
     }
 
-    pub fn check_log_dir_failure_timeout(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn check_log_dir_failure_timeout(&mut self, cx: &mut Context<'_>) {
         if self.lifecycle.failure_due.is_some_and(|due| due <= cx.now()) {
             let error = "no controller acknowledged the failure within log.dir.failure.timeout.ms, so the broker exits"
                 .to_string();
@@ -319,7 +319,7 @@ impl Broker {
 
     /// Starts the shutdown, as on SIGTERM. A second call skips the rest of the controlled shutdown, which cannot finish
     /// without a controller quorum.
-    pub fn begin_shutdown(&mut self, cx: &mut Context<'_>, call: CallId) {
+    pub(crate) fn begin_shutdown(&mut self, cx: &mut Context<'_>, call: CallId) {
         self.lifecycle.shutdown.get_or_insert(call);
         let is_controlled = self
             .metadata
@@ -336,7 +336,7 @@ impl Broker {
 }
 
 /// The listeners for a registration request.
-pub(crate) fn registration_listeners(listeners: &[crate::config::Listener]) -> Vec<Listener> {
+pub(crate) fn registration_listeners(listeners: &[crate::protocol::config::Listener]) -> Vec<Listener> {
     let listeners = listeners.iter().map(|listener| Listener {
         name: listener.name.clone(),
         host: listener.address.host.clone(),

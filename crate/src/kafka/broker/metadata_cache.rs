@@ -2,11 +2,11 @@
 
 use std::sync::Arc;
 
-use crate::config::ServerConfig;
-use crate::metadata::{BrokerRegistration, MetadataImage, PartitionRegistration};
-use crate::node::{Address, ListenerId};
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::metadata::{BrokerRegistration, MetadataImage, PartitionRegistration};
+use crate::protocol::config::ServerConfig;
+use crate::protocol::node::{Address, ListenerId};
+use crate::protocol::wire::ErrorCode;
 
 use super::coordinators::InternalTopic;
 use super::replica::PartitionKey;
@@ -25,7 +25,7 @@ pub(crate) struct MetadataCache {
 }
 
 impl MetadataCache {
-    pub fn new(config: Arc<ServerConfig>, cluster_id: String) -> MetadataCache {
+    pub(crate) fn new(config: Arc<ServerConfig>, cluster_id: String) -> MetadataCache {
         MetadataCache {
             config,
             cluster_id,
@@ -36,7 +36,7 @@ impl MetadataCache {
     }
 
     /// The key of a partition. Fails with UNKNOWN_TOPIC_OR_PARTITION unless the partition exists.
-    pub fn partition_key(&self, topic: &str, index: i32) -> Result<PartitionKey, ErrorCode> {
+    pub(crate) fn partition_key(&self, topic: &str, index: i32) -> Result<PartitionKey, ErrorCode> {
         let topic = self
             .image
             .topic(topic)
@@ -47,7 +47,7 @@ impl MetadataCache {
     }
 
     /// The unfenced broker that leads a partition.
-    pub fn leader(&self, topic: &str, index: i32) -> Result<i32, ErrorCode> {
+    pub(crate) fn leader(&self, topic: &str, index: i32) -> Result<i32, ErrorCode> {
         let partition = self.image.topic(topic).and_then(|topic| topic.partitions.get(&index));
         let partition = partition.ok_or(ErrorCode::UNKNOWN_TOPIC_OR_PARTITION)?;
 
@@ -59,7 +59,7 @@ impl MetadataCache {
     }
 
     /// The broker that coordinates a group or a transactional id.
-    pub fn coordinator(&self, topic: InternalTopic, key: &str) -> Result<i32, ErrorCode> {
+    pub(crate) fn coordinator(&self, topic: InternalTopic, key: &str) -> Result<i32, ErrorCode> {
         let index = topic.partition_for(key, &self.image, &self.config);
         self.leader(topic.name(), index)
             .or(Err(ErrorCode::COORDINATOR_NOT_AVAILABLE))
@@ -67,7 +67,7 @@ impl MetadataCache {
 
     /// A broker's address for clients of `listener`: that of its listener with the same name. If this node registered
     /// port 0, its bound address is used instead.
-    pub fn endpoint(&self, broker: &BrokerRegistration, listener: ListenerId) -> Option<Address> {
+    pub(crate) fn endpoint(&self, broker: &BrokerRegistration, listener: ListenerId) -> Option<Address> {
         if let Some(address) = self.forwarded.get(&(listener, broker.broker_id)) {
             return Some(address.clone());
         }
@@ -85,12 +85,12 @@ impl MetadataCache {
     }
 
     /// A broker's address and rack, for a response that points a client to a new leader (KIP-951).
-    pub fn endpoint_and_rack(&self, broker_id: i32, listener: ListenerId) -> Option<(Address, Option<String>)> {
+    pub(crate) fn endpoint_and_rack(&self, broker_id: i32, listener: ListenerId) -> Option<(Address, Option<String>)> {
         let broker = self.image.brokers.get(&broker_id)?;
         Some((self.endpoint(broker, listener)?, broker.rack.clone()))
     }
 
-    pub fn inter_broker_address(&self, id: i32) -> Option<Address> {
+    pub(crate) fn inter_broker_address(&self, id: i32) -> Option<Address> {
         self.image
             .brokers
             .get(&id)?
@@ -100,13 +100,13 @@ impl MetadataCache {
     }
 
     /// Whether a broker is unfenced and has an address for clients of `listener`.
-    pub fn is_reachable(&self, broker_id: i32, listener: ListenerId) -> bool {
+    pub(crate) fn is_reachable(&self, broker_id: i32, listener: ListenerId) -> bool {
         let broker = self.image.brokers.get(&broker_id).filter(|broker| !broker.fenced);
         broker.is_some_and(|broker| self.endpoint(broker, listener).is_some())
     }
 
     /// The replicas whose broker is unreachable or whose log directory is offline.
-    pub fn offline_replicas(&self, partition: &PartitionRegistration, listener: ListenerId) -> Vec<i32> {
+    pub(crate) fn offline_replicas(&self, partition: &PartitionRegistration, listener: ListenerId) -> Vec<i32> {
         let has_disk = |id: i32| {
             let broker = self.image.brokers.get(&id);
             partition

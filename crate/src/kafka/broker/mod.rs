@@ -1,5 +1,5 @@
 //! The broker role (`BrokerServer`): request handlers (`api`), partitions (`replica`), log directories (`log_manager`)
-//! and registration with the controller (`lifecycle`). [`crate::server::Server`] runs it.
+//! and registration with the controller (`lifecycle`). [`crate::kafka::server::Server`] runs it.
 //!
 //! Responses that differ from Kafka's are listed with their reasons in `tests/fixtures/broker/differences.json`.
 
@@ -16,13 +16,14 @@ mod share;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use crate::config::broker_key;
-use crate::network::Context;
-use crate::network::connections::Connections;
-use crate::network::controller_channel::{ControllerChannel, ControllerResponse};
-use crate::network::peers::Peers;
-use crate::node::{Instant, Rng, earliest};
-use crate::wire::messages::write_txn_markers::WriteTxnMarkersResponse;
+use crate::kafka::network::Context;
+use crate::kafka::network::connections::Connections;
+use crate::kafka::network::controller_channel::{ControllerChannel, ControllerResponse};
+use crate::kafka::network::peers::Peers;
+use crate::protocol::config::ServerConfig;
+use crate::protocol::config::broker_key;
+use crate::protocol::node::{Instant, Rng, earliest};
+use crate::protocol::wire::messages::write_txn_markers::WriteTxnMarkersResponse;
 
 use self::api::alter_configs::{DEFAULT_LOG_LEVEL, configs_altered};
 use self::api::fetch_sessions::FetchSessions;
@@ -38,13 +39,7 @@ use self::publisher::Unpublished;
 use self::replica::{ReplicaManager, ReplicaRequest};
 use self::share::Shares;
 
-pub use log_manager::cleanup_suspended_warning;
-
-// Released paths.
-#[doc(hidden)]
-pub use crate::config::{self, ConfigError, Listener, ProcessRoles, ServerConfig};
-#[doc(hidden)]
-pub use crate::server::{BatchState, PartitionEnds, PartitionState, SegmentState, Server, ServerState, TopicState};
+pub(crate) use log_manager::cleanup_suspended_warning;
 
 /// Owns the broker's components and passes events between them. Request handlers borrow only the components they need.
 #[derive(Clone)]
@@ -67,7 +62,7 @@ pub(crate) struct Broker {
 }
 
 impl Broker {
-    pub fn new(
+    pub(crate) fn new(
         config: Arc<ServerConfig>,
         mut rng: Rng,
         identity: Identity,
@@ -93,7 +88,7 @@ impl Broker {
         }
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         earliest(&[
             self.lifecycle.next_timeout(),
             self.controller.channel.next_timeout(),
@@ -105,7 +100,7 @@ impl Broker {
         ])
     }
 
-    pub fn tick(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn tick(&mut self, cx: &mut Context<'_>) {
         let (coordinators, mut host) = self.coordinators_with_host();
         coordinators.tick(cx, &mut host);
         self.controller.channel.tick(cx.now());
@@ -118,7 +113,7 @@ impl Broker {
     }
 
     /// Does the work that requests and timers left behind. Returns false if there was none.
-    pub fn advance(&mut self, cx: &mut Context<'_>, peers: &mut Peers) -> bool {
+    pub(crate) fn advance(&mut self, cx: &mut Context<'_>, peers: &mut Peers) -> bool {
         self.advance_coordinators(cx, peers)
             || self.share_handler().advance(cx)
             || self.complete_delayed(cx)
@@ -126,7 +121,7 @@ impl Broker {
     }
 
     /// The channel to the active controller, with all pending requests queued in it.
-    pub fn controller_channel(&mut self) -> &mut ControllerChannel {
+    pub(crate) fn controller_channel(&mut self) -> &mut ControllerChannel {
         self.queue_replica_requests();
         &mut self.controller.channel
     }
@@ -145,7 +140,7 @@ impl Broker {
         }
     }
 
-    pub fn handle_controller_response(&mut self, cx: &mut Context<'_>, response: ControllerResponse) {
+    pub(crate) fn handle_controller_response(&mut self, cx: &mut Context<'_>, response: ControllerResponse) {
         let Some(call) = self.controller.take_call(&response) else { return };
         let mut cx = cx.because([response.cause]);
         match call {

@@ -5,10 +5,10 @@
 
 use std::sync::Arc;
 
-use crate::metadata::{BROKER_RESOURCE, Change, MetadataImage, MetadataRecord};
-use crate::network::Context;
-use crate::node::{EffectKind, Note, SliceToken, TopicPartition};
-use crate::ordered::BTreeSet;
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::metadata::{BROKER_RESOURCE, Change, MetadataImage, MetadataRecord};
+use crate::kafka::network::Context;
+use crate::protocol::node::{EffectKind, Note, SliceToken, TopicPartition};
 
 use super::Broker;
 use super::lifecycle::BrokerState;
@@ -36,7 +36,7 @@ impl Unpublished {
 
 impl Broker {
     /// Applies committed records to the image, then acts on what changed.
-    pub fn apply_committed(&mut self, cx: &mut Context<'_>, records: Vec<(i64, Arc<MetadataRecord>)>) {
+    pub(crate) fn apply_committed(&mut self, cx: &mut Context<'_>, records: Vec<(i64, Arc<MetadataRecord>)>) {
         if records.is_empty() {
             return;
         }
@@ -80,7 +80,7 @@ impl Broker {
     }
 
     /// Replaces the image with a metadata snapshot, and applies it to all partitions.
-    pub fn apply_snapshot(&mut self, cx: &mut Context<'_>, end_offset: i64, records: &[Arc<MetadataRecord>]) {
+    pub(crate) fn apply_snapshot(&mut self, cx: &mut Context<'_>, end_offset: i64, records: &[Arc<MetadataRecord>]) {
         self.metadata.image = MetadataImage::of_snapshot(end_offset, records);
         self.coordinators.is_metadata_changed = true;
         // Any config may have changed. A change of the cluster-wide default reconfigures every partition.
@@ -102,7 +102,7 @@ impl Broker {
 
     /// The first publication after startup, before any request is served. Each loaded log is assigned to its partition
     /// or renamed as a stray.
-    pub fn publish_all(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn publish_all(&mut self, cx: &mut Context<'_>) {
         self.replicas.logs.remove_strays(cx, &self.metadata.image);
         let assigned = self
             .all_partitions()
@@ -151,7 +151,7 @@ impl Broker {
         }
     }
 
-    pub fn continue_publishing(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn continue_publishing(&mut self, cx: &mut Context<'_>) {
         self.publish_partitions(cx, PARTITIONS_PER_SHORT_SLICE);
     }
 

@@ -1,6 +1,6 @@
 //! Exponential backoff with jitter (org.apache.kafka.common.utils.ExponentialBackoff, KIP-580), in integers.
 
-use crate::node::Rng;
+use crate::protocol::node::Rng;
 
 /// Kafka's clients always use ±20 %. Stored in millionths because node state must not depend on floating point.
 const JITTER_MILLIONTHS: i128 = 200_000;
@@ -13,13 +13,13 @@ pub(super) struct ExponentialBackoff {
 }
 
 impl ExponentialBackoff {
-    pub fn new(initial_ms: i64, max_ms: i64) -> ExponentialBackoff {
+    pub(crate) fn new(initial_ms: i64, max_ms: i64) -> ExponentialBackoff {
         ExponentialBackoff { initial_ms: initial_ms.min(max_ms), max_ms }
     }
 
     /// The backoff after `attempts` failures: the initial value, doubled for each failure, times a random factor from
     /// 0.8 to 1.2, and at most the maximum. It has no jitter if the maximum does not exceed the initial value.
-    pub fn ms(&self, attempts: u32, rng: &mut Rng) -> i64 {
+    pub(crate) fn ms(&self, attempts: u32, rng: &mut Rng) -> i64 {
         if self.max_ms <= self.initial_ms {
             return self.initial_ms;
         }

@@ -5,8 +5,8 @@ use std::collections::VecDeque;
 
 use super::backoff::ExponentialBackoff;
 use super::network::Purpose;
-use crate::node::{Address, ConnId, ConnectToken, EventId, Rng};
-use crate::wire::frame::FrameSplitter;
+use crate::protocol::node::{Address, ConnId, ConnectToken, EventId, Rng};
+use crate::protocol::wire::frame::FrameSplitter;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum State {
@@ -72,7 +72,7 @@ pub(super) struct Backoffs {
 }
 
 impl Connection {
-    pub fn new(address: Address, now_ms: i64, backoffs: &Backoffs, rng: &mut Rng) -> Connection {
+    pub(crate) fn new(address: Address, now_ms: i64, backoffs: &Backoffs, rng: &mut Rng) -> Connection {
         Connection {
             state: State::Disconnected,
             address,
@@ -91,33 +91,33 @@ impl Connection {
         }
     }
 
-    pub fn conn(&self) -> Option<ConnId> {
+    pub(crate) fn conn(&self) -> Option<ConnId> {
         match self.state {
             State::CheckingApiVersions(conn) | State::Ready(conn) => Some(conn),
             State::Disconnected | State::Connecting(_) => None,
         }
     }
 
-    pub fn is_disconnected(&self) -> bool {
+    pub(crate) fn is_disconnected(&self) -> bool {
         self.state == State::Disconnected
     }
 
     /// Whether the connection is being set up.
-    pub fn is_preparing(&self) -> bool {
+    pub(crate) fn is_preparing(&self) -> bool {
         matches!(self.state, State::Connecting(_) | State::CheckingApiVersions(_))
     }
 
-    pub fn can_connect(&self, now_ms: i64) -> bool {
+    pub(crate) fn can_connect(&self, now_ms: i64) -> bool {
         self.is_disconnected() && now_ms - self.last_attempt_ms >= self.reconnect_backoff_ms
     }
 
-    pub fn is_ready(&self, now_ms: i64) -> bool {
+    pub(crate) fn is_ready(&self, now_ms: i64) -> bool {
         matches!(self.state, State::Ready(_)) && self.throttled_until_ms <= now_ms
     }
 
     /// Whether the previous request is fully written and fewer than `max_in_flight` requests are in flight
     /// (InFlightRequests.canSendMore).
-    pub fn can_send_more(&self, max_in_flight: usize) -> bool {
+    pub(crate) fn can_send_more(&self, max_in_flight: usize) -> bool {
         self.in_flight
             .back()
             .is_none_or(|last| last.written && self.in_flight.len() < max_in_flight)
@@ -125,26 +125,26 @@ impl Connection {
 
     // The next four methods are the state transitions. Each has the name of the state that it enters.
 
-    pub fn connecting(&mut self, token: ConnectToken, now_ms: i64) {
+    pub(crate) fn connecting(&mut self, token: ConnectToken, now_ms: i64) {
         self.state = State::Connecting(token);
         self.last_attempt_ms = now_ms;
     }
 
-    pub fn checking_api_versions(&mut self, conn: ConnId, backoffs: &Backoffs, rng: &mut Rng) {
+    pub(crate) fn checking_api_versions(&mut self, conn: ConnId, backoffs: &Backoffs, rng: &mut Rng) {
         self.state = State::CheckingApiVersions(conn);
         self.received = FrameSplitter::new(i32::MAX);
         self.bytes_sent = 0;
         self.reset_setup_timeout(backoffs, rng);
     }
 
-    pub fn ready(&mut self, conn: ConnId, backoffs: &Backoffs, rng: &mut Rng) {
+    pub(crate) fn ready(&mut self, conn: ConnId, backoffs: &Backoffs, rng: &mut Rng) {
         self.state = State::Ready(conn);
         self.failed_attempts = 0;
         self.reconnect_backoff_ms = backoffs.reconnect.ms(0, rng);
         self.reset_setup_timeout(backoffs, rng);
     }
 
-    pub fn disconnected(&mut self, now_ms: i64, backoffs: &Backoffs, rng: &mut Rng) {
+    pub(crate) fn disconnected(&mut self, now_ms: i64, backoffs: &Backoffs, rng: &mut Rng) {
         self.last_attempt_ms = now_ms;
         self.reconnect_backoff_ms = backoffs.reconnect.ms(self.failed_attempts, rng);
         self.failed_attempts = self.failed_attempts.saturating_add(1);
@@ -160,7 +160,7 @@ impl Connection {
         self.versions.clear();
     }
 
-    pub fn failed_attempts(&self) -> u32 {
+    pub(crate) fn failed_attempts(&self) -> u32 {
         self.failed_attempts
     }
 
@@ -170,7 +170,7 @@ impl Connection {
     }
 
     /// The earliest setup, request or idle timeout of this connection.
-    pub fn next_timeout_ms(&self, max_idle_ms: i64) -> Option<i64> {
+    pub(crate) fn next_timeout_ms(&self, max_idle_ms: i64) -> Option<i64> {
         match self.state {
             State::Disconnected => None,
             State::Connecting(_) => Some(first_ms_after(self.last_attempt_ms, self.setup_timeout_ms)),

@@ -3,9 +3,9 @@
 use super::exceptions;
 use super::network::{Completion, Network, Request, SendOptions};
 use super::outbox::Outbox;
-use crate::node::{Address, Exception};
-use crate::wire::ErrorCode;
-use crate::wire::messages::find_coordinator::{FindCoordinatorRequest, FindCoordinatorResponse};
+use crate::protocol::node::{Address, Exception};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::find_coordinator::{FindCoordinatorRequest, FindCoordinatorResponse};
 
 /// The `key_type` values of FindCoordinator.
 pub(super) const GROUP_KEY_TYPE: i8 = 0;
@@ -45,7 +45,7 @@ pub(super) struct Coordinator {
 }
 
 impl Coordinator {
-    pub fn new(key: CoordinatorKey) -> Coordinator {
+    pub(crate) fn new(key: CoordinatorKey) -> Coordinator {
         Coordinator {
             key,
             own_connection: false,
@@ -56,22 +56,22 @@ impl Coordinator {
     }
 
     /// Uses a second connection to the broker, so that heartbeats and commits do not queue behind a long fetch.
-    pub fn with_own_connection(key: CoordinatorKey) -> Coordinator {
+    pub(crate) fn with_own_connection(key: CoordinatorKey) -> Coordinator {
         Coordinator { own_connection: true, ..Coordinator::new(key) }
     }
 
-    pub fn is_known(&self) -> bool {
+    pub(crate) fn is_known(&self) -> bool {
         matches!(self.state, State::Known { .. })
     }
 
     /// The reason why a lookup has failed since this was last called, if one has. It will be retried.
-    pub fn take_lookup_failure(&mut self) -> Option<Exception> {
+    pub(crate) fn take_lookup_failure(&mut self) -> Option<Exception> {
         self.lookup_failure.take()
     }
 
     /// Why a request that waits for the known coordinator fails now, if it does. The connection has just failed, or the
     /// lookup has named a node whose earlier connection has.
-    pub fn connection_failure(&self, network: &Network, now_ms: i64) -> Option<ErrorCode> {
+    pub(crate) fn connection_failure(&self, network: &Network, now_ms: i64) -> Option<ErrorCode> {
         let State::Known { node, contacted } = self.state else { return None };
         if !network.fails_unsent_requests(node, now_ms) {
             return None;
@@ -81,7 +81,7 @@ impl Coordinator {
 
     /// Returns the coordinator's node id if a request can be sent to it now. Otherwise starts the lookup or the
     /// connection that is missing.
-    pub fn ready(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) -> Option<i32> {
+    pub(crate) fn ready(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) -> Option<i32> {
         if matches!(self.state, State::Known { node, contacted: true } if network.is_disconnected(node)) {
             self.state = State::Unknown;
         }
@@ -131,7 +131,7 @@ impl Coordinator {
     }
 
     /// Handles a FindCoordinator response. Fails if a retry would not help.
-    pub fn on_lookup(
+    pub(crate) fn on_lookup(
         &mut self,
         done: &Completion,
         network: &mut Network,
@@ -157,7 +157,7 @@ impl Coordinator {
     }
 
     /// Forgets the coordinator if a request to it failed in a way that suggests it has moved.
-    pub fn on_error(&mut self, from: i32, error: ErrorCode) {
+    pub(crate) fn on_error(&mut self, from: i32, error: ErrorCode) {
         let moved = matches!(
             error,
             ErrorCode::NOT_COORDINATOR
@@ -171,7 +171,7 @@ impl Coordinator {
     }
 
     /// Forgets an unresponsive coordinator and fails the requests in flight to it.
-    pub fn disconnect(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) {
+    pub(crate) fn disconnect(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) {
         if let State::Known { node, .. } = self.state {
             network.disconnect(node, outbox);
             self.state = State::Unknown;

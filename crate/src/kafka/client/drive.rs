@@ -5,7 +5,7 @@
 
 use super::network::{Completion, Network, Outcome};
 use super::outbox::Outbox;
-use crate::node::{CallId, Command, Input};
+use crate::protocol::node::{CallId, Command, Input};
 
 /// A client built on a [`Network`].
 pub(super) trait Driven {

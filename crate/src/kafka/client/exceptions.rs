@@ -1,7 +1,7 @@
 //! Builds and classifies the Java exceptions that Kafka's clients throw, including the one for each error code.
 
-use crate::node::{Exception, TopicPartition};
-use crate::wire::ErrorCode;
+use crate::protocol::node::{Exception, OffsetAndMetadata, TopicPartition};
+use crate::protocol::wire::ErrorCode;
 
 /// The exception for an error code, with its default message. As in Kafka's clients, an unknown code maps to
 /// UNKNOWN_SERVER_ERROR.
@@ -50,8 +50,8 @@ pub(super) fn topic_authorization(topic: &str) -> Exception {
 }
 
 /// Rejects negative offsets, as the constructor of OffsetAndMetadata does.
-pub(super) fn check_offsets(offsets: &[(TopicPartition, i64)]) -> Result<(), Exception> {
-    if offsets.iter().any(|(_, offset)| *offset < 0) {
+pub(super) fn check_offsets(offsets: &[(TopicPartition, OffsetAndMetadata)]) -> Result<(), Exception> {
+    if offsets.iter().any(|(_, committed)| committed.offset < 0) {
         Err(illegal_argument("Invalid negative offset"))
     } else {
         Ok(())

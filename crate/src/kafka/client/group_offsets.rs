@@ -3,13 +3,13 @@
 use super::exceptions::check;
 use super::network::Completion;
 use super::topics;
-use crate::node::{GroupMetadata, OffsetAndMetadata, Reply, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
-use crate::wire::messages::offset_commit::{
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{GroupMetadata, OffsetAndMetadata, Reply, TopicPartition};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::offset_commit::{
     OffsetCommitRequest, OffsetCommitRequestPartition, OffsetCommitRequestTopic, OffsetCommitResponse,
 };
-use crate::wire::messages::offset_fetch::{
+use crate::protocol::wire::messages::offset_fetch::{
     OffsetFetchRequest, OffsetFetchRequestGroup, OffsetFetchRequestTopics, OffsetFetchResponse,
 };
 
@@ -17,16 +17,6 @@ use crate::wire::messages::offset_fetch::{
 pub(super) const LAST_VERSION_BY_NAME: i16 = 9;
 
 pub(super) type Offsets = BTreeMap<TopicPartition, OffsetAndMetadata>;
-
-/// Converts plain offsets to `OffsetAndMetadata` values that have no leader epoch.
-pub(super) fn without_epochs<T: FromIterator<(TopicPartition, OffsetAndMetadata)>>(
-    offsets: &[(TopicPartition, i64)],
-) -> T {
-    offsets
-        .iter()
-        .map(|(partition, offset)| (partition.clone(), (*offset).into()))
-        .collect()
-}
 
 pub(super) fn reply(offsets: Offsets) -> Reply {
     Reply::Offsets(

@@ -3,7 +3,7 @@
 use std::fmt::Arguments;
 
 use super::outbox::Outbox;
-use crate::node::{ExtendedReply, LogEvent};
+use crate::protocol::node::{LogEvent, Reply};
 
 /// A logger. Its name is that of a Java class, relative to the package `org.apache.kafka.clients`.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -16,26 +16,26 @@ enum Level {
 }
 
 impl Logger {
-    pub const NETWORK: Logger = Logger("NetworkClient");
-    pub const SENDER: Logger = Logger("producer.internals.Sender");
-    pub const COORDINATOR: Logger = Logger("consumer.internals.ConsumerCoordinator");
-    pub const COMMITS: Logger = Logger("consumer.internals.CommitRequestManager");
-    pub const HEARTBEAT: Logger = Logger("consumer.internals.ConsumerHeartbeatRequestManager");
-    pub const SHARE_HEARTBEAT: Logger = Logger("consumer.internals.ShareHeartbeatRequestManager");
-    pub const SUBSCRIPTION: Logger = Logger("consumer.internals.SubscriptionState");
-    pub const CONSUMER_UTILS: Logger = Logger("consumer.internals.ConsumerUtils");
-    pub const ASYNC_CONSUMER: Logger = Logger("consumer.internals.AsyncKafkaConsumer");
-    pub const LISTENER: Logger = Logger("consumer.internals.ConsumerRebalanceListenerInvoker");
-    pub const FETCH_COLLECTOR: Logger = Logger("consumer.internals.FetchCollector");
+    pub(crate) const NETWORK: Logger = Logger("NetworkClient");
+    pub(crate) const SENDER: Logger = Logger("producer.internals.Sender");
+    pub(crate) const COORDINATOR: Logger = Logger("consumer.internals.ConsumerCoordinator");
+    pub(crate) const COMMITS: Logger = Logger("consumer.internals.CommitRequestManager");
+    pub(crate) const HEARTBEAT: Logger = Logger("consumer.internals.ConsumerHeartbeatRequestManager");
+    pub(crate) const SHARE_HEARTBEAT: Logger = Logger("consumer.internals.ShareHeartbeatRequestManager");
+    pub(crate) const SUBSCRIPTION: Logger = Logger("consumer.internals.SubscriptionState");
+    pub(crate) const CONSUMER_UTILS: Logger = Logger("consumer.internals.ConsumerUtils");
+    pub(crate) const ASYNC_CONSUMER: Logger = Logger("consumer.internals.AsyncKafkaConsumer");
+    pub(crate) const LISTENER: Logger = Logger("consumer.internals.ConsumerRebalanceListenerInvoker");
+    pub(crate) const FETCH_COLLECTOR: Logger = Logger("consumer.internals.FetchCollector");
 
     /// The loggers that only the application's thread uses, with either group protocol.
     const OF_APPLICATION: [Logger; 3] = [Logger::ASYNC_CONSUMER, Logger::LISTENER, Logger::FETCH_COLLECTOR];
 
-    pub fn info(self, outbox: &mut Outbox<'_>, text: Arguments<'_>) {
+    pub(crate) fn info(self, outbox: &mut Outbox<'_>, text: Arguments<'_>) {
         self.log(Level::Info, outbox, text);
     }
 
-    pub fn warn(self, outbox: &mut Outbox<'_>, text: Arguments<'_>) {
+    pub(crate) fn warn(self, outbox: &mut Outbox<'_>, text: Arguments<'_>) {
         self.log(Level::Warning, outbox, text);
     }
 
@@ -47,6 +47,6 @@ impl Logger {
         let has_context = self != Logger::CONSUMER_UTILS;
         let event =
             LogEvent { is_warning, logger: self.0, is_in_application_thread, has_context, text: text.to_string() };
-        outbox.reply(&[], watcher, ExtendedReply::Log(event).into());
+        outbox.reply(&[], watcher, Reply::Log(event));
     }
 }

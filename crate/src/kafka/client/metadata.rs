@@ -16,13 +16,15 @@ use std::sync::Arc;
 
 use super::backoff::ExponentialBackoff;
 use super::config::ConnectionConfig;
-use crate::node::{
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{
     Address, ClusterMetadata, ClusterNode, EventId, Exception, PartitionInfo, PartitionState, Rng, TopicDescription,
     TopicPartition,
 };
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::messages::metadata::{MetadataRequest, MetadataRequestTopic, MetadataResponse, MetadataResponseTopic};
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::messages::metadata::{
+    MetadataRequest, MetadataRequestTopic, MetadataResponse, MetadataResponseTopic,
+};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 /// A time in the distant past. Kafka uses 0, but its clock starts in 1970 and our monotonic clock starts at 0.
 const NEVER_MS: i64 = i64::MIN / 4;
@@ -48,7 +50,7 @@ pub(super) struct TopicMetadata {
 }
 
 impl TopicMetadata {
-    pub fn unknown() -> TopicMetadata {
+    pub(crate) fn unknown() -> TopicMetadata {
         TopicMetadata { id: Uuid::ZERO, partitions: BTreeMap::new(), is_internal: false, racks: Arc::default() }
     }
 }
@@ -77,7 +79,12 @@ pub(super) struct NewLeader {
 
 impl NewLeader {
     /// The leader in a partition's response, or `None` if brokers name no leader with this error.
-    pub fn reported(error: ErrorCode, partition: &TopicPartition, leader: i32, leader_epoch: i32) -> Option<NewLeader> {
+    pub(crate) fn reported(
+        error: ErrorCode,
+        partition: &TopicPartition,
+        leader: i32,
+        leader_epoch: i32,
+    ) -> Option<NewLeader> {
         matches!(error, ErrorCode::NOT_LEADER_OR_FOLLOWER | ErrorCode::FENCED_LEADER_EPOCH).then(|| NewLeader {
             partition: partition.clone(),
             leader,
@@ -154,7 +161,7 @@ pub(super) struct Metadata {
 }
 
 impl Metadata {
-    pub fn new(config: &ConnectionConfig, policy: TopicPolicy, rng: Rng) -> Metadata {
+    pub(crate) fn new(config: &ConnectionConfig, policy: TopicPolicy, rng: Rng) -> Metadata {
         let mut metadata = Metadata {
             backoff: ExponentialBackoff::new(config.retry_backoff_ms, config.retry_backoff_max_ms),
             rng,
@@ -187,7 +194,7 @@ impl Metadata {
     }
 
     /// Discards the known nodes and topics and restarts from bootstrap.servers. Keeps the last seen leader epochs.
-    pub fn rebootstrap(&mut self) {
+    pub(crate) fn rebootstrap(&mut self) {
         self.need_full = true;
         self.update_version += 1;
         self.nodes = (1..).map(|n: i32| -n).zip(self.bootstrap.iter().cloned()).collect();
@@ -197,25 +204,25 @@ impl Metadata {
     }
 
     /// Whether the client has returned to bootstrap.servers, and has had no response since.
-    pub fn has_rebootstrapped(&self) -> bool {
+    pub(crate) fn has_rebootstrapped(&self) -> bool {
         // The first bootstrap has made the version 1.
         self.response_version.is_none() && self.update_version > 1
     }
 
-    pub fn nodes(&self) -> &BTreeMap<i32, Address> {
+    pub(crate) fn nodes(&self) -> &BTreeMap<i32, Address> {
         &self.nodes
     }
 
-    pub fn topics(&self) -> &BTreeMap<String, TopicMetadata> {
+    pub(crate) fn topics(&self) -> &BTreeMap<String, TopicMetadata> {
         &self.topics
     }
 
-    pub fn refresh_timer(&self) -> Timer {
+    pub(crate) fn refresh_timer(&self) -> Timer {
         Timer { due_ms: self.next_update_ms(), interval_ms: self.max_age_ms }
     }
 
     /// The cached topics, with their current leaders.
-    pub fn describe(&self) -> ClusterMetadata {
+    pub(crate) fn describe(&self) -> ClusterMetadata {
         let mut cluster = ClusterMetadata { version: Some(self.update_version), ..(*self.reported).clone() };
         for topic in &mut cluster.topics {
             for info in &mut topic.partitions {
@@ -228,16 +235,16 @@ impl Metadata {
     }
 
     /// A counter that every response and every rebootstrap increments.
-    pub fn update_version(&self) -> u32 {
+    pub(crate) fn update_version(&self) -> u32 {
         self.update_version
     }
 
     /// Whether the last response covered every topic in use, so that a missing topic does not exist.
-    pub fn is_current(&self) -> bool {
+    pub(crate) fn is_current(&self) -> bool {
         self.response_version == Some(self.request_version)
     }
 
-    pub fn set_scope(&mut self, scope: TopicScope) {
+    pub(crate) fn set_scope(&mut self, scope: TopicScope) {
         self.scope = scope;
         if scope == TopicScope::All {
             self.request_update_for_new_topics();
@@ -245,7 +252,7 @@ impl Metadata {
     }
 
     /// Each partition of a topic with the racks of its replicas.
-    pub fn replica_racks(&self, topic: &str) -> Vec<(TopicPartition, BTreeSet<String>)> {
+    pub(crate) fn replica_racks(&self, topic: &str) -> Vec<(TopicPartition, BTreeSet<String>)> {
         let Some(known) = self.topics.get(topic) else { return Vec::new() };
         let with_racks = |index: &i32| {
             let racks = known.racks.get(index).cloned().unwrap_or_default();
@@ -255,23 +262,23 @@ impl Metadata {
     }
 
     /// How many partitions the topic has, if it is known.
-    pub fn partition_count(&self, topic: &str) -> Option<i32> {
+    pub(crate) fn partition_count(&self, topic: &str) -> Option<i32> {
         let count = self.topics.get(topic)?.partitions.len();
         (count > 0).then(|| i32::try_from(count).unwrap_or(i32::MAX))
     }
 
-    pub fn topic_id(&self, topic: &str) -> Uuid {
+    pub(crate) fn topic_id(&self, topic: &str) -> Uuid {
         self.topics.get(topic).map_or(Uuid::ZERO, |t| t.id)
     }
 
-    pub fn topic_name(&self, id: Uuid) -> Option<&str> {
+    pub(crate) fn topic_name(&self, id: Uuid) -> Option<&str> {
         self.topics
             .iter()
             .find(|(_, topic)| topic.id == id && !id.is_zero())
             .map(|(name, _)| name.as_str())
     }
 
-    pub fn partition(&self, partition: &TopicPartition) -> Option<PartitionMetadata> {
+    pub(crate) fn partition(&self, partition: &TopicPartition) -> Option<PartitionMetadata> {
         self.topics
             .get(&partition.topic)?
             .partitions
@@ -280,19 +287,19 @@ impl Metadata {
     }
 
     /// The leader, if both its id and its address are known.
-    pub fn leader(&self, partition: &TopicPartition) -> Option<i32> {
+    pub(crate) fn leader(&self, partition: &TopicPartition) -> Option<i32> {
         self.partition(partition)?
             .leader
             .filter(|leader| self.nodes.contains_key(leader))
     }
 
     /// The error that the last response gave for this topic.
-    pub fn error(&self, topic: &str) -> Option<ErrorCode> {
+    pub(crate) fn error(&self, topic: &str) -> Option<ErrorCode> {
         self.errors.get(topic).copied()
     }
 
     /// The exception that Kafka throws to a caller waiting for this topic, if the topic has a non-retriable error.
-    pub fn exception(&self, topic: &str) -> Option<Exception> {
+    pub(crate) fn exception(&self, topic: &str) -> Option<Exception> {
         match self.error(topic)? {
             ErrorCode::TOPIC_AUTHORIZATION_FAILED => Some(Exception::new(
                 "TopicAuthorizationException",
@@ -306,7 +313,7 @@ impl Metadata {
     }
 
     /// Marks a topic as in use. A new topic triggers an immediate update.
-    pub fn add(&mut self, topic: &str, now_ms: i64) {
+    pub(crate) fn add(&mut self, topic: &str, now_ms: i64) {
         let until = self
             .policy
             .max_idle_ms
@@ -318,17 +325,17 @@ impl Metadata {
     }
 
     /// Stops using every topic that is not in `topics`.
-    pub fn retain(&mut self, topics: &BTreeSet<String>) {
+    pub(crate) fn retain(&mut self, topics: &BTreeSet<String>) {
         self.topics_in_use.retain(|topic, _| topics.contains(topic));
         self.new_topics.retain(|topic| topics.contains(topic));
     }
 
-    pub fn request_update(&mut self) {
+    pub(crate) fn request_update(&mut self) {
         self.need_full = true;
     }
 
     /// Requests an update that covers `topic`. Returns the current `update_version`, which that update will exceed.
-    pub fn request_update_for_topic(&mut self, topic: &str) -> u32 {
+    pub(crate) fn request_update_for_topic(&mut self, topic: &str) -> u32 {
         if self.new_topics.contains(topic) {
             self.request_update_for_new_topics();
         } else {
@@ -357,7 +364,7 @@ impl Metadata {
     }
 
     /// When the next update is due, including any backoff.
-    pub fn next_update_ms(&self) -> i64 {
+    pub(crate) fn next_update_ms(&self) -> i64 {
         let expires = if self.need_full || self.need_partial {
             NEVER_MS
         } else {
@@ -367,7 +374,7 @@ impl Metadata {
         expires.max(self.last_refresh_ms.saturating_add(backoff))
     }
 
-    pub fn is_due(&self, now_ms: i64) -> bool {
+    pub(crate) fn is_due(&self, now_ms: i64) -> bool {
         self.next_update_ms() <= now_ms
     }
 
@@ -381,7 +388,7 @@ impl Metadata {
     }
 
     /// Builds the next Metadata request. It names only the new topics if the others need no update.
-    pub fn next_request(&self, now_ms: i64) -> (MetadataRequest, Update) {
+    pub(crate) fn next_request(&self, now_ms: i64) -> (MetadataRequest, Update) {
         let is_fresh = self.last_successful_refresh_ms.saturating_add(self.max_age_ms) > now_ms;
         let partial = self.is_producer() && is_fresh && !self.need_full;
         let topic = |name: &String| MetadataRequestTopic { name: Some(name.clone()), ..Default::default() };
@@ -400,7 +407,7 @@ impl Metadata {
     }
 
     /// Starts the backoff after a failed request or an empty response.
-    pub fn failed_update(&mut self, now_ms: i64) {
+    pub(crate) fn failed_update(&mut self, now_ms: i64) {
         self.last_refresh_ms = now_ms;
         self.attempts += 1;
         self.equivalent_responses = 0;
@@ -408,7 +415,7 @@ impl Metadata {
     }
 
     /// Applies a Metadata response.
-    pub fn update(&mut self, update: Update, response: MetadataResponse, now_ms: i64, event: EventId) {
+    pub(crate) fn update(&mut self, update: Update, response: MetadataResponse, now_ms: i64, event: EventId) {
         // Topics that were added while the request was in flight need another update. This flag makes that update due
         // for every kind of client, although only a producer's request is then partial.
         self.need_partial = update.request_version < self.request_version;
@@ -603,7 +610,7 @@ impl Metadata {
 
     /// Takes note of the leader epoch of an offset. If it is newer than the cached one, the partition has no known
     /// leader until a response has at least that epoch.
-    pub fn observe_leader_epoch(&mut self, partition: &TopicPartition, epoch: Option<i32>) {
+    pub(crate) fn observe_leader_epoch(&mut self, partition: &TopicPartition, epoch: Option<i32>) {
         let Some(epoch) = epoch else { return };
         let Some(seen) = self
             .last_seen_leader_epochs
@@ -622,7 +629,7 @@ impl Metadata {
     }
 
     /// Applies the leaders reported in a Produce or Fetch response, if their epochs are newer (KIP-951).
-    pub fn update_leadership(&mut self, leaders: Vec<NewLeader>, nodes: Vec<(i32, Address)>, event: EventId) {
+    pub(crate) fn update_leadership(&mut self, leaders: Vec<NewLeader>, nodes: Vec<(i32, Address)>, event: EventId) {
         for new in leaders {
             let current = self.last_seen_leader_epochs.get(&new.partition).copied();
             let has_address = self.nodes.contains_key(&new.leader) || nodes.iter().any(|(id, _)| *id == new.leader);

@@ -8,7 +8,7 @@
 
 pub(crate) mod admin;
 mod backoff;
-pub mod config;
+pub(crate) mod config;
 mod connections;
 mod consumer;
 mod coordinator;
@@ -30,10 +30,10 @@ use self::consumer::{Consumer, ShareConsumer};
 use self::outbox::Outbox;
 use self::producer::Producer;
 use self::raw::Raw;
+use crate::basics::ordered::BTreeMap;
 #[cfg(doc)]
-use crate::node::Reply;
-use crate::node::{At, CallId, Command, Effect, ExtendedCommand, Input, Instant, Node, Rng};
-use crate::ordered::BTreeMap;
+use crate::protocol::node::Reply;
+use crate::protocol::node::{At, CallId, Command, Effect, Input, Instant, Node, Rng};
 
 pub(crate) use self::consumer::{ConsumerState, StartCause, decode_assignment};
 pub(crate) use self::metadata::Timer;
@@ -41,10 +41,8 @@ pub use self::plugins::{
     Console, ConsumerInterceptor, ConsumerPlugins, Partitioner, Partitions, ProducerInterceptor, ProducerPlugins,
 };
 pub(crate) use self::producer::{BatchStage, ProducerState, Stall, UnacknowledgedBatch, key_hash};
-pub use self::producer::{RoundRobinPartitioner, murmur2, partition_for_key};
-pub use config::{
-    AdminConfig, ConfigError, ConsumerConfig, ConsumerSettings, ProducerConfig, ProducerSettings, ShareConsumerSettings,
-};
+pub use self::producer::{murmur2, partition_for_key};
+pub use config::{AdminConfig, ConfigError, ConsumerConfig, ProducerConfig, ShareConsumerConfig};
 
 /// The reason in the Java consumer's LeaveGroup request after `max.poll.interval.ms`.
 pub(crate) const POLL_TIMEOUT_REASON: &str = "consumer poll timeout has expired.";
@@ -72,42 +70,22 @@ impl Client {
 
     /// A producer. `name` is the client id unless `client.id` is set. `seed` determines backoff jitter and the choice
     /// of partitions.
-    pub fn producer(name: &str, config: ProducerConfig, seed: u64) -> Client {
-        Client::producer_with(name, config, ProducerPlugins::default(), seed)
-    }
-
-    /// A producer with a custom partitioner or interceptors.
-    pub fn producer_with(name: &str, config: ProducerConfig, plugins: ProducerPlugins, seed: u64) -> Client {
-        Client::producer_from(name, config.into(), plugins, seed)
-    }
-
-    /// A producer that is transactional if the settings have a `transactional.id`.
-    pub fn producer_from(name: &str, settings: ProducerSettings, plugins: ProducerPlugins, seed: u64) -> Client {
-        let client_id = client_id(name, &settings.producer.connection.client_id);
-        Client::new(Kind::Producer(Box::new(Producer::new(client_id, settings, plugins, &Rng::new(seed)))))
-    }
-
-    /// A consumer that uses manual partition assignment.
-    pub fn consumer(name: &str, config: ConsumerConfig, seed: u64) -> Client {
-        Client::consumer_with(name, config, ConsumerPlugins::default(), seed)
-    }
-
-    /// A consumer with custom interceptors.
-    pub fn consumer_with(name: &str, config: ConsumerConfig, plugins: ConsumerPlugins, seed: u64) -> Client {
-        Client::consumer_from(name, config.into(), plugins, seed)
+    pub fn producer(name: &str, config: ProducerConfig, plugins: ProducerPlugins, seed: u64) -> Client {
+        let client_id = client_id(name, &config.connection.client_id);
+        Client::new(Kind::Producer(Box::new(Producer::new(client_id, config, plugins, &Rng::new(seed)))))
     }
 
     /// A consumer that can subscribe and commit if the settings have a `group.id`. With `group.protocol=consumer` the
     /// member id is derived from `name` and `seed`, so give each instance its own seed.
-    pub fn consumer_from(name: &str, settings: ConsumerSettings, plugins: ConsumerPlugins, seed: u64) -> Client {
-        let client_id = client_id(name, &settings.consumer.connection.client_id);
-        Client::new(Kind::Consumer(Box::new(Consumer::new(name, client_id, settings, plugins, &Rng::new(seed)))))
+    pub fn consumer(name: &str, config: ConsumerConfig, plugins: ConsumerPlugins, seed: u64) -> Client {
+        let client_id = client_id(name, &config.connection.client_id);
+        Client::new(Kind::Consumer(Box::new(Consumer::new(name, client_id, config, plugins, &Rng::new(seed)))))
     }
 
     /// A member of a share group. The member id is derived from `name` and `seed`, so give each instance its own seed.
-    pub fn share_consumer(name: &str, settings: ShareConsumerSettings, seed: u64) -> Client {
-        let client_id = client_id(name, &settings.consumer.connection.client_id);
-        Client::new(Kind::ShareConsumer(Box::new(ShareConsumer::new(name, client_id, settings, &Rng::new(seed)))))
+    pub fn share_consumer(name: &str, config: ShareConsumerConfig, seed: u64) -> Client {
+        let client_id = client_id(name, &config.consumer.connection.client_id);
+        Client::new(Kind::ShareConsumer(Box::new(ShareConsumer::new(name, client_id, config, &Rng::new(seed)))))
     }
 
     /// An admin client.
@@ -154,9 +132,9 @@ impl Client {
     /// Applies new configs ([`Command::Configure`]). Pending work, connections and metadata are kept.
     pub fn configure(&mut self, keys: &BTreeMap<String, String>) -> Result<(), ConfigError> {
         match &mut self.kind {
-            Kind::Producer(producer) => producer.configure(ProducerSettings::parse(keys)?.producer),
-            Kind::Consumer(consumer) => consumer.configure(ConsumerSettings::parse(keys)?),
-            Kind::ShareConsumer(consumer) => consumer.configure(ShareConsumerSettings::parse(keys)?),
+            Kind::Producer(producer) => producer.configure(ProducerConfig::parse(keys)?),
+            Kind::Consumer(consumer) => consumer.configure(ConsumerConfig::parse(keys)?),
+            Kind::ShareConsumer(consumer) => consumer.configure(ShareConsumerConfig::parse(keys)?),
             Kind::Admin(_) | Kind::Raw(_) => {}
         }
         Ok(())
@@ -176,7 +154,7 @@ impl Node for Client {
                 // A tick lets the client act on the new configs at once.
                 Input::Tick
             }
-            Input::Command(call, Command::Extended(ExtendedCommand::WatchLog)) => {
+            Input::Command(call, Command::WatchLog) => {
                 self.log_watcher = Some(call);
                 return;
             }

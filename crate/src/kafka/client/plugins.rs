@@ -6,7 +6,7 @@
 use std::fmt::Debug;
 
 use super::outbox::Outbox;
-use crate::node::{CallId, ConsumerRecord, Exception, Note, ProducerRecord, RecordMetadata, Reply};
+use crate::protocol::node::{CallId, ConsumerRecord, Exception, Note, ProducerRecord, RecordMetadata, Reply};
 
 /// The partitions of a topic, as a partitioner sees them.
 #[derive(Debug, Clone, Copy)]

@@ -1,8 +1,8 @@
 //! Converts between lists of partitions and the per-topic lists of the wire protocol.
 
-use crate::node::TopicPartition;
-use crate::ordered::BTreeMap;
-use crate::sorting::SharedSort;
+use crate::basics::ordered::BTreeMap;
+use crate::basics::sorting::SharedSort;
+use crate::protocol::node::TopicPartition;
 
 /// Groups per-partition entries by topic name. `topic` builds each element of the result from a name and its entries.
 pub(crate) fn by_topic<'a, P, T>(

@@ -13,22 +13,22 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use crate::config::{ServerConfig, broker_key};
-use crate::disk::Disk;
-use crate::metadata::{
+use crate::kafka::metadata::{
     BROKER_RESOURCE, ELIGIBLE_LEADER_REPLICAS_VERSION, METADATA_VERSION, MetadataImage, MetadataRecord,
     MetadataVersion, levels_at_format,
 };
-use crate::node::{EventId, Instant, Outbox, Rng};
-use crate::raft::{Quorum, QuorumError, read_bootstrap_records};
-use crate::wire::messages::broker_lifecycle::{
+use crate::kafka::raft::{Quorum, QuorumError, read_bootstrap_records};
+use crate::protocol::config::{ServerConfig, broker_key};
+use crate::protocol::disk::Disk;
+use crate::protocol::node::{EventId, Instant, Outbox, Rng};
+use crate::protocol::wire::messages::broker_lifecycle::{
     AllocateProducerIdsRequest, AllocateProducerIdsResponse, BrokerHeartbeatRequest, BrokerHeartbeatResponse,
     BrokerRegistrationRequest, BrokerRegistrationResponse,
 };
-use crate::wire::messages::metadata_records::{
+use crate::protocol::wire::messages::metadata_records::{
     BeginTransactionRecord, ConfigRecord, EndTransactionRecord, FeatureLevelRecord, ProducerIdsRecord,
 };
-use crate::wire::{ErrorCode, RequestFrame};
+use crate::protocol::wire::{ErrorCode, RequestFrame};
 
 use super::brokers::{BrokerSessions, RequestContext};
 use super::configs::ConfigControl;
@@ -41,7 +41,7 @@ const PRODUCER_ID_BLOCK_SIZE: i64 = 1000;
 
 /// A response, with the token of its request.
 #[derive(Debug, Clone)]
-pub struct Answer {
+pub(crate) struct Answer {
     pub token: u64,
     /// The response frame without the size prefix; `None` if the request has no valid response.
     pub frame: Option<Bytes>,
@@ -57,7 +57,7 @@ struct PendingResponse {
 }
 
 #[derive(Debug, Clone)]
-pub struct Controller {
+pub(crate) struct Controller {
     pub(super) cluster_id: String,
     pub(super) config: Arc<ServerConfig>,
     rng: Rng,
@@ -76,7 +76,7 @@ pub struct Controller {
 
 impl Controller {
     /// Creates a standby controller with empty metadata.
-    pub fn new(config: Arc<ServerConfig>, cluster_id: String, rng: Rng) -> Controller {
+    pub(crate) fn new(config: Arc<ServerConfig>, cluster_id: String, rng: Rng) -> Controller {
         Controller {
             cluster_id,
             rng,
@@ -86,14 +86,14 @@ impl Controller {
             next_offset: 0,
             waiting: VecDeque::new(),
             sessions: BrokerSessions::new(
-                config.get(broker_key!("broker.session.timeout.ms" as crate::node::Duration)),
+                config.get(broker_key!("broker.session.timeout.ms" as crate::protocol::node::Duration)),
             ),
             config,
         }
     }
 
     /// Whether this is the active controller.
-    pub fn is_active(&self) -> bool {
+    pub(crate) fn is_active(&self) -> bool {
         self.tasks.is_some()
     }
 
@@ -103,11 +103,11 @@ impl Controller {
         self.sessions.last_contact(broker.life())
     }
 
-    pub fn cluster_id(&self) -> &str {
+    pub(crate) fn cluster_id(&self) -> &str {
         &self.cluster_id
     }
 
-    pub fn image(&self) -> &MetadataImage {
+    pub(crate) fn image(&self) -> &MetadataImage {
         &self.image
     }
 
@@ -118,7 +118,7 @@ impl Controller {
 
     /// Becomes the active controller, after all earlier records are replayed. In a new cluster, writes the bootstrap
     /// records.
-    pub fn activate(
+    pub(crate) fn activate(
         &mut self,
         disk: &mut dyn Disk,
         quorum: &mut Quorum,
@@ -141,7 +141,7 @@ impl Controller {
     }
 
     /// Becomes a standby and discards uncommitted state. Returns the responses that were waiting for a commit.
-    pub fn resign(&mut self) -> Vec<Answer> {
+    pub(crate) fn resign(&mut self) -> Vec<Answer> {
         self.tasks = None;
         if let Some(committed) = &self.committed {
             self.image = committed.clone();
@@ -154,7 +154,7 @@ impl Controller {
     }
 
     /// Replays newly committed records.
-    pub fn take_committed(&mut self, records: &[(i64, Arc<MetadataRecord>)]) {
+    pub(crate) fn take_committed(&mut self, records: &[(i64, Arc<MetadataRecord>)]) {
         for (offset, record) in records {
             if let Some(committed) = &mut self.committed {
                 committed.replay(*offset, record);
@@ -167,7 +167,7 @@ impl Controller {
     }
 
     /// Replaces all replayed state with a snapshot.
-    pub fn load_snapshot(&mut self, end_offset: i64, records: &[Arc<MetadataRecord>]) {
+    pub(crate) fn load_snapshot(&mut self, end_offset: i64, records: &[Arc<MetadataRecord>]) {
         self.image = MetadataImage::of_snapshot(end_offset, records);
         if let Some(committed) = &mut self.committed {
             *committed = self.image.clone();
@@ -175,7 +175,7 @@ impl Controller {
     }
 
     /// Removes and returns the responses whose records are committed at `high_watermark`.
-    pub fn answers_up_to(&mut self, high_watermark: i64) -> Vec<Answer> {
+    pub(crate) fn answers_up_to(&mut self, high_watermark: i64) -> Vec<Answer> {
         let due = self
             .waiting
             .partition_point(|waiting| waiting.end_offset <= high_watermark);
@@ -183,7 +183,7 @@ impl Controller {
     }
 
     /// Handles a request. [`Controller::answers_up_to`] returns the response.
-    pub fn handle(
+    pub(crate) fn handle(
         &mut self,
         disk: &mut dyn Disk,
         quorum: &mut Quorum,
@@ -219,7 +219,12 @@ impl Controller {
 
     /// Runs the periodic tasks that are due: fencing of expired brokers, leader elections and no-op records. The
     /// records of each task are appended before the next task runs.
-    pub fn tick(&mut self, disk: &mut dyn Disk, quorum: &mut Quorum, out: &mut Outbox<'_>) -> Result<(), QuorumError> {
+    pub(crate) fn tick(
+        &mut self,
+        disk: &mut dyn Disk,
+        quorum: &mut Quorum,
+        out: &mut Outbox<'_>,
+    ) -> Result<(), QuorumError> {
         let now = out.at().now;
         let mut records = Vec::new();
         while let Some(tasks) = &mut self.tasks {
@@ -234,13 +239,8 @@ impl Controller {
         Ok(())
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         self.tasks.as_ref()?.next_timeout(&self.sessions)
-    }
-
-    /// The events of the requests that are waiting for a commit.
-    pub fn waiting_causes(&self) -> Vec<EventId> {
-        self.waiting.iter().map(|waiting| waiting.answer.cause).collect()
     }
 
     /// Appends records to the Raft log, and applies them to the image without waiting for their commit.

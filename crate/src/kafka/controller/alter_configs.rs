@@ -1,26 +1,26 @@
 //! AlterConfigs and IncrementalAlterConfigs (`ConfigurationControlManager`).
 
-use crate::config::{BROKER_KEYS, TOPIC_KEYS, Table, Type};
-use crate::metadata::{BROKER_RESOURCE, MetadataRecord, TOPIC_RESOURCE};
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
-use crate::wire::messages::configs::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::metadata::{BROKER_RESOURCE, MetadataRecord, TOPIC_RESOURCE};
+use crate::protocol::config::{BROKER_KEYS, TOPIC_KEYS, Table, Type};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::configs::{
     AlterConfigsRequest, AlterConfigsResourceResponse, IncrementalAlterConfigsRequest, IncrementalAlterableConfig,
 };
-use crate::wire::messages::metadata_records::ClearElrRecord;
+use crate::protocol::wire::messages::metadata_records::ClearElrRecord;
 
 use super::configs::{Changes, ConfigControl, MIN_INSYNC_REPLICAS, Resource};
 use super::requests::ApiError;
 
 /// The operations of IncrementalAlterConfigs (`AlterConfigOp.OpType`).
-pub const SET: i8 = 0;
-pub const DELETE: i8 = 1;
-pub const APPEND: i8 = 2;
-pub const SUBTRACT: i8 = 3;
+pub(crate) const SET: i8 = 0;
+pub(crate) const DELETE: i8 = 1;
+pub(crate) const APPEND: i8 = 2;
+pub(crate) const SUBTRACT: i8 = 3;
 
 impl ConfigControl<'_> {
     /// IncrementalAlterConfigs: changes individual keys. Returns the responses and the records to commit before them.
-    pub fn alter(
+    pub(crate) fn alter(
         &self,
         request: &IncrementalAlterConfigsRequest,
     ) -> (Vec<AlterConfigsResourceResponse>, Vec<MetadataRecord>) {
@@ -33,7 +33,10 @@ impl ConfigControl<'_> {
     }
 
     /// AlterConfigs: replaces whole configurations, deleting the keys that the request omits.
-    pub fn replace(&self, request: &AlterConfigsRequest) -> (Vec<AlterConfigsResourceResponse>, Vec<MetadataRecord>) {
+    pub(crate) fn replace(
+        &self,
+        request: &AlterConfigsRequest,
+    ) -> (Vec<AlterConfigsResourceResponse>, Vec<MetadataRecord>) {
         let resources = request.resources.iter().map(|resource| {
             let target = Resource { kind: resource.resource_type, name: &resource.resource_name };
             let mut changes: Changes = resource
@@ -148,7 +151,7 @@ impl ConfigControl<'_> {
 }
 
 /// Applies [`APPEND`] or [`SUBTRACT`] to a comma-separated list. For example, appending `b,c` to `a,b` gives `a,b,c`.
-pub fn changed_list(current: &str, given: &str, operation: i8) -> String {
+pub(crate) fn changed_list(current: &str, given: &str, operation: i8) -> String {
     let mut elements: Vec<&str> = current.split(',').filter(|element| !element.is_empty()).collect();
     for element in given.split(',') {
         let position = elements.iter().position(|existing| *existing == element);

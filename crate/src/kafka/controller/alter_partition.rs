@@ -1,12 +1,12 @@
 //! AlterPartition: ISR changes requested by partition leaders (`ReplicationControlManager.alterPartition`, KIP-497).
 
-use crate::metadata::{LEADER_UNCHANGED, MetadataRecord, PartitionRegistration, RecoveryState, TopicImage};
-use crate::node::Rule;
-use crate::ordered::BTreeSet;
-use crate::wire::messages::alter_partition::{
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::metadata::{LEADER_UNCHANGED, MetadataRecord, PartitionRegistration, RecoveryState, TopicImage};
+use crate::protocol::node::Rule;
+use crate::protocol::wire::messages::alter_partition::{
     AlterPartitionData, AlterPartitionRequest, AlterPartitionResponse, AlteredPartition, AlteredTopic, BrokerState,
 };
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 use super::elections::PartitionChange;
 use super::replication::ReplicationControl;
@@ -15,7 +15,7 @@ use super::replication::ReplicationControl;
 const NO_BROKER_EPOCH: i64 = -1;
 
 impl ReplicationControl<'_> {
-    pub fn alter_partition(
+    pub(crate) fn alter_partition(
         &self,
         request: &AlterPartitionRequest,
         records: &mut Vec<MetadataRecord>,

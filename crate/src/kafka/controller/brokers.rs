@@ -10,21 +10,21 @@
 //! An incarnation is one run of a broker's process. Each incarnation that registers gets a new broker epoch. A session
 //! belongs to one such registration, and expires after `broker.session.timeout.ms` without a heartbeat.
 
-use crate::metadata::{
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::metadata::{
     BrokerRegistration, METADATA_VERSION, MetadataImage, MetadataRecord, MetadataVersion, directory,
 };
-use crate::node::{Duration, Instant};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::messages::broker_lifecycle::{
+use crate::protocol::node::{Duration, Instant};
+use crate::protocol::wire::messages::broker_lifecycle::{
     BrokerHeartbeatRequest, BrokerHeartbeatResponse, BrokerRegistrationRequest, BrokerRegistrationResponse,
 };
-use crate::wire::messages::metadata_records::RegisterBrokerRecord;
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::messages::metadata_records::RegisterBrokerRecord;
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 use super::replication::ReplicationControl;
 
 /// Identifies one registration of a broker: its id and broker epoch. [`BrokerRegistration::life`] returns it.
-pub type BrokerSession = (i32, i64);
+pub(crate) type BrokerSession = (i32, i64);
 
 /// A broker's state according to its heartbeats.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,7 +39,7 @@ const UNKNOWN_OFFSET: i64 = -1;
 const NO_PROGRESS: BrokerProgress = BrokerProgress { metadata_offset: UNKNOWN_OFFSET, shutdown_offset: None };
 
 #[derive(Debug, Clone)]
-pub struct BrokerSessions {
+pub(crate) struct BrokerSessions {
     timeout: Duration,
     /// The time of each session's last heartbeat.
     contacts: BTreeMap<BrokerSession, Instant>,
@@ -49,19 +49,19 @@ pub struct BrokerSessions {
 
 /// The time of a request, and the offset of the next record.
 #[derive(Debug, Clone, Copy)]
-pub struct RequestContext {
+pub(crate) struct RequestContext {
     pub now: Instant,
     pub next_offset: i64,
 }
 
 impl BrokerSessions {
-    pub fn new(timeout: Duration) -> BrokerSessions {
+    pub(crate) fn new(timeout: Duration) -> BrokerSessions {
         BrokerSessions { timeout, contacts: BTreeMap::new(), progress: BTreeMap::new() }
     }
 
     /// Starts a full session for every unfenced broker, because a newly active controller has seen no heartbeats.
     /// `local_broker` is the broker of a sole voter: it stopped together with the controller and gets no session.
-    pub fn activate(&mut self, image: &MetadataImage, now: Instant, local_broker: Option<i32>) {
+    pub(crate) fn activate(&mut self, image: &MetadataImage, now: Instant, local_broker: Option<i32>) {
         let unfenced = image
             .brokers
             .values()
@@ -81,19 +81,19 @@ impl BrokerSessions {
     }
 
     /// The sessions that have timed out.
-    pub fn expired(&self, now: Instant) -> impl Iterator<Item = BrokerSession> {
+    pub(crate) fn expired(&self, now: Instant) -> impl Iterator<Item = BrokerSession> {
         self.contacts
             .keys()
             .copied()
             .filter(move |session| !self.has_valid_session(*session, now))
     }
 
-    pub fn record_heartbeat(&mut self, session: BrokerSession, now: Instant) {
+    pub(crate) fn record_heartbeat(&mut self, session: BrokerSession, now: Instant) {
         self.contacts.insert(session, now);
     }
 
     /// The last instant at which all sessions are valid; `None` if there are none.
-    pub fn valid_until(&self) -> Option<Instant> {
+    pub(crate) fn valid_until(&self) -> Option<Instant> {
         self.contacts.values().min().map(|contact| *contact + self.timeout)
     }
 
@@ -124,7 +124,7 @@ enum BrokerControlState {
 }
 
 impl ReplicationControl<'_> {
-    pub fn register_broker(
+    pub(crate) fn register_broker(
         &self,
         request: &BrokerRegistrationRequest,
         cluster_id: &str,
@@ -169,7 +169,7 @@ impl ReplicationControl<'_> {
 
     /// Renews the broker's session, and moves the broker to the state that [`Self::next_state`] chooses.
     /// Also records the log directories that the heartbeat reports, and the broker's progress.
-    pub fn heartbeat(
+    pub(crate) fn heartbeat(
         &self,
         request: &BrokerHeartbeatRequest,
         sessions: &mut BrokerSessions,
@@ -261,7 +261,7 @@ impl ReplicationControl<'_> {
     }
 
     /// Removes an expired session and fences its broker, unless the broker has since registered with a new epoch.
-    pub fn end_session(
+    pub(crate) fn end_session(
         &self,
         session: BrokerSession,
         sessions: &mut BrokerSessions,

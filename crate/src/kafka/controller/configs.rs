@@ -1,13 +1,13 @@
 //! Validation of config changes (`ConfigurationControlManager`, `ControllerConfigurationValidator`).
 
-use crate::config::{ServerConfig, check_client_metrics, check_group_configs, check_topic_configs};
-use crate::metadata::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::metadata::{
     BROKER_RESOURCE, CLIENT_METRICS_RESOURCE, GROUP_RESOURCE, MetadataImage, MetadataRecord, MetadataVersion,
     TOPIC_RESOURCE,
 };
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
-use crate::wire::messages::metadata_records::ConfigRecord;
+use crate::protocol::config::{ServerConfig, check_client_metrics, check_group_configs, check_topic_configs};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::metadata_records::ConfigRecord;
 
 use super::requests::ApiError;
 use super::topics::check_topic_name;
@@ -18,7 +18,7 @@ const VALUE_BYTES_MAX: usize = i16::MAX as usize;
 
 /// A config resource: its type and name.
 #[derive(Debug, Clone, Copy)]
-pub struct Resource<'a> {
+pub(crate) struct Resource<'a> {
     pub kind: i8,
     pub name: &'a str,
 }
@@ -27,7 +27,7 @@ pub struct Resource<'a> {
 pub(super) type Changes = Vec<(String, Option<String>)>;
 
 /// The state that a config change is validated against.
-pub struct ConfigControl<'a> {
+pub(crate) struct ConfigControl<'a> {
     pub image: &'a MetadataImage,
     pub server: &'a ServerConfig,
 }

@@ -20,12 +20,12 @@ use std::sync::Arc;
 use bytes::Bytes;
 use serde_json::Value;
 
-use crate::config::ServerConfig;
-use crate::metadata::{MetadataImage, MetadataRecord, MetadataVersion};
-use crate::node::{Address, Instant, Now, Rng};
-use crate::ordered::BTreeSet;
-use crate::wire::schema::Kind;
-use crate::wire::{ApiKey, RequestFrame, Uuid, json, tree};
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::metadata::{MetadataImage, MetadataRecord, MetadataVersion};
+use crate::protocol::config::ServerConfig;
+use crate::protocol::node::{Address, Instant, Now, Rng};
+use crate::protocol::wire::schema::Kind;
+use crate::protocol::wire::{ApiKey, RequestFrame, Uuid, json, tree};
 
 use super::active::Controller;
 use super::placement::{ReplicaPlacer, usable_brokers};

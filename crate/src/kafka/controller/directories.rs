@@ -1,14 +1,14 @@
 //! The assignment of replicas to log directories (KIP-858), and offline and cordoned directories (KIP-1066). Only
 //! brokers with several directories report these.
 
-use crate::metadata::{BrokerRegistration, MetadataRecord, MetadataVersion, PartitionRegistration};
-use crate::ordered::BTreeSet;
-use crate::wire::messages::assign_replicas_to_dirs::{
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::metadata::{BrokerRegistration, MetadataRecord, MetadataVersion, PartitionRegistration};
+use crate::protocol::wire::messages::assign_replicas_to_dirs::{
     AssignReplicasToDirsRequest, AssignReplicasToDirsResponse, AssignedDirectory, AssignedPartition, AssignedTopic,
 };
-use crate::wire::messages::broker_lifecycle::BrokerHeartbeatRequest;
-use crate::wire::messages::metadata_records::BrokerRegistrationChangeRecord;
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::messages::broker_lifecycle::BrokerHeartbeatRequest;
+use crate::protocol::wire::messages::metadata_records::BrokerRegistrationChangeRecord;
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 use super::elections::{BrokerEvent, Election, PartitionChange};
 use super::replication::{ReplicationControl, registration_change};
@@ -16,7 +16,7 @@ use super::replication::{ReplicationControl, registration_change};
 impl ReplicationControl<'_> {
     /// Records the directory of each replica (`handleAssignReplicasToDirs`). A replica that is assigned to an offline
     /// directory leaves its ISR.
-    pub fn assign_replicas_to_dirs(
+    pub(crate) fn assign_replicas_to_dirs(
         &self,
         body: &AssignReplicasToDirsRequest,
         records: &mut Vec<MetadataRecord>,
@@ -87,7 +87,7 @@ impl ReplicationControl<'_> {
 
     /// Applies the offline and cordoned directories of a heartbeat (`handleDirectoriesOffline`,
     /// `handleDirectoriesCordoned`).
-    pub fn update_directories(
+    pub(crate) fn update_directories(
         &self,
         broker: &BrokerRegistration,
         request: &BrokerHeartbeatRequest,

@@ -1,8 +1,8 @@
 //! ElectLeaders (`ReplicationControlManager.electLeaders`, KIP-460).
 
-use crate::metadata::{MetadataRecord, NO_LEADER};
-use crate::wire::ErrorCode;
-use crate::wire::messages::elect_leaders::{
+use crate::kafka::metadata::{MetadataRecord, NO_LEADER};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::elect_leaders::{
     ElectLeadersRequest, ElectLeadersResponse, PartitionResult, ReplicaElectionResult,
 };
 
@@ -15,7 +15,11 @@ const PREFERRED: i8 = 0;
 const UNCLEAN: i8 = 1;
 
 impl ReplicationControl<'_> {
-    pub fn elect_leaders(&self, body: &ElectLeadersRequest, records: &mut Vec<MetadataRecord>) -> ElectLeadersResponse {
+    pub(crate) fn elect_leaders(
+        &self,
+        body: &ElectLeadersRequest,
+        records: &mut Vec<MetadataRecord>,
+    ) -> ElectLeadersResponse {
         let election = match body.election_type {
             PREFERRED => Election::Preferred,
             UNCLEAN => Election::Unclean,

@@ -11,19 +11,19 @@
 //!
 //! A field of the record that is `None` means "unchanged". So does the leader `LEADER_UNCHANGED`.
 
-use crate::metadata::{
+use crate::basics::sorting::SharedSort;
+use crate::kafka::metadata::{
     BrokerRegistration, LEADER_UNCHANGED, MetadataImage, MetadataVersion, NO_LEADER, PartitionRegistration,
     RecoveryState,
 };
-use crate::sorting::SharedSort;
-use crate::wire::Uuid;
-use crate::wire::messages::metadata_records::PartitionChangeRecord;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::messages::metadata_records::PartitionChangeRecord;
 
 use super::reassignment::{Reassignment, contains_all};
 
 /// The type of a leader election.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Election {
+pub(crate) enum Election {
     /// Elects the first replica of the assignment if it is eligible, even if the partition has a leader.
     Preferred,
     /// Keeps the leader, or elects one from the ISR or ELR. If both are empty, falls back to the last known leader.
@@ -34,7 +34,7 @@ pub enum Election {
 
 /// A change of a broker's state that is not in the image yet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum BrokerEvent {
+pub(crate) enum BrokerEvent {
     Unfenced(i32),
     /// Fenced, in controlled shutdown, or unregistered.
     Leaving(i32),
@@ -43,7 +43,7 @@ pub enum BrokerEvent {
 }
 
 /// A partition's current state, its target state and the election settings.
-pub struct PartitionChange<'a> {
+pub(crate) struct PartitionChange<'a> {
     pub image: &'a MetadataImage,
     pub topic_id: Uuid,
     pub partition_id: i32,
@@ -72,7 +72,7 @@ struct Elected {
 
 impl PartitionChange<'_> {
     /// The record for the change; `None` if nothing changes.
-    pub fn build(mut self) -> Option<PartitionChangeRecord> {
+    pub(crate) fn build(mut self) -> Option<PartitionChangeRecord> {
         let partition = self.partition;
         let mut record =
             PartitionChangeRecord { partition_id: self.partition_id, topic_id: self.topic_id, ..Default::default() };

@@ -5,19 +5,19 @@
 
 use serde_json::{Value, json};
 
-use crate::config::ServerConfig;
-use crate::metadata::{
+use crate::kafka::metadata::{
     BROKER_RESOURCE, MetadataImage, MetadataRecord, NO_LEADER, PartitionRegistration, TOPIC_RESOURCE,
 };
-use crate::node::{Address, Rule, Rules};
-use crate::wire::json::to_json;
-use crate::wire::messages::alter_partition::{
+use crate::protocol::config::ServerConfig;
+use crate::protocol::node::{Address, Rule, Rules};
+use crate::protocol::wire::json::to_json;
+use crate::protocol::wire::messages::alter_partition::{
     AlterPartitionData, AlterPartitionRequest, AlterPartitionTopic, BrokerState,
 };
-use crate::wire::messages::metadata_records::{
+use crate::protocol::wire::messages::metadata_records::{
     ConfigRecord, FeatureLevelRecord, PartitionRecord, RegisterBrokerRecord, TopicRecord,
 };
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 use super::elections::Election;
 use super::replication::ReplicationControl;

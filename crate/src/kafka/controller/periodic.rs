@@ -1,9 +1,9 @@
 //! The active controller's periodic tasks (`org.apache.kafka.controller.PeriodicTaskControlManager`).
 
-use crate::config::{ServerConfig, broker_key};
-use crate::metadata::MetadataRecord;
-use crate::node::{Duration, Instant};
-use crate::wire::messages::metadata_records::NoOpRecord;
+use crate::kafka::metadata::MetadataRecord;
+use crate::protocol::config::{ServerConfig, broker_key};
+use crate::protocol::node::{Duration, Instant};
+use crate::protocol::wire::messages::metadata_records::NoOpRecord;
 
 use super::brokers::BrokerSessions;
 use super::replication::ReplicationControl;
@@ -32,12 +32,12 @@ struct ScheduledTask {
 
 /// The enabled tasks and their schedules.
 #[derive(Debug, Clone)]
-pub struct PeriodicTasks {
+pub(crate) struct PeriodicTasks {
     scheduled: Vec<ScheduledTask>,
 }
 
 impl PeriodicTasks {
-    pub fn new(config: &ServerConfig, now: Instant) -> PeriodicTasks {
+    pub(crate) fn new(config: &ServerConfig, now: Instant) -> PeriodicTasks {
         let number = |key| u64::try_from(config.get::<i64>(key)).unwrap_or(0);
         let rebalances = config.get(broker_key!("auto.leader.rebalance.enable" as bool));
         let rebalance_ms = number(broker_key!("leader.imbalance.check.interval.seconds" as i64)).saturating_mul(1000);
@@ -56,7 +56,7 @@ impl PeriodicTasks {
         PeriodicTasks { scheduled: scheduled.collect() }
     }
 
-    pub fn next_timeout(&self, sessions: &BrokerSessions) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self, sessions: &BrokerSessions) -> Option<Instant> {
         self.scheduled
             .iter()
             .filter_map(|scheduled| scheduled.due(sessions))
@@ -64,7 +64,7 @@ impl PeriodicTasks {
     }
 
     /// Runs one task that is due; false if there is none.
-    pub fn run(
+    pub(crate) fn run(
         &mut self,
         control: ReplicationControl<'_>,
         sessions: &mut BrokerSessions,
@@ -117,8 +117,8 @@ impl ScheduledTask {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::metadata::MetadataImage;
-    use crate::node::Address;
+    use crate::kafka::metadata::MetadataImage;
+    use crate::protocol::node::Address;
 
     #[test]
     fn expired_session_is_detected_by_the_next_check() {

@@ -8,23 +8,23 @@
 //! numbers the partitions, so that a list of brokers can tell when a new one begins (Kafka calls that number an epoch).
 //! A "turn" is a position in the order of the racks, which wraps around. Each turn yields at most one replica.
 
-use crate::metadata::MetadataImage;
-use crate::ordered::BTreeMap;
-use crate::sorting::SharedSort;
+use crate::basics::ordered::BTreeMap;
+use crate::basics::sorting::SharedSort;
+use crate::kafka::metadata::MetadataImage;
 
 /// A random number below a bound.
-pub type Draw<'a> = &'a mut dyn FnMut(u64) -> u64;
+pub(crate) type Draw<'a> = &'a mut dyn FnMut(u64) -> u64;
 
 /// A broker that could hold a replica.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct UsableBroker {
+pub(crate) struct UsableBroker {
     pub id: i32,
     pub rack: Option<String>,
     pub fenced: bool,
 }
 
 /// The brokers that can take a new replica: not in controlled shutdown (unless fenced), and not fully cordoned.
-pub fn usable_brokers(image: &MetadataImage) -> impl Iterator<Item = UsableBroker> {
+pub(crate) fn usable_brokers(image: &MetadataImage) -> impl Iterator<Item = UsableBroker> {
     let brokers = image.brokers.values();
     let usable = brokers.filter(|broker| (broker.fenced || !broker.in_controlled_shutdown) && !broker.is_cordoned());
     usable.map(|broker| UsableBroker { id: broker.broker_id, rack: broker.rack.clone(), fenced: broker.fenced })
@@ -86,7 +86,7 @@ impl Rack {
 
 /// Places the partitions of one topic.
 #[derive(Debug, Clone)]
-pub struct ReplicaPlacer {
+pub(crate) struct ReplicaPlacer {
     racks: Vec<Rack>,
     /// The order of the racks, as indexes into `racks`.
     rack_order: Vec<usize>,
@@ -99,7 +99,7 @@ pub struct ReplicaPlacer {
 }
 
 impl ReplicaPlacer {
-    pub fn new(brokers: impl Iterator<Item = UsableBroker>, draw: Draw<'_>) -> ReplicaPlacer {
+    pub(crate) fn new(brokers: impl Iterator<Item = UsableBroker>, draw: Draw<'_>) -> ReplicaPlacer {
         let mut broker_count = 0;
         let mut unfenced_count = 0;
         let mut racks: BTreeMap<Option<String>, Rack> = BTreeMap::new();
@@ -125,7 +125,7 @@ impl ReplicaPlacer {
     }
 
     /// The replicas of the topic's next partition, the leader first. The error is Kafka's text.
-    pub fn place(&mut self, replication_factor: i16, draw: Draw<'_>) -> Result<Vec<i32>, String> {
+    pub(crate) fn place(&mut self, replication_factor: i16, draw: Draw<'_>) -> Result<Vec<i32>, String> {
         let Some(factor) = usize::try_from(replication_factor).ok().filter(|factor| *factor > 0) else {
             return Err(format!(
                 "Invalid replication factor {replication_factor}: the replication factor must be positive."
@@ -212,7 +212,7 @@ fn shuffle<T>(list: &mut [T], draw: Draw<'_>) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::Rng;
+    use crate::protocol::node::Rng;
 
     fn brokers(count: i32) -> impl Iterator<Item = UsableBroker> {
         (1..=count).map(|id| UsableBroker { id, rack: None, fenced: false })

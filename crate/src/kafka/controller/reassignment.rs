@@ -1,19 +1,19 @@
 //! The state of a partition reassignment: adding and removing replicas, completion and cancellation
 //! (`PartitionReassignmentReplicas`, `PartitionReassignmentRevert`, KIP-455).
 
-use crate::metadata::PartitionRegistration;
-use crate::sorting::SharedSort;
+use crate::basics::sorting::SharedSort;
+use crate::kafka::metadata::PartitionRegistration;
 
 /// An assignment during a reassignment. `replicas` lists the target replicas, then those being removed.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Reassignment {
+pub(crate) struct Reassignment {
     pub replicas: Vec<i32>,
     pub adding: Vec<i32>,
     pub removing: Vec<i32>,
 }
 
 impl Reassignment {
-    pub fn of(partition: &PartitionRegistration) -> Reassignment {
+    pub(crate) fn of(partition: &PartitionRegistration) -> Reassignment {
         Reassignment {
             replicas: partition.replicas.clone(),
             adding: partition.adding_replicas.clone(),
@@ -21,13 +21,13 @@ impl Reassignment {
         }
     }
 
-    pub fn is_in_progress(&self) -> bool {
+    pub(crate) fn is_in_progress(&self) -> bool {
         !self.adding.is_empty() || !self.removing.is_empty()
     }
 
     /// The final replicas and ISR, once all adding replicas are in sync. If the replication factor decreases, all
     /// remaining replicas must be in sync too, so that completion does not leave the ISR too small.
-    pub fn completed(&self, isr: &[i32]) -> Option<(Vec<i32>, Vec<i32>)> {
+    pub(crate) fn completed(&self, isr: &[i32]) -> Option<(Vec<i32>, Vec<i32>)> {
         if !self.is_in_progress() {
             return None;
         }
@@ -47,7 +47,7 @@ impl Reassignment {
     }
 
     /// The reassignment that moves a partition from the replicas `current` to `target`.
-    pub fn between(current: &[i32], target: &[i32]) -> Reassignment {
+    pub(crate) fn between(current: &[i32], target: &[i32]) -> Reassignment {
         let difference = |list: &[i32], excluded: &[i32]| {
             let mut remaining = without(list, excluded);
             remaining.shared_sort();
@@ -61,7 +61,7 @@ impl Reassignment {
 
     /// The replicas and ISR after a cancellation, and whether it is unclean. It is unclean if only adding replicas are
     /// in sync, so that an out-of-sync replica must enter the ISR.
-    pub fn reverted(&self, isr: &[i32]) -> (Vec<i32>, Vec<i32>, bool) {
+    pub(crate) fn reverted(&self, isr: &[i32]) -> (Vec<i32>, Vec<i32>, bool) {
         let replicas = without(&self.replicas, &self.adding);
         let mut isr = without(isr, &self.adding);
         let unclean = isr.is_empty();

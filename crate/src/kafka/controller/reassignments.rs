@@ -1,8 +1,8 @@
 //! AlterPartitionReassignments and ListPartitionReassignments (`ReplicationControlManager`, KIP-455, KIP-860).
 
-use crate::metadata::{MetadataImage, MetadataRecord, PartitionRegistration, TopicImage};
-use crate::wire::ErrorCode;
-use crate::wire::messages::reassignments::{
+use crate::kafka::metadata::{MetadataImage, MetadataRecord, PartitionRegistration, TopicImage};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::reassignments::{
     AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse, ListPartitionReassignmentsRequest,
     ListPartitionReassignmentsResponse, OngoingPartitionReassignment, OngoingTopicReassignment, ReassignablePartition,
     ReassignablePartitionResponse, ReassignableTopicResponse,
@@ -15,7 +15,7 @@ use super::requests::{ApiError, refused};
 use super::topics::check_manual_replicas;
 
 impl ReplicationControl<'_> {
-    pub fn alter_partition_reassignments(
+    pub(crate) fn alter_partition_reassignments(
         &self,
         body: &AlterPartitionReassignmentsRequest,
         records: &mut Vec<MetadataRecord>,
@@ -125,7 +125,7 @@ impl ReplicationControl<'_> {
 }
 
 /// Lists the reassignments in progress, for the requested partitions or for all.
-pub fn list_partition_reassignments(
+pub(crate) fn list_partition_reassignments(
     image: &MetadataImage,
     body: &ListPartitionReassignmentsRequest,
 ) -> ListPartitionReassignmentsResponse {

@@ -1,10 +1,10 @@
 //! Enforces `steplog.max.partitions.per.broker`, so that new partitions cannot exhaust a broker's memory. Kafka has no
 //! such limit.
 
-use crate::config::{ServerConfig, broker_key};
-use crate::metadata::MetadataImage;
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::config::{ServerConfig, broker_key};
+use crate::protocol::wire::ErrorCode;
 
 use super::topics::Refusal;
 
@@ -16,13 +16,13 @@ pub(super) struct ReplicaLimit {
 }
 
 impl ReplicaLimit {
-    pub fn new(image: &MetadataImage, config: &ServerConfig) -> ReplicaLimit {
+    pub(crate) fn new(image: &MetadataImage, config: &ServerConfig) -> ReplicaLimit {
         let limit = config.get(broker_key!("steplog.max.partitions.per.broker" as i32));
         ReplicaLimit { limit, counts: image.replica_counts().clone() }
     }
 
     /// Counts the replicas of new partitions, unless one broker would then have too many.
-    pub fn add(&mut self, assignments: &[Vec<i32>]) -> Result<(), Refusal> {
+    pub(crate) fn add(&mut self, assignments: &[Vec<i32>]) -> Result<(), Refusal> {
         let mut changed = BTreeMap::new();
         for broker in assignments.iter().flatten() {
             let current = self.counts.get(broker).copied().unwrap_or(0);

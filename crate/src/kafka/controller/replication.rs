@@ -3,13 +3,13 @@
 //!
 //! The functions read the image and produce records. They change no state.
 
-use crate::config::{ServerConfig, topic_key};
-use crate::metadata::{
+use crate::kafka::metadata::{
     BrokerRegistration, FENCE, MetadataImage, MetadataRecord, NO_LEADER, PartitionRegistration, TopicImage, UNFENCE,
 };
-use crate::node::Rule;
-use crate::wire::Uuid;
-use crate::wire::messages::metadata_records::{BrokerRegistrationChangeRecord, PartitionChangeRecord};
+use crate::protocol::config::{ServerConfig, topic_key};
+use crate::protocol::node::Rule;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::messages::metadata_records::{BrokerRegistrationChangeRecord, PartitionChangeRecord};
 
 use super::elections::{BrokerEvent, Election, PartitionChange};
 use super::reassignment::{Reassignment, without};
@@ -19,14 +19,14 @@ const ELECTIONS_MAX: usize = 1000;
 
 /// The state that partition changes are computed from.
 #[derive(Clone, Copy)]
-pub struct ReplicationControl<'a> {
+pub(crate) struct ReplicationControl<'a> {
     pub image: &'a MetadataImage,
     pub config: &'a ServerConfig,
 }
 
 /// The topic configs that affect leader elections.
 #[derive(Clone, Copy)]
-pub struct LeaderRules {
+pub(crate) struct LeaderRules {
     /// `min.insync.replicas`, at most the number of replicas.
     min_isr: usize,
     /// `unclean.leader.election.enable`.
@@ -34,7 +34,7 @@ pub struct LeaderRules {
 }
 
 impl<'a> ReplicationControl<'a> {
-    pub fn leader_rules(&self, topic: &TopicImage) -> LeaderRules {
+    pub(crate) fn leader_rules(&self, topic: &TopicImage) -> LeaderRules {
         let configs = self.image.topic_configs(&topic.name, self.config);
 
         // The first partition's number of replicas stands for the topic's replication factor.
@@ -52,7 +52,7 @@ impl<'a> ReplicationControl<'a> {
     }
 
     /// Starts a change to a partition. Its target is the partition's current state, until the caller overrides fields.
-    pub fn change(
+    pub(crate) fn change(
         &self,
         topic: &TopicImage,
         rules: LeaderRules,
@@ -78,7 +78,7 @@ impl<'a> ReplicationControl<'a> {
 
     /// Updates the leader and ISR of the partitions that match `filter` after a broker event
     /// (`generateLeaderAndIsrUpdates`).
-    pub fn update_partitions(
+    pub(crate) fn update_partitions(
         &self,
         event: BrokerEvent,
         filter: &dyn Fn(Uuid, i32, &PartitionRegistration) -> bool,
@@ -105,13 +105,13 @@ impl<'a> ReplicationControl<'a> {
     }
 
     /// Fences a broker and removes it from its ISRs, electing new leaders where it led.
-    pub fn fence(&self, broker: &BrokerRegistration, records: &mut Vec<MetadataRecord>) {
+    pub(crate) fn fence(&self, broker: &BrokerRegistration, records: &mut Vec<MetadataRecord>) {
         self.remove_from_isrs(broker.broker_id, records);
         records.push(BrokerRegistrationChangeRecord { fenced: FENCE, ..registration_change(broker) }.into());
     }
 
     /// Unfences a broker, and elects leaders for the partitions that have none.
-    pub fn unfence(&self, broker: &BrokerRegistration, records: &mut Vec<MetadataRecord>) {
+    pub(crate) fn unfence(&self, broker: &BrokerRegistration, records: &mut Vec<MetadataRecord>) {
         records.push(BrokerRegistrationChangeRecord { fenced: UNFENCE, ..registration_change(broker) }.into());
         self.update_partitions(
             BrokerEvent::Unfenced(broker.broker_id),
@@ -121,7 +121,7 @@ impl<'a> ReplicationControl<'a> {
     }
 
     /// Marks a broker as in controlled shutdown and moves leadership away from it.
-    pub fn begin_controlled_shutdown(&self, broker: &BrokerRegistration, records: &mut Vec<MetadataRecord>) {
+    pub(crate) fn begin_controlled_shutdown(&self, broker: &BrokerRegistration, records: &mut Vec<MetadataRecord>) {
         if !broker.in_controlled_shutdown {
             let change = BrokerRegistrationChangeRecord { in_controlled_shutdown: 1, ..registration_change(broker) };
             records.push(change.into());
@@ -131,7 +131,7 @@ impl<'a> ReplicationControl<'a> {
 
     /// Handles the end of a broker's previous incarnation. After an unclean shutdown it may have lost unflushed
     /// records, so it also leaves the ELR (KIP-966).
-    pub fn end_incarnation(&self, broker_id: i32, clean: bool, records: &mut Vec<MetadataRecord>) {
+    pub(crate) fn end_incarnation(&self, broker_id: i32, clean: bool, records: &mut Vec<MetadataRecord>) {
         let checks_clean_shutdown = self.config.rules.holds(Rule::UncleanStopCostsEligibility);
         let loses_eligibility = !clean && checks_clean_shutdown && self.image.is_elr_enabled();
         if loses_eligibility {
@@ -147,7 +147,7 @@ impl<'a> ReplicationControl<'a> {
         self.update_partitions(event, &|_, _, partition| partition.isr.contains(&broker_id), records);
     }
 
-    pub fn has_leaderships(&self, broker_id: i32) -> bool {
+    pub(crate) fn has_leaderships(&self, broker_id: i32) -> bool {
         let leads = |topic: &TopicImage| {
             topic
                 .partitions
@@ -158,7 +158,7 @@ impl<'a> ReplicationControl<'a> {
     }
 
     /// Runs an election of the given type, regardless of the topic's configuration.
-    pub fn elect(
+    pub(crate) fn elect(
         &self,
         topic: &TopicImage,
         partition_id: i32,
@@ -170,12 +170,12 @@ impl<'a> ReplicationControl<'a> {
     }
 
     /// Elects preferred leaders (`auto.leader.rebalance.enable`). Returns true if work may remain.
-    pub fn balance_leaders(&self, records: &mut Vec<MetadataRecord>) -> bool {
+    pub(crate) fn balance_leaders(&self, records: &mut Vec<MetadataRecord>) -> bool {
         self.elect_where(Election::Preferred, &|partition| !partition.has_preferred_leader(), records)
     }
 
     /// Elects leaders for leaderless partitions that allow unclean election. Returns true if work may remain.
-    pub fn elect_unclean_leaders(&self, records: &mut Vec<MetadataRecord>) -> bool {
+    pub(crate) fn elect_unclean_leaders(&self, records: &mut Vec<MetadataRecord>) -> bool {
         self.elect_where(Election::Unclean, &|partition| partition.leader == NO_LEADER, records)
     }
 
@@ -203,7 +203,7 @@ impl<'a> ReplicationControl<'a> {
 }
 
 /// Whether the broker is in the partition's ISR or ELR.
-pub fn is_eligible(partition: &PartitionRegistration, broker_id: i32) -> bool {
+pub(crate) fn is_eligible(partition: &PartitionRegistration, broker_id: i32) -> bool {
     partition.isr.contains(&broker_id) || partition.elr.contains(&broker_id)
 }
 

@@ -3,18 +3,20 @@
 
 use bytes::Bytes;
 
-use crate::metadata::{MetadataImage, MetadataRecord, MetadataVersion};
-use crate::node::Now;
-use crate::wire::messages::alter_partition::AlterPartitionResponse;
-use crate::wire::messages::assign_replicas_to_dirs::AssignReplicasToDirsResponse;
-use crate::wire::messages::broker_lifecycle::{
+use crate::kafka::metadata::{MetadataImage, MetadataRecord, MetadataVersion};
+use crate::protocol::node::Now;
+use crate::protocol::wire::messages::alter_partition::AlterPartitionResponse;
+use crate::protocol::wire::messages::assign_replicas_to_dirs::AssignReplicasToDirsResponse;
+use crate::protocol::wire::messages::broker_lifecycle::{
     AllocateProducerIdsResponse, BrokerHeartbeatResponse, BrokerRegistrationResponse,
 };
-use crate::wire::messages::configs::{AlterConfigsResponse, IncrementalAlterConfigsResponse};
-use crate::wire::messages::controller_registration::{ControllerRegistrationRequest, ControllerRegistrationResponse};
-use crate::wire::messages::metadata_records::RegisterControllerRecord;
+use crate::protocol::wire::messages::configs::{AlterConfigsResponse, IncrementalAlterConfigsResponse};
+use crate::protocol::wire::messages::controller_registration::{
+    ControllerRegistrationRequest, ControllerRegistrationResponse,
+};
+use crate::protocol::wire::messages::metadata_records::RegisterControllerRecord;
 
-use crate::wire::{ApiKey, ErrorCode, RequestFrame};
+use crate::protocol::wire::{ApiKey, ErrorCode, RequestFrame};
 
 use super::active::Controller;
 use super::reassignments::list_partition_reassignments;

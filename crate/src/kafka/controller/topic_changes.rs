@@ -1,14 +1,14 @@
 //! DeleteTopics and CreatePartitions (`ControllerApis`, `ReplicationControlManager`).
 
-use crate::config::broker_key;
-use crate::metadata::MetadataRecord;
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::messages::create_partitions::{
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::metadata::MetadataRecord;
+use crate::protocol::config::broker_key;
+use crate::protocol::wire::messages::create_partitions::{
     CreatePartitionsRequest, CreatePartitionsResponse, CreatePartitionsTopic, CreatePartitionsTopicResult,
 };
-use crate::wire::messages::delete_topics::{DeletableTopicResult, DeleteTopicsRequest, DeleteTopicsResponse};
-use crate::wire::messages::metadata_records::RemoveTopicRecord;
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::messages::delete_topics::{DeletableTopicResult, DeleteTopicsRequest, DeleteTopicsResponse};
+use crate::protocol::wire::messages::metadata_records::RemoveTopicRecord;
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 use super::replica_limit::ReplicaLimit;
 use super::requests::ApiError;
@@ -90,7 +90,7 @@ impl DeletionResults {
 impl TopicControl<'_> {
     /// Returns the response and the records to commit before it. Kafka shuffles the results, so their order is
     /// unspecified.
-    pub fn delete(
+    pub(crate) fn delete(
         &mut self,
         request: &DeleteTopicsRequest,
         version: i16,
@@ -170,7 +170,7 @@ impl TopicControl<'_> {
     }
 
     /// Returns the response and the records to commit before it.
-    pub fn create_partitions(
+    pub(crate) fn create_partitions(
         &mut self,
         request: &CreatePartitionsRequest,
     ) -> (CreatePartitionsResponse, Vec<MetadataRecord>) {

@@ -5,17 +5,17 @@
 //! [`ReplicaPlacer`]. `factor` is the replication factor. A broker is active if it is neither fenced nor in controlled
 //! shutdown. [`ReplicaLimit`] counts the replicas that the request's topics add, and refuses a topic with too many.
 
-use crate::config::{ServerConfig, TopicConfigs};
-use crate::metadata::{MetadataImage, MetadataRecord, NO_LEADER, TOPIC_RESOURCE};
-use crate::node::Rng;
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::raft::METADATA_TOPIC;
-use crate::sorting::SharedSort;
-use crate::wire::messages::create_topics::{
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::basics::sorting::SharedSort;
+use crate::kafka::metadata::{MetadataImage, MetadataRecord, NO_LEADER, TOPIC_RESOURCE};
+use crate::kafka::raft::METADATA_TOPIC;
+use crate::protocol::config::{ServerConfig, TopicConfigs};
+use crate::protocol::node::Rng;
+use crate::protocol::wire::messages::create_topics::{
     CreatableTopic, CreatableTopicConfigs, CreatableTopicResult, CreateTopicsRequest, CreateTopicsResponse,
 };
-use crate::wire::messages::metadata_records::{PartitionRecord, TopicRecord};
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::messages::metadata_records::{PartitionRecord, TopicRecord};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 use super::configs::{ConfigControl, Resource};
 use super::placement::{ReplicaPlacer, usable_brokers};
@@ -35,7 +35,7 @@ const USE_DEFAULT: i32 = -1;
 pub(super) type Refusal = (ErrorCode, String);
 
 /// Validates a topic name. The error is Kafka's message (`Topic.validate`).
-pub fn check_topic_name(name: &str) -> Result<(), String> {
+pub(crate) fn check_topic_name(name: &str) -> Result<(), String> {
     let invalid = |why: String| Err(format!("Topic name is invalid: {why}"));
     let legal = |c: char| c.is_ascii_alphanumeric() || matches!(c, '.' | '_' | '-');
     if name.is_empty() {
@@ -52,7 +52,7 @@ pub fn check_topic_name(name: &str) -> Result<(), String> {
 }
 
 /// The state that topic changes are computed from.
-pub struct TopicControl<'a> {
+pub(crate) struct TopicControl<'a> {
     pub image: &'a MetadataImage,
     pub config: &'a ServerConfig,
     pub rng: &'a mut Rng,
@@ -60,7 +60,7 @@ pub struct TopicControl<'a> {
 
 impl TopicControl<'_> {
     /// Returns the response and the records to commit before it.
-    pub fn create(
+    pub(crate) fn create(
         &mut self,
         request: &CreateTopicsRequest,
         version: i16,
@@ -358,7 +358,7 @@ impl TopicControl<'_> {
     fn random_topic_id(&mut self) -> Uuid {
         loop {
             if let Some(id) = Uuid::from_random(self.rng.bytes16()) {
-                return crate::metadata::with_cleanup_marker(id);
+                return crate::kafka::metadata::with_cleanup_marker(id);
             }
         }
     }

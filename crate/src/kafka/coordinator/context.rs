@@ -3,11 +3,11 @@
 
 use super::runtime::{Output, Progress, Queues, WaitingTask};
 use super::{CoordinatorRecord, Producer, RecordPosition, RequestToken, Shard};
-use crate::config::ServerConfig;
-use crate::controller::MetadataImage;
-use crate::node::{At, Duration, EventId, Note, Now, Rng};
-use crate::record::{BatchBuilder, ProducerIdentity};
-use crate::wire::ErrorCode;
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::config::ServerConfig;
+use crate::protocol::node::{At, Duration, EventId, Note, Now, Rng};
+use crate::protocol::record::{BatchBuilder, ProducerIdentity};
+use crate::protocol::wire::ErrorCode;
 
 /// Given a partition's index, returns the size of the largest batch that the partition accepts, or the error that any
 /// append to it would get now.
@@ -42,18 +42,18 @@ pub(crate) struct Context<'a, S: Shard> {
 
 impl<S: Shard> Context<'_, S> {
     /// The leader epoch of the shard's partition.
-    pub fn coordinator_epoch(&self) -> i32 {
+    pub(crate) fn coordinator_epoch(&self) -> i32 {
         self.progress.leader_epoch
     }
 
     /// Appends the records as one atomic batch and replays them into `shard`. On an error, which is the code to send to
     /// the client, nothing is appended or replayed.
-    pub fn append(&mut self, shard: &mut S, records: Vec<S::Record>) -> Result<(), ErrorCode> {
+    pub(crate) fn append(&mut self, shard: &mut S, records: Vec<S::Record>) -> Result<(), ErrorCode> {
         self.append_as(shard, None, records)
     }
 
     /// Like [`Self::append`], as part of the producer's transaction if there is one.
-    pub fn append_as(
+    pub(crate) fn append_as(
         &mut self,
         shard: &mut S,
         producer: Option<Producer>,
@@ -68,7 +68,7 @@ impl<S: Shard> Context<'_, S> {
     }
 
     /// Appends records that describe state the shard already has, such as a classic group's generation.
-    pub fn append_without_replay(&mut self, records: &[S::Record]) -> Result<(), ErrorCode> {
+    pub(crate) fn append_without_replay(&mut self, records: &[S::Record]) -> Result<(), ErrorCode> {
         self.write(None, records)
     }
 
@@ -103,12 +103,12 @@ impl<S: Shard> Context<'_, S> {
     }
 
     /// Responds once everything appended so far is committed, so that no client sees state that a failover could undo.
-    pub fn respond(&mut self, token: RequestToken, response: S::Response) {
+    pub(crate) fn respond(&mut self, token: RequestToken, response: S::Response) {
         self.respond_result(token, Ok(response));
     }
 
     /// Like [`Self::respond`], but the result may be an error that fails the whole request.
-    pub fn respond_result(&mut self, token: RequestToken, result: Result<S::Response, ErrorCode>) {
+    pub(crate) fn respond_result(&mut self, token: RequestToken, result: Result<S::Response, ErrorCode>) {
         if self.progress.is_committed() {
             self.queues.complete(self.partition, token, self.cause, result);
         } else {
@@ -119,41 +119,41 @@ impl<S: Shard> Context<'_, S> {
     }
 
     /// Responds without waiting for replication: for responses that do not depend on the log.
-    pub fn respond_now(&mut self, token: RequestToken, response: S::Response) {
+    pub(crate) fn respond_now(&mut self, token: RequestToken, response: S::Response) {
         self.queues.complete(self.partition, token, self.cause, Ok(response));
     }
 
     /// Fails a whole request at once. The request handler builds the error response of its API.
-    pub fn fail(&mut self, token: RequestToken, error: ErrorCode) {
+    pub(crate) fn fail(&mut self, token: RequestToken, error: ErrorCode) {
         self.queues.complete(self.partition, token, self.cause, Err(error));
     }
 
     /// Runs the task after `delay`, replacing the timer of an equal task.
-    pub fn schedule(&mut self, task: S::Task, delay: Duration) {
+    pub(crate) fn schedule(&mut self, task: S::Task, delay: Duration) {
         self.queues
             .timers
             .set((self.partition, task), self.now.mono + delay, self.event);
     }
 
     /// Stops the task's timer, if it has one.
-    pub fn cancel(&mut self, task: S::Task) {
+    pub(crate) fn cancel(&mut self, task: S::Task) {
         self.queues.timers.cancel((self.partition, task));
     }
 
     /// Runs the task once everything appended so far is committed, however long that takes.
-    pub fn after_commit(&mut self, task: S::Task) {
+    pub(crate) fn after_commit(&mut self, task: S::Task) {
         let waiting = self.queues.after_commit.entry(self.partition).or_default();
         waiting.push_back(WaitingTask { until_offset: self.progress.written, cause: self.event, task });
     }
 
     /// Deletes committed records that a load no longer needs.
-    pub fn delete_records_before(&mut self, before_offset: i64) {
+    pub(crate) fn delete_records_before(&mut self, before_offset: i64) {
         self.queues
             .outputs
             .push_back((self.cause, Output::DeleteRecords { partition: self.partition, before_offset }));
     }
 
-    pub fn note(&mut self, note: Note) {
+    pub(crate) fn note(&mut self, note: Note) {
         self.queues.outputs.push_back((self.cause, Output::Note(note)));
     }
 }

@@ -19,4 +19,4 @@ pub(crate) use runtime::{Output, Runtime};
 pub(crate) use shard::{CoordinatorRecord, Producer, RecordPosition, RequestToken, Shard};
 
 /// An error code, with a message for the APIs that carry one.
-pub(crate) type ApiError = (crate::wire::ErrorCode, Option<String>);
+pub(crate) type ApiError = (crate::protocol::wire::ErrorCode, Option<String>);

@@ -15,10 +15,10 @@ use bytes::Bytes;
 use super::context::client_error;
 use super::timers::Timers;
 use super::{Context, CoordinatorRecord, Environment, RecordPosition, RequestToken, Shard};
-use crate::node::{Duration, EventId, Instant, Note, Rng};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::record::{Batch, Batches, EndTransactionMarker};
-use crate::wire::ErrorCode;
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{Duration, EventId, Instant, Note, Rng};
+use crate::protocol::record::{Batch, Batches, EndTransactionMarker};
+use crate::protocol::wire::ErrorCode;
 
 /// A compressed batch of an internal topic that expands beyond this size is treated as corrupt.
 const DECOMPRESSED_BYTES_MAX: usize = 128 << 20;
@@ -54,7 +54,7 @@ pub(super) struct Progress {
 }
 
 impl Progress {
-    pub fn is_committed(&self) -> bool {
+    pub(crate) fn is_committed(&self) -> bool {
         self.written <= self.high_watermark
     }
 }
@@ -93,7 +93,7 @@ pub(super) struct Queues<S: Shard> {
 }
 
 impl<S: Shard> Queues<S> {
-    pub fn hold(
+    pub(crate) fn hold(
         &mut self,
         partition: i32,
         until_offset: i64,
@@ -109,7 +109,7 @@ impl<S: Shard> Queues<S> {
     }
 
     /// Outputs the response to a request, unless the request has already been completed.
-    pub fn complete(
+    pub(crate) fn complete(
         &mut self,
         partition: i32,
         token: RequestToken,
@@ -182,7 +182,7 @@ pub(crate) struct Runtime<S: Shard> {
 impl<S: Shard> Runtime<S> {
     /// Creates a runtime without shards. A response that is not committed within `commit_timeout` fails with
     /// COORDINATOR_NOT_AVAILABLE.
-    pub fn new(shared: S::Shared, commit_timeout: Duration, rng: Rng) -> Self {
+    pub(crate) fn new(shared: S::Shared, commit_timeout: Duration, rng: Rng) -> Self {
         let queues = Queues {
             timers: Timers::new(),
             after_commit: BTreeMap::new(),
@@ -196,7 +196,7 @@ impl<S: Shard> Runtime<S> {
 
     /// Starts to load a partition that this broker now leads. An existing shard keeps its state if the leader epoch has
     /// grown by at most one, because then no other broker can have led the partition in between.
-    pub fn on_election(&mut self, event: EventId, partition: i32, leader_epoch: i32, high_watermark: i64) {
+    pub(crate) fn on_election(&mut self, event: EventId, partition: i32, leader_epoch: i32, high_watermark: i64) {
         if let Some(HostedShard { progress, .. }) = self.shards.get_mut(&partition)
             && leader_epoch <= progress.leader_epoch.saturating_add(1)
         {
@@ -212,7 +212,7 @@ impl<S: Shard> Runtime<S> {
     }
 
     /// Drops a shard after a resignation or a failed load.
-    pub fn unload(&mut self, event: EventId, partition: i32) {
+    pub(crate) fn unload(&mut self, event: EventId, partition: i32) {
         if self.shards.remove(&partition).is_some() {
             self.loading.remove(&partition);
             self.queues.abandon(partition, event, ErrorCode::NOT_COORDINATOR);
@@ -220,14 +220,14 @@ impl<S: Shard> Runtime<S> {
     }
 
     /// Discards the state that a failed append left behind, and loads the shard from its log again.
-    pub fn roll_back(&mut self, event: EventId, partition: i32) {
+    pub(crate) fn roll_back(&mut self, event: EventId, partition: i32) {
         let Some(HostedShard { progress, .. }) = self.shards.remove(&partition) else { return };
         self.queues.abandon(partition, event, ErrorCode::NOT_COORDINATOR);
         self.on_election(event, partition, progress.leader_epoch, progress.high_watermark);
     }
 
     /// A partition that is loading, and the offset from which it needs batches.
-    pub fn next_load(&self) -> Option<(i32, i64)> {
+    pub(crate) fn next_load(&self) -> Option<(i32, i64)> {
         let partition = *self.loading.first()?;
         let hosted = self.shards.get(&partition)?;
         Some((partition, hosted.progress.written))
@@ -235,7 +235,7 @@ impl<S: Shard> Runtime<S> {
 
     /// Applies batches to a loading shard, and returns the offset after them. The last batch may be incomplete. The
     /// error says which batch cannot be read.
-    pub fn replay(&mut self, partition: i32, batches: Bytes) -> Result<i64, String> {
+    pub(crate) fn replay(&mut self, partition: i32, batches: Bytes) -> Result<i64, String> {
         let HostedShard { shard, progress } = self
             .shards
             .get_mut(&partition)
@@ -252,7 +252,7 @@ impl<S: Shard> Runtime<S> {
     }
 
     /// Activates a shard whose log is replayed up to its end.
-    pub fn finish_load(&mut self, env: Environment<'_>, partition: i32, log_end_offset: i64) {
+    pub(crate) fn finish_load(&mut self, env: Environment<'_>, partition: i32, log_end_offset: i64) {
         let was_loading = self.loading.remove(&partition);
         if !was_loading {
             return;
@@ -265,7 +265,7 @@ impl<S: Shard> Runtime<S> {
     }
 
     /// Applies a transaction marker that the broker has appended. A loading shard finds it in the log instead.
-    pub fn on_marker(&mut self, partition: i32, producer_id: i64, committed: bool, end_offset: i64) {
+    pub(crate) fn on_marker(&mut self, partition: i32, producer_id: i64, committed: bool, end_offset: i64) {
         if self.loading.contains(&partition) {
             return;
         }
@@ -276,7 +276,7 @@ impl<S: Shard> Runtime<S> {
     }
 
     /// Sends the responses, and runs the tasks, that have waited for the records before `offset` to be committed.
-    pub fn on_high_watermark(&mut self, env: Environment<'_>, partition: i32, offset: i64) {
+    pub(crate) fn on_high_watermark(&mut self, env: Environment<'_>, partition: i32, offset: i64) {
         let Some(hosted) = self.shards.get_mut(&partition) else { return };
         hosted.progress.high_watermark = offset;
 
@@ -288,14 +288,14 @@ impl<S: Shard> Runtime<S> {
         self.call(env, partition, env.at.event, |_, _| {});
     }
 
-    pub fn on_metadata_update(&mut self, env: Environment<'_>) {
+    pub(crate) fn on_metadata_update(&mut self, env: Environment<'_>) {
         for partition in self.partitions() {
             self.call(env, partition, env.at.event, S::on_metadata_update);
         }
     }
 
     /// Passes a request to a shard. Exactly one [`Output::Response`] follows for `token`.
-    pub fn handle(&mut self, env: Environment<'_>, partition: i32, token: RequestToken, request: S::Request) {
+    pub(crate) fn handle(&mut self, env: Environment<'_>, partition: i32, token: RequestToken, request: S::Request) {
         let is_new = self.queues.open_requests.insert((partition, token));
         debug_assert!(is_new, "each open request has its own token");
         match self.shard(partition) {
@@ -305,11 +305,11 @@ impl<S: Shard> Runtime<S> {
     }
 
     /// Runs a task now, if its shard is loaded.
-    pub fn run(&mut self, env: Environment<'_>, partition: i32, cause: EventId, task: S::Task) {
+    pub(crate) fn run(&mut self, env: Environment<'_>, partition: i32, cause: EventId, task: S::Task) {
         self.call(env, partition, cause, |shard, cx| shard.run(cx, task));
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         let held = self
             .queues
             .held
@@ -319,7 +319,7 @@ impl<S: Shard> Runtime<S> {
     }
 
     /// Fails the held responses whose commit has timed out, and runs the tasks whose timers are due.
-    pub fn tick(&mut self, env: Environment<'_>) {
+    pub(crate) fn tick(&mut self, env: Environment<'_>) {
         let now = env.at.now.mono;
         for partition in self.queues.held.keys().copied().collect::<Vec<_>>() {
             while let Some(held) = self.queues.pop_held_if(partition, |held| held.deadline <= now) {
@@ -334,21 +334,21 @@ impl<S: Shard> Runtime<S> {
     }
 
     /// The next output, with the earlier event that caused it.
-    pub fn poll_output(&mut self) -> Option<(EventId, Output<S::Response>)> {
+    pub(crate) fn poll_output(&mut self) -> Option<(EventId, Output<S::Response>)> {
         self.queues.outputs.pop_front()
     }
 
     /// The partitions that have a shard, loaded or not.
-    pub fn partitions(&self) -> Vec<i32> {
+    pub(crate) fn partitions(&self) -> Vec<i32> {
         self.shards.keys().copied().collect()
     }
 
-    pub fn loaded_shards(&self) -> impl Iterator<Item = &S> {
+    pub(crate) fn loaded_shards(&self) -> impl Iterator<Item = &S> {
         self.shards.keys().filter_map(|partition| self.shard(*partition).ok())
     }
 
     /// A loaded shard, or the error that its clients get.
-    pub fn shard(&self, partition: i32) -> Result<&S, ErrorCode> {
+    pub(crate) fn shard(&self, partition: i32) -> Result<&S, ErrorCode> {
         if self.loading.contains(&partition) {
             return Err(ErrorCode::COORDINATOR_LOAD_IN_PROGRESS);
         }
@@ -359,7 +359,7 @@ impl<S: Shard> Runtime<S> {
     }
 
     /// Runs an operation on a shard, then the tasks whose records are committed. Does nothing unless it is loaded.
-    pub fn call(
+    pub(crate) fn call(
         &mut self,
         env: Environment<'_>,
         partition: i32,

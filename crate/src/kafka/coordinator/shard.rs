@@ -3,8 +3,8 @@
 use bytes::Bytes;
 
 use super::Context;
-use crate::record::NO_SEQUENCE;
-use crate::wire::WireError;
+use crate::protocol::record::NO_SEQUENCE;
+use crate::protocol::wire::WireError;
 
 /// Identifies a request until the shard responds to it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,7 +1,7 @@
 //! Timers that can be replaced and cancelled by key.
 
-use crate::node::{EventId, Instant};
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{EventId, Instant};
 
 #[derive(Debug, Clone)]
 pub(super) struct Timers<K> {
@@ -11,33 +11,33 @@ pub(super) struct Timers<K> {
 }
 
 impl<K: Clone + Ord> Timers<K> {
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Timers { by_key: BTreeMap::new(), by_deadline: BTreeSet::new() }
     }
 
-    pub fn set(&mut self, key: K, deadline: Instant, cause: EventId) {
+    pub(crate) fn set(&mut self, key: K, deadline: Instant, cause: EventId) {
         self.cancel(key.clone());
         self.by_key.insert(key.clone(), (deadline, cause));
         self.by_deadline.insert((deadline, key));
     }
 
-    pub fn cancel(&mut self, key: K) {
+    pub(crate) fn cancel(&mut self, key: K) {
         if let Some((deadline, _)) = self.by_key.remove(&key) {
             self.by_deadline.remove(&(deadline, key));
         }
     }
 
-    pub fn retain(&mut self, keep: impl Fn(&K) -> bool) {
+    pub(crate) fn retain(&mut self, keep: impl Fn(&K) -> bool) {
         self.by_key.retain(|key, _| keep(key));
         self.by_deadline.retain(|(_, key)| keep(key));
     }
 
-    pub fn next_deadline(&self) -> Option<Instant> {
+    pub(crate) fn next_deadline(&self) -> Option<Instant> {
         self.by_deadline.first().map(|(deadline, _)| *deadline)
     }
 
     /// Removes the earliest timer if it is due.
-    pub fn pop_due(&mut self, now: Instant) -> Option<(K, EventId)> {
+    pub(crate) fn pop_due(&mut self, now: Instant) -> Option<(K, EventId)> {
         if self.next_deadline()? > now {
             return None;
         }

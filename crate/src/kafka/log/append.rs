@@ -12,8 +12,8 @@ use super::partition_log::Log;
 use super::producers::Origin;
 use super::segment::{AppendedBytes, BatchSummary};
 use super::validate::Validated;
-use crate::disk::Disk;
-use crate::record::{Batch, CompressionType, NO_TIMESTAMP, RecordError, TimestampType};
+use crate::protocol::disk::Disk;
+use crate::protocol::record::{Batch, CompressionType, NO_TIMESTAMP, RecordError, TimestampType};
 
 /// The result of an append.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

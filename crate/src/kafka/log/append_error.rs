@@ -1,9 +1,9 @@
 //! The reasons for which a leader rejects a batch, with the error code and the message that Kafka has for each. The
 //! messages are copied from Kafka, including its typing errors.
 
-use crate::disk::DiskError;
-use crate::record::RecordError;
-use crate::wire::ErrorCode;
+use crate::protocol::disk::DiskError;
+use crate::protocol::record::RecordError;
+use crate::protocol::wire::ErrorCode;
 
 /// A record that failed validation, as reported in Produce responses from version 8.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -4,7 +4,7 @@
 use super::error::LogError;
 use super::partition_log::Log;
 use super::scan::{Found, Scan};
-use crate::disk::{Disk, FileId, Slice};
+use crate::protocol::disk::{Disk, FileId, Slice};
 
 /// A reader of consecutive whole batches in one segment. It has always read at least one batch.
 pub(crate) struct BatchReader<'a> {
@@ -53,12 +53,12 @@ impl Log {
 }
 
 impl BatchReader<'_> {
-    pub fn base_offset(&self) -> i64 {
+    pub(crate) fn base_offset(&self) -> i64 {
         self.batches.first().map_or(0, |first| first.header().base_offset())
     }
 
     /// Whether the first batch alone exceeds the size limit.
-    pub fn is_oversized(&self) -> bool {
+    pub(crate) fn is_oversized(&self) -> bool {
         self.batches
             .first()
             .is_some_and(|first| first.position + first.size > self.end_position)
@@ -71,7 +71,7 @@ impl BatchReader<'_> {
     /// Reads batches until one reaches `offset`, and returns the last offset of the batch that contains `offset`. If
     /// compaction removed that batch, returns `offset` itself. If a limit or the end of the segment comes first,
     /// returns the last offset that was read.
-    pub fn read_through(&mut self, offset: i64) -> i64 {
+    pub(crate) fn read_through(&mut self, offset: i64) -> i64 {
         while self.last_offset() < offset {
             // A read error only ends this read early. The next read starts at the bad batch, and reports the error.
             let next = self
@@ -104,14 +104,14 @@ impl BatchReader<'_> {
         self.batches.get(from..to).unwrap_or_default()
     }
 
-    pub fn base_offsets(&self, first: i64, last: i64) -> impl Iterator<Item = i64> {
+    pub(crate) fn base_offsets(&self, first: i64, last: i64) -> impl Iterator<Item = i64> {
         self.overlapping(first, last)
             .iter()
             .map(|batch| batch.header().base_offset())
     }
 
     /// The first and last offset of each aborted batch that was read. Markers are not among them.
-    pub fn aborted(&self) -> Result<Vec<(i64, i64)>, LogError> {
+    pub(crate) fn aborted(&self) -> Result<Vec<(i64, i64)>, LogError> {
         let transactions = self
             .log
             .aborted_transactions(self.disk, self.base_offset(), self.last_offset() + 1)?;
@@ -131,7 +131,7 @@ impl BatchReader<'_> {
     }
 
     /// The batches with offsets in `first..=last`, as a range of their file.
-    pub fn slice(&self, first: i64, last: i64) -> Result<Slice, LogError> {
+    pub(crate) fn slice(&self, first: i64, last: i64) -> Result<Slice, LogError> {
         let batches = self.overlapping(first, last);
         let Some((from, to)) = batches.first().zip(batches.last()) else { return Ok(Slice::default()) };
         Ok(self

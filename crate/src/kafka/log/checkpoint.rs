@@ -1,8 +1,8 @@
 //! Kafka's text checkpoints (`CheckpointFile`): the version 0, the number of entries, then one entry per line. A
 //! checkpoint is replaced atomically: written to a temporary file, flushed and renamed.
 
-use crate::disk::{Disk, DiskError, is_blank, read_file};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::disk::{Disk, DiskError, is_blank, read_file};
 
 /// Why a checkpoint could not be read or written.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -55,7 +55,7 @@ pub fn read_offset_checkpoint(
 }
 
 /// Writes a checkpoint in the format of [`read_offset_checkpoint`].
-pub fn write_offset_checkpoint(
+pub(crate) fn write_offset_checkpoint(
     disk: &mut dyn Disk,
     path: &str,
     offsets: &BTreeMap<(String, i32), i64>,
@@ -125,7 +125,7 @@ pub(super) fn encode_entries(entries: impl ExactSizeIterator<Item = String>) -> 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::disk::MemoryDisk;
+    use crate::protocol::disk::MemoryDisk;
 
     #[test]
     fn a_checkpoint_round_trips_in_kafkas_format() {

@@ -1,6 +1,6 @@
 //! The settings of one log: the topic's config, with the broker's values as defaults.
 
-use crate::record::{Compression, TimestampType};
+use crate::protocol::record::{Compression, TimestampType};
 
 /// The supported part of Kafka's `LogConfig`. Defaults are Kafka 4.3's.
 #[derive(Debug, Clone, PartialEq, Eq)]

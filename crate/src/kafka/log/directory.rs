@@ -3,8 +3,8 @@
 
 use super::epochs::LEADER_EPOCH_CHECKPOINT;
 use super::file_names::{DELETED_SUFFIX, is_log_file};
-use crate::disk::{Disk, DiskError, is_blank, read_file};
-use crate::wire::Uuid;
+use crate::protocol::disk::{Disk, DiskError, is_blank, read_file};
+use crate::protocol::wire::Uuid;
 
 const META_PROPERTIES: &str = "meta.properties";
 const CLEAN_SHUTDOWN: &str = ".kafka_cleanshutdown";
@@ -62,7 +62,7 @@ fn value_of<'a>(text: &'a str, separator: char, key: &str) -> Option<&'a str> {
 
 /// `meta.properties`, version 1 (MetaProperties). Ids are Kafka's 22-character text of a UUID.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct MetaProperties {
+pub(crate) struct MetaProperties {
     pub cluster_id: String,
     pub node_id: i32,
     /// `None` if the file has no `directory.id`, which Kafka allows.
@@ -72,7 +72,7 @@ pub struct MetaProperties {
 impl MetaProperties {
     /// Reads the file, or returns `None` if the directory is not formatted. `prefix` is the log directory's path,
     /// prepended to the file name.
-    pub fn read(disk: &mut dyn Disk, prefix: &str) -> Result<Option<MetaProperties>, DirectoryError> {
+    pub(crate) fn read(disk: &mut dyn Disk, prefix: &str) -> Result<Option<MetaProperties>, DirectoryError> {
         let path = format!("{prefix}{META_PROPERTIES}");
         let Some(text) = read_optional(disk, &path)? else { return Ok(None) };
 
@@ -100,7 +100,7 @@ impl MetaProperties {
 
     /// Formats the directory. Keys are sorted and Kafka's comment with the time is left out, so that equal
     /// directories have equal bytes.
-    pub fn write(&self, disk: &mut dyn Disk, prefix: &str) -> Result<(), DiskError> {
+    pub(crate) fn write(&self, disk: &mut dyn Disk, prefix: &str) -> Result<(), DiskError> {
         let MetaProperties { cluster_id, node_id, directory_id } = self;
         let directory_id = directory_id.as_deref().unwrap_or_default();
         let text = format!("cluster.id={cluster_id}\ndirectory.id={directory_id}\nnode.id={node_id}\nversion=1\n");
@@ -160,7 +160,7 @@ pub(crate) enum PathContents {
 }
 
 impl PathContents {
-    pub fn of(disk: &dyn Disk, path: &str) -> PathContents {
+    pub(crate) fn of(disk: &dyn Disk, path: &str) -> PathContents {
         if disk.exists(&format!("{path}/{PARTITION_METADATA}")) {
             return PathContents::Log;
         }
@@ -215,18 +215,18 @@ pub(crate) fn flush_new_files(disk: &mut dyn Disk, directory: &str) -> Result<()
 }
 
 /// Writes the clean shutdown marker (`CleanShutdownFileHandler`). Call it after all logs are closed.
-pub fn write_clean_shutdown(disk: &mut dyn Disk, prefix: &str, broker_epoch: i64) -> Result<(), DiskError> {
+pub(crate) fn write_clean_shutdown(disk: &mut dyn Disk, prefix: &str, broker_epoch: i64) -> Result<(), DiskError> {
     let text = format!("{{\"version\":0,\"brokerEpoch\":{broker_epoch}}}");
     disk.replace(&format!("{prefix}{CLEAN_SHUTDOWN}"), text.as_bytes())
 }
 
 /// Removes the clean shutdown marker before the logs are opened, so that a later crash triggers recovery.
-pub fn remove_clean_shutdown(disk: &mut dyn Disk, prefix: &str) -> Result<(), DiskError> {
+pub(crate) fn remove_clean_shutdown(disk: &mut dyn Disk, prefix: &str) -> Result<(), DiskError> {
     disk.remove(&format!("{prefix}{CLEAN_SHUTDOWN}"))
 }
 
 /// The broker epoch of the last shutdown, or `None` if it was not clean. As in Kafka, it is −1 if the file has none.
-pub fn read_clean_shutdown(disk: &mut dyn Disk, prefix: &str) -> Result<Option<i64>, DirectoryError> {
+pub(crate) fn read_clean_shutdown(disk: &mut dyn Disk, prefix: &str) -> Result<Option<i64>, DirectoryError> {
     let path = format!("{prefix}{CLEAN_SHUTDOWN}");
     let Some(text) = read_optional(disk, &path)? else { return Ok(None) };
     Ok(Some(serde_json::from_slice(text.as_bytes()).map_or(-1, |stored: CleanShutdown| stored.broker_epoch)))
@@ -241,7 +241,7 @@ struct CleanShutdown {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::disk::MemoryDisk;
+    use crate::protocol::disk::MemoryDisk;
 
     #[test]
     fn meta_properties_round_trip_and_kafkas_format_is_read() {

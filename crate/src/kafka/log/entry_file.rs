@@ -6,7 +6,7 @@
 
 use bytes::Bytes;
 
-use crate::disk::{Disk, DiskError, FileId};
+use crate::protocol::disk::{Disk, DiskError, FileId};
 
 /// An index with at most this many entries writes each new one at once. A larger index belongs to a busy log, where a
 /// write for each entry would cost 7% of a produce request.
@@ -33,12 +33,12 @@ pub(super) struct EntryFile<const ENTRY_BYTES: usize> {
 impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
     const SIZE: u64 = ENTRY_BYTES as u64;
 
-    pub fn new(path: String, bytes_max: u64) -> Self {
+    pub(crate) fn new(path: String, bytes_max: u64) -> Self {
         EntryFile { path, file: None, entries: 0, entries_max: bytes_max / Self::SIZE, pending: Vec::new() }
     }
 
     /// Opens the file if it exists. Its whole length counts as entries: it was trimmed when it became inactive.
-    pub fn load(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    pub(crate) fn load(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         if disk.exists(&self.path) {
             let file = disk.open_existing(&self.path)?;
             self.file = Some(file);
@@ -48,7 +48,7 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
     }
 
     /// Makes room for `entries_max` entries.
-    pub fn preallocate(&mut self, disk: &mut dyn Disk) -> Result<FileId, DiskError> {
+    pub(crate) fn preallocate(&mut self, disk: &mut dyn Disk) -> Result<FileId, DiskError> {
         let file = match self.file {
             Some(file) => file,
             None => disk.open_or_create(&self.path)?,
@@ -63,14 +63,14 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
     }
 
     /// Whether the file is open and does not end in a partial entry.
-    pub fn has_whole_entries(&self, disk: &dyn Disk) -> Result<bool, DiskError> {
+    pub(crate) fn has_whole_entries(&self, disk: &dyn Disk) -> Result<bool, DiskError> {
         match self.file {
             Some(file) => Ok(disk.len(file)? % Self::SIZE == 0),
             None => Ok(false),
         }
     }
 
-    pub fn entries(&self) -> u64 {
+    pub(crate) fn entries(&self) -> u64 {
         self.entries
     }
 
@@ -78,25 +78,25 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
         self.entries - self.pending.len() as u64 / Self::SIZE
     }
 
-    pub fn size_in_bytes(&self) -> u64 {
+    pub(crate) fn size_in_bytes(&self) -> u64 {
         self.entries * Self::SIZE
     }
 
     /// Adds an entry in memory, so that many entries cost one write.
-    pub fn push(&mut self, entry: [u8; ENTRY_BYTES]) {
+    pub(crate) fn push(&mut self, entry: [u8; ENTRY_BYTES]) {
         self.pending.extend_from_slice(&entry);
         self.entries += 1;
     }
 
     /// Writes the pending entries. A large index waits until it has [`ENTRIES_PER_WRITE`] of them, so a crash can lose
     /// entries: use this only for an index that recovery rebuilds.
-    pub fn write_due(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    pub(crate) fn write_due(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         let pending_entries = self.entries - self.written_entries();
         let is_due = self.entries <= WRITTEN_SINGLY_MAX || pending_entries >= ENTRIES_PER_WRITE;
         if is_due { self.write_pending(disk) } else { Ok(()) }
     }
 
-    pub fn write_pending(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    pub(crate) fn write_pending(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         let pending = std::mem::take(&mut self.pending);
         if pending.is_empty() {
             return Ok(());
@@ -110,7 +110,7 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
     }
 
     /// The entry with index `slot`, from memory if it is still pending.
-    pub fn entry(&self, disk: &dyn Disk, slot: u64) -> Result<[u8; ENTRY_BYTES], DiskError> {
+    pub(crate) fn entry(&self, disk: &dyn Disk, slot: u64) -> Result<[u8; ENTRY_BYTES], DiskError> {
         let entry = match slot.checked_sub(self.written_entries()) {
             Some(pending_index) => self.pending.as_chunks().0.get(pending_index as usize).copied(),
             None => self.read(disk, slot, 1)?.first_chunk().copied(),
@@ -131,7 +131,7 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
     }
 
     /// How many entries at the front satisfy `holds`, which is true up to some entry and false from there on.
-    pub fn partition_point(
+    pub(crate) fn partition_point(
         &self,
         disk: &dyn Disk,
         holds: impl Fn([u8; ENTRY_BYTES]) -> bool,
@@ -162,13 +162,13 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
 
     /// Forgets all entries. The new ones overwrite them, which is cheaper than freeing and allocating the file's
     /// blocks. [`EntryFile::finish`] must follow.
-    pub fn start_over(&mut self) {
+    pub(crate) fn start_over(&mut self) {
         self.pending.clear();
         self.entries = 0;
     }
 
     /// Keeps the first `entries`, and cuts the file after them.
-    pub fn truncate(&mut self, disk: &mut dyn Disk, entries: u64) -> Result<(), DiskError> {
+    pub(crate) fn truncate(&mut self, disk: &mut dyn Disk, entries: u64) -> Result<(), DiskError> {
         self.write_pending(disk)?;
         self.entries = entries;
         match self.file {
@@ -178,7 +178,7 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
     }
 
     /// Completes the file of a segment that is no longer appended to. It is created even if it has no entries.
-    pub fn finish(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    pub(crate) fn finish(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         self.write_pending(disk)?;
         if self.file.is_none() {
             self.file = Some(disk.open_or_create(&self.path)?);
@@ -186,7 +186,7 @@ impl<const ENTRY_BYTES: usize> EntryFile<ENTRY_BYTES> {
         self.truncate(disk, self.entries)
     }
 
-    pub fn close(&mut self, disk: &mut dyn Disk) {
+    pub(crate) fn close(&mut self, disk: &mut dyn Disk) {
         if let Some(file) = self.file.take() {
             disk.close(file);
         }

@@ -3,7 +3,7 @@
 //! The file may lag until the log's next flush. After a crash, recovery corrects it from the unflushed batches.
 
 use super::checkpoint::{CheckpointError, encode_entries, read_entries};
-use crate::disk::{Disk, DiskError};
+use crate::protocol::disk::{Disk, DiskError};
 
 pub(super) const LEADER_EPOCH_CHECKPOINT: &str = "leader-epoch-checkpoint";
 
@@ -159,7 +159,7 @@ pub struct EpochEnd {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::disk::MemoryDisk;
+    use crate::protocol::disk::MemoryDisk;
 
     fn epochs(disk: &mut MemoryDisk, pairs: &[(i32, i64)]) -> LeaderEpochs {
         let mut epochs = LeaderEpochs::load(disk, "t-0").unwrap();

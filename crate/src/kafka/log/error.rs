@@ -1,8 +1,8 @@
 //! The errors of a log's files: a failure of the disk, or contents that are not valid.
 
 use super::checkpoint::CheckpointError;
-use crate::disk::DiskError;
-use crate::record::BatchError;
+use crate::protocol::disk::DiskError;
+use crate::protocol::record::BatchError;
 
 /// Why a log could not be opened, read or changed.
 #[derive(Debug, Clone, PartialEq, Eq)]

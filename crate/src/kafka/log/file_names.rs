@@ -1,7 +1,7 @@
 //! How Kafka names the files and directories of a log (LogFileUtils).
 
 /// The suffix of a segment's log file.
-pub const LOG_SUFFIX: &str = ".log";
+pub(crate) const LOG_SUFFIX: &str = ".log";
 pub(super) const INDEX_SUFFIX: &str = ".index";
 pub(super) const TIME_INDEX_SUFFIX: &str = ".timeindex";
 pub(super) const TXN_INDEX_SUFFIX: &str = ".txnindex";
@@ -20,11 +20,11 @@ pub(super) const SWAP_SUFFIX: &str = ".swap";
 pub(super) const DELETED_SUFFIX: &str = ".deleted";
 
 /// The suffix of a directory that is to be deleted.
-pub const DELETE_SUFFIX: &str = "-delete";
+pub(crate) const DELETE_SUFFIX: &str = "-delete";
 /// The suffix of a directory that belongs to no known topic.
-pub const STRAY_SUFFIX: &str = "-stray";
+pub(crate) const STRAY_SUFFIX: &str = "-stray";
 /// The suffix of a future log's directory, which replaces the current log after a move between log directories.
-pub const FUTURE_SUFFIX: &str = "-future";
+pub(crate) const FUTURE_SUFFIX: &str = "-future";
 
 /// The file name limit of common file systems.
 const NAME_BYTES_MAX: usize = 255;
@@ -46,18 +46,18 @@ pub(crate) fn offset_of(name: &str, suffix: &str) -> Option<i64> {
 }
 
 /// A partition's directory below the log directory: `topic-partition`.
-pub fn log_directory_name(topic: &str, partition: i32) -> String {
+pub(crate) fn log_directory_name(topic: &str, partition: i32) -> String {
     format!("{topic}-{partition}")
 }
 
 /// The last component of a partition directory's path.
-pub fn log_name(directory: &str) -> &str {
+pub(crate) fn log_name(directory: &str) -> &str {
     directory.rsplit('/').next().unwrap_or(directory)
 }
 
 /// The name of a deleted, stray or future log's directory: `topic-partition.id` and `suffix`. The id makes it unique,
 /// and the topic is shortened to fit the file name limit (`LogManager.logDeleteDirName`).
-pub fn log_directory_put_aside(topic: &str, partition: i32, id: [u8; 16], suffix: &str) -> String {
+pub(crate) fn log_directory_put_aside(topic: &str, partition: i32, id: [u8; 16], suffix: &str) -> String {
     let id: String = id.iter().map(|byte| format!("{byte:02x}")).collect();
     let rest = format!("-{partition}.{id}{suffix}");
     let topic_bytes_max = NAME_BYTES_MAX.saturating_sub(rest.len());
@@ -66,7 +66,7 @@ pub fn log_directory_put_aside(topic: &str, partition: i32, id: [u8; 16], suffix
 }
 
 /// The inverse of [`log_directory_name`]. `None` for other names, such as `topic-0.…-delete` or `topic-0.…-stray`.
-pub fn parse_log_directory_name(name: &str) -> Option<(&str, i32)> {
+pub(crate) fn parse_log_directory_name(name: &str) -> Option<(&str, i32)> {
     let (topic, partition) = name.rsplit_once('-')?;
     let is_well_formed = !topic.is_empty() && partition.bytes().all(|byte| byte.is_ascii_digit());
     if is_well_formed { Some((topic, partition.parse().ok()?)) } else { None }

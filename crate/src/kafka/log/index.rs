@@ -4,7 +4,7 @@
 //! with zeros, like Kafka's memory-mapped ones, and trimmed when the segment becomes inactive.
 
 use super::entry_file::EntryFile;
-use crate::disk::{Disk, DiskError, FileId};
+use crate::protocol::disk::{Disk, DiskError, FileId};
 
 /// An index entry that takes `BYTES` bytes in its file.
 pub(super) trait Entry<const BYTES: usize>: Copy {
@@ -25,35 +25,35 @@ pub(super) struct Index<E, const BYTES: usize> {
 }
 
 impl<E: Entry<BYTES>, const BYTES: usize> Index<E, BYTES> {
-    pub fn new(path: String, base_offset: i64, bytes_max: u64) -> Self {
+    pub(crate) fn new(path: String, base_offset: i64, bytes_max: u64) -> Self {
         Index { base_offset, file: EntryFile::new(path, bytes_max), last: E::start(base_offset) }
     }
 
-    pub fn load(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    pub(crate) fn load(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         self.file.load(disk)?;
         self.last = self.entry_before(disk, self.file.entries())?;
         Ok(())
     }
 
     /// Whether the file exists and does not end in a partial entry.
-    pub fn has_whole_entries(&self, disk: &dyn Disk) -> Result<bool, DiskError> {
+    pub(crate) fn has_whole_entries(&self, disk: &dyn Disk) -> Result<bool, DiskError> {
         self.file.has_whole_entries(disk)
     }
 
-    pub fn last(&self) -> E {
+    pub(crate) fn last(&self) -> E {
         self.last
     }
 
-    pub fn file_id(&self) -> Option<FileId> {
+    pub(crate) fn file_id(&self) -> Option<FileId> {
         self.file.file
     }
 
-    pub fn preallocate(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    pub(crate) fn preallocate(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         self.file.preallocate(disk).map(|_| ())
     }
 
     /// Drops entries at or after `offset`.
-    pub fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64) -> Result<(), DiskError> {
+    pub(crate) fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64) -> Result<(), DiskError> {
         let kept = self
             .file
             .partition_point(disk, |entry| self.decode(entry).offset() < offset)?;
@@ -62,25 +62,25 @@ impl<E: Entry<BYTES>, const BYTES: usize> Index<E, BYTES> {
         self.preallocate(disk)
     }
 
-    pub fn write_due(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    pub(crate) fn write_due(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         self.file.write_due(disk)
     }
 
-    pub fn finish(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    pub(crate) fn finish(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         self.file.finish(disk)
     }
 
-    pub fn size_in_bytes(&self) -> u64 {
+    pub(crate) fn size_in_bytes(&self) -> u64 {
         self.file.size_in_bytes()
     }
 
     /// Clears all entries before a rebuild.
-    pub fn reset(&mut self) {
+    pub(crate) fn reset(&mut self) {
         self.last = E::start(self.base_offset);
         self.file.start_over();
     }
 
-    pub fn close(&mut self, disk: &mut dyn Disk) {
+    pub(crate) fn close(&mut self, disk: &mut dyn Disk) {
         self.file.close(disk);
     }
 
@@ -126,18 +126,18 @@ impl Entry<8> for OffsetPosition {
 }
 
 impl OffsetIndex {
-    pub fn is_full(&self) -> bool {
+    pub(crate) fn is_full(&self) -> bool {
         self.file.entries() >= self.file.entries_max
     }
 
     /// Whether the offset, relative to the base offset, fits in an entry.
-    pub fn can_append(&self, offset: i64) -> bool {
+    pub(crate) fn can_append(&self, offset: i64) -> bool {
         relative(self.base_offset, offset).is_some()
     }
 
     /// Appends an entry, unless its offset does not increase or it does not fit. The log rolls before an entry would
     /// overflow.
-    pub fn append(&mut self, offset: i64, position: u64) {
+    pub(crate) fn append(&mut self, offset: i64, position: u64) {
         let is_increasing = self.file.entries() == 0 || offset > self.last.offset;
         if !is_increasing {
             return;
@@ -153,7 +153,7 @@ impl OffsetIndex {
     }
 
     /// The last entry at or before `offset`, or the segment's start.
-    pub fn lookup(&self, disk: &dyn Disk, offset: i64) -> Result<OffsetPosition, DiskError> {
+    pub(crate) fn lookup(&self, disk: &dyn Disk, offset: i64) -> Result<OffsetPosition, DiskError> {
         // Most readers are at the end of the log.
         if self.file.entries() == 0 || offset >= self.last.offset {
             return Ok(self.last);
@@ -166,7 +166,7 @@ impl OffsetIndex {
     }
 
     /// The offset of the first entry at or after a file position.
-    pub fn offset_after(&self, disk: &dyn Disk, position: u64) -> Result<Option<i64>, DiskError> {
+    pub(crate) fn offset_after(&self, disk: &dyn Disk, position: u64) -> Result<Option<i64>, DiskError> {
         if self.file.entries() == 0 || position > self.last.position {
             return Ok(None);
         }
@@ -216,12 +216,12 @@ impl Entry<12> for TimestampOffset {
 
 impl TimeIndex {
     /// Full one entry early: the last slot is reserved for the entry that is written when the segment becomes inactive.
-    pub fn is_full(&self) -> bool {
+    pub(crate) fn is_full(&self) -> bool {
         self.file.entries() + 1 >= self.file.entries_max
     }
 
     /// Appends an entry if its timestamp is larger than the last one's.
-    pub fn maybe_append(&mut self, at: TimestampOffset) {
+    pub(crate) fn maybe_append(&mut self, at: TimestampOffset) {
         let fits = self.file.entries() < self.file.entries_max;
         let is_increasing =
             at.timestamp > self.last.timestamp && (self.file.entries() == 0 || at.offset >= self.last.offset);
@@ -238,7 +238,7 @@ impl TimeIndex {
     }
 
     /// The last entry whose timestamp is at most `timestamp`, or (−1, base offset).
-    pub fn lookup(&self, disk: &dyn Disk, timestamp: i64) -> Result<TimestampOffset, DiskError> {
+    pub(crate) fn lookup(&self, disk: &dyn Disk, timestamp: i64) -> Result<TimestampOffset, DiskError> {
         let slot = self
             .file
             .partition_point(disk, |entry| self.decode(entry).timestamp <= timestamp)?;

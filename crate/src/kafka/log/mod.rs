@@ -2,7 +2,7 @@
 //!
 //! Covers segments and their indexes, the leader epoch cache, producer state, retention, compaction, crash recovery,
 //! and the checkpoint and metadata files of a log directory. A [`Log`] appends record batches to a
-//! [`crate::disk::Disk`], and returns slices of its files for reads. It is plain data that can be cloned: the disk and
+//! [`crate::protocol::disk::Disk`], and returns slices of its files for reads. It is plain data that can be cloned: the disk and
 //! the current time are arguments of each call.
 
 mod append;
@@ -32,29 +32,30 @@ mod txn_index;
 mod validate;
 
 pub use append::Appended;
-pub use append_error::{AppendError, InvalidRecord};
+pub use append_error::AppendError;
 pub(crate) use batch_reader::BatchReader;
 pub(crate) use checkpoint::encode_offset_checkpoint;
-pub use checkpoint::{CheckpointError, read_offset_checkpoint, write_offset_checkpoint};
-pub use cleaner::{CleaningStats, CleaningStep, DirtyRange};
+pub(crate) use checkpoint::write_offset_checkpoint;
+pub use checkpoint::{CheckpointError, read_offset_checkpoint};
+pub(crate) use cleaner::DirtyRange;
+pub use cleaner::{CleaningStats, CleaningStep};
 pub use config::{CleanupConfig, LogConfig};
-pub use directory::{
-    DirectoryError, MetaProperties, PartitionMetadata, read_clean_shutdown, remove_clean_shutdown, write_clean_shutdown,
-};
+pub use directory::{DirectoryError, PartitionMetadata};
+pub(crate) use directory::{MetaProperties, read_clean_shutdown, remove_clean_shutdown, write_clean_shutdown};
 pub(crate) use directory::{PathContents, flush_new_files};
-pub use epochs::{EpochEnd, EpochEntry, LeaderEpochs};
+pub(crate) use epochs::{EpochEnd, EpochEntry};
 pub use error::LogError;
-pub use file_names::{
+pub use file_names::segment_file;
+pub(crate) use file_names::{
     DELETE_SUFFIX, FUTURE_SUFFIX, LOG_SUFFIX, STRAY_SUFFIX, log_directory_name, log_directory_put_aside, log_name,
-    parse_log_directory_name, segment_file,
+    parse_log_directory_name,
 };
 pub(crate) use file_names::{has_unique_suffix, offset_of};
 pub use partition_log::{Log, OffsetMetadata};
 pub(crate) use producers::Origin;
-pub use producers::{BatchMetadata, ProducerState, ProducerStates};
+pub(crate) use producers::ProducerStates;
 pub use read::{Read, ReadError, TimestampAndOffset};
 pub use recovery::{Loaded, OpenOptions, Progress, Recovery};
-pub use replication::{Replicated, ReplicationError};
-pub use retention::DeletedSegments;
+pub use replication::ReplicationError;
 pub(crate) use snapshot::decode as decode_producer_snapshot;
-pub use txn_index::AbortedTxn;
+pub(crate) use txn_index::AbortedTxn;

@@ -15,9 +15,9 @@ use super::producers::ProducerStates;
 use super::recovery::{OpenOptions, Recovery};
 use super::segment::{AppendedBytes, BatchSummary, Segment};
 use super::snapshot::Durability;
-use crate::disk::{Disk, DiskError, FileId};
-use crate::node::Rng;
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::disk::{Disk, DiskError, FileId};
+use crate::protocol::node::Rng;
 
 /// An offset with the segment and file position of its batch (`LogOffsetMetadata`). A delayed fetch compares these to
 /// count the available bytes.

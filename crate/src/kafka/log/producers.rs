@@ -9,9 +9,9 @@ use std::sync::Arc;
 
 use super::append_error::AppendError;
 use super::txn_index::AbortedTxn;
-use crate::node::earliest;
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::record::{Batch, EndTransactionMarker, NO_PRODUCER_EPOCH, NO_SEQUENCE, NO_TIMESTAMP};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::earliest;
+use crate::protocol::record::{Batch, EndTransactionMarker, NO_PRODUCER_EPOCH, NO_SEQUENCE, NO_TIMESTAMP};
 
 /// The number of batches retained per producer, which equals the limit of in-flight requests (`NUM_BATCHES_TO_RETAIN`).
 const BATCHES_TO_RETAIN: usize = 5;

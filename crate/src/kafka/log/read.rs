@@ -3,8 +3,8 @@
 use super::error::LogError;
 use super::partition_log::{Log, OffsetMetadata};
 use super::segment::Segment;
-use crate::disk::{Disk, Slice};
-use crate::record::{NO_TIMESTAMP, RecordError};
+use crate::protocol::disk::{Disk, Slice};
+use crate::protocol::record::{NO_TIMESTAMP, RecordError};
 
 /// The result of a read from the log.
 #[derive(Debug, Clone, PartialEq, Eq)]

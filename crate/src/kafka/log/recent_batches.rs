@@ -18,7 +18,7 @@ pub(super) struct BatchLocation {
 pub(super) struct RecentBatches(VecDeque<(i64, BatchLocation)>);
 
 impl RecentBatches {
-    pub fn push(&mut self, last_offset: i64, location: BatchLocation) {
+    pub(crate) fn push(&mut self, last_offset: i64, location: BatchLocation) {
         if self.0.len() == BATCHES_MAX {
             self.0.pop_front();
         }
@@ -26,7 +26,7 @@ impl RecentBatches {
     }
 
     /// The first batch whose last offset is at or after `offset`, or `None` if the cache cannot tell.
-    pub fn find(&self, offset: i64) -> Option<BatchLocation> {
+    pub(crate) fn find(&self, offset: i64) -> Option<BatchLocation> {
         let at = self.0.partition_point(|(last_offset, _)| *last_offset < offset);
         // If even the oldest cached batch qualifies, an older one that is not cached may qualify too.
         if at == 0 {

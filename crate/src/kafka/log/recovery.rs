@@ -27,8 +27,8 @@ use super::partition_log::Log;
 use super::scan::{Next, Scan};
 use super::segment::{BatchSummary, Segment};
 use super::snapshot::{self, Durability};
-use crate::disk::Disk;
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::disk::Disk;
 
 /// The checkpointed state with which a log is opened.
 #[derive(Debug, Clone, Copy)]

@@ -6,8 +6,8 @@ use super::error::LogError;
 use super::file_names::OFFSET_MAX;
 use super::partition_log::Log;
 use super::segment::{AppendedBytes, BatchSummary};
-use crate::disk::{Disk, DiskError};
-use crate::record::{Batch, Batches, NO_TIMESTAMP};
+use crate::protocol::disk::{Disk, DiskError};
+use crate::protocol::record::{Batch, Batches, NO_TIMESTAMP};
 
 /// The batches that a follower appended from one Fetch response.
 #[derive(Debug, Clone, Default)]
@@ -133,9 +133,9 @@ fn checked_batches(records: &Bytes, leader_epoch: i32) -> Result<Vec<Batch<Bytes
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::disk::MemoryDisk;
-    use crate::log::{EpochEntry, LogConfig};
-    use crate::record::{BatchBuilder, ProducerIdentity};
+    use crate::kafka::log::{EpochEntry, LogConfig};
+    use crate::protocol::disk::MemoryDisk;
+    use crate::protocol::record::{BatchBuilder, ProducerIdentity};
 
     const NOW_MS: i64 = 0;
 

@@ -4,8 +4,8 @@ use super::directory::mark_deleted;
 use super::file_names::{SEGMENT_SUFFIXES, SNAPSHOT_SUFFIX, segment_file};
 use super::partition_log::Log;
 use super::segment::Segment;
-use crate::disk::{Disk, DiskError};
-use crate::node::DeletionReason;
+use crate::protocol::disk::{Disk, DiskError};
+use crate::protocol::node::DeletionReason;
 
 /// Consecutive segments that retention deleted for one reason.
 #[derive(Debug, Clone, PartialEq, Eq)]

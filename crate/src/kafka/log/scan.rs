@@ -4,8 +4,8 @@ use bytes::Bytes;
 
 use super::error::LogError;
 use super::file_names::OFFSET_MAX;
-use crate::disk::{Disk, FileId};
-use crate::record::{Batch, BatchError, LOG_OVERHEAD, RECORD_BATCH_OVERHEAD, is_legacy_message};
+use crate::protocol::disk::{Disk, FileId};
+use crate::protocol::record::{Batch, BatchError, LOG_OVERHEAD, RECORD_BATCH_OVERHEAD, is_legacy_message};
 
 /// The read-ahead for a header search near a position: one index interval and one header.
 pub(super) const HEADERS_WINDOW_BYTES: u64 = 4096 + RECORD_BATCH_OVERHEAD as u64;
@@ -59,26 +59,26 @@ pub(super) enum Next {
 }
 
 impl Scan {
-    pub fn new(file: FileId, base_offset: i64, position: u64, end: u64, window_bytes: u64) -> Scan {
+    pub(crate) fn new(file: FileId, base_offset: i64, position: u64, end: u64, window_bytes: u64) -> Scan {
         Scan { file, base_offset, position, end, window_bytes, window: Bytes::new(), window_start: position }
     }
 
-    pub fn segment_base_offset(&self) -> i64 {
+    pub(crate) fn segment_base_offset(&self) -> i64 {
         self.base_offset
     }
 
-    pub fn position(&self) -> u64 {
+    pub(crate) fn position(&self) -> u64 {
         self.position
     }
 
     /// Whether all bytes were read. After [`Next::End`], false means that the last batch is incomplete.
-    pub fn is_at_end(&self) -> bool {
+    pub(crate) fn is_at_end(&self) -> bool {
         self.position >= self.end
     }
 
     /// Advances past the next batch. An intact message with magic 0 or 1 is an error rather than [`Next::Bad`], so that
     /// nothing truncates it.
-    pub fn next(&mut self, disk: &dyn Disk) -> Result<Next, LogError> {
+    pub(crate) fn next(&mut self, disk: &dyn Disk) -> Result<Next, LogError> {
         let left = self.end.saturating_sub(self.position);
         if left < LOG_OVERHEAD as u64 {
             return Ok(Next::End);
@@ -87,7 +87,7 @@ impl Scan {
         let header = self.bytes(disk, self.position, RECORD_BATCH_OVERHEAD as u64)?;
         let Some(length) = header.get(LENGTH_AT..LOG_OVERHEAD) else { return Ok(Next::End) };
         let length = i32::from_be_bytes(std::array::from_fn(|i| length[i]));
-        if length < crate::record::MIN_RECORD_OVERHEAD {
+        if length < crate::protocol::record::MIN_RECORD_OVERHEAD {
             return Ok(Next::Bad(BatchError::SizeBelowMinimum { size: length }));
         }
 
@@ -98,7 +98,7 @@ impl Scan {
         }
 
         if let Some(&magic) = header.get(MAGIC_AT)
-            && magic as i8 != crate::record::MAGIC_VALUE_V2
+            && magic as i8 != crate::protocol::record::MAGIC_VALUE_V2
         {
             let error = BatchError::Magic { magic: magic as i8 };
             if magic <= 1 && is_legacy_message(&self.bytes(disk, self.position, size)?) {
@@ -121,7 +121,7 @@ impl Scan {
     }
 
     /// Like [`Scan::next`], but an invalid header is an error.
-    pub fn next_or_error(&mut self, disk: &dyn Disk) -> Result<Option<Found>, LogError> {
+    pub(crate) fn next_or_error(&mut self, disk: &dyn Disk) -> Result<Option<Found>, LogError> {
         match self.next(disk)? {
             Next::Batch(found) => Ok(Some(found)),
             Next::End => Ok(None),
@@ -130,14 +130,14 @@ impl Scan {
     }
 
     /// Reads the whole of a batch that this scan found.
-    pub fn whole(&mut self, disk: &dyn Disk, found: &Found) -> Result<Batch<Bytes>, LogError> {
+    pub(crate) fn whole(&mut self, disk: &dyn Disk, found: &Found) -> Result<Batch<Bytes>, LogError> {
         let bytes = self.bytes(disk, found.position, found.size)?;
         let base_offset = self.base_offset;
         Batch::new(bytes).map_err(|error| LogError::Corrupt { base_offset, position: found.position, error })
     }
 
     /// The error for invalid data at the current position.
-    pub fn corrupt(&self, error: BatchError) -> LogError {
+    pub(crate) fn corrupt(&self, error: BatchError) -> LogError {
         let base_offset = self.base_offset;
         let position = self.position;
         match error {
@@ -164,7 +164,7 @@ impl Scan {
 }
 
 impl Found {
-    pub fn header(&self) -> HeaderView<'_> {
+    pub(crate) fn header(&self) -> HeaderView<'_> {
         HeaderView(&self.header)
     }
 }
@@ -173,7 +173,7 @@ impl Found {
 pub(super) struct HeaderView<'a>(&'a [u8; RECORD_BATCH_OVERHEAD]);
 
 impl HeaderView<'_> {
-    pub fn base_offset(&self) -> i64 {
+    pub(crate) fn base_offset(&self) -> i64 {
         i64::from_be_bytes(std::array::from_fn(|i| self.0[i]))
     }
 
@@ -181,32 +181,32 @@ impl HeaderView<'_> {
         i32::from_be_bytes(std::array::from_fn(|i| self.0[LAST_OFFSET_DELTA_AT + i]))
     }
 
-    pub fn last_offset(&self) -> i64 {
+    pub(crate) fn last_offset(&self) -> i64 {
         self.base_offset().wrapping_add(i64::from(self.last_offset_delta()))
     }
 
     /// Whether the batch can be the next one in a segment: its offsets do not decrease and fit in the index. The CRC
     /// does not cover the base offset.
-    pub fn follows(&self, next_offset: i64, segment_base_offset: i64) -> bool {
+    pub(crate) fn follows(&self, next_offset: i64, segment_base_offset: i64) -> bool {
         let relative_offset = self.last_offset().checked_sub(segment_base_offset);
         let fits_index = relative_offset.is_some_and(|relative| relative <= i64::from(i32::MAX));
         (next_offset..=OFFSET_MAX).contains(&self.base_offset()) && self.last_offset_delta() >= 0 && fits_index
     }
 
     /// Whether the transactional flag is set and the control flag is not.
-    pub fn is_transactional_data(&self) -> bool {
+    pub(crate) fn is_transactional_data(&self) -> bool {
         self.0[ATTRIBUTES_LOW_BYTE_AT] & (TRANSACTIONAL_FLAG | CONTROL_FLAG) == TRANSACTIONAL_FLAG
     }
 
-    pub fn producer_id(&self) -> i64 {
+    pub(crate) fn producer_id(&self) -> i64 {
         i64::from_be_bytes(std::array::from_fn(|i| self.0[PRODUCER_ID_AT + i]))
     }
 
-    pub fn has_records(&self) -> bool {
+    pub(crate) fn has_records(&self) -> bool {
         self.0[RECORD_COUNT_AT..] != [0; 4]
     }
 
-    pub fn max_timestamp(&self) -> i64 {
+    pub(crate) fn max_timestamp(&self) -> i64 {
         i64::from_be_bytes(std::array::from_fn(|i| self.0[MAX_TIMESTAMP_AT + i]))
     }
 }

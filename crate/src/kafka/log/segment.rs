@@ -19,8 +19,8 @@ use super::index::{OffsetIndex, TimeIndex, TimestampOffset};
 use super::recent_batches::{BatchLocation, RecentBatches};
 use super::scan::{Found, HEADERS_WINDOW_BYTES, Next, RECOVERY_WINDOW_BYTES, Scan};
 use super::txn_index::TxnIndex;
-use crate::disk::{Disk, DiskError, FileId};
-use crate::record::{Batch, NO_TIMESTAMP, RECORD_BATCH_OVERHEAD};
+use crate::protocol::disk::{Disk, DiskError, FileId};
+use crate::protocol::record::{Batch, NO_TIMESTAMP, RECORD_BATCH_OVERHEAD};
 
 #[derive(Debug, Clone)]
 pub(super) struct Segment {
@@ -63,7 +63,7 @@ pub(super) enum AppendedBytes<'a> {
 }
 
 impl BatchSummary {
-    pub fn of<T: AsRef<[u8]>>(batch: &Batch<T>) -> BatchSummary {
+    pub(crate) fn of<T: AsRef<[u8]>>(batch: &Batch<T>) -> BatchSummary {
         BatchSummary {
             last_offset: batch.last_offset(),
             max_timestamp: batch.max_timestamp(),
@@ -74,7 +74,7 @@ impl BatchSummary {
 
 impl Segment {
     /// Creates an empty segment. Existing files with its names are removed, as Kafka does when it rolls.
-    pub fn create(
+    pub(crate) fn create(
         disk: &mut dyn Disk,
         directory: &str,
         base_offset: i64,
@@ -86,7 +86,7 @@ impl Segment {
     }
 
     /// Creates an empty segment. None of its files may exist.
-    pub fn create_new(
+    pub(crate) fn create_new(
         disk: &mut dyn Disk,
         directory: &str,
         base_offset: i64,
@@ -98,7 +98,7 @@ impl Segment {
     }
 
     /// An empty segment whose files end in `.cleaned`.
-    pub fn create_cleaned(
+    pub(crate) fn create_cleaned(
         disk: &mut dyn Disk,
         directory: &str,
         base_offset: i64,
@@ -112,7 +112,7 @@ impl Segment {
     }
 
     /// Opens an existing segment without validating its indexes. [`Segment::start_recovery`] rebuilds them.
-    pub fn load(
+    pub(crate) fn load(
         disk: &mut dyn Disk,
         directory: &str,
         base_offset: i64,
@@ -150,7 +150,7 @@ impl Segment {
 
     /// Sanity-checks the indexes: they hold only complete entries, and the last offset entry points at a batch. Earlier
     /// entries are not checked, because [`Segment::find`] treats them as hints.
-    pub fn has_sane_indexes(&self, disk: &dyn Disk) -> Result<bool, LogError> {
+    pub(crate) fn has_sane_indexes(&self, disk: &dyn Disk) -> Result<bool, LogError> {
         if !self.offset_index.has_whole_entries(disk)? || !self.time_index.has_whole_entries(disk)? {
             return Ok(false);
         }
@@ -171,7 +171,7 @@ impl Segment {
     }
 
     /// Reads the first and the largest timestamp from the file. Appends keep them up to date afterwards.
-    pub fn load_timestamps(&mut self, disk: &dyn Disk) -> Result<(), LogError> {
+    pub(crate) fn load_timestamps(&mut self, disk: &dyn Disk) -> Result<(), LogError> {
         self.first_batch_timestamp = self
             .scan(0)
             .next_or_error(disk)?
@@ -188,7 +188,7 @@ impl Segment {
     }
 
     /// Sets the size to the end of the last complete batch, and returns the next offset.
-    pub fn load_end(&mut self, disk: &dyn Disk) -> Result<i64, LogError> {
+    pub(crate) fn load_end(&mut self, disk: &dyn Disk) -> Result<i64, LogError> {
         let last_indexed = self.offset_index.lookup(disk, i64::MAX)?;
         let mut scan = self.scan(last_indexed.position);
         let mut next_offset = self.base_offset;
@@ -212,7 +212,7 @@ impl Segment {
 
     /// A scan of batch headers from `position`. A position past the end, as from a wrong index entry, scans from the
     /// start.
-    pub fn scan(&self, position: u64) -> Scan {
+    pub(crate) fn scan(&self, position: u64) -> Scan {
         let position = if position > self.size { 0 } else { position };
         Scan::new(self.log, self.base_offset, position, self.size, HEADERS_WINDOW_BYTES)
     }
@@ -223,18 +223,18 @@ impl Segment {
     }
 
     /// A scan with a large read-ahead, for callers that read every batch in full.
-    pub fn scan_all(&self, position: u64) -> Scan {
+    pub(crate) fn scan_all(&self, position: u64) -> Scan {
         Scan::new(self.log, self.base_offset, position, self.size, RECOVERY_WINDOW_BYTES)
     }
 
     /// The time from which retention and `min.compaction.lag.ms` count.
-    pub fn largest_timestamp(&self) -> i64 {
+    pub(crate) fn largest_timestamp(&self) -> i64 {
         let timestamp = self.max_timestamp_so_far.timestamp;
         if timestamp >= 0 { timestamp } else { self.modified_ms }
     }
 
     /// Whether a new segment must be rolled before `batch` is appended.
-    pub fn should_roll(&self, config: &LogConfig, segment_ms: i64, batch: BatchSummary, now_ms: i64) -> bool {
+    pub(crate) fn should_roll(&self, config: &LogConfig, segment_ms: i64, batch: BatchSummary, now_ms: i64) -> bool {
         // The segment's age is measured in record timestamps if it has any, and otherwise by the clock.
         let age_ms = match self.first_batch_timestamp {
             Some(first) if first >= 0 => batch.max_timestamp.saturating_sub(first),
@@ -248,7 +248,7 @@ impl Segment {
     }
 
     /// Appends batches. A batch is indexed if more than `index.interval.bytes` were appended since the last entry.
-    pub fn append(
+    pub(crate) fn append(
         &mut self,
         disk: &mut dyn Disk,
         config: &LogConfig,
@@ -275,7 +275,7 @@ impl Segment {
     }
 
     /// Indexes a batch of the file. [`Segment::write_indexes`] must follow.
-    pub fn index(&mut self, config: &LogConfig, position: u64, batch: BatchSummary) {
+    pub(crate) fn index(&mut self, config: &LogConfig, position: u64, batch: BatchSummary) {
         self.first_batch_timestamp.get_or_insert(batch.max_timestamp);
         self.update_max_timestamp(batch.max_timestamp, batch.last_offset);
         if self.bytes_since_last_index_entry > config.index_interval_bytes {
@@ -286,7 +286,7 @@ impl Segment {
         self.bytes_since_last_index_entry += batch.size;
     }
 
-    pub fn write_indexes(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    pub(crate) fn write_indexes(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         self.offset_index.write_due(disk)?;
         self.time_index.write_due(disk)
     }
@@ -298,7 +298,7 @@ impl Segment {
     }
 
     /// Clears the indexes and timestamps. Recovery rebuilds them with [`Segment::index`].
-    pub fn start_recovery(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    pub(crate) fn start_recovery(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         self.recent = RecentBatches::default();
         self.offset_index.reset();
         self.time_index.reset();
@@ -310,7 +310,7 @@ impl Segment {
     }
 
     /// Ends recovery: truncates the file to `valid_bytes` and returns the number of bytes removed.
-    pub fn finish_recovery(&mut self, disk: &mut dyn Disk, valid_bytes: u64) -> Result<u64, DiskError> {
+    pub(crate) fn finish_recovery(&mut self, disk: &mut dyn Disk, valid_bytes: u64) -> Result<u64, DiskError> {
         let truncated_bytes = self.size - valid_bytes;
         if truncated_bytes > 0 {
             disk.set_len(self.log, valid_bytes)?;
@@ -327,7 +327,7 @@ impl Segment {
     }
 
     /// Called on roll and on close: adds the largest timestamp to the time index, and trims the indexes.
-    pub fn become_inactive(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    pub(crate) fn become_inactive(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         self.recent = RecentBatches::default();
         self.time_index.maybe_append(self.max_timestamp_so_far);
         self.offset_index.finish(disk)?;
@@ -335,13 +335,13 @@ impl Segment {
     }
 
     /// Preallocates the indexes for appends.
-    pub fn become_active(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    pub(crate) fn become_active(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         self.offset_index.preallocate(disk)?;
         self.time_index.preallocate(disk)
     }
 
     /// The first batch whose last offset is at or after `offset`.
-    pub fn find(&self, disk: &dyn Disk, offset: i64) -> Result<Option<BatchLocation>, LogError> {
+    pub(crate) fn find(&self, disk: &dyn Disk, offset: i64) -> Result<Option<BatchLocation>, LogError> {
         if let Some(location) = self.recent.find(offset) {
             return Ok(Some(location));
         }
@@ -365,7 +365,7 @@ impl Segment {
     }
 
     /// Removes the batch that contains `offset` and all later ones.
-    pub fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64, now_ms: i64) -> Result<(), LogError> {
+    pub(crate) fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64, now_ms: i64) -> Result<(), LogError> {
         let found = self.find(disk, offset)?;
         self.recent = RecentBatches::default();
         self.offset_index.truncate_to(disk, offset)?;
@@ -383,13 +383,13 @@ impl Segment {
         self.load_timestamps(disk)
     }
 
-    pub fn files(&self) -> impl Iterator<Item = FileId> {
+    pub(crate) fn files(&self) -> impl Iterator<Item = FileId> {
         [Some(self.log), self.offset_index.file_id(), self.time_index.file_id(), self.txn_index.file_id()]
             .into_iter()
             .flatten()
     }
 
-    pub fn close(&mut self, disk: &mut dyn Disk) {
+    pub(crate) fn close(&mut self, disk: &mut dyn Disk) {
         self.offset_index.close(disk);
         self.time_index.close(disk);
         self.txn_index.close(disk);
@@ -397,7 +397,7 @@ impl Segment {
     }
 
     /// Closes and removes its files, without waiting for the disk.
-    pub fn discard(mut self, disk: &mut dyn Disk, directory: &str) -> Result<(), DiskError> {
+    pub(crate) fn discard(mut self, disk: &mut dyn Disk, directory: &str) -> Result<(), DiskError> {
         self.close(disk);
         SEGMENT_SUFFIXES
             .iter()
@@ -405,7 +405,12 @@ impl Segment {
     }
 
     /// Removes the files of the segment with this base offset that are at `stage`.
-    pub fn remove_files(disk: &mut dyn Disk, directory: &str, base_offset: i64, stage: &str) -> Result<(), DiskError> {
+    pub(crate) fn remove_files(
+        disk: &mut dyn Disk,
+        directory: &str,
+        base_offset: i64,
+        stage: &str,
+    ) -> Result<(), DiskError> {
         for suffix in SEGMENT_SUFFIXES {
             disk.remove(&(segment_file(directory, base_offset, suffix) + stage))?;
         }

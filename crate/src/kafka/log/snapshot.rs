@@ -4,7 +4,7 @@
 use super::directory::discard_file;
 use super::file_names::{SNAPSHOT_SUFFIX, offset_of, segment_file};
 use super::producers::{BatchMetadata, ProducerState, ProducerStates};
-use crate::disk::{Disk, DiskError, FileId, read_file};
+use crate::protocol::disk::{Disk, DiskError, FileId, read_file};
 
 const VERSION: i16 = 1;
 /// The size of the header: the version, the CRC and the number of entries. The entries follow it, one per producer.
@@ -163,7 +163,7 @@ fn encode(producers: &ProducerStates) -> Vec<u8> {
         out.extend_from_slice(&state.current_txn_first_offset.unwrap_or(-1).to_be_bytes());
     }
 
-    let crc = crate::checksum::crc32c(&out[COUNT_AT..]);
+    let crc = crc32c::crc32c(&out[COUNT_AT..]);
     out[CRC_AT..COUNT_AT].copy_from_slice(&crc.to_be_bytes());
     out
 }
@@ -175,7 +175,7 @@ pub(crate) fn decode(bytes: &[u8]) -> Option<Vec<(i64, ProducerState)>> {
     let count = i32::from_be_bytes(take(&mut header)?);
 
     let is_valid = version == VERSION
-        && crate::checksum::crc32c(bytes.get(COUNT_AT..)?) == crc
+        && crc32c::crc32c(bytes.get(COUNT_AT..)?) == crc
         && i64::from(count) * ENTRY_BYTES as i64 == entries.len() as i64;
     if !is_valid {
         return None;

@@ -11,7 +11,7 @@ use super::partition_log::Log;
 use super::producers::ProducerStates;
 use super::segment::Segment;
 use super::snapshot::{self, Durability};
-use crate::disk::{Disk, DiskError};
+use crate::protocol::disk::{Disk, DiskError};
 
 impl Log {
     /// Advances the log start offset, for DeleteRecords or to follow the leader's. Returns false and does nothing if

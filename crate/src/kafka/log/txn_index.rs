@@ -6,7 +6,7 @@
 use super::entry_file::EntryFile;
 use super::partition_log::Log;
 use super::read::Read;
-use crate::disk::{Disk, DiskError, FileId};
+use crate::protocol::disk::{Disk, DiskError, FileId};
 
 /// A version (0) of two bytes, then the four fields of [`AbortedTxn`].
 const ENTRY_BYTES: usize = 34;
@@ -46,28 +46,28 @@ pub(super) struct TxnIndex {
 }
 
 impl TxnIndex {
-    pub fn new(path: String) -> TxnIndex {
+    pub(crate) fn new(path: String) -> TxnIndex {
         // Unlike the other indexes, this file is not preallocated.
         let preallocated_bytes = 0;
         TxnIndex { file: EntryFile::new(path, preallocated_bytes), last_offset: None }
     }
 
-    pub fn load(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    pub(crate) fn load(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         self.file.load(disk)?;
         self.reload_last_offset(disk)
     }
 
     /// False if the file is damaged and must be rebuilt from the log.
-    pub fn is_valid(&self, disk: &dyn Disk, base_offset: i64) -> Result<bool, DiskError> {
+    pub(crate) fn is_valid(&self, disk: &dyn Disk, base_offset: i64) -> Result<bool, DiskError> {
         let is_whole = self.file_id().is_none() || self.file.has_whole_entries(disk)?;
         Ok(is_whole && self.last_offset.is_none_or(|last| last >= base_offset))
     }
 
-    pub fn file_id(&self) -> Option<FileId> {
+    pub(crate) fn file_id(&self) -> Option<FileId> {
         self.file.file
     }
 
-    pub fn append(&mut self, disk: &mut dyn Disk, txn: AbortedTxn) -> Result<(), DiskError> {
+    pub(crate) fn append(&mut self, disk: &mut dyn Disk, txn: AbortedTxn) -> Result<(), DiskError> {
         self.file.push(txn.encode());
         self.file.write_pending(disk)?;
         self.last_offset = Some(txn.last_offset);
@@ -75,13 +75,13 @@ impl TxnIndex {
     }
 
     /// Drops the transactions whose marker is at or after `offset`.
-    pub fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64) -> Result<(), DiskError> {
+    pub(crate) fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64) -> Result<(), DiskError> {
         let kept = self.entries_before(disk, offset)?;
         self.file.truncate(disk, kept)?;
         self.reload_last_offset(disk)
     }
 
-    pub fn close(&mut self, disk: &mut dyn Disk) {
+    pub(crate) fn close(&mut self, disk: &mut dyn Disk) {
         self.file.close(disk);
     }
 

@@ -5,7 +5,7 @@ use bytes::Bytes;
 
 use super::append_error::{AppendError, InvalidRecord};
 use super::partition_log::Log;
-use crate::record::{
+use crate::protocol::record::{
     Batch, BatchBuilder, Codec, Compression, CompressionRatio, CompressionType, NO_TIMESTAMP, ProducerIdentity, Record,
     RecordError, Refused, TimestampType, decompressed_bytes_max,
 };

@@ -1,8 +1,8 @@
 //! Tracks the ACLs that Apache Kafka has stored in a cluster's metadata. steplog has no authorizer and could not
 //! enforce them, so it refuses to run while any exist.
 
-use crate::ordered::BTreeSet;
-use crate::wire::Uuid;
+use crate::basics::ordered::BTreeSet;
+use crate::protocol::wire::Uuid;
 
 use super::MetadataRecord;
 
@@ -10,7 +10,7 @@ use super::MetadataRecord;
 pub(crate) struct AclIds(BTreeSet<Uuid>);
 
 impl AclIds {
-    pub fn replay(&mut self, record: &MetadataRecord) {
+    pub(crate) fn replay(&mut self, record: &MetadataRecord) {
         match record {
             MetadataRecord::AccessControlEntry(acl) => {
                 self.0.insert(acl.id);
@@ -23,7 +23,7 @@ impl AclIds {
     }
 
     /// The error message for the operator, if there are any ACLs.
-    pub fn refusal(&self) -> Option<String> {
+    pub(crate) fn refusal(&self) -> Option<String> {
         (!self.0.is_empty()).then(|| {
             format!(
                 "this cluster has ACLs ({}), and steplog does not enforce ACLs: it would allow every request. To run \

@@ -4,8 +4,8 @@
 //! upgrade. The marker is part of the topic id: its last four bytes are the CRC-32C of the first twelve. Kafka treats
 //! the id as opaque and keeps it in its snapshots, and every broker knows it.
 
-use crate::checksum::crc32c;
-use crate::wire::Uuid;
+use crate::protocol::wire::Uuid;
+use crc32c::crc32c;
 
 pub(crate) fn with_cleanup_marker(Uuid(mut id): Uuid) -> Uuid {
     let (random, marker) = id.split_at_mut(12);

@@ -1,6 +1,6 @@
 //! The features of Kafka 4.3.0 and the levels that a freshly formatted cluster has (KIP-584).
 
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
 
 use super::MetadataVersion;
 
@@ -16,9 +16,9 @@ const fn feature(name: &'static str, min: i16, max: i16) -> SupportedFeature {
     SupportedFeature { name, min, max }
 }
 
-pub const METADATA_VERSION: &str = "metadata.version";
-pub const KRAFT_VERSION: &str = "kraft.version";
-pub const ELIGIBLE_LEADER_REPLICAS_VERSION: &str = "eligible.leader.replicas.version";
+pub(crate) const METADATA_VERSION: &str = "metadata.version";
+pub(crate) const KRAFT_VERSION: &str = "kraft.version";
+pub(crate) const ELIGIBLE_LEADER_REPLICAS_VERSION: &str = "eligible.leader.replicas.version";
 
 /// The levels at which a node can open a directory or join a cluster, in the order in which Kafka's ApiVersions lists
 /// them. [`served_features`] has those that a client can use.
@@ -34,7 +34,7 @@ pub const SUPPORTED_FEATURES: [SupportedFeature; 7] = [
 
 /// The levels that `kafka-storage format` of 4.3.0 finalizes, in the order of its bootstrap records. With static
 /// voters, kraft.version stays 0 and has no record.
-pub const FINALIZED_AT_FORMAT: [(&str, i16); 6] = [
+pub(crate) const FINALIZED_AT_FORMAT: [(&str, i16); 6] = [
     (METADATA_VERSION, MetadataVersion::LATEST.0),
     (ELIGIBLE_LEADER_REPLICAS_VERSION, 1),
     ("group.version", 1),

@@ -3,11 +3,11 @@
 
 use std::sync::Arc;
 
-use crate::config::{BrokerConfigs, GroupConfigs, ServerConfig, TopicConfigs};
-use crate::node::Address;
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::Uuid;
-use crate::wire::messages::metadata_records::{
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::config::{BrokerConfigs, GroupConfigs, ServerConfig, TopicConfigs};
+use crate::protocol::node::Address;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::messages::metadata_records::{
     BrokerRegistrationChangeRecord, ClientQuotaRecord, ConfigRecord, RegisterBrokerRecord, RegisterControllerRecord,
 };
 
@@ -17,11 +17,11 @@ use super::registration::{BrokerRegistration, FENCE, PartitionRegistration, UNFE
 use super::{MetadataRecord, MetadataVersion};
 
 /// The types of config resources (`ConfigResource.Type`).
-pub const TOPIC_RESOURCE: i8 = 2;
-pub const BROKER_RESOURCE: i8 = 4;
-pub const BROKER_LOGGER_RESOURCE: i8 = 8;
-pub const CLIENT_METRICS_RESOURCE: i8 = 16;
-pub const GROUP_RESOURCE: i8 = 32;
+pub(crate) const TOPIC_RESOURCE: i8 = 2;
+pub(crate) const BROKER_RESOURCE: i8 = 4;
+pub(crate) const BROKER_LOGGER_RESOURCE: i8 = 8;
+pub(crate) const CLIENT_METRICS_RESOURCE: i8 = 16;
+pub(crate) const GROUP_RESOURCE: i8 = 32;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct TopicImage {
@@ -48,7 +48,7 @@ pub enum Change {
 }
 
 /// A quota entity: names by entity type, with `None` for the default entity.
-pub type QuotaEntityKey = BTreeMap<String, Option<String>>;
+pub(crate) type QuotaEntityKey = BTreeMap<String, Option<String>>;
 
 #[derive(Debug, Clone, Default)]
 pub struct MetadataImage {
@@ -433,7 +433,7 @@ fn unified_name(name: &str) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::wire::messages::metadata_records::{
+    use crate::protocol::wire::messages::metadata_records::{
         PartitionChangeRecord, PartitionRecord, RemoveTopicRecord, TopicRecord,
     };
 

@@ -3,8 +3,8 @@
 
 use bytes::Bytes;
 
-use crate::wire::messages::metadata_records::*;
-use crate::wire::{WireError, WireErrorKind, decode_record, encode_record, record_type};
+use crate::protocol::wire::messages::metadata_records::*;
+use crate::protocol::wire::{WireError, WireErrorKind, decode_record, encode_record, record_type};
 
 use super::MetadataVersion;
 
@@ -30,7 +30,7 @@ macro_rules! metadata_records {
             pub(crate) fn name_and_json(&self, version: i16) -> (&'static str, String) {
                 match self {
                     $($(#[$attribute])* MetadataRecord::$variant(record) => {
-                        (stringify!($record), crate::wire::json::to_json(record, version))
+                        (stringify!($record), crate::protocol::wire::json::to_json(record, version))
                     })*
                 }
             }

@@ -2,16 +2,16 @@
 
 use std::sync::Arc;
 
-use crate::node::Address;
-use crate::ordered::BTreeMap;
-use crate::wire::Uuid;
-use crate::wire::messages::broker_lifecycle::Feature;
-use crate::wire::messages::metadata_records::{PartitionChangeRecord, PartitionRecord};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::Address;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::messages::broker_lifecycle::Feature;
+use crate::protocol::wire::messages::metadata_records::{PartitionChangeRecord, PartitionRecord};
 
 /// The `leader` of a change record that leaves the leader as it is.
-pub const LEADER_UNCHANGED: i32 = -2;
+pub(crate) const LEADER_UNCHANGED: i32 = -2;
 /// The leader of a partition that has none.
-pub const NO_LEADER: i32 = -1;
+pub(crate) const NO_LEADER: i32 = -1;
 
 /// Values of the field `fenced` in a registration change (`BrokerRegistrationFencingChange`).
 pub(crate) const FENCE: i8 = 1;
@@ -88,22 +88,22 @@ impl BrokerRegistration {
 }
 
 /// Reserved directory ids (`DirectoryId`, KIP-858).
-pub mod directory {
-    use crate::wire::Uuid;
+pub(crate) mod directory {
+    use crate::protocol::wire::Uuid;
 
     const fn reserved(number: u8) -> Uuid {
         Uuid([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, number])
     }
 
     /// The replica was placed before directories had ids.
-    pub const MIGRATING: Uuid = reserved(0);
+    pub(crate) const MIGRATING: Uuid = reserved(0);
     /// The broker has not chosen yet.
-    pub const UNASSIGNED: Uuid = reserved(1);
+    pub(crate) const UNASSIGNED: Uuid = reserved(1);
     /// An unspecified offline directory.
-    pub const LOST: Uuid = reserved(2);
+    pub(crate) const LOST: Uuid = reserved(2);
 
     /// Whether an id is among the first 100, which are reserved.
-    pub fn is_reserved(directory: Uuid) -> bool {
+    pub(crate) fn is_reserved(directory: Uuid) -> bool {
         directory.0 < reserved(100).0
     }
 }

@@ -4,12 +4,14 @@
 //! a [`MetadataImage`], which is then written back as records. Broker registrations, credentials, delegation tokens and
 //! ACLs are kept as records instead, because the image omits some or all of their fields.
 
-use crate::ordered::BTreeMap;
-use crate::wire::messages::metadata_records::{
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::wire::messages::metadata_records::{
     BrokerRegistrationChangeRecord, ConfigRecord, FeatureLevelRecord, PartitionRecord, ProducerIdsRecord,
     RegisterBrokerRecord, TopicRecord,
 };
-use crate::wire::messages::metadata_records::{ClientQuotaRecord, QuotaEntityData, UserScramCredentialRecord};
+use crate::protocol::wire::messages::metadata_records::{
+    ClientQuotaRecord, QuotaEntityData, UserScramCredentialRecord,
+};
 
 use super::MetadataVersion;
 use super::features::METADATA_VERSION;
@@ -34,7 +36,7 @@ enum UnusedKind {
 }
 
 impl SnapshotBuilder {
-    pub fn add(&mut self, offset: i64, record: &MetadataRecord) {
+    pub(crate) fn add(&mut self, offset: i64, record: &MetadataRecord) {
         match record {
             MetadataRecord::RegisterBroker(record) => {
                 self.brokers.insert(record.broker_id, record.clone());
@@ -98,12 +100,12 @@ impl SnapshotBuilder {
         }
     }
 
-    pub fn metadata_version(&self) -> MetadataVersion {
+    pub(crate) fn metadata_version(&self) -> MetadataVersion {
         self.image.metadata_version()
     }
 
     /// The records of the snapshot, in the order in which they are written.
-    pub fn into_records(self) -> Vec<MetadataRecord> {
+    pub(crate) fn into_records(self) -> Vec<MetadataRecord> {
         let SnapshotBuilder { image, brokers, credentials, unused } = self;
         let mut records = Vec::new();
 
@@ -221,7 +223,7 @@ mod tests {
     use bytes::Bytes;
 
     use super::*;
-    use crate::record::Batches;
+    use crate::protocol::record::Batches;
 
     /// The metadata records of a recorded file, with their offsets.
     fn recorded(name: &str) -> Vec<(i64, MetadataRecord)> {

@@ -18,12 +18,12 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 
-use crate::disk::Slice;
-use crate::node::{ConnId, Duration, EffectKind, EventId, Instant, ListenerId, Note, SliceToken};
-use crate::ordered::BTreeMap;
-use crate::wire::frame::FrameSplitter;
-use crate::wire::schema::Message;
-use crate::wire::{ErrorCode, RequestFrame, encode_response, without_size};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{ConnId, Duration, EffectKind, EventId, Instant, ListenerId, Note, SliceToken};
+use crate::protocol::wire::frame::FrameSplitter;
+use crate::protocol::wire::schema::Message;
+use crate::protocol::wire::{ErrorCode, RequestFrame, encode_response, without_size};
 
 use super::Context;
 use super::error_injection::{ErrorInjector, Partitions, SUBSTITUTE_CORRELATION_ID};
@@ -106,7 +106,7 @@ pub(crate) struct Connections {
 }
 
 impl Connections {
-    pub fn new(frame_bytes_max: i32, idle_max: Duration) -> Connections {
+    pub(crate) fn new(frame_bytes_max: i32, idle_max: Duration) -> Connections {
         Connections {
             open: BTreeMap::new(),
             ready: VecDeque::new(),
@@ -118,7 +118,7 @@ impl Connections {
         }
     }
 
-    pub fn open(&mut self, conn: ConnId, listener: ListenerId, peer_host: String, event: EventId, now: Instant) {
+    pub(crate) fn open(&mut self, conn: ConnId, listener: ListenerId, peer_host: String, event: EventId, now: Instant) {
         let frames = FrameSplitter::new(self.frame_bytes_max);
         let connection = Connection {
             listener,
@@ -141,7 +141,7 @@ impl Connections {
     }
 
     /// Buffers received data. Ignores unknown connections.
-    pub fn push(&mut self, conn: ConnId, bytes: Bytes, event: EventId, now: Instant) {
+    pub(crate) fn push(&mut self, conn: ConnId, bytes: Bytes, event: EventId, now: Instant) {
         let Some(connection) = self.open.get_mut(&conn) else { return };
         if connection.frames.buffered() == 0 {
             // No earlier requests are waiting, so the connection starts a new count.
@@ -154,21 +154,21 @@ impl Connections {
     }
 
     /// Makes the request with this correlation id fail when it is served.
-    pub fn inject_error(&mut self, conn: ConnId, correlation_id: i32, error: ErrorCode) {
+    pub(crate) fn inject_error(&mut self, conn: ConnId, correlation_id: i32, error: ErrorCode) {
         if let Some(connection) = self.open.get_mut(&conn) {
             connection.injected_errors.push_back((correlation_id, error));
         }
     }
 
     /// Limits the error that will be injected for this request to some of its partitions.
-    pub fn limit_injected_error(&mut self, conn: ConnId, correlation_id: i32, failing: Partitions) {
+    pub(crate) fn limit_injected_error(&mut self, conn: ConnId, correlation_id: i32, failing: Partitions) {
         if let Some(connection) = self.open.get_mut(&conn) {
             connection.failing_partitions.push_back((correlation_id, failing));
         }
     }
 
     /// Records that the send buffer has accepted the first `up_to` bytes of the responses.
-    pub fn written(&mut self, conn: ConnId, up_to: u64, now: Instant) {
+    pub(crate) fn written(&mut self, conn: ConnId, up_to: u64, now: Instant) {
         let Some(connection) = self.open.get_mut(&conn) else { return };
         connection.written = up_to;
         connection.last_active = now;
@@ -178,12 +178,12 @@ impl Connections {
     }
 
     /// The address that a client connected from; empty once the connection is closed.
-    pub fn peer_host(&self, conn: ConnId) -> &str {
+    pub(crate) fn peer_host(&self, conn: ConnId) -> &str {
         self.open.get(&conn).map_or("", |connection| &connection.peer_host)
     }
 
     /// Unmutes the connections that reached [`REQUESTS_PER_SLICE`] in the previous slice.
-    pub fn begin_slice(&mut self) {
+    pub(crate) fn begin_slice(&mut self) {
         for conn in std::mem::take(&mut self.next_slice) {
             if let Some(connection) = self.open.get_mut(&conn) {
                 connection.served = 0;
@@ -193,7 +193,7 @@ impl Connections {
     }
 
     /// Forgets a connection. Returns whether it was open.
-    pub fn remove(&mut self, conn: ConnId) -> bool {
+    pub(crate) fn remove(&mut self, conn: ConnId) -> bool {
         let Some(connection) = self.open.remove(&conn) else { return false };
         if connection.is_watched {
             self.closed.push_back(conn);
@@ -202,17 +202,17 @@ impl Connections {
     }
 
     /// Makes [`Self::next_closed`] report the connection, whichever side closes it.
-    pub fn watch(&mut self, conn: ConnId) {
+    pub(crate) fn watch(&mut self, conn: ConnId) {
         if let Some(connection) = self.open.get_mut(&conn) {
             connection.is_watched = true;
         }
     }
 
-    pub fn next_closed(&mut self) -> Option<ConnId> {
+    pub(crate) fn next_closed(&mut self) -> Option<ConnId> {
         self.closed.pop_front()
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         self.idle_check
     }
 
@@ -244,7 +244,7 @@ impl Connections {
 
 impl Connections {
     /// The next request that can be served, from any connection.
-    pub fn next_request(&mut self, cx: &mut Context<'_>) -> Option<(RequestId, RequestFrame)> {
+    pub(crate) fn next_request(&mut self, cx: &mut Context<'_>) -> Option<(RequestId, RequestFrame)> {
         while let Some(conn) = self.ready.front().copied() {
             match self.next_request_of(cx, conn) {
                 Some(request) => return Some(request),
@@ -318,12 +318,18 @@ impl Connections {
     }
 
     /// Sends a response in the request's version and completes the request.
-    pub fn respond<M: Message>(&mut self, cx: &mut Context<'_>, request: RequestId, body: &M) {
+    pub(crate) fn respond<M: Message>(&mut self, cx: &mut Context<'_>, request: RequestId, body: &M) {
         self.respond_in_version(cx, request, request.api_version, body);
     }
 
     /// Like `respond`, with an explicit version. Needed for ApiVersions requests of an unsupported version.
-    pub fn respond_in_version<M: Message>(&mut self, cx: &mut Context<'_>, request: RequestId, version: i16, body: &M) {
+    pub(crate) fn respond_in_version<M: Message>(
+        &mut self,
+        cx: &mut Context<'_>,
+        request: RequestId,
+        version: i16,
+        body: &M,
+    ) {
         match encode_response(version, request.correlation_id, body) {
             Ok(chunks) => self.send(cx, request, chunks),
             // The response cannot be encoded in this version (for example, an error code with a null name), so the only
@@ -333,7 +339,7 @@ impl Connections {
     }
 
     /// Sends an encoded response, adding the size prefix. `None` means that encoding failed, and closes the connection.
-    pub fn respond_frame(&mut self, cx: &mut Context<'_>, request: RequestId, frame: Option<Bytes>) {
+    pub(crate) fn respond_frame(&mut self, cx: &mut Context<'_>, request: RequestId, frame: Option<Bytes>) {
         match frame.and_then(with_size) {
             Some(chunks) => self.send(cx, request, chunks),
             None => self.refuse(cx, request.conn),
@@ -362,7 +368,7 @@ impl Connections {
     }
 
     /// Completes the current request. Called directly for a request that has no response.
-    pub fn finish_request(&mut self, conn: ConnId, now: Instant) {
+    pub(crate) fn finish_request(&mut self, conn: ConnId, now: Instant) {
         if let Some(connection) = self.open.get_mut(&conn) {
             connection.in_flight = false;
             connection.last_active = now;
@@ -371,14 +377,14 @@ impl Connections {
     }
 
     /// Closes a connection because of an invalid request.
-    pub fn refuse(&mut self, cx: &mut Context<'_>, conn: ConnId) {
+    pub(crate) fn refuse(&mut self, cx: &mut Context<'_>, conn: ConnId) {
         if self.remove(conn) {
             cx.out.emit(EffectKind::Close(conn));
             cx.out.note(Note::ConnectionRefused { conn });
         }
     }
 
-    pub fn close_idle(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn close_idle(&mut self, cx: &mut Context<'_>) {
         for conn in self.take_idle(cx.now()) {
             if self.remove(conn) {
                 cx.out.emit(EffectKind::Close(conn));
@@ -386,7 +392,7 @@ impl Connections {
         }
     }
 
-    pub fn close_all(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn close_all(&mut self, cx: &mut Context<'_>) {
         for conn in std::mem::take(&mut self.open).into_keys() {
             cx.out.emit(EffectKind::Close(conn));
         }

@@ -8,11 +8,11 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 
-use crate::node::{Duration, EventId, Instant};
-use crate::ordered::BTreeMap;
-use crate::wire::messages::envelope::EnvelopeResponse;
-use crate::wire::schema::Message;
-use crate::wire::{ErrorCode, RequestHeader, encode_request, without_size};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Duration, EventId, Instant};
+use crate::protocol::wire::messages::envelope::EnvelopeResponse;
+use crate::protocol::wire::schema::Message;
+use crate::protocol::wire::{ErrorCode, RequestHeader, encode_request, without_size};
 
 use super::peers::PeerResponse;
 
@@ -37,7 +37,7 @@ pub(crate) enum Role {
 
 impl Role {
     /// Both roles, in the order in which they register.
-    pub const ALL: [Role; 2] = [Role::Controller, Role::Broker];
+    pub(crate) const ALL: [Role; 2] = [Role::Controller, Role::Broker];
 }
 
 /// A queued or in-flight request.
@@ -82,7 +82,7 @@ pub(crate) struct ControllerChannel {
 
 impl ControllerChannel {
     /// Queues a request and returns the number that its response will have.
-    pub fn send(&mut self, frame: Bytes, forwarded_at: Option<Instant>, cause: EventId) -> u64 {
+    pub(crate) fn send(&mut self, frame: Bytes, forwarded_at: Option<Instant>, cause: EventId) -> u64 {
         let number = self.next_number;
         self.next_number += 1;
         self.waiting
@@ -91,13 +91,13 @@ impl ControllerChannel {
     }
 
     /// The next request to send, or `None` during the retry backoff.
-    pub fn next_request(&mut self, now: Instant) -> Option<ControllerRequest> {
+    pub(crate) fn next_request(&mut self, now: Instant) -> Option<ControllerRequest> {
         if self.retry_at.is_some_and(|at| at > now) { None } else { self.waiting.pop_front() }
     }
 
     /// Clears an elapsed backoff, even if there is no controller yet, and fails the forwarded requests that have
     /// expired.
-    pub fn tick(&mut self, now: Instant) {
+    pub(crate) fn tick(&mut self, now: Instant) {
         self.retry_at = self.retry_at.filter(|at| *at > now);
         self.waiting.retain(|request| {
             let is_expired = request.expiry().is_some_and(|expiry| expiry <= now);
@@ -113,17 +113,17 @@ impl ControllerChannel {
     }
 
     /// Records that the request was sent to another node.
-    pub fn sent(&mut self, peer_request_number: u64, request: ControllerRequest) {
+    pub(crate) fn sent(&mut self, peer_request_number: u64, request: ControllerRequest) {
         self.in_flight.insert(peer_request_number, request);
     }
 
     /// Records that the request was passed to the controller in this process.
-    pub fn sent_locally(&mut self, request: ControllerRequest) {
+    pub(crate) fn sent_locally(&mut self, request: ControllerRequest) {
         self.local.push(request);
     }
 
     /// Retries a request that the controller in this process rejected because it is no longer active.
-    pub fn refused(&mut self, number: u64, now: Instant) {
+    pub(crate) fn refused(&mut self, number: u64, now: Instant) {
         if let Some(at) = self.local.iter().position(|request| request.number == number) {
             let request = self.local.remove(at);
             self.retry(request, now);
@@ -137,7 +137,7 @@ impl ControllerChannel {
     }
 
     /// Completes or retries a request that was sent to another node.
-    pub fn handle_peer_response(&mut self, completed: PeerResponse, now: Instant, cause: EventId) {
+    pub(crate) fn handle_peer_response(&mut self, completed: PeerResponse, now: Instant, cause: EventId) {
         let Some(request) = self.in_flight.remove(&completed.number) else { return };
         match completed
             .response
@@ -150,16 +150,16 @@ impl ControllerChannel {
         }
     }
 
-    pub fn complete(&mut self, response: ControllerResponse) {
+    pub(crate) fn complete(&mut self, response: ControllerResponse) {
         self.local.retain(|request| request.number != response.number);
         self.responses.push_back(response);
     }
 
-    pub fn next_response(&mut self) -> Option<ControllerResponse> {
+    pub(crate) fn next_response(&mut self) -> Option<ControllerResponse> {
         self.responses.pop_front()
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         self.waiting
             .iter()
             .filter_map(ControllerRequest::expiry)
@@ -180,7 +180,7 @@ fn unwrap_response(request: &ControllerRequest, frame: Bytes, version: i16) -> U
         return if refused { Unwrapped::NotController } else { Unwrapped::Response(Some(frame)) };
     }
 
-    match crate::wire::decode_response::<EnvelopeResponse>(&frame, version) {
+    match crate::protocol::wire::decode_response::<EnvelopeResponse>(&frame, version) {
         Ok((_, envelope)) if envelope.error_code == ErrorCode::NOT_CONTROLLER.0 => Unwrapped::NotController,
         Ok((_, envelope)) => Unwrapped::Response(envelope.response_data),
         Err(_) => Unwrapped::Response(None),
@@ -195,8 +195,8 @@ pub(crate) fn encode_controller_request<M: Message>(node_id: i32, body: &M) -> O
 
 impl ControllerResponse {
     /// Decodes the response to a request from [`encode_controller_request`].
-    pub fn read<M: Message>(&self) -> Option<M> {
-        let (_, body) = crate::wire::decode_response(self.frame.as_ref()?, M::SCHEMA.last_version).ok()?;
+    pub(crate) fn read<M: Message>(&self) -> Option<M> {
+        let (_, body) = crate::protocol::wire::decode_response(self.frame.as_ref()?, M::SCHEMA.last_version).ok()?;
         Some(body)
     }
 }

@@ -6,8 +6,8 @@ pub(crate) mod error_injection;
 pub(crate) mod peers;
 pub(crate) mod socket_limits;
 
-use crate::disk::Disk;
-use crate::node::{EventId, Instant, Outbox};
+use crate::protocol::disk::Disk;
+use crate::protocol::node::{EventId, Instant, Outbox};
 
 /// The disk and the effect queue, borrowed while one event is handled.
 pub(crate) struct Context<'a> {
@@ -16,20 +16,20 @@ pub(crate) struct Context<'a> {
 }
 
 impl Context<'_> {
-    pub fn now(&self) -> Instant {
+    pub(crate) fn now(&self) -> Instant {
         self.out.at().now.mono
     }
 
-    pub fn wall_ms(&self) -> i64 {
+    pub(crate) fn wall_ms(&self) -> i64 {
         self.out.at().now.wall_ms
     }
 
-    pub fn event(&self) -> EventId {
+    pub(crate) fn event(&self) -> EventId {
         self.out.at().event
     }
 
     /// A context whose effects also have the `earlier` events as causes.
-    pub fn because(&mut self, earlier: impl IntoIterator<Item = EventId>) -> Context<'_> {
+    pub(crate) fn because(&mut self, earlier: impl IntoIterator<Item = EventId>) -> Context<'_> {
         Context { disk: &mut *self.disk, out: self.out.because(earlier) }
     }
 }

@@ -14,15 +14,15 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 
-use crate::disk::Slice;
-use crate::node::{
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{
     Address, ConnId, ConnectToken, Duration, EffectKind, EventId, Input, Instant, Note, OpenedBy, Outbox,
 };
-use crate::ordered::BTreeMap;
-use crate::wire::frame::FrameSplitter;
-use crate::wire::messages::api_versions::ApiVersionsRequest;
-use crate::wire::schema::Message;
-use crate::wire::{RequestFrame, RequestHeader, encode_request};
+use crate::protocol::wire::frame::FrameSplitter;
+use crate::protocol::wire::messages::api_versions::ApiVersionsRequest;
+use crate::protocol::wire::schema::Message;
+use crate::protocol::wire::{RequestFrame, RequestHeader, encode_request};
 
 use super::controller_channel::Role;
 
@@ -128,12 +128,12 @@ pub(crate) struct Peers {
 }
 
 impl Peers {
-    pub fn new(node_id: i32) -> Peers {
+    pub(crate) fn new(node_id: i32) -> Peers {
         Peers { node_id, ..Default::default() }
     }
 
     /// Queues a request, connecting if necessary. Returns the number that its [`PeerResponse`] will have.
-    pub fn send<M: Message>(
+    pub(crate) fn send<M: Message>(
         &mut self,
         out: &mut Outbox<'_>,
         to: Channel,
@@ -153,7 +153,7 @@ impl Peers {
     }
 
     /// Queues an encoded request. Adds the size prefix and replaces the correlation id.
-    pub fn pass(
+    pub(crate) fn pass(
         &mut self,
         out: &mut Outbox<'_>,
         to: Channel,
@@ -250,7 +250,7 @@ impl Peers {
     }
 
     /// Handles an input for an outbound connection. Returns false for any other input.
-    pub fn handle(&mut self, out: &mut Outbox<'_>, input: &Input) -> bool {
+    pub(crate) fn handle(&mut self, out: &mut Outbox<'_>, input: &Input) -> bool {
         match input {
             Input::Opened { conn, by: OpenedBy::Connect(token), .. } => self.opened(out, *conn, *token),
             Input::ConnectFailed { token, .. } => {
@@ -319,7 +319,7 @@ impl Peers {
     }
 
     /// Closes a connection and fails its pending requests.
-    pub fn disconnect(&mut self, out: &mut Outbox<'_>, channel: Channel) {
+    pub(crate) fn disconnect(&mut self, out: &mut Outbox<'_>, channel: Channel) {
         if let Some(State::Open(conn)) = self.peers.get(&channel).map(|peer| peer.state) {
             out.emit(EffectKind::Close(conn));
         }
@@ -327,7 +327,7 @@ impl Peers {
     }
 
     /// Closes every connection for which `keep` returns false.
-    pub fn disconnect_unless(&mut self, out: &mut Outbox<'_>, keep: impl Fn(Channel) -> bool) {
+    pub(crate) fn disconnect_unless(&mut self, out: &mut Outbox<'_>, keep: impl Fn(Channel) -> bool) {
         let unwanted: Vec<Channel> = self.peers.keys().copied().filter(|channel| !keep(*channel)).collect();
         for channel in unwanted {
             self.disconnect(out, channel);
@@ -363,12 +363,12 @@ impl Peers {
     }
 
     /// The next result, in completion order.
-    pub fn next_response(&mut self) -> Option<PeerResponse> {
+    pub(crate) fn next_response(&mut self) -> Option<PeerResponse> {
         self.responses.pop_front()
     }
 
     /// Closes the connections on which a request has timed out, as NetworkClient does.
-    pub fn tick(&mut self, out: &mut Outbox<'_>) {
+    pub(crate) fn tick(&mut self, out: &mut Outbox<'_>) {
         let now = out.at().now.mono;
         let timed_out = self
             .peers
@@ -380,7 +380,7 @@ impl Peers {
         }
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         self.peers.values().filter_map(Peer::deadline).min()
     }
 }
@@ -403,7 +403,7 @@ fn write(out: &mut Outbox<'_>, conn: ConnId, request: &Request, chunks: Vec<Slic
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::{At, Now};
+    use crate::protocol::node::{At, Now};
 
     #[test]
     fn a_wrong_correlation_id_closes_the_connection_and_fails_every_pending_request() {

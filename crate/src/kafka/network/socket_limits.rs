@@ -1,7 +1,7 @@
 //! Thresholds and warnings for the limits on client connections: their number, and the memory that their requests and
 //! responses use. The native broker and the embedded cluster both enforce them. docs/reference/limits.md has the rules.
 
-use crate::node::Duration;
+use crate::protocol::node::Duration;
 
 /// Frames up to this size do not count towards the memory limits. Heartbeats, commits and fetch requests are this
 /// small.
@@ -27,7 +27,7 @@ pub(crate) enum SocketLimit {
 }
 
 impl SocketLimit {
-    pub fn warning(self) -> &'static str {
+    pub(crate) fn warning(self) -> &'static str {
         match self {
             SocketLimit::Sockets => {
                 "Too many connections for the limit on open files: closing idle ones, or rejecting new ones if none is \

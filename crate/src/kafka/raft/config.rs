@@ -1,10 +1,10 @@
 //! The quorum configuration of a node (`org.apache.kafka.raft.QuorumConfig`).
 
-use crate::config::{ServerConfig, broker_key};
-use crate::log::LogConfig;
-use crate::node::{Address, Duration, Rng};
-use crate::ordered::BTreeMap;
-use crate::wire::Uuid;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::log::LogConfig;
+use crate::protocol::config::{ServerConfig, broker_key};
+use crate::protocol::node::{Address, Duration, Rng};
+use crate::protocol::wire::Uuid;
 
 use super::log::BATCH_BYTES_MAX;
 

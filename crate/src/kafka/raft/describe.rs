@@ -1,8 +1,8 @@
 //! DescribeQuorum: the replication progress of each replica of the metadata log (KIP-595, KIP-836).
 
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
-use crate::wire::messages::describe_quorum::{
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::describe_quorum::{
     DescribeQuorumRequest, DescribeQuorumResponse, Listener, Node, PartitionData, ReplicaState, TopicData,
 };
 

@@ -4,14 +4,14 @@
 
 use bytes::Bytes;
 
-use crate::config::ServerConfig;
-use crate::disk::{Disk, FileId, read_file};
-use crate::log::{LOG_SUFFIX, offset_of, segment_file};
-use crate::metadata::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::log::{LOG_SUFFIX, offset_of, segment_file};
+use crate::kafka::metadata::{
     AclIds, METADATA_VERSION, MetadataRecord, MetadataVersion, SUPPORTED_FEATURES, check_dependencies,
 };
-use crate::ordered::BTreeMap;
-use crate::record::{Batch, Batches};
+use crate::protocol::config::ServerConfig;
+use crate::protocol::disk::{Disk, FileId, read_file};
+use crate::protocol::record::{Batch, Batches};
 
 use super::QuorumError;
 use super::log::{BATCH_BYTES_MAX, DIRECTORY, READ_BYTES, decode_batch};

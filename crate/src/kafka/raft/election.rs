@@ -1,9 +1,9 @@
 //! The persistent election state (epoch, leader and vote) in Kafka's `quorum-state` file (`ElectionState`,
 //! `FileQuorumStateStore`), and the vote tally of an election (`EpochElection`).
 
-use crate::disk::{Disk, DiskError, read_file};
-use crate::node::Instant;
-use crate::wire::Uuid;
+use crate::protocol::disk::{Disk, DiskError, read_file};
+use crate::protocol::node::Instant;
+use crate::protocol::wire::Uuid;
 
 use super::QuorumError;
 use super::config::QuorumConfig;
@@ -37,7 +37,7 @@ struct StoredState {
 
 impl ElectionState {
     /// Reads `quorum-state`. Returns epoch 0 with no leader if the file does not exist.
-    pub fn read(disk: &mut dyn Disk) -> Result<ElectionState, QuorumError> {
+    pub(crate) fn read(disk: &mut dyn Disk) -> Result<ElectionState, QuorumError> {
         let bytes = match read_file(disk, QUORUM_STATE) {
             Ok(bytes) => bytes,
             Err(DiskError::NotFound { .. }) => return Ok(ElectionState::default()),
@@ -52,7 +52,7 @@ impl ElectionState {
     }
 
     /// Writes version 0 of the file, which static quorums use.
-    pub fn write(&self, disk: &mut dyn Disk, config: &QuorumConfig) -> Result<(), DiskError> {
+    pub(crate) fn write(&self, disk: &mut dyn Disk, config: &QuorumConfig) -> Result<(), DiskError> {
         let voters: Vec<String> = config
             .voters
             .keys()
@@ -80,7 +80,7 @@ pub(super) struct Election {
 
 impl Election {
     /// Starts with this node's vote for itself.
-    pub fn new(config: &QuorumConfig, due: Instant) -> Election {
+    pub(crate) fn new(config: &QuorumConfig, due: Instant) -> Election {
         let votes = config
             .voters
             .keys()
@@ -88,17 +88,17 @@ impl Election {
         Election { due, votes: votes.collect() }
     }
 
-    pub fn record(&mut self, voter: i32, granted: bool) {
+    pub(crate) fn record(&mut self, voter: i32, granted: bool) {
         if let Some((_, vote)) = self.votes.iter_mut().find(|(id, _)| *id == voter) {
             *vote = Some(granted);
         }
     }
 
-    pub fn granting_voters(&self) -> impl Iterator<Item = i32> + '_ {
+    pub(crate) fn granting_voters(&self) -> impl Iterator<Item = i32> + '_ {
         self.voters_with(Some(true))
     }
 
-    pub fn voters_without_response(&self) -> impl Iterator<Item = i32> + '_ {
+    pub(crate) fn voters_without_response(&self) -> impl Iterator<Item = i32> + '_ {
         self.voters_with(None)
     }
 
@@ -117,12 +117,12 @@ impl Election {
         self.votes.len() / 2 + 1
     }
 
-    pub fn is_won(&self) -> bool {
+    pub(crate) fn is_won(&self) -> bool {
         self.granting_voters().count() >= self.majority()
     }
 
     /// Whether so many voters have rejected that a majority is impossible.
-    pub fn is_lost(&self) -> bool {
+    pub(crate) fn is_lost(&self) -> bool {
         self.votes.len() - self.rejecting_voters().count() < self.majority()
     }
 }

@@ -4,15 +4,15 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use crate::disk::Disk;
-use crate::metadata::MetadataRecord;
-use crate::node::{Instant, Now};
-use crate::wire::messages::fetch::SnapshotId;
-use crate::wire::messages::quorum::{
+use crate::kafka::metadata::MetadataRecord;
+use crate::protocol::disk::Disk;
+use crate::protocol::node::{Instant, Now};
+use crate::protocol::wire::messages::fetch::SnapshotId;
+use crate::protocol::wire::messages::quorum::{
     AskedSnapshot, AskedSnapshots, FetchSnapshotRequest, FetchSnapshotResponse, PartitionSnapshot, SnapshotLeader,
     TopicSnapshots,
 };
-use crate::wire::{ErrorCode, Records, RequestFrame};
+use crate::protocol::wire::{ErrorCode, Records, RequestFrame};
 
 use super::log::MetadataLog;
 use super::messages::{QuorumRequest, metadata_partition, read_response};

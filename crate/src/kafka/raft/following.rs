@@ -6,12 +6,12 @@
 
 use bytes::Bytes;
 
-use crate::disk::Disk;
-use crate::log::EpochEnd;
-use crate::node::{Instant, Now, earliest};
-use crate::wire::Uuid;
-use crate::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, FetchTopic, ReplicaState};
-use crate::wire::messages::quorum::{
+use crate::kafka::log::EpochEnd;
+use crate::protocol::disk::Disk;
+use crate::protocol::node::{Instant, Now, earliest};
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, FetchTopic, ReplicaState};
+use crate::protocol::wire::messages::quorum::{
     KRaftVersionRange, UpdateRaftVoterRequest, UpdateRaftVoterResponse, VoterListener,
 };
 
@@ -43,17 +43,17 @@ pub(super) struct FollowerState {
 }
 
 impl FollowerState {
-    pub fn new(config: &QuorumConfig, now: Instant) -> FollowerState {
+    pub(crate) fn new(config: &QuorumConfig, now: Instant) -> FollowerState {
         let due = now + config.fetch_timeout;
         let update_due = config.is_voter().then_some(due);
         FollowerState { fetch_due: due, has_fetched: false, update_due, wants_update: false, download: None }
     }
 
-    pub fn next_timeout(&self, config: &QuorumConfig) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self, config: &QuorumConfig) -> Option<Instant> {
         if config.is_voter() { earliest(&[self.update_due, Some(self.fetch_due)]) } else { None }
     }
 
-    pub fn record_successful_fetch(&mut self, config: &QuorumConfig, now: Instant) {
+    pub(crate) fn record_successful_fetch(&mut self, config: &QuorumConfig, now: Instant) {
         self.fetch_due = now + config.fetch_timeout;
         self.has_fetched = true;
     }

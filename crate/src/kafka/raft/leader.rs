@@ -3,12 +3,12 @@
 //! The check-quorum timer makes a leader resign when a majority of the voters has stopped fetching. An observer is a
 //! replica that fetches but does not vote, such as a broker.
 
-use crate::node::{At, Duration, EventId, Instant};
+use crate::protocol::node::{At, Duration, EventId, Instant};
 
 use super::config::QuorumConfig;
 use super::election::ReplicaKey;
-use crate::ordered::BTreeSet;
-use crate::wire::Uuid;
+use crate::basics::ordered::BTreeSet;
+use crate::protocol::wire::Uuid;
 
 /// An observer that has not fetched for this long is removed (`OBSERVER_SESSION_TIMEOUT_MS`).
 const OBSERVER_SESSION_TIMEOUT_MS: i64 = 300_000;
@@ -68,7 +68,7 @@ pub(super) struct LeaderState {
 }
 
 impl LeaderState {
-    pub fn new(config: &QuorumConfig, epoch_start_offset: i64, now: Instant) -> LeaderState {
+    pub(crate) fn new(config: &QuorumConfig, epoch_start_offset: i64, now: Instant) -> LeaderState {
         let ids = std::iter::once(config.node_id).chain(config.other_voters());
         // Static voters have no directory id.
         let voters = ids.map(|id| Replica::voter(ReplicaKey { id, directory_id: Uuid::ZERO }));
@@ -82,7 +82,7 @@ impl LeaderState {
     }
 
     /// Records the leader's own flushed offset.
-    pub fn record_flush(&mut self, end_offset: i64, event: EventId) {
+    pub(crate) fn record_flush(&mut self, end_offset: i64, event: EventId) {
         if let Some(leader) = self.replicas.first_mut() {
             leader.end_offset = end_offset;
             leader.reached_in = event;
@@ -90,7 +90,7 @@ impl LeaderState {
     }
 
     /// Records a fetch, which acknowledges everything below `fetch_offset`.
-    pub fn record_fetch(
+    pub(crate) fn record_fetch(
         &mut self,
         config: &QuorumConfig,
         key: ReplicaKey,
@@ -137,7 +137,7 @@ impl LeaderState {
     }
 
     /// Records a request from a voter, and resets the check-quorum timer once a majority has sent one.
-    pub fn record_voter_contact(&mut self, config: &QuorumConfig, voter: i32, now: Instant) {
+    pub(crate) fn record_voter_contact(&mut self, config: &QuorumConfig, voter: i32, now: Instant) {
         if config.other_voters().any(|id| id == voter) && !self.fetched.contains(&voter) {
             self.fetched.push(voter);
         }
@@ -149,7 +149,7 @@ impl LeaderState {
     }
 
     /// The highest offset that a majority of the voters has reached; −1 if there is none.
-    pub fn reached_by_majority(&self) -> i64 {
+    pub(crate) fn reached_by_majority(&self) -> i64 {
         // The set sorts the end offsets. The voter's id keeps equal offsets from being merged.
         let ends: BTreeSet<(i64, i32)> = self
             .voters()
@@ -161,7 +161,7 @@ impl LeaderState {
         ends.iter().nth(position).map_or(-1, |(end, _)| *end)
     }
 
-    pub fn voters(&self) -> impl Iterator<Item = &Replica> {
+    pub(crate) fn voters(&self) -> impl Iterator<Item = &Replica> {
         self.replicas.iter().filter(|replica| replica.is_voter)
     }
 
@@ -171,7 +171,7 @@ impl LeaderState {
     }
 
     /// The other voters that have not fetched for half the fetch timeout.
-    pub fn non_fetching_voters(&self, config: &QuorumConfig, now: Instant) -> Vec<i32> {
+    pub(crate) fn non_fetching_voters(&self, config: &QuorumConfig, now: Instant) -> Vec<i32> {
         let is_silent = |replica: &&Replica| {
             replica
                 .last_fetch
@@ -184,7 +184,7 @@ impl LeaderState {
     }
 
     /// The other voters, by descending log end offset.
-    pub fn successors(&self) -> Vec<i32> {
+    pub(crate) fn successors(&self) -> Vec<i32> {
         // The set sorts in ascending order, so the offsets are negated.
         let voters: BTreeSet<(i64, i32)> = self
             .other_voters()
@@ -194,7 +194,7 @@ impl LeaderState {
     }
 
     /// The observers whose sessions have not expired.
-    pub fn observers(&self, now_ms: i64) -> impl Iterator<Item = &Replica> {
+    pub(crate) fn observers(&self, now_ms: i64) -> impl Iterator<Item = &Replica> {
         self.replicas
             .iter()
             .filter(move |replica| !replica.is_voter && replica.is_live(now_ms))

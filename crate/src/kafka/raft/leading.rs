@@ -2,14 +2,14 @@
 
 use bytes::Bytes;
 
-use crate::disk::Disk;
-use crate::node::{At, Duration, Instant};
-use crate::wire::messages::fetch::{
+use crate::protocol::disk::Disk;
+use crate::protocol::node::{At, Duration, Instant};
+use crate::protocol::wire::messages::fetch::{
     EpochEndOffset, FetchPartition, FetchRequest, FetchResponse, FetchableTopicResponse, LeaderIdAndEpoch,
     NodeEndpoint, PartitionData, SnapshotId,
 };
-use crate::wire::messages::quorum::{CurrentLeader, UpdateRaftVoterRequest, UpdateRaftVoterResponse};
-use crate::wire::{ErrorCode, Records, RequestFrame, Uuid};
+use crate::protocol::wire::messages::quorum::{CurrentLeader, UpdateRaftVoterRequest, UpdateRaftVoterResponse};
+use crate::protocol::wire::{ErrorCode, Records, RequestFrame, Uuid};
 
 use super::election::ReplicaKey;
 use super::log::Divergence;
@@ -34,7 +34,7 @@ pub(super) struct WaitingFetch {
 }
 
 impl WaitingFetch {
-    pub fn offset(&self) -> i64 {
+    pub(crate) fn offset(&self) -> i64 {
         self.partition.fetch_offset
     }
 }

@@ -3,8 +3,8 @@
 
 use std::collections::VecDeque;
 
-use crate::node::{Duration, Instant};
-use crate::wire::ApiKey;
+use crate::protocol::node::{Duration, Instant};
+use crate::protocol::wire::ApiKey;
 
 use super::messages::QuorumRequest;
 
@@ -46,7 +46,7 @@ pub(super) struct RequestManager {
 }
 
 impl RequestManager {
-    pub fn is_ready(&self, voter: i32, now: Instant) -> bool {
+    pub(crate) fn is_ready(&self, voter: i32, now: Instant) -> bool {
         !self.requests.iter().any(|state| match *state {
             RequestState::Waiting { to, .. } => to == voter,
             RequestState::BackingOff { to, until } => to == voter && until > now,
@@ -54,14 +54,14 @@ impl RequestManager {
     }
 
     /// Whether any request is in flight.
-    pub fn is_waiting(&self) -> bool {
+    pub(crate) fn is_waiting(&self) -> bool {
         self.requests
             .iter()
             .any(|state| matches!(state, RequestState::Waiting { .. }))
     }
 
     /// When the earliest backoff ends.
-    pub fn next_backoff_end(&self) -> Option<Instant> {
+    pub(crate) fn next_backoff_end(&self) -> Option<Instant> {
         let backoffs = self.requests.iter().filter_map(|state| match *state {
             RequestState::BackingOff { until, .. } => Some(until),
             RequestState::Waiting { .. } => None,
@@ -69,12 +69,12 @@ impl RequestManager {
         backoffs.min()
     }
 
-    pub fn expire_backoffs(&mut self, now: Instant) {
+    pub(crate) fn expire_backoffs(&mut self, now: Instant) {
         self.requests
             .retain(|state| !matches!(state, RequestState::BackingOff { until, .. } if *until <= now));
     }
 
-    pub fn send(&mut self, to: i32, request: QuorumRequest) {
+    pub(crate) fn send(&mut self, to: i32, request: QuorumRequest) {
         let number = self.next_number;
         self.next_number += 1;
         self.remove(to);
@@ -84,7 +84,7 @@ impl RequestManager {
     }
 
     /// Completes an in-flight request and returns its destination and API; `None` if it is no longer tracked.
-    pub fn complete(&mut self, completed: u64) -> Option<(i32, ApiKey)> {
+    pub(crate) fn complete(&mut self, completed: u64) -> Option<(i32, ApiKey)> {
         let (to, api_key) = self.requests.iter().find_map(|state| match *state {
             RequestState::Waiting { to, number, api_key } if number == completed => Some((to, api_key)),
             _ => None,
@@ -93,13 +93,13 @@ impl RequestManager {
         Some((to, api_key))
     }
 
-    pub fn back_off(&mut self, to: i32, until: Instant) {
+    pub(crate) fn back_off(&mut self, to: i32, until: Instant) {
         self.remove(to);
         self.requests.push(RequestState::BackingOff { to, until });
     }
 
     /// Backs off after a connection failure or timeout. The backoff doubles with each consecutive failure.
-    pub fn back_off_unreachable(&mut self, voter: i32, now: Instant) {
+    pub(crate) fn back_off_unreachable(&mut self, voter: i32, now: Instant) {
         let before = self
             .unreachable
             .iter()
@@ -113,7 +113,7 @@ impl RequestManager {
     }
 
     /// Resets the voter's reconnect backoff after a response.
-    pub fn forget_unreachable(&mut self, voter: i32) {
+    pub(crate) fn forget_unreachable(&mut self, voter: i32) {
         self.unreachable.retain(|(id, _)| *id != voter);
     }
 
@@ -124,7 +124,7 @@ impl RequestManager {
     }
 
     /// Drops all requests on a role change, so that responses to the previous role are ignored.
-    pub fn reset(&mut self) {
+    pub(crate) fn reset(&mut self) {
         self.requests.clear();
         self.sends.clear();
     }

@@ -9,12 +9,12 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use crate::disk::Disk;
-use crate::log::{EpochEnd, EpochEntry, Log, LogConfig, OpenOptions, PartitionMetadata};
-use crate::metadata::{MetadataRecord, MetadataVersion};
-use crate::node::{EffectKind, FlushToken, Outbox};
-use crate::record::{Batch, BatchBuilder, Batches, ControlRecordType, ProducerIdentity};
-use crate::wire::{Records, Uuid};
+use crate::kafka::log::{EpochEnd, EpochEntry, Log, LogConfig, OpenOptions, PartitionMetadata};
+use crate::kafka::metadata::{MetadataRecord, MetadataVersion};
+use crate::protocol::disk::Disk;
+use crate::protocol::node::{EffectKind, FlushToken, Outbox};
+use crate::protocol::record::{Batch, BatchBuilder, Batches, ControlRecordType, ProducerIdentity};
+use crate::protocol::wire::{Records, Uuid};
 
 use super::snapshots::{Snapshot, find_snapshots};
 use super::{FLUSH_TOKEN_BIT, QuorumError, corrupt};
@@ -61,7 +61,7 @@ pub(super) enum Divergence {
 impl MetadataLog {
     /// Opens the log and truncates a partially written tail. All records after the latest snapshot are read, and none
     /// is assumed to be committed or flushed.
-    pub fn open(disk: &mut dyn Disk, config: LogConfig, now_ms: i64) -> Result<MetadataLog, QuorumError> {
+    pub(crate) fn open(disk: &mut dyn Disk, config: LogConfig, now_ms: i64) -> Result<MetadataLog, QuorumError> {
         let mut snapshots = find_snapshots(disk)?;
         let from = snapshots.last().map_or(0, |latest| latest.end_offset);
         let mut opened = OpenedLog::read(disk, config.clone(), from, now_ms)?;
@@ -97,16 +97,16 @@ impl MetadataLog {
         Ok(metadata_log)
     }
 
-    pub fn end_offset(&self) -> i64 {
+    pub(crate) fn end_offset(&self) -> i64 {
         self.log.log_end_offset()
     }
 
-    pub fn start_offset(&self) -> i64 {
+    pub(crate) fn start_offset(&self) -> i64 {
         self.log.log_start_offset()
     }
 
     /// The epoch of the last batch, or of the snapshot that the log begins with; 0 without either.
-    pub fn last_epoch(&self) -> i32 {
+    pub(crate) fn last_epoch(&self) -> i32 {
         let of_snapshot = self.latest_snapshot().map_or(0, |latest| latest.epoch);
         self.log
             .leader_epochs()
@@ -115,12 +115,12 @@ impl MetadataLog {
     }
 
     /// The offset before which everything is on stable storage.
-    pub fn flushed_offset(&self) -> i64 {
+    pub(crate) fn flushed_offset(&self) -> i64 {
         self.log.recovery_point()
     }
 
     /// Appends records as one atomic batch and returns its base offset.
-    pub fn append(
+    pub(crate) fn append(
         &mut self,
         disk: &mut dyn Disk,
         epoch: i32,
@@ -140,7 +140,7 @@ impl MetadataLog {
     }
 
     /// Appends a control record.
-    pub fn append_control(
+    pub(crate) fn append_control(
         &mut self,
         disk: &mut dyn Disk,
         epoch: i32,
@@ -162,7 +162,7 @@ impl MetadataLog {
 
     /// Appends batches fetched from the leader of `epoch`. As in Kafka, the first invalid batch and all after it are
     /// dropped and fetched again.
-    pub fn append_fetched(
+    pub(crate) fn append_fetched(
         &mut self,
         disk: &mut dyn Disk,
         bytes: Bytes,
@@ -186,7 +186,7 @@ impl MetadataLog {
 
     /// Reads from `offset`, including unflushed batches. That is safe, because a voter counts towards the high
     /// watermark only with what it has flushed itself.
-    pub fn read(&self, disk: &dyn Disk, offset: i64, bytes_max: i32) -> Result<Records, QuorumError> {
+    pub(crate) fn read(&self, disk: &dyn Disk, offset: i64, bytes_max: i32) -> Result<Records, QuorumError> {
         let bytes_max = u64::try_from(bytes_max).unwrap_or_default();
         let read = self
             .log
@@ -212,7 +212,7 @@ impl MetadataLog {
 
     /// Checks a replica's log that ends at `offset` in `epoch`; `None` if it is a prefix of this log
     /// (`RaftLog.validateOffsetAndEpoch`).
-    pub fn find_divergence(&self, offset: i64, epoch: i32) -> Option<Divergence> {
+    pub(crate) fn find_divergence(&self, offset: i64, epoch: i32) -> Option<Divergence> {
         if let (Some(earliest), Some(latest)) = (self.earliest_snapshot(), self.latest_snapshot()) {
             let start = self.start_offset();
             // A replica that ends before this log starts cannot be compared with it.
@@ -234,7 +234,7 @@ impl MetadataLog {
     }
 
     /// The offset to truncate to, given the leader's diverging epoch (`RaftLog.truncateToEndOffset`).
-    pub fn truncation_offset(&self, diverging: EpochEnd) -> i64 {
+    pub(crate) fn truncation_offset(&self, diverging: EpochEnd) -> i64 {
         // Epoch 0 precedes every election, so there is no local epoch to look up.
         if diverging.epoch == 0 {
             return diverging.end_offset.min(self.end_offset());
@@ -244,7 +244,7 @@ impl MetadataLog {
         if local.epoch == diverging.epoch { local.end_offset.min(diverging.end_offset) } else { local.end_offset }
     }
 
-    pub fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64, now_ms: i64) -> Result<(), QuorumError> {
+    pub(crate) fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64, now_ms: i64) -> Result<(), QuorumError> {
         self.log.truncate_to(disk, offset, now_ms)?;
         while self.uncommitted.back().is_some_and(|(last, _)| *last >= offset) {
             self.uncommitted.pop_back();
@@ -253,7 +253,7 @@ impl MetadataLog {
     }
 
     /// Discards the whole log and restarts it at a snapshot's end offset.
-    pub fn restart_at(&mut self, disk: &mut dyn Disk, offset: i64, now_ms: i64) -> Result<(), QuorumError> {
+    pub(crate) fn restart_at(&mut self, disk: &mut dyn Disk, offset: i64, now_ms: i64) -> Result<(), QuorumError> {
         self.log.truncate_fully_and_start_at(disk, offset, now_ms)?;
         self.log.mark_flushed(offset);
         self.uncommitted.clear();
@@ -261,7 +261,7 @@ impl MetadataLog {
     }
 
     /// Requests an fsync of the unflushed records, unless one is in progress.
-    pub fn request_flush(&mut self, outbox: &mut Outbox<'_>) {
+    pub(crate) fn request_flush(&mut self, outbox: &mut Outbox<'_>) {
         let up_to = self.end_offset();
         if self.flushing.is_some() || up_to <= self.flushed_offset() {
             return;
@@ -278,7 +278,7 @@ impl MetadataLog {
     }
 
     /// Records a completed fsync. Returns whether it completed the flush.
-    pub fn flushed(&mut self, token: FlushToken) -> bool {
+    pub(crate) fn flushed(&mut self, token: FlushToken) -> bool {
         let Some(flushing) = &mut self.flushing else { return false };
         flushing.waiting_for.retain(|waiting| *waiting != token);
         if !flushing.waiting_for.is_empty() {
@@ -291,7 +291,7 @@ impl MetadataLog {
     }
 
     /// Flushes synchronously. Allowed only at startup.
-    pub fn flush_now(&mut self, disk: &mut dyn Disk) -> Result<(), QuorumError> {
+    pub(crate) fn flush_now(&mut self, disk: &mut dyn Disk) -> Result<(), QuorumError> {
         let end = self.end_offset();
         for file in self.log.files_to_flush(end) {
             disk.flush(file)?;
@@ -301,13 +301,13 @@ impl MetadataLog {
     }
 
     /// Removes and returns the undelivered records before `offset`.
-    pub fn take_committed(&mut self, offset: i64) -> OffsetRecords {
+    pub(crate) fn take_committed(&mut self, offset: i64) -> OffsetRecords {
         let count = self.uncommitted.partition_point(|(at, _)| *at < offset);
         self.uncommitted.drain(..count).collect()
     }
 
     /// Flushes and closes the files.
-    pub fn close(self, disk: &mut dyn Disk) -> Result<(), QuorumError> {
+    pub(crate) fn close(self, disk: &mut dyn Disk) -> Result<(), QuorumError> {
         self.log.close_clean(disk)?;
         Ok(())
     }

@@ -2,14 +2,14 @@
 
 use bytes::Bytes;
 
-use crate::wire::messages::fetch::{FetchRequest, FetchResponse};
-use crate::wire::messages::quorum::{
+use crate::protocol::wire::messages::fetch::{FetchRequest, FetchResponse};
+use crate::protocol::wire::messages::quorum::{
     BeginQuorumEpochRequest, BeginQuorumEpochResponse, EndQuorumEpochRequest, EndQuorumEpochResponse,
     FetchSnapshotRequest, FetchSnapshotResponse, UpdateRaftVoterRequest, UpdateRaftVoterResponse, VoteRequest,
     VoteResponse,
 };
-use crate::wire::schema::Message;
-use crate::wire::{ApiKey, ErrorCode, decode_response};
+use crate::protocol::wire::schema::Message;
+use crate::protocol::wire::{ApiKey, ErrorCode, decode_response};
 
 #[derive(Debug, Clone, PartialEq)]
 pub enum QuorumRequest {
@@ -40,7 +40,7 @@ impl QuorumRequest {
 macro_rules! metadata_partition {
     ($topics:expr, $name_field:ident, $index_field:ident) => {
         match &$topics[..] {
-            [topic] if topic.$name_field == $crate::raft::METADATA_TOPIC => match &topic.partitions[..] {
+            [topic] if topic.$name_field == $crate::kafka::raft::METADATA_TOPIC => match &topic.partitions[..] {
                 [partition] if partition.$index_field == 0 => Some(partition),
                 _ => None,
             },

@@ -33,11 +33,11 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use crate::disk::{Disk, DiskError};
-use crate::log::{AppendError, LogError, ReadError};
-use crate::metadata::{MetadataRecord, MetadataVersion};
-use crate::node::{EventId, FlushToken, Instant, Now, Outbox, Rng, SliceToken, earliest};
-use crate::wire::{ApiKey, RequestFrame};
+use crate::kafka::log::{AppendError, LogError, ReadError};
+use crate::kafka::metadata::{MetadataRecord, MetadataVersion};
+use crate::protocol::disk::{Disk, DiskError};
+use crate::protocol::node::{EventId, FlushToken, Instant, Now, Outbox, Rng, earliest};
+use crate::protocol::wire::{ApiKey, RequestFrame};
 
 use self::election::ElectionState;
 use self::leading::{FetchOutcome, WaitingFetch};
@@ -52,11 +52,9 @@ pub use messages::QuorumRequest;
 pub(crate) use snapshots::read_bootstrap_records;
 pub(crate) use voter_state::VoterRole;
 
-pub const METADATA_TOPIC: &str = "__cluster_metadata";
+pub(crate) const METADATA_TOPIC: &str = "__cluster_metadata";
 /// Set in the flush tokens of the metadata log, and clear in those of partitions.
-pub const FLUSH_TOKEN_BIT: u64 = 1 << 63;
-#[doc(hidden)]
-pub const SNAPSHOT_TURN: SliceToken = SliceToken::GENERATE_SNAPSHOT;
+pub(crate) const FLUSH_TOKEN_BIT: u64 = 1 << 63;
 
 /// A fatal error in reading or writing the metadata log.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -5,11 +5,11 @@
 //! loses contact with a majority becomes `Resigned`. A node that learns of a leader becomes its `Follower`, and one
 //! that learns of a newer epoch without a leader becomes `Unattached`.
 
-use crate::disk::Disk;
-use crate::node::{Instant, Now, Rng};
-use crate::record::ControlRecordType;
-use crate::wire::encode;
-use crate::wire::messages::control_records::{LeaderChangeMessage, LeaderChangeVoter};
+use crate::protocol::disk::Disk;
+use crate::protocol::node::{Instant, Now, Rng};
+use crate::protocol::record::ControlRecordType;
+use crate::protocol::wire::encode;
+use crate::protocol::wire::messages::control_records::{LeaderChangeMessage, LeaderChangeVoter};
 
 use super::config::QuorumConfig;
 use super::election::{Election, ElectionState, ReplicaKey};
@@ -44,7 +44,7 @@ pub(super) enum Role {
 impl Role {
     /// The role at startup (`QuorumState.initialize`). A former leader must not resume its epoch: it may have lost
     /// unflushed records, and an offset and epoch must identify a unique record.
-    pub fn after_restart(
+    pub(crate) fn after_restart(
         config: &QuorumConfig,
         rng: &mut Rng,
         stored: ElectionState,
@@ -73,7 +73,7 @@ impl Role {
     }
 
     /// The role's earliest deadline.
-    pub fn next_timeout(&self, config: &QuorumConfig) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self, config: &QuorumConfig) -> Option<Instant> {
         match self {
             Role::Unattached { election_due } => *election_due,
             Role::Prospective(election) | Role::Candidate(election) => Some(election.due),

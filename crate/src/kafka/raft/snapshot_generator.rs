@@ -6,12 +6,12 @@
 
 use bytes::Bytes;
 
-use crate::disk::{Disk, read_file};
-use crate::metadata::{MetadataRecord, MetadataVersion, SnapshotBuilder};
-use crate::node::{EffectKind, Instant, Now, Outbox, SliceToken};
-use crate::record::{BatchBuilder, Batches, ControlRecordType, ProducerIdentity};
-use crate::wire::messages::control_records::{SnapshotFooterRecord, SnapshotHeaderRecord};
-use crate::wire::{WireError, decode, encode};
+use crate::kafka::metadata::{MetadataRecord, MetadataVersion, SnapshotBuilder};
+use crate::protocol::disk::{Disk, read_file};
+use crate::protocol::node::{EffectKind, Instant, Now, Outbox, SliceToken};
+use crate::protocol::record::{BatchBuilder, Batches, ControlRecordType, ProducerIdentity};
+use crate::protocol::wire::messages::control_records::{SnapshotFooterRecord, SnapshotHeaderRecord};
+use crate::protocol::wire::{WireError, decode, encode};
 
 use super::log::{MetadataLog, READ_BYTES, decode_batch};
 use super::snapshots::{Snapshot, decode_snapshot};
@@ -64,7 +64,7 @@ impl PendingSnapshot {
 }
 
 impl SnapshotGenerator {
-    pub fn new(now: Instant) -> SnapshotGenerator {
+    pub(crate) fn new(now: Instant) -> SnapshotGenerator {
         SnapshotGenerator { written_bytes: 0, last_snapshot_at: now, pending: None }
     }
 }

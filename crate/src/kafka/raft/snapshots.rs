@@ -7,9 +7,9 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use crate::disk::{Disk, DiskError, read_file};
-use crate::metadata::MetadataRecord;
-use crate::record::{Batch, Batches, ControlRecordType};
+use crate::kafka::metadata::MetadataRecord;
+use crate::protocol::disk::{Disk, DiskError, read_file};
+use crate::protocol::record::{Batch, Batches, ControlRecordType};
 
 use super::log::{DIRECTORY, MetadataLog, decode_batch};
 use super::{QuorumError, corrupt};
@@ -27,13 +27,13 @@ pub(super) struct Snapshot {
 }
 
 impl Snapshot {
-    pub fn path(self) -> String {
+    pub(crate) fn path(self) -> String {
         format!("{DIRECTORY}/{:020}-{:010}{SUFFIX}", self.end_offset, self.epoch)
     }
 
     /// Parses a file name such as `00000000000000000208-0000000004.checkpoint`. Ignores the file with end offset 0 that
     /// `kafka-storage format` writes, which covers no log.
-    pub fn from_file_name(name: &str) -> Option<Snapshot> {
+    pub(crate) fn from_file_name(name: &str) -> Option<Snapshot> {
         let (end_offset, epoch) = name.strip_suffix(SUFFIX)?.split_once('-')?;
         let snapshot = Snapshot { end_offset: end_offset.parse().ok()?, epoch: epoch.parse().ok()? };
         (snapshot.end_offset > 0 && end_offset.len() == 20 && epoch.len() == 10).then_some(snapshot)
@@ -107,15 +107,15 @@ fn is_footer(batch: &Batch<Bytes>) -> bool {
 }
 
 impl MetadataLog {
-    pub fn latest_snapshot(&self) -> Option<Snapshot> {
+    pub(crate) fn latest_snapshot(&self) -> Option<Snapshot> {
         self.snapshots.last().copied()
     }
 
-    pub fn earliest_snapshot(&self) -> Option<Snapshot> {
+    pub(crate) fn earliest_snapshot(&self) -> Option<Snapshot> {
         self.snapshots.first().copied()
     }
 
-    pub fn read_snapshot(
+    pub(crate) fn read_snapshot(
         &self,
         disk: &mut dyn Disk,
         snapshot: Snapshot,

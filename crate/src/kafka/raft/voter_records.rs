@@ -5,11 +5,11 @@
 
 use bytes::Bytes;
 
-use crate::disk::{Disk, DiskError, read_file};
-use crate::ordered::BTreeSet;
-use crate::record::{Batch, Batches, ControlRecordType};
-use crate::wire::decode;
-use crate::wire::messages::control_records::VotersRecord;
+use crate::basics::ordered::BTreeSet;
+use crate::protocol::disk::{Disk, DiskError, read_file};
+use crate::protocol::record::{Batch, Batches, ControlRecordType};
+use crate::protocol::wire::decode;
+use crate::protocol::wire::messages::control_records::VotersRecord;
 
 use super::snapshots::Snapshot;
 
@@ -22,7 +22,7 @@ pub(super) struct VoterRecords {
 
 impl VoterRecords {
     /// Reads the records from the snapshot at offset 0 that formatting leaves, if there is one.
-    pub fn at_format(disk: &mut dyn Disk) -> Result<VoterRecords, DiskError> {
+    pub(crate) fn at_format(disk: &mut dyn Disk) -> Result<VoterRecords, DiskError> {
         let mut records = VoterRecords::default();
         let path = Snapshot { end_offset: 0, epoch: 0 }.path();
         if disk.exists(&path) {
@@ -31,13 +31,13 @@ impl VoterRecords {
         Ok(records)
     }
 
-    pub fn replay_snapshot(&mut self, file: Bytes) {
+    pub(crate) fn replay_snapshot(&mut self, file: Bytes) {
         for batch in Batches::new(file).map_while(Result::ok) {
             self.replay(&batch);
         }
     }
 
-    pub fn replay(&mut self, batch: &Batch<Bytes>) {
+    pub(crate) fn replay(&mut self, batch: &Batch<Bytes>) {
         if !batch.is_control_batch() {
             return;
         }
@@ -54,13 +54,13 @@ impl VoterRecords {
     }
 
     /// The ids of the voters, or `None` in a static quorum.
-    pub fn voter_ids(&self) -> Option<BTreeSet<i32>> {
+    pub(crate) fn voter_ids(&self) -> Option<BTreeSet<i32>> {
         let record: VotersRecord = decode(self.voters.as_ref()?, 0, 0).ok()?;
         Some(record.voters.iter().map(|voter| voter.voter_id).collect())
     }
 
     /// The records, in the order in which they follow a snapshot's header.
-    pub fn into_records(self) -> impl Iterator<Item = (ControlRecordType, Bytes)> {
+    pub(crate) fn into_records(self) -> impl Iterator<Item = (ControlRecordType, Bytes)> {
         let records = [(ControlRecordType::KraftVersion, self.version), (ControlRecordType::KraftVoters, self.voters)];
         records.into_iter().filter_map(|(kind, value)| Some((kind, value?)))
     }

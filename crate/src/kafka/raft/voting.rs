@@ -6,14 +6,14 @@
 
 use bytes::Bytes;
 
-use crate::disk::Disk;
-use crate::node::{Instant, Now};
-use crate::wire::messages::quorum::{
+use crate::protocol::disk::Disk;
+use crate::protocol::node::{Instant, Now};
+use crate::protocol::wire::messages::quorum::{
     BeginQuorumEpochRequest, BeginQuorumEpochResponse, BegunPartition, BegunTopic, Candidate, EndQuorumEpochRequest,
     EndQuorumEpochResponse, EndedPartition, EndedTopic, LeaderEndpoint, LeaderNode, LedPartition, LedTopic,
     VotePartition, VoteRequest, VoteResponse, VoteTopic, VotedPartition, VotedTopic,
 };
-use crate::wire::{ApiKey, ErrorCode, Uuid};
+use crate::protocol::wire::{ApiKey, ErrorCode, Uuid};
 
 use super::election::{Election, ReplicaKey};
 use super::messages::{QuorumRequest, ResponseStatus, metadata_partition, read_response};

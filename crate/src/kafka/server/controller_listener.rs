@@ -6,19 +6,19 @@
 
 use bytes::Bytes;
 
-use crate::broker::api::api_versions::handle_api_versions;
-use crate::broker::api::describe_cluster::describe_controllers;
-use crate::config::ServerConfig;
-use crate::controller::{Controller, not_controller};
-use crate::metadata::MetadataImage;
-use crate::network::Context;
-use crate::network::connections::{Connections, RequestId};
-use crate::network::controller_channel::{ControllerResponse, Role};
-use crate::node::EventId;
-use crate::ordered::BTreeMap;
-use crate::wire::api::ListenerKind;
-use crate::wire::messages::envelope::{EnvelopeRequest, EnvelopeResponse};
-use crate::wire::{ApiKey, ErrorCode, RequestFrame};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::broker::api::api_versions::handle_api_versions;
+use crate::kafka::broker::api::describe_cluster::describe_controllers;
+use crate::kafka::controller::{Controller, not_controller};
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::network::Context;
+use crate::kafka::network::connections::{Connections, RequestId};
+use crate::kafka::network::controller_channel::{ControllerResponse, Role};
+use crate::protocol::config::ServerConfig;
+use crate::protocol::node::EventId;
+use crate::protocol::wire::api::ListenerKind;
+use crate::protocol::wire::messages::envelope::{EnvelopeRequest, EnvelopeResponse};
+use crate::protocol::wire::{ApiKey, ErrorCode, RequestFrame};
 
 /// The origin of the request that a token identifies.
 #[derive(Debug, Clone)]
@@ -39,12 +39,12 @@ pub(crate) struct ControllerListener {
 }
 
 impl ControllerListener {
-    pub fn new(connections: Connections) -> ControllerListener {
+    pub(crate) fn new(connections: Connections) -> ControllerListener {
         ControllerListener { connections, next_token: 0, requesters: BTreeMap::new() }
     }
 
     /// Registers a requester and returns the token for its response.
-    pub fn token(&mut self, requester: Requester) -> u64 {
+    pub(crate) fn token(&mut self, requester: Requester) -> u64 {
         let token = self.next_token;
         self.next_token += 1;
         self.requesters.insert(token, requester);
@@ -53,7 +53,7 @@ impl ControllerListener {
 
     /// The next request for the controller or the quorum, with its token and the event that delivered it. A forwarded
     /// request is unwrapped from its Envelope. Invalid requests are refused here, and skipped.
-    pub fn next_request(&mut self, cx: &mut Context<'_>) -> Option<(u64, RequestFrame, EventId)> {
+    pub(crate) fn next_request(&mut self, cx: &mut Context<'_>) -> Option<(u64, RequestFrame, EventId)> {
         while let Some((id, request)) = self.connections.next_request(cx) {
             if !is_served(&request) {
                 self.connections.refuse(cx, id.conn);
@@ -84,7 +84,7 @@ impl ControllerListener {
     }
 
     /// Sends a response. If the requester is in this process, returns the response instead.
-    pub fn respond(
+    pub(crate) fn respond(
         &mut self,
         cx: &mut Context<'_>,
         token: u64,
@@ -104,7 +104,13 @@ impl ControllerListener {
     }
 
     /// Responds to ApiVersions, whether or not this controller is active.
-    pub fn api_versions(&mut self, cx: &mut Context<'_>, token: u64, request: &RequestFrame, image: &MetadataImage) {
+    pub(crate) fn api_versions(
+        &mut self,
+        cx: &mut Context<'_>,
+        token: u64,
+        request: &RequestFrame,
+        image: &MetadataImage,
+    ) {
         if let Some(Requester::Peer(id, _)) = self.requesters.remove(&token)
             && !handle_api_versions(&mut self.connections, cx, id, request, image, ListenerKind::Controller)
         {
@@ -113,7 +119,7 @@ impl ControllerListener {
     }
 
     /// Responds to DescribeCluster with the list of controllers, whether or not this one is active.
-    pub fn describe_cluster(
+    pub(crate) fn describe_cluster(
         &mut self,
         cx: &mut Context<'_>,
         token: u64,
@@ -130,7 +136,7 @@ impl ControllerListener {
 
     /// Responds with NOT_CONTROLLER. For a requester in this process, returns its role and request number instead, so
     /// that the caller can retry the request.
-    pub fn refuse(&mut self, cx: &mut Context<'_>, token: u64) -> Option<(Role, u64)> {
+    pub(crate) fn refuse(&mut self, cx: &mut Context<'_>, token: u64) -> Option<(Role, u64)> {
         match self.requesters.remove(&token)? {
             Requester::Local(role, number) => return Some((role, number)),
             Requester::Peer(id, request) => self.connections.respond_frame(cx, id, not_controller(&request)),

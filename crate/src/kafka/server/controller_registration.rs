@@ -1,14 +1,14 @@
 //! Registers a controller in the metadata log, so that tools can discover it (KIP-919,
 //! `ControllerRegistrationManager`).
 
-use crate::broker::lifecycle::{registration_listeners, supported_features};
-use crate::broker::log_manager::random_uuid;
-use crate::config::ServerConfig;
-use crate::metadata::{MetadataImage, MetadataVersion};
-use crate::network::controller_channel::{ControllerChannel, encode_controller_request};
-use crate::node::{EventId, Rng};
-use crate::wire::Uuid;
-use crate::wire::messages::controller_registration::ControllerRegistrationRequest;
+use crate::kafka::broker::lifecycle::{registration_listeners, supported_features};
+use crate::kafka::broker::log_manager::random_uuid;
+use crate::kafka::metadata::{MetadataImage, MetadataVersion};
+use crate::kafka::network::controller_channel::{ControllerChannel, encode_controller_request};
+use crate::protocol::config::ServerConfig;
+use crate::protocol::node::{EventId, Rng};
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::messages::controller_registration::ControllerRegistrationRequest;
 
 /// The registration of this controller incarnation with the active controller, which may be this node.
 #[derive(Debug, Clone)]
@@ -19,7 +19,7 @@ pub(crate) struct ControllerRegistration {
 }
 
 impl ControllerRegistration {
-    pub fn new(mut rng: Rng) -> ControllerRegistration {
+    pub(crate) fn new(mut rng: Rng) -> ControllerRegistration {
         ControllerRegistration {
             channel: ControllerChannel::default(),
             incarnation_id: random_uuid(&mut rng),
@@ -28,7 +28,7 @@ impl ControllerRegistration {
     }
 
     /// Sends a registration if the cluster's `metadata.version` is known and has them, and this incarnation has none.
-    pub fn on_metadata_update(&mut self, config: &ServerConfig, image: &MetadataImage, cause: EventId) {
+    pub(crate) fn on_metadata_update(&mut self, config: &ServerConfig, image: &MetadataImage, cause: EventId) {
         let known = image.controllers.get(&config.node_id);
         if known.is_some_and(|known| known.incarnation_id == self.incarnation_id) {
             // A delayed request from the previous incarnation can still overwrite the registration, so allow another

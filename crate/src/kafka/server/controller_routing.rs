@@ -6,18 +6,18 @@
 //! Inbound: the controller listener gives each local or remote request a *token*, by which the response finds its way
 //! back. The listener sends a remote response itself, and returns a local one, which this file passes to its channel.
 
-use crate::broker::Broker;
-use crate::broker::api::administration::handle_as_controller;
-use crate::controller::{Answer, Controller};
-use crate::network::Context;
-use crate::network::controller_channel::{
+use crate::kafka::broker::Broker;
+use crate::kafka::broker::api::administration::handle_as_controller;
+use crate::kafka::controller::{Answer, Controller};
+use crate::kafka::network::Context;
+use crate::kafka::network::controller_channel::{
     ControllerChannel, ControllerRequest, ControllerResponse, REQUEST_TIMEOUT, Role,
 };
-use crate::network::peers::Channel;
-use crate::node::{ExitReason, Instant};
-use crate::raft::Quorum;
-use crate::wire::messages::envelope::EnvelopeRequest;
-use crate::wire::{ApiKey, RequestFrame};
+use crate::kafka::network::peers::Channel;
+use crate::kafka::raft::Quorum;
+use crate::protocol::node::{ExitReason, Instant};
+use crate::protocol::wire::messages::envelope::EnvelopeRequest;
+use crate::protocol::wire::{ApiKey, RequestFrame};
 
 use super::controller_listener::Requester;
 use super::router::{Router, last_version, storage_failure};

@@ -11,24 +11,19 @@ mod transactions;
 
 use std::sync::Arc;
 
-use crate::broker::Broker;
-use crate::broker::replica::CleanupWait;
-use crate::config::ServerConfig;
-use crate::disk::Disk;
-use crate::metadata::MetadataImage;
-use crate::network::Context;
-use crate::node::{At, Effect, EffectKind, ExitReason, Input, Instant, Node, Now, Outbox, Rng};
+use crate::kafka::broker::Broker;
+use crate::kafka::broker::replica::CleanupWait;
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::network::Context;
+use crate::protocol::config::ServerConfig;
+use crate::protocol::disk::Disk;
+use crate::protocol::node::{At, Effect, EffectKind, ExitReason, Input, Instant, Node, Now, Outbox, Rng};
 
 use self::router::Router;
 
-#[doc(hidden)]
-pub use crate::coordinator::group::{GroupSnapshot, MemberSnapshot};
-#[doc(hidden)]
-pub use crate::coordinator::transaction::TransactionSnapshot;
-#[doc(hidden)]
-pub use state::{BatchState, PartitionEnds, PartitionState, SegmentState, ServerState, TopicState};
-#[doc(hidden)]
-pub use transactions::{OpenTransaction, PartitionTransactions};
+pub(crate) use crate::kafka::coordinator::group::GroupSnapshot;
+pub(crate) use crate::kafka::coordinator::transaction::TransactionSnapshot;
+pub(crate) use state::{PartitionEnds, ServerState};
 
 #[derive(Clone)]
 enum Stage {
@@ -109,7 +104,7 @@ impl<D: Disk> Server<D> {
     }
 
     /// This node's quorum member; `None` if the node is not running.
-    pub(crate) fn quorum(&self) -> Option<&crate::raft::Quorum> {
+    pub(crate) fn quorum(&self) -> Option<&crate::kafka::raft::Quorum> {
         let Stage::Running(router) = &self.stage else { return None };
         Some(&router.quorum)
     }
@@ -128,27 +123,27 @@ impl<D: Disk> Server<D> {
     }
 
     #[cfg(not(target_arch = "wasm32"))]
-    pub(crate) fn broker_state(&self) -> Option<crate::broker::lifecycle::BrokerState> {
+    pub(crate) fn broker_state(&self) -> Option<crate::kafka::broker::lifecycle::BrokerState> {
         Some(self.broker()?.lifecycle.stage)
     }
 
     /// The configuration with its dynamic changes.
-    pub(crate) fn configs(&self) -> crate::config::BrokerConfigs<'_> {
-        let fixed = crate::config::BrokerConfigs { node: None, cluster: None, server: self.config() };
+    pub(crate) fn configs(&self) -> crate::protocol::config::BrokerConfigs<'_> {
+        let fixed = crate::protocol::config::BrokerConfigs { node: None, cluster: None, server: self.config() };
         self.metadata()
             .map_or(fixed, |image| image.broker_configs(self.config()))
     }
 
     #[cfg(not(target_arch = "wasm32"))]
-    pub(crate) fn load_report(&self) -> Option<&crate::broker::LoadReport> {
+    pub(crate) fn load_report(&self) -> Option<&crate::kafka::broker::LoadReport> {
         Some(self.broker()?.replicas.logs.load_report())
     }
 
     /// Until it exits, the broker gives the clients of `listener` these addresses for the brokers, by id.
     pub(crate) fn set_forwarded_addresses(
         &mut self,
-        listener: crate::node::ListenerId,
-        addresses: &crate::ordered::BTreeMap<i32, crate::node::Address>,
+        listener: crate::protocol::node::ListenerId,
+        addresses: &crate::basics::ordered::BTreeMap<i32, crate::protocol::node::Address>,
     ) {
         if let Stage::Running(router) = &mut self.stage
             && let Some(broker) = &mut router.broker
@@ -161,13 +156,17 @@ impl<D: Disk> Server<D> {
     }
 
     /// The broker's connections, for injecting errors. `None` unless this node runs a broker.
-    pub(crate) fn broker_connections(&mut self) -> Option<&mut crate::network::connections::Connections> {
+    pub(crate) fn broker_connections(&mut self) -> Option<&mut crate::kafka::network::connections::Connections> {
         let Stage::Running(router) = &mut self.stage else { return None };
         Some(&mut router.broker.as_mut()?.connections)
     }
 
     /// This node's replica of a partition; `None` unless the node runs and leads it.
-    pub(crate) fn led_partition(&self, topic: &str, partition: i32) -> Option<&crate::broker::replica::Partition> {
+    pub(crate) fn led_partition(
+        &self,
+        topic: &str,
+        partition: i32,
+    ) -> Option<&crate::kafka::broker::replica::Partition> {
         let broker = self.broker()?;
         broker
             .replicas
@@ -205,7 +204,7 @@ impl<D: Disk> Server<D> {
     }
 }
 
-impl Server<crate::disk::MemoryDisk> {
+impl Server<crate::protocol::disk::MemoryDisk> {
     /// Gives the disk the current value of `steplog.memory.max.bytes`.
     pub(crate) fn apply_memory_limit(&mut self) {
         let offset = self.metadata().map_or(0, |image| image.end_offset);
@@ -216,7 +215,7 @@ impl Server<crate::disk::MemoryDisk> {
 
         let limit = self
             .configs()
-            .get(crate::config::broker_key!("steplog.memory.max.bytes" as i64));
+            .get(crate::protocol::config::broker_key!("steplog.memory.max.bytes" as i64));
         self.disk.set_record_limit(limit.try_into().unwrap_or(u64::MAX));
     }
 }

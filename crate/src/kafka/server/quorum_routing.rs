@@ -1,13 +1,13 @@
 //! Routes the output of this node's member of the metadata quorum: committed metadata goes to the controller and the
 //! broker, and requests go to the other voters.
 
-use crate::broker::lifecycle::BrokerState;
-use crate::broker::log_manager::in_metadata_dir;
-use crate::controller::Controller;
-use crate::network::Context;
-use crate::network::peers::Channel;
-use crate::node::{ExitReason, Note};
-use crate::raft::{QuorumEvent, QuorumRequest, QuorumSend};
+use crate::kafka::broker::lifecycle::BrokerState;
+use crate::kafka::broker::log_manager::in_metadata_dir;
+use crate::kafka::controller::Controller;
+use crate::kafka::network::Context;
+use crate::kafka::network::peers::Channel;
+use crate::kafka::raft::{QuorumEvent, QuorumRequest, QuorumSend};
+use crate::protocol::node::{ExitReason, Note};
 
 use super::router::{Router, last_version, storage_failure};
 

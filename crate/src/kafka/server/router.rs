@@ -9,20 +9,20 @@
 
 use std::sync::Arc;
 
-use crate::broker::Broker;
-use crate::broker::lifecycle::BrokerState;
-use crate::broker::log_manager::{identify, in_metadata_dir};
-use crate::config::{ProcessRoles, ServerConfig};
-use crate::controller::{Answer, Controller};
-use crate::network::Context;
-use crate::network::connections::Connections;
-use crate::network::peers::{Channel, PeerResponse, Peers};
-use crate::node::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::broker::Broker;
+use crate::kafka::broker::lifecycle::BrokerState;
+use crate::kafka::broker::log_manager::{identify, in_metadata_dir};
+use crate::kafka::controller::{Answer, Controller};
+use crate::kafka::network::Context;
+use crate::kafka::network::connections::Connections;
+use crate::kafka::network::peers::{Channel, PeerResponse, Peers};
+use crate::kafka::raft::{FLUSH_TOKEN_BIT, Quorum, QuorumConfig, QuorumError};
+use crate::protocol::config::{ProcessRoles, ServerConfig};
+use crate::protocol::node::{
     Command, EffectKind, ExitReason, Input, Instant, ListenerId, Note, OpenedBy, Rng, SliceToken, earliest,
 };
-use crate::ordered::BTreeMap;
-use crate::raft::{FLUSH_TOKEN_BIT, Quorum, QuorumConfig, QuorumError};
-use crate::wire::schema::Message;
+use crate::protocol::wire::schema::Message;
 
 use super::controller_listener::ControllerListener;
 use super::controller_registration::ControllerRegistration;
@@ -51,9 +51,13 @@ pub(super) fn storage_failure(error: QuorumError) -> ExitReason {
 }
 
 impl Router {
-    pub fn start(cx: &mut Context<'_>, config: Arc<ServerConfig>, seed: &Rng) -> Result<Box<Router>, ExitReason> {
+    pub(crate) fn start(
+        cx: &mut Context<'_>,
+        config: Arc<ServerConfig>,
+        seed: &Rng,
+    ) -> Result<Box<Router>, ExitReason> {
         let unreadable = |error: QuorumError| ExitReason::StorageFailed(in_metadata_dir(&config, &error.to_string()));
-        if let Some(why) = crate::raft::startup_error(cx.disk, &config).map_err(unreadable)? {
+        if let Some(why) = crate::kafka::raft::startup_error(cx.disk, &config).map_err(unreadable)? {
             return Err(ExitReason::BadDirectory(in_metadata_dir(&config, &why)));
         }
 
@@ -88,7 +92,7 @@ impl Router {
         Ok(Box::new(router))
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         earliest(&[
             self.quorum.next_timeout(),
             self.peers.next_timeout(),
@@ -101,7 +105,7 @@ impl Router {
         ])
     }
 
-    pub fn handle(&mut self, cx: &mut Context<'_>, input: Input) -> Result<(), ExitReason> {
+    pub(crate) fn handle(&mut self, cx: &mut Context<'_>, input: Input) -> Result<(), ExitReason> {
         let is_handled_by_peers = self.peers.handle(&mut cx.out, &input);
         if !is_handled_by_peers {
             self.route(cx, input)?;
@@ -314,7 +318,7 @@ impl Router {
         Ok(())
     }
 
-    pub fn is_stopping(&self) -> bool {
+    pub(crate) fn is_stopping(&self) -> bool {
         self.shutdown_requested
             || self
                 .broker
@@ -323,7 +327,7 @@ impl Router {
     }
 
     /// Shuts down gracefully. A quorum leader resigns first, so that the other voters need not wait for a timeout.
-    pub fn stop(mut self, cx: &mut Context<'_>) -> Result<(), ExitReason> {
+    pub(crate) fn stop(mut self, cx: &mut Context<'_>) -> Result<(), ExitReason> {
         self.quorum.resign(cx.disk, &mut cx.out).map_err(storage_failure)?;
         while let Some(send) = self.quorum.next_send() {
             self.send_to_voter(cx, send);

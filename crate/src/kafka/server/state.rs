@@ -1,13 +1,13 @@
 //! Read-only snapshots of a server for display. They are computed on demand and not cached.
 
-use crate::broker::Broker;
-use crate::broker::lifecycle::BrokerState;
-use crate::broker::replica::Partition;
-use crate::disk::Disk;
-use crate::log::{EpochEntry, Log};
-use crate::metadata::{MetadataImage, PartitionRegistration, TopicImage};
-use crate::raft::Quorum;
-use crate::record::{Batch, Batches};
+use crate::kafka::broker::Broker;
+use crate::kafka::broker::lifecycle::BrokerState;
+use crate::kafka::broker::replica::Partition;
+use crate::kafka::log::{EpochEntry, Log};
+use crate::kafka::metadata::{MetadataImage, PartitionRegistration, TopicImage};
+use crate::kafka::raft::Quorum;
+use crate::protocol::disk::Disk;
+use crate::protocol::record::{Batch, Batches};
 
 /// The whole server at one instant.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]

@@ -1,7 +1,7 @@
 //! A read-only view of the transactions in one replica of a partition.
 
-use crate::disk::Disk;
-use crate::log::AbortedTxn;
+use crate::kafka::log::AbortedTxn;
+use crate::protocol::disk::Disk;
 
 use super::Server;
 

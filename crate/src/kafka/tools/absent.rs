@@ -1,7 +1,7 @@
 //! The scripts in Kafka's and ZooKeeper's `bin/` that steplog lacks: what each is for, and what to use instead.
 
 use super::command_line::base_name;
-use crate::message::{Message, message};
+use crate::basics::message::{Message, message};
 
 type Text = fn() -> Message;
 
@@ -76,7 +76,7 @@ static TOOLS: &[(&str, Text, Text, Instead)] = &[
 
 impl AbsentTool {
     /// Accepts any spelling of the command, such as `bin/kafka-acls.sh` or `acls`.
-    pub fn from_name(command: &str) -> Option<AbsentTool> {
+    pub(crate) fn from_name(command: &str) -> Option<AbsentTool> {
         let given = base_name(command);
         let found = TOOLS
             .iter()
@@ -85,13 +85,13 @@ impl AbsentTool {
     }
 
     /// Says what the tool is for, and why the page's console does not have it.
-    pub fn explanation(&self) -> Message {
+    pub(crate) fn explanation(&self) -> Message {
         message!("tool-absent", name = self.name, purpose = (self.purpose)(), why = (self.why)())
     }
 
     /// Says what the tool is for, and what a user of the native broker can do.
     #[cfg_attr(target_arch = "wasm32", expect(dead_code))]
-    pub fn advice(&self) -> String {
+    pub(crate) fn advice(&self) -> String {
         let instead = match self.instead {
             Instead::KafkasOwn => format!("Kafka's own {} works against a steplog broker.", self.name),
             Instead::SeeWhy => (self.why)().to_string(),

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use crate::node::Duration;
+use crate::protocol::node::Duration;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ToolActivity {

@@ -2,11 +2,11 @@
 
 use super::ToolKind;
 use super::console::{Console, Invocation, Properties, Step};
-use crate::client::config::KnownKey;
-use crate::client::{AdminConfig, ConsumerSettings, ProducerSettings};
-use crate::config::GROUP_KEYS;
-use crate::message::message;
-use crate::spelling::nearest_within;
+use crate::basics::message::message;
+use crate::basics::spelling::nearest_within;
+use crate::kafka::client::config::KnownKey;
+use crate::kafka::client::{AdminConfig, ConsumerConfig, ProducerConfig};
+use crate::protocol::config::GROUP_KEYS;
 
 /// The flags that name the file. Each tool has the first, and at most one of its former names.
 const FILE_FLAGS: [&str; 5] =
@@ -23,8 +23,8 @@ impl ToolKind {
     /// The keys that its `--command-property` can set.
     pub(crate) fn client_keys(self) -> Vec<KnownKey> {
         match self {
-            ToolKind::ConsoleProducer | ToolKind::ProducerPerfTest => ProducerSettings::known_keys(),
-            _ => ConsumerSettings::known_keys(),
+            ToolKind::ConsoleProducer | ToolKind::ProducerPerfTest => ProducerConfig::known_keys(),
+            _ => ConsumerConfig::known_keys(),
         }
     }
 }
@@ -32,7 +32,7 @@ impl ToolKind {
 impl Invocation {
     /// The client settings among `keys`. They come from the file, and `key=value` arguments of `pair_flags` override
     /// them.
-    pub fn client_properties(&self, keys: &[KnownKey], pair_flags: &[&str]) -> Step<Properties> {
+    pub(crate) fn client_properties(&self, keys: &[KnownKey], pair_flags: &[&str]) -> Step<Properties> {
         let mut properties = self.properties(&FILE_FLAGS, pair_flags)?;
         let pairs = self.properties(&[], pair_flags)?;
         let is_known = |name: &str| keys.iter().any(|key| key.name == name);
@@ -44,7 +44,7 @@ impl Invocation {
 
     /// Prints a hint for each key that has no effect, since it may be misspelled. A key on the command line must belong
     /// to this tool's client. A key in the file may belong to any client.
-    pub fn warn_of_unknown_keys(&self, kind: ToolKind, console: &mut Console) {
+    pub(crate) fn warn_of_unknown_keys(&self, kind: ToolKind, console: &mut Console) {
         for name in self.properties(&[], &PAIR_FLAGS).unwrap_or_default().keys() {
             let nearest = nearest_within(name, kind.client_keys().iter().map(|key| key.name), 2);
             if nearest != Some(name) {
@@ -59,7 +59,7 @@ impl Invocation {
         if file.is_empty() {
             return;
         }
-        let keys = [AdminConfig::known_keys(), ProducerSettings::known_keys(), ConsumerSettings::known_keys()].concat();
+        let keys = [AdminConfig::known_keys(), ProducerConfig::known_keys(), ConsumerConfig::known_keys()].concat();
         for name in file.keys().filter(|name| keys.iter().all(|key| key.name != *name)) {
             let nearest = nearest_within(name, keys.iter().map(|key| key.name), 2);
             console.hint(message!("tool-ignored-key", name).suggesting(name, nearest));

@@ -4,9 +4,9 @@ use super::admin::Admin;
 use super::console::{Invocation, Step};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Subcommand, Usage};
 use super::table::{Width, row, spaced};
-use crate::wire::messages::describe_cluster::DescribeClusterBroker;
+use crate::protocol::wire::messages::describe_cluster::DescribeClusterBroker;
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "cluster",
     about: "Print the cluster's id or its brokers.",
     subcommands: &[
@@ -17,7 +17,7 @@ pub const USAGE: Usage = Usage {
     unsupported: &["bootstrap-controller", "config", "unregister"],
 };
 
-pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     let subcommand = options
         .subcommand

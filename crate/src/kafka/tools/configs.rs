@@ -8,15 +8,15 @@ use super::console::{Invocation, Properties, Step, Stop, rethrow};
 use super::java::{self, java_hash_map_order};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, PROPERTIES, Usage};
 use super::table::join;
-use crate::config::ConfigSource;
-use crate::message::message;
-use crate::metadata::{BROKER_RESOURCE, CLIENT_METRICS_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::messages::configs::{
+use crate::basics::message::message;
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::metadata::{BROKER_RESOURCE, CLIENT_METRICS_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE};
+use crate::protocol::config::ConfigSource;
+use crate::protocol::wire::messages::configs::{
     DescribeConfigsResourceResult, ListConfigResourcesRequest, ListConfigResourcesResponse,
 };
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "configs",
     about: "Describe or alter the configuration of a topic, broker or group.",
     subcommands: &[],
@@ -99,7 +99,7 @@ impl EntityType {
     }
 }
 
-pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     if options.given_among(&["alter", "describe"]).len() != 1 {
         return Err("Command must include exactly one action: --describe, --alter".into());

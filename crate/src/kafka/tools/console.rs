@@ -1,26 +1,26 @@
 //! A tool's view of its process: arguments, files, standard streams and exit code. [`Console`] is the tool's output,
-//! and is unrelated to the page's console in `crate::console`.
+//! and is unrelated to the page's console in `crate::lab::console`.
 
 use std::fmt::Display;
 
 use super::options::{Options, is_inline_json};
 use super::{Environment, datetime};
-use crate::client::ConfigError;
-use crate::message::{Argument, Message, message};
-use crate::node::{Address, ConsoleOutput, Exception};
-use crate::ordered::BTreeMap;
+use crate::basics::message::{Argument, Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::ConfigError;
+use crate::protocol::node::{Address, ConsoleOutput, Exception};
 
-pub type Properties = BTreeMap<String, String>;
+pub(crate) type Properties = BTreeMap<String, String>;
 
 /// The exit code after Ctrl-C: 128 + SIGINT.
-pub const INTERRUPTED: i32 = 130;
+pub(crate) const INTERRUPTED: i32 = 130;
 
 /// The path under which the environment has the text of redirected standard input.
-pub const STDIN: &str = "/dev/stdin";
+pub(crate) const STDIN: &str = "/dev/stdin";
 
 /// A write to stderr in steplog's own words. It keeps its translations, so a terminal can show the reader's language.
 #[derive(Debug, Clone)]
-pub enum Remark {
+pub(crate) enum Remark {
     /// Advice that Kafka's tool does not print. On stderr it follows `steplog: `.
     Hint(Message),
     /// An error, with equally many lines in every language. The lines that Kafka's tool prints are not translated.
@@ -30,7 +30,7 @@ pub enum Remark {
 /// Why a tool does not continue. A plain text or a [`Message`] converts to [`Stop::Usage`], and an exception to
 /// [`Stop::Throw`].
 #[derive(Debug)]
-pub enum Stop {
+pub(crate) enum Stop {
     /// The tool has not failed: a script waits for a call, or the tool has printed its help and exited.
     Pending,
     /// The arguments are wrong. Exit code 1.
@@ -44,17 +44,17 @@ pub enum Stop {
 }
 
 /// The result of a part of a tool's work.
-pub type Step<T> = Result<T, Stop>;
+pub(crate) type Step<T> = Result<T, Stop>;
 
 impl Stop {
     /// An error in the words of Kafka's tool.
-    pub fn error(text: String) -> Stop {
+    pub(crate) fn error(text: String) -> Stop {
         Stop::Error(Message::verbatim(text))
     }
 }
 
 /// An error in the words of Kafka's tool, with our advice on the next line.
-pub fn with_advice(error: &str, advice: Message) -> Message {
+pub(crate) fn with_advice(error: &str, advice: Message) -> Message {
     Message::joined(vec![Message::verbatim(error), advice], "\n")
 }
 
@@ -89,7 +89,7 @@ impl From<ConfigError> for Stop {
 }
 
 /// Turns a thrown exception into a value.
-pub fn catch<T>(step: Step<T>) -> Step<Result<T, Exception>> {
+pub(crate) fn catch<T>(step: Step<T>) -> Step<Result<T, Exception>> {
     match step {
         Err(Stop::Throw(exception)) => Ok(Err(exception)),
         other => other.map(Ok),
@@ -97,13 +97,13 @@ pub fn catch<T>(step: Step<T>) -> Step<Result<T, Exception>> {
 }
 
 /// Replaces a thrown exception.
-pub fn rethrow<T>(step: Step<T>, map: impl FnOnce(Exception) -> Stop) -> Step<T> {
+pub(crate) fn rethrow<T>(step: Step<T>, map: impl FnOnce(Exception) -> Stop) -> Step<T> {
     catch(step)?.map_err(map)
 }
 
 /// What a tool was started with.
 #[derive(Debug, Clone)]
-pub struct Invocation {
+pub(crate) struct Invocation {
     pub args: Vec<String>,
     pub options: Options,
     pub environment: Environment,
@@ -111,7 +111,7 @@ pub struct Invocation {
 
 impl Invocation {
     /// The file that a flag names, or its inline JSON.
-    pub fn text_file(&self, flag: &str) -> Step<&str> {
+    pub(crate) fn text_file(&self, flag: &str) -> Step<&str> {
         let path = self.options.required(flag)?;
         if is_inline_json(path) {
             return Ok(path);
@@ -125,7 +125,7 @@ impl Invocation {
     }
 
     /// The files that `file_flags` name, overridden by the `key=value` pairs of `pair_flags`.
-    pub fn properties(&self, file_flags: &[&str], pair_flags: &[&str]) -> Step<Properties> {
+    pub(crate) fn properties(&self, file_flags: &[&str], pair_flags: &[&str]) -> Step<Properties> {
         let mut properties = Properties::new();
         for path in file_flags.iter().filter_map(|flag| self.options.value(flag)) {
             let Some(file) = self.environment.property_files.get(path) else {
@@ -145,7 +145,7 @@ impl Invocation {
     }
 
     /// Adds `bootstrap.servers`, and `client.id` unless it is set.
-    pub fn client_config(&self, mut config: Properties, client_id: &str) -> Step<Properties> {
+    pub(crate) fn client_config(&self, mut config: Properties, client_id: &str) -> Step<Properties> {
         let given = self.options.required("bootstrap-server")?;
         for address in given.split(',') {
             if let Err(why) = Address::parse(address) {
@@ -161,7 +161,7 @@ impl Invocation {
     }
 
     /// Warns of values that count as false. Kafka's readers and formatters accept only `true`, not even `"true"`.
-    pub fn warn_of_invalid_booleans(&self, console: &mut Console) {
+    pub(crate) fn warn_of_invalid_booleans(&self, console: &mut Console) {
         let pair_flags = ["reader-property", "formatter-property", "property"];
         let properties = self.properties(&["reader-config", "formatter-config"], &pair_flags);
 
@@ -176,7 +176,7 @@ impl Invocation {
     }
 
     /// Fails if a flag is given in both spellings. Returns whether the deprecated one is used.
-    pub fn uses_deprecated(&self, deprecated: &str, current: &str) -> Step<bool> {
+    pub(crate) fn uses_deprecated(&self, deprecated: &str, current: &str) -> Step<bool> {
         if self.options.has(deprecated) && self.options.has(current) {
             return Err(format!("Options --{deprecated} and --{current} cannot be specified together.").into());
         }
@@ -185,13 +185,13 @@ impl Invocation {
 }
 
 /// Whether a property is `true`, as Kafka's readers and formatters parse it.
-pub fn is_true(value: &str) -> bool {
+pub(crate) fn is_true(value: &str) -> bool {
     value.trim().eq_ignore_ascii_case("true")
 }
 
 /// Collects what a tool prints while it handles one input.
 #[derive(Debug)]
-pub struct Console {
+pub(crate) struct Console {
     pub wall_ms: i64,
     pub output: Vec<ConsoleOutput>,
     /// The remarks, each with the index of its text in `output`.
@@ -205,7 +205,7 @@ pub struct Console {
 }
 
 impl Console {
-    pub fn new(wall_ms: i64) -> Console {
+    pub(crate) fn new(wall_ms: i64) -> Console {
         Console { wall_ms, output: Vec::new(), remarks: Vec::new(), muted: false, error: None, is_reduced: false }
     }
 
@@ -215,19 +215,19 @@ impl Console {
         }
     }
 
-    pub fn write(&mut self, bytes: Vec<u8>) {
+    pub(crate) fn write(&mut self, bytes: Vec<u8>) {
         self.push(ConsoleOutput::Stdout(bytes.into()));
     }
 
-    pub fn println(&mut self, text: impl Display) {
+    pub(crate) fn println(&mut self, text: impl Display) {
         self.write(format!("{text}\n").into_bytes());
     }
 
-    pub fn eprintln(&mut self, text: impl Display) {
+    pub(crate) fn eprintln(&mut self, text: impl Display) {
         self.push(ConsoleOutput::Stderr(format!("{text}\n").into()));
     }
 
-    pub fn remark(&mut self, remark: Remark) {
+    pub(crate) fn remark(&mut self, remark: Remark) {
         if self.muted {
             return;
         }
@@ -240,24 +240,24 @@ impl Console {
         self.remarks.push((index, remark));
     }
 
-    pub fn hint(&mut self, message: Message) {
+    pub(crate) fn hint(&mut self, message: Message) {
         self.remark(Remark::Hint(message));
     }
 
     /// Records that a simulated performance test does less than was requested, and prints a hint that says so.
-    pub fn note_reduced_test(&mut self, hint: Message) {
+    pub(crate) fn note_reduced_test(&mut self, hint: Message) {
         self.is_reduced = true;
         self.hint(hint);
     }
 
     /// Notes an error that the caller prints, and after which the tool still exits with 0.
-    pub fn note_error(&mut self, text: &str) {
+    pub(crate) fn note_error(&mut self, text: &str) {
         self.error
             .get_or_insert_with(|| text.lines().next().unwrap_or_default().to_owned());
     }
 
     /// Removes the first exit and everything after it, and returns its code.
-    pub fn take_exit(&mut self) -> Option<i32> {
+    pub(crate) fn take_exit(&mut self) -> Option<i32> {
         let (end, code) = self
             .output
             .iter()
@@ -273,16 +273,16 @@ impl Console {
     }
 
     /// A line in the format of Kafka's tools-log4j2.yaml. `logger` is relative to `org.apache.kafka`.
-    pub fn log(&mut self, level: &str, logger: &str, message: impl Display) {
+    pub(crate) fn log(&mut self, level: &str, logger: &str, message: impl Display) {
         self.eprintln(format!("[{}] {level} {message} (org.apache.kafka.{logger})", datetime::format(self.wall_ms)));
     }
 
-    pub fn exit(&mut self, code: i32) {
+    pub(crate) fn exit(&mut self, code: i32) {
         self.output.push(ConsoleOutput::Exit(code));
     }
 
     /// Ends the tool, unless it only waits.
-    pub fn stop(&mut self, stop: Stop) {
+    pub(crate) fn stop(&mut self, stop: Stop) {
         match stop {
             Stop::Pending => return,
             Stop::Usage(message) => {

@@ -5,12 +5,12 @@ use super::console::{Invocation, Step, Stop};
 use super::java;
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, JSON, Usage};
 use super::partitions_json;
-use crate::client::topics::display;
-use crate::node::TopicPartition;
-use crate::ordered::BTreeMap;
-use crate::wire::messages::delete_records::DeleteRecordsResponse;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::topics::display;
+use crate::protocol::node::TopicPartition;
+use crate::protocol::wire::messages::delete_records::DeleteRecordsResponse;
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "delete-records",
     about: "Delete the records before an offset.",
     subcommands: &[],
@@ -22,7 +22,7 @@ pub const USAGE: Usage = Usage {
     unsupported: &[],
 };
 
-pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     invocation.options.required("bootstrap-server")?;
     let mut offsets: BTreeMap<TopicPartition, i64> = BTreeMap::new();
     for (partition, entry) in partitions_json::parse(invocation.text_file("offset-json-file")?).map_err(Stop::Error)? {

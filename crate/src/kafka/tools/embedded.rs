@@ -5,8 +5,8 @@
 
 use std::collections::VecDeque;
 
-use crate::client::{Client, ConsumerPlugins, ConsumerSettings, ConsumerState, ProducerPlugins, ProducerSettings};
-use crate::node::{
+use crate::kafka::client::{Client, ConsumerConfig, ConsumerPlugins, ConsumerState, ProducerConfig, ProducerPlugins};
+use crate::protocol::node::{
     At, CallId, Command, Duration, Effect, EffectKind, Input, Instant, Node, Note, Outbox, ProducerRecord, Reply,
     ToolNote,
 };
@@ -15,7 +15,7 @@ use crate::node::{
 const NOTED_RECORDS_MAX: usize = 64;
 
 #[derive(Debug, Clone)]
-pub struct EmbeddedClient {
+pub(crate) struct EmbeddedClient {
     pub(super) client: Client,
     /// The note about the client's creation. It is emitted with the first input.
     creation: Option<ToolNote>,
@@ -33,15 +33,15 @@ pub struct EmbeddedClient {
 }
 
 impl EmbeddedClient {
-    pub fn producer(name: &str, settings: ProducerSettings, seed: u64) -> EmbeddedClient {
-        EmbeddedClient::new(Client::producer_from(name, settings, ProducerPlugins::default(), seed))
+    pub(crate) fn producer(name: &str, settings: ProducerConfig, seed: u64) -> EmbeddedClient {
+        EmbeddedClient::new(Client::producer(name, settings, ProducerPlugins::default(), seed))
     }
 
-    pub fn consumer(name: &str, settings: ConsumerSettings, seed: u64) -> EmbeddedClient {
-        EmbeddedClient::new(Client::consumer_from(name, settings, ConsumerPlugins::default(), seed))
+    pub(crate) fn consumer(name: &str, settings: ConsumerConfig, seed: u64) -> EmbeddedClient {
+        EmbeddedClient::new(Client::consumer(name, settings, ConsumerPlugins::default(), seed))
     }
 
-    pub fn new(client: Client) -> EmbeddedClient {
+    pub(crate) fn new(client: Client) -> EmbeddedClient {
         let consumer = client.any_consumer_state();
         let creation = match consumer {
             Some(ConsumerState { group, is_share, is_read_committed, .. }) => {
@@ -65,7 +65,7 @@ impl EmbeddedClient {
     }
 
     /// Records that the tool joins a group, and ends once it has had no record for `timeout`.
-    pub fn set_group_timeout(&mut self, timeout: Option<Duration>) {
+    pub(crate) fn set_group_timeout(&mut self, timeout: Option<Duration>) {
         let state = self.client.any_consumer_state();
         if state.is_some_and(|state| !state.uses_consumer_protocol) {
             self.classic_group_timeout = timeout;
@@ -73,7 +73,7 @@ impl EmbeddedClient {
     }
 
     /// Queues a command for [`EmbeddedClient::next_reply`].
-    pub fn call(&mut self, command: Command) -> CallId {
+    pub(crate) fn call(&mut self, command: Command) -> CallId {
         self.next_call += 1;
         self.commands.push_back((CallId(self.next_call), command));
         CallId(self.next_call)
@@ -81,7 +81,7 @@ impl EmbeddedClient {
 
     /// Passes an input to the client. Its replies are queued for [`EmbeddedClient::next_reply`], and its other effects
     /// stay in `out`.
-    pub fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
+    pub(crate) fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
         if let Some(creation) = self.creation.take() {
             emit_note(creation, at, out);
         }
@@ -130,7 +130,7 @@ impl EmbeddedClient {
     }
 
     /// Runs queued commands until there is a reply.
-    pub fn next_reply(&mut self, at: At, out: &mut Vec<Effect>) -> Option<(CallId, Reply)> {
+    pub(crate) fn next_reply(&mut self, at: At, out: &mut Vec<Effect>) -> Option<(CallId, Reply)> {
         while self.replies.is_empty() {
             let (call, command) = self.commands.pop_front()?;
             self.handle(at, Input::Command(call, command), out);
@@ -138,7 +138,7 @@ impl EmbeddedClient {
         self.replies.pop_front()
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         self.client.next_timeout()
     }
 }

@@ -6,11 +6,11 @@ use super::admin::{Admin, LATEST, TopicFilter};
 use super::console::{Invocation, Step, Stop, rethrow};
 use super::java;
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, Usage};
-use crate::client::topics::display;
-use crate::node::TopicPartition;
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::topics::display;
+use crate::protocol::node::TopicPartition;
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "get-offsets",
     about: "Print the offsets of partitions.",
     subcommands: &[],
@@ -42,7 +42,7 @@ fn error(message: &str) -> Stop {
     Stop::error(format!("Error occurred: {message}"))
 }
 
-pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     invocation.options.required("bootstrap-server")?;
     rethrow(print_offsets(&invocation.options, admin), |exception| error(&java::stack_trace(&exception)))
 }

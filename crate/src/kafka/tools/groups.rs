@@ -5,9 +5,9 @@ use super::console::{Invocation, Step, Stop, rethrow};
 use super::java::{self, java_hash_map_order};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Usage};
 use super::table::{Width, row, spaced};
-use crate::wire::messages::list_groups::ListedGroup;
+use crate::protocol::wire::messages::list_groups::ListedGroup;
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "groups",
     about: "List groups of every type.",
     subcommands: &[],
@@ -27,7 +27,7 @@ pub const USAGE: Usage = Usage {
 const TYPES: [&str; 4] = ["Classic", "Consumer", "Share", "Streams"];
 const COLUMN_WIDTH_MIN: usize = 20;
 
-pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     if !options.has("list") {
         return Err("Command must include exactly one action: --list.".into());

@@ -1,10 +1,10 @@
 //! Java behaviour that shows in the tools' output: exception text and the iteration order of HashMap.
 
-use crate::client::java_hash;
-use crate::node::{Exception, TopicPartition};
+use crate::kafka::client::java_hash;
+use crate::protocol::node::{Exception, TopicPartition};
 
 /// The exception's class with its package, as `Class.getName` returns it.
-pub fn class_name(exception: &Exception) -> String {
+pub(crate) fn class_name(exception: &Exception) -> String {
     let package = match exception.class {
         "IllegalArgumentException" | "IllegalStateException" | "NumberFormatException" | "RuntimeException" => {
             "java.lang"
@@ -20,13 +20,13 @@ pub fn class_name(exception: &Exception) -> String {
 }
 
 /// The exception as `Throwable.toString` prints it.
-pub fn to_string(exception: &Exception) -> String {
+pub(crate) fn to_string(exception: &Exception) -> String {
     let separator = if exception.message.is_empty() { "" } else { ": " };
     format!("{}{separator}{}", class_name(exception), exception.message)
 }
 
 /// The exception as `Throwable.printStackTrace` prints it, without frames and without causes that the message quotes.
-pub fn stack_trace(exception: &Exception) -> String {
+pub(crate) fn stack_trace(exception: &Exception) -> String {
     let causes = exception
         .chain()
         .skip(1)
@@ -35,22 +35,22 @@ pub fn stack_trace(exception: &Exception) -> String {
 }
 
 /// Wraps an exception in another, as `new Class(cause)` does.
-pub fn wrap(class: &'static str, cause: Exception) -> Exception {
+pub(crate) fn wrap(class: &'static str, cause: Exception) -> Exception {
     Exception::new(class, to_string(&cause)).caused_by(cause)
 }
 
 /// What `Future.get` throws.
-pub fn execution_exception(cause: Exception) -> Exception {
+pub(crate) fn execution_exception(cause: Exception) -> Exception {
     wrap("ExecutionException", cause)
 }
 
 /// Parses a number as `Integer.parseInt` does.
-pub fn parse_int(text: &str) -> Result<i32, Exception> {
+pub(crate) fn parse_int(text: &str) -> Result<i32, Exception> {
     text.parse()
         .map_err(|_| Exception::new("NumberFormatException", format!("For input string: \"{text}\"")))
 }
 
-pub trait HashCode {
+pub(crate) trait HashCode {
     fn hash_code(&self) -> u32;
 }
 
@@ -67,12 +67,15 @@ impl HashCode for TopicPartition {
 }
 
 /// Sorts items into the iteration order of `new HashMap<>()`, which has at least 16 buckets.
-pub fn java_hash_map_order<T, K: HashCode>(items: impl IntoIterator<Item = T>, key: impl Fn(&T) -> &K) -> Vec<T> {
+pub(crate) fn java_hash_map_order<T, K: HashCode>(
+    items: impl IntoIterator<Item = T>,
+    key: impl Fn(&T) -> &K,
+) -> Vec<T> {
     ordered(items.into_iter().collect(), 15, &|item| key(item).hash_code())
 }
 
 /// Sorts items into the iteration order of `new HashMap<>(size)`.
-pub fn presized_java_hash_map_order<T, K: HashCode>(
+pub(crate) fn presized_java_hash_map_order<T, K: HashCode>(
     items: impl IntoIterator<Item = T>,
     key: impl Fn(&T) -> &K,
 ) -> Vec<T> {

@@ -6,12 +6,12 @@ use super::java::{self, java_hash_map_order};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, JSON, PROPERTIES, Usage};
 use super::partitions_json;
 use super::table::join;
-use crate::client::topics::display;
-use crate::node::TopicPartition;
-use crate::wire::ErrorCode;
-use crate::wire::messages::elect_leaders::{ElectLeadersResponse, PartitionResult};
+use crate::kafka::client::topics::display;
+use crate::protocol::node::TopicPartition;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::elect_leaders::{ElectLeadersResponse, PartitionResult};
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "leader-election",
     about: "Elect the preferred or an unclean leader.",
     subcommands: &[],
@@ -30,7 +30,7 @@ pub const USAGE: Usage = Usage {
 
 const SCOPES: [&str; 3] = ["topic", "all-topic-partitions", "path-to-json-file"];
 
-pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     let missing = ["bootstrap-server", "election-type"]
         .into_iter()

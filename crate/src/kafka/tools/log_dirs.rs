@@ -6,12 +6,12 @@ use super::java::{self, java_hash_map_order};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Usage};
 use super::partitions_json::quoted;
 use super::table::join;
-use crate::client::topics::display as partition_name;
-use crate::node::TopicPartition;
-use crate::ordered::BTreeSet;
-use crate::wire::messages::administration::log_dirs::DescribeLogDirsResult;
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::client::topics::display as partition_name;
+use crate::protocol::node::TopicPartition;
+use crate::protocol::wire::messages::administration::log_dirs::DescribeLogDirsResult;
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "log-dirs",
     about: "Describe log directories and the size of each replica.",
     subcommands: &[],
@@ -25,7 +25,7 @@ pub const USAGE: Usage = Usage {
     unsupported: &[],
 };
 
-pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     options.require("describe")?;
 

@@ -4,9 +4,9 @@ use super::admin::{Admin, check, requests};
 use super::console::{Invocation, Step, Stop};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Subcommand, Usage};
 use super::table::{join, row, tabbed};
-use crate::wire::messages::describe_quorum::{DescribeQuorumResponse, Node, PartitionData, ReplicaState};
+use crate::protocol::wire::messages::describe_quorum::{DescribeQuorumResponse, Node, PartitionData, ReplicaState};
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "metadata-quorum",
     about: "Describe the KRaft metadata quorum.",
     subcommands: &[Subcommand {
@@ -24,7 +24,7 @@ pub const USAGE: Usage = Usage {
     unsupported: &["bootstrap-controller", "add-controller", "remove-controller"],
 };
 
-pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     options.subcommand.ok_or("Missing command: describe")?;
     let shows_status = options.has("status");

@@ -1,8 +1,8 @@
 //! Kafka's command-line tools as nodes without I/O, for the page's terminals and for `steplog topics` and its siblings.
 //!
-//! In: arguments, [`ConsoleInput`](crate::node::ConsoleInput)s and the brokers' bytes. Out: requests and
-//! [`ConsoleOutput`](crate::node::ConsoleOutput)s, with the flags, text and exit codes of Apache Kafka 4.3.0.
-//! The console producer and consumer and the performance tests drive a [`Client`](crate::client::Client). The other
+//! In: arguments, [`ConsoleInput`](crate::protocol::node::ConsoleInput)s and the brokers' bytes. Out: requests and
+//! [`ConsoleOutput`](crate::protocol::node::ConsoleOutput)s, with the flags, text and exit codes of Apache Kafka 4.3.0.
+//! The console producer and consumer and the performance tests drive a [`Client`](crate::kafka::client::Client). The other
 //! tools are `admin` scripts. A name in parentheses in a comment, such as (TopicCommand), is Kafka's Java class for the
 //! same job.
 
@@ -11,7 +11,7 @@ mod activity;
 mod admin;
 mod client_properties;
 mod cluster;
-pub mod command_line;
+pub(crate) mod command_line;
 mod configs;
 mod console;
 mod console_consumer;
@@ -19,7 +19,7 @@ mod console_producer;
 mod consumer_groups;
 mod datetime;
 mod delete_records;
-pub mod dump_log;
+pub(crate) mod dump_log;
 mod embedded;
 mod features;
 mod get_offsets;
@@ -50,9 +50,9 @@ pub(crate) use self::reassign_partitions::PROPOSED_HEADING;
 pub use self::tool::Tool;
 
 use self::options::{Options, Usage};
-use crate::message::{Message, message};
-use crate::node::Address;
-use crate::ordered::BTreeMap;
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::Address;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
@@ -82,7 +82,7 @@ pub enum ToolKind {
 }
 
 impl ToolKind {
-    pub(crate) const KINDS: &[ToolKind] = &[
+    pub const KINDS: &[ToolKind] = &[
         ToolKind::Topics,
         ToolKind::ConsoleProducer,
         ToolKind::ConsoleConsumer,
@@ -227,7 +227,7 @@ impl Environment {
     /// Adds one of [`ToolKind::files`]. The error names a malformed properties file.
     pub(crate) fn add_file(&mut self, kind: FileKind, path: String, text: &str) -> Result<(), Message> {
         if kind == FileKind::Properties {
-            let entries = crate::config::properties::parse(text)
+            let entries = crate::protocol::config::properties::parse(text)
                 .map_err(|error| message!("tool-malformed-escape", path, line = error.line))?;
             self.property_files
                 .insert(path, entries.into_iter().map(|entry| (entry.key, entry.value)).collect());

@@ -7,38 +7,38 @@ use std::str::FromStr;
 
 use super::FileKind;
 use super::console::with_advice;
-use crate::message::{Message, message};
-use crate::spelling::nearest_within;
+use crate::basics::message::{Message, message};
+use crate::basics::spelling::nearest_within;
 
 /// Placeholders that mark a flag's value as the path of a file.
-pub const PROPERTIES: &str = "PROPERTIES-FILE";
-pub const JSON: &str = "JSON-FILE";
-pub const CSV: &str = "CSV-FILE";
-pub const TEXT: &str = "TEXT-FILE";
+pub(crate) const PROPERTIES: &str = "PROPERTIES-FILE";
+pub(crate) const JSON: &str = "JSON-FILE";
+pub(crate) const CSV: &str = "CSV-FILE";
+pub(crate) const TEXT: &str = "TEXT-FILE";
 /// The placeholder of a flag that takes all following words up to the next flag.
-pub const PAIRS: &str = "KEY=VALUE ...";
+pub(crate) const PAIRS: &str = "KEY=VALUE ...";
 
 /// A flag's name, placeholder and help.
 ///
 /// The placeholder is empty for a switch, in brackets if the value is optional, and ends in
 /// `...` if the flag may be repeated. A flag without help is a deprecated spelling and is not listed.
 #[derive(Debug, Clone, Copy)]
-pub struct Flag(pub &'static str, pub &'static str, pub &'static str);
+pub(crate) struct Flag(pub &'static str, pub &'static str, pub &'static str);
 
 impl Flag {
-    pub fn name(&self) -> &'static str {
+    pub(crate) fn name(&self) -> &'static str {
         self.0
     }
 
-    pub fn placeholder(&self) -> &'static str {
+    pub(crate) fn placeholder(&self) -> &'static str {
         self.1
     }
 
-    pub fn is_switch(&self) -> bool {
+    pub(crate) fn is_switch(&self) -> bool {
         self.placeholder().is_empty()
     }
 
-    pub fn has_optional_value(&self) -> bool {
+    pub(crate) fn has_optional_value(&self) -> bool {
         self.placeholder().starts_with('[')
     }
 
@@ -66,8 +66,8 @@ impl Flag {
     }
 }
 
-pub const BOOTSTRAP_SERVER: Flag = Flag("bootstrap-server", "HOST:PORT", "The brokers to connect to. Required.");
-pub const COMMAND_CONFIG: Flag = Flag("command-config", PROPERTIES, "Client configuration.");
+pub(crate) const BOOTSTRAP_SERVER: Flag = Flag("bootstrap-server", "HOST:PORT", "The brokers to connect to. Required.");
+pub(crate) const COMMAND_CONFIG: Flag = Flag("command-config", PROPERTIES, "Client configuration.");
 const COMMON: [Flag; 2] = [Flag("help", "", "Print this help."), Flag("version", "", "Print the version.")];
 
 /// What to use instead of a flag that tutorials use, and that this tool does not have.
@@ -94,7 +94,7 @@ fn unsupported_subcommand(name: &str) -> Message {
 
 /// A word that selects what a tool does, such as `describe` in `kafka-features describe`.
 #[derive(Debug)]
-pub struct Subcommand {
+pub(crate) struct Subcommand {
     pub name: &'static str,
     /// The flags that it takes. A flag that no subcommand lists is allowed with all of them.
     pub flags: &'static [&'static str],
@@ -103,7 +103,7 @@ pub struct Subcommand {
 
 /// The command line that a tool accepts, and its help.
 #[derive(Debug)]
-pub struct Usage {
+pub(crate) struct Usage {
     pub name: &'static str,
     pub about: &'static str,
     pub subcommands: &'static [Subcommand],
@@ -118,14 +118,14 @@ impl Usage {
     }
 
     /// The subcommands, and the flags with their dashes.
-    pub fn words(&self) -> Vec<String> {
+    pub(crate) fn words(&self) -> Vec<String> {
         let subcommands = self.subcommands.iter().map(|subcommand| subcommand.name.to_owned());
         subcommands
             .chain(self.all_flags().map(|Flag(name, ..)| format!("--{name}")))
             .collect()
     }
 
-    pub fn help(&self) -> String {
+    pub(crate) fn help(&self) -> String {
         let subcommands = self
             .subcommands
             .iter()
@@ -147,7 +147,7 @@ impl Usage {
     }
 
     /// The flag of this name, or the only one that begins with it.
-    pub fn find(&self, name: &str) -> Result<&'static Flag, Message> {
+    pub(crate) fn find(&self, name: &str) -> Result<&'static Flag, Message> {
         if let Some(flag) = self.all_flags().find(|flag| flag.name() == name) {
             return Ok(flag);
         }
@@ -193,14 +193,14 @@ impl Usage {
 
 /// Parsed arguments. Every error is a message for the user.
 #[derive(Debug, Clone)]
-pub struct Options {
+pub(crate) struct Options {
     pub subcommand: Option<&'static str>,
     /// Each use of a flag, with its value, in the order of the command line.
     given: Vec<(&'static Flag, Option<String>)>,
 }
 
 impl Options {
-    pub fn parse(usage: &Usage, args: &[String]) -> Result<Options, Message> {
+    pub(crate) fn parse(usage: &Usage, args: &[String]) -> Result<Options, Message> {
         let mut options = Options { subcommand: None, given: Vec::new() };
         let mut args = args.iter().peekable();
         while let Some(arg) = args.next() {
@@ -264,7 +264,7 @@ impl Options {
     }
 
     /// The files that the flags name, so that the caller can read them before the tool starts.
-    pub fn files(&self) -> Vec<(FileKind, String)> {
+    pub(crate) fn files(&self) -> Vec<(FileKind, String)> {
         let files = self
             .given
             .iter()
@@ -276,16 +276,16 @@ impl Options {
         files.collect()
     }
 
-    pub fn has(&self, name: &str) -> bool {
+    pub(crate) fn has(&self, name: &str) -> bool {
         self.given.iter().any(|(flag, _)| flag.name() == name)
     }
 
     /// The flags among `names` that are given, in the order of `names`.
-    pub fn given_among<'n>(&self, names: &[&'n str]) -> Vec<&'n str> {
+    pub(crate) fn given_among<'n>(&self, names: &[&'n str]) -> Vec<&'n str> {
         names.iter().copied().filter(|name| self.has(name)).collect()
     }
 
-    pub fn values(&self, name: &str) -> Vec<&str> {
+    pub(crate) fn values(&self, name: &str) -> Vec<&str> {
         self.given
             .iter()
             .filter(|(flag, _)| flag.name() == name)
@@ -293,20 +293,20 @@ impl Options {
             .collect()
     }
 
-    pub fn value(&self, name: &str) -> Option<&str> {
+    pub(crate) fn value(&self, name: &str) -> Option<&str> {
         self.values(name).pop()
     }
 
     /// Fails if the flag is not given.
-    pub fn require(&self, name: &str) -> Result<(), String> {
+    pub(crate) fn require(&self, name: &str) -> Result<(), String> {
         if self.has(name) { Ok(()) } else { Err(missing(name)) }
     }
 
-    pub fn required(&self, name: &str) -> Result<&str, String> {
+    pub(crate) fn required(&self, name: &str) -> Result<&str, String> {
         self.value(name).ok_or_else(|| missing(name))
     }
 
-    pub fn number<T: FromStr>(&self, name: &str) -> Result<Option<T>, String> {
+    pub(crate) fn number<T: FromStr>(&self, name: &str) -> Result<Option<T>, String> {
         let parse = |value: &str| {
             value
                 .parse()
@@ -315,12 +315,12 @@ impl Options {
         self.value(name).map(parse).transpose()
     }
 
-    pub fn required_number<T: FromStr>(&self, name: &str) -> Result<T, String> {
+    pub(crate) fn required_number<T: FromStr>(&self, name: &str) -> Result<T, String> {
         self.number(name)?.ok_or_else(|| missing(name))
     }
 
     /// Fails if `name` is given together with one of `others`.
-    pub fn forbid_together(&self, name: &str, others: &[&str]) -> Result<(), String> {
+    pub(crate) fn forbid_together(&self, name: &str, others: &[&str]) -> Result<(), String> {
         if !self.has(name) {
             return Ok(());
         }
@@ -338,6 +338,6 @@ fn missing(name: &str) -> String {
 
 /// Whether a flag's value is JSON in place of a file's path. steplog accepts that, because a playground may have no
 /// files.
-pub fn is_inline_json(value: &str) -> bool {
+pub(crate) fn is_inline_json(value: &str) -> bool {
     value.trim_start().starts_with('{')
 }

@@ -3,14 +3,14 @@
 use serde_json::Value;
 
 use super::console::with_advice;
-use crate::client::topics::display;
-use crate::message::{Message, message};
-use crate::node::TopicPartition;
-use crate::ordered::BTreeMap;
-use crate::pasted::with_line_feeds;
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::basics::pasted::with_line_feeds;
+use crate::kafka::client::topics::display;
+use crate::protocol::node::TopicPartition;
 
 /// Parses the list of partitions. Returns each with its JSON object.
-pub fn parse(text: &str) -> Result<BTreeMap<TopicPartition, Value>, Message> {
+pub(crate) fn parse(text: &str) -> Result<BTreeMap<TopicPartition, Value>, Message> {
     let json = document(text)?;
     let entries = json["partitions"]
         .as_array()
@@ -27,7 +27,7 @@ pub fn parse(text: &str) -> Result<BTreeMap<TopicPartition, Value>, Message> {
 }
 
 /// Parses a file's JSON, and checks its version.
-pub fn document(text: &str) -> Result<Value, Message> {
+pub(crate) fn document(text: &str) -> Result<Value, Message> {
     let text = with_line_feeds(text);
     let json: Value = serde_json::from_str(&text).map_err(|error| syntax_error(&text, &error))?;
     match json.get("version").filter(|version| **version != 1) {
@@ -56,21 +56,21 @@ fn syntax_error(text: &str, error: &serde_json::Error) -> Message {
     )
 }
 
-pub fn topic(entry: &Value) -> Result<String, Message> {
+pub(crate) fn topic(entry: &Value) -> Result<String, Message> {
     let topic = entry["topic"].as_str().map(str::to_owned);
     topic.ok_or_else(|| message!("tool-json-topic", entry = entry.to_string()))
 }
 
-pub fn partition(entry: &Value) -> Result<TopicPartition, Message> {
+pub(crate) fn partition(entry: &Value) -> Result<TopicPartition, Message> {
     Ok(TopicPartition { topic: topic(entry)?, partition: integer(entry, "partition")? })
 }
 
 /// The text as a JSON string.
-pub fn quoted(text: &str) -> String {
+pub(crate) fn quoted(text: &str) -> String {
     Value::from(text).to_string()
 }
 
-pub fn integer<T: TryFrom<i64>>(entry: &Value, field: &str) -> Result<T, Message> {
+pub(crate) fn integer<T: TryFrom<i64>>(entry: &Value, field: &str) -> Result<T, Message> {
     let integer = entry[field].as_i64().and_then(|integer| T::try_from(integer).ok());
     integer.ok_or_else(|| message!("tool-json-integer", field, entry = entry.to_string()))
 }

@@ -2,27 +2,27 @@
 
 use bytes::Bytes;
 
-use crate::wire::json::to_json;
-use crate::wire::messages::group_records::*;
-use crate::wire::messages::share::records::*;
-use crate::wire::messages::transaction_records::{TransactionLogKey, TransactionLogValue};
-use crate::wire::prefixed::{decode_key, read_prefix};
-use crate::wire::{Message, WireError, decode};
+use crate::protocol::wire::json::to_json;
+use crate::protocol::wire::messages::group_records::*;
+use crate::protocol::wire::messages::share::records::*;
+use crate::protocol::wire::messages::transaction_records::{TransactionLogKey, TransactionLogValue};
+use crate::protocol::wire::prefixed::{decode_key, read_prefix};
+use crate::protocol::wire::{Message, WireError, decode};
 
 /// The size of the version in front of a coordinator record's value and of the consumer protocol's messages.
-pub const VERSION_BYTES: usize = 2;
+pub(crate) const VERSION_BYTES: usize = 2;
 /// The ID of the record type that holds a classic group.
-pub const GROUP_METADATA: i16 = 2;
+pub(crate) const GROUP_METADATA: i16 = 2;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Coordinator {
+pub(crate) enum Coordinator {
     Group,
     Transaction,
     Share,
 }
 
 /// How to print the key and the value of one type of record.
-pub struct RecordType {
+pub(crate) struct RecordType {
     pub key: fn(&Bytes) -> Result<String, WireError>,
     pub value: fn(&Bytes) -> Result<String, WireError>,
 }
@@ -30,7 +30,7 @@ pub struct RecordType {
 impl Coordinator {
     /// The record type with this ID. Some share group records reuse the structs of consumer groups, which have the same
     /// fields.
-    pub fn record_type(self, id: i16) -> Option<RecordType> {
+    pub(crate) fn record_type(self, id: i16) -> Option<RecordType> {
         use Coordinator::{Group, Share, Transaction};
         Some(match (self, id) {
             (Transaction, 0) => of::<TransactionLogKey, TransactionLogValue>(),
@@ -63,7 +63,7 @@ fn of<K: Message, V: Message>() -> RecordType {
 }
 
 /// The JSON of a message that begins at `at`, in the version that the first two bytes give.
-pub fn versioned<M: Message>(bytes: &Bytes, at: usize) -> Result<String, WireError> {
+pub(crate) fn versioned<M: Message>(bytes: &Bytes, at: usize) -> Result<String, WireError> {
     let version = read_prefix(bytes)?;
     Ok(to_json(&decode::<M>(bytes, at, version)?, version))
 }

@@ -3,10 +3,10 @@
 use super::admin::Admin;
 use super::console::{Invocation, Step};
 use super::options::{Subcommand, Usage};
-use crate::broker::log_manager::random_uuid;
-use crate::node::Rng;
+use crate::kafka::broker::log_manager::random_uuid;
+use crate::protocol::node::Rng;
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "storage",
     about: "Generate a cluster id.",
     subcommands: &[Subcommand { name: "random-uuid", flags: &[], help: "Print a random id." }],
@@ -14,7 +14,7 @@ pub const USAGE: Usage = Usage {
     unsupported: &["format", "info", "version-mapping", "feature-dependencies"],
 };
 
-pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     invocation.options.subcommand.ok_or("Missing command: random-uuid")?;
     admin
         .console

@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-pub fn join<T: Display>(items: impl IntoIterator<Item = T>, separator: &str) -> String {
+pub(crate) fn join<T: Display>(items: impl IntoIterator<Item = T>, separator: &str) -> String {
     items
         .into_iter()
         .map(|item| item.to_string())
@@ -18,7 +18,7 @@ pub(super) use row;
 
 /// How wide a column is.
 #[derive(Debug, Clone, Copy)]
-pub enum Width {
+pub(crate) enum Width {
     /// Longer cells push the rest of their row to the right.
     Fixed(usize),
     /// The column is as wide as its widest cell, and at least this wide.
@@ -43,7 +43,7 @@ fn widest(rows: &[Vec<String>], column: usize) -> usize {
 }
 
 /// Columns separated by a space, as kafka-consumer-groups prints them. The last line has no terminator.
-pub fn spaced(columns: &[(&str, Width)], rows: &[Vec<String>]) -> String {
+pub(crate) fn spaced(columns: &[(&str, Width)], rows: &[Vec<String>]) -> String {
     let widths = columns.iter().enumerate().map(|(column, (_, width))| match *width {
         Width::Fixed(width) => width,
         Width::AtLeast(width) => width.max(widest(rows, column)),
@@ -56,24 +56,24 @@ pub fn spaced(columns: &[(&str, Width)], rows: &[Vec<String>]) -> String {
 }
 
 /// A column that a table may leave out.
-pub struct Column {
+pub(crate) struct Column {
     header: &'static str,
     width: Width,
     is_shown: bool,
 }
 
 impl Column {
-    pub fn new(header: &'static str, width: Width) -> Column {
+    pub(crate) fn new(header: &'static str, width: Width) -> Column {
         Column { header, width, is_shown: true }
     }
 
-    pub fn shown_if(self, is_shown: bool) -> Column {
+    pub(crate) fn shown_if(self, is_shown: bool) -> Column {
         Column { is_shown, ..self }
     }
 }
 
 /// An empty line, and then the [`spaced`] layout of the columns that are shown. Each row has a cell for every column.
-pub fn table_of_shown_columns(columns: &[Column], mut rows: Vec<Vec<String>>) -> String {
+pub(crate) fn table_of_shown_columns(columns: &[Column], mut rows: Vec<Vec<String>>) -> String {
     for row in &mut rows {
         let cells = std::mem::take(row).into_iter().zip(columns);
         *row = cells
@@ -91,7 +91,7 @@ pub fn table_of_shown_columns(columns: &[Column], mut rows: Vec<Vec<String>>) ->
 }
 
 /// Padded cells that each end in a tab (ToolsUtils.prettyPrintTable). The last line has no terminator.
-pub fn tabbed(headers: &[&str], mut rows: Vec<Vec<String>>) -> String {
+pub(crate) fn tabbed(headers: &[&str], mut rows: Vec<Vec<String>>) -> String {
     rows.insert(0, headers.iter().map(|header| (*header).to_owned()).collect());
     let widths: Vec<usize> = (0..headers.len()).map(|column| widest(&rows, column)).collect();
 

@@ -17,14 +17,14 @@ use super::{
     cluster, configs, consumer_groups, delete_records, features, get_offsets, groups, kcat, leader_election, log_dirs,
     metadata_quorum, reassign_partitions, share_groups, storage, topics, transactions,
 };
-use crate::client::Client;
-use crate::message::{Message, message};
-use crate::node::{
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::basics::pasted::{Pasted, note_on_arguments};
+use crate::kafka::client::Client;
+use crate::protocol::node::{
     Address, At, CallId, Command, ConnId, ConnectToken, ConsoleInput, ConsoleOutput, Effect, EffectKind, EventId,
     Input, Instant, Node, Note, Now, OpenedBy, Outbox, Reply,
 };
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::pasted::{Pasted, note_on_arguments};
 
 #[derive(Debug, Clone)]
 pub(super) enum State {

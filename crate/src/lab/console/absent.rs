@@ -5,11 +5,11 @@ use super::arguments::{Arguments, flag_name};
 use super::commands::Call;
 use super::corrections::Corrector;
 use super::outcome::{NOT_FOUND, Outcome};
-use crate::message::message;
-use crate::sh::{self, Operation, Word};
-use crate::spelling::{is_typo, nearest_within};
-use crate::tools::command_line::{Launch, command_names};
-use crate::tools::{AbsentTool, ToolKind};
+use crate::basics::message::message;
+use crate::basics::sh::{self, Operation, Word};
+use crate::basics::spelling::{is_typo, nearest_within};
+use crate::kafka::tools::command_line::{Launch, command_names};
+use crate::kafka::tools::{AbsentTool, ToolKind};
 
 const ZOOKEEPER_SHELLS: &str = "zookeeper-shell zookeeper-client zkCli";
 const FILE_READERS: &str = "tail cat less more grep head";
@@ -128,7 +128,7 @@ fn successor(call: &Call<'_>, tool: &AbsentTool, arguments: &mut Arguments) -> O
 
 impl Corrector<'_> {
     /// Explains why the tool is absent, and offers its successor if it has one.
-    pub fn absent_tool(&self, call: &Call<'_>, tool: &AbsentTool) -> Outcome {
+    pub(crate) fn absent_tool(&self, call: &Call<'_>, tool: &AbsentTool) -> Outcome {
         let mut outcome = Outcome::refusal(tool.explanation());
         if call.is_one_of(ZOOKEEPER_SHELLS) {
             outcome.hints.push(message!("console-metadata-tools"));
@@ -145,7 +145,7 @@ impl Corrector<'_> {
     }
 
     /// Fails a command whose name is not in the table of commands, and offers what may have been meant.
-    pub fn unknown_command(&self, call: &Call<'_>) -> Outcome {
+    pub(crate) fn unknown_command(&self, call: &Call<'_>) -> Outcome {
         let name = call.name;
         let (_, arguments) = call.split_program();
 

@@ -1,8 +1,8 @@
 //! Reads and edits a tool's arguments in order to correct them. The tool's own parser is not used, because it would
 //! reject arguments that are wrong.
 
-use crate::ordered::BTreeMap;
-use crate::sh::Field;
+use crate::basics::ordered::BTreeMap;
+use crate::basics::sh::Field;
 
 /// The words after a program's name. `--flag=value` is stored as two fields.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -25,7 +25,7 @@ pub(super) fn flag_name(word: &str) -> Option<&str> {
 }
 
 impl Arguments {
-    pub fn new(args: &[String]) -> Arguments {
+    pub(crate) fn new(args: &[String]) -> Arguments {
         Arguments::of_fields(&args.iter().map(|arg| Field::new(arg)).collect::<Vec<_>>())
     }
 
@@ -50,17 +50,17 @@ impl Arguments {
         })
     }
 
-    pub fn has(&self, name: &str) -> bool {
+    pub(crate) fn has(&self, name: &str) -> bool {
         self.flags().any(|flag| flag.name == name)
     }
 
     /// Whether each flag has one of these names, which are separated by spaces.
-    pub fn has_only(&self, names: &str) -> bool {
+    pub(crate) fn has_only(&self, names: &str) -> bool {
         self.flags()
             .all(|flag| names.split(' ').any(|name| name == flag.name))
     }
 
-    pub fn values(&self, name: &str) -> Vec<&str> {
+    pub(crate) fn values(&self, name: &str) -> Vec<&str> {
         self.flags()
             .filter(|flag| flag.name == name)
             .filter_map(|flag| flag.value)
@@ -68,7 +68,7 @@ impl Arguments {
     }
 
     /// The value of the flag's last use.
-    pub fn value(&self, flag: &str) -> Option<&str> {
+    pub(crate) fn value(&self, flag: &str) -> Option<&str> {
         self.values(flag).pop()
     }
 
@@ -81,7 +81,7 @@ impl Arguments {
     }
 
     /// The `KEY=VALUE` pairs of these flags.
-    pub fn pairs(&self, flags: &[&str]) -> BTreeMap<String, String> {
+    pub(crate) fn pairs(&self, flags: &[&str]) -> BTreeMap<String, String> {
         let pairs = flags
             .iter()
             .flat_map(|flag| self.values(flag))

@@ -1,13 +1,13 @@
 //! What the console sees of a cluster, and what it can do to it.
 
 use super::{Check, Process};
-use crate::disk::MemoryDisk;
-use crate::experiment::{Experiment, NodeCommand, ServerNode};
-use crate::metadata::MetadataImage;
-use crate::node::{ConsoleInput, Duration, EventId, Instant};
-use crate::server::{GroupSnapshot, Server};
-use crate::sim::{ProcessId, ProcessRun, ProcessState, Stepped};
-use crate::tools::{Tool, ToolKind};
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::server::{GroupSnapshot, Server};
+use crate::kafka::tools::{Tool, ToolKind};
+use crate::protocol::disk::MemoryDisk;
+use crate::protocol::node::{ConsoleInput, Duration, EventId, Instant};
+use crate::simulator::experiment::{Experiment, NodeCommand, ServerNode};
+use crate::simulator::sim::{ProcessId, ProcessRun, ProcessState, Stepped};
 
 /// The console's view of a cluster. The parameter `event` is the simulator event that is recorded as an action's cause.
 pub(crate) trait ClusterAccess {

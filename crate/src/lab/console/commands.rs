@@ -7,11 +7,11 @@ use super::nodes::NodeCommands;
 use super::outcome::{CommandResult, Outcome};
 use super::variables::UnsetVariable;
 use super::{Arguments, Check, EditedFile};
-use crate::message::message;
-use crate::node::{Duration, EventId};
-use crate::sh::{self, Field, Nesting, quote};
-use crate::tools::command_line::{ContainerInput, DUMP_LOG, MovedClass, help};
-use crate::tools::{AbsentTool, ToolKind};
+use crate::basics::message::message;
+use crate::basics::sh::{self, Field, Nesting, quote};
+use crate::kafka::tools::command_line::{ContainerInput, DUMP_LOG, MovedClass, help};
+use crate::kafka::tools::{AbsentTool, ToolKind};
+use crate::protocol::node::{Duration, EventId};
 
 const SLEEP_SECONDS_MAX: u64 = 3_600;
 
@@ -51,23 +51,23 @@ pub(super) struct Call<'a> {
 
 impl Call<'_> {
     /// The program as it was written, and its arguments.
-    pub fn split_program(&self) -> (String, Arguments) {
+    pub(crate) fn split_program(&self) -> (String, Arguments) {
         let (program, args) = self.program.split_at(self.program.len() - self.args.len());
         let sources: Vec<&str> = program.iter().map(|field| field.source.as_str()).collect();
         (sources.join(" "), Arguments::of_fields(args))
     }
 
-    pub fn moved_class(&self) -> Option<MovedClass<'_>> {
+    pub(crate) fn moved_class(&self) -> Option<MovedClass<'_>> {
         let program = &self.program[..self.program.len() - self.args.len()];
         MovedClass::of(program.iter().map(|field| field.value.as_str()))
     }
 
     /// Whether the command has one of these names, which are separated by spaces.
-    pub fn is_one_of(&self, names: &str) -> bool {
+    pub(crate) fn is_one_of(&self, names: &str) -> bool {
         is_one_of(self.name, names)
     }
 
-    pub fn operands(&self) -> Vec<&str> {
+    pub(crate) fn operands(&self) -> Vec<&str> {
         self.args
             .iter()
             .map(String::as_str)
@@ -79,7 +79,7 @@ impl Call<'_> {
 impl Shell<'_> {
     /// Runs a command. A Kafka tool is only started here, and ends later. Every other command returns its whole
     /// outcome.
-    pub fn run_command(&mut self, call: &Call<'_>) -> CommandResult {
+    pub(crate) fn run_command(&mut self, call: &Call<'_>) -> CommandResult {
         let Call { name, args, terminal, .. } = *call;
         if self.console.dry_line.is_some() && call.is_one_of(CLUSTER_COMMANDS) {
             return Ok(self.list_call(call));
@@ -205,7 +205,7 @@ impl Shell<'_> {
 
     /// Opens a file in the page's editor. The page saves the text with a command, which is how it gets into the
     /// journal.
-    pub fn edit_file(&mut self, path: &str) -> Outcome {
+    pub(crate) fn edit_file(&mut self, path: &str) -> Outcome {
         let mut outcome = Outcome::default();
         let text = self
             .console

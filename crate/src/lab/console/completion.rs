@@ -2,9 +2,9 @@
 
 use super::ClusterAccess;
 use super::files::Files;
-use crate::ordered::BTreeSet;
-use crate::sh::without_prompt;
-use crate::tools::{ToolKind, command_line, dump_log};
+use crate::basics::ordered::BTreeSet;
+use crate::basics::sh::without_prompt;
+use crate::kafka::tools::{ToolKind, command_line, dump_log};
 
 const DOCKER_COMMANDS: [&str; 8] = ["exec", "kill", "pause", "ps", "restart", "start", "stop", "unpause"];
 
@@ -15,7 +15,7 @@ pub(super) struct Completer<'a> {
 
 impl Completer<'_> {
     /// The sorted words that begin with the line's last word, and can stand in its place.
-    pub fn complete(&self, line: &str) -> Vec<String> {
+    pub(crate) fn complete(&self, line: &str) -> Vec<String> {
         let (before, partial_word) = line.rsplit_once(char::is_whitespace).unwrap_or(("", line));
         // Only the last command of the line matters.
         let command = without_prompt(before)

@@ -4,10 +4,10 @@
 //! same file by its path on the author's machine, such as `/tmp/kafka-logs/orders-0/x.log`. [`Container`] translates.
 
 use super::files::Files;
-use crate::disk::{Disk, DiskError, MemoryDisk, Slice};
-use crate::message::{Message, message};
-use crate::server::Server;
-use crate::tools::dump_log;
+use crate::basics::message::{Message, message};
+use crate::kafka::server::Server;
+use crate::kafka::tools::dump_log;
+use crate::protocol::disk::{Disk, DiskError, MemoryDisk, Slice};
 
 /// Paths that all stand for the node's first log directory. They come from Kafka's default, its sample configurations
 /// and its Docker image.
@@ -41,7 +41,7 @@ pub(super) fn is_partition(name: &str) -> bool {
 impl<'a> Container<'a> {
     /// Converts a path to the file's name on the node's disk, which is relative to the first log directory. For
     /// example, `/tmp/kafka-logs/orders-0/x.log` becomes `orders-0/x.log`.
-    pub fn resolve(self, path: &str) -> String {
+    pub(crate) fn resolve(self, path: &str) -> String {
         let path = self.files.absolute(path);
         for root in LOG_DIRS
             .into_iter()
@@ -71,7 +71,7 @@ impl<'a> Container<'a> {
     }
 
     /// The names in a directory; empty for anything else.
-    pub fn list(self, path: &str) -> Vec<String> {
+    pub(crate) fn list(self, path: &str) -> Vec<String> {
         self.server.disk().list(&self.resolve(path)).unwrap_or_default()
     }
 
@@ -80,7 +80,7 @@ impl<'a> Container<'a> {
     }
 
     /// The paths that a path with `*` stands for, as the shell expands it.
-    pub fn expand(self, pattern: &str) -> Vec<String> {
+    pub(crate) fn expand(self, pattern: &str) -> Vec<String> {
         let Some(star) = pattern.find('*') else {
             return if self.exists(pattern) { vec![pattern.to_owned()] } else { Vec::new() };
         };
@@ -99,7 +99,7 @@ impl<'a> Container<'a> {
     }
 
     /// A hint that says on which node the path was read. There is none if the command has named a node.
-    pub fn location_hint(self, named_node: Option<i32>, path: &str) -> Option<Message> {
+    pub(crate) fn location_hint(self, named_node: Option<i32>, path: &str) -> Option<Message> {
         if named_node.is_some() {
             return None;
         }
@@ -108,7 +108,7 @@ impl<'a> Container<'a> {
         Some(message!("console-read-on-broker", path = on_broker.trim_end_matches('/'), node = self.node))
     }
 
-    pub fn copy_disk(self) -> DiskCopy<'a> {
+    pub(crate) fn copy_disk(self) -> DiskCopy<'a> {
         DiskCopy { container: self, disk: self.server.disk().clone() }
     }
 }
@@ -134,7 +134,7 @@ pub(super) struct DiskCopy<'a> {
 }
 
 impl DiskCopy<'_> {
-    pub fn size(&mut self, path: &str) -> Option<u64> {
+    pub(crate) fn size(&mut self, path: &str) -> Option<u64> {
         let file = self.disk.open_existing(&self.container.resolve(path)).ok()?;
         self.disk.len(file).ok()
     }

@@ -16,9 +16,9 @@ use super::placeholders::is_placeholder_of;
 use super::spelling::{split_topic_configs, update_flags};
 use super::variables::UnsetVariable;
 use super::{Arguments, ClusterAccess};
-use crate::message::{Message, message};
-use crate::sh::quote;
-use crate::tools::{FileKind, PROPOSED_HEADING, ToolKind};
+use crate::basics::message::{Message, message};
+use crate::basics::sh::quote;
+use crate::kafka::tools::{FileKind, PROPOSED_HEADING, ToolKind};
 
 /// The keys, or the beginnings of keys, that configure TLS or SASL. The simulated cluster has neither.
 pub(super) const SECURITY_KEYS: [&str; 3] = ["security.protocol", "sasl.", "ssl."];
@@ -33,7 +33,7 @@ impl Corrector<'_> {
     ///
     /// A tool that has succeeded is corrected in two cases: its topic or group is a placeholder such as `<topic>`, or
     /// it resets `--all-topics` of a group that does not exist.
-    pub fn correct(&self, call: &Call<'_>, kind: ToolKind, has_failed: bool) -> Outcome {
+    pub(crate) fn correct(&self, call: &Call<'_>, kind: ToolKind, has_failed: bool) -> Outcome {
         // The user has assigned the variable, but its value has not reached this command, and a hint has already said
         // why. The variable is no placeholder, so an example value would not correct the command.
         if call.unset_variable.is_some_and(UnsetVariable::has_value_elsewhere) {
@@ -76,7 +76,7 @@ impl Corrector<'_> {
     ///
     /// `given` are the arguments as the user typed them, or `None` if the user typed another program's name. If the
     /// result equals `given` and needs no preparation, it is not offered.
-    pub fn correct_arguments(
+    pub(crate) fn correct_arguments(
         &self,
         program: &str,
         kind: ToolKind,

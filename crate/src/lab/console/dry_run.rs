@@ -18,11 +18,11 @@ use super::placeholders::{is_placeholder, is_placeholder_of};
 use super::spelling::update_flags;
 use super::variables::{Unexpanded, UnsetVariable};
 use super::{Arguments, Console};
-use crate::experiment::{Experiment, Signal};
-use crate::message::{Message, message};
-use crate::node::EventId;
-use crate::sh::{self, Field, SyntaxError};
-use crate::tools::{Tool, ToolKind};
+use crate::basics::message::{Message, message};
+use crate::basics::sh::{self, Field, SyntaxError};
+use crate::kafka::tools::{Tool, ToolKind};
+use crate::protocol::node::EventId;
+use crate::simulator::experiment::{Experiment, Signal};
 
 /// A dry run uses only the first terminal.
 const TERMINAL: usize = 0;
@@ -33,7 +33,7 @@ const CALLS_MAX: usize = 200;
 #[derive(Debug, Clone, Default, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub struct DryLine {
+pub(crate) struct DryLine {
     /// Whether the next line continues this one.
     is_incomplete: bool,
     /// Whether the console cannot parse the line, or will refuse it when it is complete.
@@ -100,18 +100,18 @@ impl ListedCall {
     }
 }
 
-pub struct DryRun {
+pub(crate) struct DryRun {
     console: Console,
     cluster: NoCluster,
 }
 
 impl DryRun {
-    pub fn new(experiment: Experiment) -> DryRun {
+    pub(crate) fn new(experiment: Experiment) -> DryRun {
         DryRun { console: Console::default(), cluster: NoCluster(experiment) }
     }
 
     /// Enters a line in the first terminal, and reports what it would do.
-    pub fn enter(&mut self, line: &str) -> DryLine {
+    pub(crate) fn enter(&mut self, line: &str) -> DryLine {
         // The line may continue an incomplete command.
         let command = self.console.terminals[TERMINAL].continued.clone() + line;
         self.console.dry_line = Some(Box::default());
@@ -145,7 +145,7 @@ impl DryRun {
     }
 
     /// Discards an incomplete command.
-    pub fn interrupt(&mut self) {
+    pub(crate) fn interrupt(&mut self) {
         self.console
             .signal(&mut self.cluster, TERMINAL, Signal::Interrupt, EventId::default());
     }
@@ -228,12 +228,12 @@ fn configures_security(properties: &[(String, String)], args: &[String]) -> bool
 
 impl Shell<'_> {
     /// Lists a command that is not a Kafka tool, such as `docker` or `sleep`.
-    pub fn list_call(&mut self, call: &Call<'_>) -> Outcome {
+    pub(crate) fn list_call(&mut self, call: &Call<'_>) -> Outcome {
         self.list(ListedCall::new(call, &Arguments::new(call.args)))
     }
 
     /// Lists a Kafka tool's command, with its files, its placeholders and the reason why it cannot run, if any.
-    pub fn list_tool(&mut self, call: &Call<'_>, kind: ToolKind) -> CommandResult {
+    pub(crate) fn list_tool(&mut self, call: &Call<'_>, kind: ToolKind) -> CommandResult {
         let (_, given) = call.split_program();
         let mut updated = given.clone();
         update_flags(kind, &mut updated);

@@ -6,8 +6,8 @@
 use super::commands::is_one_of;
 use super::container::{is_log_root, is_partition};
 use super::files::is_node_configuration;
-use crate::sh::{Command, Operation, Redirection, Script, base_name, file_name};
-use crate::tools::command_line::Launch;
+use crate::basics::sh::{Command, Operation, Redirection, Script, base_name, file_name};
+use crate::kafka::tools::command_line::Launch;
 
 /// The programs that are harmless with any arguments.
 const HARMLESS: &str = "apt apt-get awk cat cd chown clear cls cut date df dir dnf du echo exit export file \
@@ -136,7 +136,7 @@ fn is_harmless_docker(args: &[String]) -> bool {
 #[cfg(test)]
 mod tests {
     use super::is_harmless_script;
-    use crate::sh::parse;
+    use crate::basics::sh::parse;
 
     fn harmless_among<'a>(lines: &[&'a str]) -> Vec<&'a str> {
         let is_harmless = |line: &&str| is_harmless_script(&parse(line).unwrap().script);

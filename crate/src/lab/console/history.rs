@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use crate::experiment::NodeCommand;
-use crate::node::Duration;
-use crate::tools::ToolKind;
+use crate::kafka::tools::ToolKind;
+use crate::protocol::node::Duration;
+use crate::simulator::experiment::NodeCommand;
 
 #[derive(Debug)]
 pub(crate) struct ConsoleEvent {
@@ -36,11 +36,11 @@ pub(crate) enum ConsoleEventKind {
 pub(super) struct History(Arc<Vec<Arc<ConsoleEvent>>>);
 
 impl History {
-    pub fn events(&self) -> &[Arc<ConsoleEvent>] {
+    pub(crate) fn events(&self) -> &[Arc<ConsoleEvent>] {
         &self.0
     }
 
-    pub fn record(&mut self, at: Duration, terminal: usize, kind: ConsoleEventKind) {
+    pub(crate) fn record(&mut self, at: Duration, terminal: usize, kind: ConsoleEventKind) {
         Arc::make_mut(&mut self.0).push(Arc::new(ConsoleEvent { at, terminal, kind }));
     }
 }

@@ -2,9 +2,9 @@
 //! which means that it has no members.
 
 use super::{Arguments, Console};
-use crate::sh::{self, Command, Nesting, Operation, Scope};
-use crate::tools::ToolKind;
-use crate::tools::command_line::Launch;
+use crate::basics::sh::{self, Command, Nesting, Operation, Scope};
+use crate::kafka::tools::ToolKind;
+use crate::kafka::tools::command_line::Launch;
 
 /// Stands for a value that is known only when the line runs.
 const UNKNOWN: &str = "$unknown";
@@ -68,7 +68,7 @@ impl<'a> BeforeRun<'a> {
 
 impl Console {
     /// Whether `line`, as the next line of terminal `id`, needs the group to have no members.
-    pub fn needs_idle_group(&self, id: usize, line: &str, group: &str) -> bool {
+    pub(crate) fn needs_idle_group(&self, id: usize, line: &str, group: &str) -> bool {
         let text = self.continued_command(id).unwrap_or_default().to_owned() + line;
         let Ok(line) = sh::parse(&text) else { return false };
 

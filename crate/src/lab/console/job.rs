@@ -16,11 +16,11 @@ use super::outcome::Outcome;
 use super::pipeline::Pipeline;
 use super::variables::Variables;
 use super::{Check, ClusterAccess, Console, TerminalLineKind};
-use crate::message::{Message, message};
-use crate::node::{ConsoleInput, EventId};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::sh::{Field, Operation, Script, Statement, Word, unsupported};
-use crate::tools::INTERRUPTED;
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::basics::sh::{Field, Operation, Script, Statement, Word, unsupported};
+use crate::kafka::tools::INTERRUPTED;
+use crate::protocol::node::{ConsoleInput, EventId};
 
 /// How many commands one line may run, with every iteration of its loops.
 const COMMANDS_MAX: usize = 5_000;
@@ -67,28 +67,28 @@ pub(super) struct Job {
 }
 
 impl Job {
-    pub fn new(script: Script, status: i32) -> Job {
+    pub(crate) fn new(script: Script, status: i32) -> Job {
         Job { script: Arc::new(script), status, ..Job::default() }
     }
 
     /// Skips the rest of the line, so that nothing runs after the current process.
-    pub fn abandon(&mut self) {
+    pub(crate) fn abandon(&mut self) {
         self.next = self.script.len();
         self.pipeline.stages.clear();
     }
 
-    pub fn has_more(&self) -> bool {
+    pub(crate) fn has_more(&self) -> bool {
         self.next < self.script.len()
     }
 
     /// Adds to the line's count of commands, and fails if that is now too high.
-    pub fn count_commands(&mut self, commands: usize) -> Check {
+    pub(crate) fn count_commands(&mut self, commands: usize) -> Check {
         self.commands += commands;
         self.check_line_limits()
     }
 
     /// Adds to the line's count of bytes, and fails if that is now too high.
-    pub fn count_bytes(&mut self, bytes: usize) -> Check {
+    pub(crate) fn count_bytes(&mut self, bytes: usize) -> Check {
         self.bytes += bytes;
         self.check_line_limits()
     }
@@ -115,7 +115,7 @@ impl Shell<'_> {
     /// Runs the job until it ends or waits for a process. A job that waits is put back into its terminal.
     ///
     /// `result` is that of handling the current event. An error in it, or in the job, abandons the rest of the line.
-    pub fn proceed(mut self, result: Check) {
+    pub(crate) fn proceed(mut self, result: Check) {
         if let Err(message) = result.and_then(|()| self.run()) {
             self.abort(&message);
         }
@@ -145,13 +145,13 @@ impl Shell<'_> {
         }
     }
 
-    pub fn line_outcome(&mut self) -> &mut LineOutcome {
+    pub(crate) fn line_outcome(&mut self) -> &mut LineOutcome {
         &mut self.console.terminals[self.terminal].outcome
     }
 
     /// Notes a failure of `command` if the exit status is an error, and the pipeline has not failed before. Without a
     /// command's text, the failure names the whole statement.
-    pub fn note_failure(&mut self, command: Option<&str>) {
+    pub(crate) fn note_failure(&mut self, command: Option<&str>) {
         let job = &mut self.job;
         if !matches!(job.status, 0 | INTERRUPTED) && job.failure.is_none() {
             let command = command.filter(|text| !text.is_empty()).unwrap_or(&job.statement.text);
@@ -167,19 +167,19 @@ impl Shell<'_> {
         }
     }
 
-    pub fn note_limit(&mut self, limit: Option<Message>) {
+    pub(crate) fn note_limit(&mut self, limit: Option<Message>) {
         self.job.limit = self.job.limit.take().or(limit);
     }
 
     /// Interrupts the process, because its output is no longer read.
-    pub fn stop_process(&mut self) {
+    pub(crate) fn stop_process(&mut self) {
         if !self.job.pipeline.is_closed {
             self.job.pipeline.is_closed = true;
             self.give_input(ConsoleInput::Interrupt);
         }
     }
 
-    pub fn hint(&mut self, hint: &Message) {
+    pub(crate) fn hint(&mut self, hint: &Message) {
         self.note_limit(as_limit(hint));
         let is_new = self.job.printed.insert(hint.to_string());
         if is_new {
@@ -187,14 +187,14 @@ impl Shell<'_> {
         }
     }
 
-    pub fn offer(&mut self, line: String) {
+    pub(crate) fn offer(&mut self, line: String) {
         let is_new = self.job.printed.insert(line.clone());
         if is_new {
             self.console.terminals[self.terminal].push(TerminalLineKind::Offer, line);
         }
     }
 
-    pub fn corrector(&self) -> Corrector<'_> {
+    pub(crate) fn corrector(&self) -> Corrector<'_> {
         Corrector { files: &self.console.files, cluster: self.cluster }
     }
 
@@ -268,7 +268,7 @@ impl Shell<'_> {
     }
 
     /// Replaces the variables and command substitutions in the words, and splits the results into fields, as bash does.
-    pub fn expand(&mut self, words: &[Word]) -> Check<Vec<Field>> {
+    pub(crate) fn expand(&mut self, words: &[Word]) -> Check<Vec<Field>> {
         let mut fields = Vec::new();
         for word in words {
             // `IFS` would change where bash splits the word, which the console does not implement.
@@ -290,7 +290,7 @@ impl Shell<'_> {
     }
 
     /// Refuses a pattern that bash would expand. If no file matches, bash leaves it as it is, and so does the console.
-    pub fn refuse_file_patterns(&self, fields: &[Field]) -> Check {
+    pub(crate) fn refuse_file_patterns(&self, fields: &[Field]) -> Check {
         let would_expand = |field: &&Field| field.is_pattern && self.console.files.may_match(&field.value);
         match fields.iter().find(would_expand) {
             Some(pattern) => Err(unsupported(&pattern.value, message!("sh-use-file-names"))),

@@ -2,7 +2,7 @@
 //!
 //! Throughout the console, a "limit" is a message which says that the console does not support something.
 
-use crate::message::{Id, Message, ids};
+use crate::basics::message::{Id, Message, ids};
 
 /// The messages that name a limit of the console. The command may well work on its author's machine.
 const LIMITS: &[Id] = ids![

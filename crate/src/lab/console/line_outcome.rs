@@ -2,10 +2,10 @@
 
 use serde::Serialize;
 
-use crate::experiment::KAFKA_INITIAL_REBALANCE_DELAY;
-use crate::message::Message;
-use crate::sh::{Edit, Repair};
-use crate::tools::{RunningConsumer, ToolActivity};
+use crate::basics::message::Message;
+use crate::basics::sh::{Edit, Repair};
+use crate::kafka::tools::{RunningConsumer, ToolActivity};
+use crate::simulator::experiment::KAFKA_INITIAL_REBALANCE_DELAY;
 
 /// How many failures are kept for one line, which may be a long loop.
 const FAILURES_MAX: usize = 8;
@@ -65,7 +65,7 @@ pub(super) struct CommandFailure {
 }
 
 impl CommandFailure {
-    pub fn exit(command: &str, status: i32) -> CommandFailure {
+    pub(crate) fn exit(command: &str, status: i32) -> CommandFailure {
         CommandFailure { command: command.to_owned(), status, error: None, limit: None }
     }
 }

@@ -16,9 +16,11 @@ use serde::Serialize;
 use super::commands::is_one_of;
 use super::placeholders::is_address_list;
 use super::spelling::BOOTSTRAP;
-use crate::sh::{self, Command, Edit, FILTERS, InlineShell, Line, Operation, Redirection, Repair, SyntaxError, Word};
-use crate::tools::command_line::{ArgumentRole, DUMP_LOG, EnvironmentChange, Launch};
-use crate::tools::{AbsentTool, ToolKind};
+use crate::basics::sh::{
+    self, Command, Edit, FILTERS, InlineShell, Line, Operation, Redirection, Repair, SyntaxError, Word,
+};
+use crate::kafka::tools::command_line::{ArgumentRole, DUMP_LOG, EnvironmentChange, Launch};
+use crate::kafka::tools::{AbsentTool, ToolKind};
 
 const ADDRESS: &str = BOOTSTRAP[1];
 /// One edit can reveal the need for another. Without `.bat`, for example, a `^` no longer continues a line.
@@ -47,7 +49,7 @@ enum LocalRefusal {
 #[derive(Debug, Clone, Default, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub struct LocalCommand {
+pub(crate) struct LocalCommand {
     /// The line for bash. If it is refused, this is the line as it was written, without its prompt.
     text: String,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -81,7 +83,7 @@ struct WrittenAddress {
 }
 
 impl LocalCommand {
-    pub fn of(line: &str) -> LocalCommand {
+    pub(crate) fn of(line: &str) -> LocalCommand {
         let written = sh::without_prompt(line).replace("\r\n", "\n");
         let mut local = LocalCommand::default();
         match sh::parse(&written) {

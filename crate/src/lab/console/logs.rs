@@ -12,10 +12,10 @@ use super::outcome::{CommandResult, Outcome};
 use super::spelling::rejoin_values;
 use super::terminal::LINES_MAX;
 use super::{Arguments, Check, ClusterAccess};
-use crate::disk::Disk;
-use crate::message::message;
-use crate::sh::{TEXT_BYTES_MAX, file_name};
-use crate::tools::dump_log::{self, Stream};
+use crate::basics::message::message;
+use crate::basics::sh::{TEXT_BYTES_MAX, file_name};
+use crate::kafka::tools::dump_log::{self, Stream};
+use crate::protocol::disk::Disk;
 
 /// How many lines of a dump are printed to the terminal. The terminal keeps a few more, so the start of the dump does
 /// not scroll away.
@@ -32,7 +32,7 @@ pub(super) struct NodeFiles<'a> {
 impl NodeFiles<'_> {
     /// The container of `node`. Without a node, it is that of the first broker that has one of the paths, or else that
     /// of the first broker.
-    pub fn container_for(&self, node: Option<i32>, paths: &[&str]) -> Check<Container<'_>> {
+    pub(crate) fn container_for(&self, node: Option<i32>, paths: &[&str]) -> Check<Container<'_>> {
         let container = |node| Some(Container { files: self.files, node, server: self.cluster.node(node)?.server });
         let brokers = || {
             self.cluster
@@ -49,18 +49,18 @@ impl NodeFiles<'_> {
         found.ok_or_else(|| message!("console-no-broker"))
     }
 
-    pub fn is_on_node(&self, call: &Call<'_>, path: &str) -> bool {
+    pub(crate) fn is_on_node(&self, call: &Call<'_>, path: &str) -> bool {
         self.container_for(call.node, &[path])
             .is_ok_and(|container| !container.expand(path).is_empty())
     }
 
-    pub fn is_log_directory(&self, call: &Call<'_>, path: &str) -> bool {
+    pub(crate) fn is_log_directory(&self, call: &Call<'_>, path: &str) -> bool {
         self.container_for(call.node, &[path])
             .is_ok_and(|container| !container.list(path).is_empty())
     }
 
     /// Reads a checkpoint or another small file of a log directory.
-    pub fn read_from_node(&self, node: Option<i32>, path: &str, outcome: &mut Outcome) -> Option<String> {
+    pub(crate) fn read_from_node(&self, node: Option<i32>, path: &str, outcome: &mut Outcome) -> Option<String> {
         let container = self.container_for(node, &[path]).ok()?;
         let mut copy = container.copy_disk();
         // One byte more than the limit is enough for the caller to see that the file is too long.
@@ -73,7 +73,7 @@ impl NodeFiles<'_> {
     }
 
     /// Runs `ls`, `ll` or `dir`, for both the console's text files and the files of a node.
-    pub fn ls(&self, call: &Call<'_>) -> CommandResult {
+    pub(crate) fn ls(&self, call: &Call<'_>) -> CommandResult {
         // Of these options, only `-l` has an effect.
         const ACCEPTED_OPTIONS: &str = "lah1rt";
         let flags = || call.args.iter().filter(|arg| arg.starts_with('-'));
@@ -113,7 +113,7 @@ impl NodeFiles<'_> {
     }
 
     /// Runs `kafka-dump-log`, with the patterns in `--files` expanded. If a file is missing, it offers similar ones.
-    pub fn dump_log(&self, call: &Call<'_>) -> CommandResult {
+    pub(crate) fn dump_log(&self, call: &Call<'_>) -> CommandResult {
         let (program, mut arguments) = call.split_program();
         if let Err(error) = dump_log::check_arguments(call.args) {
             let subcommands = [];

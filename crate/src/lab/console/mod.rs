@@ -3,7 +3,7 @@
 //! In: typed lines, signals, and the events of the terminals' processes. Out: what each terminal shows, and calls of a
 //! [`ClusterAccess`], which is all that the console knows of the simulation.
 //!
-//! A line is parsed by `crate::sh`, and runs as a `job`. Each of its `pipeline`s consists of `stage`s, and each stage
+//! A line is parsed by `crate::basics::sh`, and runs as a `job`. Each of its `pipeline`s consists of `stage`s, and each stage
 //! is one of the `commands`. A parameter `id` is the index of a terminal.
 //!
 //! When a command fails, the console prints *hints*, which explain why, and *offers*, which are command lines that the
@@ -53,16 +53,16 @@ use bytes::Bytes;
 
 pub(crate) use self::arguments::Arguments;
 pub(crate) use self::cluster::{ClusterAccess, NodeStatus};
-pub use self::dry_run::DryLine;
+pub(crate) use self::dry_run::DryLine;
 #[cfg(target_arch = "wasm32")]
-pub use self::dry_run::DryRun;
+pub(crate) use self::dry_run::DryRun;
 pub(crate) use self::history::{ConsoleEvent, ConsoleEventKind};
-pub use self::line_outcome::LineOutcome;
+pub(crate) use self::line_outcome::LineOutcome;
 #[cfg(target_arch = "wasm32")]
-pub use self::local_command::LocalCommand;
+pub(crate) use self::local_command::LocalCommand;
 pub(crate) use self::process::Process;
 pub(crate) use self::reassignment::Reassignments;
-pub use self::terminal::{EditedFile, TerminalLine, TerminalLineKind, TerminalView};
+pub use self::terminal::{EditedFile, TerminalLineKind, TerminalView};
 
 use self::completion::Completer;
 use self::files::Files;
@@ -74,14 +74,14 @@ use self::outcome::Outcome;
 use self::terminal::Terminal;
 use self::trial::Trial;
 use self::variables::{Unexpanded, Variables};
-use crate::experiment::Signal;
-use crate::message::{Message, message};
-use crate::node::{ConsoleInput, ConsoleOutput, EventId, Reply};
-use crate::ordered::BTreeMap;
-use crate::pasted::{Pasted, with_line_feeds};
-use crate::scrollback::ScrolledLines;
-use crate::sh::{self, Line, SyntaxError};
-use crate::sim::{Change, ProcessId, Stepped};
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::basics::pasted::{Pasted, with_line_feeds};
+use crate::basics::scrollback::ScrolledLines;
+use crate::basics::sh::{self, Line, SyntaxError};
+use crate::protocol::node::{ConsoleInput, ConsoleOutput, EventId, Reply};
+use crate::simulator::experiment::Signal;
+use crate::simulator::sim::{Change, ProcessId, Stepped};
 
 const TERMINALS: usize = 8;
 
@@ -103,20 +103,20 @@ pub(crate) struct Console {
 }
 
 impl Console {
-    pub fn add_files(&mut self, files: &BTreeMap<String, String>) {
+    pub(crate) fn add_files(&mut self, files: &BTreeMap<String, String>) {
         self.files.extend(files);
     }
 
     /// Makes containers exit and boot at once, for the rest of the run.
-    pub fn remove_container_delays(&mut self) {
+    pub(crate) fn remove_container_delays(&mut self) {
         self.node_starts.are_containers_instant = true;
     }
 
-    pub fn history(&self) -> &[Arc<ConsoleEvent>] {
+    pub(crate) fn history(&self) -> &[Arc<ConsoleEvent>] {
         self.history.events()
     }
 
-    pub fn processes(&self) -> Vec<ProcessId> {
+    pub(crate) fn processes(&self) -> Vec<ProcessId> {
         self.terminals.iter().filter_map(Terminal::process).collect()
     }
 
@@ -126,18 +126,18 @@ impl Console {
         self.terminals.get(id)?.process()
     }
 
-    pub fn view(&self, cluster: &dyn ClusterAccess, id: usize) -> TerminalView {
+    pub(crate) fn view(&self, cluster: &dyn ClusterAccess, id: usize) -> TerminalView {
         self.terminals.get(id).unwrap_or(&Terminal::default()).view(cluster)
     }
 
-    pub fn line_outcome(&self, cluster: &dyn ClusterAccess, id: usize) -> LineOutcome {
+    pub(crate) fn line_outcome(&self, cluster: &dyn ClusterAccess, id: usize) -> LineOutcome {
         self.terminals
             .get(id)
             .map(|terminal| terminal.line_outcome(cluster))
             .unwrap_or_default()
     }
 
-    pub fn scrolled_lines(&self, id: usize) -> ScrolledLines {
+    pub(crate) fn scrolled_lines(&self, id: usize) -> ScrolledLines {
         self.terminals
             .get(id)
             .map(|terminal| terminal.scrollback.lines())
@@ -145,12 +145,12 @@ impl Console {
     }
 
     /// The whole words that can replace the last one, sorted. A directory ends in `/`.
-    pub fn complete(&self, cluster: &dyn ClusterAccess, line: &str) -> Vec<String> {
+    pub(crate) fn complete(&self, cluster: &dyn ClusterAccess, line: &str) -> Vec<String> {
         Completer { files: &self.files, cluster }.complete(line)
     }
 
     /// The incomplete command that the terminal's next line continues. Usually it is empty.
-    pub fn continued_command(&self, id: usize) -> Check<&str> {
+    pub(crate) fn continued_command(&self, id: usize) -> Check<&str> {
         let terminal = self
             .terminals
             .get(id)
@@ -160,7 +160,7 @@ impl Console {
 
     /// Gives a typed line to the tool that is reading the terminal. If there is none, the line is a command, which runs
     /// as soon as the terminal's earlier commands have ended.
-    pub fn enter_line(&mut self, cluster: &mut dyn ClusterAccess, id: usize, line: String, event: EventId) {
+    pub(crate) fn enter_line(&mut self, cluster: &mut dyn ClusterAccess, id: usize, line: String, event: EventId) {
         let Some(terminal) = self.terminals.get_mut(id) else { return };
         let line = with_line_feeds(line.strip_suffix('\r').unwrap_or(&line));
 
@@ -230,7 +230,7 @@ impl Console {
         shell.proceed(result);
     }
 
-    pub fn signal(&mut self, cluster: &mut dyn ClusterAccess, id: usize, signal: Signal, event: EventId) {
+    pub(crate) fn signal(&mut self, cluster: &mut dyn ClusterAccess, id: usize, signal: Signal, event: EventId) {
         let Some(terminal) = self.terminals.get_mut(id) else { return };
         terminal.continued = String::new();
         terminal.editing = None;
@@ -250,7 +250,7 @@ impl Console {
 
     /// Passes a simulator event to the terminals: their processes may have booted, printed or exited. It also restarts
     /// a node that has exited and is waiting for a restart.
-    pub fn follow(&mut self, cluster: &mut dyn ClusterAccess, stepped: &Stepped) {
+    pub(crate) fn follow(&mut self, cluster: &mut dyn ClusterAccess, stepped: &Stepped) {
         let Stepped { event, ref replies, change, .. } = *stepped;
         for id in 0..TERMINALS {
             let Some(process) = self.terminals[id].process() else { continue };

@@ -1,12 +1,12 @@
 //! The cluster of a dry run: an experiment whose nodes never start.
 
 use super::{Check, ClusterAccess, NodeStatus, Process};
-use crate::experiment::{Experiment, NodeCommand};
-use crate::message::message;
-use crate::metadata::MetadataImage;
-use crate::node::{ConsoleInput, Duration, EventId, Instant};
-use crate::sim::{ProcessId, Stepped};
-use crate::tools::Tool;
+use crate::basics::message::message;
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::tools::Tool;
+use crate::protocol::node::{ConsoleInput, Duration, EventId, Instant};
+use crate::simulator::experiment::{Experiment, NodeCommand};
+use crate::simulator::sim::{ProcessId, Stepped};
 
 #[derive(Clone)]
 pub(super) struct NoCluster(pub Experiment);

@@ -9,12 +9,12 @@ use super::files::Files;
 use super::history::History;
 use super::outcome::{CommandResult, Outcome};
 use super::{Check, ClusterAccess, ConsoleEventKind};
-use crate::experiment::{NodeCommand, Role, ServerNode};
-use crate::message::{Message, message};
-use crate::node::{Duration, EventId};
-use crate::ordered::BTreeMap;
-use crate::sim::{ProcessId, ProcessState};
-use crate::tools::command_line::DockerVerb;
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::tools::command_line::DockerVerb;
+use crate::protocol::node::{Duration, EventId};
+use crate::simulator::experiment::{NodeCommand, Role, ServerNode};
+use crate::simulator::sim::{ProcessId, ProcessState};
 
 /// How long the next command waits after a node was given a command, so that this has taken effect.
 pub(super) const NODE_COMMAND_PAUSE: Duration = Duration::from_ms(1);
@@ -53,7 +53,7 @@ pub(super) struct NodeCommands<'a> {
 
 impl NodeCommands<'_> {
     /// Gives a node a command. A start of a node that is still shutting down waits until it has exited.
-    pub fn command(&mut self, call: &Call<'_>, node: i32, command: NodeCommand, delay: Duration) -> Check {
+    pub(crate) fn command(&mut self, call: &Call<'_>, node: i32, command: NodeCommand, delay: Duration) -> Check {
         // A JVM that is still booting has no shutdown hook yet, so SIGTERM ends it at once.
         let is_booting = self
             .cluster
@@ -73,12 +73,12 @@ impl NodeCommands<'_> {
         Ok(())
     }
 
-    pub fn record(&mut self, terminal: usize, event: ConsoleEventKind) {
+    pub(crate) fn record(&mut self, terminal: usize, event: ConsoleEventKind) {
         self.history.record(self.cluster.elapsed(), terminal, event);
     }
 
     /// Starts the node whose process has just exited, if a start is pending for it.
-    pub fn restart_if_wanted(&mut self, exited: ProcessId, event: EventId) {
+    pub(crate) fn restart_if_wanted(&mut self, exited: ProcessId, event: EventId) {
         let nodes = self.cluster.nodes();
         let Some(node) = nodes.iter().find(|node| node.process == exited).map(|node| node.id) else { return };
         let Some(delay) = self.starts.pending.remove(&node) else { return };
@@ -90,7 +90,7 @@ impl NodeCommands<'_> {
         }
     }
 
-    pub fn docker(&mut self, call: &Call<'_>) -> CommandResult {
+    pub(crate) fn docker(&mut self, call: &Call<'_>) -> CommandResult {
         let verb = call.args.first().map_or("", String::as_str);
         let operands = call.operands();
         let names = operands.get(1..).unwrap_or_default(); // The first operand is the verb.
@@ -173,7 +173,7 @@ impl NodeCommands<'_> {
         let is_paused = self
             .cluster
             .node(node)
-            .is_some_and(|process| process.state == ProcessState::Stopped);
+            .is_some_and(|process| process.state == ProcessState::Paused);
         match verb {
             "start" | "up" => !self.cluster.is_stopped(node) && !is_paused,
             "stop" => self.cluster.is_stopped(node),
@@ -238,7 +238,7 @@ impl NodeCommands<'_> {
             let seconds = |since| self.cluster.now().since(since).as_ms() / 1_000;
             let status = match (process.state, run.dead_at) {
                 (_, Some(at)) => format!("Exited ({}) {} seconds ago", run.exit_code.unwrap_or(KILLED), seconds(at)),
-                (ProcessState::Stopped, _) => format!("Up {} seconds (Paused)", seconds(run.spawned_at)),
+                (ProcessState::Paused, _) => format!("Up {} seconds (Paused)", seconds(run.spawned_at)),
                 _ => format!("Up {} seconds", seconds(run.spawned_at)),
             };
             let roles = node

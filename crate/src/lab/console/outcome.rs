@@ -2,8 +2,8 @@
 
 use super::commands::Call;
 use super::effects::is_harmless;
-use crate::message::{Message, message};
-use crate::node::Duration;
+use crate::basics::message::{Message, message};
+use crate::protocol::node::Duration;
 
 /// Bash's exit code for a command that does not exist.
 pub(super) const NOT_FOUND: i32 = 127;
@@ -44,26 +44,26 @@ pub(super) enum Offer {
 }
 
 impl Outcome {
-    pub fn text(stdout: String) -> Outcome {
+    pub(crate) fn text(stdout: String) -> Outcome {
         Outcome { stdout, ..Outcome::default() }
     }
 
     /// A success that has only a remark.
-    pub fn remark(hint: Message) -> Outcome {
+    pub(crate) fn remark(hint: Message) -> Outcome {
         Outcome::default().hint(hint)
     }
 
-    pub fn ignored() -> Outcome {
+    pub(crate) fn ignored() -> Outcome {
         Outcome { is_ignored: true, ..Outcome::default() }
     }
 
     /// The result of a command that installs or prepares Kafka, which is not needed here.
-    pub fn already_installed() -> Outcome {
+    pub(crate) fn already_installed() -> Outcome {
         Outcome::ignored().hint(message!("console-installed"))
     }
 
     /// The result of a command that looks like a step of an installation, and may be more than that.
-    pub fn installation_step(call: &Call<'_>) -> Outcome {
+    pub(crate) fn installation_step(call: &Call<'_>) -> Outcome {
         if is_harmless(call.name, call.args) {
             return Outcome::already_installed();
         }
@@ -71,44 +71,44 @@ impl Outcome {
     }
 
     /// A failure because the console cannot do what the command asks.
-    pub fn refusal(hint: Message) -> Outcome {
+    pub(crate) fn refusal(hint: Message) -> Outcome {
         Outcome { status: 1, ..Outcome::remark(hint) }
     }
 
     /// A failure that a real machine would report in the same words.
-    pub fn error(message: String) -> Outcome {
+    pub(crate) fn error(message: String) -> Outcome {
         Outcome { status: 1, stderr: message + "\n", ..Outcome::default() }
     }
 
     /// A failure like [`Outcome::error`], but in our own words, which are translated.
-    pub fn translated_error(message: Message) -> Outcome {
+    pub(crate) fn translated_error(message: Message) -> Outcome {
         Outcome { stderr_message: Some(message.clone()), ..Outcome::error(message.to_string()) }
     }
 
-    pub fn hint(mut self, hint: Message) -> Outcome {
+    pub(crate) fn hint(mut self, hint: Message) -> Outcome {
         self.hints.push(hint);
         self
     }
 
     /// Marks the failure as caused by a limitation of the console, if `limit` has a message.
-    pub fn caused_by_limit(self, limit: impl Into<Option<Message>>) -> Outcome {
+    pub(crate) fn caused_by_limit(self, limit: impl Into<Option<Message>>) -> Outcome {
         Outcome { limit: limit.into(), ..self }
     }
 
-    pub fn offer(mut self, command: impl Into<String>) -> Outcome {
+    pub(crate) fn offer(mut self, command: impl Into<String>) -> Outcome {
         self.offers.push(Offer::Command(command.into()));
         self
     }
 
     /// Offers the statement again, with this program and its arguments.
-    pub fn offer_correction(mut self, program: String) -> Outcome {
+    pub(crate) fn offer_correction(mut self, program: String) -> Outcome {
         self.offers
             .push(Offer::Corrected { preparation: String::new(), program });
         self
     }
 
     /// Offers another statement in place of this one.
-    pub fn offer_statement(mut self, statement: impl Into<String>) -> Outcome {
+    pub(crate) fn offer_statement(mut self, statement: impl Into<String>) -> Outcome {
         self.offers.push(Offer::Statement(statement.into()));
         self
     }

@@ -27,11 +27,11 @@ use super::outcome::{CommandResult, NOT_FOUND, Offer, Outcome};
 use super::stage::{FilterCommand, PipeFilter, Sink, Stage};
 use super::upgrades::upgrades;
 use super::{Check, ConsoleEventKind, Process, TerminalLineKind, pasted_characters};
-use crate::message::{Message, message};
-use crate::node::ConsoleOutput;
-use crate::sh::{Command, FILTERS, Repair, check_length};
-use crate::tools::command_line::Launch;
-use crate::tools::{INTERRUPTED, Remark, ToolKind};
+use crate::basics::message::{Message, message};
+use crate::basics::sh::{Command, FILTERS, Repair, check_length};
+use crate::kafka::tools::command_line::Launch;
+use crate::kafka::tools::{INTERRUPTED, Remark, ToolKind};
+use crate::protocol::node::ConsoleOutput;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Pipeline {
@@ -85,7 +85,7 @@ pub(super) fn reads_pipe(name: &str) -> bool {
 
 impl Shell<'_> {
     /// Expands the commands into the stages of a new pipeline. The job then starts them one at a time.
-    pub fn begin_pipeline(&mut self, commands: &[Command]) -> Check {
+    pub(crate) fn begin_pipeline(&mut self, commands: &[Command]) -> Check {
         self.job.count_commands(commands.len())?;
 
         let mut stages = VecDeque::new();
@@ -138,7 +138,7 @@ impl Shell<'_> {
     }
 
     /// Starts a stage together with the filters that follow it. The stage ends at once, unless it starts a process.
-    pub fn start_stage(&mut self, mut stage: Stage) -> Check {
+    pub(crate) fn start_stage(&mut self, mut stage: Stage) -> Check {
         self.connect_to_previous_stage(&mut stage);
         let launch = Launch::of(&stage.words);
         let call = self.call(&stage, &launch);
@@ -263,7 +263,7 @@ impl Shell<'_> {
 
     /// Handles output of the terminal's process, or its exit. `remark` is set if the text is steplog's own and not
     /// Kafka's, and has its translations.
-    pub fn take_output(&mut self, output: &ConsoleOutput, remark: Option<Remark>) -> Check {
+    pub(crate) fn take_output(&mut self, output: &ConsoleOutput, remark: Option<Remark>) -> Check {
         let current = &self.job.pipeline.current;
         let (sink, text) = match output {
             ConsoleOutput::Stdout(text) => (current.stdout.clone(), String::from_utf8_lossy(text)),
@@ -365,7 +365,7 @@ impl Shell<'_> {
     }
 
     /// Prints the outcome's hints and offers, and returns the rest of it.
-    pub fn print_hints_and_offers(&mut self, mut outcome: Outcome) -> Outcome {
+    pub(crate) fn print_hints_and_offers(&mut self, mut outcome: Outcome) -> Outcome {
         self.note_limit(outcome.limit.take());
         for hint in outcome.hints.drain(..) {
             self.hint(&hint);

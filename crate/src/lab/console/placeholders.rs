@@ -3,10 +3,10 @@
 use super::arguments::{Arguments, Flag};
 use super::corrections::Corrector;
 use super::outcome::Outcome;
-use crate::message::message;
-use crate::node::Address;
-use crate::sh::Field;
-use crate::tools::ToolKind;
+use crate::basics::message::message;
+use crate::basics::sh::Field;
+use crate::kafka::tools::ToolKind;
+use crate::protocol::node::Address;
 
 /// Whether a value is written like `<topic>`, `[topic]` or `{topic}`, or is a variable that is not set.
 pub(super) fn is_placeholder(value: &str) -> bool {
@@ -43,7 +43,7 @@ pub(super) fn is_placeholder_of(flag: &str, value: &str) -> bool {
 
 impl Corrector<'_> {
     /// Replaces each placeholder with an example that works on this cluster, such as an existing topic for `<topic>`.
-    pub fn fill_placeholders(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) {
+    pub(crate) fn fill_placeholders(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) {
         let given = arguments.clone();
         // A command that deletes must not get an existing topic or group, which the reader has not named.
         let deletes = given.flags().any(|flag| flag.name.starts_with("delete"));

@@ -10,11 +10,11 @@ use super::corrections::Corrector;
 use super::outcome::{Offer, Outcome};
 use super::placeholders::is_placeholder;
 use super::spelling::BOOTSTRAP;
-use crate::controller::check_topic_name;
-use crate::message::message;
-use crate::sh::quote;
-use crate::spelling::nearest_within;
-use crate::tools::ToolKind;
+use crate::basics::message::message;
+use crate::basics::sh::quote;
+use crate::basics::spelling::nearest_within;
+use crate::kafka::controller::check_topic_name;
+use crate::kafka::tools::ToolKind;
 
 /// A partition that a command names. A topic alone stands for its partition 0.
 struct NamedPartition {
@@ -25,7 +25,12 @@ struct NamedPartition {
 impl Corrector<'_> {
     /// Returns the preparation that the arguments need, if any, and adds hints about it to `outcome`. This may also
     /// change the arguments.
-    pub fn preparation(&self, kind: ToolKind, arguments: &mut Arguments, outcome: &mut Outcome) -> Option<String> {
+    pub(crate) fn preparation(
+        &self,
+        kind: ToolKind,
+        arguments: &mut Arguments,
+        outcome: &mut Outcome,
+    ) -> Option<String> {
         if kind == ToolKind::ConsoleShareConsumer && arguments.has("from-beginning") {
             return Some(configure_share_group(arguments));
         }
@@ -116,7 +121,7 @@ impl Corrector<'_> {
     }
 
     /// An existing topic whose name differs from `topic` by one character. Returns `None` if `topic` itself exists.
-    pub fn similar_topic(&self, topic: &str) -> Option<String> {
+    pub(crate) fn similar_topic(&self, topic: &str) -> Option<String> {
         let topics = self.cluster.topic_names();
         let nearest = nearest_within(topic, topics.iter().map(String::as_str), 1)?;
         (nearest != topic).then(|| nearest.to_owned())
@@ -124,7 +129,12 @@ impl Corrector<'_> {
 
     /// Returns the command that creates a missing group, by giving it offsets. A group that is to be deleted gets only
     /// the hints, and the offer to list all groups.
-    pub fn group_preparation(&self, kind: ToolKind, arguments: &Arguments, outcome: &mut Outcome) -> Option<String> {
+    pub(crate) fn group_preparation(
+        &self,
+        kind: ToolKind,
+        arguments: &Arguments,
+        outcome: &mut Outcome,
+    ) -> Option<String> {
         let needs_group = ["describe", "delete", "delete-offsets", "all-topics", "shift-by"]
             .iter()
             .any(|flag| arguments.has(flag));

@@ -1,10 +1,10 @@
 //! A terminal's process: a command-line tool, or the shell's `sleep`.
 
-use crate::node::{
+use crate::kafka::tools::{Environment, INTERRUPTED, Tool, ToolKind};
+use crate::protocol::node::{
     At, CallId, Command, ConsoleInput, ConsoleOutput, Duration, Effect, EffectKind, ExitReason, Input, Instant, Node,
     Outbox, Reply,
 };
-use crate::tools::{Environment, INTERRUPTED, Tool, ToolKind};
 
 #[derive(Clone)]
 pub(crate) struct Process(Program);

@@ -1,8 +1,8 @@
 //! Builds the `kafka-reassign-partitions` command for "Move replicas here", an item in a node's menu on the page.
 
 use super::spelling::BOOTSTRAP;
-use crate::metadata::MetadataImage;
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::metadata::MetadataImage;
 
 const PLAN: &str = "move.json";
 
@@ -22,7 +22,7 @@ struct Assignment<'a> {
 }
 
 impl<'a> Reassignments<'a> {
-    pub fn new(image: Option<&'a MetadataImage>) -> Reassignments<'a> {
+    pub(crate) fn new(image: Option<&'a MetadataImage>) -> Reassignments<'a> {
         let mut partitions = Vec::new();
         let mut counts = BTreeMap::new();
 
@@ -43,7 +43,7 @@ impl<'a> Reassignments<'a> {
 
     /// The command that moves replicas from the fullest brokers to `node`. It moves enough for `node` to have at least
     /// one replica, and at most one fewer than they have. Returns `None` if there is nothing to move.
-    pub fn command_for(&self, node: i32) -> Option<String> {
+    pub(crate) fn command_for(&self, node: i32) -> Option<String> {
         let on_node = self.counts.get(&node).copied().unwrap_or(0);
         let has_share = on_node > 0 && self.counts.values().all(|count| *count <= on_node + 1);
         if has_share || !self.image?.is_active(node) {

@@ -10,10 +10,10 @@ use super::cluster::last_number;
 use super::commands::Call;
 use super::nodes::{NODE_COMMAND_PAUSE, NodeCommands};
 use super::outcome::{CommandResult, Outcome};
-use crate::experiment::{NodeCommand, Role, ServerNode};
-use crate::message::{Message, message};
-use crate::node::Duration;
-use crate::sh::file_name;
+use crate::basics::message::{Message, message};
+use crate::basics::sh::file_name;
+use crate::protocol::node::Duration;
+use crate::simulator::experiment::{NodeCommand, Role, ServerNode};
 
 /// How long the next command waits, so that a node that starts has registered.
 const NODE_START_PAUSE: Duration = Duration::from_ms(2_000);
@@ -45,7 +45,7 @@ impl NodeCommands<'_> {
             .collect()
     }
 
-    pub fn ps(&self) -> String {
+    pub(crate) fn ps(&self) -> String {
         let mut listing = String::new();
         for node in self.running_nodes() {
             let claim = self.starts.by_file.iter().find(|(_, claimed)| **claimed == node);
@@ -55,12 +55,12 @@ impl NodeCommands<'_> {
         listing
     }
 
-    pub fn jps(&self) -> String {
+    pub(crate) fn jps(&self) -> String {
         let line = |node| format!("{} Kafka\n", process_id(node));
         self.running_nodes().into_iter().map(line).collect()
     }
 
-    pub fn kill(&mut self, call: &Call<'_>) -> CommandResult {
+    pub(crate) fn kill(&mut self, call: &Call<'_>) -> CommandResult {
         let (signal, processes) = match call.args {
             [flag, signal, processes @ ..] if flag == "-s" => (signal.as_str(), processes),
             [signal, processes @ ..] if signal.starts_with('-') => (&signal[1..], processes),
@@ -116,7 +116,7 @@ impl NodeCommands<'_> {
     }
 
     /// Runs `kafka-server-start`. Each properties file stands for one node, and adds a broker if there is none left.
-    pub fn start_server(&mut self, call: &Call<'_>) -> CommandResult {
+    pub(crate) fn start_server(&mut self, call: &Call<'_>) -> CommandResult {
         // An operand with `=` is the value of an `--override`, and not the file.
         let Some(path) = call.operands().into_iter().find(|operand| !operand.contains('=')) else {
             return Err(message!("sh-usage", usage = "kafka-server-start server-N.properties").into());
@@ -205,7 +205,7 @@ impl NodeCommands<'_> {
     }
 
     /// Runs `kafka-server-stop`. If the command selects several nodes, it is refused, with an offer for each of them.
-    pub fn stop_server(&mut self, call: &Call<'_>) -> CommandResult {
+    pub(crate) fn stop_server(&mut self, call: &Call<'_>) -> CommandResult {
         let arguments = Arguments::new(call.args);
         let named = self.named_node(call, &arguments);
         let is_selected = |node: &ServerNode| match named {

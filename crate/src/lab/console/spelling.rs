@@ -8,11 +8,11 @@ use super::Arguments;
 use super::arguments::{Flag, flag_name};
 use super::placeholders::is_address_list;
 use super::upgrades::SUCCESSORS;
-use crate::node::Address;
-use crate::pasted::as_typed;
-use crate::sh::Field;
-use crate::spelling::nearest_within;
-use crate::tools::{READER_PROPERTIES, ToolKind};
+use crate::basics::pasted::as_typed;
+use crate::basics::sh::Field;
+use crate::basics::spelling::nearest_within;
+use crate::kafka::tools::{READER_PROPERTIES, ToolKind};
+use crate::protocol::node::Address;
 
 pub(super) const BOOTSTRAP: [&str; 2] = ["--bootstrap-server", "localhost:9092"];
 

@@ -11,9 +11,9 @@ use super::job::Shell;
 use super::outcome::Outcome;
 use super::pipeline::reads_pipe;
 use super::variables::UnsetVariable;
-use crate::message::message;
-use crate::sh::{Command, Field, Filter, Nesting, Redirection, Scope, Stream, Word};
-use crate::tools::command_line::{ContainerInput, EnvironmentChange, Launch};
+use crate::basics::message::message;
+use crate::basics::sh::{Command, Field, Filter, Nesting, Redirection, Scope, Stream, Word};
+use crate::kafka::tools::command_line::{ContainerInput, EnvironmentChange, Launch};
 
 /// A command such as `grep` or `tee`, which processes the previous stage's output as that arrives.
 #[derive(Debug, Clone)]
@@ -68,7 +68,7 @@ impl Shell<'_> {
     /// Expands a command, and opens the files that it writes. A command that has only assignments is carried out.
     ///
     /// The outer error ends the whole line. The inner one, a missing input file, ends only the pipeline.
-    pub fn stage(&mut self, command: &Command, stdout: Sink) -> Check<Result<Stage, Box<Outcome>>> {
+    pub(crate) fn stage(&mut self, command: &Command, stdout: Sink) -> Check<Result<Stage, Box<Outcome>>> {
         self.job.assigned_in_front = assigned_in_front(command);
         let stage = self.expand_command(command, stdout);
         self.job.assigned_in_front.clear();
@@ -174,7 +174,7 @@ impl Shell<'_> {
     }
 
     /// The first unset variable in the stage's words, its input, or the names of the files that it writes.
-    pub fn unset_variable_in(&self, stage: &Stage) -> Option<UnsetVariable> {
+    pub(crate) fn unset_variable_in(&self, stage: &Stage) -> Option<UnsetVariable> {
         // The program's own path is skipped. Only its end matters, so `$KAFKA_DIR/bin/kafka-topics.sh` needs no value.
         let launch = Launch::of(&stage.words);
         let before_program = &stage.words[..launch.program_index];
@@ -210,7 +210,7 @@ impl Shell<'_> {
     }
 
     /// The stage as a filter, or `None` if it is another command. For `tee`, this opens the files that it writes.
-    pub fn filter(&mut self, stage: &Stage) -> Check<Option<FilterCommand>> {
+    pub(crate) fn filter(&mut self, stage: &Stage) -> Check<Option<FilterCommand>> {
         let Launch { name, args, .. } = Launch::of(&stage.words);
         if name == "tee" {
             return Ok(Some(FilterCommand { filter: self.tee(args)?, files: Vec::new() }));
@@ -240,7 +240,7 @@ impl Shell<'_> {
     }
 
     /// The stage as the table of commands takes it. `launch` is what `Launch::of` has found in the stage's words.
-    pub fn call<'s>(&self, stage: &'s Stage, launch: &'s Launch<'s>) -> Call<'s> {
+    pub(crate) fn call<'s>(&self, stage: &'s Stage, launch: &'s Launch<'s>) -> Call<'s> {
         Call {
             terminal: self.terminal,
             event: self.event,
@@ -260,7 +260,7 @@ impl Shell<'_> {
     }
 
     /// The text of the current statement, with `program` in place of the current stage's program and arguments.
-    pub fn statement_with(&self, program: &str) -> String {
+    pub(crate) fn statement_with(&self, program: &str) -> String {
         let stage = &self.job.pipeline.current;
         let around_stage = stage
             .range

@@ -6,8 +6,8 @@
 use super::Check;
 use super::job::Shell;
 use super::variables::{Unset, UnsetVariable, Variables};
-use crate::sh::{InlineShell, Nesting, Scope};
-use crate::tools::command_line::EnvironmentChange;
+use crate::basics::sh::{InlineShell, Nesting, Scope};
+use crate::kafka::tools::command_line::EnvironmentChange;
 
 impl Shell<'_> {
     /// The key in `Job::subshells` of the innermost subshell. It is `None` in the terminal's own shell.
@@ -17,19 +17,19 @@ impl Shell<'_> {
             .find(|start| self.job.subshells.contains_key(start))
     }
 
-    pub fn variables(&self, nesting: &Nesting) -> &Variables {
+    pub(crate) fn variables(&self, nesting: &Nesting) -> &Variables {
         self.subshell_at(nesting)
             .and_then(|start| self.job.subshells.get(&start))
             .unwrap_or(&self.console.variables)
     }
 
-    pub fn variables_mut(&mut self, nesting: &Nesting) -> &mut Variables {
+    pub(crate) fn variables_mut(&mut self, nesting: &Nesting) -> &mut Variables {
         self.subshell_at(nesting)
             .and_then(|start| self.job.subshells.get_mut(&start))
             .unwrap_or(&mut self.console.variables)
     }
 
-    pub fn assign(&mut self, nesting: &Nesting, name: &str, value: &str) -> Check {
+    pub(crate) fn assign(&mut self, nesting: &Nesting, name: &str, value: &str) -> Check {
         self.variables_mut(nesting).set(name, value)?;
         if self.subshell_at(nesting).is_some() {
             self.console.variables.note_assigned_in_subshell(name);
@@ -38,7 +38,7 @@ impl Shell<'_> {
     }
 
     /// Runs `export`, whose arguments are `NAME` or `NAME=value`.
-    pub fn export(&mut self, nesting: &Nesting, args: &[String]) -> Check {
+    pub(crate) fn export(&mut self, nesting: &Nesting, args: &[String]) -> Check {
         for arg in args.iter().filter(|arg| !arg.starts_with('-')) {
             let name = match arg.split_once('=') {
                 Some((name, value)) => {
@@ -53,7 +53,7 @@ impl Shell<'_> {
     }
 
     /// Gives the subshell whose operations begin at `start` its variables.
-    pub fn begin_subshell(&mut self, start: usize, outer: &Nesting, inline: Option<&InlineShell>) -> Check {
+    pub(crate) fn begin_subshell(&mut self, start: usize, outer: &Nesting, inline: Option<&InlineShell>) -> Check {
         let variables = match inline {
             Some(inline) => self.environment_of(inline, outer)?,
             None => self.variables(outer).clone(),

@@ -8,11 +8,11 @@ use serde::Serialize;
 
 use super::limits::{says_file_guessed, says_left_out};
 use super::{ClusterAccess, Job, LineOutcome, Process, Trial};
-use crate::message::{Language, Message};
-use crate::node::{ConsoleInput, EventId};
-use crate::scrollback::Scrollback;
-use crate::sim::ProcessId;
-use crate::tools::Tool;
+use crate::basics::message::{Language, Message};
+use crate::basics::scrollback::Scrollback;
+use crate::kafka::tools::Tool;
+use crate::protocol::node::{ConsoleInput, EventId};
+use crate::simulator::sim::ProcessId;
 
 /// How many lines a terminal shows. Older ones go to its scrollback.
 pub(super) const LINES_MAX: usize = 1_000;
@@ -117,11 +117,11 @@ pub(super) struct Terminal {
 }
 
 impl Terminal {
-    pub fn push(&mut self, kind: TerminalLineKind, text: String) {
+    pub(crate) fn push(&mut self, kind: TerminalLineKind, text: String) {
         self.push_line(TerminalLine { kind, text, message: None, is_echo: false });
     }
 
-    pub fn echo_interrupt(&mut self) {
+    pub(crate) fn echo_interrupt(&mut self) {
         self.push_line(TerminalLine {
             kind: TerminalLineKind::Stdout,
             text: "^C".into(),
@@ -148,7 +148,7 @@ impl Terminal {
     }
 
     /// Appends output, which may end in the middle of a line.
-    pub fn write(&mut self, kind: TerminalLineKind, output: &str) {
+    pub(crate) fn write(&mut self, kind: TerminalLineKind, output: &str) {
         for piece in output.split_inclusive('\n') {
             let text = piece.strip_suffix('\n').unwrap_or(piece);
             match Arc::make_mut(&mut self.lines).back_mut() {
@@ -159,7 +159,7 @@ impl Terminal {
         }
     }
 
-    pub fn hint(&mut self, message: &Message) {
+    pub(crate) fn hint(&mut self, message: &Message) {
         if says_left_out(message) {
             self.outcome.left_out.get_or_insert_with(|| message.clone());
         }
@@ -168,7 +168,7 @@ impl Terminal {
     }
 
     /// Appends standard error. If the text is our own, `message` has it in each language.
-    pub fn write_error(&mut self, output: &str, message: Option<&Message>) {
+    pub(crate) fn write_error(&mut self, output: &str, message: Option<&Message>) {
         let kind = TerminalLineKind::Stderr;
         let continues_line = self.is_line_open && self.lines.back().is_some_and(|last| last.kind == kind);
         match message {
@@ -187,33 +187,33 @@ impl Terminal {
         }
     }
 
-    pub fn clear(&mut self) {
+    pub(crate) fn clear(&mut self) {
         self.lines = Arc::default();
         self.scrollback = Scrollback::default();
         self.is_line_open = false;
     }
 
-    pub fn process(&self) -> Option<ProcessId> {
+    pub(crate) fn process(&self) -> Option<ProcessId> {
         self.process
     }
 
     /// The tool that is running, or that ran last.
-    pub fn tool<'a>(&self, cluster: &'a dyn ClusterAccess) -> Option<&'a Tool> {
+    pub(crate) fn tool<'a>(&self, cluster: &'a dyn ClusterAccess) -> Option<&'a Tool> {
         cluster.tool(self.process?)
     }
 
-    pub fn start(&mut self, cluster: &mut dyn ClusterAccess, id: usize, process: Process, event: EventId) {
+    pub(crate) fn start(&mut self, cluster: &mut dyn ClusterAccess, id: usize, process: Process, event: EventId) {
         self.process = Some(cluster.start(id, self.process, process, event));
         self.early_input = Some(Vec::new());
     }
 
-    pub fn on_booted(&mut self, cluster: &mut dyn ClusterAccess, event: EventId) {
+    pub(crate) fn on_booted(&mut self, cluster: &mut dyn ClusterAccess, event: EventId) {
         for input in self.early_input.take().unwrap_or_default() {
             self.give_input(cluster, input, event);
         }
     }
 
-    pub fn give_input(&mut self, cluster: &mut dyn ClusterAccess, input: ConsoleInput, event: EventId) {
+    pub(crate) fn give_input(&mut self, cluster: &mut dyn ClusterAccess, input: ConsoleInput, event: EventId) {
         match (&mut self.early_input, self.process) {
             (Some(early), _) => early.push(input),
             (None, Some(process)) => cluster.give_input(process, input, event),
@@ -231,7 +231,7 @@ impl Terminal {
         }
     }
 
-    pub fn line_outcome(&self, cluster: &dyn ClusterAccess) -> LineOutcome {
+    pub(crate) fn line_outcome(&self, cluster: &dyn ClusterAccess) -> LineOutcome {
         let (state, _) = self.state_and_prompt(cluster);
         let mut outcome = self.outcome.clone();
         outcome.is_busy = state == TerminalState::Busy;
@@ -247,7 +247,7 @@ impl Terminal {
         outcome
     }
 
-    pub fn view(&self, cluster: &dyn ClusterAccess) -> TerminalView {
+    pub(crate) fn view(&self, cluster: &dyn ClusterAccess) -> TerminalView {
         let (state, prompt) = self.state_and_prompt(cluster);
         TerminalView {
             running: self.job.is_some(),

@@ -4,15 +4,15 @@ use super::commands::Call;
 use super::job::Shell;
 use super::outcome::{CommandResult, Outcome};
 use super::{Arguments, Check, ConsoleEventKind, Process};
-use crate::message::message;
-use crate::node::ConsoleInput;
-use crate::pasted::with_line_feeds;
-use crate::sh::Repair;
-use crate::tools::command_line::ContainerInput;
-use crate::tools::{Environment, STDIN, ToolKind, is_inline_json};
+use crate::basics::message::message;
+use crate::basics::pasted::with_line_feeds;
+use crate::basics::sh::Repair;
+use crate::kafka::tools::command_line::ContainerInput;
+use crate::kafka::tools::{Environment, STDIN, ToolKind, is_inline_json};
+use crate::protocol::node::ConsoleInput;
 
 impl Shell<'_> {
-    pub fn start_tool(&mut self, call: &Call<'_>, kind: ToolKind) -> CommandResult {
+    pub(crate) fn start_tool(&mut self, call: &Call<'_>, kind: ToolKind) -> CommandResult {
         let arguments = Arguments::new(call.args);
         self.check_tool_limits(kind, &arguments)?;
         self.note_repairs(call, kind, &arguments);
@@ -66,7 +66,12 @@ impl Shell<'_> {
 
     /// A tool's environment, with the files that its arguments name. The outcome has the hints about those files, and a
     /// limit if one of them is missing.
-    pub fn environment(&self, kind: ToolKind, args: &[String], input: Option<&str>) -> Check<(Environment, Outcome)> {
+    pub(crate) fn environment(
+        &self,
+        kind: ToolKind,
+        args: &[String],
+        input: Option<&str>,
+    ) -> Check<(Environment, Outcome)> {
         // `Process::boot` replaces this seed with the one that the simulator gives the tool's process.
         let seed = 0;
         let mut environment = Environment::new(seed);
@@ -87,16 +92,16 @@ impl Shell<'_> {
         Ok((environment, outcome))
     }
 
-    pub fn start_process(&mut self, process: Process) {
+    pub(crate) fn start_process(&mut self, process: Process) {
         self.job.has_process = true;
         self.console.terminals[self.terminal].start(self.cluster, self.terminal, process, self.event);
     }
 
-    pub fn give_input(&mut self, input: ConsoleInput) {
+    pub(crate) fn give_input(&mut self, input: ConsoleInput) {
         self.console.terminals[self.terminal].give_input(self.cluster, input, self.event);
     }
 
-    pub fn record(&mut self, kind: ConsoleEventKind) {
+    pub(crate) fn record(&mut self, kind: ConsoleEventKind) {
         self.console
             .history
             .record(self.cluster.elapsed(), self.terminal, kind);

@@ -5,9 +5,9 @@ use std::ops::Range;
 use super::job::Shell;
 use super::outcome::{Offer, Outcome};
 use super::terminal::Terminal;
-use crate::message::Message;
-use crate::node::Duration;
-use crate::sh::without_prompt;
+use crate::basics::message::Message;
+use crate::basics::sh::without_prompt;
+use crate::protocol::node::Duration;
 
 /// How long a trial runs. A command that outlasts it has not failed: a consumer, or a producer that waits for input.
 const DURATION_MAX: Duration = Duration::from_ms(2_000);
@@ -35,7 +35,7 @@ impl Trial {
 
 impl Shell<'_> {
     /// Offers a correction if it passes its trial. If it fails and has a correction of its own, that is tried in turn.
-    pub fn offer_if_it_works(&mut self, offer: &Offer) {
+    pub(crate) fn offer_if_it_works(&mut self, offer: &Offer) {
         let is_trial = self.console.terminals[self.terminal].trial.is_some();
         if is_trial || self.console.dry_line.is_some() {
             return;
@@ -64,7 +64,7 @@ impl Shell<'_> {
     }
 
     /// Ends the trial, if this is one, with its first failure.
-    pub fn fail_trial(&mut self, outcome: &Outcome) {
+    pub(crate) fn fail_trial(&mut self, outcome: &Outcome) {
         if !matches!(self.console.terminals[self.terminal].trial, Some(Trial::Running)) {
             return;
         }

@@ -7,9 +7,9 @@ use std::ops::Range;
 
 use super::spelling::{BOOTSTRAP, is_known, is_topic_list, moved_formatter};
 use super::stage::{Stage, program_ranges};
-use crate::sh::{Edit, quote};
-use crate::tools::ToolKind;
-use crate::tools::command_line::{Launch, MovedClass};
+use crate::basics::sh::{Edit, quote};
+use crate::kafka::tools::ToolKind;
+use crate::kafka::tools::command_line::{Launch, MovedClass};
 
 /// Removed flags, and the flags that do the same now. A flag with an empty successor makes no difference any more.
 pub(super) const SUCCESSORS: [(&str, &str); 9] = [

@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use super::Check;
 use super::files::KAFKA_HOME;
-use crate::message::{Message, message};
-use crate::ordered::BTreeMap;
-use crate::sh::{check_length, is_name};
-use crate::spelling::is_typo;
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::basics::sh::{check_length, is_name};
+use crate::basics::spelling::is_typo;
 
 const VARIABLES_MAX: usize = 64;
 const UNEXPANDED_MAX: usize = 256;
@@ -41,16 +41,16 @@ pub(super) struct UnsetVariable {
 
 impl UnsetVariable {
     /// Whether the user has assigned a value that does not reach the place where the variable is used.
-    pub fn has_value_elsewhere(&self) -> bool {
+    pub(crate) fn has_value_elsewhere(&self) -> bool {
         !matches!(self.reason, Unset::LeftToReader | Unset::Misspelt)
     }
 
     /// The variable's name, if the chapter expects its reader to supply the value.
-    pub fn name_for_reader(&self) -> Option<String> {
+    pub(crate) fn name_for_reader(&self) -> Option<String> {
         (self.reason == Unset::LeftToReader).then(|| self.name.clone())
     }
 
-    pub fn hint(&self) -> Message {
+    pub(crate) fn hint(&self) -> Message {
         let name = &self.name;
         match self.reason {
             Unset::LeftToReader | Unset::Misspelt => message!("console-variable-unset", name),
@@ -75,7 +75,7 @@ struct Variable {
 pub(super) struct Variables(Arc<BTreeMap<String, Variable>>);
 
 impl Variables {
-    pub fn get(&self, name: &str, working_directory: &str) -> Option<String> {
+    pub(crate) fn get(&self, name: &str, working_directory: &str) -> Option<String> {
         let predefined = match name {
             "KAFKA_HOME" | "HOME" => Some(KAFKA_HOME),
             "PWD" => Some(working_directory),
@@ -88,12 +88,12 @@ impl Variables {
     }
 
     /// The value that a command has given to the variable.
-    pub fn assigned(&self, name: &str) -> Option<&str> {
+    pub(crate) fn assigned(&self, name: &str) -> Option<&str> {
         self.0.get(name)?.value.as_deref().ok()
     }
 
     /// Why a variable that has no value lacks it.
-    pub fn why_unset(&self, name: &str) -> Unset {
+    pub(crate) fn why_unset(&self, name: &str) -> Unset {
         let is_similar = |known: &String| self.assigned(known).is_some() && is_typo(name, known);
 
         match self.0.get(name) {
@@ -103,23 +103,23 @@ impl Variables {
         }
     }
 
-    pub fn set(&mut self, name: &str, value: &str) -> Check {
+    pub(crate) fn set(&mut self, name: &str, value: &str) -> Check {
         check_length(value.len())?;
         self.declare(name)?.value = Ok(value.into());
         Ok(())
     }
 
-    pub fn export(&mut self, name: &str) -> Check {
+    pub(crate) fn export(&mut self, name: &str) -> Check {
         self.declare(name)?.is_exported = true;
         Ok(())
     }
 
-    pub fn unset(&mut self, name: &str) {
+    pub(crate) fn unset(&mut self, name: &str) {
         Arc::make_mut(&mut self.0).remove(name);
     }
 
     /// Notes that a subshell has assigned the variable, which explains a later use of it in this shell.
-    pub fn note_assigned_in_subshell(&mut self, name: &str) {
+    pub(crate) fn note_assigned_in_subshell(&mut self, name: &str) {
         if !self.0.contains_key(name)
             && let Ok(variable) = self.declare(name)
         {
@@ -128,7 +128,7 @@ impl Variables {
     }
 
     /// Removes the values that a new process does not get, which are those that are not exported.
-    pub fn keep_exported(&mut self) {
+    pub(crate) fn keep_exported(&mut self) {
         for variable in Arc::make_mut(&mut self.0).values_mut() {
             if variable.value.is_ok() && !variable.is_exported {
                 variable.value = Err(Unset::NotExported);
@@ -137,7 +137,7 @@ impl Variables {
     }
 
     /// Removes all values. `reason` is then the answer of `why_unset` for each variable that the user has assigned.
-    pub fn withhold_all(&mut self, reason: Unset) {
+    pub(crate) fn withhold_all(&mut self, reason: Unset) {
         for variable in Arc::make_mut(&mut self.0).values_mut() {
             if matches!(variable.value, Ok(_) | Err(Unset::NotExported)) {
                 *variable = Variable { value: Err(reason), is_exported: false };
@@ -146,7 +146,7 @@ impl Variables {
     }
 
     /// Gives the variable the state that it has in `source`.
-    pub fn copy_from(&mut self, source: &Variables, name: &str) {
+    pub(crate) fn copy_from(&mut self, source: &Variables, name: &str) {
         if let Some(variable) = source.0.get(name) {
             Arc::make_mut(&mut self.0).insert(name.to_owned(), variable.clone());
         }
@@ -180,7 +180,7 @@ impl Variables {
 pub(super) struct Unexpanded(Arc<BTreeMap<String, UnsetVariable>>);
 
 impl Unexpanded {
-    pub fn insert(&mut self, spelling: &str, variable: UnsetVariable) {
+    pub(crate) fn insert(&mut self, spelling: &str, variable: UnsetVariable) {
         let spellings = Arc::make_mut(&mut self.0);
         if spellings.len() == UNEXPANDED_MAX {
             spellings.pop_first();
@@ -189,7 +189,7 @@ impl Unexpanded {
     }
 
     /// The first unset variable whose spelling is in `text`. Of `$ID` and `$IDS` at one position, it is the longer.
-    pub fn first_in(&self, text: &str) -> Option<&UnsetVariable> {
+    pub(crate) fn first_in(&self, text: &str) -> Option<&UnsetVariable> {
         self.0
             .iter()
             .filter_map(|(spelling, variable)| Some((text.find(spelling)?, spelling, variable)))

@@ -1,10 +1,10 @@
 //! Collects from a run's events which partitions got records, and which brokers rejected records for lack of memory.
 //! The cluster turns these into warnings for its host.
 
-use crate::node::{EffectKind, Note, TopicPartition};
-use crate::ordered::BTreeSet;
-use crate::sim::{Event, EventKind, ProcessId};
-use crate::wire::ErrorCode;
+use crate::basics::ordered::BTreeSet;
+use crate::protocol::node::{EffectKind, Note, TopicPartition};
+use crate::protocol::wire::ErrorCode;
+use crate::simulator::sim::{Event, EventKind, ProcessId};
 
 #[derive(Default)]
 pub(super) struct Appends {
@@ -15,7 +15,7 @@ pub(super) struct Appends {
 }
 
 impl Appends {
-    pub fn observe(&mut self, event: Event) {
+    pub(crate) fn observe(&mut self, event: Event) {
         let EventKind::Handled { process, effects, .. } = event.what else { return };
         for effect in effects {
             match effect.kind {

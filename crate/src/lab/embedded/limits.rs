@@ -5,13 +5,13 @@
 
 use super::sockets::Socket;
 use super::{CONTROLLER, Cluster, Event, SocketId};
-use crate::disk::Slice;
-use crate::gateway::{HostInput, UNREAD_BYTES_MAX};
-use crate::network::socket_limits::{
+use crate::kafka::network::socket_limits::{
     IDLE_AFTER, ORDINARY_BYTES_MAX, REQUEST_STALLED_AFTER, RESPONSE_STALLED_AFTER, SocketLimit,
 };
-use crate::node::{CloseReason, Duration, EffectKind, Instant};
-use crate::sim;
+use crate::lab::gateway::{HostInput, UNREAD_BYTES_MAX};
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{CloseReason, Duration, EffectKind, Instant};
+use crate::simulator::sim;
 
 const CHECK_INTERVAL: Duration = Duration::from_ms(500);
 
@@ -49,7 +49,7 @@ struct SlowReader {
 
 impl Cluster {
     /// Sets how many sockets the host can afford.
-    pub(crate) fn limit_sockets(&mut self, count: usize) {
+    pub fn limit_sockets(&mut self, count: usize) {
         self.limits.sockets_max = Some(count);
     }
 

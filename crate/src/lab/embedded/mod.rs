@@ -15,17 +15,18 @@ mod sockets;
 
 use std::ops::Range;
 
-use crate::disk::{Disk, MemoryDisk};
-use crate::experiment::{BadConfig, Client, ClientKind, Control, NodeCommand};
-use crate::gateway::{EntryKind, HostInput};
-use crate::intercept::{Interceptor, RequestFault};
-use crate::lab::Lab;
-use crate::message::{Argument, Message, message};
-use crate::metadata::MetadataImage;
-use crate::node::{Address, CallId, CloseReason, Command, Duration, Instant, Reply, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::server::Server;
-use crate::sim::{self, Change, Fault, NoTrace, ProcessId, ProcessState, Stepped, Trace};
+use crate::basics::message::{Argument, Message, message};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::server::Server;
+use crate::lab::gateway::{EntryKind, HostInput};
+use crate::lab::simulation::Lab;
+use crate::protocol::disk::{Disk, MemoryDisk};
+use crate::protocol::node::{Address, CallId, CloseReason, Command, Duration, Instant, Reply, TopicPartition};
+use crate::simulator::experiment::{BadConfig, Control, NodeCommand};
+use crate::simulator::intercept::{Interceptor, RequestFault};
+use crate::simulator::script::{Client, ClientKind};
+use crate::simulator::sim::{self, Change, Fault, NoTrace, ProcessId, ProcessState, Stepped, Trace};
 
 use self::appends::Appends;
 use self::limits::Limits;
@@ -37,7 +38,8 @@ pub use self::setup::Setup;
 #[cfg(target_arch = "wasm32")]
 pub(crate) use self::setup::fixed_keys;
 pub use self::sockets::SocketInput;
-pub use crate::gateway::{SocketEvent, SocketId};
+pub use crate::lab::gateway::SocketEvent;
+pub(crate) use crate::lab::gateway::SocketId;
 
 /// The controller's process. Every node's process id equals its node id: the controller is 0, and the brokers follow.
 const CONTROLLER: ProcessId = ProcessId(0);
@@ -167,7 +169,7 @@ impl Cluster {
     }
 
     /// Takes an action of the page: `{"control": …}`, `{"inject": {KEY: VALUE}}` or `{"cancel": ID}`.
-    pub(crate) fn apply_page_action(&mut self, json: &str) -> Result<(), Message> {
+    pub fn apply_page_action(&mut self, json: &str) -> Result<(), Message> {
         let action = serde_json::from_str(json)
             .map_err(|error| message!("embedded-invalid-action", error = error.to_string()))?;
         match action {
@@ -361,7 +363,7 @@ impl Cluster {
         match self.lab.world().state(broker) {
             ProcessState::Down if self.powered_off.contains(&broker) => BrokerState::PoweredOff,
             ProcessState::Down => BrokerState::Down,
-            ProcessState::Stopped => BrokerState::Paused,
+            ProcessState::Paused => BrokerState::Paused,
             _ if self.lab.world().is_shutting_down(broker) => BrokerState::Stopping,
             _ if has_served => BrokerState::Running,
             _ => BrokerState::Starting,

@@ -7,12 +7,12 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Cluster, Event, Setup};
-use crate::findings::{Finding, FindingCause, Findings};
-use crate::gateway::{Entry, EntryKind, Journal};
-use crate::intercept::FaultStatus;
-use crate::message::{Argument, Message, message};
-use crate::node::{Duration, Instant};
-use crate::record::Codec;
+use crate::basics::message::{Argument, Message, message};
+use crate::lab::findings::{Finding, FindingCause, Findings};
+use crate::lab::gateway::{Entry, EntryKind, Journal};
+use crate::protocol::node::{Duration, Instant};
+use crate::protocol::record::Codec;
+use crate::simulator::intercept::FaultStatus;
 
 /// The limit of the compressed journal, which the page keeps in memory.
 const COMPRESSED_BYTES_MAX: usize = 96 << 20;
@@ -84,7 +84,7 @@ fn encode(value: &impl Serialize) -> Vec<u8> {
 }
 
 impl Recorder {
-    pub fn new(setup: &Setup) -> Recorder {
+    pub(crate) fn new(setup: &Setup) -> Recorder {
         // Snappy is the fastest codec, and the clients wait while the journal is compressed.
         let mut journal = Journal::new(Codec::Snappy);
         journal.append(&encode(&(VERSION, setup)));
@@ -98,7 +98,7 @@ impl Recorder {
         }
     }
 
-    pub fn is_active(&self) -> bool {
+    pub(crate) fn is_active(&self) -> bool {
         !self.is_stopped
     }
 

@@ -1,16 +1,16 @@
 //! The nodes, settings and network of an embedded cluster. docs/reference/javascript.md lists the defaults.
 
-use crate::experiment::reader::DEFAULT_APIS;
-use crate::experiment::{
-    Cluster, Experiment, Focus, InvalidConfig, Links, Opening, Role, ServerNode, Text, simulated_address,
+use crate::basics::message::message;
+use crate::basics::ordered::BTreeMap;
+use crate::lab::gateway::gateway_address;
+use crate::lab::simulation::{FIXED_NODE_KEYS, Lab};
+use crate::protocol::node::Duration;
+use crate::simulator::experiment::reader::DEFAULT_APIS;
+use crate::simulator::experiment::{
+    BadConfig, Cluster, Experiment, Focus, Links, Opening, Role, ServerNode, Text, simulated_address,
 };
-use crate::gateway::gateway_address;
-use crate::lab::{FIXED_NODE_KEYS, Lab};
-use crate::message::message;
-use crate::node::Duration;
-use crate::ordered::BTreeMap;
-use crate::runner::Programs;
-use crate::sim::{LinkSpec, ProcessSpec, WorldSetup};
+use crate::simulator::runner::Programs;
+use crate::simulator::sim::{LinkSpec, ProcessSpec, WorldSetup};
 
 /// A cluster that is watched may run for hours. Small segments let compaction remove the old offset commits.
 const LIVE_OFFSETS_SEGMENT_BYTES: u32 = 2 << 20;
@@ -57,16 +57,16 @@ pub struct Setup {
 }
 
 impl Setup {
-    pub(crate) fn lab(&self) -> Result<Lab, InvalidConfig> {
+    pub(crate) fn lab(&self) -> Result<Lab, BadConfig> {
         let world = WorldSetup { seed: self.seed, epoch_ms: self.start_time, link: LINK };
         let server_spec = |host: &str| ProcessSpec { flush_delay: FLUSH_DELAY, ..ProcessSpec::named(host) };
         Lab::with_world(Programs::new(self.experiment()?.into()), world, server_spec)
     }
 
     /// An experiment with only the nodes. The controller is a node of its own, so that any set of brokers can fail.
-    pub(crate) fn experiment(&self) -> Result<Experiment, InvalidConfig> {
+    pub(crate) fn experiment(&self) -> Result<Experiment, BadConfig> {
         if let Some(key) = fixed_keys().find(|key| self.config.contains_key(*key)) {
-            return Err(InvalidConfig::new("config", message!("embedded-fixed-key", key)));
+            return Err(BadConfig::new("config", message!("embedded-fixed-key", key)));
         }
 
         let mut config = self.defaults();
@@ -137,7 +137,7 @@ impl Setup {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::config::BROKER_KEYS;
+    use crate::protocol::config::BROKER_KEYS;
 
     #[test]
     fn the_live_view_has_kafkas_retention() {

@@ -13,16 +13,16 @@
 use bytes::Bytes;
 
 use super::{BrokerState, CONTROLLER, Cluster, Event, SocketEvent, SocketId};
-use crate::findings::FindingCause;
-use crate::gateway::real_client::shown_client_id;
-use crate::gateway::{Gateway, GatewayInput, HostInput, UNREAD_BYTES_MAX};
-use crate::intercept::{FaultStatus, LoggedRequest, RequestFault, RequestFilter};
-use crate::lab::Lab;
-use crate::message::Message;
-use crate::node::{CloseReason, Instant};
-use crate::sim::ProcessId;
-use crate::wire::frame::{FRAME_BYTES_MAX, FrameSplitter, without_prefix};
-use crate::wire::{RequestFrame, Uuid};
+use crate::basics::message::Message;
+use crate::lab::findings::FindingCause;
+use crate::lab::gateway::real_client::shown_client_id;
+use crate::lab::gateway::{Gateway, GatewayInput, HostInput, UNREAD_BYTES_MAX};
+use crate::lab::simulation::Lab;
+use crate::protocol::node::{CloseReason, Instant};
+use crate::protocol::wire::frame::{FRAME_BYTES_MAX, FrameSplitter, without_prefix};
+use crate::protocol::wire::{RequestFrame, Uuid};
+use crate::simulator::intercept::{FaultStatus, LoggedRequest, RequestFault, RequestFilter};
+use crate::simulator::sim::ProcessId;
 
 /// The most `client.id`s that get a gateway each. Further ones share a gateway, because a world cannot drop a process.
 const CLIENT_IDS_MAX: usize = 100;
@@ -70,7 +70,7 @@ pub(super) struct Socket {
 impl Socket {
     /// The event that tells the host how many bytes the cluster has taken, so that it reads more. The bytes of an
     /// incomplete request count as taken, except while that request waits for a reservation.
-    pub fn forwarded(&self) -> SocketEvent {
+    pub(crate) fn forwarded(&self) -> SocketEvent {
         let incomplete = if self.awaits_reservation() { 0 } else { self.frames.buffered() as u64 };
         SocketEvent::Forwarded(self.written + incomplete)
     }
@@ -82,14 +82,14 @@ fn topic_name(lab: &Lab, id: Uuid) -> Option<String> {
 
 impl Cluster {
     /// Adds a fault for the requests from the host's sockets, and returns its id.
-    pub(crate) fn inject_request_fault(&mut self, fault: RequestFault) -> Result<u32, Message> {
+    pub fn inject_request_fault(&mut self, fault: RequestFault) -> Result<u32, Message> {
         let brokers: Vec<i32> = self.broker_processes().map(|(id, _)| id).collect();
         let id = self.interceptor.inject(fault, &brokers)?;
         self.record_status(None);
         Ok(id)
     }
 
-    pub(crate) fn cancel_request_fault(&mut self, id: u32) -> Result<(), Message> {
+    pub fn cancel_request_fault(&mut self, id: u32) -> Result<(), Message> {
         // A fault also becomes inactive when it is used up. The page recognizes a cancellation by two statuses between
         // which the fault's hits did not change, so one is recorded before and one after.
         self.record_status(None);
@@ -109,7 +109,7 @@ impl Cluster {
 
     /// How many requests of each API the host's sockets have sent, in the order in which the APIs first appeared.
     #[cfg(target_arch = "wasm32")]
-    pub(crate) fn request_counts(&self) -> &[(crate::wire::ApiKey, u64)] {
+    pub(crate) fn request_counts(&self) -> &[(crate::protocol::wire::ApiKey, u64)] {
         &self.interceptor.counts_by_api
     }
 

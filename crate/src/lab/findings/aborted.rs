@@ -10,8 +10,8 @@ use std::ops::Range;
 use super::ranges::Ranges;
 use super::writes::Writes;
 use super::{ClientKey, Context, Finding, FindingKind};
-use crate::node::{Note, Observation, TopicPartition};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Note, Observation, TopicPartition};
 
 const ALL_OFFSETS: Range<i64> = 0..i64::MAX;
 
@@ -81,7 +81,7 @@ impl Offsets {
 }
 
 impl Aborted {
-    pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note, writes: &Writes) -> Option<()> {
+    pub(crate) fn observe(&mut self, cx: &mut Context<'_>, note: &Note, writes: &Writes) -> Option<()> {
         match note {
             Note::Appended { partition, base_offset, last_offset, .. } => {
                 // Only the leader's append counts, and only that of a batch in a transaction.
@@ -130,7 +130,7 @@ impl Aborted {
 
     /// Removes from `offsets` what a `read_committed` consumer cannot read: aborted records, and everything from the
     /// first offset of an open transaction on.
-    pub fn remove_unreadable(&self, partition: &TopicPartition, offsets: &mut Ranges) {
+    pub(crate) fn remove_unreadable(&self, partition: &TopicPartition, offsets: &mut Ranges) {
         let Some(Offsets { open, aborted, .. }) = self.partitions.get(partition) else { return };
         offsets.subtract(aborted);
         open.values()
@@ -147,7 +147,7 @@ impl Aborted {
             .any(|ranges| ranges.count_in(offset..offset + 1) > 0)
     }
 
-    pub fn forget(&mut self, topic: &str) {
+    pub(crate) fn forget(&mut self, topic: &str) {
         self.partitions.retain(|partition, _| partition.topic != topic);
     }
 }

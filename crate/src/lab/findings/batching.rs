@@ -2,8 +2,8 @@
 
 use super::burst::Burst;
 use super::{ClientKey, Context, FindingKind};
-use crate::node::{Duration, Instant, Note, Observation};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Duration, Instant, Note, Observation};
 
 /// How many requests within [`WINDOW`] are a finding. At a lower rate, batching would save little.
 const REQUESTS_MIN: usize = 100;
@@ -31,7 +31,7 @@ struct Producer {
 }
 
 impl Batching {
-    pub fn observe(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn observe(&mut self, cx: &mut Context<'_>) {
         self.count_request(cx);
 
         for note in cx.event.notes() {

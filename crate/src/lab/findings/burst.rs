@@ -2,7 +2,7 @@
 
 use std::collections::VecDeque;
 
-use crate::node::{Duration, Instant};
+use crate::protocol::node::{Duration, Instant};
 
 #[derive(Default)]
 pub(super) struct Burst {
@@ -15,7 +15,7 @@ pub(super) struct Burst {
 impl Burst {
     /// Adds an occurrence. If the last `window` now has `threshold` occurrences, returns how many of them have not been
     /// reported yet. Otherwise returns 0.
-    pub fn add(&mut self, now: Instant, threshold: usize, window: Duration) -> i64 {
+    pub(crate) fn add(&mut self, now: Instant, threshold: usize, window: Duration) -> i64 {
         while self.recent.pop_front_if(|at| now.since(*at) > window).is_some() {}
         self.recent.push_back(now);
         self.unreported = self.recent.len().min(self.unreported + 1);

@@ -1,8 +1,8 @@
 //! Groups whose members fetch records, and never commit an offset.
 
 use super::{ClientKey, Context, Finding, FindingKind};
-use crate::node::{Duration, GroupState, Instant, Note, Observation};
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{Duration, GroupState, Instant, Note, Observation};
 
 /// Twice the commit interval of Kafka Streams.
 const FIRST_COMMIT_WITHIN: Duration = Duration::from_ms(60_000);
@@ -24,7 +24,7 @@ struct Uncommitted {
 }
 
 impl Commits {
-    pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note) -> Option<()> {
+    pub(crate) fn observe(&mut self, cx: &mut Context<'_>, note: &Note) -> Option<()> {
         match note {
             Note::Observed(Observation::Fetched { client, group: Some(group), records: 1.., .. })
                 if !self.committing.contains(group) && !self.uncommitted.contains_key(group) =>
@@ -57,11 +57,11 @@ impl Commits {
     }
 
     /// Forgets that a group has fetched records, because they have turned out to be another group's.
-    pub fn forget_fetches(&mut self, group: &str) {
+    pub(crate) fn forget_fetches(&mut self, group: &str) {
         self.uncommitted.remove(group);
     }
 
-    pub fn report_due(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn report_due(&mut self, cx: &mut Context<'_>) {
         for Uncommitted { finding, reader, due } in self.uncommitted.values_mut() {
             if cx.take_if_due(due, *reader) {
                 cx.report(finding.clone());

@@ -14,11 +14,11 @@
 use super::commits::Commits;
 use super::ranges::Ranges;
 use super::reads::Reads;
-use crate::gateway::real_client::FrameObserver;
-use crate::lab::Lab;
-use crate::node::{ConnId, Input, Note, Observation, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::sim::{Event, EventKind, ProcessId};
+use crate::basics::ordered::BTreeMap;
+use crate::lab::gateway::real_client::FrameObserver;
+use crate::lab::simulation::Lab;
+use crate::protocol::node::{ConnId, Input, Note, Observation, TopicPartition};
+use crate::simulator::sim::{Event, EventKind, ProcessId};
 
 #[derive(Default)]
 pub(super) struct Fetchers {
@@ -60,7 +60,7 @@ struct Attribution<'a> {
 
 impl Fetchers {
     /// Learns from a note of `event`. For a fetch without a group, it returns the note with the connection's owner.
-    pub fn attribute(
+    pub(crate) fn attribute(
         &mut self,
         event: &Event,
         lab: &Lab,
@@ -106,7 +106,7 @@ impl Fetchers {
     }
 
     /// Whether the fetches that count for this group in this partition may be those of another group.
-    pub fn is_guessed(&self, group: &str, partition: &TopicPartition) -> bool {
+    pub(crate) fn is_guessed(&self, group: &str, partition: &TopicPartition) -> bool {
         let mut streams = self.streams.get(partition).into_iter().flatten();
         streams.any(|stream| stream.owner.group == group && stream.is_guessed())
     }

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::node::TopicPartition;
+use crate::protocol::node::TopicPartition;
 
 /// The limit is per kind, so that a frequent kind cannot hide a rare one.
 const FINDINGS_PER_KIND_MAX: usize = 50;

@@ -8,9 +8,9 @@
 
 use super::burst::Burst;
 use super::{Context, Finding, FindingCause, FindingKind, Severity};
-use crate::experiment::ClientKind;
-use crate::node::{Duration, GroupState, Note, RemovalReason, TopicPartition};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Duration, GroupState, Note, RemovalReason, TopicPartition};
+use crate::simulator::script::ClientKind;
 
 /// How many repeated rebalances within [`WINDOW`] are a finding.
 const REBALANCES_MIN: usize = 5;
@@ -96,7 +96,7 @@ fn is_share_group(cx: &Context<'_>, id: &str) -> bool {
 }
 
 impl Groups {
-    pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note) -> Option<()> {
+    pub(crate) fn observe(&mut self, cx: &mut Context<'_>, note: &Note) -> Option<()> {
         match note {
             Note::MemberJoined { group, member_id, client_id } => {
                 self.by_id
@@ -127,12 +127,12 @@ impl Groups {
         Some(())
     }
 
-    pub fn partitions_of(&self, group: &str, member_id: &str) -> Option<&[TopicPartition]> {
+    pub(crate) fn partitions_of(&self, group: &str, member_id: &str) -> Option<&[TopicPartition]> {
         Some(&self.by_id.get(group)?.members.get(member_id)?.partitions)
     }
 
     /// Whether the group has ever had a simulated member, whose fetches are not observed.
-    pub fn has_had_simulated_member(&self, group: &str) -> bool {
+    pub(crate) fn has_had_simulated_member(&self, group: &str) -> bool {
         self.by_id
             .get(group)
             .is_some_and(|group| group.has_had_simulated_member)

@@ -41,13 +41,13 @@ use self::rejections::Rejections;
 use self::republished::Republished;
 use self::transactions::Transactions;
 use self::writes::Writes;
-use crate::broker::replica::Partition;
-use crate::gateway::real_client::ObserverLimit;
-use crate::lab::Lab;
-use crate::node::{Instant, Note, Observation, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::sim::{Event, ProcessId};
-use crate::wire::Uuid;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::broker::replica::Partition;
+use crate::lab::gateway::real_client::ObserverLimit;
+use crate::lab::simulation::Lab;
+use crate::protocol::node::{Instant, Note, Observation, TopicPartition};
+use crate::protocol::wire::Uuid;
+use crate::simulator::sim::{Event, ProcessId};
 
 /// The findings of a run, and the state that the rules need.
 #[derive(Default)]
@@ -79,7 +79,7 @@ pub(crate) struct Findings {
 
 impl Findings {
     /// Adds the next event. `lab` must be in the state right after that event.
-    pub fn observe(&mut self, event: &Event, lab: &Lab) {
+    pub(crate) fn observe(&mut self, event: &Event, lab: &Lab) {
         let Some(process) = event.process() else { return };
         event.notes().for_each(|note| self.forget_recreated_topic(note, lab));
         self.us = event.at.since(lab.begun().unwrap_or_default()).0 as i64;
@@ -137,12 +137,12 @@ impl Findings {
         self.transactions.check_blocked_readers(cx, &self.writes);
     }
 
-    pub fn mark_incomplete(&mut self, cause: FindingCause) {
+    pub(crate) fn mark_incomplete(&mut self, cause: FindingCause) {
         Finding::new(FindingKind::Incomplete, self.us, self.ordinal, Some(cause)).merge_into(&mut self.list);
     }
 
     /// The findings, in the order of their first occurrences.
-    pub fn all(&self) -> &[Finding] {
+    pub(crate) fn all(&self) -> &[Finding] {
         &self.list
     }
 

@@ -11,8 +11,8 @@ use super::aborted::Aborted;
 use super::groups::Groups;
 use super::reads::Reads;
 use super::{ClientKey, Context, Finding, FindingKind, PendingCommit};
-use crate::node::{Duration, GroupState, Instant, Note, Observation, TopicPartition};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Duration, GroupState, Instant, Note, Observation, TopicPartition};
 
 /// How long a running consumer has to correct the offset. It is twice the commit interval of Kafka Streams.
 const CORRECTION_WITHIN: Duration = Duration::from_ms(60_000);
@@ -58,7 +58,7 @@ pub(super) struct Commit {
 
 impl MovedBack {
     /// Returns the commits that take effect with this note, which the caller passes to [`MovedBack::check`].
-    pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note) -> Vec<Commit> {
+    pub(crate) fn observe(&mut self, cx: &mut Context<'_>, note: &Note) -> Vec<Commit> {
         match note {
             Note::Observed(Observation::Fetched { client, group, partition, fetch_offset, .. }) => {
                 if let Some(group) = group {
@@ -93,7 +93,14 @@ impl MovedBack {
     }
 
     /// Makes a commit a suspect if it has moved back over records that the group has fetched.
-    pub fn check(&mut self, cx: &mut Context<'_>, commit: Commit, reads: &Reads, aborted: &Aborted, groups: &Groups) {
+    pub(crate) fn check(
+        &mut self,
+        cx: &mut Context<'_>,
+        commit: Commit,
+        reads: &Reads,
+        aborted: &Aborted,
+        groups: &Groups,
+    ) {
         let Commit { group, partition, offset } = commit;
         clear_suspect(&mut self.suspects, cx, &group, &partition);
 
@@ -124,7 +131,7 @@ impl MovedBack {
             .push(Suspect { finding, reader, due: Some(cx.event.at + CORRECTION_WITHIN) });
     }
 
-    pub fn report_due(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn report_due(&mut self, cx: &mut Context<'_>) {
         for Suspect { finding, reader, due } in &mut self.suspects {
             if cx.take_if_due(due, *reader) {
                 cx.report(finding.clone());
@@ -132,7 +139,7 @@ impl MovedBack {
         }
     }
 
-    pub fn forget(&mut self, topic: &str) {
+    pub(crate) fn forget(&mut self, topic: &str) {
         self.offsets.retain(|partition, _| partition.topic != topic);
         self.suspects.retain(|suspect| {
             let partition = suspect.finding.partition.as_ref();

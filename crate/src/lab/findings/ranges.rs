@@ -8,13 +8,13 @@ use std::ops::Range;
 pub(super) struct Ranges(Vec<Range<i64>>);
 
 impl Ranges {
-    pub fn of(range: Range<i64>) -> Ranges {
+    pub(crate) fn of(range: Range<i64>) -> Ranges {
         let mut ranges = Ranges::default();
         ranges.insert(range);
         ranges
     }
 
-    pub fn insert(&mut self, mut range: Range<i64>) {
+    pub(crate) fn insert(&mut self, mut range: Range<i64>) {
         if range.is_empty() {
             return;
         }
@@ -27,7 +27,7 @@ impl Ranges {
         self.0.insert(first, range);
     }
 
-    pub fn remove(&mut self, range: Range<i64>) {
+    pub(crate) fn remove(&mut self, range: Range<i64>) {
         let first = self.0.partition_point(|known| known.end <= range.start);
         let end = self.0.partition_point(|known| known.start < range.end);
         if first < end {
@@ -38,37 +38,37 @@ impl Ranges {
         }
     }
 
-    pub fn subtract(&mut self, other: &Ranges) {
+    pub(crate) fn subtract(&mut self, other: &Ranges) {
         if let Some((first, last)) = self.first().zip(self.last()) {
             other.within(first..last + 1).for_each(|range| self.remove(range));
         }
     }
 
     /// The parts that are in `range`.
-    pub fn within(&self, Range { start, end }: Range<i64>) -> impl Iterator<Item = Range<i64>> {
+    pub(crate) fn within(&self, Range { start, end }: Range<i64>) -> impl Iterator<Item = Range<i64>> {
         let rest = &self.0[self.0.partition_point(|known| known.end <= start)..];
         rest.iter()
             .map(move |known| known.start.max(start)..known.end.min(end))
             .take_while(|part| !part.is_empty())
     }
 
-    pub fn overlaps(&self, other: &Ranges) -> bool {
+    pub(crate) fn overlaps(&self, other: &Ranges) -> bool {
         other.0.iter().any(|range| self.count_in(range.clone()) > 0)
     }
 
-    pub fn count(&self) -> i64 {
+    pub(crate) fn count(&self) -> i64 {
         self.0.iter().map(|range| range.end - range.start).sum()
     }
 
-    pub fn count_in(&self, range: Range<i64>) -> i64 {
+    pub(crate) fn count_in(&self, range: Range<i64>) -> i64 {
         self.within(range).map(|part| part.end - part.start).sum()
     }
 
-    pub fn first(&self) -> Option<i64> {
+    pub(crate) fn first(&self) -> Option<i64> {
         self.0.first().map(|range| range.start)
     }
 
-    pub fn last(&self) -> Option<i64> {
+    pub(crate) fn last(&self) -> Option<i64> {
         self.0.last().map(|range| range.end - 1)
     }
 }

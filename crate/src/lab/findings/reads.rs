@@ -16,10 +16,10 @@ use std::ops::Range;
 use super::groups::{Groups, timeout_of};
 use super::ranges::Ranges;
 use super::{ClientKey, Context, Finding, FindingCause, FindingKind, PendingCommit, Severity};
-use crate::node::{Note, Observation, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::record::MARKER_BYTES;
-use crate::wire::{ApiKey, ErrorCode};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Note, Observation, TopicPartition};
+use crate::protocol::record::MARKER_BYTES;
+use crate::protocol::wire::{ApiKey, ErrorCode};
 
 #[derive(Default)]
 pub(super) struct Reads {
@@ -70,7 +70,7 @@ struct Handover {
 
 impl Reads {
     /// Applies a note to the progress of the groups that it concerns. The `Option` only lets `?` return early.
-    pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note, groups: &Groups) -> Option<()> {
+    pub(crate) fn observe(&mut self, cx: &mut Context<'_>, note: &Note, groups: &Groups) -> Option<()> {
         match note {
             Note::Observed(Observation::Fetched {
                 client,
@@ -151,12 +151,12 @@ impl Reads {
         Some(())
     }
 
-    pub fn is_fetched(&self, partition: &TopicPartition, offset: i64) -> bool {
+    pub(crate) fn is_fetched(&self, partition: &TopicPartition, offset: i64) -> bool {
         self.readers(partition, offset).next().is_some()
     }
 
     /// The groups that have fetched the record at this offset, and have not yet committed past it.
-    pub fn holders(&self, partition: &TopicPartition, offset: i64) -> impl Iterator<Item = &str> {
+    pub(crate) fn holders(&self, partition: &TopicPartition, offset: i64) -> impl Iterator<Item = &str> {
         self.readers(partition, offset)
             .filter(move |(_, progress)| progress.committed <= Some(offset))
             .map(|(group, _)| group.as_str())
@@ -172,7 +172,7 @@ impl Reads {
     }
 
     /// The offsets in `range` that the group has fetched, without transaction markers.
-    pub fn fetched_records(&self, group: &str, partition: &TopicPartition, range: Range<i64>) -> Ranges {
+    pub(crate) fn fetched_records(&self, group: &str, partition: &TopicPartition, range: Range<i64>) -> Ranges {
         let mut records = Ranges::default();
         if let Some(reads) = self.partitions.get(partition)
             && let Some(progress) = reads.groups.get(group)
@@ -183,18 +183,18 @@ impl Reads {
         records
     }
 
-    pub fn committed(&self, group: &str, partition: &TopicPartition) -> Option<i64> {
+    pub(crate) fn committed(&self, group: &str, partition: &TopicPartition) -> Option<i64> {
         self.progress(group, partition)?.committed
     }
 
     /// Whether `offset` is the group's committed offset, or the end of its fetches.
-    pub fn continues_at(&self, group: &str, partition: &TopicPartition, offset: i64) -> bool {
+    pub(crate) fn continues_at(&self, group: &str, partition: &TopicPartition, offset: i64) -> bool {
         self.progress(group, partition)
             .is_some_and(|progress| progress.committed == Some(offset) || progress.position == offset)
     }
 
     /// Whether the group can fetch from `offset` without a seek. A group without a commit can begin anywhere.
-    pub fn may_resume_at(&self, group: &str, partition: &TopicPartition, offset: i64) -> bool {
+    pub(crate) fn may_resume_at(&self, group: &str, partition: &TopicPartition, offset: i64) -> bool {
         match self.progress(group, partition) {
             Some(&Progress { committed: Some(committed), position, .. }) => {
                 (committed..=position.max(committed)).contains(&offset)
@@ -204,7 +204,7 @@ impl Reads {
     }
 
     /// Exchanges what two groups have fetched from the offset `from` on, because each was mistaken for the other.
-    pub fn swap_fetches(&mut self, partition: &TopicPartition, one: &str, other: &str, from: i64) {
+    pub(crate) fn swap_fetches(&mut self, partition: &TopicPartition, one: &str, other: &str, from: i64) {
         let groups = &mut self.partition(partition).groups;
         let fetches = [one, other].map(|group| groups.entry(group.into()).or_default().fetches_from(from));
         for (group, fetches) in [other, one].into_iter().zip(fetches) {
@@ -216,7 +216,7 @@ impl Reads {
         self.partitions.get(partition)?.groups.get(group)
     }
 
-    pub fn forget(&mut self, topic: &str) {
+    pub(crate) fn forget(&mut self, topic: &str) {
         self.partitions.retain(|partition, _| partition.topic != topic);
     }
 

@@ -2,9 +2,9 @@
 
 use super::Context;
 use super::writes::Writes;
-use crate::node::{Note, Observation, TopicPartition};
-use crate::record::payload::Payload;
-use crate::wire::ErrorCode;
+use crate::protocol::node::{Note, Observation, TopicPartition};
+use crate::protocol::record::payload::Payload;
+use crate::protocol::wire::ErrorCode;
 
 /// How much of a value is kept. The limit is generous, because a sweep's report shows the part in which values differ.
 const VALUE_BYTES_MAX: usize = 1 << 10;

@@ -5,9 +5,9 @@
 //! and is withdrawn from the finding.
 
 use super::{ClientKey, Context, Finding, FindingKind};
-use crate::node::{Duration, Instant, Note, Observation, ObservedRecord, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Duration, Instant, Note, Observation, ObservedRecord, TopicPartition};
+use crate::protocol::wire::ErrorCode;
 
 /// The most rejected records that are tracked.
 const RECORDS_MAX: usize = 32_768;
@@ -42,7 +42,7 @@ struct Rejected {
 
 impl Rejections {
     /// Handles a batch that is sent or rejected. The `Option` only lets `?` return early.
-    pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note) -> Option<()> {
+    pub(crate) fn observe(&mut self, cx: &mut Context<'_>, note: &Note) -> Option<()> {
         match note {
             Note::Observed(Observation::Batch { records, .. }) => {
                 for rejected in self.by_key.values_mut() {
@@ -94,7 +94,7 @@ impl Rejections {
         rejected.due = Some(due);
     }
 
-    pub fn report_due(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn report_due(&mut self, cx: &mut Context<'_>) {
         for (key, rejected) in &mut self.by_key {
             if cx.take_if_due(&mut rejected.due, key.client) {
                 let total = rejected.payloads.values().sum();

@@ -15,9 +15,9 @@
 use super::reads::Reads;
 use super::writes::Writes;
 use super::{ClientKey, Context, Finding, FindingKind};
-use crate::node::{Note, Observation, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::sim::ProcessId;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Note, Observation, TopicPartition};
+use crate::simulator::sim::ProcessId;
 
 /// How many rounds are a finding. It is twice the default number of attempts of Spring's error handler.
 const ROUNDS_MIN: u32 = 20;
@@ -83,7 +83,7 @@ impl SentCopy {
 }
 
 impl Republished {
-    pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note, writes: &Writes, reads: &Reads) {
+    pub(crate) fn observe(&mut self, cx: &mut Context<'_>, note: &Note, writes: &Writes, reads: &Reads) {
         match note {
             Note::Observed(Observation::Batch { client, batch, partition, records, .. }) => {
                 for (index, record) in (0..).zip(records) {

@@ -9,9 +9,9 @@
 
 use super::Findings;
 use super::record_events::RecordEvents;
-use crate::node::{Note, Observation, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::sim::ProcessId;
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{Note, Observation, TopicPartition};
+use crate::simulator::sim::ProcessId;
 
 /// Stands for the group id of share consumers, and of fetches whose group is unknown.
 const NO_GROUP: &str = "";

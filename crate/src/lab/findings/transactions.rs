@@ -6,8 +6,8 @@
 
 use super::writes::Writes;
 use super::{Context, Finding, FindingKind};
-use crate::node::{Duration, Instant, Note, Observation, TopicPartition};
-use crate::wire::ErrorCode;
+use crate::protocol::node::{Duration, Instant, Note, Observation, TopicPartition};
+use crate::protocol::wire::ErrorCode;
 
 /// Every transaction blocks readers briefly, so only a longer block than this is reported. The value is the
 /// `transaction.timeout.ms` of Kafka Streams.
@@ -51,7 +51,7 @@ impl Block {
 }
 
 impl Transactions {
-    pub fn observe(&mut self, cx: &mut Context<'_>, note: &Note) {
+    pub(crate) fn observe(&mut self, cx: &mut Context<'_>, note: &Note) {
         let Note::Observed(observation) = note else { return };
         match *observation {
             Observation::Error { client, error_code, .. }
@@ -87,7 +87,7 @@ impl Transactions {
     }
 
     /// Reports the blocks whose deadline has passed, or forgets them if their transaction has ended.
-    pub fn check_blocked_readers(&mut self, cx: &mut Context<'_>, writes: &Writes) {
+    pub(crate) fn check_blocked_readers(&mut self, cx: &mut Context<'_>, writes: &Writes) {
         let mut remaining = Vec::new();
         for mut block in std::mem::take(&mut self.blocks) {
             if block.deadline.is_some_and(|deadline| deadline <= cx.event.at) {
@@ -101,7 +101,7 @@ impl Transactions {
         self.blocks = remaining;
     }
 
-    pub fn forget(&mut self, topic: &str) {
+    pub(crate) fn forget(&mut self, topic: &str) {
         self.blocks.retain(|block| block.partition.topic != topic);
     }
 }

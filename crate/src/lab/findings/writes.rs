@@ -29,9 +29,9 @@ use std::collections::VecDeque;
 use super::ranges::Ranges;
 use super::reads::is_produce;
 use super::{ClientKey, Context, Finding, FindingCause, FindingKind};
-use crate::node::{Effect, EffectKind, Input, Note, Observation, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::sim::{EventKind, ProcessId};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Effect, EffectKind, Input, Note, Observation, TopicPartition};
+use crate::simulator::sim::{EventKind, ProcessId};
 
 /// Older batches are forgotten. This is about 10 MB, and outlasts a failover at 1,000 requests a second.
 const BATCHES_MAX: usize = 32_768;
@@ -153,7 +153,7 @@ impl Batch {
 }
 
 impl Writes {
-    pub fn observe(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn observe(&mut self, cx: &mut Context<'_>) {
         self.mark_read(cx);
 
         for effect in cx.event.effects() {
@@ -204,12 +204,12 @@ impl Writes {
     }
 
     /// The real client whose batch starts at this offset.
-    pub fn writer_at(&self, partition: &TopicPartition, offset: i64) -> Option<ClientKey> {
+    pub(crate) fn writer_at(&self, partition: &TopicPartition, offset: i64) -> Option<ClientKey> {
         Some(self.batch_at(partition, offset)?.client)
     }
 
     /// The producer id of a real client's transactional batch that starts at this offset.
-    pub fn transaction_at(&self, partition: &TopicPartition, offset: i64) -> Option<i64> {
+    pub(crate) fn transaction_at(&self, partition: &TopicPartition, offset: i64) -> Option<i64> {
         self.batch_at(partition, offset)?.transaction
     }
 
@@ -232,7 +232,7 @@ impl Writes {
     }
 
     /// A batch's partition, and its base offset if it is in that log. `None` if it is forgotten, or its topic deleted.
-    pub fn locate(&self, batch: (ProcessId, u64)) -> Option<(&TopicPartition, Option<i64>)> {
+    pub(crate) fn locate(&self, batch: (ProcessId, u64)) -> Option<(&TopicPartition, Option<i64>)> {
         let batch = &self.batches[self.positions.get(&batch)? - self.forgotten_count];
         if batch.state == State::TopicDeleted {
             return None;
@@ -259,7 +259,7 @@ impl Writes {
             .map(|position| position - self.forgotten_count)
     }
 
-    pub fn forget(&mut self, topic: &str) {
+    pub(crate) fn forget(&mut self, topic: &str) {
         self.partitions.retain(|partition, _| partition.topic != topic);
         for batch in self.batches.iter_mut().filter(|batch| batch.partition.topic == topic) {
             batch.state = State::TopicDeleted;

@@ -4,17 +4,17 @@ use std::net::{IpAddr, Ipv6Addr};
 
 use serde::{Deserialize, Serialize};
 
-use crate::node::Address;
-use crate::ordered::BTreeSet;
+use crate::basics::ordered::BTreeSet;
+use crate::protocol::node::Address;
 
 /// What every listener binds, unless the user chooses another address for clients.
-pub const LOOPBACK: &str = "127.0.0.1";
+pub(crate) const LOOPBACK: &str = "127.0.0.1";
 
 /// The addresses for clients, after [`AddressOptions::check`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub struct ClientAddresses {
+pub(crate) struct ClientAddresses {
     /// The first broker's port. `None` selects free ports.
     pub first_port: Option<u16>,
     pub bound_host: String,
@@ -26,7 +26,7 @@ pub struct ClientAddresses {
 /// What the user gave.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-pub struct AddressOptions {
+pub(crate) struct AddressOptions {
     pub port: Option<u16>,
     pub bind: Option<String>,
     pub advertise: Option<String>,
@@ -35,7 +35,7 @@ pub struct AddressOptions {
 impl AddressOptions {
     /// Checks the options for a cluster of this many brokers. `names` says how the caller spells the port, bind and
     /// advertise options in error messages, for example `["--port", "--bind", "--advertise"]`.
-    pub fn check(&self, brokers: u16, names: [&str; 3]) -> Result<ClientAddresses, String> {
+    pub(crate) fn check(&self, brokers: u16, names: [&str; 3]) -> Result<ClientAddresses, String> {
         let [port_name, bind_name, advertise_name] = names;
         let parse_bind = |text: &str| {
             text.parse::<IpAddr>().map_err(|_| {
@@ -82,7 +82,7 @@ impl AddressOptions {
 
 impl ClientAddresses {
     /// Addresses that are advertised as they are bound. Like `None`, port 0 selects free ports.
-    pub fn on_loopback(first_port: Option<u16>) -> ClientAddresses {
+    pub(crate) fn on_loopback(first_port: Option<u16>) -> ClientAddresses {
         ClientAddresses {
             first_port: first_port.filter(|port| *port != 0),
             bound_host: LOOPBACK.to_owned(),
@@ -92,7 +92,7 @@ impl ClientAddresses {
     }
 
     /// The address that clients get for a broker. Broker ids start at 1.
-    pub fn advertised(&self, broker: i32, bound: Address) -> Address {
+    pub(crate) fn advertised(&self, broker: i32, bound: Address) -> Address {
         let index = usize::try_from(broker).ok().and_then(|id| id.checked_sub(1));
         let port = index.and_then(|index| self.advertised_ports.get(index)).copied();
         Address { host: self.advertised_host.clone().unwrap_or(bound.host), port: port.unwrap_or(bound.port) }

@@ -14,9 +14,9 @@ use serde::{Deserialize, Serialize};
 
 use super::HostInput;
 use crate::codecs;
-use crate::node::Instant;
-use crate::record::Codec;
-use crate::wire::frame::FrameSplitter;
+use crate::protocol::node::Instant;
+use crate::protocol::record::Codec;
+use crate::protocol::wire::frame::FrameSplitter;
 
 /// Entries are compressed in blocks of about this size. It is small because each keyframe of a replay, which is a saved
 /// copy of its state, holds one block uncompressed.
@@ -52,15 +52,15 @@ pub(crate) struct Journal {
 }
 
 impl Journal {
-    pub fn new(codec: Codec) -> Journal {
+    pub(crate) fn new(codec: Codec) -> Journal {
         Journal { codec, blocks: Vec::new(), tail: Vec::new(), compressed_bytes: 0 }
     }
 
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.tail_start() + self.tail.len()
     }
 
-    pub fn memory_bytes(&self) -> usize {
+    pub(crate) fn memory_bytes(&self) -> usize {
         self.compressed_bytes + self.tail.len()
     }
 
@@ -68,7 +68,7 @@ impl Journal {
         self.blocks.last().map_or(0, |(range, _)| range.end)
     }
 
-    pub fn append(&mut self, entry: &[u8]) {
+    pub(crate) fn append(&mut self, entry: &[u8]) {
         self.tail.extend_from_slice(&(entry.len() as u32).to_be_bytes());
         self.tail.extend_from_slice(entry);
 
@@ -81,7 +81,7 @@ impl Journal {
     }
 
     /// The bytes from a position to the end of its block. The result is empty at the end of the stream.
-    pub fn read(&self, from: usize) -> Bytes {
+    pub(crate) fn read(&self, from: usize) -> Bytes {
         let index = self.blocks.partition_point(|(range, _)| range.end <= from);
         let Some((range, block)) = self.blocks.get(index) else {
             return Bytes::copy_from_slice(self.tail.get(from - self.tail_start()..).unwrap_or_default());
@@ -104,7 +104,7 @@ impl Default for SharedJournal {
 }
 
 impl SharedJournal {
-    pub fn lock(&self) -> MutexGuard<'_, Journal> {
+    pub(crate) fn lock(&self) -> MutexGuard<'_, Journal> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -121,12 +121,12 @@ pub(crate) struct Cursor {
 }
 
 impl Cursor {
-    pub fn new(journal: SharedJournal, position: usize) -> Cursor {
+    pub(crate) fn new(journal: SharedJournal, position: usize) -> Cursor {
         Cursor { journal, position, buffer: FrameSplitter::new(i32::MAX), next: None }
     }
 
     /// The next entry, or `None` until the journal has another one.
-    pub fn peek(&mut self) -> Option<&Entry> {
+    pub(crate) fn peek(&mut self) -> Option<&Entry> {
         if self.next.is_none() {
             if self.buffer.buffered() == 0 {
                 let bytes = self.journal.lock().read(self.position);
@@ -140,7 +140,7 @@ impl Cursor {
     }
 
     /// The entry that [`Cursor::peek`] has returned.
-    pub fn take(&mut self) -> Option<Entry> {
+    pub(crate) fn take(&mut self) -> Option<Entry> {
         self.next.take()
     }
 }

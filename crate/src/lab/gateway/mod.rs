@@ -14,12 +14,13 @@ use serde::{Deserialize, Serialize};
 pub(crate) use self::addresses::LOOPBACK;
 pub(crate) use self::addresses::{AddressOptions, ClientAddresses};
 pub(crate) use self::journal::{Cursor, Entry, EntryKind, Journal, SharedJournal};
+pub use self::process::SocketEvent;
+pub(crate) use self::process::SocketId;
 pub(crate) use self::process::{GATEWAY_LISTENER, Gateway, GatewayInput, UNREAD_BYTES_MAX, gateway_address};
-pub use self::process::{SocketEvent, SocketId};
-use crate::experiment::Client;
-use crate::node::{Address, CallId, Command};
-use crate::ordered::BTreeMap;
-use crate::sim::ProcessId;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Address, CallId, Command};
+use crate::simulator::script::Client;
+use crate::simulator::sim::ProcessId;
 
 /// Every way in which a host changes its cluster.
 #[derive(Clone, Serialize, Deserialize)]
@@ -32,7 +33,7 @@ pub(crate) enum HostInput {
     AddClient(ProcessId, Client),
     RemoveClient(ProcessId),
     Call(ProcessId, CallId, Command),
-    /// A [`crate::experiment::Control`] as JSON, because postcard cannot read a tagged enum.
+    /// A [`crate::simulator::experiment::Control`] as JSON, because postcard cannot read a tagged enum.
     Control(String),
     /// The addresses that real clients are given for the brokers, by id.
     Advertise(BTreeMap<i32, Address>),

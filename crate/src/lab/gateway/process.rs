@@ -17,18 +17,18 @@ use std::collections::VecDeque;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-use crate::disk::Slice;
-use crate::gateway::real_client::FrameObserver;
-use crate::intercept::Action;
-use crate::network::socket_limits::SMALL_BYTES_MAX;
-use crate::node::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::network::socket_limits::SMALL_BYTES_MAX;
+use crate::lab::gateway::real_client::FrameObserver;
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{
     Address, At, CallId, CloseReason, ConnId, ConnectToken, Effect, EffectKind, Input, Instant, ListenerId, Node,
     OpenedBy, Outbox, Reply, SliceToken,
 };
-use crate::ordered::BTreeMap;
-use crate::sim::WriteId;
-use crate::wire::RequestFrame;
-use crate::wire::frame::without_prefix;
+use crate::protocol::wire::RequestFrame;
+use crate::protocol::wire::frame::without_prefix;
+use crate::simulator::intercept::Action;
+use crate::simulator::sim::WriteId;
 
 /// A broker's second listener, which only gateways connect to.
 pub(crate) const GATEWAY_LISTENER: ListenerId = ListenerId(1);
@@ -42,7 +42,7 @@ pub(crate) fn gateway_address(broker: i32) -> Address {
 }
 
 /// Identifies a socket. The host chooses it, and never uses it twice.
-pub type SocketId = u64;
+pub(crate) type SocketId = u64;
 
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) enum GatewayInput {

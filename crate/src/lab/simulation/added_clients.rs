@@ -1,14 +1,15 @@
 //! The settings and programs of the clients that the reader adds during a run.
 
-use crate::config::GROUP_KEYS;
-use crate::console::Check;
-use crate::experiment::java::executable;
-use crate::experiment::{Acknowledgement, Client, ClientKind};
+use crate::basics::message::Message;
+use crate::basics::ordered::BTreeMap;
 use crate::java::{CompileError, Source};
-use crate::message::Message;
-use crate::ordered::BTreeMap;
-use crate::script::Names;
-use crate::script::program::Program;
+use crate::lab::console::Check;
+use crate::protocol::config::GROUP_KEYS;
+use crate::simulator::experiment::Acknowledgement;
+use crate::simulator::experiment::java::executable;
+use crate::simulator::script::Names;
+use crate::simulator::script::program::Program;
+use crate::simulator::script::{Client, ClientKind};
 
 pub(super) const ACKNOWLEDGEMENT_MODE: &str = "share.acknowledgement.mode";
 

@@ -6,15 +6,16 @@
 
 use super::added_clients::{ACKNOWLEDGEMENT_MODE, java_kind};
 use super::scenario::{Scenario, Setting};
-use crate::config::{BROKER_KEYS, BrokerConfigs, ConfigError, check_broker_change, check_topic_configs};
-use crate::console::{Check, Console};
-use crate::controller::check_topic_name;
-use crate::experiment::{
-    ADMIN, Acknowledgement, Client, ClientKind, Control, JavaFault, NodeCommand, ServerNode, Target, TransactionControl,
-};
+use crate::basics::message::{Argument, Message, message};
+use crate::basics::ordered::BTreeMap;
 use crate::java::Source;
-use crate::message::{Argument, Message, message};
-use crate::ordered::BTreeMap;
+use crate::kafka::controller::check_topic_name;
+use crate::lab::console::{Check, Console};
+use crate::protocol::config::{BROKER_KEYS, BrokerConfigs, ConfigError, check_broker_change, check_topic_configs};
+use crate::simulator::experiment::{
+    ADMIN, Acknowledgement, Control, JavaFault, NodeCommand, ServerNode, Target, TransactionControl,
+};
+use crate::simulator::script::{Client, ClientKind};
 
 pub(super) const NODES_MAX: usize = 9;
 /// The most clients, not counting those of Java programs that have ended.
@@ -108,11 +109,11 @@ pub(super) struct Checks<'a> {
 }
 
 impl<'a> Checks<'a> {
-    pub fn of(scenario: &'a Scenario) -> Checks<'a> {
+    pub(crate) fn of(scenario: &'a Scenario) -> Checks<'a> {
         Checks { scenario }
     }
 
-    pub fn check_control(&self, control: &Control, console: &Console) -> Check {
+    pub(crate) fn check_control(&self, control: &Control, console: &Console) -> Check {
         match control {
             Control::AddBroker => self.check_new_broker(),
             Control::StopScenario => Ok(()),
@@ -196,7 +197,7 @@ impl<'a> Checks<'a> {
 
     // --- nodes ---
 
-    pub fn check_new_broker(&self) -> Check {
+    pub(crate) fn check_new_broker(&self) -> Check {
         ensure(self.scenario.cluster.servers().len() < NODES_MAX, || message!("control-node-limit", max = NODES_MAX))?;
         let node = self.scenario.next_broker()?;
         ensure(self.scenario.cluster.world.find(&node.host()).is_none(), || {
@@ -248,7 +249,7 @@ impl<'a> Checks<'a> {
     }
 
     /// Checks that `more` new partitions would not exceed the limit.
-    pub fn check_more_partitions(&self, more: i64) -> Check {
+    pub(crate) fn check_more_partitions(&self, more: i64) -> Check {
         let existing: i64 = self
             .scenario
             .topics()
@@ -306,7 +307,7 @@ impl<'a> Checks<'a> {
         ensure(stays_explicit, || message!("control-acknowledgement", client))
     }
 
-    pub fn check_room_for_client(&self) -> Check {
+    pub(crate) fn check_room_for_client(&self) -> Check {
         let all_clients = self.scenario.cluster.clients().len();
         let counted_clients = all_clients.saturating_sub(self.clients_of_ended_java_programs());
         ensure(counted_clients < CLIENTS_MAX, || message!("control-client-limit", max = CLIENTS_MAX))?;
@@ -402,7 +403,7 @@ impl<'a> Checks<'a> {
         Ok(name)
     }
 
-    pub fn check_can_send(&self, client: usize) -> Check {
+    pub(crate) fn check_can_send(&self, client: usize) -> Check {
         let name = self.check_open_producer(client)?;
         let programs = &self.scenario.programs;
         let needs_begin = programs.is_transactional(client) && !programs.is_in_transaction(client);
@@ -429,7 +430,7 @@ impl<'a> Checks<'a> {
         ensure(total <= RECORDS_PER_SECOND_MAX, || message!("control-stream-limit", max = RECORDS_PER_SECOND_MAX))
     }
 
-    pub fn check_transaction(&self, client: usize, command: TransactionControl) -> Check {
+    pub(crate) fn check_transaction(&self, client: usize, command: TransactionControl) -> Check {
         let name = self.check_open_producer(client)?;
         ensure(self.scenario.programs.is_transactional(client), || message!("control-not-transactional", name))?;
         // A program that is still running begins and ends its transactions itself.

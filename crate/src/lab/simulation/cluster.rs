@@ -8,18 +8,19 @@
 
 use super::Member;
 use super::real::Relay;
-use crate::console::Check;
-use crate::disk::MemoryDisk;
-use crate::experiment::{Client, Experiment, InvalidConfig, NodeCommand, ServerNode};
-use crate::gateway::Gateway;
-use crate::gateway::real_client::FrameObserver;
-use crate::message::message;
-use crate::metadata::MetadataImage;
-use crate::node::{Duration, EventId, Instant};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::runner::ProcessIds;
-use crate::server::Server;
-use crate::sim::{Fault, ProcessId, ProcessSpec, ProcessState, World, WorldSetup};
+use crate::basics::message::message;
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::server::Server;
+use crate::lab::console::Check;
+use crate::lab::gateway::Gateway;
+use crate::lab::gateway::real_client::FrameObserver;
+use crate::protocol::disk::MemoryDisk;
+use crate::protocol::node::{Duration, EventId, Instant};
+use crate::simulator::experiment::{BadConfig, Experiment, NodeCommand, ServerNode};
+use crate::simulator::runner::ProcessIds;
+use crate::simulator::script::Client;
+use crate::simulator::sim::{Fault, ProcessId, ProcessSpec, ProcessState, World, WorldSetup};
 
 #[derive(Clone)]
 pub(super) struct SimulatedCluster {
@@ -38,11 +39,11 @@ pub(super) struct SimulatedCluster {
 
 impl SimulatedCluster {
     /// Creates the processes. The nodes start with the first events, and the clients are not started.
-    pub fn new(
+    pub(crate) fn new(
         experiment: &Experiment,
         setup: WorldSetup,
         server_spec: fn(&str) -> ProcessSpec,
-    ) -> Result<SimulatedCluster, InvalidConfig> {
+    ) -> Result<SimulatedCluster, BadConfig> {
         let mut world = World::new(setup);
         let mut servers = BTreeMap::new();
         for node in &experiment.cluster.nodes {
@@ -67,7 +68,7 @@ impl SimulatedCluster {
     }
 
     /// Replaces each simulated node with a relay to a native process. Call this before the node's first event.
-    pub fn use_relays(&mut self) {
+    pub(crate) fn use_relays(&mut self) {
         self.has_relays = true;
         for process in self.servers.values() {
             if let Some(Member::Server(server)) = self.world.machine(*process) {
@@ -77,11 +78,11 @@ impl SimulatedCluster {
         }
     }
 
-    pub fn relay_mut(&mut self, node: i32) -> Option<&mut Relay> {
+    pub(crate) fn relay_mut(&mut self, node: i32) -> Option<&mut Relay> {
         self.world.machine_mut(*self.servers.get(&node)?)?.as_relay_mut()
     }
 
-    pub fn running_relays(&self) -> impl Iterator<Item = &Relay> {
+    pub(crate) fn running_relays(&self) -> impl Iterator<Item = &Relay> {
         let running = self
             .servers
             .values()
@@ -90,30 +91,30 @@ impl SimulatedCluster {
     }
 
     /// A group's state, as ListGroups names it. It is `None` unless the group has members on a native broker.
-    pub fn real_group_state(&self, group: &str) -> Option<&str> {
+    pub(crate) fn real_group_state(&self, group: &str) -> Option<&str> {
         let mut groups = self.running_relays().flat_map(|relay| &relay.status.active_groups);
         groups
             .find(|known| known.group_id == group)
             .map(|known| known.group_state.as_str())
     }
 
-    pub fn servers(&self) -> &BTreeMap<i32, ProcessId> {
+    pub(crate) fn servers(&self) -> &BTreeMap<i32, ProcessId> {
         &self.servers
     }
 
-    pub fn clients(&self) -> &[ProcessId] {
+    pub(crate) fn clients(&self) -> &[ProcessId] {
         &self.clients
     }
 
-    pub fn process_ids(&self) -> ProcessIds<'_> {
+    pub(crate) fn process_ids(&self) -> ProcessIds<'_> {
         ProcessIds { servers: &self.servers, clients: &self.clients }
     }
 
-    pub fn client_of(&self, process: ProcessId) -> Option<usize> {
+    pub(crate) fn client_of(&self, process: ProcessId) -> Option<usize> {
         self.clients.iter().position(|client| *client == process)
     }
 
-    pub fn node_of(&self, process: ProcessId) -> Option<i32> {
+    pub(crate) fn node_of(&self, process: ProcessId) -> Option<i32> {
         self.servers
             .iter()
             .find(|(_, server)| **server == process)
@@ -121,35 +122,35 @@ impl SimulatedCluster {
     }
 
     /// The servers of all nodes, including those that are down.
-    pub fn server_machines(&self) -> impl Iterator<Item = &Server<MemoryDisk>> {
+    pub(crate) fn server_machines(&self) -> impl Iterator<Item = &Server<MemoryDisk>> {
         self.servers
             .values()
             .filter_map(|process| self.world.machine(*process)?.as_server())
     }
 
     /// The observer of a gateway, which stands for the real clients with one `client.id`. Other processes have none.
-    pub fn frame_observer(&self, process: ProcessId) -> Option<&FrameObserver> {
+    pub(crate) fn frame_observer(&self, process: ProcessId) -> Option<&FrameObserver> {
         self.world.machine(process)?.as_gateway()?.observer.as_ref()
     }
 
-    pub fn gateway_mut(&mut self, process: ProcessId) -> Option<&mut Gateway> {
+    pub(crate) fn gateway_mut(&mut self, process: ProcessId) -> Option<&mut Gateway> {
         self.world.machine_mut(process)?.as_gateway_mut()
     }
 
     /// The newest metadata that any node has.
-    pub fn metadata(&self) -> Option<&MetadataImage> {
+    pub(crate) fn metadata(&self) -> Option<&MetadataImage> {
         self.server_machines()
             .filter_map(|server| server.metadata())
             .max_by_key(|image| image.end_offset)
     }
 
     /// The number of files on all disks, and their bytes.
-    pub fn disk_usage(&self) -> (usize, u64) {
+    pub(crate) fn disk_usage(&self) -> (usize, u64) {
         let usages = self.server_machines().map(|server| server.disk().usage());
         usages.fold((0, 0), |(all_files, all_bytes), (files, bytes)| (all_files + files, all_bytes + bytes))
     }
 
-    pub fn apply_memory_limits(&mut self) {
+    pub(crate) fn apply_memory_limits(&mut self) {
         for server in self.servers.values() {
             if let Some(Member::Server(server)) = self.world.machine_mut(*server) {
                 server.apply_memory_limit();
@@ -158,11 +159,11 @@ impl SimulatedCluster {
     }
 
     /// Injects a fault now, with `event` as its cause.
-    pub fn inject(&mut self, fault: Fault, event: EventId) {
+    pub(crate) fn inject(&mut self, fault: Fault, event: EventId) {
         self.world.fault(self.world.now(), fault, Some(event.into()));
     }
 
-    pub fn start_node(&mut self, experiment: &Experiment, node: &ServerNode, event: EventId) -> Check {
+    pub(crate) fn start_node(&mut self, experiment: &Experiment, node: &ServerNode, event: EventId) -> Check {
         let member = Member::for_node(experiment, node).map_err(|error| error.why)?;
         let process = self.world.add(ProcessSpec::named(&node.host()), member);
         self.servers.insert(node.id, process);
@@ -173,20 +174,20 @@ impl SimulatedCluster {
         Ok(())
     }
 
-    pub fn add_client(&mut self, experiment: &Experiment, client: &Client) -> Check {
+    pub(crate) fn add_client(&mut self, experiment: &Experiment, client: &Client) -> Check {
         let member = Member::for_client(experiment, client).map_err(|error| error.why)?;
         let process = self.world.add(ProcessSpec::named(&client.name), member);
         self.clients.push(process);
         Ok(())
     }
 
-    pub fn is_isolated(&self, node: i32) -> bool {
+    pub(crate) fn is_isolated(&self, node: i32) -> bool {
         self.servers
             .get(&node)
             .is_some_and(|process| self.isolated.contains(process))
     }
 
-    pub fn check_node_command(&self, node: i32, command: NodeCommand) -> Check {
+    pub(crate) fn check_node_command(&self, node: i32, command: NodeCommand) -> Check {
         let process = *self
             .servers
             .get(&node)
@@ -201,7 +202,7 @@ impl SimulatedCluster {
     }
 
     /// Injects the fault of a command. `delay` is how long the node takes to exit or to boot.
-    pub fn command_node(&mut self, node: i32, command: NodeCommand, delay: Duration, event: EventId) {
+    pub(crate) fn command_node(&mut self, node: i32, command: NodeCommand, delay: Duration, event: EventId) {
         let Some(&process) = self.servers.get(&node) else { return };
         match command {
             NodeCommand::Isolate => _ = self.isolated.insert(process),
@@ -211,12 +212,12 @@ impl SimulatedCluster {
         self.inject(command.fault(process, delay), event);
     }
 
-    pub fn mark_reconfigured(&mut self, node: i32) {
+    pub(crate) fn mark_reconfigured(&mut self, node: i32) {
         self.reconfigured_nodes.insert(node);
     }
 
     /// Gives a node that is about to boot the static settings that were changed since its last start.
-    pub fn reload_node_config(&mut self, experiment: &Experiment, process: ProcessId) {
+    pub(crate) fn reload_node_config(&mut self, experiment: &Experiment, process: ProcessId) {
         let Some(id) = self.node_of(process) else { return };
         if self.world.state(process) != ProcessState::Booting {
             return;

@@ -3,12 +3,12 @@
 use super::Member;
 use super::checks::Checks;
 use super::scenario::Scenario;
-use crate::console::{self, Check, NodeStatus, Process};
-use crate::experiment::{Experiment, NodeCommand};
-use crate::metadata::MetadataImage;
-use crate::node::{CallId, Command, ConsoleInput, Duration, EventId, Instant};
-use crate::sim::{Fault, NoTrace, ProcessId, ProcessSpec, ProcessState, Stepped};
-use crate::tools::Tool;
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::tools::Tool;
+use crate::lab::console::{self, Check, NodeStatus, Process};
+use crate::protocol::node::{CallId, Command, ConsoleInput, Duration, EventId, Instant};
+use crate::simulator::experiment::{Experiment, NodeCommand};
+use crate::simulator::sim::{Fault, NoTrace, ProcessId, ProcessSpec, ProcessState, Stepped};
 
 impl console::ClusterAccess for Scenario {
     fn experiment(&self) -> &Experiment {

@@ -15,17 +15,18 @@ use super::added_clients::{commits_manually, consumer_program, consumer_source, 
 use super::checks::Checks;
 use super::cluster::SimulatedCluster;
 use super::scenario::{Scenario, Setting};
-use crate::console::{Check, Console};
-use crate::experiment::{
-    ADMIN, Acknowledgement, CONTROL_TOKEN, Client, ClientKind, Control, JavaFault, Stream, Target,
-};
+use crate::basics::ordered::BTreeMap;
 use crate::java::Source;
-use crate::node::{AdminCommand, Command, ConfigResource, Duration, EventId, Instant, NewTopic, ProducerRecord};
-use crate::ordered::BTreeMap;
-use crate::runner::Order;
-use crate::script::program::{JavaProgram, Program};
-use crate::sim::Fault;
-use crate::wire::ApiKey;
+use crate::lab::console::{Check, Console};
+use crate::protocol::node::{
+    AdminCommand, Command, ConfigResource, Duration, EventId, Instant, NewTopic, ProducerRecord,
+};
+use crate::protocol::wire::ApiKey;
+use crate::simulator::experiment::{ADMIN, Acknowledgement, CONTROL_TOKEN, Control, JavaFault, Stream, Target};
+use crate::simulator::runner::Order;
+use crate::simulator::script::program::{JavaProgram, Program};
+use crate::simulator::script::{Client, ClientKind};
+use crate::simulator::sim::Fault;
 
 impl Target {
     pub(crate) fn includes_node(&self, node: i32) -> bool {
@@ -42,18 +43,18 @@ pub(super) struct Controls {
 }
 
 impl Controls {
-    pub fn has_executed_any(&self) -> bool {
+    pub(crate) fn has_executed_any(&self) -> bool {
         self.executed > 0
     }
 
-    pub fn queue(&mut self, cluster: &mut SimulatedCluster, at: Instant, control: Control) {
+    pub(crate) fn queue(&mut self, cluster: &mut SimulatedCluster, at: Instant, control: Control) {
         self.queued.push_back(control);
         cluster.world.wake(at, CONTROL_TOKEN, None);
     }
 
     /// Executes the oldest queued control. It is checked again first, because other events of the same instant may have
     /// changed the cluster since it was queued.
-    pub fn execute_next(
+    pub(crate) fn execute_next(
         &mut self,
         scenario: &mut Scenario,
         console: &mut Console,
@@ -97,10 +98,10 @@ impl Execution<'_> {
                 self.focus_on(&name);
                 let configs = config.into_iter().collect();
                 let topic = NewTopic { name, partitions, replication_factor, assignment: Vec::new(), configs };
-                self.administer(AdminCommand::CreateTopics { topics: vec![topic] })?;
+                self.administer(AdminCommand::create_topics(vec![topic]))?;
             }
             Control::AddPartitions { topic, total } => {
-                self.administer(AdminCommand::CreatePartitions { topic, total })?;
+                self.administer(AdminCommand::create_partitions(topic, total))?;
             }
             Control::AddProducer { name, config } => {
                 self.add_client(Client { name, kind: ClientKind::Producer, config }, None)?;
@@ -263,8 +264,8 @@ impl Execution<'_> {
         programs.inject(owner, fault);
 
         let fault_on = match fault {
-            JavaFault::Pause => Fault::Stop,
-            JavaFault::Resume | JavaFault::ResumeClients => Fault::Continue,
+            JavaFault::Pause => Fault::Pause,
+            JavaFault::Resume | JavaFault::ResumeClients => Fault::Resume,
             JavaFault::Throw
             | JavaFault::ThrowOnce
             | JavaFault::Jitter
@@ -312,7 +313,7 @@ impl Execution<'_> {
     /// start of each node.
     fn configure(&mut self, target: Target, key: String, value: String) -> Check {
         if let Some(resource) = self.scenario.dynamic_resource(&target, &key) {
-            return self.administer(AdminCommand::AlterConfigs { resource, changes: vec![(key, Some(value))] });
+            return self.administer(AdminCommand::alter_configs(resource, vec![(key, Some(value))]));
         }
         if let Target::Client { name } = target {
             return self.configure_client(Setting { client: name, key, value });
@@ -331,7 +332,7 @@ impl Execution<'_> {
         // Each setting gets its own request, so that a refused value does not undo the others.
         for (key, value) in settings {
             let resource = ConfigResource::Group(group.to_owned());
-            self.administer(AdminCommand::AlterConfigs { resource, changes: vec![(key, Some(value))] })?;
+            self.administer(AdminCommand::alter_configs(resource, vec![(key, Some(value))]))?;
         }
         Ok(())
     }

@@ -14,12 +14,13 @@ use std::collections::VecDeque;
 
 use super::Member;
 use super::scenario::Scenario;
-use crate::experiment::{CONTROL_TOKEN, Client, Direction, FaultKind};
-use crate::message::{Message, message};
-use crate::node::{CallId, Causes, Command, Duration, EventId, Instant, Reply};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::runner::{FaultStep, FaultStepKind, Order, ProcessIds, Programs};
-use crate::sim::{Change, Fault, ProcessId, Stepped, Trap};
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{CallId, Causes, Command, Duration, EventId, Instant, Reply};
+use crate::simulator::experiment::{CONTROL_TOKEN, Direction, FaultKind};
+use crate::simulator::runner::{FaultStep, FaultStepKind, Order, ProcessIds, Programs};
+use crate::simulator::script::Client;
+use crate::simulator::sim::{Change, Fault, ProcessId, Stepped, Trap};
 
 /// The token of the programs' wake-ups.
 const PROGRAMS_TOKEN: u64 = 0;
@@ -64,7 +65,7 @@ struct Stopped {
 
 impl Driver {
     /// Sets a trap for each of the experiment's frame faults.
-    pub fn new(Scenario { cluster, programs, .. }: &mut Scenario) -> Driver {
+    pub(crate) fn new(Scenario { cluster, programs, .. }: &mut Scenario) -> Driver {
         let mut fault_of_trap = Vec::new();
         for (index, declared) in programs.experiment().faults.iter().enumerate() {
             let FaultKind::Frame(frame_fault) = &declared.what else { continue };
@@ -91,19 +92,19 @@ impl Driver {
         }
     }
 
-    pub fn stop_scenario(&mut self, scenario: &mut Scenario) {
+    pub(crate) fn stop_scenario(&mut self, scenario: &mut Scenario) {
         self.stopped = Some(Stopped { client_count: scenario.cluster.clients().len() });
         self.awaiting_line.clear();
         scenario.cluster.world.cancel_faults();
         scenario.programs.cancel_client_faults();
     }
 
-    pub fn is_warm(&self) -> bool {
+    pub(crate) fn is_warm(&self) -> bool {
         self.phase == Phase::Run
     }
 
     /// What the warm-up was still waiting for at its time limit.
-    pub fn missing_after(&self, seconds: u64) -> Message {
+    pub(crate) fn missing_after(&self, seconds: u64) -> Message {
         match self.phase {
             Phase::Servers { missing } => message!("warm-up-nodes", missing, seconds),
             Phase::Clients { missing } => message!("warm-up-clients", missing, seconds),
@@ -112,7 +113,7 @@ impl Driver {
     }
 
     /// Passes an event's results to the programs. [`Driver::end_event`] must follow, with the same `orders`.
-    pub fn on_event(&mut self, scenario: &mut Scenario, stepped: &Stepped, orders: &mut Vec<Order>) {
+    pub(crate) fn on_event(&mut self, scenario: &mut Scenario, stepped: &Stepped, orders: &mut Vec<Order>) {
         let Stepped { event, at, ref replies, change } = *stepped;
         for (process, call, reply) in replies {
             if let Some(client) = scenario.cluster.client_of(*process) {
@@ -151,7 +152,7 @@ impl Driver {
 
     /// Begins the run if the warm-up has just ended. Then gives the world the faults that are due, and the programs'
     /// commands.
-    pub fn end_event(&mut self, scenario: &mut Scenario, stepped: &Stepped, mut orders: Vec<Order>) {
+    pub(crate) fn end_event(&mut self, scenario: &mut Scenario, stepped: &Stepped, mut orders: Vec<Order>) {
         let Stepped { event, at, change, .. } = *stepped;
         if self.phase == Phase::WarmUp && scenario.programs.is_warm() {
             self.begin(scenario, at, &mut orders);

@@ -11,10 +11,10 @@ use super::Member;
 use super::cluster::SimulatedCluster;
 use super::controls::Controls;
 use super::scenario::Scenario;
-use crate::gateway::{Cursor, EntryKind, GATEWAY_LISTENER, Gateway, HostInput, SharedJournal};
-use crate::node::{Address, CallId, Command, Duration, Instant};
-use crate::ordered::BTreeMap;
-use crate::sim::{Change, Fault, ProcessId, ProcessSpec, Stepped, Trace};
+use crate::basics::ordered::BTreeMap;
+use crate::lab::gateway::{Cursor, EntryKind, GATEWAY_LISTENER, Gateway, HostInput, SharedJournal};
+use crate::protocol::node::{Address, CallId, Command, Duration, Instant};
+use crate::simulator::sim::{Change, Fault, ProcessId, ProcessSpec, Stepped, Trace};
 
 #[derive(Clone, Default)]
 pub(super) struct HostInputs {
@@ -30,22 +30,22 @@ pub(super) struct HostInputs {
 
 impl HostInputs {
     /// `journal` is given only for a replay. It is the host's journal, and the byte at which its entries start.
-    pub fn new(journal: Option<(SharedJournal, usize)>) -> HostInputs {
+    pub(crate) fn new(journal: Option<(SharedJournal, usize)>) -> HostInputs {
         let cursor = journal.map(|(journal, position)| Box::new(Cursor::new(journal, position)));
         HostInputs { cursor, ..HostInputs::default() }
     }
 
-    pub fn has_diverged(&self) -> bool {
+    pub(crate) fn has_diverged(&self) -> bool {
         self.has_diverged
     }
 
-    pub fn client_of(&self, process: ProcessId) -> Option<usize> {
+    pub(crate) fn client_of(&self, process: ProcessId) -> Option<usize> {
         self.clients.iter().position(|client| *client == process)
     }
 
     /// Executes the world's next event, if it is at or before `limit`. A replay first applies the journal's entries
     /// that are due, and goes no further than the end of its journal.
-    pub fn step_world(
+    pub(crate) fn step_world(
         &mut self,
         scenario: &mut Scenario,
         controls: &mut Controls,
@@ -81,7 +81,7 @@ impl HostInputs {
     }
 
     /// Applies an input that the host has already checked. Returns `None` if it could not be applied nevertheless.
-    pub fn apply(
+    pub(crate) fn apply(
         &mut self,
         scenario: &mut Scenario,
         controls: &mut Controls,
@@ -149,7 +149,7 @@ impl HostInputs {
 
     /// Reacts to an event: gives a broker that begins to serve its advertised addresses, and injects the faults that
     /// the gateways' requests have matched.
-    pub fn follow_gateways(&self, cluster: &mut SimulatedCluster, stepped: &Stepped) {
+    pub(crate) fn follow_gateways(&self, cluster: &mut SimulatedCluster, stepped: &Stepped) {
         if let Some(Change::Serving(process)) = stepped.change {
             self.advertise_at(cluster, process);
         }

@@ -1,8 +1,8 @@
 //! Stops a simulated run that grows without bound. A live run, which never ends, has separate limits.
 
 use super::scenario::Scenario;
-use crate::message::message;
-use crate::runner::Programs;
+use crate::basics::message::message;
+use crate::simulator::runner::Programs;
 
 /// The most events of a run. Without latency, a request that is retried at once makes events for ever at one instant.
 const EVENTS_MAX: u64 = 50_000_000;

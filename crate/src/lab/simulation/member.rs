@@ -11,18 +11,18 @@
 use std::sync::Arc;
 
 use super::real::Relay;
-use crate::client::{Client, ConfigError};
-use crate::console;
-use crate::disk::{Disk, DiskError, FileId, MemoryDisk};
-use crate::experiment::{self, ClientConfig, Experiment, InvalidConfig, ServerNode};
-use crate::gateway::Gateway;
-use crate::log::LOG_SUFFIX;
-use crate::node::{At, ConnId, Effect, Input, Instant, Node};
-use crate::ordered::BTreeMap;
-use crate::record::without_last_batches;
-use crate::server::Server;
-use crate::sim::{DiskLoss, Machine};
-use crate::tools::Tool;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::{Client, ConfigError};
+use crate::kafka::log::LOG_SUFFIX;
+use crate::kafka::server::Server;
+use crate::kafka::tools::Tool;
+use crate::lab::console;
+use crate::lab::gateway::Gateway;
+use crate::protocol::disk::{Disk, DiskError, FileId, MemoryDisk};
+use crate::protocol::node::{At, ConnId, Effect, Input, Instant, Node};
+use crate::protocol::record::without_last_batches;
+use crate::simulator::experiment::{BadConfig, ClientConfig, Experiment, ServerNode};
+use crate::simulator::sim::{DiskLoss, Machine};
 
 #[derive(Clone)]
 pub enum Member {
@@ -52,11 +52,14 @@ enum Undeclared {
 }
 
 impl Member {
-    pub(crate) fn for_node(experiment: &Experiment, node: &ServerNode) -> Result<Member, InvalidConfig> {
+    pub(crate) fn for_node(experiment: &Experiment, node: &ServerNode) -> Result<Member, BadConfig> {
         Ok(Member::Server(Box::new(experiment.simulated_server(node)?)))
     }
 
-    pub(crate) fn for_client(experiment: &Experiment, client: &experiment::Client) -> Result<Member, InvalidConfig> {
+    pub(crate) fn for_client(
+        experiment: &Experiment,
+        client: &crate::simulator::script::Client,
+    ) -> Result<Member, BadConfig> {
         let config = experiment.simulated_client_config(client)?;
         // The seed does not matter, because `boot` makes the client again before it runs.
         let unbooted = config.make(&client.name, 0);
@@ -182,7 +185,7 @@ impl Machine for Member {
         if let Member::Server(server) = self
             && let Some(connections) = server.broker_connections()
         {
-            connections.inject_error(conn, correlation_id, crate::wire::ErrorCode(error_code));
+            connections.inject_error(conn, correlation_id, crate::protocol::wire::ErrorCode(error_code));
         }
     }
 

@@ -32,7 +32,7 @@ use std::sync::Arc;
 pub(crate) use self::checks::{FIXED_NODE_KEYS, check_partition_count};
 pub(crate) use self::export::Export;
 pub use self::member::Member;
-pub use self::scenario::{Setting, TopicSummary};
+pub(crate) use self::scenario::{Setting, TopicSummary};
 
 use self::checks::Checks;
 use self::cluster::SimulatedCluster;
@@ -41,21 +41,22 @@ use self::driver::Driver;
 use self::hosted::HostInputs;
 use self::real::RealNodes;
 use self::scenario::Scenario;
-use crate::client::ConsumerState;
-use crate::console::{Check, Console, LineOutcome, Reassignments, TerminalView};
-use crate::experiment::{
-    Acknowledgement, BadConfig, CONTROL_TOKEN, Client, Control, ControlError, Experiment, InvalidConfig, NodeCommand,
-    Ran, Report, RunMode, TransactionControl,
-};
-use crate::gateway::real_client::{FrameObserver, RealClient, shown_client_id};
-use crate::gateway::{Gateway, HostInput, SharedJournal, SocketId};
+use crate::basics::message::{Argument, Message, message};
+use crate::basics::ordered::BTreeMap;
 use crate::java::Stream;
-use crate::message::{Message, message};
-use crate::metadata::MetadataImage;
-use crate::node::{CallId, Duration, Instant};
-use crate::ordered::BTreeMap;
-use crate::runner::{JavaSetup, Programs};
-use crate::sim::{
+use crate::kafka::client::ConsumerState;
+use crate::kafka::metadata::MetadataImage;
+use crate::lab::console::{Check, Console, LineOutcome, Reassignments, TerminalView};
+use crate::lab::gateway::real_client::{FrameObserver, RealClient, shown_client_id};
+use crate::lab::gateway::{Gateway, HostInput, SharedJournal, SocketId};
+use crate::protocol::node::{CallId, Duration, Instant};
+use crate::simulator::experiment::{
+    Acknowledgement, BadConfig, CONTROL_TOKEN, Control, ControlError, Experiment, NodeCommand, Ran, Report, RunMode,
+    TransactionControl,
+};
+use crate::simulator::runner::{JavaSetup, Programs};
+use crate::simulator::script::Client;
+use crate::simulator::sim::{
     self, Change, EPOCH_MS, LinkSpec, ProcessId, ProcessSpec, Replayable, Stepped, Trace, World, WorldSetup,
 };
 
@@ -93,11 +94,17 @@ pub struct Lab {
 
 /// The cluster did not start: what was missing, or which call failed.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct WarmUpError(pub String);
+pub struct WarmUpError(pub Message);
+
+impl Argument for WarmUpError {
+    fn to_message(&self) -> Message {
+        message!("warm-up-failed", why = self.0)
+    }
+}
 
 impl std::fmt::Display for WarmUpError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{}", message!("warm-up-failed", why = self.0))
+        self.to_message().fmt(f)
     }
 }
 
@@ -106,15 +113,10 @@ impl std::error::Error for WarmUpError {}
 impl Lab {
     /// A cluster before its first event. `seed` replaces the experiment's own.
     pub fn new(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<Lab, BadConfig> {
-        Ok(Lab::create(experiment, seed)?)
-    }
-
-    /// Creates a lab as [`Lab::new`] does, but its error has a text in each language.
-    pub(crate) fn create(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<Lab, InvalidConfig> {
         Lab::starting_at(experiment, seed, EPOCH_MS)
     }
 
-    fn starting_at(experiment: Arc<Experiment>, seed: Option<u64>, epoch_ms: i64) -> Result<Lab, InvalidConfig> {
+    fn starting_at(experiment: Arc<Experiment>, seed: Option<u64>, epoch_ms: i64) -> Result<Lab, BadConfig> {
         let seed = seed.unwrap_or(experiment.seed);
         let setup = JavaSetup { seed, epoch_ms, stops_at_lines: true, ..JavaSetup::default() };
         let mut lab = Lab::for_programs(Programs::with_java_setup(experiment, setup), seed)?;
@@ -122,7 +124,7 @@ impl Lab {
         Ok(lab)
     }
 
-    pub(crate) fn for_programs(programs: Programs, seed: u64) -> Result<Lab, InvalidConfig> {
+    pub(crate) fn for_programs(programs: Programs, seed: u64) -> Result<Lab, BadConfig> {
         let links = &programs.experiment().links;
         let link = LinkSpec {
             delay: links.delay,
@@ -138,7 +140,7 @@ impl Lab {
         programs: Programs,
         setup: WorldSetup,
         server_spec: fn(&str) -> ProcessSpec,
-    ) -> Result<Lab, InvalidConfig> {
+    ) -> Result<Lab, BadConfig> {
         let cluster = SimulatedCluster::new(programs.experiment(), setup, server_spec)?;
         let mut scenario = Scenario::new(cluster, programs);
         Ok(Lab {
@@ -154,17 +156,12 @@ impl Lab {
 
     /// Runs to t = 0, when every node serves, the topics exist and the producers have their metadata.
     pub fn warm_up(&mut self, trace: &mut dyn Trace) -> Result<(), WarmUpError> {
-        loop {
-            let has_stepped = self.step_warm_up(trace).map_err(|why| WarmUpError(why.to_string()))?;
-            if !has_stepped {
-                return Ok(());
-            }
-        }
+        while self.step_warm_up(trace)? {}
+        Ok(())
     }
 
-    /// Executes one event of the warm-up. Returns false if it was already over. The error is a [`WarmUpError`]'s
-    /// reason.
-    pub(crate) fn step_warm_up(&mut self, trace: &mut dyn Trace) -> Result<bool, Message> {
+    /// Executes one event of the warm-up. Returns false if it was already over.
+    pub(crate) fn step_warm_up(&mut self, trace: &mut dyn Trace) -> Result<bool, WarmUpError> {
         if self.driver.is_warm() {
             return Ok(false);
         }
@@ -174,11 +171,11 @@ impl Lab {
         if let Some(failure) = programs.measures().failures.first()
             && let Some(message) = programs.failure_messages().first()
         {
-            return Err(Message::verbatim(&failure.client).with_detail(message));
+            return Err(WarmUpError(Message::verbatim(&failure.client).with_detail(message)));
         }
 
         if !self.step_until(Instant::ZERO + WARM_UP_MAX, trace) {
-            return Err(self.driver.missing_after(WARM_UP_MAX.as_ms() / 1000));
+            return Err(WarmUpError(self.driver.missing_after(WARM_UP_MAX.as_ms() / 1000)));
         }
         Ok(true)
     }
@@ -224,7 +221,7 @@ impl Lab {
         self.running_client(client)?.consumer_state()
     }
 
-    pub(crate) fn running_client(&self, client: usize) -> Option<&crate::client::Client> {
+    pub(crate) fn running_client(&self, client: usize) -> Option<&crate::kafka::client::Client> {
         self.world().machine(*self.clients().get(client)?)?.as_client()
     }
 
@@ -351,11 +348,11 @@ impl Lab {
         Ok(Checks::of(&self.scenario).check_control(control, &self.console)?)
     }
 
-    pub(crate) fn check_setting(&self, setting: &Setting) -> Result<(), InvalidConfig> {
+    pub(crate) fn check_setting(&self, setting: &Setting) -> Result<(), BadConfig> {
         self.scenario.config_with(setting).map(|_| ())
     }
 
-    pub(crate) fn check_java_setting(&self, setting: &Setting) -> Result<(), InvalidConfig> {
+    pub(crate) fn check_java_setting(&self, setting: &Setting) -> Result<(), BadConfig> {
         self.scenario.check_java_setting(setting)
     }
 

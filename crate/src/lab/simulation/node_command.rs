@@ -1,9 +1,9 @@
 //! When a [`NodeCommand`] applies, and which fault implements it.
 
-use crate::experiment::NodeCommand;
-use crate::message::{Message, message};
-use crate::node::Duration;
-use crate::sim::{Fault, ProcessId, ProcessState};
+use crate::basics::message::{Message, message};
+use crate::protocol::node::Duration;
+use crate::simulator::experiment::NodeCommand;
+use crate::simulator::sim::{Fault, ProcessId, ProcessState};
 
 impl NodeCommand {
     /// Why the command does not apply to a node in this state. `node` is the node's name, such as `node 1`.
@@ -26,8 +26,8 @@ impl NodeCommand {
             (NodeCommand::Kill | NodeCommand::CutPower, _) => None,
 
             // A paused node (`Stopped`, as by SIGSTOP) can also be resumed. A booting node accepts nothing else.
-            (NodeCommand::Resume, ProcessState::Stopped) => None,
-            (_, ProcessState::Stopped) => Some(message!("node-is-paused", node)),
+            (NodeCommand::Resume, ProcessState::Paused) => None,
+            (_, ProcessState::Paused) => Some(message!("node-is-paused", node)),
             (_, ProcessState::Booting) => Some(message!("node-is-starting", node)),
 
             // From here on, the node is running.
@@ -46,8 +46,8 @@ impl NodeCommand {
             NodeCommand::Kill if delay != Duration::ZERO => Fault::Die { process, dying: delay },
             NodeCommand::Kill => Fault::Kill(process),
             NodeCommand::ShutDown => Fault::Shutdown(process),
-            NodeCommand::Pause => Fault::Stop(process),
-            NodeCommand::Resume => Fault::Continue(process),
+            NodeCommand::Pause => Fault::Pause(process),
+            NodeCommand::Resume => Fault::Resume(process),
             NodeCommand::CutPower => Fault::PowerCut { process, batches: None },
             NodeCommand::Isolate => Fault::Isolate(process),
             NodeCommand::Reconnect => Fault::Reconnect(process),

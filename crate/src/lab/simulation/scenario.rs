@@ -14,19 +14,19 @@ use std::sync::Arc;
 use super::Member;
 use super::added_clients::is_unedited;
 use super::cluster::SimulatedCluster;
-use crate::config::BROKER_KEYS;
-use crate::console::Check;
-use crate::experiment::{
-    ADMIN, Acknowledgement, Client, ClientKind, Experiment, INTERNAL_TOPIC_KEYS, InvalidConfig, Role, ServerNode,
-    Target,
+use crate::basics::message::{Argument, message};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::metadata::TOPIC_RESOURCE;
+use crate::lab::console::Check;
+use crate::protocol::config::BROKER_KEYS;
+use crate::protocol::node::{CallId, Causes, Command, ConfigResource, Duration, EventId, Instant};
+use crate::simulator::experiment::{
+    ADMIN, Acknowledgement, BadConfig, Experiment, INTERNAL_TOPIC_KEYS, Role, ServerNode, Target,
 };
-use crate::message::{Argument, message};
-use crate::metadata::TOPIC_RESOURCE;
-use crate::node::{CallId, Causes, Command, ConfigResource, Duration, EventId, Instant};
-use crate::ordered::BTreeMap;
-use crate::runner::Programs;
-use crate::script::program::JavaProgram;
-use crate::sim::{ProcessId, ProcessState};
+use crate::simulator::runner::Programs;
+use crate::simulator::script::program::JavaProgram;
+use crate::simulator::script::{Client, ClientKind};
+use crate::simulator::sim::{ProcessId, ProcessState};
 
 /// The keys that a client reads only when it starts.
 const START_KEYS: [&str; 4] = ["group.id", "group.instance.id", "group.protocol", "transactional.id"];
@@ -70,23 +70,23 @@ pub(super) struct Scenario {
 }
 
 impl Scenario {
-    pub fn new(cluster: SimulatedCluster, programs: Programs) -> Scenario {
+    pub(crate) fn new(cluster: SimulatedCluster, programs: Programs) -> Scenario {
         Scenario { cluster, programs, is_hosted: false, settings: Arc::default(), deferred: Vec::new() }
     }
 
-    pub fn experiment(&self) -> &Arc<Experiment> {
+    pub(crate) fn experiment(&self) -> &Arc<Experiment> {
         self.programs.experiment()
     }
 
     /// Cluster time since t = 0.
-    pub fn elapsed(&self) -> Duration {
+    pub(crate) fn elapsed(&self) -> Duration {
         self.programs
             .begun()
             .map_or(Duration::ZERO, |begun| self.cluster.world.now().since(begun))
     }
 
     /// The broker that would be added: it has the settings that all brokers share.
-    pub fn next_broker(&self) -> Check<ServerNode> {
+    pub(crate) fn next_broker(&self) -> Check<ServerNode> {
         if self.is_hosted {
             return Err(message!("control-hosted-broker"));
         }
@@ -108,7 +108,7 @@ impl Scenario {
     }
 
     /// Adds and starts a broker, and returns its id.
-    pub fn start_next_broker(&mut self, event: EventId) -> Check<i32> {
+    pub(crate) fn start_next_broker(&mut self, event: EventId) -> Check<i32> {
         // The defaults of these keys depend on the number of brokers. Write their current values into every node's
         // settings first, so that the new broker does not change them and all nodes agree.
         let brokers = self.experiment().brokers().count();
@@ -134,7 +134,7 @@ impl Scenario {
     }
 
     /// Gives a process to each client that a program has added to the experiment.
-    pub fn add_created_clients(&mut self) {
+    pub(crate) fn add_created_clients(&mut self) {
         // Both lists have the same order, so the first client without a process is at the index `clients().len()`.
         while let Some(client) = self.programs.experiment().clients.get(self.cluster.clients().len()) {
             if let Err(why) = self.cluster.add_client(self.programs.experiment(), client) {
@@ -145,7 +145,7 @@ impl Scenario {
     }
 
     /// The user topics in the order of their names, followed by those that are being created.
-    pub fn topics(&self) -> Vec<TopicSummary> {
+    pub(crate) fn topics(&self) -> Vec<TopicSummary> {
         let mut topics = Vec::new();
         if let Some(metadata) = self.cluster.metadata() {
             for topic in metadata.topics_by_name() {
@@ -186,7 +186,7 @@ impl Scenario {
         topics
     }
 
-    pub fn partition_count(&self, name: &str) -> Option<i32> {
+    pub(crate) fn partition_count(&self, name: &str) -> Option<i32> {
         self.topics()
             .iter()
             .find(|topic| topic.name == name)
@@ -194,14 +194,14 @@ impl Scenario {
     }
 
     /// The index of one of the reader's or the file's clients. The runner's own admin client is never found.
-    pub fn client_named(&self, name: &str) -> Check<usize> {
+    pub(crate) fn client_named(&self, name: &str) -> Check<usize> {
         let names = || self.experiment().clients.iter().map(|client| client.name.as_str());
         let index = names().position(|known| known == name && known != ADMIN);
         index.ok_or_else(|| message!("no-such-client", name).suggesting(name, names().filter(|known| *known != ADMIN)))
     }
 
     /// Fails for a Java program's client, which only its program may call.
-    pub fn check_not_java(&self, name: &str) -> Check {
+    pub(crate) fn check_not_java(&self, name: &str) -> Check {
         let is_java = self
             .client_named(name)
             .is_ok_and(|client| self.programs.is_started_by_program(client));
@@ -209,7 +209,7 @@ impl Scenario {
     }
 
     /// A new client called `name` that copies the Java client called `original`, and the program for it to run.
-    pub fn instance_of(&self, original: &str, name: &str) -> Check<(Client, JavaProgram)> {
+    pub(crate) fn instance_of(&self, original: &str, name: &str) -> Check<(Client, JavaProgram)> {
         let client = &self.experiment().clients[self.client_named(original)?];
         let program = self
             .experiment()
@@ -223,7 +223,7 @@ impl Scenario {
     }
 
     /// How an added share consumer acknowledges its records. It is `None` if the client runs any other program.
-    pub fn acknowledgement_of(&self, name: &str) -> Option<Acknowledgement> {
+    pub(crate) fn acknowledgement_of(&self, name: &str) -> Option<Acknowledgement> {
         if self.experiment().client(name)?.kind != ClientKind::ShareConsumer {
             return None;
         }
@@ -238,7 +238,7 @@ impl Scenario {
 
     /// The resource on which an admin request can change this key during the run. It is `None` for a client, and if
     /// the change must wait for a node's next start.
-    pub fn dynamic_resource(&self, target: &Target, key: &str) -> Option<ConfigResource> {
+    pub(crate) fn dynamic_resource(&self, target: &Target, key: &str) -> Option<ConfigResource> {
         let dynamic_key = BROKER_KEYS.find(key).filter(|key| key.is_dynamic());
         match target {
             Target::Client { .. } => None,
@@ -257,7 +257,7 @@ impl Scenario {
     }
 
     /// A client's keys as the experiment and then the reader have set them.
-    pub fn config_of(&self, client: &Client) -> BTreeMap<String, String> {
+    pub(crate) fn config_of(&self, client: &Client) -> BTreeMap<String, String> {
         let index = self.experiment().clients.iter().position(|known| known == client);
         let as_started = index.and_then(|index| self.programs.client_to_start(index));
         let mut keys = as_started.map_or_else(|| client.config.clone(), |started| started.config);
@@ -267,7 +267,7 @@ impl Scenario {
 
     /// Checks a setting of a Java program's client, together with those that the program is known to give it. The
     /// setting of any other client passes.
-    pub fn check_java_setting(&self, Setting { client: name, key, value }: &Setting) -> Result<(), InvalidConfig> {
+    pub(crate) fn check_java_setting(&self, Setting { client: name, key, value }: &Setting) -> Result<(), BadConfig> {
         let Ok(index) = self.client_named(name) else { return Ok(()) };
         if !self.programs.is_started_by_program(index) || names_plugin(key) {
             return Ok(());
@@ -294,8 +294,8 @@ impl Scenario {
 
     /// The process of the setting's client, and its configuration with the setting applied. Fails if the client would
     /// refuse that configuration.
-    pub fn config_with(&self, setting: &Setting) -> Result<(ProcessId, BTreeMap<String, String>), InvalidConfig> {
-        let invalid = |why| InvalidConfig::new(&setting.client, why);
+    pub(crate) fn config_with(&self, setting: &Setting) -> Result<(ProcessId, BTreeMap<String, String>), BadConfig> {
+        let invalid = |why| BadConfig::new(&setting.client, why);
         // Until its program creates it, a client's process is a placeholder that accepts anything.
         if let Ok(index) = self.client_named(&setting.client)
             && !self.programs.has_been_created(index)
@@ -320,7 +320,7 @@ impl Scenario {
     }
 
     /// Sends a setting to its client, and remembers it for the client's later starts. Ignores an invalid setting.
-    pub fn set(&mut self, at: Instant, setting: &Setting, because: Option<EventId>) {
+    pub(crate) fn set(&mut self, at: Instant, setting: &Setting, because: Option<EventId>) {
         let Ok((process, keys)) = self.config_with(setting) else { return };
         let command = Command::Configure { set: format!("{}={}", setting.key, setting.value), keys };
         self.cluster
@@ -334,7 +334,7 @@ impl Scenario {
     }
 
     /// Applies the settings that a client reads only when it starts. Call this when it is about to start.
-    pub fn apply_deferred_settings(&mut self, client: &str) {
+    pub(crate) fn apply_deferred_settings(&mut self, client: &str) {
         for setting in self.deferred.extract_if(.., |setting| setting.client == client) {
             Arc::make_mut(&mut self.settings).push(setting);
         }

@@ -12,11 +12,9 @@ use tokio::sync::{mpsc, oneshot};
 use tracing::{info, warn};
 
 use super::{Outcome, memory_limit, topics};
-use crate::broker::{Server, ServerConfig};
-use crate::commands::input_kind::InputKind;
-use crate::config::{BROKER_KEYS, Listener, properties};
-use crate::controller::SUPPORTED_FEATURES;
-use crate::disk::{Disk, DiskError, MemoryDisk};
+use crate::basics::spelling::did_you_mean;
+use crate::kafka::metadata::SUPPORTED_FEATURES;
+use crate::kafka::server::Server;
 use crate::native::file_disk::WriteBuffer;
 use crate::native::logging::{self, LoggedServer, SERVER};
 use crate::native::nodes::choose_port;
@@ -26,14 +24,17 @@ use crate::native::quorum_discovery::{Discovery, discover_quorum};
 use crate::native::server_disk::{flush_on_file, open_disk};
 use crate::native::server_settings::{DynamicLimits, Sources, advertise_chosen_ports, is_wildcard, shell_limits};
 use crate::native::shell::{self, Clock, End, Flusher, Order, Parts, Report, Routes};
-use crate::node::{Address, CallId, Command, ExitReason, NewTopic, Note};
-use crate::spelling::did_you_mean;
+use crate::presentation::commands::input_kind::InputKind;
+use crate::protocol::config::ServerConfig;
+use crate::protocol::config::{BROKER_KEYS, Listener, properties};
+use crate::protocol::disk::{Disk, DiskError, MemoryDisk};
+use crate::protocol::node::{Address, CallId, Command, ExitReason, NewTopic, Note};
 
 /// A controlled shutdown that takes longer than this is explained in the log.
 const SLOW_SHUTDOWN: Duration = Duration::from_secs(10);
 
 #[derive(Debug, clap::Args)]
-pub struct Arguments {
+pub(crate) struct Arguments {
     file: Option<PathBuf>,
     #[arg(long = "set")]
     set: Vec<String>,
@@ -88,7 +89,7 @@ fn parse_route(text: &str) -> Result<(Address, Address), String> {
     Ok((parse(from)?, parse(to)?))
 }
 
-pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
+pub(crate) fn execute(arguments: Arguments) -> Result<(), Outcome> {
     arguments.log.install();
     let mut config = configure(&arguments).map_err(Outcome::Wrong)?;
     if let Some(parent) = arguments.parent {
@@ -280,12 +281,12 @@ fn serve<D: Disk + 'static>(
 
 fn check_end(end: End) -> Result<(), String> {
     match end {
-        End::Exited { why: ExitReason::Shutdown, .. } => {
+        End::Exited(ExitReason::Shutdown) => {
             info!(target: SERVER, "Shutdown complete");
             Ok(())
         }
-        End::Exited { why: ExitReason::BadDirectory(text), .. } => Err(text),
-        End::Exited { why: ExitReason::StorageFailed(text), .. } => Err(format!("storage failed: {text}")),
+        End::Exited(ExitReason::BadDirectory(text)) => Err(text),
+        End::Exited(ExitReason::StorageFailed(text)) => Err(format!("storage failed: {text}")),
         End::ListenFailed { address, error } => Err(format!(
             "cannot listen on {address}: {}. Choose another address with --set listeners=PLAINTEXT://HOST:PORT; port 0 \
              picks a free port.",

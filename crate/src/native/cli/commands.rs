@@ -28,13 +28,13 @@ fn native() -> impl Iterator<Item = &'static Entry> {
 }
 
 /// Gives each subcommand its line of help.
-pub fn describe(parser: clap::Command) -> clap::Command {
+pub(crate) fn describe(parser: clap::Command) -> clap::Command {
     native().fold(parser, |parser, entry| {
         parser.mut_subcommand(&entry.name, |command| command.about(&entry.about).long_about(None))
     })
 }
 
-pub fn is_only_in_npm(name: &str) -> bool {
+pub(crate) fn is_only_in_npm(name: &str) -> bool {
     TABLE
         .iter()
         .any(|entry| entry.name == name && entry.builds == [Build::Npm])

@@ -12,14 +12,14 @@ use serde_json::{Value as Json, json};
 
 use self::reading::{LengthPrefix, Reading};
 use super::{Outcome, print};
+use crate::basics::spelling::did_you_mean;
 use crate::native::text;
-use crate::spelling::did_you_mean;
-use crate::view::inspect::{Field, frame_fields};
-use crate::wire::schema::Kind;
-use crate::wire::{ApiKey, ErrorCode, RequestFrame, WireError, WireErrorKind, json, messages};
+use crate::presentation::view::inspect::{Field, frame_fields};
+use crate::protocol::wire::schema::Kind;
+use crate::protocol::wire::{ApiKey, ErrorCode, RequestFrame, WireError, WireErrorKind, json, messages};
 
 #[derive(Debug, clap::Args)]
-pub struct Arguments {
+pub(crate) struct Arguments {
     /// The frame: hexadecimal digits, a byte array, or a dump from Wireshark, tcpdump, xxd, hexdump or od. `-` reads
     /// standard input.
     #[arg(required = true)]
@@ -41,7 +41,7 @@ pub struct Arguments {
     json: bool,
 }
 
-pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
+pub(crate) fn execute(arguments: Arguments) -> Result<(), Outcome> {
     decode(&arguments).map_err(Outcome::Wrong)
 }
 
@@ -84,10 +84,11 @@ fn is_unread(frame: &Bytes, field: &Field) -> bool {
 fn read_input(argument: &str) -> Result<String, String> {
     if argument == "-" {
         let mut bytes = Vec::new();
-        std::io::stdin()
+        let text = std::io::stdin()
             .read_to_end(&mut bytes)
-            .map_err(|error| format!("cannot read standard input: {error}"))?;
-        Ok(text::decode(&bytes).replace("\r\n", "\n").replace('\r', "\n"))
+            .and_then(|_| text::decode(&bytes));
+        let text = text.map_err(|error| format!("cannot read standard input: {error}"))?;
+        Ok(crate::basics::pasted::with_line_feeds(&text).to_string())
     } else if hex::parse_plain(argument).is_err() && std::path::Path::new(argument).is_file() {
         Err(format!(
             "{argument} is a file; pass it on standard input: `steplog decode - < {argument}` if it is text, or \
@@ -103,12 +104,12 @@ fn parse_response(values: &[String]) -> Result<(ApiKey, i16), String> {
     let [key, version] = values else { return Err("--response takes an API and a version".to_string()) };
     let api = match key.parse() {
         Ok(number) => ApiKey(number).api(),
-        Err(_) => crate::wire::api::all()
+        Err(_) => crate::protocol::wire::api::all()
             .iter()
             .find(|api| api.name.eq_ignore_ascii_case(&key.replace(['_', '-'], ""))),
     };
     let Some(api) = api else {
-        let near = did_you_mean(key, crate::wire::api::all().iter().map(|api| api.name));
+        let near = did_you_mean(key, crate::protocol::wire::api::all().iter().map(|api| api.name));
         return Err(format!("--response: `{key}` is not the name or key of a Kafka 4.3.0 API{near}"));
     };
 

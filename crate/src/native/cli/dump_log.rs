@@ -1,4 +1,4 @@
-//! `steplog dump-log`: runs [`crate::tools::dump_log`] on real files. It takes no lock and opens nothing for writing, so
+//! `steplog dump-log`: runs [`crate::kafka::tools::dump_log`] on real files. It takes no lock and opens nothing for writing, so
 //! it works on the directory of a running broker.
 
 use std::fs::File;
@@ -7,19 +7,19 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 
 use super::Outcome;
-use crate::disk::{DiskError, FileRange, RangeSource, Slice};
+use crate::kafka::tools::dump_log::{self, Files, Stream};
 use crate::native::os::FileExt;
-use crate::tools::dump_log::{self, Files, Stream};
+use crate::protocol::disk::{DiskError, FileRange, RangeSource, Slice};
 
 #[derive(Debug, clap::Args)]
 #[command(disable_help_flag = true)]
-pub struct Arguments {
+pub(crate) struct Arguments {
     /// Kafka's flags and the files; `steplog dump-log --help` lists them.
     #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
     arguments: Vec<String>,
 }
 
-pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
+pub(crate) fn execute(arguments: Arguments) -> Result<(), Outcome> {
     let mut write_error = None;
     let code = dump_log::run(&arguments.arguments, &mut FileSystem, &mut |stream, text| {
         let written = match stream {

@@ -2,12 +2,12 @@
 
 use super::knobs::Knobs;
 use super::{Outcome, print_output};
-use crate::commands::explanation::explain;
-use crate::message::Language;
+use crate::basics::message::Language;
 use crate::native::experiment;
+use crate::presentation::commands::explanation::explain;
 
 #[derive(Debug, clap::Args)]
-pub struct Arguments {
+pub(crate) struct Arguments {
     name: String,
     #[command(flatten)]
     knobs: Knobs,
@@ -17,7 +17,7 @@ pub struct Arguments {
     all: bool,
 }
 
-pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
+pub(crate) fn execute(arguments: Arguments) -> Result<(), Outcome> {
     let variants = if arguments.all {
         experiment::load(&arguments.name, &[], arguments.lang).map(|lesson| lesson.variants)
     } else {

@@ -5,14 +5,14 @@ use std::path::Path;
 
 use super::knobs::Knobs;
 use super::{Outcome, print_output};
-use crate::commands::grade::Grade;
-use crate::commands::input_kind::InputKind;
-use crate::commands::submissions::{Submission, SubmissionContent};
-use crate::message::{Argument, Language, Message, message};
+use crate::basics::message::{Argument, Language, Message, message};
 use crate::native::experiment::{File, load};
+use crate::presentation::commands::grade::Grade;
+use crate::presentation::commands::input_kind::InputKind;
+use crate::presentation::commands::submissions::{Submission, SubmissionContent};
 
 #[derive(Debug, clap::Args)]
-pub struct Arguments {
+pub(crate) struct Arguments {
     exercise: String,
     #[arg(required_unless_present_any = ["starter", "solution"])]
     file: Vec<String>,
@@ -28,7 +28,7 @@ pub struct Arguments {
     lang: Language,
 }
 
-pub fn execute(Arguments { exercise, file, knobs, json, solution, lang, .. }: Arguments) -> Result<(), Outcome> {
+pub(crate) fn execute(Arguments { exercise, file, knobs, json, solution, lang, .. }: Arguments) -> Result<(), Outcome> {
     if InputKind::of(&exercise) == Some(InputKind::Java) {
         return Err(Outcome::Wrong(message!("check-exercise-first").text(lang)));
     }
@@ -84,7 +84,7 @@ fn read_java(path: &Path, language: Language) -> SubmissionContent {
         return SubmissionContent::Unreadable(error.text(language));
     }
 
-    match File::java(path, language) {
+    match File::java(path) {
         Ok(file) => SubmissionContent::Java(file.text),
         Err(error) => SubmissionContent::Unreadable(error.to_message().text(language)),
     }

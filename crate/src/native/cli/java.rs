@@ -6,21 +6,22 @@ use std::path::{Path, PathBuf};
 use super::knobs::Knobs;
 use super::run_java::is_java_file;
 use super::{Outcome, print, remark};
-use crate::experiment::java::{jvm_files, library_classes};
-use crate::experiment::{Client, ClientKind, Experiment};
+use crate::basics::message::Language;
+use crate::basics::ordered::BTreeMap;
+use crate::basics::spelling::did_you_mean;
 use crate::java::Source;
-use crate::message::Language;
 use crate::native::experiment::compile_java;
 use crate::native::os::StopSignals;
 use crate::native::{runtime, user_file};
-use crate::ordered::BTreeMap;
-use crate::spelling::did_you_mean;
+use crate::simulator::experiment::Experiment;
+use crate::simulator::experiment::java::{jvm_files, library_classes};
+use crate::simulator::script::{Client, ClientKind};
 
 /// The start of the last line of a written file.
 const CHECKSUM: &str = "// Checksum, by which steplog detects edits: ";
 
 #[derive(Debug, clap::Args)]
-pub struct Arguments {
+pub(crate) struct Arguments {
     /// An experiment's name (see `steplog list`), a path to an experiment.toml, or a fragment in a .java file.
     #[arg(required_unless_present = "classes", default_value = "", hide_default_value = true)]
     name: String,
@@ -36,7 +37,7 @@ pub struct Arguments {
     classes: bool,
 }
 
-pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
+pub(crate) fn execute(arguments: Arguments) -> Result<(), Outcome> {
     if arguments.classes {
         return print_classes();
     }
@@ -63,8 +64,7 @@ fn completed_fragment(arguments: &Arguments) -> Result<Vec<Source>, Outcome> {
         return Err(Outcome::Wrong("a Java file has no clients or knobs: give only the file".to_owned()));
     }
 
-    let compiled =
-        compile_java(std::slice::from_ref(&arguments.name), &[], Language::English).map_err(Outcome::wrong)?;
+    let compiled = compile_java(std::slice::from_ref(&arguments.name), &[]).map_err(Outcome::wrong)?;
     Ok(compiled
         .iter()
         .flat_map(|file| jvm_files(&file.sources, &BTreeMap::new(), Default::default()))

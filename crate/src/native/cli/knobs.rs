@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use crate::experiment::{Lesson, Variant};
-use crate::message::{Argument, Language, Message, message};
+use crate::basics::message::{Argument, Language, Message, message};
 use crate::native::experiment;
+use crate::simulator::experiment::{Lesson, Variant};
 
 #[derive(Debug, clap::Args)]
-pub struct Knobs {
+pub(crate) struct Knobs {
     #[arg(long = "knob", value_parser = parse_choice)]
     choices: Vec<(String, String)>,
 }
@@ -18,16 +18,16 @@ fn parse_choice(text: &str) -> Result<(String, String), Message> {
 }
 
 impl Knobs {
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.choices.is_empty()
     }
 
     /// The chosen variant of the experiment with this name or path. Prints the file's warnings in `language`.
-    pub fn variant_of(&self, name: &str, language: Language) -> Result<Variant, Message> {
+    pub(crate) fn variant_of(&self, name: &str, language: Language) -> Result<Variant, Message> {
         self.choose(&experiment::load(name, &[], language)?).cloned()
     }
 
-    pub fn choose<'a>(&self, lesson: &'a Lesson) -> Result<&'a Variant, Message> {
+    pub(crate) fn choose<'a>(&self, lesson: &'a Lesson) -> Result<&'a Variant, Message> {
         let mut choices = BTreeMap::new();
         for (knob, value) in &self.choices {
             if choices.insert(knob.clone(), value.clone()).is_some() {

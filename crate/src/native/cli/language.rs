@@ -7,7 +7,7 @@ use clap::ValueEnum;
 use clap::builder::PossibleValue;
 use clap::error::{ContextKind, ErrorKind};
 
-use crate::message::{Language, Message, message};
+use crate::basics::message::{Language, Message, message};
 
 impl ValueEnum for Language {
     fn value_variants<'a>() -> &'a [Language] {
@@ -24,7 +24,7 @@ impl ValueEnum for Language {
 
 /// The language of a command's errors, from the last `--lang zh` or `--lang=zh`. This searches the raw arguments,
 /// because the language is needed even if clap cannot parse them.
-pub fn of_errors(arguments: &[String]) -> Language {
+pub(crate) fn of_errors(arguments: &[String]) -> Language {
     let mut pairs = arguments.windows(2).rev();
     let last = pairs.find_map(|pair| {
         let previous = &pair[0];
@@ -38,7 +38,7 @@ pub fn of_errors(arguments: &[String]) -> Language {
 }
 
 /// Converts an error of clap, whose own texts are only in English, to a message that can be translated.
-pub fn parse_error(error: &clap::Error) -> Option<Message> {
+pub(crate) fn parse_error(error: &clap::Error) -> Option<Message> {
     let context = |kind| error.get(kind).map(ToString::to_string);
     // Clap names an option together with its placeholder, as in `--seed <N>`. Only the first word is wanted.
     let name = |kind| context(kind)?.split(' ').next().map(str::to_owned);

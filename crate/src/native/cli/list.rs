@@ -7,16 +7,17 @@ use serde_json::{Value as Json, json};
 
 use super::knobs::Knobs;
 use super::{Outcome, print, print_output};
-use crate::commands::listing::{Entry, Listing, default_entries, is_path, run_modes};
-use crate::experiment::{Client, Experiment, Knob, Role, ServerNode, Topic};
-use crate::message::{Argument, Language, Message};
+use crate::basics::message::{Argument, Language, Message};
 use crate::native::experiment;
+use crate::presentation::commands::listing::{Entry, Listing, default_entries, is_path, run_modes};
+use crate::simulator::experiment::{Experiment, Knob, Role, ServerNode};
+use crate::simulator::script::{Client, Topic};
 
 /// The words that a search understands.
 const WORDS_FILE: &str = include_str!("../../../../book/search.toml");
 
 #[derive(Debug, clap::Args)]
-pub struct Arguments {
+pub(crate) struct Arguments {
     words: Vec<String>,
     #[command(flatten)]
     knobs: Knobs,
@@ -26,7 +27,7 @@ pub struct Arguments {
     json: bool,
 }
 
-pub fn execute(Arguments { words, knobs, lang, json }: Arguments) -> Result<(), Outcome> {
+pub(crate) fn execute(Arguments { words, knobs, lang, json }: Arguments) -> Result<(), Outcome> {
     let wrong = |error: Message| Outcome::Wrong(error.text(lang));
     let query = words.join(" ");
     let is_file = is_path(&query, experiment::file_at(&query).exists());
@@ -86,7 +87,7 @@ fn node(node: &ServerNode) -> Json {
     json!({ "id": node.id, "roles": node.roles.iter().copied().map(Role::name).collect::<Vec<_>>(), "config": node.config })
 }
 
-/// A client with its compiled program, whose steps are [`crate::script::program::What`] values.
+/// A client with its compiled program, whose steps are [`crate::simulator::script::program::What`] values.
 fn client(experiment: &Experiment, client: &Client) -> Json {
     let program = experiment.program_of(&client.name);
     json!({

@@ -10,16 +10,16 @@ use comfy_table::{CellAlignment, Table};
 use serde_json::{Map, Value as Json, json};
 
 use super::{Outcome, print};
-use crate::commands::table;
-use crate::record::{
+use crate::presentation::commands::table;
+use crate::presentation::view::inspect::{BATCH_HEADER, RECORD_FIELDS};
+use crate::presentation::view::log_sizes::{BatchSizes, FieldSize};
+use crate::protocol::record::{
     Batch, BatchBuilder, Batches, Compression, CompressionRatio, HeaderRef, ProducerIdentity, RECORD_BATCH_OVERHEAD,
 };
-use crate::view::inspect::{BATCH_HEADER, RECORD_FIELDS};
-use crate::view::log_sizes::{BatchSizes, FieldSize};
 
 #[derive(Debug, clap::Args)]
 #[command(group = ArgGroup::new("record").multiple(true).conflicts_with("file"))]
-pub struct Arguments {
+pub(crate) struct Arguments {
     /// A segment's .log file. Without one, the options below describe a batch.
     file: Option<PathBuf>,
     /// The key of each record [default: null]
@@ -58,7 +58,7 @@ fn parse_codec(name: &str) -> Result<Compression, String> {
     Compression::named(name, |_| None).ok_or_else(|| "expected one of none, gzip, snappy, lz4, zstd".to_owned())
 }
 
-pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
+pub(crate) fn execute(arguments: Arguments) -> Result<(), Outcome> {
     let contents = match &arguments.file {
         Some(file) => read_file(file),
         None => build(&arguments).map(|batch| Contents { batches: vec![(0, batch)], failure: None }),

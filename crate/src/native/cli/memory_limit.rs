@@ -9,7 +9,7 @@ pub(super) struct Options {
 
 impl Options {
     /// The option as `KEY=VALUE`.
-    pub fn setting(self) -> Option<String> {
+    pub(crate) fn setting(self) -> Option<String> {
         self.memory_limit
             .map(|bytes| format!("steplog.memory.max.bytes={bytes}"))
     }

@@ -1,6 +1,6 @@
 //! The command line: parsing, dispatch and exit codes.
 //!
-//! Each subcommand has a file, and a row in the tables of `crate::commands`. It prints its result on stdout, everything
+//! Each subcommand has a file, and a row in the tables of `crate::presentation::commands`. It prints its result on stdout, everything
 //! else on stderr, and fails with an [`Outcome`]; only [`main`] turns that into an exit code.
 
 mod broker;
@@ -12,7 +12,6 @@ mod explain;
 mod grade;
 mod java;
 mod knobs;
-mod lab;
 mod language;
 mod list;
 mod log_sizes;
@@ -36,11 +35,11 @@ use clap::error::{ContextKind, ErrorKind};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 use super::{os, random_seed, runtime};
-use crate::commands::input_kind::InputKind;
-use crate::commands::output::{ExitStatus, Output};
-use crate::message::{Language, Message, message};
-use crate::pasted::note_on_arguments;
-use crate::tools::{AbsentTool, ToolKind, script_name};
+use crate::basics::message::{Language, Message, message};
+use crate::basics::pasted::note_on_arguments;
+use crate::kafka::tools::{AbsentTool, ToolKind, script_name};
+use crate::presentation::commands::input_kind::InputKind;
+use crate::presentation::commands::output::{ExitStatus, Output};
 
 const BIND_ADVICE: &str = "--bind must be an address of this machine.";
 
@@ -133,7 +132,6 @@ enum Command {
     Explain(explain::Arguments),
     Grade(grade::Arguments),
     Java(java::Arguments),
-    Lab(lab::Arguments),
     List(list::Arguments),
     LogSizes(log_sizes::Arguments),
     New(new::Arguments),
@@ -221,7 +219,6 @@ pub fn main() -> ExitCode {
         Command::Explain(arguments) => explain::execute(arguments),
         Command::Grade(arguments) => grade::execute(arguments),
         Command::Java(arguments) => java::execute(arguments),
-        Command::Lab(arguments) => lab::execute(arguments),
         Command::List(arguments) => list::execute(arguments),
         Command::LogSizes(arguments) => log_sizes::execute(arguments),
         Command::New(arguments) => new::execute(arguments),

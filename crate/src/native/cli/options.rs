@@ -1,4 +1,4 @@
-//! Applies the table of options, `options.json`, to clap's parser. [`crate::commands`] describes the table.
+//! Applies the table of options, `options.json`, to clap's parser. [`crate::presentation::commands`] describes the table.
 //!
 //! A shared command is one that the npm package has too. The help, defaults and conflicts of its options come from the
 //! table, so the fields of its `Arguments` only give each option a type.
@@ -10,8 +10,9 @@ use clap::{Arg, Command};
 use serde::Deserialize;
 use serde_json::Value;
 
-static TABLE: LazyLock<Value> =
-    LazyLock::new(|| serde_json::from_str(include_str!("../../presentation/commands/options.json")).expect("options.json is valid"));
+static TABLE: LazyLock<Value> = LazyLock::new(|| {
+    serde_json::from_str(include_str!("../../presentation/commands/options.json")).expect("options.json is valid")
+});
 
 /// An option or an argument in the table.
 #[derive(Clone, Copy)]
@@ -58,7 +59,7 @@ fn name_of(arg: &Arg) -> &str {
 }
 
 /// Whether only the npm package has `option`, which is given with its dashes.
-pub fn is_only_in_npm(command: &str, option: &str) -> bool {
+pub(crate) fn is_only_in_npm(command: &str, option: &str) -> bool {
     option
         .strip_prefix("--")
         .is_some_and(|name| Entry::of(&TABLE["commands"][command], name).text("only") == Some("npm"))
@@ -66,7 +67,7 @@ pub fn is_only_in_npm(command: &str, option: &str) -> bool {
 
 /// Completes, from the table, every argument that has no help of its own. In a command that is not shared, these are
 /// only the common options. A subcommand that the command line `args` does not name is left as it is.
-pub fn apply(parser: Command, args: &[OsString]) -> Command {
+pub(crate) fn apply(parser: Command, args: &[OsString]) -> Command {
     parser.mut_subcommands(|command| {
         let is_named = command
             .get_all_aliases()
@@ -160,7 +161,7 @@ mod tests {
             compared.push(command.get_name());
         }
 
-        assert_eq!(compared, ["broker", "explain", "grade", "lab", "list", "new", "run", "server-start"]);
+        assert_eq!(compared, ["broker", "explain", "grade", "list", "new", "run", "server-start"]);
         let names: Vec<_> = parser
             .get_subcommands()
             .map(|command| command.get_name().into())

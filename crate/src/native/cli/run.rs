@@ -7,18 +7,18 @@ use std::sync::Arc;
 use super::knobs::Knobs;
 use super::run_java::is_java_file;
 use super::{Outcome, print_output, remark};
-use crate::commands::input_kind::InputKind;
-use crate::commands::java_run::client_listings;
-use crate::commands::output::escape_controls;
-use crate::commands::report::{self, RunOptions, RunResults};
-use crate::commands::topic_option::parse_topic;
-use crate::experiment::{Ran, Report, RunMode, Variant};
-use crate::lab::RUN_MAX;
-use crate::message::{Argument, Language, Message, message};
+use crate::basics::message::{Argument, Language, Message, message};
+use crate::lab::simulation::RUN_MAX;
 use crate::native::experiment;
-use crate::native::run_mode::{self, Hooks, RunError};
-use crate::node::{Address, Duration, NewTopic};
-use crate::script::syntax::duration;
+use crate::native::run_mode::{self, Hooks, RunModeError};
+use crate::presentation::commands::input_kind::InputKind;
+use crate::presentation::commands::java_run::client_listings;
+use crate::presentation::commands::output::escape_controls;
+use crate::presentation::commands::report::{self, RunOptions, RunResults};
+use crate::presentation::commands::topic_option::parse_topic;
+use crate::protocol::node::{Address, Duration, NewTopic};
+use crate::simulator::experiment::{Ran, Report, RunMode, Variant};
+use crate::simulator::script::syntax::duration;
 
 const AFTER_HELP: &str = "\
 Examples:
@@ -39,7 +39,7 @@ The file format is described in docs/reference/experiments.md.";
 
 #[derive(Debug, clap::Args)]
 #[command(after_help = AFTER_HELP)]
-pub struct Arguments {
+pub(crate) struct Arguments {
     pub name: String,
     pub more: Vec<String>,
     #[command(flatten)]
@@ -71,11 +71,11 @@ pub struct Arguments {
 }
 
 impl Arguments {
-    pub fn names(&self) -> impl Iterator<Item = &String> {
+    pub(crate) fn names(&self) -> impl Iterator<Item = &String> {
         std::iter::once(&self.name).chain(&self.more)
     }
 
-    pub fn begins_with_java(&self) -> bool {
+    pub(crate) fn begins_with_java(&self) -> bool {
         is_java_file(&self.name)
     }
 
@@ -95,7 +95,7 @@ impl Arguments {
 
     /// The chosen variant of the experiment, with the Java files as the programs of its clients.
     fn variant(&self) -> Result<Variant, Message> {
-        let files = experiment::compile_java(&self.more, &[], self.lang)?;
+        let files = experiment::compile_java(&self.more, &[])?;
         let (listings, notes) = if files.is_empty() { Default::default() } else { client_listings(files)? };
         for note in &notes {
             remark(&escape_controls(&note.text(self.lang)));
@@ -129,7 +129,7 @@ fn parse_bootstrap(text: &str) -> Result<String, Message> {
     Ok(text.to_string())
 }
 
-pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
+pub(crate) fn execute(arguments: Arguments) -> Result<(), Outcome> {
     let variant = arguments.check_for_experiment().and_then(|()| arguments.variant());
     let variant = variant.map_err(|error| Outcome::Wrong(error.text(arguments.lang)))?;
 
@@ -164,16 +164,13 @@ fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> 
             .check_own_topics()
             .map_err(|why| Outcome::Wrong(why.text(language)))?;
         let hooks = Hooks::parse(&arguments.on).map_err(|error| Outcome::Wrong(error.to_message().text(language)))?;
-        if arguments.on.iter().any(|hook| hook.starts_with("stop=")) {
-            remark(&message!("cli-old-stop-hook").text(language));
-        }
         run_mode::run_on_cluster(Arc::clone(&experiment), seed, limit, address, hooks)
     } else {
         run_mode::run_processes(Arc::clone(&experiment), seed, limit, &own_executable(language)?)
     };
 
     let run_mode::Outcome { ran, unfinished, failure_messages } = ran.map_err(|error| match error {
-        RunError::CannotDo(why) => Outcome::CannotDo(why.text(language)),
+        RunModeError::CannotDo(why) => Outcome::CannotDo(why.text(language)),
         error => Outcome::Failed(error.to_message().text(language)),
     })?;
     let summary = Ran { seed, place: mode, trace_hash: 0, elapsed: ran.elapsed, judged: ran.ended };

@@ -6,18 +6,18 @@ use std::process::ExitCode;
 
 use super::Outcome;
 use super::run::{Arguments, own_executable};
-use crate::commands::java_run::{self, Conclusion, JavaOptions, JavaRun, check_arguments};
-use crate::experiment::RunMode;
+use crate::basics::message::{Argument, Message};
 use crate::java::Stream;
-use crate::message::{Argument, Message};
 use crate::native::experiment::compile_java;
 use crate::native::{random_seed, run_mode};
+use crate::presentation::commands::java_run::{self, Conclusion, JavaOptions, JavaRun, check_arguments};
+use crate::simulator::experiment::RunMode;
 
-pub fn is_java_file(path: &str) -> bool {
+pub(crate) fn is_java_file(path: &str) -> bool {
     java_run::is_java_file(path, Path::new(path).is_dir())
 }
 
-pub fn execute(arguments: &Arguments) -> ExitCode {
+pub(crate) fn execute(arguments: &Arguments) -> ExitCode {
     match run(arguments) {
         Ok(Conclusion { stderr, status }) => {
             print(Stream::Error, &stderr);
@@ -34,7 +34,7 @@ fn run(arguments: &Arguments) -> Result<Conclusion, Outcome> {
     let paths: Vec<String> = arguments.names().cloned().collect();
     check(arguments, &paths).map_err(wrong)?;
 
-    let files = compile_java(&paths, &arguments.args, arguments.lang).map_err(wrong)?;
+    let files = compile_java(&paths, &arguments.args).map_err(wrong)?;
     let run = JavaRun::new(files, options(arguments)).map_err(wrong)?;
     print(Stream::Error, &run.notes);
 

@@ -11,7 +11,7 @@ const NAME_THE_NODE: &str =
     "server-stop stops one node. Name it by its server.properties or its log directory: steplog server-stop PATH";
 
 #[derive(Debug, clap::Args)]
-pub struct Arguments {
+pub(crate) struct Arguments {
     /// The node's server.properties file, or one of its log directories.
     path: Option<PathBuf>,
     /// Override a key of the file, as when the node was started.
@@ -22,7 +22,7 @@ pub struct Arguments {
     node_id: Option<i32>,
 }
 
-pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
+pub(crate) fn execute(arguments: Arguments) -> Result<(), Outcome> {
     let directory = log_directory(&arguments).map_err(Outcome::Wrong)?;
     stop(&directory, arguments.node_id).map_err(Outcome::Failed)
 }

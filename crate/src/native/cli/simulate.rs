@@ -8,18 +8,18 @@ use std::sync::{Arc, Mutex};
 use indicatif::{ProgressBar, ProgressStyle};
 
 use super::{Outcome, print};
-use crate::experiment::Variant;
-use crate::message::Argument;
+use crate::basics::message::Argument;
 use crate::native::experiment;
 use crate::native::simulation::{EventLog, Failure, read, run, unchecked_guarantees, watch_and_log, write};
-use crate::node::{Rule, RuleText};
+use crate::protocol::node::{Rule, RuleText};
+use crate::simulator::experiment::Variant;
 
 const SEEDS_DEFAULT: u64 = 200;
 /// A disabled rule must cause a violation within this many seeds.
 const SEEDS_PER_RULE: u64 = 2000;
 
 #[derive(Debug, clap::Args)]
-pub struct Arguments {
+pub(crate) struct Arguments {
     /// Run this experiment (a name or a path) with each seed, instead of random workloads.
     experiment: Option<String>,
     /// The number of seeds [default: 200, or 2000 per disabled rule]
@@ -58,7 +58,7 @@ struct Tally {
     incomplete: u64,
 }
 
-pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
+pub(crate) fn execute(arguments: Arguments) -> Result<(), Outcome> {
     if let Some(seed) = arguments.print {
         print(&write(seed, arguments.without));
         return Ok(());

@@ -18,11 +18,11 @@ use clap::{Arg, ArgMatches, FromArgMatches, Subcommand};
 use tokio::sync::{mpsc, oneshot};
 
 use super::Outcome;
+use crate::kafka::tools::{Environment, FileKind, Tool, ToolKind};
 use crate::native::os::StopSignals;
 use crate::native::shell::{self, Clock, Order, Parts, Report};
 use crate::native::text;
-use crate::node::{CallId, Command, ConsoleInput, ConsoleOutput, Reply};
-use crate::tools::{Environment, Tool, ToolKind};
+use crate::protocol::node::{CallId, Command, ConsoleInput, ConsoleOutput, Reply};
 
 /// How many lines of standard input may be read before the console producer has taken them.
 const UNCONSUMED_LINES_MAX: usize = 1024;
@@ -33,7 +33,7 @@ const NO_EXIT_CODE: i32 = 1;
 
 /// Clap passes the arguments through: each tool parses them as Kafka's does.
 #[derive(Debug)]
-pub struct Arguments {
+pub(crate) struct Arguments {
     kind: ToolKind,
     args: Vec<String>,
 }
@@ -73,17 +73,17 @@ impl Subcommand for Arguments {
 }
 
 /// The tools of this binary: all but kcat, which runs only in the page.
-pub fn native_tools() -> impl Iterator<Item = ToolKind> {
+pub(crate) fn native_tools() -> impl Iterator<Item = ToolKind> {
     ToolKind::KINDS.iter().copied().filter(|kind| *kind != ToolKind::Kcat)
 }
 
 /// kafka-cluster keeps its prefix, because `steplog cluster` runs a local cluster.
-pub fn subcommand(kind: ToolKind) -> &'static str {
+pub(crate) fn subcommand(kind: ToolKind) -> &'static str {
     if kind == ToolKind::Cluster { "kafka-cluster" } else { kind.name() }
 }
 
 /// Runs a tool. The exit code is that of Kafka's tool.
-pub fn execute(Arguments { kind, args }: Arguments) -> ExitCode {
+pub(crate) fn execute(Arguments { kind, args }: Arguments) -> ExitCode {
     match run_to_exit(kind, &args) {
         Ok(code) => ExitCode::from(u8::try_from(code).unwrap_or(1)),
         Err(error) => Outcome::Failed(error).exit(),
@@ -105,7 +105,9 @@ fn environment(kind: ToolKind, args: &[String]) -> Result<Environment, String> {
     let mut environment = Environment::new(super::random_seed());
     environment.flow_control = true;
     for (file_kind, path) in kind.files(args) {
-        let text = text::decode(&std::fs::read(&path).map_err(|error| format!("cannot read {path}: {error}"))?);
+        let decode = if file_kind == FileKind::Properties { text::decode_properties } else { text::decode };
+        let text = std::fs::read(&path).and_then(|bytes| decode(&bytes));
+        let text = text.map_err(|error| format!("cannot read {path}: {error}"))?;
         environment
             .add_file(file_kind, path, &text)
             .map_err(|error| error.to_string())?;

@@ -10,14 +10,14 @@ use serde_json::{Map, Value as Json, json};
 use super::knobs::Knobs;
 use super::run::parse_instant;
 use super::{Outcome, print};
-use crate::lab::Lab;
-use crate::message::Language;
-use crate::node::{CallId, Command, ConnId, Duration, EffectKind, Input, Instant, Note, Reply};
-use crate::sim::{self, Cause, Event, EventKind, Fault, Frame, Frames, ProcessId, Store, WriteId};
-use crate::wire::ApiKey;
+use crate::basics::message::Language;
+use crate::lab::simulation::Lab;
+use crate::protocol::node::{CallId, Command, ConnId, Duration, EffectKind, Input, Instant, Note, Reply};
+use crate::protocol::wire::ApiKey;
+use crate::simulator::sim::{self, Cause, Event, EventKind, Fault, Frame, Frames, ProcessId, Store, WriteId};
 
 #[derive(Debug, clap::Args)]
-pub struct Arguments {
+pub(crate) struct Arguments {
     /// An experiment's name (see `steplog list`), or a path to an experiment.toml.
     name: String,
     #[command(flatten)]
@@ -33,7 +33,7 @@ pub struct Arguments {
     json: bool,
 }
 
-pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
+pub(crate) fn execute(arguments: Arguments) -> Result<(), Outcome> {
     let experiment = arguments
         .knobs
         .variant_of(&arguments.name, Language::English)

@@ -6,8 +6,9 @@ use std::path::{Path, PathBuf};
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 
 use super::{FindError, catalog};
-use crate::experiment::reader::{Catalog, ReadError, editor};
-use crate::message::{Argument, Language, Message, message};
+use crate::basics::message::{Argument, Language, Message, message};
+use crate::native::text;
+use crate::simulator::experiment::reader::{Catalog, FileError, editor};
 
 /// The largest file that is read. It is far above any real experiment, and keeps a data file or a device out of memory.
 const SIZE_MAX_MIB: usize = 4;
@@ -21,7 +22,7 @@ pub(crate) struct File {
 
 impl File {
     /// A built-in experiment by its name, or any other by the path of its file or directory.
-    pub fn find(name: &str) -> Result<File, FindError> {
+    pub(crate) fn find(name: &str) -> Result<File, FindError> {
         if let Some((name, text)) = catalog::EXPERIMENTS.iter().find(|(known, _)| known == name) {
             return Ok(File { name: name.clone(), path: Catalog::file_of(name), text: text.clone() });
         }
@@ -33,34 +34,22 @@ impl File {
         }
 
         let path = file.display().to_string();
-        let text = read(&file, message!("file-too-large", max = SIZE_MAX_MIB)).and_then(|bytes| decode(&bytes));
+        let text = read(&file, message!("file-too-large", max = SIZE_MAX_MIB));
         let text = text.map_err(|why| FindError::Unreadable { path: path.clone(), why })?;
         let name = experiment_name(&file).unwrap_or_else(|| path.clone());
         Ok(File { name, path, text })
     }
 
-    /// Reads a Java file. It may also be in GBK, the default of Java 17 on Chinese Windows. A warning in `language`
-    /// then says so.
-    pub fn java(file: &Path, language: Language) -> Result<File, FindError> {
+    pub(crate) fn java(file: &Path) -> Result<File, FindError> {
         let path = file.display().to_string();
-        let unreadable = |why| FindError::Unreadable { path: path.clone(), why };
-        let bytes = read(file, message!("run-java-too-large", max = SIZE_MAX_MIB)).map_err(unreadable)?;
-
-        let text = match decode(&bytes) {
-            Ok(text) => text,
-            Err(error) => {
-                let gbk = encoding_rs::GBK.decode_without_bom_handling_and_without_replacement(&bytes);
-                let text = gbk.ok_or_else(|| unreadable(error))?;
-                warn(message!("file-read-as-gbk", path), language);
-                text.into_owned()
-            }
-        };
+        let text = read(file, message!("run-java-too-large", max = SIZE_MAX_MIB));
+        let text = text.map_err(|why| FindError::Unreadable { path: path.clone(), why })?;
         Ok(File { name: String::new(), path, text })
     }
 
     /// Each error as `file:line:column: message`, above its source line.
-    pub fn render(&self, errors: &[ReadError]) -> Message {
-        let render = |error: &ReadError, language| {
+    pub(crate) fn render(&self, errors: &[FileError]) -> Message {
+        let render = |error: &FileError, language| {
             let mut group = Group::with_title(
                 Level::ERROR
                     .no_name()
@@ -103,34 +92,14 @@ pub(super) fn warn(warning: Message, language: Language) {
     let _ = writeln!(io::stderr(), "steplog: {}", message!("file-warning", warning).text(language));
 }
 
-fn invalid(message: Message) -> io::Error {
-    io::Error::new(io::ErrorKind::InvalidData, message)
-}
-
 /// Reads a whole file. Fails with `too_large` if it exceeds `SIZE_MAX_MIB`, which one extra byte is read to detect.
-fn read(path: &Path, too_large: Message) -> io::Result<Vec<u8>> {
+fn read(path: &Path, too_large: Message) -> io::Result<String> {
     let mut bytes = Vec::new();
     std::fs::File::open(path)?
         .take((SIZE_MAX_MIB << 20) as u64 + 1)
         .read_to_end(&mut bytes)?;
     if bytes.len() > SIZE_MAX_MIB << 20 {
-        return Err(invalid(too_large));
+        return Err(io::Error::new(io::ErrorKind::InvalidData, too_large));
     }
-    Ok(bytes)
-}
-
-/// Decodes UTF-8, or UTF-16 with a byte order mark, which Windows tools write.
-fn decode(bytes: &[u8]) -> io::Result<String> {
-    let utf16 = |bytes: &[u8], unit: fn([u8; 2]) -> u16| {
-        let units: Vec<u16> = bytes.as_chunks().0.iter().copied().map(unit).collect();
-        String::from_utf16(&units).map_err(|_| invalid(message!("file-invalid-utf16")))
-    };
-    match bytes {
-        [0xff, 0xfe, rest @ ..] => utf16(rest, u16::from_le_bytes),
-        [0xfe, 0xff, rest @ ..] => utf16(rest, u16::from_be_bytes),
-        _ => str::from_utf8(bytes).map(str::to_string).map_err(|error| {
-            let line = bytes[..error.valid_up_to()].split(|byte| *byte == b'\n').count();
-            invalid(message!("file-invalid-utf8", line))
-        }),
-    }
+    text::decode(&bytes)
 }

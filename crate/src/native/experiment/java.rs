@@ -3,20 +3,13 @@
 use std::path::Path;
 
 use super::file::File;
-use crate::commands::java_run::{CompiledFile, compile_files};
-use crate::experiment::reader::ReadError;
-use crate::message::{Argument, Language, Message};
+use crate::basics::message::{Argument, Message};
+use crate::presentation::commands::java_run::{CompiledFile, compile_files};
+use crate::simulator::experiment::reader::FileError;
 
 /// Reads and compiles Java files. The error has all compile errors, each with its source line.
-pub(crate) fn compile_java(
-    paths: &[String],
-    arguments: &[String],
-    language: Language,
-) -> Result<Vec<CompiledFile>, Message> {
-    let files: Result<Vec<File>, _> = paths
-        .iter()
-        .map(|path| File::java(Path::new(path), language))
-        .collect();
+pub(crate) fn compile_java(paths: &[String], arguments: &[String]) -> Result<Vec<CompiledFile>, Message> {
+    let files: Result<Vec<File>, _> = paths.iter().map(|path| File::java(Path::new(path))).collect();
     let files = files.map_err(|error| error.to_message())?;
 
     let texts: Vec<_> = files
@@ -25,7 +18,7 @@ pub(crate) fn compile_java(
         .collect();
     compile_files(&texts, arguments).map_err(|errors| {
         let render = |file: &File| {
-            let in_file: Vec<ReadError> = errors
+            let in_file: Vec<FileError> = errors
                 .iter()
                 .filter(|error| error.file == file.path)
                 .cloned()

@@ -13,15 +13,12 @@ use std::path::Path;
 
 pub(crate) use self::file::{File, file_at};
 pub(crate) use self::java::compile_java;
-use crate::commands::input_kind::InputKind;
-use crate::experiment::java::ClientListing;
-use crate::experiment::reader::{self, Catalog, ReadError};
-use crate::experiment::{Experiment, Lesson};
-use crate::message::{Argument, Language, Message, message};
-
-pub use crate::experiment::reader::FileError;
-#[doc(hidden)]
-pub use crate::experiment::reader::editor::{Diagnostic, Vocabulary, vocabulary};
+use crate::basics::message::{Argument, Language, Message, message};
+use crate::presentation::commands::input_kind::InputKind;
+use crate::simulator::experiment::java::ClientListing;
+pub use crate::simulator::experiment::reader::FileError;
+use crate::simulator::experiment::reader::{self, Catalog};
+use crate::simulator::experiment::{Experiment, Lesson};
 
 /// [`read`] or [`read_lesson`].
 type ReadFile<T> = fn(&str, &str, &str) -> Result<T, FileError>;
@@ -32,25 +29,12 @@ pub(crate) fn built_in() -> Catalog<'static> {
 
 /// Reads the default variant of an experiment from its text. `file` is what errors call it.
 pub fn read(name: &str, file: &str, text: &str) -> Result<Experiment, FileError> {
-    read_default(name, file, text).map_err(FileError::from)
-}
-
-/// Reads the default variant like [`read`], but returns an error that has a text in each language.
-pub(crate) fn read_default(name: &str, file: &str, text: &str) -> Result<Experiment, ReadError> {
     reader::read_default(name, file, text, Some(built_in()))
 }
 
 /// Reads every variant of an experiment from its text. `file` is what errors call it.
 pub fn read_lesson(name: &str, file: &str, text: &str) -> Result<Lesson, FileError> {
-    reader::read_lesson(name, file, text, Some(built_in())).map_err(FileError::from)
-}
-
-/// All errors in the text of an experiment; none if it is valid.
-#[doc(hidden)]
-pub fn diagnose(text: &str) -> Vec<Diagnostic> {
-    let mut found = reader::editor::diagnose(text, Some(built_in()));
-    found.retain(|diagnostic| !diagnostic.is_warning);
-    found
+    reader::read_lesson(name, file, text, Some(built_in()))
 }
 
 /// The names of the experiments that are part of this binary.
@@ -68,7 +52,7 @@ pub fn all() -> Result<Vec<Experiment>, FileError> {
 
 /// Every built-in experiment, with every variant.
 pub fn all_lessons() -> Result<Vec<Lesson>, FileError> {
-    built_in().lessons().map_err(FileError::from)
+    built_in().lessons()
 }
 
 /// Why an experiment could not be loaded.
@@ -99,7 +83,7 @@ impl Argument for FindError {
             FindError::Unreadable { path, why } => {
                 message!("file-unreadable", path, why)
             }
-            FindError::Wrong(error) => Message::verbatim(error),
+            FindError::Wrong(error) => error.to_message(),
         }
     }
 }
@@ -131,8 +115,8 @@ pub(crate) fn load(name: &str, listings: &[ClientListing], language: Language) -
     let lesson = reader::check_lesson(&file.name, &file.path, &file.text, catalog, &listed)
         .map_err(|errors| explain_failure(name, file.render(&errors)))?;
 
-    for warning in lesson.translated_warnings() {
-        file::warn(file.render(&[warning]), language);
+    for warning in &lesson.warnings {
+        file::warn(file.render(std::slice::from_ref(warning)), language);
     }
     lesson.with_listings(listings)
 }

@@ -30,7 +30,7 @@ pub(super) struct Background {
 }
 
 impl Background {
-    pub fn start(environment: Arc<Environment>) -> io::Result<Background> {
+    pub(crate) fn start(environment: Arc<Environment>) -> io::Result<Background> {
         let (sender, jobs) = mpsc::channel();
         let is_stopping = Arc::new(AtomicBool::new(false));
         let stop = Arc::clone(&is_stopping);
@@ -40,7 +40,7 @@ impl Background {
         Ok(Background { running: Some((sender, AssertUnwindSafe(thread))), is_stopping })
     }
 
-    pub fn submit(&self, job: Job) {
+    pub(crate) fn submit(&self, job: Job) {
         if let Some((sender, _)) = &self.running {
             // The thread ends only when the sender is dropped.
             let _ = sender.send(job);

@@ -11,9 +11,10 @@ use std::sync::{Arc, Condvar, Mutex, PoisonError};
 use std::time::Duration;
 
 use super::locked;
-use super::lru::Lru;
-use crate::disk::FileId;
+use lru::LruCache;
+
 use crate::native::os;
+use crate::protocol::disk::FileId;
 
 /// The descriptors for single operations. The node's thread and the background thread each need two to remove a
 /// directory.
@@ -43,7 +44,7 @@ pub(super) struct Descriptor {
 impl Descriptor {
     /// Whether a file range may keep this descriptor open. At least half of the open descriptors stay evictable, even
     /// if the process allows fewer than the capacity.
-    pub fn can_pin(&self) -> bool {
+    pub(crate) fn can_pin(&self) -> bool {
         let Counts { open, pinned } = &*self.counts;
         let is_already_pinned = self.pins.load(Ordering::Relaxed) > 0;
         is_already_pinned || 2 * pinned.load(Ordering::Relaxed) < open.load(Ordering::Relaxed)
@@ -61,14 +62,14 @@ impl Drop for Descriptor {
 pub(super) struct Pinned(Arc<Descriptor>);
 
 impl Pinned {
-    pub fn new(descriptor: Arc<Descriptor>) -> Pinned {
+    pub(crate) fn new(descriptor: Arc<Descriptor>) -> Pinned {
         if descriptor.pins.fetch_add(1, Ordering::AcqRel) == 0 {
             descriptor.counts.pinned.fetch_add(1, Ordering::Relaxed);
         }
         Pinned(descriptor)
     }
 
-    pub fn file(&self) -> &File {
+    pub(crate) fn file(&self) -> &File {
         &self.0.file
     }
 }
@@ -83,7 +84,7 @@ impl Drop for Pinned {
 
 #[derive(Debug)]
 pub(super) struct Descriptors {
-    cache: Mutex<Lru<Arc<Descriptor>>>,
+    cache: Mutex<LruCache<FileId, Arc<Descriptor>>>,
     capacity: usize,
     counts: Arc<Counts>,
     /// The retries since the last success. They are shared, so that the remaining operations of a failing request do
@@ -95,10 +96,10 @@ pub(super) struct Descriptors {
 
 impl Descriptors {
     /// `share` is the number of descriptors that the disk may use. Up to a sixteenth of them are kept for flushes.
-    pub fn new(share: usize) -> Descriptors {
+    pub(crate) fn new(share: usize) -> Descriptors {
         let flushes = (share / 16).clamp(1, FLUSHES_MAX);
         Descriptors {
-            cache: Mutex::new(Lru::new()),
+            cache: Mutex::new(LruCache::unbounded()),
             capacity: share.saturating_sub(flushes + TEMPORARY).max(2),
             counts: Arc::default(),
             retries: AtomicUsize::new(0),
@@ -107,12 +108,12 @@ impl Descriptors {
         }
     }
 
-    pub fn cached(&self, file: FileId) -> Option<Arc<Descriptor>> {
-        locked(&self.cache).get(file).cloned()
+    pub(crate) fn cached(&self, file: FileId) -> Option<Arc<Descriptor>> {
+        locked(&self.cache).get(&file).cloned()
     }
 
     /// Makes room, opens a file and caches it.
-    pub fn insert(&self, file: FileId, open: impl FnOnce() -> io::Result<File>) -> io::Result<Arc<Descriptor>> {
+    pub(crate) fn insert(&self, file: FileId, open: impl FnOnce() -> io::Result<File>) -> io::Result<Arc<Descriptor>> {
         while self.counts.open.load(Ordering::Relaxed) >= self.capacity {
             if !self.evict_oldest() {
                 break;
@@ -122,22 +123,22 @@ impl Descriptors {
         let descriptor =
             Arc::new(Descriptor { file: open()?, pins: AtomicUsize::new(0), counts: Arc::clone(&self.counts) });
         self.counts.open.fetch_add(1, Ordering::Relaxed);
-        locked(&self.cache).insert(file, Arc::clone(&descriptor));
+        locked(&self.cache).put(file, Arc::clone(&descriptor));
         Ok(descriptor)
     }
 
-    pub fn evict(&self, file: FileId) {
-        let _closed_outside_the_lock = locked(&self.cache).remove(file);
+    pub(crate) fn evict(&self, file: FileId) {
+        let _closed_outside_the_lock = locked(&self.cache).pop(&file);
     }
 
     /// Evicts the least recently used descriptor. Returns false if the cache is empty.
     fn evict_oldest(&self) -> bool {
-        let evicted = locked(&self.cache).remove_oldest();
+        let evicted = locked(&self.cache).pop_lru();
         evicted.is_some()
     }
 
     /// Runs an operation that needs a new descriptor. If the process has none left, gives up cached ones until it succeeds.
-    pub fn retry<T>(&self, mut operation: impl FnMut() -> io::Result<T>) -> io::Result<T> {
+    pub(crate) fn retry<T>(&self, mut operation: impl FnMut() -> io::Result<T>) -> io::Result<T> {
         loop {
             let result = operation();
             if !result.as_ref().is_err_and(os::is_out_of_descriptors) {
@@ -155,7 +156,7 @@ impl Descriptors {
     }
 
     /// Runs a queued flush, once few enough others are running. It may hold one descriptor at a time.
-    pub fn in_flush_slot<T>(&self, flush: impl FnOnce() -> T) -> T {
+    pub(crate) fn in_flush_slot<T>(&self, flush: impl FnOnce() -> T) -> T {
         let free = self
             .flush_ended
             .wait_while(locked(&self.free_flush_slots), |free| *free == 0);

@@ -22,8 +22,8 @@ use std::sync::{Arc, Mutex};
 
 use super::environment::{Environment, if_found};
 use super::{disk_error, locked};
-use crate::disk::DiskError;
 use crate::native::os;
+use crate::protocol::disk::DiskError;
 
 /// A replacement is written under this suffix and then renamed, as in Kafka's CheckpointFile.
 const STAGED_SUFFIX: &str = ".tmp";
@@ -114,26 +114,26 @@ impl State {
 
 impl Directory {
     /// The names in a new `Directory` count as unsynced, because a killed process may have left them so.
-    pub fn new(environment: Arc<Environment>, path: &str, parent: Option<Arc<Directory>>) -> Directory {
+    pub(crate) fn new(environment: Arc<Environment>, path: &str, parent: Option<Arc<Directory>>) -> Directory {
         let state = State { path: path.to_owned(), latest_change: 1, created_by_change: 1, ..State::default() };
         Directory { environment, parent, state: Mutex::new(state) }
     }
 
-    pub fn path(&self) -> String {
+    pub(crate) fn path(&self) -> String {
         locked(&self.state).path.clone()
     }
 
-    pub fn error(&self, name: &str, error: io::Error) -> DiskError {
+    pub(crate) fn error(&self, name: &str, error: io::Error) -> DiskError {
         disk_error(&locked(&self.state).path_of(name), error)
     }
 
     /// Fails with the error of an earlier deferred flush, if there was one.
-    pub fn check(&self) -> Result<(), DiskError> {
+    pub(crate) fn check(&self) -> Result<(), DiskError> {
         locked(&self.state).failure.clone().map_or(Ok(()), Err)
     }
 
     /// Must be called after a name in the directory was added or removed. Returns the number of this change.
-    pub fn note_change(&self) -> u64 {
+    pub(crate) fn note_change(&self) -> u64 {
         let mut state = locked(&self.state);
         state.latest_change += 1;
         state.latest_change
@@ -142,7 +142,7 @@ impl Directory {
     /// Runs an operation that creates a file. If that fails because this directory does not exist, creates the
     /// directory and runs the operation again. A log directory, which has no parent, is never created here: if it is
     /// gone, it must not come back empty.
-    pub fn add_entry<T>(&self, mut operation: impl FnMut() -> io::Result<T>) -> io::Result<T> {
+    pub(crate) fn add_entry<T>(&self, mut operation: impl FnMut() -> io::Result<T>) -> io::Result<T> {
         let result = match (operation(), &self.parent) {
             (Err(not_found), Some(parent)) if not_found.kind() == ErrorKind::NotFound => {
                 match std::fs::create_dir(self.environment.root.join(self.path())) {
@@ -161,11 +161,11 @@ impl Directory {
         result
     }
 
-    pub fn open(&self, name: &str) -> io::Result<File> {
+    pub(crate) fn open(&self, name: &str) -> io::Result<File> {
         self.open_with(name, &mut OpenOptions::new())
     }
 
-    pub fn open_or_create(&self, name: &str) -> io::Result<File> {
+    pub(crate) fn open_or_create(&self, name: &str) -> io::Result<File> {
         self.add_entry(|| self.open_with(name, OpenOptions::new().create(true)))
     }
 
@@ -176,7 +176,7 @@ impl Directory {
 
     /// Renames the path `from` to `to`, and updates the paths of `subtree`, the directories at and below `from`. They
     /// stay locked meanwhile, so that no other thread uses an old path.
-    pub fn rename_with_subtree(
+    pub(crate) fn rename_with_subtree(
         environment: &Environment,
         subtree: &[Arc<Directory>],
         from: &str,
@@ -191,7 +191,7 @@ impl Directory {
     }
 
     /// Writes a whole file, in place or staged, and defers its fsync.
-    pub fn write(&self, name: &str, bytes: &[u8], mode: WriteMode) -> Result<(), DiskError> {
+    pub(crate) fn write(&self, name: &str, bytes: &[u8], mode: WriteMode) -> Result<(), DiskError> {
         let write = || {
             let mut state = locked(&self.state);
             state.deferred.remove(name);
@@ -210,7 +210,7 @@ impl Directory {
     }
 
     /// Marks a file as deferred. A file that is already staged stays so.
-    pub fn defer_flush(&self, name: &str) {
+    pub(crate) fn defer_flush(&self, name: &str) {
         let mut state = locked(&self.state);
         let mode = state
             .deferred
@@ -221,7 +221,7 @@ impl Directory {
 
     /// Requests a deferred flush of the whole directory. It is carried out before the next flush of a file in one of
     /// its subdirectories.
-    pub fn request_flush(&self) {
+    pub(crate) fn request_flush(&self) {
         locked(&self.state).flushes_requested += 1;
     }
 
@@ -237,20 +237,20 @@ impl Directory {
     }
 
     /// Drops the deferred work for a file that is about to be removed.
-    pub fn cancel(&self, name: &str) {
+    pub(crate) fn cancel(&self, name: &str) {
         locked(&self.state).deferred.remove(name);
     }
 
     /// Drops all deferred work, because the directory is about to be removed.
-    pub fn cancel_all(&self) {
+    pub(crate) fn cancel_all(&self) {
         locked(&self.state).deferred.clear();
     }
 
-    pub fn has_deferred(&self) -> bool {
+    pub(crate) fn has_deferred(&self) -> bool {
         !locked(&self.state).deferred.is_empty()
     }
 
-    pub fn is_staged(&self, name: &str) -> bool {
+    pub(crate) fn is_staged(&self, name: &str) -> bool {
         locked(&self.state)
             .deferred
             .get(name)
@@ -258,14 +258,14 @@ impl Directory {
     }
 
     /// The names of the `.tmp` files.
-    pub fn staged_names(&self) -> Vec<String> {
+    pub(crate) fn staged_names(&self) -> Vec<String> {
         let state = locked(&self.state);
         let staged = state.deferred.iter().filter(|(_, deferred)| deferred.is_staged());
         staged.map(|(name, _)| format!("{name}{STAGED_SUFFIX}")).collect()
     }
 
     /// Makes a file durable, and before it everything that was deferred in the directory. Opens the file if none is given.
-    pub fn flush_file(&self, name: &str, file: Option<&File>) -> Result<(), DiskError> {
+    pub(crate) fn flush_file(&self, name: &str, file: Option<&File>) -> Result<(), DiskError> {
         if let Some(parent) = &self.parent {
             parent.finish_requested_flush()?;
         }
@@ -283,14 +283,14 @@ impl Directory {
     }
 
     /// Flushes the deferred files and renames the staged ones. Their names are not synced.
-    pub fn finish_all(&self) -> Result<(), DiskError> {
+    pub(crate) fn finish_all(&self) -> Result<(), DiskError> {
         let names: Vec<String> = locked(&self.state).deferred.keys().cloned().collect();
         names.iter().try_for_each(|name| self.finish(name))?;
         self.check()
     }
 
     /// Flushes one deferred file, and renames it if it is staged. A failure becomes the directory's permanent error.
-    pub fn finish(&self, name: &str) -> Result<(), DiskError> {
+    pub(crate) fn finish(&self, name: &str) -> Result<(), DiskError> {
         self.try_finish(name).map_err(|error| {
             let error = self.error(name, error);
             locked(&self.state).failure.get_or_insert(error).clone()
@@ -348,7 +348,7 @@ impl Directory {
     }
 
     /// Makes the directory's own name and the names in it durable. Costs nothing if they already are.
-    pub fn sync_names(&self) -> Result<(), DiskError> {
+    pub(crate) fn sync_names(&self) -> Result<(), DiskError> {
         let State { created_by_change, latest_change, .. } = *locked(&self.state);
         self.sync_up_to(latest_change)?;
         match &self.parent {
@@ -383,7 +383,7 @@ impl Directory {
 
     /// If there are many directories, tries to do the work of [`Directory::finish_all`] with one sync of the file system.
     /// The caller must still call that for each: it finishes what is left, and reports the errors.
-    pub fn finish_together(directories: &[Arc<Directory>]) {
+    pub(crate) fn finish_together(directories: &[Arc<Directory>]) {
         if directories.len() <= SYNC_TOGETHER_MIN {
             return;
         }

@@ -19,14 +19,14 @@ pub(super) struct Environment {
 }
 
 impl Environment {
-    pub fn open(&self, path: &str, options: &mut OpenOptions) -> io::Result<File> {
+    pub(crate) fn open(&self, path: &str, options: &mut OpenOptions) -> io::Result<File> {
         let path = self.root.join(path);
         self.descriptors.retry(|| options.read(true).write(true).open(&path))
     }
 
     /// Records in the flush log that nothing of the file is flushed. Must be called for an empty file, which may have
     /// the inode of one that is gone.
-    pub fn note_empty(&self, file: &File) -> io::Result<()> {
+    pub(crate) fn note_empty(&self, file: &File) -> io::Result<()> {
         match self.flush_log.get() {
             Some(flush_log) => flush_log.note(file, 0),
             None => Ok(()),
@@ -34,7 +34,7 @@ impl Environment {
     }
 
     /// Syncs the content of a file, and records its length in the flush log.
-    pub fn sync(&self, file: &File) -> io::Result<()> {
+    pub(crate) fn sync(&self, file: &File) -> io::Result<()> {
         let Some(flush_log) = self.flush_log.get() else { return file.sync_data() };
         // What is appended meanwhile may not be on the disk.
         let len = file.metadata()?.len();
@@ -43,7 +43,7 @@ impl Environment {
     }
 
     /// Removes a file or a directory tree. Returns whether it existed.
-    pub fn remove(&self, path: &str) -> io::Result<bool> {
+    pub(crate) fn remove(&self, path: &str) -> io::Result<bool> {
         let path = self.root.join(path);
         let removed = path.symlink_metadata().and_then(|metadata| {
             if metadata.is_dir() {

@@ -18,7 +18,6 @@ mod background;
 mod descriptors;
 mod directory;
 mod environment;
-mod lru;
 mod open_file;
 mod registry;
 mod write_buffer;
@@ -32,7 +31,7 @@ use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 use bytes::Bytes;
 
 pub(super) use self::environment::remove_directory;
-pub use self::open_file::SharedFile;
+pub(crate) use self::open_file::SharedFile;
 pub(crate) use self::write_buffer::WriteBuffer;
 
 use self::background::{Background, Job};
@@ -43,7 +42,7 @@ use self::open_file::{Location, OpenFile, Preallocated};
 use self::registry::UsedDirectory;
 use super::os::{self, FileExt};
 use super::power_cut::FlushLog;
-use crate::disk::{Disk, DiskError, FileId, FileRange, OUT_OF_DESCRIPTORS, Slice};
+use crate::protocol::disk::{Disk, DiskError, FileId, FileRange, OUT_OF_DESCRIPTORS, Slice};
 
 /// Kafka's name for the file whose lock keeps a second process out of a log directory.
 pub(super) const LOCK_FILE: &str = ".lock";

@@ -8,8 +8,8 @@ use bytes::Bytes;
 
 use super::descriptors::{Descriptor, Pinned};
 use super::directory::Directory;
-use crate::disk::{DiskError, RangeSource};
 use crate::native::os::{self, FileExt};
+use crate::protocol::disk::{DiskError, RangeSource};
 
 /// Files of at least this length are preallocated, which makes appends cheaper and allows them to be buffered.
 const PREALLOCATE_FROM_BYTES: u64 = 4 << 20;
@@ -23,7 +23,7 @@ pub(super) struct Location {
 }
 
 impl Location {
-    pub fn error(&self, error: io::Error) -> DiskError {
+    pub(crate) fn error(&self, error: io::Error) -> DiskError {
         self.directory.error(&self.name, error)
     }
 }
@@ -45,11 +45,11 @@ pub(super) struct Preallocated {
 }
 
 impl OpenFile {
-    pub fn share(&self, descriptor: Arc<Descriptor>) -> Arc<SharedFile> {
+    pub(crate) fn share(&self, descriptor: Arc<Descriptor>) -> Arc<SharedFile> {
         Arc::new(SharedFile { descriptor: Pinned::new(descriptor), location: self.location.clone() })
     }
 
-    pub fn append(&mut self, file: &File, parts: &[&[u8]]) -> io::Result<()> {
+    pub(crate) fn append(&mut self, file: &File, parts: &[&[u8]]) -> io::Result<()> {
         let bytes = parts.iter().map(|part| part.len() as u64).sum();
         self.preallocate(file, bytes);
         write_all_at(file, self.len, parts)?;
@@ -59,7 +59,7 @@ impl OpenFile {
 
     /// Allocates more blocks if the file is large and `bytes` more bytes would not fit. Returns whether the blocks for
     /// these bytes are allocated.
-    pub fn preallocate(&mut self, file: &File, bytes: u64) -> bool {
+    pub(crate) fn preallocate(&mut self, file: &File, bytes: u64) -> bool {
         let needed = self.len + bytes;
         if needed > self.preallocated.end.max(PREALLOCATE_FROM_BYTES) {
             let end = needed + (needed / 16).min(PREALLOCATED_BYTES_MAX);

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use super::directory::Directory;
 use super::open_file::{Location, OpenFile};
 use super::{FileDisk, disk_error};
-use crate::disk::{Disk, DiskError, FileId};
+use crate::protocol::disk::{Disk, DiskError, FileId};
 
 /// A directory that the disk has accessed.
 #[derive(Debug)]

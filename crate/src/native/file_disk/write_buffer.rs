@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex};
 use bytes::Bytes;
 
 use super::{SharedFile, locked};
-use crate::disk::{DiskError, FileId};
+use crate::protocol::disk::{DiskError, FileId};
 
 /// The most files that can have buffered appends. Beyond that, appends are written at once. The limit is low because
 /// each file holds a descriptor, and the files are searched one by one.
@@ -50,13 +50,13 @@ impl WriteBuffer {
     }
 
     /// Whether every append so far is in its file.
-    pub fn is_written(&self) -> bool {
+    pub(crate) fn is_written(&self) -> bool {
         let state = locked(&self.0);
         state.files.is_empty() && state.failure.is_none()
     }
 
     /// Writes out and empties the buffer. Once a write has failed, all later appends are dropped.
-    pub fn write(&self) -> Result<(), DiskError> {
+    pub(crate) fn write(&self) -> Result<(), DiskError> {
         let State { files, failure } = &mut *locked(&self.0);
         for Unwritten { file, position, parts, .. } in files.drain(..) {
             if failure.is_none() {
@@ -71,7 +71,7 @@ impl WriteBuffer {
 mod tests {
     use super::super::FileDisk;
     use super::*;
-    use crate::disk::Disk;
+    use crate::protocol::disk::Disk;
 
     /// The length of a file that is large enough to have preallocated space.
     const LARGE: usize = 5 << 20;

@@ -1,6 +1,6 @@
 //! Follows the frame boundaries of a connection, to say why the server found no valid request in it. Copies six bytes per frame.
 
-use crate::wire::ApiKey;
+use crate::protocol::wire::ApiKey;
 
 /// The size of the shortest request header: the API key, version, correlation id and the length of the client id.
 const HEADER_BYTES_MIN: i32 = 10;
@@ -17,7 +17,7 @@ pub(super) struct Framing {
 }
 
 impl Framing {
-    pub fn push(&mut self, mut bytes: &[u8], frame_bytes_max: i32) {
+    pub(crate) fn push(&mut self, mut bytes: &[u8], frame_bytes_max: i32) {
         while self.problem.is_none() {
             // Skip the rest of the current frame, and add one byte to the head of the next.
             let skipped = self.remaining.min(bytes.len());

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use tracing::{info, warn};
 
 use super::{CONFIG, CONTROLLER};
-use crate::config::{BROKER_KEYS, GROUP_KEYS, TOPIC_KEYS};
-use crate::metadata::{BROKER_RESOURCE, GROUP_RESOURCE, MetadataImage, TOPIC_RESOURCE};
+use crate::kafka::metadata::{BROKER_RESOURCE, GROUP_RESOURCE, MetadataImage, TOPIC_RESOURCE};
 use crate::native::server_settings::is_listener_limit;
+use crate::protocol::config::{BROKER_KEYS, GROUP_KEYS, TOPIC_KEYS};
 
 /// Kafka applies a dynamic change of these keys at once. Here they are read only from the static configuration.
 const STATIC_ONLY: [&str; 2] = ["listeners", "listener.security.protocol.map"];
@@ -22,7 +22,7 @@ pub(super) struct MetadataLog {
 }
 
 impl MetadataLog {
-    pub fn log_changes(&mut self, image: &MetadataImage, is_active_controller: bool) {
+    pub(crate) fn log_changes(&mut self, image: &MetadataImage, is_active_controller: bool) {
         if self.end_offset == image.end_offset {
             return;
         }

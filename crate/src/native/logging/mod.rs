@@ -26,8 +26,8 @@ pub(super) use self::server::LoggedServer;
 pub(super) use self::throttle::Throttle;
 pub(super) use self::writer::flush;
 use super::server_settings::{UnknownKey, is_removed};
-use crate::config::ServerConfig;
-use crate::pasted::Pasted;
+use crate::basics::pasted::Pasted;
+use crate::protocol::config::ServerConfig;
 
 // The targets that `RUST_LOG` selects.
 pub(super) const SERVER: &str = "steplog::server";
@@ -68,13 +68,10 @@ enum Format {
 
 impl Options {
     /// The options for the nodes of an experiment, whose report is the only expected output.
-    pub const ERRORS_ONLY: Options = Options { log_level: Some(Level::Error), log_format: Format::Text };
-
-    /// The options for `steplog lab`, whose listeners may warn.
-    pub const WARNINGS: Options = Options { log_level: Some(Level::Warn), log_format: Format::Text };
+    pub(crate) const ERRORS_ONLY: Options = Options { log_level: Some(Level::Error), log_format: Format::Text };
 
     /// Starts logging for this process.
-    pub fn install(self) {
+    pub(crate) fn install(self) {
         let directives = match self.log_level {
             Some(level) => name_of(&level),
             None => std::env::var("RUST_LOG")
@@ -102,7 +99,7 @@ impl Options {
     }
 
     /// These options as arguments for a child process.
-    pub fn arguments(self) -> impl Iterator<Item = OsString> {
+    pub(crate) fn arguments(self) -> impl Iterator<Item = OsString> {
         let mut arguments = Vec::new();
         if let Some(level) = self.log_level {
             arguments.push(format!("--log-level={}", name_of(&level)));

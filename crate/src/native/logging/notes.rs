@@ -5,9 +5,9 @@ use std::collections::HashMap;
 use tracing::{debug, error, info, trace, warn};
 
 use super::{CONTROLLER, GROUP, REPLICATION, SERVER, STORAGE, TRANSACTION};
-use crate::broker::{LoadReport, cleanup_suspended_warning};
-use crate::metadata::{MetadataImage, NO_LEADER};
-use crate::node::{
+use crate::kafka::broker::{LoadReport, cleanup_suspended_warning};
+use crate::kafka::metadata::{MetadataImage, NO_LEADER};
+use crate::protocol::node::{
     AcknowledgeType, GroupState, Note, RecordState, RemovalReason, ShareTransition, TopicPartition, TransitionCause,
 };
 
@@ -39,12 +39,12 @@ pub(super) struct NoteLog {
 }
 
 impl NoteLog {
-    pub fn new(node_id: i32) -> NoteLog {
+    pub(crate) fn new(node_id: i32) -> NoteLog {
         NoteLog { node_id, is_shutting_down: false, led: HashMap::new(), prune_at: 0 }
     }
 
     /// Removes deleted topics from `led`. To keep the cost low, this is done only when the map has doubled in size.
-    pub fn forget_deleted_topics(&mut self, image: &MetadataImage) {
+    pub(crate) fn forget_deleted_topics(&mut self, image: &MetadataImage) {
         if self.led.len() > self.prune_at {
             self.led
                 .retain(|partition, _| image.topic(&partition.topic).is_some());
@@ -52,7 +52,7 @@ impl NoteLog {
         }
     }
 
-    pub fn log(&mut self, note: &Note) {
+    pub(crate) fn log(&mut self, note: &Note) {
         match note {
             Note::QuorumLeader { leader: Some(leader), epoch } => {
                 info!(target: CONTROLLER, leader, epoch, "Active controller elected");

@@ -3,10 +3,10 @@
 use tracing::{info, warn};
 
 use super::{CONTROLLER, SERVER};
-use crate::broker::lifecycle::BrokerState;
-use crate::config::{ServerConfig, broker_key};
-use crate::metadata::MetadataImage;
-use crate::node::{Duration, Instant, Note};
+use crate::kafka::broker::lifecycle::BrokerState;
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::config::{ServerConfig, broker_key};
+use crate::protocol::node::{Duration, Instant, Note};
 
 /// How long a node is without a controller before it warns.
 const NO_CONTROLLER_AFTER: Duration = Duration::from_ms(10_000);
@@ -37,11 +37,11 @@ pub(super) struct ProgressLog {
 }
 
 impl ProgressLog {
-    pub fn is_active_controller(&self, config: &ServerConfig) -> bool {
+    pub(crate) fn is_active_controller(&self, config: &ServerConfig) -> bool {
         self.controller == Some(config.node_id)
     }
 
-    pub fn observe(&mut self, note: &Note, now: Instant) {
+    pub(crate) fn observe(&mut self, note: &Note, now: Instant) {
         match note {
             Note::Serving { .. } => self.is_serving = true,
             Note::QuorumLeader { leader, .. } => {
@@ -57,7 +57,13 @@ impl ProgressLog {
     }
 
     /// Logs an obstacle once it has lasted long enough.
-    pub fn check(&mut self, config: &ServerConfig, image: &MetadataImage, state: Option<BrokerState>, now: Instant) {
+    pub(crate) fn check(
+        &mut self,
+        config: &ServerConfig,
+        image: &MetadataImage,
+        state: Option<BrokerState>,
+        now: Instant,
+    ) {
         let node_id = config.node_id;
         let obstacle = match self.controller {
             None => Some(Obstacle::NoController),

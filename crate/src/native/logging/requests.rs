@@ -12,14 +12,14 @@ use super::framing::Framing;
 use super::notes::name;
 use super::throttle::Throttle;
 use super::{GROUP, NETWORK, REQUEST, STORAGE};
-use crate::config::ServerConfig;
-use crate::disk::Slice;
-use crate::node::{Address, ConnId, Effect, EffectKind, Input, Instant, Note, OpenedBy};
-use crate::wire::api::ListenerKind;
-use crate::wire::frame::FrameSplitter;
-use crate::wire::messages::produce::ProduceRequest;
-use crate::wire::tree::{self, Label, Leaf};
-use crate::wire::{ApiKey, ErrorCode, REQUEST_ELEMENTS_MAX, RequestFrame, without_size};
+use crate::protocol::config::ServerConfig;
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{Address, ConnId, Effect, EffectKind, Input, Instant, Note, OpenedBy};
+use crate::protocol::wire::api::ListenerKind;
+use crate::protocol::wire::frame::FrameSplitter;
+use crate::protocol::wire::messages::produce::ProduceRequest;
+use crate::protocol::wire::tree::{self, Label, Leaf};
+use crate::protocol::wire::{ApiKey, ErrorCode, REQUEST_ELEMENTS_MAX, RequestFrame, without_size};
 
 /// Requests that set something up. They are rare, so their responses are searched for errors at every level.
 const SETUP_APIS: [ApiKey; 14] = [
@@ -87,7 +87,7 @@ pub(super) struct RequestLog {
 }
 
 impl RequestLog {
-    pub fn new(config: &ServerConfig) -> RequestLog {
+    pub(crate) fn new(config: &ServerConfig) -> RequestLog {
         RequestLog {
             client_listeners: config.listeners.len(),
             frame_bytes_max: config.socket_request_max_bytes,
@@ -101,7 +101,7 @@ impl RequestLog {
         }
     }
 
-    pub fn observe_input(&mut self, input: &Input, now: Instant) {
+    pub(crate) fn observe_input(&mut self, input: &Input, now: Instant) {
         match input {
             Input::Opened { conn, by: OpenedBy::Listener(listener), peer } => {
                 debug!(target: NETWORK, %peer, "Accepted a connection");
@@ -134,7 +134,7 @@ impl RequestLog {
     }
 
     /// Logs what the effects of one input show: requests, responses, rejections and closed connections.
-    pub fn observe_effects(&mut self, effects: &[Effect], now: Instant) {
+    pub(crate) fn observe_effects(&mut self, effects: &[Effect], now: Instant) {
         for (index, effect) in effects.iter().enumerate() {
             match &effect.kind {
                 EffectKind::Note(Note::RequestReceived { conn, api_key, api_version, correlation_id }) => {

@@ -4,9 +4,9 @@ use super::metadata::MetadataLog;
 use super::notes::{NoteLog, log_ignored_directories, log_load_report};
 use super::progress::ProgressLog;
 use super::requests::RequestLog;
-use crate::disk::Disk;
-use crate::node::{At, Command, Duration, Effect, EffectKind, Input, Instant, Node, Note};
-use crate::server::Server;
+use crate::kafka::server::Server;
+use crate::protocol::disk::Disk;
+use crate::protocol::node::{At, Command, Duration, Effect, EffectKind, Input, Instant, Node, Note};
 
 /// How often the metadata is inspected, at most. The quorum's timers provide enough inputs to need no timer for this.
 const INSPECT_EVERY: Duration = Duration::from_ms(250);
@@ -22,7 +22,7 @@ pub(crate) struct LoggedServer<D: Disk> {
 }
 
 impl<D: Disk> LoggedServer<D> {
-    pub fn new(server: Server<D>) -> LoggedServer<D> {
+    pub(crate) fn new(server: Server<D>) -> LoggedServer<D> {
         LoggedServer {
             requests: RequestLog::new(server.config()),
             notes: NoteLog::new(server.config().node_id),

@@ -1,6 +1,6 @@
 //! Limits the lines that clients can cause, so that one in a retry loop cannot flood the log.
 
-use crate::node::{Duration, Instant};
+use crate::protocol::node::{Duration, Instant};
 
 const LINES_PER_WINDOW: u32 = 20;
 const WINDOW: Duration = Duration::from_ms(10_000);
@@ -24,12 +24,12 @@ impl Default for Throttle {
 
 impl Throttle {
     /// A throttle for a warning that a limit has been reached.
-    pub fn once_a_minute() -> Throttle {
+    pub(crate) fn once_a_minute() -> Throttle {
         Throttle { lines_max: 1, window: Duration::from_ms(60_000), ..Throttle::default() }
     }
 
     /// Calls `log` unless the limit is reached. Its argument counts the lines suppressed since the previous one, if any.
-    pub fn run(&mut self, now: Instant, log: impl FnOnce(Option<u64>)) {
+    pub(crate) fn run(&mut self, now: Instant, log: impl FnOnce(Option<u64>)) {
         if self.lines == 0 || now.since(self.window_start) >= self.window {
             self.window_start = now;
             self.lines = 0;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use crate::native::file_disk::remove_directory;
 
 /// Refuses a directory that `log.dirs` cannot name. A node would write to other directories instead.
-pub fn check_data_directory(directory: &Path) -> io::Result<()> {
+pub(crate) fn check_data_directory(directory: &Path) -> io::Result<()> {
     let absolute = std::path::absolute(directory)?;
     let problem = match absolute.to_str() {
         None => "is not valid UTF-8, which log.dirs must be",
@@ -18,12 +18,12 @@ pub fn check_data_directory(directory: &Path) -> io::Result<()> {
 
 /// A directory that is removed when this value is dropped.
 #[derive(Debug)]
-pub struct TemporaryDirectory {
+pub(crate) struct TemporaryDirectory {
     path: PathBuf,
 }
 
 impl TemporaryDirectory {
-    pub fn create(name: &str) -> io::Result<TemporaryDirectory> {
+    pub(crate) fn create(name: &str) -> io::Result<TemporaryDirectory> {
         let parent = std::env::temp_dir();
         let variable = if cfg!(windows) { "TMP" } else { "TMPDIR" };
         check_data_directory(&parent)
@@ -47,7 +47,7 @@ impl TemporaryDirectory {
         }
     }
 
-    pub fn path(&self) -> &Path {
+    pub(crate) fn path(&self) -> &Path {
         &self.path
     }
 }

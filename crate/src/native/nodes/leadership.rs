@@ -5,19 +5,19 @@ use std::time::Duration;
 
 use super::wait::{TIMEOUT, poll};
 use crate::native::client::NativeClient;
-use crate::node::{AdminCommand, Command, Reply, TopicPartition};
+use crate::protocol::node::{AdminCommand, Command, Reply, TopicPartition};
 
 /// Enough for a topic that a client has just created to reach the brokers.
 const NEW_TOPIC_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// What one broker knows about a partition.
-pub struct PartitionView {
+pub(crate) struct PartitionView {
     pub leader: i32,
     pub replicas: Vec<i32>,
     pub isr: Vec<i32>,
 }
 
-pub trait Brokers {
+pub(crate) trait Brokers {
     /// The view of each running broker, by its id. `None` if it does not know the partition.
     fn views(&self, partition: &TopicPartition) -> BTreeMap<i32, Option<PartitionView>>;
 
@@ -28,7 +28,7 @@ pub trait Brokers {
 }
 
 /// The leader's view of a partition. After a fault this waits for the failover.
-pub fn leader(brokers: &impl Brokers, partition: &TopicPartition) -> Result<PartitionView, String> {
+pub(crate) fn leader(brokers: &impl Brokers, partition: &TopicPartition) -> Result<PartitionView, String> {
     let TopicPartition { topic, partition: index } = partition;
     if brokers.views(partition).is_empty() {
         return Err(format!("cannot find the leader of {topic}-{index}: no broker is running"));
@@ -41,7 +41,7 @@ pub fn leader(brokers: &impl Brokers, partition: &TopicPartition) -> Result<Part
 
 /// Makes `broker` the preferred replica and elects it. If `broker` has no replica of the partition yet, it replaces the
 /// current leader in the assignment.
-pub fn move_leader(brokers: &impl Brokers, partition: &TopicPartition, broker: i32) -> Result<(), String> {
+pub(crate) fn move_leader(brokers: &impl Brokers, partition: &TopicPartition, broker: i32) -> Result<(), String> {
     let name = format!("{}-{}", partition.topic, partition.partition);
     let failed = |cause: String| format!("cannot move the leader of {name} to broker {broker}: {cause}");
     let before = leader(brokers, partition)?;
@@ -64,7 +64,7 @@ pub fn move_leader(brokers: &impl Brokers, partition: &TopicPartition, broker: i
     let left_out = if before.replicas.contains(&broker) { broker } else { before.leader };
     let others = before.replicas.into_iter().filter(|id| *id != left_out);
     let replicas: Vec<i32> = [broker].into_iter().chain(others).collect();
-    call(AdminCommand::Reassign { partition: partition.clone(), replicas: replicas.clone() })?;
+    call(AdminCommand::Reassign { partition: partition.clone(), replicas: Some(replicas.clone()) })?;
     let is_reassigned = |view: &PartitionView| view.replicas == replicas && view.isr.contains(&broker);
     wait_for(brokers, partition, &format!("broker {broker} to join the ISR of {name}"), is_reassigned)?;
 

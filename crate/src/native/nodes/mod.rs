@@ -4,12 +4,12 @@
 //! `topology`, `leadership` and `wait` also serve the nodes that `testing` runs on threads.
 
 mod directory;
-pub mod leadership;
+pub(crate) mod leadership;
 mod ports;
 mod process;
-pub mod topology;
-pub mod wait;
+pub(crate) mod topology;
+pub(crate) mod wait;
 
-pub use directory::{TemporaryDirectory, check_data_directory};
-pub use ports::{ClientAccess, Ports, choose_port};
-pub use process::{NodeProcess, ProcessEvent};
+pub(crate) use directory::{TemporaryDirectory, check_data_directory};
+pub(crate) use ports::{ClientAccess, Ports, choose_port};
+pub(crate) use process::{NodeProcess, ProcessEvent};

@@ -9,18 +9,18 @@
 use std::collections::BTreeMap;
 use std::io;
 
-use crate::experiment::Role;
-use crate::gateway::{ClientAddresses, LOOPBACK};
+use crate::lab::gateway::{ClientAddresses, LOOPBACK};
 use crate::native::listener::BoundPort;
 use crate::native::shell::Routes;
-use crate::node::Address;
+use crate::protocol::node::Address;
+use crate::simulator::experiment::Role;
 
 /// Whether a node can bind a port that is still reserved, which only Linux allows.
 const CAN_BIND_RESERVED_PORT: bool = cfg!(target_os = "linux");
 
 /// How clients reach the brokers.
 #[derive(Clone, Copy)]
-pub enum ClientAccess {
+pub(crate) enum ClientAccess {
     Direct,
     /// A proxy listens on the ports for clients. Each broker gets a second, free loopback port to listen on.
     Proxied,
@@ -31,7 +31,7 @@ pub enum ClientAccess {
 /// On Linux, the sockets stay bound but never listen. This keeps the kernel from assigning a node's port elsewhere while
 /// the node is down, for example as a client's ephemeral port, which would prevent the restart.
 #[derive(Debug)]
-pub struct Ports {
+pub(crate) struct Ports {
     /// The port of each listener, by node id and role.
     numbers: BTreeMap<(i32, Role), u16>,
     clients: ClientAddresses,
@@ -44,12 +44,12 @@ pub struct Ports {
 impl Ports {
     /// Reserves consecutive loopback ports starting at `first`, or any free ones. An error includes the address that is
     /// unavailable.
-    pub fn reserve(listeners: &[(i32, Role)], first: Option<u16>) -> Result<Ports, (Address, io::Error)> {
+    pub(crate) fn reserve(listeners: &[(i32, Role)], first: Option<u16>) -> Result<Ports, (Address, io::Error)> {
         Ports::reserve_for_clients(listeners, ClientAddresses::on_loopback(first), ClientAccess::Direct)
     }
 
     /// Reserves the ports that `clients` describes. Controllers are always on loopback.
-    pub fn reserve_for_clients(
+    pub(crate) fn reserve_for_clients(
         listeners: &[(i32, Role)],
         clients: ClientAddresses,
         access: ClientAccess,
@@ -88,7 +88,7 @@ impl Ports {
     }
 
     /// Where the node itself listens.
-    pub fn direct_address(&self, node: i32, role: Role) -> Address {
+    pub(crate) fn direct_address(&self, node: i32, role: Role) -> Address {
         match &self.behind_proxy {
             Some(direct) if role == Role::Broker => direct.bound_address(node, role),
             _ => self.bound_address(node, role),
@@ -96,7 +96,7 @@ impl Ports {
     }
 
     /// The routes that bypass the proxy, if there is one.
-    pub fn direct_routes(&self) -> Routes {
+    pub(crate) fn direct_routes(&self) -> Routes {
         let brokers = self.behind_proxy.iter().flat_map(|ports| ports.numbers.keys());
         brokers
             .map(|&(node, role)| (self.address(node, role), self.direct_address(node, role)))
@@ -104,13 +104,13 @@ impl Ports {
     }
 
     /// The advertised address.
-    pub fn address(&self, node: i32, role: Role) -> Address {
+    pub(crate) fn address(&self, node: i32, role: Role) -> Address {
         let bound = self.bound_address(node, role);
         if role == Role::Broker { self.clients.advertised(node, bound) } else { bound }
     }
 
     /// Where connections to the advertised address arrive.
-    pub fn bound_address(&self, node: i32, role: Role) -> Address {
+    pub(crate) fn bound_address(&self, node: i32, role: Role) -> Address {
         Address { host: bound_host(&self.clients, role), port: self.numbers.get(&(node, role)).copied().unwrap_or(0) }
     }
 }
@@ -121,7 +121,7 @@ fn bound_host(clients: &ClientAddresses, role: Role) -> String {
 
 /// Replaces port 0 with a free port, reserved as in [`Ports`] until the result is dropped. An address that cannot be
 /// bound is left unchanged, so that its listener reports the error.
-pub fn choose_port(address: &mut Address) -> Option<BoundPort> {
+pub(crate) fn choose_port(address: &mut Address) -> Option<BoundPort> {
     if address.port != 0 {
         return None;
     }

@@ -12,11 +12,11 @@ use tokio::process::{Child, Command};
 
 use crate::native::logging;
 use crate::native::os::{self, Signal, Signaller};
-use crate::sim::Verb;
+use crate::simulator::sim::Verb;
 
 /// A change in the state of a process.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum ProcessEvent {
+pub(crate) enum ProcessEvent {
     /// The node is ready. Holds the HOST:PORT of its first listener.
     Ready(String),
     Exited {
@@ -28,7 +28,7 @@ pub enum ProcessEvent {
 }
 
 #[derive(Debug)]
-pub struct NodeProcess {
+pub(crate) struct NodeProcess {
     steplog: PathBuf,
     /// The arguments of `steplog broker`.
     arguments: Vec<OsString>,
@@ -45,7 +45,7 @@ struct Running {
 }
 
 impl NodeProcess {
-    pub fn new(steplog: PathBuf, arguments: Vec<OsString>) -> NodeProcess {
+    pub(crate) fn new(steplog: PathBuf, arguments: Vec<OsString>) -> NodeProcess {
         NodeProcess { steplog, arguments, log: logging::Options::ERRORS_ONLY, running: Rc::default() }
     }
 
@@ -55,7 +55,7 @@ impl NodeProcess {
     }
 
     /// Starts the process, and calls `on_change` when it is ready or has exited. Needs a tokio `LocalSet`.
-    pub fn start(&mut self, mut on_change: impl FnMut(ProcessEvent) + 'static) -> io::Result<()> {
+    pub(crate) fn start(&mut self, mut on_change: impl FnMut(ProcessEvent) + 'static) -> io::Result<()> {
         let mut command = Command::new(&self.steplog);
         command
             .arg("broker")
@@ -87,13 +87,13 @@ impl NodeProcess {
     }
 
     /// The process id. There is none if the process was never started, or its exit has been reported.
-    pub fn pid(&self) -> Option<u32> {
+    pub(crate) fn pid(&self) -> Option<u32> {
         self.running.pid.get()
     }
 
     /// Sends the signal of a fault. A power cut and a lost disk only kill the process here; the caller then damages the
     /// files.
-    pub fn inject(&self, verb: Verb) {
+    pub(crate) fn inject(&self, verb: Verb) {
         self.signal(match verb {
             Verb::Kill | Verb::PowerCut | Verb::DiskLost => Signal::Kill,
             Verb::Shutdown => Signal::Terminate,
@@ -104,7 +104,7 @@ impl NodeProcess {
     }
 
     /// Signals the process, if there is one.
-    pub fn signal(&self, signal: Signal) {
+    pub(crate) fn signal(&self, signal: Signal) {
         if let Some(signaller) = &*self.running.signaller.borrow() {
             if matches!(signal, Signal::Kill | Signal::Terminate) {
                 self.running.is_stopping.set(true);

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::Ports;
-use crate::experiment::Role;
+use crate::simulator::experiment::Role;
 
 const FIRST_CONTROLLER: i32 = 100;
 
 /// Keys that are set per node, or must be the same on all nodes.
-pub const MANAGED_KEYS: &[&str] = &[
+pub(crate) const MANAGED_KEYS: &[&str] = &[
     "node.id",
     "broker.id",
     "process.roles",
@@ -24,7 +24,7 @@ pub const MANAGED_KEYS: &[&str] = &[
 ];
 
 /// Timeouts with which a failover takes 2 to 4 s. The documentation of `testing` explains each.
-pub const FAST_FAILOVER: [(&str, u32); 5] = [
+pub(crate) const FAST_FAILOVER: [(&str, u32); 5] = [
     ("broker.session.timeout.ms", 2000),
     ("broker.heartbeat.interval.ms", 200),
     ("controller.quorum.fetch.timeout.ms", 1000),
@@ -33,10 +33,10 @@ pub const FAST_FAILOVER: [(&str, u32); 5] = [
 ];
 
 /// The roles of each node, by id.
-pub type Roles = BTreeMap<i32, Vec<Role>>;
+pub(crate) type Roles = BTreeMap<i32, Vec<Role>>;
 
 /// Brokers 1, 2, … and dedicated controllers. If `controllers` is `None`, every broker is also a controller.
-pub fn roles(brokers: u16, controllers: Option<u16>) -> Roles {
+pub(crate) fn roles(brokers: u16, controllers: Option<u16>) -> Roles {
     let broker_roles = if controllers.is_some() { vec![Role::Broker] } else { vec![Role::Broker, Role::Controller] };
     let brokers = (1..).take(brokers.into()).map(|id| (id, broker_roles.clone()));
     let controllers = (FIRST_CONTROLLER..).take(controllers.unwrap_or(0).into());
@@ -46,7 +46,7 @@ pub fn roles(brokers: u16, controllers: Option<u16>) -> Roles {
 }
 
 /// The ids of the nodes that have `role`.
-pub fn with_role(roles: &Roles, role: Role) -> impl Iterator<Item = i32> {
+pub(crate) fn with_role(roles: &Roles, role: Role) -> impl Iterator<Item = i32> {
     roles
         .iter()
         .filter(move |(_, node_roles)| node_roles.contains(&role))
@@ -54,13 +54,13 @@ pub fn with_role(roles: &Roles, role: Role) -> impl Iterator<Item = i32> {
 }
 
 /// Every listener, the brokers' first.
-pub fn listeners(roles: &Roles) -> Vec<(i32, Role)> {
+pub(crate) fn listeners(roles: &Roles) -> Vec<(i32, Role)> {
     let of = |role| with_role(roles, role).map(move |id| (id, role));
     of(Role::Broker).chain(of(Role::Controller)).collect()
 }
 
 /// The keys of one node, whose data is in a subdirectory of `directory`.
-pub fn keys(roles: &Roles, ports: &Ports, id: i32, directory: &Path) -> BTreeMap<String, String> {
+pub(crate) fn keys(roles: &Roles, ports: &Ports, id: i32, directory: &Path) -> BTreeMap<String, String> {
     let address = |id, role| ports.direct_address(id, role);
     let endpoints = roles.get(&id).into_iter().flatten().map(|role| match role {
         Role::Broker => ("broker", format!("PLAINTEXT://{}", address(id, Role::Broker))),

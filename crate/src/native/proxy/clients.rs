@@ -12,16 +12,16 @@ use tokio::task::LocalSet;
 
 use super::Interception;
 use super::connection::{self, Target};
-use crate::config::ServerConfig;
-use crate::experiment::Role;
 use crate::native::listener::Listener;
 use crate::native::nodes::Ports;
 use crate::native::runtime;
-use crate::node::Address;
+use crate::protocol::config::ServerConfig;
+use crate::protocol::node::Address;
+use crate::simulator::experiment::Role;
 
 /// The handle of the proxy's thread. Dropping it closes the proxy's ports and connections.
 #[derive(Debug)]
-pub struct ClientProxy {
+pub(crate) struct ClientProxy {
     pub interception: Interception,
     orders: mpsc::UnboundedSender<Order>,
     thread: Option<JoinHandle<()>>,
@@ -30,7 +30,7 @@ pub struct ClientProxy {
 /// A broker's port for clients. It must listen only while the broker serves, so that a broker that is down refuses
 /// connections.
 #[derive(Debug, Clone)]
-pub struct BrokerPort {
+pub(crate) struct BrokerPort {
     pub advertised: Address,
     address: Address,
     broker: i32,
@@ -39,7 +39,7 @@ pub struct BrokerPort {
 }
 
 /// An open port. Dropping it closes the port, and open connections end when the broker's side does.
-pub struct Listening {
+pub(crate) struct Listening {
     task: Option<tokio::task::JoinHandle<()>>,
     orders: mpsc::UnboundedSender<Order>,
 }
@@ -53,7 +53,7 @@ enum Order {
 
 impl ClientProxy {
     /// Starts the proxy's thread, which listens on no port yet.
-    pub fn start(brokers: Vec<i32>) -> io::Result<ClientProxy> {
+    pub(crate) fn start(brokers: Vec<i32>) -> io::Result<ClientProxy> {
         let interception = Interception::new(brokers);
         let (orders, receiver) = mpsc::unbounded_channel();
 
@@ -67,7 +67,7 @@ impl ClientProxy {
     }
 
     /// The port for a broker's clients. A node that is not a broker has none.
-    pub fn port(&self, config: &ServerConfig, ports: &Ports) -> Option<BrokerPort> {
+    pub(crate) fn port(&self, config: &ServerConfig, ports: &Ports) -> Option<BrokerPort> {
         let target = Target {
             address: config.listeners.first()?.address.clone(),
             request_bytes_max: config.socket_request_max_bytes.unsigned_abs(),
@@ -87,7 +87,7 @@ impl Drop for ClientProxy {
 }
 
 impl BrokerPort {
-    pub fn listen(&self) -> Result<Listening, String> {
+    pub(crate) fn listen(&self) -> Result<Listening, String> {
         let (sender, result) = channel();
         let _ = self.orders.send(Order::Listen(self.clone(), sender));
         let task = result

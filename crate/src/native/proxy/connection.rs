@@ -19,17 +19,17 @@ use tokio::net::TcpStream;
 use tokio::net::tcp::{OwnedReadHalf, OwnedWriteHalf};
 use tokio::sync::{Notify, Semaphore};
 
-use crate::experiment::Direction;
-use crate::intercept::Action;
+use crate::kafka::network::error_injection::{ErrorInjector, SUBSTITUTE_CORRELATION_ID};
 use crate::native::listener::Listener;
 use crate::native::logging::{NETWORK, Throttle};
 use crate::native::os;
 use crate::native::server_settings::sockets_max;
 use crate::native::shell::Clock;
-use crate::network::error_injection::{ErrorInjector, SUBSTITUTE_CORRELATION_ID};
-use crate::node::Address;
-use crate::sim::FrameAction;
-use crate::wire::{ErrorCode, RequestFrame};
+use crate::protocol::node::Address;
+use crate::protocol::wire::{ErrorCode, RequestFrame};
+use crate::simulator::experiment::Direction;
+use crate::simulator::intercept::Action;
+use crate::simulator::sim::FrameAction;
 
 /// The buffer of a larger frame grows as its bytes arrive, so that a false size costs no memory.
 const PREALLOCATED_BYTES_MAX: u32 = 2 * 1024 * 1024;
@@ -364,6 +364,6 @@ fn reset(stream: &TcpStream) {
     let _ = stream.set_zero_linger();
 }
 
-fn std_duration(span: crate::node::Duration) -> Duration {
+fn std_duration(span: crate::protocol::node::Duration) -> Duration {
     Duration::from_micros(span.0)
 }

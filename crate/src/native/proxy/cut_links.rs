@@ -5,18 +5,18 @@ use std::collections::BTreeSet;
 
 use tokio::sync::Notify;
 
-use crate::experiment::Party;
+use crate::simulator::script::Party;
 
 /// The directions in which a link is cut or restored.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Directions {
+pub(crate) enum Directions {
     /// Only from the first party to the second.
     OneWay,
     Both,
 }
 
 #[derive(Default)]
-pub struct CutLinks {
+pub(crate) struct CutLinks {
     /// The links that are cut, each as its sender and its receiver.
     links: RefCell<BTreeSet<(Party, Party)>>,
     changed: Notify,
@@ -24,7 +24,7 @@ pub struct CutLinks {
 
 impl CutLinks {
     /// Cuts the link between two parties.
-    pub fn cut(&self, [one, other]: &[Party; 2], directions: Directions) {
+    pub(crate) fn cut(&self, [one, other]: &[Party; 2], directions: Directions) {
         let mut links = self.links.borrow_mut();
         links.insert((one.clone(), other.clone()));
         if directions == Directions::Both {
@@ -34,7 +34,7 @@ impl CutLinks {
     }
 
     /// Restores the link between two parties.
-    pub fn restore(&self, [one, other]: &[Party; 2], directions: Directions) {
+    pub(crate) fn restore(&self, [one, other]: &[Party; 2], directions: Directions) {
         let mut links = self.links.borrow_mut();
         links.remove(&(one.clone(), other.clone()));
         if directions == Directions::Both {
@@ -44,7 +44,7 @@ impl CutLinks {
     }
 
     /// Waits while the link from `from` to `to` is cut.
-    pub async fn wait_until_connected(&self, from: &Party, to: &Party) {
+    pub(crate) async fn wait_until_connected(&self, from: &Party, to: &Party) {
         let link = (from.clone(), to.clone());
         loop {
             let changed = self.changed.notified();

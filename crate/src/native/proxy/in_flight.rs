@@ -11,7 +11,7 @@ const REQUESTS_MAX: usize = 65_536;
 pub(super) struct InFlight(VecDeque<(i32, i16)>);
 
 impl InFlight {
-    pub fn push(&mut self, correlation_id: i32, api_key: i16) {
+    pub(crate) fn push(&mut self, correlation_id: i32, api_key: i16) {
         if self.0.len() == REQUESTS_MAX {
             self.0.pop_front();
         }
@@ -19,7 +19,7 @@ impl InFlight {
     }
 
     /// Removes a request, and returns its API key. Responses come in order, so older requests get none and are removed too.
-    pub fn complete(&mut self, correlation_id: i32) -> Option<i16> {
+    pub(crate) fn complete(&mut self, correlation_id: i32) -> Option<i16> {
         let index = self.0.iter().rposition(|(id, _)| *id == correlation_id)?;
         self.0.drain(..=index).next_back().map(|(_, api_key)| api_key)
     }

@@ -8,15 +8,17 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use bytes::Bytes;
 
 use super::connection::Hooks;
-use crate::experiment::Direction;
-use crate::intercept::{Action, FaultStatus, Interceptor, LoggedRequest, PendingRequests, RequestFault, RequestFilter};
 use crate::native::shell::Clock;
-use crate::wire::messages::metadata::MetadataResponse;
-use crate::wire::{ApiKey, RequestFrame, Uuid, decode_response};
+use crate::protocol::wire::messages::metadata::MetadataResponse;
+use crate::protocol::wire::{ApiKey, RequestFrame, Uuid, decode_response};
+use crate::simulator::experiment::Direction;
+use crate::simulator::intercept::{
+    Action, FaultStatus, Interceptor, LoggedRequest, PendingRequests, RequestFault, RequestFilter,
+};
 
 /// A shared handle to the faults and the request log.
 #[derive(Clone)]
-pub struct Interception(Arc<Mutex<State>>);
+pub(crate) struct Interception(Arc<Mutex<State>>);
 
 #[derive(Default)]
 struct State {
@@ -34,20 +36,20 @@ impl Interception {
     }
 
     /// Adds a fault, and returns its id.
-    pub fn inject(&self, fault: RequestFault) -> Result<u32, String> {
+    pub(crate) fn inject(&self, fault: RequestFault) -> Result<u32, String> {
         let State { interceptor, brokers, .. } = &mut *self.lock();
         interceptor.inject(fault, brokers).map_err(|error| error.to_string())
     }
 
-    pub fn cancel(&self, id: u32) -> Result<(), String> {
+    pub(crate) fn cancel(&self, id: u32) -> Result<(), String> {
         self.lock().interceptor.cancel(id).map_err(|error| error.to_string())
     }
 
-    pub fn faults(&self) -> Vec<FaultStatus> {
+    pub(crate) fn faults(&self) -> Vec<FaultStatus> {
         self.lock().interceptor.faults()
     }
 
-    pub fn requests(&self, filter: &RequestFilter) -> Vec<LoggedRequest> {
+    pub(crate) fn requests(&self, filter: &RequestFilter) -> Vec<LoggedRequest> {
         let state = self.lock();
         state
             .interceptor

@@ -21,29 +21,30 @@ use std::sync::Arc;
 use bytes::Bytes;
 use tokio::sync::mpsc;
 
-pub use self::clients::{BrokerPort, ClientProxy, Listening};
+pub(crate) use self::clients::{BrokerPort, ClientProxy, Listening};
 use self::connection::{Hooks, Target};
-pub use self::cut_links::{CutLinks, Directions};
+pub(crate) use self::cut_links::{CutLinks, Directions};
 use self::in_flight::InFlight;
-pub use self::interception::Interception;
-use crate::experiment::{Direction, Experiment, FaultKind, FrameFault, Party, Role};
-use crate::gateway::LOOPBACK;
-use crate::intercept::Action;
+pub(crate) use self::interception::Interception;
+use crate::lab::gateway::LOOPBACK;
 use crate::native::listener::Listener;
 use crate::native::shell::{Clock, Routes};
-use crate::node::{Address, Instant};
+use crate::protocol::node::{Address, Instant};
+use crate::simulator::experiment::{Direction, Experiment, FaultKind, FrameFault, Role};
+use crate::simulator::intercept::Action;
+use crate::simulator::script::Party;
 
 /// Kafka's default `socket.request.max.bytes`. A larger size means that the peer does not speak Kafka's protocol.
 const REQUEST_BYTES_MAX: u32 = 100 * 1024 * 1024;
 
 /// A frame fault, by its index in the experiment, has matched a frame.
 #[derive(Debug, Clone, Copy)]
-pub struct FaultTriggered {
+pub(crate) struct FaultTriggered {
     pub at: Instant,
     pub index: usize,
 }
 
-pub struct Proxies {
+pub(crate) struct Proxies {
     injector: Rc<FaultInjector>,
     pub cut_links: Rc<CutLinks>,
     pub triggered: mpsc::UnboundedReceiver<FaultTriggered>,
@@ -74,7 +75,7 @@ type Link = (Party, i32, Role);
 impl Proxies {
     /// Proxies every pair that a fault of the experiment names. `address` returns where a node listens in one of its
     /// roles.
-    pub async fn for_faults(
+    pub(crate) async fn for_faults(
         experiment: &Experiment,
         address: impl Fn(i32, Role) -> Option<Address>,
         clock: Clock,
@@ -91,7 +92,7 @@ impl Proxies {
     }
 
     /// Proxies all traffic between nodes.
-    pub async fn between_nodes(
+    pub(crate) async fn between_nodes(
         nodes: &BTreeMap<i32, Vec<Role>>,
         address: impl Fn(i32, Role) -> Address,
     ) -> io::Result<Proxies> {
@@ -139,12 +140,12 @@ impl Proxies {
     }
 
     /// The proxy addresses that a client or node must connect to.
-    pub fn routes(&self, who: &Party) -> Routes {
+    pub(crate) fn routes(&self, who: &Party) -> Routes {
         self.routes.get(who).cloned().unwrap_or_default()
     }
 
     /// Starts counting frames for the fault with this index.
-    pub fn arm(&self, index: usize) {
+    pub(crate) fn arm(&self, index: usize) {
         let mut faults = self.injector.faults.borrow_mut();
         for state in faults.iter_mut().filter(|state| state.index == index) {
             state.armed = true;
@@ -153,7 +154,7 @@ impl Proxies {
 }
 
 /// Routes as arguments of `steplog broker`.
-pub fn route_arguments(routes: Routes) -> impl Iterator<Item = OsString> {
+pub(crate) fn route_arguments(routes: Routes) -> impl Iterator<Item = OsString> {
     routes
         .into_iter()
         .map(|(to, via)| format!("--route={to}={via}").into())

@@ -1,15 +1,15 @@
 //! Deletes the topics that a run has created on an external cluster. Their random suffix proves whose they are.
 
-use crate::message::{Argument, Message, message};
+use crate::basics::message::{Argument, Message, message};
 use crate::native::client::with_admin;
 use crate::native::probe;
 use crate::native::shell::Routes;
-use crate::node::{AdminCommand, Command, Reply};
+use crate::protocol::node::{AdminCommand, Command, Reply};
 
 const RESPONSE_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
 
 /// Deletes the topics with this suffix. If that fails, the result names them, and the command that deletes them.
-pub async fn delete_topics(bootstrap: &str, suffix: &str) -> Option<Message> {
+pub(crate) async fn delete_topics(bootstrap: &str, suffix: &str) -> Option<Message> {
     let topics = match probe::topics(bootstrap).await {
         Ok(mut topics) => {
             topics.retain(|topic| topic.ends_with(suffix));

@@ -4,17 +4,18 @@ use std::collections::BTreeMap;
 
 use tokio::sync::mpsc;
 
-use super::RunError;
-use crate::experiment::{ClientConfig, Party};
-use crate::message::message;
+use super::RunModeError;
+use crate::basics::message::message;
 use crate::native;
 use crate::native::proxy::Proxies;
 use crate::native::shell::{Clock, Handle};
-use crate::node::{CallId, Command, Instant, Reply, Rng};
-use crate::runner::{Order, Programs};
+use crate::protocol::node::{CallId, Command, Instant, Reply, Rng};
+use crate::simulator::experiment::ClientConfig;
+use crate::simulator::runner::{Order, Programs};
+use crate::simulator::script::Party;
 
 #[derive(Debug)]
-pub struct ClientReply {
+pub(crate) struct ClientReply {
     /// When the client replied. The director may receive it later.
     pub at: Instant,
     /// Index into the experiment's clients.
@@ -23,7 +24,7 @@ pub struct ClientReply {
     pub reply: Reply,
 }
 
-pub struct Clients {
+pub(crate) struct Clients {
     /// The running clients by index. Dropping a handle stops the client and closes its sockets.
     handles: BTreeMap<usize, Handle>,
     pub replies: mpsc::UnboundedReceiver<ClientReply>,
@@ -36,13 +37,13 @@ pub struct Clients {
 }
 
 impl Clients {
-    pub fn start(
+    pub(crate) fn start(
         programs: &Programs,
         bootstrap_servers: String,
         proxies: &Proxies,
         seed: u64,
         clock: Clock,
-    ) -> Result<Clients, RunError> {
+    ) -> Result<Clients, RunModeError> {
         let (sender, replies) = mpsc::unbounded_channel();
         let handles = BTreeMap::new();
         let seeds = BTreeMap::new();
@@ -53,7 +54,7 @@ impl Clients {
         Ok(clients)
     }
 
-    fn spawn(&mut self, index: usize, programs: &Programs, proxies: &Proxies) -> Result<(), RunError> {
+    fn spawn(&mut self, index: usize, programs: &Programs, proxies: &Proxies) -> Result<(), RunModeError> {
         let Some(client) = programs.client_to_start(index) else { return Ok(()) };
         let seeds = self
             .seeds
@@ -61,7 +62,7 @@ impl Clients {
             .or_insert_with(|| Rng::new(self.seed).fork(&client.name));
 
         let config = ClientConfig::read(programs.experiment(), &client, &self.bootstrap_servers)
-            .map_err(|error| RunError::failed(&client.name, error))?;
+            .map_err(|error| RunModeError::failed(&client.name, error))?;
         let node = config.make(&client.name, seeds.next_u64());
 
         let sender = self.sender.clone();
@@ -71,12 +72,12 @@ impl Clients {
             // It fails only after the run has ended.
             let _ = sender.send(ClientReply { at: clock.now().mono, client: index, call, reply });
         });
-        let handle = handle.map_err(|error| RunError::failed(message!("run-mode-cannot-start-client"), error))?;
+        let handle = handle.map_err(|error| RunModeError::failed(message!("run-mode-cannot-start-client"), error))?;
         self.handles.insert(index, handle);
         Ok(())
     }
 
-    pub fn submit(&mut self, order: Order, programs: &Programs, proxies: &Proxies) -> Result<(), RunError> {
+    pub(crate) fn submit(&mut self, order: Order, programs: &Programs, proxies: &Proxies) -> Result<(), RunModeError> {
         let Order { client, call, command, .. } = order;
         match command {
             Command::Crash => {

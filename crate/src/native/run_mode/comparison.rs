@@ -1,19 +1,19 @@
 //! Checks that an external cluster has the configuration and the features that an experiment gives its nodes. With
 //! another value, the run would be a different experiment.
 
-use super::RunError;
-use crate::broker::config::{BROKER_KEYS, described_value};
-use crate::experiment::Experiment;
-use crate::message::{Message, message};
+use super::RunModeError;
+use crate::basics::message::{Message, message};
 use crate::native::client::with_admin;
 use crate::native::probe;
 use crate::native::shell::Routes;
-use crate::node::{AdminCommand, Command, ConfigEntry, ConfigResource, Reply};
+use crate::protocol::config::{BROKER_KEYS, described_value};
+use crate::protocol::node::{AdminCommand, Command, ConfigEntry, ConfigResource, Reply};
+use crate::simulator::experiment::Experiment;
 
 const RESPONSE_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(10);
 
 /// Compares the keys of each broker that the experiment configures.
-pub async fn compare_keys(experiment: &Experiment, bootstrap: &str) -> Result<(), RunError> {
+pub(crate) async fn compare_keys(experiment: &Experiment, bootstrap: &str) -> Result<(), RunModeError> {
     for node in experiment.brokers().filter(|node| !node.config.is_empty()) {
         let found = configs_of(node.id, bootstrap).await?;
         for (key, wanted) in &node.config {
@@ -24,24 +24,25 @@ pub async fn compare_keys(experiment: &Experiment, bootstrap: &str) -> Result<()
 }
 
 /// Compares the cluster's feature levels with those that the experiment sets.
-pub async fn compare_features(experiment: &Experiment, bootstrap: &str) -> Result<(), RunError> {
+pub(crate) async fn compare_features(experiment: &Experiment, bootstrap: &str) -> Result<(), RunModeError> {
     let wanted = &experiment.cluster.features;
     if wanted.is_empty() {
         return Ok(());
     }
 
     let found = probe::features(bootstrap).await;
-    let found = found.map_err(|error| RunError::failed(message!("run-mode-cannot-read-features", bootstrap), error))?;
+    let found =
+        found.map_err(|error| RunModeError::failed(message!("run-mode-cannot-read-features", bootstrap), error))?;
     for (feature, wanted) in wanted {
         let has = found.get(feature).copied().unwrap_or(0);
         if has != *wanted {
-            return Err(RunError::CannotDo(message!("run-mode-other-feature", feature, wanted, has)));
+            return Err(RunModeError::CannotDo(message!("run-mode-other-feature", feature, wanted, has)));
         }
     }
     Ok(())
 }
 
-fn compare(node: i32, key: &str, wanted: &str, found: &[ConfigEntry]) -> Result<(), RunError> {
+fn compare(node: i32, key: &str, wanted: &str, found: &[ConfigEntry]) -> Result<(), RunModeError> {
     let known = BROKER_KEYS.find(key);
     // Both values are compared in the form in which DescribeConfigs reports them.
     let as_shown = |value: &str| {
@@ -59,11 +60,11 @@ fn compare(node: i32, key: &str, wanted: &str, found: &[ConfigEntry]) -> Result<
         Some(ConfigEntry { value: Some(value), .. }) => message!("run-mode-other-value", key, wanted, node, value),
         Some(ConfigEntry { value: None, .. }) => message!("run-mode-unset-key", key, wanted, node),
     };
-    Err(RunError::CannotDo(difference))
+    Err(RunModeError::CannotDo(difference))
 }
 
 /// The configuration that is in force on a broker.
-async fn configs_of(node: i32, bootstrap: &str) -> Result<Vec<ConfigEntry>, RunError> {
+async fn configs_of(node: i32, bootstrap: &str) -> Result<Vec<ConfigEntry>, RunModeError> {
     let describe = Command::Admin(AdminCommand::DescribeConfigs { resource: ConfigResource::Broker(node) });
     let entries = with_admin(bootstrap.to_owned(), Routes::default(), move |mut admin| {
         let result = match admin.call(describe, RESPONSE_TIMEOUT) {
@@ -76,5 +77,5 @@ async fn configs_of(node: i32, bootstrap: &str) -> Result<Vec<ConfigEntry>, RunE
 
     // The outer error is a failure to run the admin client, and the inner one a failure of its call.
     let entries = entries.await.map_err(Message::verbatim).flatten();
-    entries.map_err(|why| RunError::failed(message!("run-mode-cannot-read-config", node), why))
+    entries.map_err(|why| RunModeError::failed(message!("run-mode-cannot-read-config", node), why))
 }

@@ -13,25 +13,25 @@ use tokio::sync::mpsc;
 
 use super::clients::{ClientReply, Clients};
 use super::progress::Progress;
-use super::{NodeChange, NodeEvent, Outcome, Ran, RealNodes, RunError};
-use crate::commands::java_run::Print;
-use crate::experiment::Party;
-use crate::lab::{RUN_MAX, WARM_UP_MAX};
-use crate::message::{Message, message};
+use super::{NodeChange, NodeEvent, Outcome, Ran, RealNodes, RunModeError};
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::lab::simulation::{RUN_MAX, WARM_UP_MAX};
 use crate::native::os::StopSignals;
 use crate::native::probe;
 use crate::native::proxy::{Directions, FaultTriggered, Proxies};
 use crate::native::shell::Clock;
-use crate::node::{AdminCommand, Command, Duration, Instant, earliest};
-use crate::ordered::BTreeMap;
-use crate::runner::{FaultStep, FaultStepKind, Order, ProcessIds, Programs};
-use crate::sim::{Fault, ProcessId};
+use crate::presentation::commands::java_run::Print;
+use crate::protocol::node::{AdminCommand, Command, Duration, Instant, earliest};
+use crate::simulator::runner::{FaultStep, FaultStepKind, Order, ProcessIds, Programs};
+use crate::simulator::script::Party;
+use crate::simulator::sim::{Fault, ProcessId};
 
 /// A wait that is shorter than this uses no timer, because tokio rounds timers up to 1 ms. That matters because a Java
 /// program has such a short wait after every call.
 const TIMER_MIN: Duration = Duration::from_us(200);
 
-pub struct Director {
+pub(crate) struct Director {
     programs: Programs,
     seed: u64,
     clock: Clock,
@@ -48,7 +48,7 @@ pub struct Director {
 }
 
 impl Director {
-    pub fn new(programs: Programs, seed: u64, clock: Clock) -> Director {
+    pub(crate) fn new(programs: Programs, seed: u64, clock: Clock) -> Director {
         let experiment = programs.experiment();
         let nodes = experiment.cluster.nodes.iter().map(|node| node.id);
         let names = experiment
@@ -78,14 +78,14 @@ impl Director {
     }
 
     /// Runs the experiment until its programs have ended, or for as long as `until` says.
-    pub async fn run(
+    pub(crate) async fn run(
         mut self,
         cluster: &mut impl RealNodes,
         mut proxies: Proxies,
         events: &mut mpsc::UnboundedReceiver<NodeEvent>,
         until: Option<Duration>,
         progress: &Progress,
-    ) -> Result<Outcome, RunError> {
+    ) -> Result<Outcome, RunModeError> {
         let mut clients = self.warm_up(cluster, &mut proxies, events, progress).await?;
         let begun = self.clock.now().mono;
         self.schedule_faults(|programs, ids| programs.timed_fault_steps(begun, ids));
@@ -109,14 +109,14 @@ impl Director {
     }
 
     /// Runs Java programs until all have ended, and returns them. The first Ctrl-C runs their shutdown hooks.
-    pub async fn run_java(
+    pub(crate) async fn run_java(
         mut self,
         cluster: &mut impl RealNodes,
         mut proxies: Proxies,
         events: &mut mpsc::UnboundedReceiver<NodeEvent>,
         progress: Progress,
         print: Print<'_>,
-    ) -> Result<Programs, RunError> {
+    ) -> Result<Programs, RunModeError> {
         let mut clients = unless_interrupted(self.warm_up(cluster, &mut proxies, events, &progress)).await?;
         // The status line would be drawn over the programs' output.
         drop(progress);
@@ -137,7 +137,7 @@ impl Director {
                 stepped = self.step(&mut clients, &mut proxies, cluster, events, Instant(u64::MAX)) => stepped?,
                 _ = signals.next() => {
                     if is_interrupted {
-                        return Err(RunError::Interrupted);
+                        return Err(RunModeError::Interrupted);
                     }
                     is_interrupted = true;
                     self.programs.interrupt(self.clock.now().mono, &mut self.orders);
@@ -153,13 +153,13 @@ impl Director {
         proxies: &mut Proxies,
         events: &mut mpsc::UnboundedReceiver<NodeEvent>,
         progress: &Progress,
-    ) -> Result<Clients, RunError> {
+    ) -> Result<Clients, RunModeError> {
         let mut clients = Clients::start(&self.programs, cluster.bootstrap_servers(), proxies, self.seed, self.clock)?;
         self.programs.warm_up(&mut self.orders);
         let topics = created_topics(&self.orders);
 
         let warm_up_limit = self.clock.now().mono + WARM_UP_MAX;
-        let not_ready = || RunError::Failed(message!("run-mode-topics-not-ready"));
+        let not_ready = || RunModeError::Failed(message!("run-mode-topics-not-ready"));
         while !self.programs.is_warm() {
             progress.update(&self.programs, self.clock.now().mono);
             self.step(&mut clients, proxies, cluster, events, warm_up_limit)
@@ -167,7 +167,7 @@ impl Director {
             if let Some(failure) = self.programs.measures().failures.first()
                 && let Some(message) = self.programs.failure_messages().first()
             {
-                return Err(RunError::Failed(Message::verbatim(&failure.client).with_detail(message)));
+                return Err(RunModeError::Failed(Message::verbatim(&failure.client).with_detail(message)));
             }
             if self.clock.now().mono >= warm_up_limit {
                 return Err(not_ready());
@@ -194,7 +194,7 @@ impl Director {
         cluster: &mut impl RealNodes,
         events: &mut mpsc::UnboundedReceiver<NodeEvent>,
         limit: Instant,
-    ) -> Result<(), RunError> {
+    ) -> Result<(), RunModeError> {
         if self.programs.begun().is_some() {
             let now = self.clock.now().mono;
             self.schedule_faults(|programs, ids| programs.due_fault_steps(now, ids));
@@ -210,7 +210,7 @@ impl Director {
         tokio::select! {
             reply = clients.replies.recv() => {
                 let Some(ClientReply { at, client, call, reply }) = reply else {
-                    return Err(RunError::Failed(message!("run-mode-clients-exited")));
+                    return Err(RunModeError::Failed(message!("run-mode-clients-exited")));
                 };
                 self.programs.reply(at, client, call, &reply, &mut self.orders);
             }
@@ -260,7 +260,7 @@ impl Director {
 
     fn inject(&self, fault: Fault, cluster: &mut impl RealNodes, proxies: &Proxies) {
         let party = |process: ProcessId| self.parties[process.0 as usize].clone();
-        if let Fault::CutLink { between, one_way } | Fault::MendLink { between, one_way } = fault {
+        if let Fault::CutLink { between, one_way } | Fault::HealLink { between, one_way } = fault {
             let link = [party(between.0), party(between.1)];
             let directions = if one_way { Directions::OneWay } else { Directions::Both };
             if matches!(fault, Fault::CutLink { .. }) {
@@ -277,7 +277,7 @@ impl Director {
 /// The topics that these orders create, by their names on the cluster.
 fn created_topics(orders: &[Order]) -> Vec<String> {
     let topics = orders.iter().flat_map(|order| match &order.command {
-        Command::Admin(AdminCommand::CreateTopics { topics }) => topics.as_slice(),
+        Command::Admin(AdminCommand::CreateTopics { topics, .. }) => topics.as_slice(),
         _ => &[],
     });
     topics.map(|topic| topic.name.clone()).collect()
@@ -292,15 +292,17 @@ async fn wait_until(at: Instant, clock: Clock) {
     }
 }
 
-fn stop_signals() -> Result<StopSignals, RunError> {
-    StopSignals::install().map_err(|error| RunError::failed(message!("run-mode-cannot-handle-signals"), error))
+fn stop_signals() -> Result<StopSignals, RunModeError> {
+    StopSignals::install().map_err(|error| RunModeError::failed(message!("run-mode-cannot-handle-signals"), error))
 }
 
 /// Returns early on Ctrl-C, so that the caller can clean up.
-pub async fn unless_interrupted<T>(run: impl Future<Output = Result<T, RunError>>) -> Result<T, RunError> {
+pub(crate) async fn unless_interrupted<T>(
+    run: impl Future<Output = Result<T, RunModeError>>,
+) -> Result<T, RunModeError> {
     let mut signals = stop_signals()?;
     tokio::select! {
         ran = run => ran,
-        _ = signals.next() => Err(RunError::Interrupted),
+        _ = signals.next() => Err(RunModeError::Interrupted),
     }
 }

@@ -11,22 +11,23 @@ use std::sync::Arc;
 
 use tokio::sync::mpsc;
 
-use super::{NodeChange, NodeEvent, REAL_TIME_VERBS, RealNodes, RunError, comparison, node_faults};
-use crate::experiment::{Experiment, FaultKind, Party};
-use crate::message::{Argument, Message, message};
+use super::{NodeChange, NodeEvent, REAL_TIME_VERBS, RealNodes, RunModeError, comparison, node_faults};
+use crate::basics::message::{Argument, Message, message};
 use crate::native::shell::Clock;
 use crate::native::{os, probe};
-use crate::node::{Address, Instant};
-use crate::script::Measures;
-use crate::sim::{Fault, Verb};
+use crate::protocol::node::{Address, Instant};
+use crate::simulator::experiment::{Experiment, FaultKind};
+use crate::simulator::script::Measures;
+use crate::simulator::script::Party;
+use crate::simulator::sim::{Fault, Verb};
 
 /// The commands of `--on EVENT=COMMAND`.
 #[derive(Debug, Clone, Default)]
-pub struct Hooks(BTreeMap<Verb, String>);
+pub(crate) struct Hooks(BTreeMap<Verb, String>);
 
 /// An invalid argument of `--on`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct BadHook(String);
+pub(crate) struct BadHook(String);
 
 impl Argument for BadHook {
     fn to_message(&self) -> Message {
@@ -43,11 +44,10 @@ impl std::fmt::Display for BadHook {
 impl std::error::Error for BadHook {}
 
 impl Hooks {
-    pub fn parse(arguments: &[String]) -> Result<Hooks, BadHook> {
+    pub(crate) fn parse(arguments: &[String]) -> Result<Hooks, BadHook> {
         let parse = |argument: &str| {
             let (event, command) = argument.split_once('=')?;
-            // `stop`, after SIGSTOP, is the name under which `pause` was first released.
-            let verb = if event == "stop" { Verb::Pause } else { Verb::named(event)? };
+            let verb = Verb::named(event)?;
             (REAL_TIME_VERBS.contains(&verb) && !command.trim().is_empty()).then(|| (verb, command.to_owned()))
         };
         let hooks = arguments
@@ -87,7 +87,7 @@ struct HookRun {
     end: Option<Instant>,
 }
 
-pub struct ExternalCluster {
+pub(crate) struct ExternalCluster {
     clock: Clock,
     bootstrap: String,
     hooks: Hooks,
@@ -98,19 +98,19 @@ pub struct ExternalCluster {
 
 impl ExternalCluster {
     /// Lists the brokers, and checks that the cluster and the hooks fit the experiment.
-    pub async fn connect(
+    pub(crate) async fn connect(
         experiment: &Arc<Experiment>,
         clock: Clock,
         bootstrap: &str,
         hooks: Hooks,
-    ) -> Result<(ExternalCluster, mpsc::UnboundedReceiver<NodeEvent>), RunError> {
+    ) -> Result<(ExternalCluster, mpsc::UnboundedReceiver<NodeEvent>), RunModeError> {
         // Check that every node fault has a hook. The node id makes no difference to that.
         let any_node = 0;
         for (_, fault) in node_faults(experiment) {
-            hooks.command(fault, any_node).map_err(RunError::CannotDo)?;
+            hooks.command(fault, any_node).map_err(RunModeError::CannotDo)?;
         }
         if experiment.faults.iter().any(|fault| is_between_nodes(&fault.what)) {
-            return Err(RunError::CannotDo(message!("run-mode-between-nodes")));
+            return Err(RunModeError::CannotDo(message!("run-mode-between-nodes")));
         }
 
         let (cluster, events) = ExternalCluster::reach(clock, bootstrap, hooks).await?;
@@ -121,21 +121,21 @@ impl ExternalCluster {
     }
 
     /// Lists the brokers, without comparing the cluster with an experiment.
-    pub async fn reach(
+    pub(crate) async fn reach(
         clock: Clock,
         bootstrap: &str,
         hooks: Hooks,
-    ) -> Result<(ExternalCluster, mpsc::UnboundedReceiver<NodeEvent>), RunError> {
+    ) -> Result<(ExternalCluster, mpsc::UnboundedReceiver<NodeEvent>), RunModeError> {
         let addresses = probe::brokers(bootstrap)
             .await
-            .map_err(|error| RunError::Failed(message!("run-mode-unreachable", bootstrap, error)))?;
+            .map_err(|error| RunModeError::Failed(message!("run-mode-unreachable", bootstrap, error)))?;
         let (events, receiver) = mpsc::unbounded_channel();
         let cluster =
             ExternalCluster { clock, bootstrap: bootstrap.to_owned(), hooks, addresses, events, runs: Rc::default() };
         Ok((cluster, receiver))
     }
 
-    pub fn address(&self, node: i32) -> Option<Address> {
+    pub(crate) fn address(&self, node: i32) -> Option<Address> {
         self.addresses.get(&node).cloned()
     }
 }
@@ -150,14 +150,14 @@ fn is_between_nodes(kind: &FaultKind) -> bool {
 }
 
 /// Checks that the cluster has the experiment's broker ids.
-fn compare_nodes(experiment: &Experiment, found: &BTreeMap<i32, Address>) -> Result<(), RunError> {
+fn compare_nodes(experiment: &Experiment, found: &BTreeMap<i32, Address>) -> Result<(), RunModeError> {
     let wanted: BTreeSet<i32> = experiment.brokers().map(|node| node.id).collect();
     let found: BTreeSet<i32> = found.keys().copied().collect();
     if wanted == found {
         return Ok(());
     }
     let list = |ids: &BTreeSet<i32>| ids.iter().map(i32::to_string).collect::<Vec<_>>().join(", ");
-    Err(RunError::CannotDo(message!("run-mode-other-brokers", wanted = list(&wanted), found = list(&found))))
+    Err(RunModeError::CannotDo(message!("run-mode-other-brokers", wanted = list(&wanted), found = list(&found))))
 }
 
 impl RealNodes for ExternalCluster {
@@ -203,7 +203,7 @@ impl RealNodes for ExternalCluster {
         }
     }
 
-    fn remarks(&mut self, _measures: &Measures) -> Result<Vec<String>, RunError> {
+    fn remarks(&mut self, _measures: &Measures) -> Result<Vec<String>, RunModeError> {
         let remark = |run: &HookRun| match run.end {
             Some(end) => format!("hook `{}` took {} ms", run.name, end.since(run.begin).as_ms()),
             None => format!("hook `{}` is still running", run.name),
@@ -212,18 +212,18 @@ impl RealNodes for ExternalCluster {
     }
 }
 
-async fn run_hook(command: &str) -> Result<(), RunError> {
+async fn run_hook(command: &str) -> Result<(), RunModeError> {
     let status = os::shell_command(command)
         .stdin(Stdio::null())
         .stdout(Stdio::null())
         .kill_on_drop(true)
         .status()
         .await
-        .map_err(|error| RunError::failed(command, error))?;
+        .map_err(|error| RunModeError::failed(command, error))?;
     if status.success() {
         return Ok(());
     }
-    Err(RunError::CannotDo(message!("run-mode-hook-failed", command, status = status.to_string())))
+    Err(RunModeError::CannotDo(message!("run-mode-hook-failed", command, status = status.to_string())))
 }
 
 /// Reports when a starting broker lists itself in its metadata, which it does once it is unfenced.

@@ -7,13 +7,13 @@ use super::director::{Director, unless_interrupted};
 use super::hooks::{ExternalCluster, Hooks};
 use super::processes::{self, Processes};
 use super::progress::Progress;
-use super::{RunError, block_on, proxies};
-use crate::commands::java_run::{JavaRun, Print};
+use super::{RunModeError, block_on, proxies};
 use crate::native::shell::Clock;
-use crate::runner::Programs;
+use crate::presentation::commands::java_run::{JavaRun, Print};
+use crate::simulator::runner::Programs;
 
 /// Runs the programs on our own nodes, which are started from the binary at `steplog`. Returns them after their end.
-pub(crate) fn on_processes(run: &JavaRun, steplog: &Path, print: Print<'_>) -> Result<Programs, RunError> {
+pub(crate) fn on_processes(run: &JavaRun, steplog: &Path, print: Print<'_>) -> Result<Programs, RunModeError> {
     let progress = Progress::start("starting the nodes");
     block_on(async {
         let clock = Clock::starting_now();
@@ -37,7 +37,7 @@ pub(crate) fn on_processes(run: &JavaRun, steplog: &Path, print: Print<'_>) -> R
 }
 
 /// Runs the programs against the cluster at `address`. Returns them after their end.
-pub(crate) fn on_cluster(run: &JavaRun, address: &str, print: Print<'_>) -> Result<Programs, RunError> {
+pub(crate) fn on_cluster(run: &JavaRun, address: &str, print: Print<'_>) -> Result<Programs, RunModeError> {
     let progress = Progress::start("connecting to the cluster");
     block_on(async {
         let clock = Clock::starting_now();

@@ -16,27 +16,23 @@ mod progress;
 use std::path::Path;
 use std::sync::Arc;
 
-use crate::experiment::{Experiment, Role, RunMode};
-use crate::message::{Message, message};
+use crate::basics::message::{Message, message};
 use crate::native::proxy::Proxies;
 use crate::native::shell::Clock;
 use crate::native::{os, random_seed};
-use crate::node::{Address, Duration, Instant};
-use crate::runner::{JavaSetup, Programs, Unfinished};
-use crate::script::Measures;
-use crate::sim::{Fault, ProcessId, Verb};
+use crate::protocol::node::{Address, Duration, Instant};
+use crate::simulator::experiment::{Experiment, Role, RunMode};
+use crate::simulator::runner::{JavaSetup, Programs, Unfinished};
+use crate::simulator::script::Measures;
+use crate::simulator::sim::{Fault, ProcessId, Verb};
 
-pub(crate) use self::error::RunError;
-pub use self::error::RunModeError;
+pub(crate) use self::error::RunModeError;
 use self::progress::Progress;
-pub use hooks::{BadHook, Hooks};
-
-#[doc(hidden)]
-pub use self::RunModeError as PlaceError;
+pub(crate) use hooks::Hooks;
 
 /// The result of a run in real time.
 #[derive(Debug)]
-pub struct Ran {
+pub(crate) struct Ran {
     pub measures: Measures,
     /// The time from t = 0 to the end.
     pub elapsed: Duration,
@@ -63,7 +59,7 @@ enum NodeChange {
     Stopped,
     Serving,
     /// The run cannot continue.
-    Failed(RunError),
+    Failed(RunModeError),
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -84,26 +80,16 @@ trait RealNodes {
     /// Called before the programs see the event.
     fn on_event(&mut self, _event: &NodeEvent) {}
     /// Lines to print after the report.
-    fn remarks(&mut self, measures: &Measures) -> Result<Vec<String>, RunError>;
+    fn remarks(&mut self, measures: &Measures) -> Result<Vec<String>, RunModeError>;
 }
 
 /// Runs an experiment on our own nodes: one process each, started from the binary at `steplog`.
-pub fn real(
-    experiment: Arc<Experiment>,
-    seed: u64,
-    until: Option<Duration>,
-    steplog: &Path,
-) -> Result<Ran, RunModeError> {
-    Ok(run_processes(experiment, seed, until, steplog)?.ran)
-}
-
-/// Runs an experiment like [`real`], but returns what a report needs, and an error in each language.
 pub(crate) fn run_processes(
     experiment: Arc<Experiment>,
     seed: u64,
     until: Option<Duration>,
     steplog: &Path,
-) -> Result<Outcome, RunError> {
+) -> Result<Outcome, RunModeError> {
     reject_simulator_faults(&experiment)?;
     reject_unavailable_signals(&experiment)?;
 
@@ -128,24 +114,13 @@ pub(crate) fn run_processes(
 }
 
 /// Runs an experiment against the cluster at `address`.
-pub fn bootstrap(
-    experiment: Arc<Experiment>,
-    seed: u64,
-    until: Option<Duration>,
-    address: &str,
-    hooks: Hooks,
-) -> Result<Ran, RunModeError> {
-    Ok(run_on_cluster(experiment, seed, until, address, hooks)?.ran)
-}
-
-/// Runs an experiment like [`bootstrap`], but returns what a report needs, and an error in each language.
 pub(crate) fn run_on_cluster(
     experiment: Arc<Experiment>,
     seed: u64,
     until: Option<Duration>,
     address: &str,
     hooks: Hooks,
-) -> Result<Outcome, RunError> {
+) -> Result<Outcome, RunModeError> {
     reject_simulator_faults(&experiment)?;
     let progress = Progress::start("connecting to the cluster");
     let suffix = run_suffix();
@@ -188,8 +163,8 @@ async fn proxies(
     experiment: &Experiment,
     address: impl Fn(i32, Role) -> Option<Address>,
     clock: Clock,
-) -> Result<Proxies, RunError> {
-    let failed = |error| RunError::failed(message!("run-mode-cannot-start-proxy"), error);
+) -> Result<Proxies, RunModeError> {
+    let failed = |error| RunModeError::failed(message!("run-mode-cannot-start-proxy"), error);
     Proxies::for_faults(experiment, address, clock).await.map_err(failed)
 }
 
@@ -213,20 +188,20 @@ fn node_faults(experiment: &Experiment) -> impl Iterator<Item = (usize, Fault)> 
     faults.into_iter()
 }
 
-fn reject_simulator_faults(experiment: &Experiment) -> Result<(), RunError> {
+fn reject_simulator_faults(experiment: &Experiment) -> Result<(), RunModeError> {
     for (_, fault) in node_faults(experiment) {
         if matches!(fault, Fault::TornWrite { .. }) {
-            return Err(RunError::CannotDo(message!("run-mode-torn-write")));
+            return Err(RunModeError::CannotDo(message!("run-mode-torn-write")));
         }
         if !REAL_TIME_VERBS.contains(&fault.verb()) {
-            return Err(RunError::CannotDo(message!("run-mode-needs-simulator", verb = fault.verb().name())));
+            return Err(RunModeError::CannotDo(message!("run-mode-needs-simulator", verb = fault.verb().name())));
         }
     }
     Ok(())
 }
 
 /// Rejects a fault that pauses a process, which Windows cannot do.
-fn reject_unavailable_signals(experiment: &Experiment) -> Result<(), RunError> {
+fn reject_unavailable_signals(experiment: &Experiment) -> Result<(), RunModeError> {
     if os::CAN_PAUSE_PROCESSES {
         return Ok(());
     }
@@ -239,12 +214,12 @@ fn reject_unavailable_signals(experiment: &Experiment) -> Result<(), RunError> {
         Fault::Die { .. } => message!("run-mode-slow-kill"),
         _ => Message::verbatim("`pause`"),
     };
-    Err(RunError::CannotDo(message!("run-mode-needs-sigstop", number, kind)))
+    Err(RunModeError::CannotDo(message!("run-mode-needs-sigstop", number, kind)))
 }
 
-fn block_on<T>(run: impl Future<Output = Result<T, RunError>>) -> Result<T, RunError> {
+fn block_on<T>(run: impl Future<Output = Result<T, RunModeError>>) -> Result<T, RunModeError> {
     let runtime =
-        super::runtime().map_err(|error| RunError::failed(message!("run-mode-cannot-start-runtime"), error))?;
+        super::runtime().map_err(|error| RunModeError::failed(message!("run-mode-cannot-start-runtime"), error))?;
     tokio::task::LocalSet::new().block_on(&runtime, run)
 }
 

@@ -10,28 +10,29 @@ use std::path::{Path, PathBuf};
 
 use tokio::sync::mpsc;
 
-use super::{NodeChange, NodeEvent, RealNodes, RunError, node_faults};
-use crate::config::properties;
-use crate::experiment::{Experiment, Party, Role, ServerNode, simulated_address};
-use crate::gateway::LOOPBACK;
-use crate::log::LOG_SUFFIX;
-use crate::message::message;
+use super::{NodeChange, NodeEvent, RealNodes, RunModeError, node_faults};
+use crate::basics::message::message;
+use crate::kafka::log::LOG_SUFFIX;
+use crate::lab::gateway::LOOPBACK;
 use crate::native::file_disk::remove_directory;
 use crate::native::nodes::{NodeProcess, Ports, ProcessEvent, TemporaryDirectory};
 use crate::native::os::Signal;
 use crate::native::power_cut;
 use crate::native::proxy::{Proxies, route_arguments};
 use crate::native::shell::Clock;
-use crate::node::{Address, TopicPartition};
-use crate::record::Batches;
-use crate::script::Measures;
-use crate::sim::{DiskLoss, Fault, Verb};
+use crate::protocol::config::properties;
+use crate::protocol::node::{Address, TopicPartition};
+use crate::protocol::record::Batches;
+use crate::simulator::experiment::{Experiment, Role, ServerNode, simulated_address};
+use crate::simulator::script::Measures;
+use crate::simulator::script::Party;
+use crate::simulator::sim::{DiskLoss, Fault, Verb};
 
 const START_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(30);
 
 const EXIT_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(5);
 
-pub struct Processes {
+pub(crate) struct Processes {
     clock: Clock,
     events: mpsc::UnboundedSender<NodeEvent>,
     nodes: BTreeMap<i32, Node>,
@@ -56,25 +57,25 @@ struct Node {
 }
 
 /// A port for every listener of every node.
-pub fn ports(experiment: &Experiment) -> Result<Ports, RunError> {
+pub(crate) fn ports(experiment: &Experiment) -> Result<Ports, RunModeError> {
     let nodes = experiment.cluster.nodes.iter();
     let listeners: Vec<(i32, Role)> = nodes
         .flat_map(|node| node.roles.iter().map(|role| (node.id, *role)))
         .collect();
     Ports::reserve(&listeners, None)
-        .map_err(|(_, error)| RunError::failed(message!("run-mode-cannot-reserve-ports"), error))
+        .map_err(|(_, error)| RunModeError::failed(message!("run-mode-cannot-reserve-ports"), error))
 }
 
 impl Processes {
-    pub fn start(
+    pub(crate) fn start(
         experiment: &Experiment,
         clock: Clock,
         steplog: &Path,
         ports: Ports,
         proxies: &Proxies,
-    ) -> Result<(Processes, mpsc::UnboundedReceiver<NodeEvent>), RunError> {
+    ) -> Result<(Processes, mpsc::UnboundedReceiver<NodeEvent>), RunModeError> {
         let directory = TemporaryDirectory::create(&experiment.name)
-            .map_err(|error| RunError::failed(message!("run-mode-cannot-create-directory"), error))?;
+            .map_err(|error| RunModeError::failed(message!("run-mode-cannot-create-directory"), error))?;
         let mut nodes = BTreeMap::new();
         for node in &experiment.cluster.nodes {
             nodes.insert(node.id, Node::new(experiment, node, steplog, &ports, proxies, directory.path())?);
@@ -88,7 +89,10 @@ impl Processes {
         Ok((processes, receiver))
     }
 
-    pub async fn wait_until_all_serve(&self, events: &mut mpsc::UnboundedReceiver<NodeEvent>) -> Result<(), RunError> {
+    pub(crate) async fn wait_until_all_serve(
+        &self,
+        events: &mut mpsc::UnboundedReceiver<NodeEvent>,
+    ) -> Result<(), RunModeError> {
         let mut missing: Vec<i32> = self.nodes.keys().copied().collect();
         let all_serve = async {
             while !missing.is_empty()
@@ -105,12 +109,12 @@ impl Processes {
 
         match tokio::time::timeout(START_TIMEOUT, all_serve).await {
             Ok(result) => result,
-            Err(_) => Err(RunError::failed(message!("run-mode-nodes-not-started"), format!("{missing:?}"))),
+            Err(_) => Err(RunModeError::failed(message!("run-mode-nodes-not-started"), format!("{missing:?}"))),
         }
     }
 
     /// Kills the nodes and removes their files.
-    pub async fn shut_down(self) {
+    pub(crate) async fn shut_down(self) {
         for node in self.nodes.values() {
             node.process.signal(Signal::Kill);
         }
@@ -157,7 +161,7 @@ fn forwarder(node: i32, clock: Clock, events: mpsc::UnboundedSender<NodeEvent>) 
             ProcessEvent::Exited { how, is_requested } => {
                 send(NodeChange::Stopped);
                 if !is_requested {
-                    send(NodeChange::Failed(RunError::failed(message!("run-mode-node-exited", node), how)));
+                    send(NodeChange::Failed(RunModeError::failed(message!("run-mode-node-exited", node), how)));
                 }
             }
         }
@@ -203,7 +207,7 @@ impl RealNodes for Processes {
         if let Some(loss) = node.disk_loss.take()
             && let Err(error) = node.damage_files(loss)
         {
-            let error = RunError::failed(message!("run-mode-cannot-damage-files", node = event.node), error);
+            let error = RunModeError::failed(message!("run-mode-cannot-damage-files", node = event.node), error);
             self.fail(event.node, error);
             return;
         }
@@ -214,7 +218,7 @@ impl RealNodes for Processes {
 
     /// The remarks on emulated faults, and one for each partition that says which nodes have the fetched batches in
     /// their files. Fails if no node has them.
-    fn remarks(&mut self, measures: &Measures) -> Result<Vec<String>, RunError> {
+    fn remarks(&mut self, measures: &Measures) -> Result<Vec<String>, RunModeError> {
         let mut remarks = self.emulated.clone();
         let Some(drained) = &measures.drained else {
             return Ok(remarks);
@@ -236,11 +240,11 @@ impl Processes {
         let on_change = forwarder(id, self.clock, self.events.clone());
         let Some(node) = self.nodes.get_mut(&id) else { return };
         if let Err(error) = node.process.start(on_change) {
-            self.fail(id, RunError::failed(message!("run-mode-cannot-start-node", id), error));
+            self.fail(id, RunModeError::failed(message!("run-mode-cannot-start-node", id), error));
         }
     }
 
-    fn fail(&self, node: i32, error: RunError) {
+    fn fail(&self, node: i32, error: RunModeError) {
         let _ = self
             .events
             .send(NodeEvent { at: self.clock.now().mono, node, change: NodeChange::Failed(error) });
@@ -251,7 +255,7 @@ impl Processes {
         &self,
         TopicPartition { topic, partition }: &TopicPartition,
         batches: &[&[u8]],
-    ) -> Result<String, RunError> {
+    ) -> Result<String, RunModeError> {
         let name = format!("{topic}-{partition}");
         let has_batches = |node: &Node| log_contains(node.log_of(&name).unwrap_or_default(), batches);
         let same: Vec<String> = self
@@ -264,7 +268,7 @@ impl Processes {
         let sizes: Vec<String> = batches.iter().map(|batch| batch.len().to_string()).collect();
         let fetched = message!("run-mode-log-check", name, count = batches.len(), sizes = listed(&sizes));
         match same.as_slice() {
-            [] => Err(RunError::Failed(message!("run-mode-log-differs", fetched))),
+            [] => Err(RunModeError::Failed(message!("run-mode-log-differs", fetched))),
             [one] => Ok(format!("{fetched}; the same bytes are in the log files of node {one}")),
             _ => Ok(format!("{fetched}; the same bytes are in the log files of nodes {}", same.join(", "))),
         }
@@ -304,7 +308,7 @@ impl Node {
         ports: &Ports,
         proxies: &Proxies,
         directory: &Path,
-    ) -> Result<Node, RunError> {
+    ) -> Result<Node, RunModeError> {
         let log_dir = directory.join(format!("node-{}", node.id));
         let mut keys = node.properties(experiment, |node, role| ports.address(node.id, role));
         keys.insert("log.dirs".to_owned(), log_dir.display().to_string());
@@ -314,7 +318,7 @@ impl Node {
 
         let file = directory.join(format!("node-{}.properties", node.id));
         std::fs::write(&file, properties::write(&keys))
-            .map_err(|error| RunError::failed(file.display().to_string(), error))?;
+            .map_err(|error| RunModeError::failed(file.display().to_string(), error))?;
 
         let mut arguments: Vec<OsString> = vec![file.into()];
         for (name, level) in &experiment.cluster.features {

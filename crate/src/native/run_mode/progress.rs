@@ -4,8 +4,8 @@ use std::cell::Cell;
 
 use indicatif::{ProgressBar, ProgressFinish, ProgressStyle};
 
-use crate::node::{Duration, Instant};
-use crate::runner::Programs;
+use crate::protocol::node::{Duration, Instant};
+use crate::simulator::runner::Programs;
 
 const REFRESH: Duration = Duration::from_ms(100);
 
@@ -16,7 +16,7 @@ pub(super) struct Progress {
 }
 
 impl Progress {
-    pub fn start(phase: &'static str) -> Progress {
+    pub(crate) fn start(phase: &'static str) -> Progress {
         let style = ProgressStyle::with_template("{spinner} {elapsed} {wide_msg}");
         let bar = ProgressBar::new_spinner().with_style(style.unwrap_or_else(|_| ProgressStyle::default_spinner()));
         let bar = bar.with_message(phase).with_finish(ProgressFinish::AndClear);
@@ -27,7 +27,7 @@ impl Progress {
     }
 
     /// Shows the sends and faults so far, and the line of each running program. Returns when to call it again.
-    pub fn update(&self, programs: &Programs, now: Instant) -> Option<Instant> {
+    pub(crate) fn update(&self, programs: &Programs, now: Instant) -> Option<Instant> {
         if self.bar.is_hidden() {
             return None;
         }

@@ -54,7 +54,7 @@ pub(super) struct Environment<'a>(pub &'a [(String, String)]);
 impl<'a> Environment<'a> {
     /// Adds the keys that the variables set to `given`, where they override those of the file. Also adds the defaults
     /// that the images would.
-    pub fn apply(self, given: &mut Given, has_file: bool) {
+    pub(crate) fn apply(self, given: &mut Given, has_file: bool) {
         if self.is_bitnami() && !has_file {
             for (key, value) in BITNAMI_DEFAULTS {
                 given.insert(key.to_owned(), (value.to_owned(), source_of("KAFKA_CFG_*")));
@@ -104,7 +104,7 @@ impl<'a> Environment<'a> {
 
     /// The cluster id that the variables give. `CLUSTER_ID` always counts. Bitnami's two variables are ignored if the
     /// directory is formatted already, because its image then keeps the directory's id.
-    pub fn cluster_id(self, is_formatted: bool) -> Option<&'a str> {
+    pub(crate) fn cluster_id(self, is_formatted: bool) -> Option<&'a str> {
         match self.get("CLUSTER_ID") {
             Some(id) => Some(id),
             None if is_formatted => None,

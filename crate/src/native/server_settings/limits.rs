@@ -5,10 +5,10 @@ use std::net::{IpAddr, ToSocketAddrs};
 
 use tracing::warn;
 
-use crate::config::{BrokerConfigs, ConfigError, Listener, ServerConfig, broker_key, invalid};
 use crate::native::logging::CONFIG;
 use crate::native::os;
 use crate::native::shell::{ConnectionLimits, Limits, ListenerLimits, Refresh, RequestLimits};
+use crate::protocol::config::{BrokerConfigs, ConfigError, Listener, ServerConfig, broker_key, invalid};
 
 /// Fewer sockets would not even serve one client and a quorum.
 const SOCKETS_MIN: usize = 8;
@@ -111,7 +111,7 @@ pub(in crate::native) struct DynamicLimits {
 }
 
 impl DynamicLimits {
-    pub fn update(&mut self, configs: BrokerConfigs<'_>, limits: &mut ConnectionLimits) {
+    pub(crate) fn update(&mut self, configs: BrokerConfigs<'_>, limits: &mut ConnectionLimits) {
         let count = |limit: i32| usize::try_from(limit).unwrap_or(0);
         limits.total = count(configs.get(broker_key!("max.connections" as i32)));
         limits.per_ip = count(configs.get(broker_key!("max.connections.per.ip" as i32)));

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::net::IpAddr;
 
-use crate::config::{ConfigError, Listener, ServerConfig, invalid, list};
-use crate::node::Address;
+use crate::protocol::config::{ConfigError, Listener, ServerConfig, invalid, list};
+use crate::protocol::node::Address;
 
 const PROTOCOL_MAP: &str = "listener.security.protocol.map";
 const PROTOCOLS: [&str; 4] = ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"];

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::config::{ConfigError, invalid};
+use crate::protocol::config::{ConfigError, invalid};
 
 const PROTOCOL_MAP: &str = "listener.security.protocol.map";
 const INTER_BROKER_PROTOCOL: &str = "security.inter.broker.protocol";

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::config::{ConfigError, invalid};
+use crate::protocol::config::{ConfigError, invalid};
 
 const KEYS: [&str; 3] = ["log.dirs", "log.dir", "metadata.log.dir"];
 const ADVICE: &str = r"In a properties file a backslash starts an escape: write C:/kafka/logs or C:\\kafka\\logs.";

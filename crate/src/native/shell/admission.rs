@@ -18,9 +18,9 @@ use tracing::warn;
 use super::connection::Connection;
 use super::limits::{ConnectionLimits, ListenerLimits};
 use super::{Core, Shell};
+use crate::kafka::network::socket_limits::{IDLE_AFTER, SocketLimit};
 use crate::native::logging::{NETWORK, Throttle};
-use crate::network::socket_limits::{IDLE_AFTER, SocketLimit};
-use crate::node::{CloseReason, ConnId, Instant, ListenerId, Node};
+use crate::protocol::node::{CloseReason, ConnId, Instant, ListenerId, Node};
 
 pub(super) struct Admission {
     pub limits: ConnectionLimits,
@@ -72,7 +72,7 @@ fn decrement<K: std::hash::Hash + Eq>(counts: &RefCell<HashMap<K, usize>>, key: 
 }
 
 impl Admission {
-    pub fn new(limits: ConnectionLimits, sockets_max: usize) -> Admission {
+    pub(crate) fn new(limits: ConnectionLimits, sockets_max: usize) -> Admission {
         Admission {
             limits,
             sockets_max,

@@ -2,22 +2,22 @@
 
 use std::time::{Duration, Instant as StdInstant, SystemTime, UNIX_EPOCH};
 
-use crate::node::{Instant, Now};
+use crate::protocol::node::{Instant, Now};
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
 
 /// Counts from `origin`. Shells that share an origin agree on every instant.
 #[derive(Debug, Clone, Copy)]
-pub struct Clock {
+pub(crate) struct Clock {
     origin: StdInstant,
 }
 
 impl Clock {
-    pub fn starting_now() -> Clock {
+    pub(crate) fn starting_now() -> Clock {
         Clock { origin: StdInstant::now() }
     }
 
-    pub fn now(&self) -> Now {
+    pub(crate) fn now(&self) -> Now {
         let mono = Instant(u64::try_from(self.origin.elapsed().as_micros()).unwrap_or(u64::MAX));
         let since_epoch = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         Now { mono, wall_ms: i64::try_from(since_epoch.as_millis()).unwrap_or(i64::MAX) }
@@ -30,7 +30,7 @@ impl Clock {
     }
 
     /// When a timer for `instant` has to fire. A timer further away than a day fires after a day and is then set again.
-    pub fn deadline(&self, instant: Instant) -> tokio::time::Instant {
+    pub(crate) fn deadline(&self, instant: Instant) -> tokio::time::Instant {
         tokio::time::Instant::from_std(self.origin + timer_offset(instant, self.origin.elapsed()))
     }
 }

@@ -9,15 +9,15 @@ use tokio::task::AbortHandle;
 
 use super::admission::Slot;
 use super::outbox::Outbox;
-use crate::node::Instant;
+use crate::protocol::node::Instant;
 
 /// Reading from a peer pauses while more than this is waiting to be sent to it.
-pub const UNSENT_BYTES_MAX: u64 = 1024 * 1024;
+pub(crate) const UNSENT_BYTES_MAX: u64 = 1024 * 1024;
 
 /// How long a closed connection may take to send what is left.
-pub const LINGER: std::time::Duration = std::time::Duration::from_secs(10);
+pub(crate) const LINGER: std::time::Duration = std::time::Duration::from_secs(10);
 
-pub struct Connection {
+pub(crate) struct Connection {
     pub writer: Rc<Writer>,
     pub gate: Rc<Gate>,
     pub reader: AbortHandle,
@@ -28,7 +28,7 @@ pub struct Connection {
 }
 
 /// A connection's recent traffic, which decides which connections are closed when a limit is reached.
-pub struct Activity {
+pub(crate) struct Activity {
     /// The latest read or write, or the opening.
     pub last: Cell<Instant>,
     /// Whether the peer has sent any bytes.
@@ -38,14 +38,14 @@ pub struct Activity {
 }
 
 impl Activity {
-    pub fn new(now: Instant) -> Activity {
+    pub(crate) fn new(now: Instant) -> Activity {
         Activity { last: now.into(), has_sent: false.into(), request_progress: None.into() }
     }
 }
 
 /// What all [`Writer`]s of a shell hold, including those of closed connections that are still sending.
 #[derive(Default)]
-pub struct Usage {
+pub(crate) struct Usage {
     pub sockets: Cell<usize>,
     /// The bytes that wait in outboxes because their peers do not read them.
     pub unread_bytes: Cell<u64>,
@@ -53,13 +53,13 @@ pub struct Usage {
 
 impl Connection {
     /// Stops reading. What is buffered is still sent, and then FIN, when the last owner of the writer drops it.
-    pub fn finish(self) {
+    pub(crate) fn finish(self) {
         self.reader.abort();
         self.writer.closed.notify_one();
     }
 
     /// Stops reading, and discards what is buffered, because the peer is gone.
-    pub fn abandon(self) {
+    pub(crate) fn abandon(self) {
         self.reader.abort();
         self.writer.outbox.borrow_mut().clear();
         self.writer.set_unread(0);
@@ -68,7 +68,7 @@ impl Connection {
 
     /// Pauses reading from an inbound connection while more than [`UNSENT_BYTES_MAX`] wait to be sent, and resumes it
     /// otherwise.
-    pub fn apply_backpressure(&self) {
+    pub(crate) fn apply_backpressure(&self) {
         let unsent = self.writer.outbox.borrow().unsent();
         self.gate
             .set_paused_by_peer(self.slot.is_some() && unsent > UNSENT_BYTES_MAX);
@@ -76,7 +76,7 @@ impl Connection {
 }
 
 /// The write half of a socket and its outbox. While the socket is full, a write task shares it with the connection.
-pub struct Writer {
+pub(crate) struct Writer {
     pub half: OwnedWriteHalf,
     pub outbox: RefCell<Outbox>,
     /// Whether a task is waiting for the socket to take more.
@@ -91,7 +91,7 @@ pub struct Writer {
 }
 
 impl Writer {
-    pub fn new(half: OwnedWriteHalf, outbox: Outbox, usage: Rc<Usage>) -> Writer {
+    pub(crate) fn new(half: OwnedWriteHalf, outbox: Outbox, usage: Rc<Usage>) -> Writer {
         usage.sockets.set(usage.sockets.get() + 1);
         Writer {
             half,
@@ -104,11 +104,11 @@ impl Writer {
         }
     }
 
-    pub fn unread(&self) -> u64 {
+    pub(crate) fn unread(&self) -> u64 {
         self.unread.get()
     }
 
-    pub fn set_unread(&self, bytes: u64) {
+    pub(crate) fn set_unread(&self, bytes: u64) {
         let previous = self.unread.replace(bytes);
         self.usage
             .unread_bytes
@@ -125,24 +125,24 @@ impl Drop for Writer {
 
 /// Pauses a reader, at the node's request or because of backpressure.
 #[derive(Default)]
-pub struct Gate {
+pub(crate) struct Gate {
     paused_by_node: Cell<bool>,
     paused_by_peer: Cell<bool>,
     opened: Notify,
 }
 
 impl Gate {
-    pub fn set_paused_by_node(&self, paused: bool) {
+    pub(crate) fn set_paused_by_node(&self, paused: bool) {
         self.paused_by_node.set(paused);
         self.wake();
     }
 
-    pub fn set_paused_by_peer(&self, paused: bool) {
+    pub(crate) fn set_paused_by_peer(&self, paused: bool) {
         self.paused_by_peer.set(paused);
         self.wake();
     }
 
-    pub fn is_paused_by_node(&self) -> bool {
+    pub(crate) fn is_paused_by_node(&self) -> bool {
         self.paused_by_node.get()
     }
 
@@ -156,7 +156,7 @@ impl Gate {
         !self.paused_by_node.get() && !self.paused_by_peer.get()
     }
 
-    pub async fn wait_until_open(&self) {
+    pub(crate) async fn wait_until_open(&self) {
         while !self.is_open() {
             self.opened.notified().await;
         }

@@ -8,11 +8,11 @@ use std::thread::JoinHandle;
 use tokio::sync::mpsc;
 
 use super::{End, Limits, Order, Parts, drive_with_limits};
-use crate::node::{CallId, Command, Node};
+use crate::protocol::node::{CallId, Command, Node};
 
 /// Controls a running shell. Dropping it stops the shell and waits for its thread.
 #[derive(Debug)]
-pub struct Handle {
+pub(crate) struct Handle {
     orders: mpsc::UnboundedSender<Order>,
     thread: Option<JoinHandle<io::Result<End>>>,
 }
@@ -20,7 +20,7 @@ pub struct Handle {
 /// Starts a thread that builds a shell and drives it until it ends or the handle is dropped.
 ///
 /// `build` runs on the new thread, since a node need not be `Send`.
-pub fn spawn<N, F>(name: &str, build: F) -> io::Result<Handle>
+pub(crate) fn spawn<N, F>(name: &str, build: F) -> io::Result<Handle>
 where
     N: Node + 'static,
     F: FnOnce() -> Parts<N> + Send + 'static,
@@ -49,18 +49,12 @@ where
 
 impl Handle {
     /// Sends the node a command. It is dropped if the shell has ended; [`Handle::join`] returns the reason.
-    pub fn command(&self, call: CallId, command: Command) {
+    pub(crate) fn command(&self, call: CallId, command: Command) {
         let _ = self.orders.send(Order::Command(call, command));
     }
 
     /// Waits until the shell ends by itself.
-    pub fn join(mut self) -> io::Result<End> {
-        self.take_end()
-    }
-
-    /// Ends the shell at once; its sockets are closed.
-    pub fn stop(mut self) -> io::Result<End> {
-        let _ = self.orders.send(Order::Stop);
+    pub(crate) fn join(mut self) -> io::Result<End> {
         self.take_end()
     }
 

@@ -9,7 +9,7 @@ use std::rc::Rc;
 
 use super::connection::Writer;
 use super::{Core, End, Shell};
-use crate::node::{ConnId, ExitReason, Input, Node};
+use crate::protocol::node::{ConnId, ExitReason, Input, Node};
 
 /// If an outbox holds more than this, its bytes are not reported as written early. The connection's next request then
 /// waits for the socket as usual.
@@ -39,7 +39,7 @@ impl<N: Node + 'static> Shell<N> {
     /// Writes the buffered appends, then the held sends. If an append fails, the shell ends and sends nothing more.
     pub(super) fn release_held_sends(self: &Rc<Self>, core: &mut Core<N>) {
         if let Some(Err(error)) = core.write_buffer.as_ref().map(|buffer| buffer.write()) {
-            core.end = Some(End::Exited { code: 1, why: ExitReason::StorageFailed(error.to_string()) });
+            core.end = Some(End::Exited(ExitReason::StorageFailed(error.to_string())));
             #[expect(clippy::iter_over_hash_type, reason = "the order has no effect")]
             for (_, connection) in core.connections.drain() {
                 connection.abandon();

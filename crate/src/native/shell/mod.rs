@@ -36,8 +36,8 @@ use std::sync::Arc;
 use bytes::BytesMut;
 use tokio::sync::{Notify, mpsc};
 
-pub use self::clock::Clock;
-pub use self::handle::{Handle, spawn};
+pub(crate) use self::clock::Clock;
+pub(crate) use self::handle::{Handle, spawn};
 
 use self::admission::Admission;
 use self::connection::{Connection, Usage, Writer};
@@ -47,17 +47,17 @@ use self::outbox::SendScratch;
 use self::request_pool::RequestPool;
 use super::file_disk::WriteBuffer;
 use super::logging::Throttle;
-use crate::disk::{DiskError, FileId};
-use crate::node::{
+use crate::protocol::disk::{DiskError, FileId};
+use crate::protocol::node::{
     Address, At, CallId, CloseReason, Command, ConnId, Effect, EffectKind, EventId, ExitReason, Input, Instant,
     ListenerId, Node, Note, Reply, SliceToken,
 };
 
 /// Performs one fsync, on a blocking thread.
-pub type FlushJob = Box<dyn FnOnce() -> Result<(), DiskError> + Send>;
+pub(crate) type FlushJob = Box<dyn FnOnce() -> Result<(), DiskError> + Send>;
 
 /// Creates the job for an [`EffectKind::Flush`] of one of the node's files. Called on the node's thread.
-pub type Flusher<N> = Box<dyn Fn(&N, FileId) -> FlushJob>;
+pub(crate) type Flusher<N> = Box<dyn Fn(&N, FileId) -> FlushJob>;
 
 /// The flusher of a node that has no files.
 pub(super) fn no_flusher<N: 'static>() -> Flusher<N> {
@@ -65,10 +65,10 @@ pub(super) fn no_flusher<N: 'static>() -> Flusher<N> {
 }
 
 /// Maps an address to the proxy to connect to instead. Other addresses are connected to directly.
-pub type Routes = BTreeMap<Address, Address>;
+pub(crate) type Routes = BTreeMap<Address, Address>;
 
 /// The node and the dependencies of a shell.
-pub struct Parts<N> {
+pub(crate) struct Parts<N> {
     pub node: N,
     pub flusher: Flusher<N>,
     pub clock: Clock,
@@ -79,7 +79,7 @@ pub struct Parts<N> {
 
 /// A message from the owner to a running shell.
 #[derive(Debug)]
-pub enum Order {
+pub(crate) enum Order {
     Command(CallId, Command),
     /// Drop the node and its sockets at once.
     Stop,
@@ -87,7 +87,7 @@ pub enum Order {
 
 /// A message from a running shell to its owner.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Report {
+pub(crate) enum Report {
     Listening { listener: ListenerId, address: Address },
     Reply(CallId, Reply),
     Note { at: At, note: Note },
@@ -95,9 +95,9 @@ pub enum Report {
 
 /// Why a shell ended.
 #[derive(Debug)]
-pub enum End {
+pub(crate) enum End {
     /// The node exited.
-    Exited { code: i32, why: ExitReason },
+    Exited(ExitReason),
     /// A listener could not be bound.
     ListenFailed { address: Address, error: io::Error },
     /// The owner stopped the shell, or dropped its sender.
@@ -156,7 +156,7 @@ struct Core<N> {
 }
 
 /// Runs a shell on the calling thread until it ends.
-pub async fn drive<N: Node + 'static>(parts: Parts<N>, orders: mpsc::UnboundedReceiver<Order>) -> End {
+pub(crate) async fn drive<N: Node + 'static>(parts: Parts<N>, orders: mpsc::UnboundedReceiver<Order>) -> End {
     let limits = None;
     let write_buffer = None;
     drive_with_limits(limits, write_buffer, parts, orders).await
@@ -366,7 +366,7 @@ impl<N: Node + 'static> Shell<N> {
             }
             EffectKind::Slice(token) => core.slices.push_back(token),
             EffectKind::Reply(call, reply) => (core.report)(Report::Reply(call, reply)),
-            EffectKind::Exit { code, why } => core.finish(End::Exited { code, why }),
+            EffectKind::Exit { why, .. } => core.finish(End::Exited(why)),
             EffectKind::Note(note) => (core.report)(Report::Note { at, note }),
         }
     }

@@ -7,8 +7,8 @@ use std::io::{self, IoSlice};
 
 use bytes::Buf;
 
-use crate::disk::{FileRange, Slice};
 use crate::native::file_disk::SharedFile;
+use crate::protocol::disk::{FileRange, Slice};
 
 /// Longer file ranges are sent with `sendfile`. Shorter ones are read and written together with the surrounding bytes,
 /// which is cheaper than a separate system call and packet. Whatever the socket does not accept is read again later.
@@ -22,10 +22,10 @@ const SCRATCH_BYTES: usize = 4 * FILE_READ_BYTES;
 
 /// The buffer that file ranges are read into; one for all connections of a shell.
 #[derive(Debug, Default)]
-pub struct SendScratch(Vec<u8>);
+pub(crate) struct SendScratch(Vec<u8>);
 
 /// A non-blocking socket. Both methods write as much as fits, or fail with `WouldBlock`.
-pub trait Sink {
+pub(crate) trait Sink {
     /// Writes bytes. `more` says that another call follows at once, so they need no packet of their own.
     fn write(&mut self, slices: &[IoSlice<'_>], more: bool) -> io::Result<usize>;
     /// Sends `len` bytes of a file from `position` on; 0 if the file ends there.
@@ -33,7 +33,7 @@ pub trait Sink {
 }
 
 #[derive(Debug)]
-pub struct Outbox {
+pub(crate) struct Outbox {
     chunks: VecDeque<Slice>,
     unsent: u64,
     sent: u64,
@@ -41,11 +41,11 @@ pub struct Outbox {
 }
 
 impl Outbox {
-    pub fn new(uses_sendfile: bool) -> Outbox {
+    pub(crate) fn new(uses_sendfile: bool) -> Outbox {
         Outbox { chunks: VecDeque::new(), unsent: 0, sent: 0, uses_sendfile }
     }
 
-    pub fn push(&mut self, chunks: Vec<Slice>) {
+    pub(crate) fn push(&mut self, chunks: Vec<Slice>) {
         for chunk in chunks {
             let len = chunk.size_in_bytes();
             if len > 0 {
@@ -55,27 +55,27 @@ impl Outbox {
         }
     }
 
-    pub fn unsent(&self) -> u64 {
+    pub(crate) fn unsent(&self) -> u64 {
         self.unsent
     }
 
     /// How many bytes the socket has taken since the connection was opened.
-    pub fn sent(&self) -> u64 {
+    pub(crate) fn sent(&self) -> u64 {
         self.sent
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.chunks.is_empty()
     }
 
-    pub fn clear(&mut self) {
+    pub(crate) fn clear(&mut self) {
         self.chunks.clear();
         self.unsent = 0;
     }
 
     /// Writes until the outbox is empty or the sink would block. Any error is fatal for the connection, even a file
     /// read error, because the frame's length may already have been sent.
-    pub fn write_to(&mut self, scratch: &mut SendScratch, sink: &mut impl Sink) -> io::Result<()> {
+    pub(crate) fn write_to(&mut self, scratch: &mut SendScratch, sink: &mut impl Sink) -> io::Result<()> {
         while let Some(front) = self.chunks.front() {
             let written = match self.zero_copy_range(front) {
                 Some((file, range)) => sink.send_file(file, range.position, range.len),
@@ -179,9 +179,9 @@ mod tests {
     use bytes::Bytes;
 
     use super::*;
-    use crate::disk::{Disk, DiskError, RangeSource};
     use crate::native::file_disk::FileDisk;
     use crate::native::os::FileExt;
+    use crate::protocol::disk::{Disk, DiskError, RangeSource};
 
     /// A file whose byte at position p is p modulo 251.
     #[derive(Debug)]

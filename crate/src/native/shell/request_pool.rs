@@ -11,9 +11,9 @@ use tracing::warn;
 use super::connection::Activity;
 use super::limits::RequestLimits;
 use super::{Core, Shell};
+use crate::kafka::network::socket_limits::{ORDINARY_BYTES_MAX, REQUEST_STALLED_AFTER, SMALL_BYTES_MAX, SocketLimit};
 use crate::native::logging::{NETWORK, Throttle};
-use crate::network::socket_limits::{ORDINARY_BYTES_MAX, REQUEST_STALLED_AFTER, SMALL_BYTES_MAX, SocketLimit};
-use crate::node::{CloseReason, Instant, Node};
+use crate::protocol::node::{CloseReason, Instant, Node};
 
 /// A reservation is stalled if less than this arrives within [`REQUEST_STALLED_AFTER`].
 const PROGRESS_BYTES: usize = 64 * 1024;
@@ -35,7 +35,7 @@ pub(super) struct RequestPool {
 }
 
 impl RequestPool {
-    pub fn new(limits: RequestLimits) -> RequestPool {
+    pub(crate) fn new(limits: RequestLimits) -> RequestPool {
         let all = limits.queued_bytes_max.min(Semaphore::MAX_PERMITS);
         let large = (all / 4 * 3).max(limits.request_bytes_max as usize).min(all);
         RequestPool {
@@ -87,7 +87,7 @@ pub(super) struct Receiver<'a> {
 }
 
 impl<'a> Receiver<'a> {
-    pub fn new(pool: &'a RequestPool, activity: &'a Activity) -> Receiver<'a> {
+    pub(crate) fn new(pool: &'a RequestPool, activity: &'a Activity) -> Receiver<'a> {
         Receiver {
             pool,
             activity,
@@ -100,7 +100,7 @@ impl<'a> Receiver<'a> {
     }
 
     /// Follows received bytes. It looks only at size prefixes.
-    pub fn advance(&mut self, bytes: &[u8], now: Instant) {
+    pub(crate) fn advance(&mut self, bytes: &[u8], now: Instant) {
         let mut rest = self.skip_body(bytes);
         while let Some((byte, after_byte)) = rest.split_first() {
             self.push_prefix_byte(*byte);

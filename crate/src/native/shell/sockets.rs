@@ -23,9 +23,9 @@ use super::outbox::Outbox;
 use super::request_pool::{Receiver, RequestPool};
 use super::unread::bytes_in_memory;
 use super::{Core, End, Report, Shell};
-use crate::disk::Slice;
 use crate::native::listener::BoundPort;
-use crate::node::{Address, CloseReason, ConnId, ConnectToken, Input, ListenerId, Node, OpenedBy};
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{Address, CloseReason, ConnId, ConnectToken, Input, ListenerId, Node, OpenedBy};
 
 /// How long to wait when accepting fails, as it does while the process has no file descriptor left.
 const ACCEPT_RETRY: std::time::Duration = std::time::Duration::from_millis(100);

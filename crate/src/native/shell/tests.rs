@@ -8,8 +8,8 @@ use std::time::Duration as StdDuration;
 use bytes::Bytes;
 
 use super::*;
-use crate::disk::Slice;
-use crate::node::{ConnectToken, FlushToken, OpenedBy};
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{ConnectToken, FlushToken, OpenedBy};
 
 const TIMEOUT: StdDuration = StdDuration::from_secs(120);
 
@@ -273,5 +273,5 @@ fn a_busy_port_ends_the_shell_with_its_address() {
 #[test]
 fn a_node_that_exits_ends_its_shell() {
     let (shell, _inputs) = start(|_, _, _| vec![EffectKind::Exit { code: 0, why: ExitReason::Shutdown }]);
-    assert!(matches!(shell.join().unwrap(), End::Exited { code: 0, why: ExitReason::Shutdown }));
+    assert!(matches!(shell.join().unwrap(), End::Exited(ExitReason::Shutdown)));
 }

@@ -4,10 +4,10 @@ use tracing::warn;
 
 use super::Core;
 use super::connection::Writer;
-use crate::disk::Slice;
+use crate::kafka::network::socket_limits::{RESPONSE_STALLED_AFTER, SMALL_BYTES_MAX, SocketLimit};
 use crate::native::logging::NETWORK;
-use crate::network::socket_limits::{RESPONSE_STALLED_AFTER, SMALL_BYTES_MAX, SocketLimit};
-use crate::node::{CloseReason, ConnId};
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{CloseReason, ConnId};
 
 /// The size of the chunks in memory. Ranges of files take none.
 pub(super) fn bytes_in_memory(chunks: &[Slice]) -> u64 {

@@ -4,7 +4,8 @@
 //! generated workloads by the names of their topics and clients.
 
 use super::scenario::{AUDITOR, EXPIRING_TOPIC, OUTPUT_TOPIC, SHARE_GROUP, TABLE_TOPIC, TABLE_WRITER, TOPIC};
-use crate::experiment::{ClientKind, Experiment};
+use crate::simulator::experiment::Experiment;
+use crate::simulator::script::ClientKind;
 
 /// A description of each guarantee that is not checked.
 pub(crate) fn unchecked_guarantees(experiment: &Experiment) -> Vec<String> {

@@ -1,8 +1,8 @@
 //! Formats events for `steplog simulate --trace`: one line per fault, client call, reply and note.
 
-use crate::lab::Lab;
-use crate::node::{EffectKind, Input, Reply};
-use crate::sim::{Event, EventKind};
+use crate::lab::simulation::Lab;
+use crate::protocol::node::{EffectKind, Input, Reply};
+use crate::simulator::sim::{Event, EventKind};
 
 /// Formats an event. Each line starts with the event's ordinal, the milliseconds since t = 0, and the process.
 pub(super) fn format(event: &Event, lab: &Lab) -> String {

@@ -4,9 +4,9 @@
 //! An acknowledged record is lost only if a replica without it is elected, which takes a second, well-timed fault.
 //! These checks fail before that happens. They use the events, and the logs that [`Invariants`] tracks.
 
-use crate::node::{Note, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::sim::{Event, EventKind, Invariants, ProcessId};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{Note, TopicPartition};
+use crate::simulator::sim::{Event, EventKind, Invariants, ProcessId};
 
 /// A violation of an invariant behind acks=all.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -57,7 +57,7 @@ impl LeaderView {
 }
 
 #[derive(Debug, Clone, Default)]
-pub struct InSync {
+pub(crate) struct InSync {
     nodes: BTreeMap<i32, ProcessId>,
     /// `min.insync.replicas` of the topics whose producers all use acks=all.
     min_isr: BTreeMap<String, usize>,
@@ -67,12 +67,12 @@ pub struct InSync {
 }
 
 impl InSync {
-    pub fn new(nodes: BTreeMap<i32, ProcessId>, min_isr: BTreeMap<String, usize>) -> InSync {
+    pub(crate) fn new(nodes: BTreeMap<i32, ProcessId>, min_isr: BTreeMap<String, usize>) -> InSync {
         InSync { nodes, min_isr, ..InSync::default() }
     }
 
     /// Checks the next event, which `logs` has already observed.
-    pub fn observe(&mut self, event: &Event, logs: &Invariants) -> Option<(TopicPartition, Unsafe)> {
+    pub(crate) fn observe(&mut self, event: &Event, logs: &Invariants) -> Option<(TopicPartition, Unsafe)> {
         let process = match &event.what {
             EventKind::Handled { process, .. } => process,
             EventKind::Booted { process } => {

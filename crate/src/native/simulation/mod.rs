@@ -13,22 +13,19 @@ mod stories;
 use std::sync::Arc;
 
 use super::experiment;
-use crate::experiment::{Experiment, RunMode};
-use crate::lab::Lab;
-use crate::node::{Duration, Invariant, Rule, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::script::Measures;
-use crate::sim::{self, Event, InvariantViolation, Invariants, Replayable};
+use crate::basics::ordered::BTreeMap;
+use crate::lab::simulation::Lab;
+use crate::protocol::node::{Duration, Invariant, Rule, TopicPartition};
+use crate::simulator::experiment::{Experiment, RunMode};
+use crate::simulator::script::Measures;
+use crate::simulator::sim::{self, Event, InvariantViolation, Invariants, Replayable};
 
 use history::History;
 use in_sync::{InSync, Unsafe};
 
 pub(crate) use coverage::unchecked_guarantees;
-pub use history::Violation;
-pub use scenario::write;
-
-#[doc(hidden)]
-pub use self::run_scripted as retell;
+pub(crate) use history::Violation;
+pub(crate) use scenario::write;
 
 /// The time limit, far beyond the last fault. A program that is still running by then is stuck.
 const RUN_MAX: Duration = Duration::from_ms(400_000);
@@ -186,7 +183,7 @@ fn is_guaranteed(broken: &InvariantViolation) -> bool {
 }
 
 /// Runs a seed to its end or to the first violation.
-pub fn run(seed: u64, without: Option<Rule>) -> Result<(), Failure> {
+pub(crate) fn run(seed: u64, without: Option<Rule>) -> Result<(), Failure> {
     watch(read(seed, &write(seed, without))?, None)
 }
 
@@ -204,7 +201,7 @@ pub(crate) fn read(seed: u64, text: &str) -> Result<Arc<Experiment>, Failure> {
 }
 
 /// Runs any experiment to its end or to the first violation. `seed` overrides the experiment's own.
-pub fn watch(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<(), Failure> {
+pub(crate) fn watch(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<(), Failure> {
     watch_and_log(experiment, seed, None).map(|_| ())
 }
 

@@ -20,7 +20,7 @@ mod share_group;
 
 use std::fmt::Write;
 
-use crate::node::{Rng, Rule, RuleText};
+use crate::protocol::node::{Rng, Rule, RuleText};
 
 use self::faults::FaultKind;
 use super::stories;
@@ -106,7 +106,7 @@ struct Producer<'a> {
 }
 
 /// Generates the experiment file for a seed. `off` is a rule to disable.
-pub fn write(seed: u64, off: Option<Rule>) -> String {
+pub(crate) fn write(seed: u64, off: Option<Rule>) -> String {
     let mut scenario = Scenario::begin(seed, off);
     // One seed in six runs a scripted scenario. If a rule is disabled, it is the scenario that tests this rule.
     if scenario.rng.below(6) == 0 {
@@ -122,7 +122,7 @@ pub fn write(seed: u64, off: Option<Rule>) -> String {
 }
 
 /// Generates the experiment file for the scripted scenario with this name.
-pub fn write_scripted(story: &str, seed: u64, off: Option<Rule>) -> String {
+pub(crate) fn write_scripted(story: &str, seed: u64, off: Option<Rule>) -> String {
     Scenario::begin(seed, off).scripted(story)
 }
 

@@ -2,7 +2,7 @@
 //! purely random faults rarely produce. Its timing is random for each seed. With all rules enabled, every story must
 //! pass.
 
-use crate::node::Rng;
+use crate::protocol::node::Rng;
 
 macro_rules! stories {
     ($($name:literal),* $(,)?) => {
@@ -32,12 +32,12 @@ stories! {
 }
 
 /// The name of a random scenario.
-pub fn any(rng: &mut Rng) -> &'static str {
+pub(crate) fn any(rng: &mut Rng) -> &'static str {
     STORIES[rng.below(STORIES.len() as u64) as usize].0
 }
 
 /// The scenario with its random numbers filled in; empty if the name is unknown.
-pub fn render(name: &str, rng: &mut Rng) -> String {
+pub(crate) fn render(name: &str, rng: &mut Rng) -> String {
     let mut rest = STORIES
         .iter()
         .find(|(known, _)| *known == name)

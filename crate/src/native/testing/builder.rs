@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use super::node::TestNode;
 use super::requests::UnusedFaultCheck;
 use super::{Cluster, Error};
-use crate::config::ServerConfig;
-use crate::experiment::Role;
-use crate::gateway::AddressOptions;
+use crate::lab::gateway::AddressOptions;
 use crate::native::nodes::{ClientAccess, Ports, TemporaryDirectory, topology};
 use crate::native::os;
 use crate::native::proxy::ClientProxy;
 use crate::native::server_settings::{self, SettingsError};
-use crate::node::NewTopic;
+use crate::protocol::config::ServerConfig;
+use crate::protocol::node::NewTopic;
+use crate::simulator::experiment::Role;
 
 /// The most nodes of one role, because dedicated controllers have the ids from 100.
 const NODES_MAX: u16 = 99;

@@ -7,10 +7,10 @@ use std::time::{Duration, Instant};
 use bytes::Bytes;
 
 use super::{Cluster, Error, TIMEOUT, list, poll};
-use crate::client::{AdminConfig, Client, ConfigError, ConsumerSettings, ProducerConfig};
+use crate::kafka::client::{AdminConfig, Client, ConfigError, ConsumerConfig, ProducerConfig};
 use crate::native::client::NativeClient;
 use crate::native::random_seed;
-use crate::node::{
+use crate::protocol::node::{
     AdminCommand, Command, ConsumerRecord, NewTopic, ProducerRecord, RecordMetadata, Reply, TopicPartition,
 };
 
@@ -37,12 +37,12 @@ pub(super) struct Operation {
 
 impl Operation {
     fn poll(&mut self) -> Result<Vec<ConsumerRecord>, Error> {
-        let poll = Command::Poll { timeout: crate::node::Duration::from_ms(100) };
+        let poll = Command::Poll { timeout: crate::protocol::node::Duration::from_ms(100) };
         Ok(call!(self, poll, Reply::Polled { records, .. } => records))
     }
 
     /// The error for a missing or unexpected reply.
-    pub fn failure(&self, reply: Option<Reply>) -> Error {
+    pub(crate) fn failure(&self, reply: Option<Reply>) -> Error {
         match reply {
             Some(Reply::Failed(exception) | Reply::Threw(exception)) => self.error(exception),
             Some(reply) => self.error(format!("unexpected reply {reply:?}")),
@@ -74,7 +74,7 @@ impl Cluster {
         let name = topic.name.clone();
         let mut admin = self.connect_admin(format!("create topic {name:?}"))?;
         let topics = vec![topic];
-        call!(admin, Command::Admin(AdminCommand::CreateTopics { topics }), Reply::Done => ());
+        call!(admin, Command::Admin(AdminCommand::create_topics(topics)), Reply::CreatedTopics(_) => ());
         // One metadata batch creates all partitions, so it is enough to wait for the leader of the first.
         self.leader(&name, 0).map(drop)
     }
@@ -125,7 +125,7 @@ impl Cluster {
             .map(|(topic, index)| index.map_or(topic.to_owned(), |index| format!("{topic}-{index}")));
         let keys = [("linger.ms", "0"), ("delivery.timeout.ms", "30000")];
         let mut producer = self.connect(format!("produce to {}", list(names)), &keys, |keys| {
-            Ok(Client::producer(CLIENT_ID, ProducerConfig::parse(keys)?, random_seed()))
+            Ok(Client::producer(CLIENT_ID, ProducerConfig::parse(keys)?, Default::default(), random_seed()))
         })?;
 
         let count = records.len();
@@ -219,7 +219,7 @@ impl Cluster {
     fn connect_consumer(&self, action: String) -> Result<Operation, Error> {
         let keys = [("auto.offset.reset", "earliest"), ("isolation.level", "read_committed")];
         self.connect(action, &keys, |keys| {
-            Ok(Client::consumer_from(CLIENT_ID, ConsumerSettings::parse(keys)?, Default::default(), random_seed()))
+            Ok(Client::consumer(CLIENT_ID, ConsumerConfig::parse(keys)?, Default::default(), random_seed()))
         })
     }
 

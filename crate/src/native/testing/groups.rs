@@ -4,8 +4,10 @@ use std::collections::BTreeMap;
 
 use super::clients::call;
 use super::{Cluster, Error, TIMEOUT};
-use crate::client::admin::requests::LATEST;
-use crate::node::{AdminCommand, Command, GroupDescription, MemberDescription, Reply, TopicPartition};
+use crate::kafka::client::admin::requests::LATEST;
+use crate::protocol::node::{
+    AdminCommand, Command, GroupDescription, MemberDescription, OffsetSource, Reply, TopicPartition,
+};
 
 /// A consumer group or share group, from [`Cluster::describe_group`].
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -47,8 +49,9 @@ impl Cluster {
         let mut admin = self.connect_admin(format!("describe group {group:?}"))?;
         let describe = AdminCommand::DescribeGroup { group: group.to_owned() };
         let description = call!(admin, Command::Admin(describe), Reply::Group(description) => description);
-        let stored = description
-            .offsets(group, |list| Ok(call!(admin, Command::Admin(list), Reply::Offsets(offsets) => offsets)))?;
+        let stored = description.offsets(group, |list| {
+            Ok(call!(admin, Command::Admin(list), Reply::CommittedOffsets(offsets) => offsets))
+        })?;
         let GroupDescription { coordinator, protocol, state, members, .. } = description;
 
         let assigned = members.iter().flat_map(|member| &member.assignment);
@@ -61,8 +64,8 @@ impl Cluster {
 
         let mut offsets = Vec::new();
         for (partition, (committed, reported_lag)) in partitions {
-            let list = AdminCommand::ListOffset { partition: partition.clone(), timestamp: LATEST, of: None };
-            let end_offset = call!(admin, Command::Admin(list), Reply::Offset(offset) => offset);
+            let list = AdminCommand::list_offset(partition.clone(), LATEST, OffsetSource::Leader);
+            let end_offset = call!(admin, Command::Admin(list), Reply::ListedOffset(found) => found.offset);
             let lag = reported_lag.or(committed.map(|committed| end_offset - committed));
             offsets.push(GroupOffset { partition, committed, end_offset, lag });
         }

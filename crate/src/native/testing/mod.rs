@@ -65,12 +65,14 @@ use super::nodes::leadership::{self, Brokers, PartitionView};
 use super::nodes::wait::{TIMEOUT, poll};
 use super::nodes::{Ports, TemporaryDirectory};
 use super::proxy::ClientProxy;
-use crate::experiment::Role;
-#[doc(inline)]
-pub use crate::intercept::{LoggedRequest, RequestFault, RequestFilter, RequestOutcome};
-use crate::metadata::{MetadataImage, NO_LEADER};
+use crate::kafka::metadata::{MetadataImage, NO_LEADER};
 #[doc(no_inline)]
-pub use crate::node::{ConsumerRecord, MemberDescription, NewTopic, ProducerRecord, RecordMetadata, TopicPartition};
+pub use crate::protocol::node::{
+    ConsumerRecord, MemberDescription, NewTopic, ProducerRecord, RecordMetadata, TopicPartition,
+};
+use crate::simulator::experiment::Role;
+#[doc(inline)]
+pub use crate::simulator::intercept::{LoggedRequest, RequestFault, RequestFilter, RequestOutcome};
 
 /// What failed, and why.
 #[derive(Clone, PartialEq, Eq)]

@@ -4,10 +4,8 @@ use std::fmt;
 use std::sync::mpsc::{Receiver, Sender, channel};
 
 use super::{Error, TIMEOUT, poll};
-use crate::config::ServerConfig;
-use crate::disk::DiskError;
-use crate::experiment::Role;
-use crate::metadata::MetadataImage;
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::server::Server;
 use crate::native::file_disk::FileDisk;
 use crate::native::logging::{self, LoggedServer};
 use crate::native::proxy::{BrokerPort, Listening};
@@ -15,14 +13,16 @@ use crate::native::random_seed;
 use crate::native::server_disk::{flush_on_file, open_disk};
 use crate::native::server_settings::{DynamicLimits, shell_limits};
 use crate::native::shell::{self, Clock, End, Handle, Parts, Routes};
-use crate::node::{At, CallId, Command, Effect, EffectKind, ExitReason, Input, Instant, Node, Note};
-use crate::server::Server;
+use crate::protocol::config::ServerConfig;
+use crate::protocol::disk::DiskError;
+use crate::protocol::node::{At, CallId, Command, Effect, EffectKind, ExitReason, Input, Instant, Node, Note};
+use crate::simulator::experiment::Role;
 
 /// Marks a command that only makes the node's thread run its jobs.
 const RUN_JOBS: CallId = CallId(1);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum State {
+pub(crate) enum State {
     Running,
     Paused,
     Down,
@@ -39,7 +39,7 @@ impl fmt::Display for State {
 }
 
 #[derive(Debug)]
-pub struct TestNode {
+pub(crate) struct TestNode {
     config: ServerConfig,
     pub roles: Vec<Role>,
     /// The port for clients, if the node is a broker.
@@ -59,15 +59,15 @@ struct Run {
 }
 
 impl TestNode {
-    pub fn new(config: ServerConfig, roles: Vec<Role>, port: Option<BrokerPort>, routes: Routes) -> TestNode {
+    pub(crate) fn new(config: ServerConfig, roles: Vec<Role>, port: Option<BrokerPort>, routes: Routes) -> TestNode {
         TestNode { config, roles, port, routes, run: None }
     }
 
-    pub fn id(&self) -> i32 {
+    pub(crate) fn id(&self) -> i32 {
         self.config.node_id
     }
 
-    pub fn state(&self) -> State {
+    pub(crate) fn state(&self) -> State {
         match &self.run {
             Some(Run { resume: None, .. }) => State::Running,
             Some(_) => State::Paused,
@@ -75,7 +75,7 @@ impl TestNode {
         }
     }
 
-    pub fn start(&mut self) -> Result<(), Error> {
+    pub(crate) fn start(&mut self) -> Result<(), Error> {
         let id = self.id();
         let failed = |cause: &dyn fmt::Display| Error(format!("cannot start node {id}: {cause}"));
 
@@ -124,12 +124,12 @@ impl TestNode {
         Ok(())
     }
 
-    pub fn kill(&mut self) {
+    pub(crate) fn kill(&mut self) {
         self.run = None;
     }
 
     /// Starts a controlled shutdown. A second `Shutdown` command ends the wait for the controller.
-    pub fn request_shutdown(&self, wait_for_controller: bool) {
+    pub(crate) fn request_shutdown(&self, wait_for_controller: bool) {
         let Some(run) = &self.run else { return };
         run.handle.command(CallId(0), Command::Shutdown);
         if !wait_for_controller {
@@ -138,10 +138,10 @@ impl TestNode {
     }
 
     /// Waits for the thread of a node that has exited. Fails unless the exit was a shutdown.
-    pub fn join(&mut self) -> Result<(), Error> {
+    pub(crate) fn join(&mut self) -> Result<(), Error> {
         let cause = match self.run.take().map(|run| run.handle.join()) {
-            None | Some(Ok(End::Exited { why: ExitReason::Shutdown, .. } | End::Stopped)) => return Ok(()),
-            Some(Ok(End::Exited { why: ExitReason::BadDirectory(text) | ExitReason::StorageFailed(text), .. })) => text,
+            None | Some(Ok(End::Exited(ExitReason::Shutdown) | End::Stopped)) => return Ok(()),
+            Some(Ok(End::Exited(ExitReason::BadDirectory(text) | ExitReason::StorageFailed(text)))) => text,
             Some(Ok(End::ListenFailed { address, error })) => format!("cannot listen on {address}: {error}"),
             Some(Err(error)) => error.to_string(),
         };
@@ -149,7 +149,7 @@ impl TestNode {
     }
 
     /// Pauses the node with a job that blocks its thread until it is resumed or killed.
-    pub fn pause(&mut self) {
+    pub(crate) fn pause(&mut self) {
         let Some(run) = &mut self.run else { return };
         let (resume, resumed) = channel();
         let (acknowledge, paused) = channel();
@@ -164,18 +164,18 @@ impl TestNode {
         run.resume = Some(resume);
     }
 
-    pub fn resume(&mut self) {
+    pub(crate) fn resume(&mut self) {
         if let Some(resume) = self.run.as_mut().and_then(|run| run.resume.take()) {
             let _ = resume.send(());
         }
     }
 
-    pub fn is_serving(&self) -> bool {
+    pub(crate) fn is_serving(&self) -> bool {
         self.inspect(|server| server.is_serving) == Some(true)
     }
 
     /// Fails if the node serves, but the proxy could not listen on its port.
-    pub fn check_port(&self) -> Result<(), Error> {
+    pub(crate) fn check_port(&self) -> Result<(), Error> {
         let listen_error = |server: &ControlledServer| match &server.listening {
             Some(Err(cause)) => Some(cause.clone()),
             _ => None,
@@ -187,12 +187,15 @@ impl TestNode {
     }
 
     /// Whether the node has stopped by itself.
-    pub fn has_exited(&self) -> bool {
+    pub(crate) fn has_exited(&self) -> bool {
         self.state() == State::Running && self.inspect(|_| ()).is_none()
     }
 
     /// Reads the node's copy of the cluster's metadata.
-    pub fn metadata<T: Send + 'static>(&self, read: impl FnOnce(&MetadataImage) -> T + Send + 'static) -> Option<T> {
+    pub(crate) fn metadata<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(&MetadataImage) -> T + Send + 'static,
+    ) -> Option<T> {
         self.inspect(|server| server.inner.server.metadata().map(read))?
     }
 

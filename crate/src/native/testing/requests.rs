@@ -1,8 +1,8 @@
 //! The methods of [`Cluster`] that fail and list the requests of the test's clients.
 
 use super::{Cluster, Error};
-use crate::intercept::{FaultStatus, LoggedRequest, RequestFault, RequestFilter};
 use crate::native::proxy::Interception;
+use crate::simulator::intercept::{FaultStatus, LoggedRequest, RequestFault, RequestFilter};
 
 /// A fault from [`Cluster::inject`]. Dropping it does not cancel the fault.
 #[derive(Debug, Clone)]

@@ -7,10 +7,10 @@ use super::numbering::Numbering;
 use super::requirements::{Stored, stored_records};
 use super::step::{Step, text_of};
 use super::trace::ProgramTrace;
-use crate::experiment::Control;
-use crate::experiment::exercise::{Condition, Exercise};
-use crate::lab::Lab;
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::lab::simulation::Lab;
+use crate::simulator::experiment::Control;
+use crate::simulator::experiment::exercise::{Condition, Exercise};
 
 /// A backlog is sent in two parts with a pause between them (`Trial::with_backlog`). The first has this many records.
 ///
@@ -30,7 +30,7 @@ pub(super) struct Backlog {
 
 impl Backlog {
     /// Repeats the polled records. Returns `None` if the program has polled none, or so many that it needs no backlog.
-    pub fn new(lab: &Lab, trace: &ProgramTrace, exercise: &Exercise, producer: &str) -> Option<Backlog> {
+    pub(crate) fn new(lab: &Lab, trace: &ProgramTrace, exercise: &Exercise, producer: &str) -> Option<Backlog> {
         let mut originals = stored_records(lab, trace);
         originals.retain(|stored| trace.history.was_returned(&stored.record));
         if !(1..2 * PART_RECORDS).contains(&originals.len()) {

@@ -15,17 +15,17 @@ use super::round::Round;
 use super::step::{Call, Step, StepKind};
 use super::trace::{STEPS_MAX, UncaughtException};
 use super::trial::{AppliedIntervention, DURATION_MAX, Gap, Problem, Trial};
-use crate::experiment::Experiment;
-use crate::experiment::exercise::{ExerciseFault, FAILURES_MAX, ITEM};
-use crate::history::action::{Entry, TimePosition, UserAction};
-use crate::history::run::{Intervention, Placement, WarmUp};
-use crate::history::story::since;
-use crate::history::unplayable::RunError;
+use crate::basics::message::{Message, message};
+use crate::basics::spelling::excerpt;
 use crate::java::Race;
-use crate::message::{Message, message};
-use crate::node::Instant;
-use crate::sim::ReplayDiverged;
-use crate::spelling::excerpt;
+use crate::presentation::history::action::{Entry, TimePosition, UserAction};
+use crate::presentation::history::error::RunError;
+use crate::presentation::history::run::{Intervention, Placement, WarmUp};
+use crate::presentation::history::story::since;
+use crate::protocol::node::Instant;
+use crate::simulator::experiment::Experiment;
+use crate::simulator::experiment::exercise::{ExerciseFault, FAILURES_MAX, ITEM};
+use crate::simulator::sim::ReplayDiverged;
 
 /// A line that concerns one item more often than this, in a run without faults, is in an endless loop.
 const REPEATS_MAX: usize = 20;
@@ -36,7 +36,7 @@ const QUOTED_LINES_MAX: usize = 6;
 
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-pub struct Failure {
+pub(crate) struct Failure {
     /// What went wrong.
     pub(crate) problem: Message,
     /// The run's faults, one sentence each.

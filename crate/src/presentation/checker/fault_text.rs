@@ -6,9 +6,9 @@
 use super::frame_faults::RESPONSE_DELAY;
 use super::points::{Point, Variation};
 use super::step::{Step, StepKind};
-use crate::experiment::exercise::ExerciseFault;
-use crate::message::{Message, message};
-use crate::spelling::excerpt;
+use crate::basics::message::{Message, message};
+use crate::basics::spelling::excerpt;
+use crate::simulator::experiment::exercise::ExerciseFault;
 
 /// How a sentence refers to the item.
 #[derive(Clone, Copy, PartialEq, Eq)]

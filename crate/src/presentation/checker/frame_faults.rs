@@ -5,10 +5,10 @@
 
 use super::points::{Point, Variation};
 use super::step::{Request, Step, StepKind};
-use crate::experiment::exercise::{ExerciseFault, FAILURES_MAX, LONG_FAULT};
-use crate::node::{Duration, EffectKind, Instant};
-use crate::sim::{Event, FrameAction, WriteId};
-use crate::wire::{ErrorCode, Uuid, without_size};
+use crate::protocol::node::{Duration, EffectKind, Instant};
+use crate::protocol::wire::{ErrorCode, Uuid, without_size};
+use crate::simulator::experiment::exercise::{ExerciseFault, FAILURES_MAX, LONG_FAULT};
+use crate::simulator::sim::{Event, FrameAction, WriteId};
 
 /// The time from the cut that loses a response until both ends notice it.
 pub(super) const CONNECTION_CLOSES_AFTER: Duration = Duration::from_ms(10);
@@ -72,7 +72,7 @@ impl FrameFaults {
     /// Starts the point's fault. `starts` is how many times the program has started so far.
     ///
     /// A rejection is temporary if the program is restarted after it exits with an error, and otherwise permanent.
-    pub fn begin(&mut self, point: &Point, restarts_after_error: bool, starts: usize) {
+    pub(crate) fn begin(&mut self, point: &Point, restarts_after_error: bool, starts: usize) {
         let Some(step) = &point.step else { return };
 
         match point.fault {
@@ -103,7 +103,7 @@ impl FrameFaults {
     }
 
     /// The value of a record that is rejected permanently, and that the program does not stop sending.
-    pub fn endless_retry(&self) -> Option<&String> {
+    pub(crate) fn endless_retry(&self) -> Option<&String> {
         // Only a permanent error can exceed `FAILURES_MAX`, because a temporary one ends there.
         self.refusals
             .iter()
@@ -112,7 +112,7 @@ impl FrameFaults {
     }
 
     /// The frames of this event that get a fault. `requests` are those that the program has sent in it.
-    pub fn affected(&mut self, event: &Event, requests: &[Step], starts: usize) -> Vec<Affected> {
+    pub(crate) fn affected(&mut self, event: &Event, requests: &[Step], starts: usize) -> Vec<Affected> {
         let mut affected = Vec::new();
         for request in requests {
             affected.extend(self.fault_of_request(request, starts));

@@ -6,8 +6,8 @@
 use std::sync::Arc;
 
 use super::step::{Step, StepKind, text_of};
-use crate::client::StartCause;
-use crate::node::{ConsumerRecord, TopicPartition};
+use crate::kafka::client::StartCause;
+use crate::protocol::node::{ConsumerRecord, TopicPartition};
 
 /// How many entries a run keeps. The history of a longer run says that it is incomplete.
 const ENTRIES_MAX: usize = 2_000;
@@ -27,12 +27,12 @@ impl PartialEq for Record {
 }
 
 impl Record {
-    pub fn of(record: &ConsumerRecord) -> Record {
+    pub(crate) fn of(record: &ConsumerRecord) -> Record {
         Record { partition: record.partition.clone(), offset: record.offset, value: text_of(record.value.as_deref()) }
     }
 
     /// Whether the record is in this partition, at this offset or after it.
-    pub fn is_from(&self, partition: &TopicPartition, offset: i64) -> bool {
+    pub(crate) fn is_from(&self, partition: &TopicPartition, offset: i64) -> bool {
         self.partition == *partition && self.offset >= offset
     }
 }
@@ -93,11 +93,11 @@ pub(super) enum Incident {
 
 impl Incident {
     /// Whether a process has no open Kafka transaction after this incident.
-    pub fn ends_transaction(&self) -> bool {
+    pub(crate) fn ends_transaction(&self) -> bool {
         matches!(self, Incident::Started | Incident::Step(Step { kind: StepKind::EndTransaction { .. }, .. }))
     }
 
-    pub fn is_fault(&self) -> bool {
+    pub(crate) fn is_fault(&self) -> bool {
         matches!(self, Incident::Crashed | Incident::Interrupted | Incident::Paused | Incident::BrokerCrashed(_))
     }
 }
@@ -119,27 +119,27 @@ pub(super) struct History {
 }
 
 impl History {
-    pub fn entries(&self) -> &[Arc<Entry>] {
+    pub(crate) fn entries(&self) -> &[Arc<Entry>] {
         &self.entries
     }
 
     /// Whether later incidents are dropped.
-    pub fn is_full(&self) -> bool {
+    pub(crate) fn is_full(&self) -> bool {
         self.entries.len() == ENTRIES_MAX
     }
 
-    pub fn add(&mut self, owner: usize, line: Option<u32>, incident: Incident) {
+    pub(crate) fn add(&mut self, owner: usize, line: Option<u32>, incident: Incident) {
         if self.entries.len() < ENTRIES_MAX {
             self.entries.push(Arc::new(Entry { owner, line, incident }));
         }
     }
 
-    pub fn add_poll(&mut self, owner: usize, line: Option<u32>, records: Vec<Record>) {
+    pub(crate) fn add_poll(&mut self, owner: usize, line: Option<u32>, records: Vec<Record>) {
         self.add(owner, line, Incident::Polled { returned: records.len(), records });
     }
 
     /// Records that the process's last poll has not returned the records from this offset on to the program.
-    pub fn mark_unreturned(&mut self, owner: usize, partition: &TopicPartition, offset: i64) {
+    pub(crate) fn mark_unreturned(&mut self, owner: usize, partition: &TopicPartition, offset: i64) {
         let is_own_poll = |entry: &Entry| entry.owner == owner && matches!(entry.incident, Incident::Polled { .. });
         let Some(last_poll) = self.entries.iter_mut().rfind(|entry| is_own_poll(entry)) else { return };
 
@@ -153,7 +153,7 @@ impl History {
     }
 
     /// Records that the coordinator has stored the offset `to` for this commit request, unless it was stored already.
-    pub fn add_commit(&mut self, request: &Step, partition: &TopicPartition, to: i64) {
+    pub(crate) fn add_commit(&mut self, request: &Step, partition: &TopicPartition, to: i64) {
         let from = self.committed_offset(partition);
         let is_repeat = from == to && self.committed.iter().any(|(known, _)| known == partition);
         if is_repeat {
@@ -178,7 +178,7 @@ impl History {
     }
 
     /// Whether a `poll` has returned the record to the program.
-    pub fn was_returned(&self, record: &Record) -> bool {
+    pub(crate) fn was_returned(&self, record: &Record) -> bool {
         self.entries.iter().any(|entry| match &entry.incident {
             Incident::Polled { records, returned } => records[..*returned].contains(record),
             _ => false,
@@ -186,7 +186,7 @@ impl History {
     }
 
     /// Whether the committed offset is past any input record of the item.
-    pub fn is_committed(&self, item: &str) -> bool {
+    pub(crate) fn is_committed(&self, item: &str) -> bool {
         self.sources_of(item)
             .iter()
             .any(|record| record.offset < self.committed_offset(&record.partition))
@@ -195,7 +195,7 @@ impl History {
     /// The input records of an item. If a fetched record has the item as its value, that is the only source. Otherwise
     /// the program has derived the item, and the sources are the most similar records of its last poll before it first
     /// used the item.
-    pub fn sources_of(&self, item: &str) -> Vec<Record> {
+    pub(crate) fn sources_of(&self, item: &str) -> Vec<Record> {
         let mut polls: Vec<(usize, &[Record])> = Vec::new();
         for Entry { owner, incident, .. } in self.entries.iter().map(|entry| &**entry) {
             match incident {

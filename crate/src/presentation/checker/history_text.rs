@@ -11,10 +11,10 @@ use std::sync::Arc;
 
 use super::history::{Entry, History, Incident, Record};
 use super::step::{Step, StepKind};
-use crate::client::StartCause;
-use crate::message::{Message, message};
-use crate::node::TopicPartition;
-use crate::spelling::excerpt;
+use crate::basics::message::{Message, message};
+use crate::basics::spelling::excerpt;
+use crate::kafka::client::StartCause;
+use crate::protocol::node::TopicPartition;
 
 /// How many sentences describe an item. The middle of a longer history is left out, except for its faults.
 const SENTENCES_MAX: usize = 14;

@@ -1,9 +1,9 @@
 //! Infers the kinds of fault from the actions in a share link. Links made by older releases do not list the kinds.
 
-use crate::experiment::exercise::ExerciseFault;
-use crate::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
-use crate::history::action::{FrameFaultKind, UserAction};
-use crate::wire::ErrorCode;
+use crate::presentation::history::action::{FrameFaultKind, UserAction};
+use crate::protocol::wire::ErrorCode;
+use crate::simulator::experiment::exercise::ExerciseFault;
+use crate::simulator::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
 
 /// The kinds of fault that an action may belong to, the likeliest first.
 ///

@@ -50,11 +50,11 @@ use self::round::{Round, RoundKind};
 use self::trial::{Problem, Status};
 use self::verdict::RunCounts;
 pub(crate) use self::verdict::{Verdict, checked_with, faults};
-use crate::experiment::exercise::{DataSet, ExerciseFault};
-use crate::experiment::java::generate_scheduled;
-use crate::history::unplayable::RunError;
+use crate::basics::message::Message;
 use crate::java::CompileError;
-use crate::message::Message;
+use crate::presentation::history::error::RunError;
+use crate::simulator::experiment::exercise::{DataSet, ExerciseFault};
+use crate::simulator::experiment::java::generate_scheduled;
 
 #[derive(Debug)]
 pub(crate) enum CheckError {
@@ -86,7 +86,7 @@ pub(crate) struct Checker {
 
 impl Checker {
     /// Prepares the check of the program `text`, which replaces the exercise's starter.
-    pub fn new(mut data_sets: Vec<DataSet>, text: &str) -> Result<Checker, CheckError> {
+    pub(crate) fn new(mut data_sets: Vec<DataSet>, text: &str) -> Result<Checker, CheckError> {
         for DataSet { experiment, exercise, .. } in &mut data_sets {
             experiment
                 .replace_java(&exercise.client, text)
@@ -134,7 +134,7 @@ impl Checker {
     }
 
     /// Simulates until there is a verdict, or until `should_pause`, which is called before each event, returns true.
-    pub fn work(&mut self, should_pause: &mut dyn FnMut() -> bool) -> Result<Option<Verdict>, RunError> {
+    pub(crate) fn work(&mut self, should_pause: &mut dyn FnMut() -> bool) -> Result<Option<Verdict>, RunError> {
         while !should_pause() {
             // Generating scheduled Java code counts as a unit of work, so check for a pause after it.
             if generate_scheduled() {

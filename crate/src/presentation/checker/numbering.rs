@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use crate::ordered::BTreeSet;
+use crate::basics::ordered::BTreeSet;
 
 /// The fewest digits that follow a copy's number, so that the original number stays recognizable.
 const DIGITS_MIN: usize = 3;
@@ -21,7 +21,7 @@ pub(super) struct Numbering {
 }
 
 impl Numbering {
-    pub fn new(values: &[&[u8]]) -> Numbering {
+    pub(crate) fn new(values: &[&[u8]]) -> Numbering {
         let word = identifying_word(values);
         let widths = values
             .iter()
@@ -30,12 +30,12 @@ impl Numbering {
     }
 
     /// The numbering of values with another format, in which the same number gets the same copies.
-    pub fn for_others(self, values: &[&[u8]]) -> Numbering {
+    pub(crate) fn for_others(self, values: &[&[u8]]) -> Numbering {
         Numbering { word: identifying_word(values), ..self }
     }
 
     /// `copy` counts from 1, and is below 256.
-    pub fn apply(self, value: &[u8], copy: usize) -> Vec<u8> {
+    pub(crate) fn apply(self, value: &[u8], copy: usize) -> Vec<u8> {
         let mut bytes = value.to_vec();
         // Binary data keeps its length. This adds `256 * copy` to a big-endian integer.
         if is_binary(value)

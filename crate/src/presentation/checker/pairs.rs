@@ -14,8 +14,8 @@ use std::sync::Arc;
 
 use super::points::{POINTS_MAX, Point, Variation, points};
 use super::step::{Step, StepKind};
-use crate::experiment::exercise::ExerciseFault;
-use crate::node::Rng;
+use crate::protocol::node::Rng;
+use crate::simulator::experiment::exercise::ExerciseFault;
 
 const PAIRS_MAX: usize = 20;
 /// How many of the first pairs are a shutdown during a call that throws. Random choice would rarely pick them.
@@ -125,7 +125,7 @@ pub(super) struct Pairs {
 }
 
 impl Pairs {
-    pub fn new(rng: Rng) -> Pairs {
+    pub(crate) fn new(rng: Rng) -> Pairs {
         Pairs { singles: Vec::new(), following_crashes: Vec::new(), chosen: Vec::new(), rng, events: 0 }
     }
 
@@ -138,7 +138,7 @@ impl Pairs {
     }
 
     /// Counts a simulated event towards `EVENTS_MAX`, once the sampled pairs have begun.
-    pub fn count_event(&mut self) {
+    pub(crate) fn count_event(&mut self) {
         if !self.chosen.is_empty() {
             self.events += 1;
         }
@@ -148,7 +148,7 @@ impl Pairs {
     ///
     /// `points` are those of the run in which `first` has passed. `has_larger_poll` compares that run with the one
     /// without faults.
-    pub fn add_single(&mut self, first: &Point, points: impl Iterator<Item = Point>, has_larger_poll: bool) {
+    pub(crate) fn add_single(&mut self, first: &Point, points: impl Iterator<Item = Point>, has_larger_poll: bool) {
         let is_repeatable = !first.fault.is_once_in_a_run();
         let follows = |next: &Point| next.begins() > first.at && (is_repeatable || next.fault != first.fault);
         let seconds = points.filter(Point::is_paired).filter(follows).map(|next| {
@@ -166,7 +166,7 @@ impl Pairs {
     /// After `first`, an error handler or a rebalance listener may have committed a record that is still being
     /// processed. The crash is placed at a step that works on such a record. If there is none, no pair is added, except
     /// for the first rebalance: it gets a crash after the next commit, or else at the end of the run.
-    pub fn add_following_crash(&mut self, first: &Point, steps: &Arc<[Step]>) {
+    pub(crate) fn add_following_crash(&mut self, first: &Point, steps: &Arc<[Step]>) {
         let is_same_kind = |pair: &&FollowingCrash| pair.first.fault == first.fault;
         let pairs_of_kind = self.following_crashes.iter().filter(is_same_kind).count();
         if pairs_of_kind == FOLLOWING_CRASHES_MAX {
@@ -191,7 +191,7 @@ impl Pairs {
     }
 
     /// The two points of the next run, or `None` after the last pair.
-    pub fn take_next(&mut self) -> Option<Vec<Point>> {
+    pub(crate) fn take_next(&mut self) -> Option<Vec<Point>> {
         if let Some(pair) = self.choose() {
             self.chosen.push(pair);
             let (first, second) = self.points_of(pair);

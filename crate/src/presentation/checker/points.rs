@@ -10,10 +10,10 @@ use std::sync::Arc;
 
 use super::step::{Step, StepKind};
 use super::trace::ProgramTrace;
-use crate::experiment::exercise::{ExerciseFault, LONG_FAULT};
-use crate::experiment::fault_points::spread;
-use crate::node::{Duration, Instant};
-use crate::ordered::BTreeSet;
+use crate::basics::ordered::BTreeSet;
+use crate::protocol::node::{Duration, Instant};
+use crate::simulator::experiment::exercise::{ExerciseFault, LONG_FAULT};
+use crate::simulator::experiment::fault_points::spread;
 
 /// How many points one kind of fault has in one run.
 pub(super) const POINTS_MAX: usize = 100;
@@ -118,21 +118,21 @@ pub(super) struct Point {
 
 impl Point {
     /// The instant until which the run is the same as one without this fault.
-    pub fn begins(&self) -> Instant {
+    pub(crate) fn begins(&self) -> Instant {
         Instant(self.at.0.saturating_sub(LEAD.0 + 1))
     }
 
-    pub fn is(&self, variation: Variation) -> bool {
+    pub(crate) fn is(&self, variation: Variation) -> bool {
         self.variation == Some(variation)
     }
 
     /// Whether the point's step is a call that throws an exception which an earlier fault has injected.
-    pub fn is_in_failing_call(&self) -> bool {
+    pub(crate) fn is_in_failing_call(&self) -> bool {
         self.step.as_ref().is_some_and(|step| step.kind == StepKind::Fail)
     }
 
     /// Whether the point's step works on a record whose offset is committed already, so that a crash may lose it.
-    pub fn is_after_its_commit(&self) -> bool {
+    pub(crate) fn is_after_its_commit(&self) -> bool {
         let Some(step) = &self.step else { return false };
         if step.kind.commits_offsets() {
             return false;
@@ -155,20 +155,20 @@ impl Point {
     }
 
     /// Whether the process's previous step has committed offsets.
-    pub fn follows_commit(&self) -> bool {
+    pub(crate) fn follows_commit(&self) -> bool {
         self.previous.as_ref().is_some_and(|step| step.kind.commits_offsets())
     }
 
-    pub fn is_one_of(&self, faults: &[ExerciseFault]) -> bool {
+    pub(crate) fn is_one_of(&self, faults: &[ExerciseFault]) -> bool {
         faults.contains(&self.fault) || (self.is_extended_to_expiry() && faults.contains(&ExerciseFault::Expiry))
     }
 
     /// Whether the fault is made to last until a send expires.
-    pub fn is_extended_to_expiry(&self) -> bool {
+    pub(crate) fn is_extended_to_expiry(&self) -> bool {
         matches!(self.variation, Some(Variation::LongFailover | Variation::UntilExpiry(_)))
     }
 
-    pub fn duration_max(&self) -> Duration {
+    pub(crate) fn duration_max(&self) -> Duration {
         self.variation
             .and_then(Variation::long_duration)
             .unwrap_or(self.fault.duration_max())
@@ -176,7 +176,7 @@ impl Point {
 
     /// Whether the point may be in a pair. The long form of a short fault may not, because a second fault could then
     /// make a send expire.
-    pub fn is_paired(&self) -> bool {
+    pub(crate) fn is_paired(&self) -> bool {
         self.fault.is_paired() && self.variation.and_then(Variation::long_duration).is_none()
     }
 }

@@ -5,9 +5,9 @@
 
 use super::history::Record;
 use super::step::{Step, StepKind, text_of};
-use crate::node::{CallId, Instant, TopicPartition};
-use crate::runner::Effect;
-use crate::wire::{ApiKey, RequestFrame};
+use crate::protocol::node::{CallId, Instant, TopicPartition};
+use crate::protocol::wire::{ApiKey, RequestFrame};
+use crate::simulator::runner::Effect;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Process {
@@ -51,11 +51,11 @@ pub(super) struct Process {
 
 impl Process {
     /// A process that has not started yet.
-    pub fn new(owner: usize) -> Process {
+    pub(crate) fn new(owner: usize) -> Process {
         Process { owner, ..Process::default() }
     }
 
-    pub fn step(&self, at: Instant, line: Option<u32>, kind: StepKind, items: Vec<String>) -> Step {
+    pub(crate) fn step(&self, at: Instant, line: Option<u32>, kind: StepKind, items: Vec<String>) -> Step {
         let is_all_committed = !self.polled.is_empty() && self.committed.len() == self.polled.len();
         Step { at, owner: self.owner, started_at: self.started_at, kind, line, items, is_all_committed, request: None }
     }
@@ -63,7 +63,7 @@ impl Process {
     /// Marks the polled records below these offsets as committed. Without offsets, it marks all polled records.
     ///
     /// Returns the values of the records that were not committed before.
-    pub fn commit(&mut self, offsets: Option<&[(TopicPartition, i64)]>) -> Vec<String> {
+    pub(crate) fn commit(&mut self, offsets: Option<&[(TopicPartition, i64)]>) -> Vec<String> {
         let is_covered = |record: &Record| {
             let Some(offsets) = offsets else { return true };
             offsets
@@ -82,14 +82,14 @@ impl Process {
     }
 
     /// Removes a pending call, and returns its step.
-    pub fn take_call(&mut self, id: CallId) -> Option<Step> {
+    pub(crate) fn take_call(&mut self, id: CallId) -> Option<Step> {
         let index = self.pending_calls.iter().position(|(call, _)| *call == id)?;
         let (_, step) = self.pending_calls.remove(index);
         Some(step)
     }
 
     /// Ends a call that has returned without an exception. A send stays pending until it is acknowledged.
-    pub fn complete_call(&mut self, id: CallId) {
+    pub(crate) fn complete_call(&mut self, id: CallId) {
         let ends_on_return = self
             .pending_calls
             .iter()
@@ -105,13 +105,13 @@ impl Process {
     }
 
     /// Forgets the records from this offset on, which the process will poll again.
-    pub fn rewind(&mut self, partition: &TopicPartition, offset: i64) {
+    pub(crate) fn rewind(&mut self, partition: &TopicPartition, offset: i64) {
         self.polled.retain(|record| !record.is_from(partition, offset));
         self.committed.retain(|record| !record.is_from(partition, offset));
     }
 
     /// The step for a call of `handle`, or of the database.
-    pub fn effect_step(&self, effect: &Effect, now: Instant, line: Option<u32>) -> Step {
+    pub(crate) fn effect_step(&self, effect: &Effect, now: Instant, line: Option<u32>) -> Step {
         let (kind, items) = match effect.clone() {
             Effect::Handle(record) => (StepKind::Handle { called_at: now }, vec![text_of(record.value.as_deref())]),
             Effect::Write { table, key, value } => (StepKind::Write { table, value }, vec![key]),
@@ -130,7 +130,7 @@ impl Process {
     }
 
     /// The step for a request that the process has sent, or `None` if requests of this API are not steps.
-    pub fn request_step(&mut self, request: &RequestFrame, at: Instant) -> Option<Step> {
+    pub(crate) fn request_step(&mut self, request: &RequestFrame, at: Instant) -> Option<Step> {
         match request.api_key() {
             ApiKey::PRODUCE => StepKind::produce(request).map(|(kind, values)| self.step(at, None, kind, values)),
             ApiKey::END_TXN => Some(self.end_transaction_step(at)),

@@ -6,13 +6,13 @@
 use super::history::Record;
 use super::step::{Call, Step, text_of};
 use super::trace::{Peak, ProgramTrace};
-use crate::experiment::Text;
-use crate::experiment::exercise::{Condition, Items, Requirement};
-use crate::history::observer::logs::ReplicaLog;
-use crate::history::state::{groups, latest_leader};
-use crate::lab::Lab;
-use crate::node::{Duration, TopicPartition};
-use crate::sim::ProcessState;
+use crate::lab::simulation::Lab;
+use crate::presentation::history::observer::logs::ReplicaLog;
+use crate::presentation::history::state::{groups, latest_leader};
+use crate::protocol::node::{Duration, TopicPartition};
+use crate::simulator::experiment::Text;
+use crate::simulator::experiment::exercise::{Condition, Items, Requirement};
+use crate::simulator::sim::ProcessState;
 
 pub(super) enum Unmet {
     Requirement {
@@ -188,7 +188,7 @@ impl RunState<'_> {
             let name = TopicPartition { topic: topic.to_owned(), partition };
             let Some(leader) = self.running_leader(&name) else { return Err(name) };
 
-            let mut add = |record: crate::record::Record<'_>| all.push(Stored::new(&name, &record));
+            let mut add = |record: crate::protocol::record::Record<'_>| all.push(Stored::new(&name, &record));
             ReplicaLog::read_committed(self.lab, &name, leader, &mut add).ok_or(name)?;
         }
         Ok(all)
@@ -230,7 +230,7 @@ pub(super) struct Stored {
 }
 
 impl Stored {
-    fn new(partition: &TopicPartition, record: &crate::record::Record<'_>) -> Stored {
+    fn new(partition: &TopicPartition, record: &crate::protocol::record::Record<'_>) -> Stored {
         let headers = record
             .headers()
             .map(|(key, value)| (key.to_vec(), value.map(<[u8]>::to_vec)));

@@ -21,13 +21,13 @@ use super::points::{POINTS_MAX, Point, points, points_for_settings, sample};
 use super::requirements::first_unmet;
 use super::step::Step;
 use super::trial::{Gap, Problem, Status, Trial};
-use crate::experiment::exercise::{DataSet, Exercise, ExerciseFault, Requirement};
-use crate::experiment::{Experiment, JavaFault, KnobValue};
-use crate::history::unplayable::RunError;
-use crate::lab::Lab;
-use crate::node::Rng;
-use crate::sim::NoTrace;
-use crate::sorting::SharedSort;
+use crate::basics::sorting::SharedSort;
+use crate::lab::simulation::Lab;
+use crate::presentation::history::error::RunError;
+use crate::protocol::node::Rng;
+use crate::simulator::experiment::exercise::{DataSet, Exercise, ExerciseFault, Requirement};
+use crate::simulator::experiment::{Experiment, JavaFault, KnobValue};
+use crate::simulator::sim::NoTrace;
 
 /// How many points a short kind of fault has in a later round.
 const LATER_POINTS_MAX: usize = 9;
@@ -143,15 +143,18 @@ pub(super) struct Round {
 }
 
 impl Round {
-    pub fn new(DataSet { experiment, mut exercise, choice }: DataSet, kind: RoundKind) -> Result<Round, RunError> {
+    pub(crate) fn new(
+        DataSet { experiment, mut exercise, choice }: DataSet,
+        kind: RoundKind,
+    ) -> Result<Round, RunError> {
         if kind == RoundKind::Races {
             exercise.requirements.clear();
         }
         let experiment = Arc::new(experiment);
         let exercise = Arc::new(exercise);
 
-        let mut lab = Lab::create(Arc::clone(&experiment), None).map_err(RunError::Config)?;
-        while lab.step_warm_up(&mut NoTrace).map_err(RunError::WarmUp)? {}
+        let mut lab = Lab::new(Arc::clone(&experiment), None).map_err(RunError::Config)?;
+        lab.warm_up(&mut NoTrace).map_err(RunError::WarmUp)?;
 
         let trial = Trial::new(lab, Arc::clone(&exercise), kind.timing());
         Ok(Round::starting_with(trial, kind, experiment, exercise, choice))
@@ -159,7 +162,7 @@ impl Round {
 
     /// The round that continues the run without faults, which has just passed, with a backlog of records. Returns
     /// `None` if a backlog cannot show a mistake.
-    pub fn with_backlog(&self) -> Option<Round> {
+    pub(crate) fn with_backlog(&self) -> Option<Round> {
         if !self.exercise.faults.contains(&ExerciseFault::Crash) {
             return None;
         }
@@ -215,7 +218,7 @@ impl Round {
     }
 
     /// Whether this is the first round, and it has yet to pass a run whose only fault is of this kind.
-    pub fn has_runs_left_with(&self, fault: ExerciseFault) -> bool {
+    pub(crate) fn has_runs_left_with(&self, fault: ExerciseFault) -> bool {
         if self.kind != RoundKind::First {
             return false;
         }
@@ -225,7 +228,7 @@ impl Round {
     }
 
     /// Advances the current run. In the run without faults, a new step can get a keyframe.
-    pub fn advance(&mut self) -> Status {
+    pub(crate) fn advance(&mut self) -> Status {
         self.pairs.count_event();
         let steps_before = self.trial.trace.steps.len();
         let status = self.trial.advance();
@@ -275,7 +278,7 @@ impl Round {
 
     /// Starts the run with the next fault, or pair of faults, after the current run has passed. Returns false if that
     /// run was the last. `first_faults` are the kinds of fault to try before the others.
-    pub fn start_next_run(&mut self, first_faults: &[ExerciseFault]) -> bool {
+    pub(crate) fn start_next_run(&mut self, first_faults: &[ExerciseFault]) -> bool {
         match self.phase() {
             Phase::WithoutFaults => self.plan_single_faults(first_faults),
             Phase::SingleFaults => self.plan_pairs(),

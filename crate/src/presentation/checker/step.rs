@@ -8,13 +8,13 @@
 
 use bytes::Bytes;
 
-use crate::disk::Slice;
-use crate::history::observer::logs::visit_records;
-use crate::node::{ConnId, Instant};
-use crate::record::Batch;
-use crate::sim::WriteId;
-use crate::wire::messages::produce::ProduceRequest;
-use crate::wire::{ApiKey, RequestFrame, Uuid};
+use crate::presentation::history::observer::logs::visit_records;
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{ConnId, Instant};
+use crate::protocol::record::Batch;
+use crate::protocol::wire::messages::produce::ProduceRequest;
+use crate::protocol::wire::{ApiKey, RequestFrame, Uuid};
+use crate::simulator::sim::WriteId;
 
 #[derive(Debug, Clone)]
 pub(super) struct Step {
@@ -85,7 +85,7 @@ pub(super) struct Call {
 
 impl StepKind {
     /// Decodes a Produce request into its kind of step, and the values of its records.
-    pub fn produce(request: &RequestFrame) -> Option<(StepKind, Vec<String>)> {
+    pub(crate) fn produce(request: &RequestFrame) -> Option<(StepKind, Vec<String>)> {
         let request = request.read::<ProduceRequest>()?;
         let mut partitions = Vec::new();
         for topic in &request.topic_data {
@@ -110,7 +110,7 @@ impl StepKind {
     }
 
     /// The API of the step's request, if the step is a request.
-    pub fn api(&self) -> Option<ApiKey> {
+    pub(crate) fn api(&self) -> Option<ApiKey> {
         match self {
             StepKind::Produce { .. } => Some(ApiKey::PRODUCE),
             StepKind::CommitOffsets => Some(ApiKey::OFFSET_COMMIT),
@@ -125,12 +125,12 @@ impl StepKind {
     }
 
     /// The partitions that a Produce request writes to, each as its topic's ID and its index.
-    pub fn partitions(&self) -> &[(Uuid, i32)] {
+    pub(crate) fn partitions(&self) -> &[(Uuid, i32)] {
         if let StepKind::Produce { partitions, .. } = self { partitions } else { &[] }
     }
 
     /// The topics that a Produce request writes to. The partitions of one topic are adjacent.
-    pub fn topics(&self) -> impl Iterator<Item = Uuid> {
+    pub(crate) fn topics(&self) -> impl Iterator<Item = Uuid> {
         let by_topic = self
             .partitions()
             .chunk_by(|(topic, _), (next_topic, _)| topic == next_topic);
@@ -140,21 +140,21 @@ impl StepKind {
         })
     }
 
-    pub fn table(&self) -> Option<&str> {
+    pub(crate) fn table(&self) -> Option<&str> {
         if let StepKind::Write { table, .. } = self { Some(table) } else { None }
     }
 
-    pub fn commits_offsets(&self) -> bool {
+    pub(crate) fn commits_offsets(&self) -> bool {
         matches!(self, StepKind::CommitOffsets | StepKind::SendOffsets)
     }
 }
 
 impl Step {
-    pub fn call(&self) -> Option<Call> {
+    pub(crate) fn call(&self) -> Option<Call> {
         Some(Call { at: self.at, line: self.line? })
     }
 
-    pub fn concerns(&self, item: Option<&str>) -> bool {
+    pub(crate) fn concerns(&self, item: Option<&str>) -> bool {
         item.is_some_and(|item| self.items.iter().any(|known| known == item))
     }
 }

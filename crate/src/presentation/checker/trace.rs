@@ -14,13 +14,13 @@
 use super::history::{History, Incident, Record};
 use super::process::Process;
 use super::step::{Call, Request, Step, StepKind, text_of};
-use crate::client::{Client, StartCause};
-use crate::history::state::client_of;
-use crate::lab::Lab;
-use crate::node::{CallId, ConsumerRecord, Duration, EffectKind, Input, Instant, Note, TopicPartition};
-use crate::runner::{ClientCall, Effect, Lifecycle, Operation, ProgramNote};
-use crate::sim::{Event, EventKind, WriteId, peer_of};
-use crate::wire::{RequestFrame, without_size};
+use crate::kafka::client::{Client, StartCause};
+use crate::lab::simulation::Lab;
+use crate::presentation::history::state::client_of;
+use crate::protocol::node::{CallId, ConsumerRecord, Duration, EffectKind, Input, Instant, Note, TopicPartition};
+use crate::protocol::wire::{RequestFrame, without_size};
+use crate::simulator::runner::{ClientCall, Effect, Lifecycle, Operation, ProgramNote};
+use crate::simulator::sim::{Event, EventKind, WriteId, peer_of};
 
 /// How many steps a run records. It also limits a process's polled records and pending calls.
 pub(super) const STEPS_MAX: usize = 1_000;
@@ -96,20 +96,20 @@ pub(super) struct ProgramTrace {
 
 impl ProgramTrace {
     /// Starts to observe an instance of the program.
-    pub fn follow(&mut self, owner: usize) {
+    pub(crate) fn follow(&mut self, owner: usize) {
         self.processes.push(Process::new(owner));
     }
 
-    pub fn owners(&self) -> impl Iterator<Item = usize> + '_ {
+    pub(crate) fn owners(&self) -> impl Iterator<Item = usize> + '_ {
         self.processes.iter().map(|process| process.owner)
     }
 
-    pub fn is_handling(&self) -> bool {
+    pub(crate) fn is_handling(&self) -> bool {
         self.processes.iter().any(|process| !process.handling.is_empty())
     }
 
     /// Whether a process keeps running although its `main` has thrown, or it has closed the consumer that it polled.
-    pub fn has_zombie(&self, lab: &Lab) -> bool {
+    pub(crate) fn has_zombie(&self, lab: &Lab) -> bool {
         let is_consuming =
             |client| lab.programs().is_open(client) && lab.experiment().clients[client].kind.is_consumer();
         self.processes.iter().any(|process| {
@@ -120,7 +120,7 @@ impl ProgramTrace {
 
     /// Finds an endless loop: the step that occurs most often with the same line and items. Returns that step and its
     /// count, if the count is above `repeats_max`.
-    pub fn repeated_step(&self, repeats_max: usize) -> Option<(&Step, usize)> {
+    pub(crate) fn repeated_step(&self, repeats_max: usize) -> Option<(&Step, usize)> {
         let count = |step: &Step| {
             self.steps
                 .iter()
@@ -141,7 +141,7 @@ impl ProgramTrace {
     }
 
     /// Notes the settings of the program's clients on which the choice of runs depends.
-    pub fn add_settings(&mut self, lab: &Lab) {
+    pub(crate) fn add_settings(&mut self, lab: &Lab) {
         let owners = self.processes.iter().map(|process| process.owner);
         for client in owners.flat_map(|owner| lab.programs().clients_of(owner)) {
             if let Some(consumer) = lab.consumer_state(client) {
@@ -158,7 +158,7 @@ impl ProgramTrace {
     }
 
     /// Records an event, and returns the requests that the program has sent in it. `lab` is right after the event.
-    pub fn add(&mut self, event: &Event, lab: &Lab) -> Vec<Step> {
+    pub(crate) fn add(&mut self, event: &Event, lab: &Lab) -> Vec<Step> {
         let programs = lab.programs();
         let now = event.at;
         // The instance whose client has handled this event, and so may have sent requests in it.

@@ -5,13 +5,13 @@ use serde::Serialize;
 use super::failure::Failure;
 use super::points::{Point, can_last_long};
 use super::round::{Round, RoundKind};
-use crate::experiment::KnobValue;
-use crate::experiment::exercise::{DataSet, ExerciseFault};
-use crate::message::{Message, message};
+use crate::basics::message::{Message, message};
+use crate::simulator::experiment::KnobValue;
+use crate::simulator::experiment::exercise::{DataSet, ExerciseFault};
 
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-pub struct Verdict {
+pub(crate) struct Verdict {
     /// How many runs of which kinds were tried.
     pub(crate) summary: Message,
     #[serde(skip)]
@@ -45,7 +45,7 @@ impl RunCounts {
         }
     }
 
-    pub fn total(&self) -> usize {
+    pub(crate) fn total(&self) -> usize {
         self.without_faults + self.single.iter().map(|(_, count)| count).sum::<usize>() + self.pairs
     }
 

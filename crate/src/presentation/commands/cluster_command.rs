@@ -5,12 +5,12 @@
 
 use serde::Serialize;
 
-use crate::sim::Verb;
+use crate::simulator::sim::Verb;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(tag = "name", rename_all = "kebab-case")]
-pub enum ClusterCommand {
+pub(crate) enum ClusterCommand {
     Help,
     Nodes,
     /// A fault of one node, or the end of one.
@@ -60,7 +60,7 @@ pub(crate) struct CommandParser<'a> {
 
 impl CommandParser<'_> {
     /// Parses a line such as `kill 1` or `leader orders 0`. The error is the text to print in response.
-    pub fn parse(&self, line: &str) -> Result<ClusterCommand, String> {
+    pub(crate) fn parse(&self, line: &str) -> Result<ClusterCommand, String> {
         let line = line.trim();
         let (name, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
         let rest = rest.trim_start();

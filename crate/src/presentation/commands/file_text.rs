@@ -2,8 +2,8 @@
 
 use std::fmt::Write;
 
-use crate::record::Batch;
-use crate::tools::dump_log::BatchLine;
+use crate::kafka::tools::dump_log::BatchLine;
+use crate::protocol::record::Batch;
 
 const BYTES_PER_ROW: usize = 16;
 

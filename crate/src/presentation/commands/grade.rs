@@ -12,13 +12,13 @@ use serde_json::{Value, json};
 use super::output::{ExitStatus, Output, escape_controls};
 use super::submissions::{Answer, Submission, answers};
 use super::table;
-use crate::checker::{CheckError, Checker, Failure, Verdict, checked_with};
-use crate::experiment::exercise::DataSet;
-use crate::experiment::reader::{ReadError, with_pasted_hint};
-use crate::experiment::{Lesson, Variant};
+use crate::basics::message::{Argument, Language, Message, message};
+use crate::basics::sh::file_name;
 use crate::java::{CompileError, ItemKind, Outline, Source};
-use crate::message::{Argument, Language, Message, message};
-use crate::sh::file_name;
+use crate::presentation::checker::{CheckError, Checker, Failure, Verdict, checked_with};
+use crate::simulator::experiment::exercise::DataSet;
+use crate::simulator::experiment::reader::{FileError, with_pasted_hint};
+use crate::simulator::experiment::{Lesson, Variant};
 
 fn output(stdout: String, has_passed: bool) -> Output {
     Output { stdout, stderr: String::new(), status: if has_passed { ExitStatus::Success } else { ExitStatus::Failed } }
@@ -121,7 +121,7 @@ impl Grade<'_> {
     fn why_not_checked(self, error: CheckError, files: &[Source]) -> Message {
         let with_position = |CompileError { source: file_index, line, column, message, .. }| {
             let Source { name, text, .. } = files.get(file_index).unwrap_or(&files[0]);
-            with_pasted_hint(ReadError { file: name.clone(), line, column, message }, text).to_message()
+            with_pasted_hint(FileError { file: name.clone(), line, column, message }, text).to_message()
         };
         match error {
             CheckError::NoExercise => self.no_exercise(),
@@ -133,7 +133,7 @@ impl Grade<'_> {
     /// Grades the submissions. `arguments` has each path of the command line, with the files that were found there.
     ///
     /// A single file gets its full verdict. Otherwise the output is a table with a row for each file.
-    pub fn check(self, arguments: Vec<(String, Vec<Submission>)>) -> Output {
+    pub(crate) fn check(self, arguments: Vec<(String, Vec<Submission>)>) -> Output {
         if self.variant.presentation.exercise.is_none() {
             return self.invalid(&self.no_exercise());
         }
@@ -252,7 +252,7 @@ impl Grade<'_> {
     }
 
     /// Prints the starter below its task, or the solution below its explanation. The prose becomes a Java comment.
-    pub fn listing(self, is_solution: bool) -> Output {
+    pub(crate) fn listing(self, is_solution: bool) -> Output {
         let Variant { experiment, presentation, .. } = self.variant;
         let Some(exercise) = &presentation.exercise else { return self.invalid(&self.no_exercise()) };
         let starter = experiment

@@ -2,13 +2,13 @@
 
 use serde::Deserialize;
 
-use crate::message::{Message, message};
-use crate::sh::file_name;
+use crate::basics::message::{Message, message};
+use crate::basics::sh::file_name;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "lowercase")]
-pub enum InputKind {
+pub(crate) enum InputKind {
     Chapter,
     Experiment,
     Java,

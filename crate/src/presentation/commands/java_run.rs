@@ -12,22 +12,25 @@ use std::sync::Arc;
 
 use super::input_kind::InputKind;
 use super::output::escape_controls;
-use crate::experiment::java::{ClientListing, Compilation, JavaCheck, first_line};
-use crate::experiment::reader::{DEFAULT_SEED, NODES_MAX, PARTITIONS_MAX, ReadError, check_new_topic_name, normalize};
-use crate::experiment::{
-    ADMIN, Client, ClientKind, Cluster, Experiment, Focus, INITIAL_REBALANCE_DELAY_KEY, KAFKA_INITIAL_REBALANCE_DELAY,
-    Links, Opening, Role, RunMode, ServerNode, Text, Topic,
-};
-use crate::history::unplayable::RunError;
+use crate::basics::message::{Language, Message, message};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::basics::sh::file_name;
 use crate::java::{CompileError, Source, Stream};
-use crate::lab::{Lab, RUN_MAX};
-use crate::message::{Language, Message, message};
-use crate::node::{Duration, Instant, NewTopic};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::runner::{Activity, Ending, HOOKS_MAX, JavaSetup, Programs};
-use crate::script::program::{JavaProgram, Program};
-use crate::sh::file_name;
-use crate::sim::{EPOCH_MS, LinkSpec, NoTrace};
+use crate::lab::simulation::{Lab, RUN_MAX};
+use crate::presentation::history::error::RunError;
+use crate::protocol::node::{Duration, Instant, NewTopic};
+use crate::simulator::experiment::java::{ClientListing, Compilation, JavaCheck, first_line};
+use crate::simulator::experiment::reader::{
+    DEFAULT_SEED, FileError, NODES_MAX, PARTITIONS_MAX, check_new_topic_name, normalize,
+};
+use crate::simulator::experiment::{
+    ADMIN, Cluster, Experiment, Focus, INITIAL_REBALANCE_DELAY_KEY, KAFKA_INITIAL_REBALANCE_DELAY, Links, Opening,
+    Role, RunMode, ServerNode, Text,
+};
+use crate::simulator::runner::{Activity, Ending, HOOKS_MAX, JavaSetup, Programs};
+use crate::simulator::script::program::{JavaProgram, Program};
+use crate::simulator::script::{Client, ClientKind, Topic};
+use crate::simulator::sim::{EPOCH_MS, LinkSpec, NoTrace};
 
 /// The event limit of a run with the default time limit, which is about two million sends. Without it, a loop that
 /// sends without a pause would run for many minutes.
@@ -66,7 +69,7 @@ fn refuse_invented_data(files: &[CompiledFile]) -> Result<(), Message> {
 pub(crate) fn compile_files(
     files: &[(String, String)],
     arguments: &[String],
-) -> Result<Vec<CompiledFile>, Vec<ReadError>> {
+) -> Result<Vec<CompiledFile>, Vec<FileError>> {
     let no_setup = "";
     let as_source =
         |(path, text): &(String, String)| Source::new(file_name(path).to_owned(), &normalize(text), no_setup);
@@ -92,7 +95,7 @@ pub(crate) fn compile_files(
                     .unwrap_or(index)
             };
             let (file, _) = &files[file_index];
-            let error = ReadError { file: file.clone(), line, column, message };
+            let error = FileError { file: file.clone(), line, column, message };
             // A file is compiled again with each file that uses it, but its errors are reported once.
             if !errors.contains(&error) {
                 errors.push(error);
@@ -195,7 +198,7 @@ pub(crate) struct JavaOptions {
 
 impl JavaOptions {
     /// The options of a simulated run. It always has a time limit, because nobody can press Ctrl-C there.
-    pub fn simulated(
+    pub(crate) fn simulated(
         brokers: usize,
         topics: Vec<NewTopic>,
         seed: Option<u64>,
@@ -303,7 +306,7 @@ pub(crate) struct JavaRun {
 impl JavaRun {
     /// Makes a program of each file that has a `main` or statements. Fails if there is none, or if an option is
     /// invalid.
-    pub fn new(files: Vec<CompiledFile>, options: JavaOptions) -> Result<JavaRun, Message> {
+    pub(crate) fn new(files: Vec<CompiledFile>, options: JavaOptions) -> Result<JavaRun, Message> {
         options.check()?;
 
         let mut clients = Vec::new();
@@ -345,7 +348,7 @@ impl JavaRun {
     }
 
     /// The programs before their start. `epoch_ms` is the wall clock at [`Instant::ZERO`].
-    pub fn load(&self, epoch_ms: i64) -> Programs {
+    pub(crate) fn load(&self, epoch_ms: i64) -> Programs {
         let setup = JavaSetup {
             seed: self.options.seed,
             epoch_ms,
@@ -357,9 +360,9 @@ impl JavaRun {
     }
 
     /// Runs the programs in the simulator until they have ended, and passes on what they print.
-    pub fn simulate(&self, print: Print<'_>) -> Result<Conclusion, RunError> {
+    pub(crate) fn simulate(&self, print: Print<'_>) -> Result<Conclusion, RunError> {
         let mut lab = Lab::for_programs(self.load(EPOCH_MS), self.options.seed).map_err(RunError::Config)?;
-        while lab.step_warm_up(&mut NoTrace).map_err(RunError::WarmUp)? {}
+        lab.warm_up(&mut NoTrace).map_err(RunError::WarmUp)?;
 
         loop {
             for (stream, text) in &lab.take_written() {
@@ -408,7 +411,7 @@ impl JavaRun {
     }
 
     /// The notices to print after the programs have ended, and the command's exit status.
-    pub fn conclude(&self, programs: &Programs, mode: RunMode) -> Conclusion {
+    pub(crate) fn conclude(&self, programs: &Programs, mode: RunMode) -> Conclusion {
         let mut lines = Vec::new();
         for (name, activity) in self.activities(programs) {
             for notice in [activity.problems(), activity.notices()].concat() {

@@ -6,11 +6,11 @@ use unicode_width::UnicodeWidthStr;
 use super::output::{ExitStatus, Output, escape_controls};
 use super::search::search;
 use super::table;
-use crate::experiment::reader::Summary;
-use crate::experiment::{Experiment, Knob, Lesson, RunMode};
-use crate::message::{Argument, Language, Message, message};
-use crate::ordered::BTreeMap;
-use crate::spelling::excerpt;
+use crate::basics::message::{Argument, Language, Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::basics::spelling::excerpt;
+use crate::simulator::experiment::reader::Summary;
+use crate::simulator::experiment::{Experiment, Knob, Lesson, RunMode};
 
 const LINE_WIDTH: usize = 80;
 /// The width of the column of names. All but a few names fit, and so does the longest title beside them. A longer name
@@ -53,7 +53,7 @@ impl Listing<'_> {
         Ok(found)
     }
 
-    pub fn lessons(&self, query: &str) -> Result<Vec<Lesson>, Message> {
+    pub(crate) fn lessons(&self, query: &str) -> Result<Vec<Lesson>, Message> {
         self.find(query)?
             .iter()
             .map(|found| (self.compile)(&found.name))
@@ -61,7 +61,7 @@ impl Listing<'_> {
     }
 
     /// Lists the experiments that match. In a pipe, the full list has one line for each experiment, however long.
-    pub fn matches(&self, query: &str, is_terminal: bool) -> Output {
+    pub(crate) fn matches(&self, query: &str, is_terminal: bool) -> Output {
         let output = if query.is_empty() && !is_terminal { self.whole_table() } else { self.paragraphs(query) };
         output.unwrap_or_else(|error| Output::error(ExitStatus::Invalid, &error.text(self.language)))
     }
@@ -90,7 +90,7 @@ impl Listing<'_> {
 
     /// Lists one experiment, which the query has named exactly. A name such as `rebalance` may have been meant as a
     /// word to search for, so a note names other matches.
-    pub fn one(&self, entry: Entry<'_>) -> Output {
+    pub(crate) fn one(&self, entry: Entry<'_>) -> Output {
         let (lesson, _) = entry;
         let name = &lesson.name;
         let others = search(&self.summaries, name, self.words_file)

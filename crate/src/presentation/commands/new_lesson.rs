@@ -2,9 +2,9 @@
 //! only supply the function that creates a file.
 
 use super::output::{ExitStatus, Output, escape_controls};
-use crate::experiment::copy::standalone_copy;
-use crate::experiment::reader::Catalog;
-use crate::message::{Language, Message, message};
+use crate::basics::message::{Language, Message, message};
+use crate::simulator::experiment::copy::standalone_copy;
+use crate::simulator::experiment::reader::Catalog;
 
 /// The schema is written beside the lesson, where an editor finds it offline, however steplog was installed.
 const SCHEMA_FILE: &str = "experiment.schema.json";
@@ -18,8 +18,6 @@ pub(crate) struct NewLesson<'a> {
     pub template: &'a str,
     pub schema: &'a str,
     pub catalog: Catalog<'a>,
-    /// What the user types to run steplog.
-    pub program: &'a str,
 }
 
 /// Creates a file, given its path and its text, and returns `None`. If the file already exists, it is left unchanged,
@@ -27,7 +25,7 @@ pub(crate) struct NewLesson<'a> {
 type CreateFile<'a> = &'a dyn Fn(&str, &str) -> Result<Option<String>, String>;
 
 impl NewLesson<'_> {
-    pub fn write(&self, create: CreateFile<'_>) -> Output {
+    pub(crate) fn write(&self, create: CreateFile<'_>) -> Output {
         match self.write_files(create) {
             Ok(done) => {
                 let stdout = escape_controls(&done.text(self.language)) + "\n";
@@ -61,7 +59,7 @@ impl NewLesson<'_> {
             return Err(invalid(message!("new-exists", path)));
         }
 
-        let mut lines = vec![message!("new-wrote", path, program = self.program)];
+        let mut lines = vec![message!("new-wrote", path)];
         match create(&schema, self.schema)? {
             None => lines.push(message!("new-wrote-schema", schema)),
             Some(kept) if kept != self.schema => lines.push(message!("new-kept-schema", schema)),

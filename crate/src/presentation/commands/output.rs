@@ -23,7 +23,7 @@ pub(crate) struct Output {
 }
 
 impl Output {
-    pub fn error(status: ExitStatus, error: &dyn Display) -> Output {
+    pub(crate) fn error(status: ExitStatus, error: &dyn Display) -> Output {
         Output { stdout: String::new(), stderr: escape_controls(&format!("steplog: {error}\n")), status }
     }
 }

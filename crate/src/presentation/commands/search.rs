@@ -11,8 +11,8 @@ use std::cmp::Reverse;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use crate::experiment::reader::Summary;
-use crate::sorting::SharedSort;
+use crate::basics::sorting::SharedSort;
+use crate::simulator::experiment::reader::Summary;
 
 /// The score of a term that occurs in a heading, which is a lesson's name, its title, a keyword or a knob's name.
 const HEADING_SCORE: usize = 6;

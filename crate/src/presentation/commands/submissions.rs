@@ -3,10 +3,10 @@
 
 use serde::Deserialize;
 
-use crate::experiment::reader::normalize;
+use crate::basics::message::{Message, message};
+use crate::basics::sorting::SharedSort;
 use crate::java::{OtherListings, Outline, Source};
-use crate::message::{Message, message};
-use crate::sorting::SharedSort;
+use crate::simulator::experiment::reader::normalize;
 
 /// A path of the command line, or an entry below one.
 #[derive(Deserialize)]

@@ -1,7 +1,7 @@
 //! Parses the value of the option `--topic`, such as `orders:3:2`.
 
-use crate::message::{Message, message};
-use crate::node::NewTopic;
+use crate::basics::message::{Message, message};
+use crate::protocol::node::NewTopic;
 
 /// Selects the broker's `default.replication.factor`.
 pub(crate) const DEFAULT_REPLICAS: i16 = -1;

@@ -3,11 +3,11 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::experiment::Control;
-pub use crate::experiment::Target;
-use crate::lab::Setting;
-use crate::node::Duration;
-use crate::sim::{FrameAction, Verb};
+use crate::lab::simulation::Setting;
+use crate::protocol::node::Duration;
+use crate::simulator::experiment::Control;
+pub(crate) use crate::simulator::experiment::Target;
+use crate::simulator::sim::{FrameAction, Verb};
 
 /// The longest span of a frame fault: one hour, which is longer than any run.
 pub(crate) const SPAN_US_MAX: u64 = 3_600_000_000;
@@ -107,7 +107,7 @@ pub(crate) struct Entry {
 }
 
 impl Entry {
-    pub fn from_start(action: UserAction) -> Entry {
+    pub(crate) fn from_start(action: UserAction) -> Entry {
         Entry { position: TimePosition::default(), action }
     }
 }

@@ -5,10 +5,11 @@
 
 use serde::{Serialize, Serializer};
 
-use super::kinds::{MarkKind, WhyKind};
+use super::kinds::WhyKind;
 use super::status::Status;
-use crate::sim::{Fault, FrameAction, ProcessId, Verb};
-use crate::wire::ErrorCode;
+use crate::protocol::wire::ErrorCode;
+use crate::simulator::script::MarkKind;
+use crate::simulator::sim::{Fault, FrameAction, ProcessId, Verb};
 
 #[derive(Clone, Copy)]
 pub(crate) struct Appearance {
@@ -20,7 +21,7 @@ pub(crate) struct Appearance {
 }
 
 impl Appearance {
-    pub fn of(fault: &Fault) -> Appearance {
+    pub(crate) fn of(fault: &Fault) -> Appearance {
         let (mark, why, status) = match fault.verb() {
             Verb::Kill => (MarkKind::Killed, Some(WhyKind::Killed), Some(Status::Crashed)),
             Verb::Shutdown => (MarkKind::ShuttingDown, Some(WhyKind::ShutDown), Some(Status::ShutDown)),
@@ -46,7 +47,7 @@ impl Appearance {
 /// The two ends of the link that a fault affects.
 fn link_ends(fault: &Fault) -> Option<(ProcessId, ProcessId)> {
     match *fault {
-        Fault::CutLink { between, .. } | Fault::MendLink { between, .. } => Some(between),
+        Fault::CutLink { between, .. } | Fault::HealLink { between, .. } => Some(between),
         _ => None,
     }
 }
@@ -64,7 +65,7 @@ pub(super) fn lane_process(fault: &Fault) -> Option<ProcessId> {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct FaultEvent {
+pub struct FaultEvent {
     pub verb: Verb,
     /// The span of a frame fault.
     pub ms: Option<u64>,
@@ -90,7 +91,7 @@ impl FaultEvent {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[cfg_attr(target_arch = "wasm32", tsify(type = "string"))]
-pub(crate) struct NamedError(pub i16);
+pub struct NamedError(pub i16);
 
 impl NamedError {
     pub fn name(self) -> &'static str {

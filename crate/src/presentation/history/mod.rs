@@ -17,6 +17,7 @@
 
 pub(crate) mod accumulated;
 pub(crate) mod action;
+pub(crate) mod error;
 pub(crate) mod fault;
 pub(crate) mod kinds;
 pub(crate) mod observer;
@@ -25,5 +26,4 @@ pub(crate) mod run;
 pub(crate) mod state;
 pub(crate) mod status;
 pub(crate) mod story;
-pub(crate) mod unplayable;
 pub(crate) mod why;

@@ -2,9 +2,9 @@
 //! the state at the session's position, which is the point of the run that the reader is viewing.
 
 use super::{Session, SessionError};
-use crate::node::TopicPartition;
-use crate::view::flow::Flow;
-use crate::view::record_table::{RecordQuery, RecordRow, RecordTable};
+use crate::presentation::view::flow::Flow;
+use crate::presentation::view::record_table::{RecordQuery, RecordRow, RecordTable};
+use crate::protocol::node::TopicPartition;
 
 #[cfg_attr(not(target_arch = "wasm32"), allow(dead_code))]
 impl Session {

@@ -22,15 +22,15 @@ use serde::Serialize;
 use super::journal::Journal;
 use super::replay::Replay;
 use super::{Session, SessionError};
-use crate::experiment::ControlError;
-use crate::history::action::{ACTION_US_MAX, Entry, JOURNAL_MAX, Target, UserAction};
-use crate::history::run::{Intervention, Placement};
-use crate::history::unplayable::RunError;
-use crate::lab::Setting;
-use crate::message::{Localized, message};
-use crate::ordered::BTreeMap;
-use crate::sim::{FrameAction, WriteId};
-use crate::view::scene::Outcome;
+use crate::basics::message::message;
+use crate::basics::ordered::BTreeMap;
+use crate::lab::simulation::Setting;
+use crate::presentation::history::action::{ACTION_US_MAX, Entry, JOURNAL_MAX, Target, UserAction};
+use crate::presentation::history::error::RunError;
+use crate::presentation::history::run::{Intervention, Placement};
+use crate::presentation::view::scene::Outcome;
+use crate::simulator::experiment::ControlError;
+use crate::simulator::sim::{FrameAction, WriteId};
 
 /// The most branches of a session. A new branch beyond that makes [`Session::discard_oldest_branch`] remove one.
 const BRANCHES_MAX: usize = 20;
@@ -81,7 +81,7 @@ impl Session {
     ///
     /// The actions may come from a share link. `unapplied` then has their texts, in the same order. The texts of the
     /// taken actions are removed from it. If any remain, `link_error` says why the first of them was not taken.
-    pub(super) fn keep_taken_actions(&mut self, taken: Vec<Entry>) -> Result<(), Localized<SessionError>> {
+    pub(super) fn keep_taken_actions(&mut self, taken: Vec<Entry>) -> Result<(), SessionError> {
         self.unapplied.drain(..taken.len().min(self.unapplied.len()));
         let journal = &mut self.branches[self.current].journal;
         let was_scripted = journal.is_scripted();
@@ -90,9 +90,7 @@ impl Session {
         if self.link_error.is_none()
             && let Some(rejected) = self.unapplied.first()
         {
-            let reason = self.rejection_reason(rejected);
-            let english = reason.to_string();
-            self.link_error = Some((reason, english));
+            self.link_error = Some(self.rejection_reason(rejected));
         }
 
         let has_lost_all_actions = self.journal().is_scripted() && !was_scripted;
@@ -104,7 +102,7 @@ impl Session {
 
     /// Replays a journal that has become the author's run again, because only a replay that starts without actions has
     /// a narrator. The branch that was added for the actions is discarded.
-    fn replay_with_narration(&mut self) -> Result<(), Localized<SessionError>> {
+    fn replay_with_narration(&mut self) -> Result<(), SessionError> {
         let journal = self.journal().clone();
         // Changing the branch clears `unapplied`, which must be kept.
         let unapplied = std::mem::take(&mut self.unapplied);
@@ -136,7 +134,7 @@ impl Session {
     ///
     /// Any other action discards the actions after the position. The position then moves to just after the action's
     /// event, or in a live run to after all events of that instant.
-    pub(crate) fn take_action(&mut self, action: UserAction) -> Result<(), Localized<SessionError>> {
+    pub fn apply(&mut self, action: UserAction) -> Result<(), SessionError> {
         self.check_not_recorded()?;
         if !action.is_from_start() {
             check_limits(self.journal().timed.len(), self.run()?.at())?;
@@ -180,7 +178,7 @@ impl Session {
     }
 
     /// Takes an action at the position, and records it in the current branch or in a new one.
-    fn intervene(&mut self, intervention: Intervention) -> Result<(), Localized<SessionError>> {
+    fn intervene(&mut self, intervention: Intervention) -> Result<(), SessionError> {
         let run = self.run()?;
         let is_live = run.is_live() || matches!(intervention, Intervention::Control(_));
         let us = run.at();
@@ -247,7 +245,7 @@ impl Session {
 
     /// Removes the last action at or before the position, and moves to where it was taken. If later actions depend on
     /// it, their branch is kept. Returns false if there is no action to undo.
-    pub(crate) fn undo_action(&mut self) -> Result<bool, Localized<SessionError>> {
+    pub fn undo(&mut self) -> Result<bool, SessionError> {
         let mut journal = self.journal().clone();
         let taken = self.run()?.actions_taken().min(journal.timed.len());
         let Some(index) = taken.checked_sub(1) else { return self.undo_initial_action() };
@@ -300,7 +298,7 @@ impl Session {
     }
 
     /// Undoes the last setting, or else the last edit of a program. Those apply from the start of the run.
-    fn undo_initial_action(&mut self) -> Result<bool, Localized<SessionError>> {
+    fn undo_initial_action(&mut self) -> Result<bool, SessionError> {
         let mut journal = self.journal().clone();
         journal.timed.clear();
         let is_undone = journal.settings.pop().is_some() || journal.programs.pop().is_some();
@@ -311,7 +309,7 @@ impl Session {
     }
 
     /// Starts to replay a journal, as the current branch.
-    pub(super) fn show(&mut self, journal: Journal) -> Result<(), Localized<SessionError>> {
+    pub(super) fn show(&mut self, journal: Journal) -> Result<(), SessionError> {
         self.check_not_recorded()?;
         self.replay = Replay::new(&self.lesson, &journal, self.seed)?;
         self.select_branch(journal);

@@ -7,10 +7,10 @@
 use serde::Serialize;
 
 use super::{Session, SessionError};
-use crate::experiment::{Challenge, Text};
-use crate::history::observer::Observer;
-use crate::history::run::Run;
-use crate::script::expression::{ClientObservation, Expr, Ids, Observation, SendObservation, Value};
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::run::Run;
+use crate::simulator::experiment::{Challenge, Text};
+use crate::simulator::script::expression::{ClientObservation, Expr, Ids, Observation, SendObservation, Value};
 
 /// A run is searched for its solution at the first event of each such interval.
 const WATCH_EVERY_US: i64 = 250_000;
@@ -165,12 +165,12 @@ pub(super) struct SolutionWatch {
 }
 
 impl SolutionWatch {
-    pub fn new(challenge: &Challenge) -> SolutionWatch {
+    pub(crate) fn new(challenge: &Challenge) -> SolutionWatch {
         SolutionWatch { challenge: challenge.clone(), solved_at: None }
     }
 
     /// Call this after each new event of the run.
-    pub fn observe(&mut self, run: &Run) {
+    pub(crate) fn observe(&mut self, run: &Run) {
         let ordinal = run.story().next_ordinal();
         let interval_of = |events_back: u64| run.at_event(ordinal.saturating_sub(events_back)) / WATCH_EVERY_US;
         if self.solved_at.is_none() && interval_of(1) != interval_of(2) {
@@ -180,7 +180,7 @@ impl SolutionWatch {
     }
 
     /// Call this when the run has discarded what followed its position.
-    pub fn discard_future(&mut self, run: &Run) {
+    pub(crate) fn discard_future(&mut self, run: &Run) {
         self.solved_at.take_if(|ordinal| *ordinal > run.ordinal());
     }
 }

@@ -7,11 +7,11 @@
 use serde::Serialize;
 
 use super::{Session, SessionError};
-use crate::experiment::{Expected, Fact, FactKind, Judged, RunMode, RunVerdict, Text};
-use crate::history::run::Run;
-use crate::message::{Message, message};
-use crate::script::expression::Value;
-use crate::sim::{self, InvariantViolation};
+use crate::basics::message::{Message, message};
+use crate::presentation::history::run::Run;
+use crate::simulator::experiment::{Expected, Fact, FactKind, Judged, RunMode, RunVerdict, Text};
+use crate::simulator::script::expression::Value;
+use crate::simulator::sim::{self, InvariantViolation};
 
 /// The smallest magnitude at which a JavaScript number no longer holds every integer.
 const UNSAFE_INTEGER_MIN: u64 = 1 << 53;
@@ -46,15 +46,9 @@ pub struct FactView {
     /// The value's items, if it is a list.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
-    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
-    items: Option<Vec<String>>,
+    pub items: Option<Vec<String>>,
     pub unit: FactUnit,
-    // The Rust API gives the expected value as text. JavaScript gets the typed `expected_value` under the same name.
-    #[cfg_attr(target_arch = "wasm32", serde(skip))]
-    pub expected: String,
-    #[serde(rename = "expected")]
-    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
-    expected_value: FactValue,
+    pub expected: FactValue,
     /// The value that a published source, such as a book, gives for this fact.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub book: Option<FactValue>,
@@ -94,7 +88,7 @@ pub struct Violation {
     pub event: u64,
     pub us: i64,
     pub partition: String,
-    pub(crate) what: ViolationEvent,
+    pub what: ViolationEvent,
     /// The leader that lacks the records, the replica that differs, or the second leader.
     pub node: i32,
 }
@@ -102,7 +96,7 @@ pub struct Violation {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(tag = "type", rename_all = "kebab-case", rename_all_fields = "camelCase")]
-pub(crate) enum ViolationEvent {
+pub enum ViolationEvent {
     AcknowledgedLost { offset: i64, records: i64 },
     LogsDiffer { offset: i64 },
     TwoLeaders { leader_epoch: i32 },
@@ -120,7 +114,7 @@ impl From<Value> for FactValue {
 }
 
 impl Session {
-    pub(crate) fn check_results(&self) -> Result<Checks, SessionError> {
+    pub fn checks(&self) -> Result<Checks, SessionError> {
         let run = self.run()?;
         // A live run is checked at the position. Any other run is checked at its newest computed state, the frontier.
         let lab = if run.is_live() { run.lab() } else { run.frontier() };
@@ -177,8 +171,7 @@ fn fact_view(fact: &Fact, judged: Judged, has_ended: bool) -> FactView {
             (_, FactKind::Timing) if fact.is.is_time() => FactUnit::Ms,
             _ => FactUnit::Count,
         },
-        expected: fact.expected.to_string(),
-        expected_value: match fact.expected {
+        expected: match fact.expected {
             Expected::Value(Value::Int(int)) if int.unsigned_abs() < UNSAFE_INTEGER_MIN => FactValue::Number(int),
             Expected::Value(Value::Bool(bool)) => FactValue::Bool(bool),
             _ => FactValue::Text(fact.expected.to_string()),

@@ -3,12 +3,12 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Session, SessionError};
-use crate::history::accumulated::Sender;
-use crate::history::observer::Observer;
-use crate::history::observer::idle::Subscription;
-use crate::lab::Lab;
-use crate::message::Message;
-use crate::runner::Deserializers;
+use crate::basics::message::Message;
+use crate::lab::simulation::Lab;
+use crate::presentation::history::accumulated::Sender;
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::observer::idle::Subscription;
+use crate::simulator::runner::Deserializers;
 
 const STRING_DESERIALIZER: &str = "org.apache.kafka.common.serialization.StringDeserializer";
 

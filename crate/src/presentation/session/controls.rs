@@ -7,15 +7,15 @@
 use serde::Serialize;
 
 use super::{Session, SessionError};
-use crate::console::{Reassignments, TerminalView};
-use crate::experiment::{
-    Acknowledgement, Client, ClientCommand, ClientKind, Control, NodeCommand, Role, ServerNode, Stream,
-    TransactionControl,
+use crate::basics::message::Message;
+use crate::lab::console::{Reassignments, TerminalView};
+use crate::lab::simulation::{Lab, TopicSummary};
+use crate::presentation::history::action::UserAction;
+use crate::presentation::history::story::since;
+use crate::simulator::experiment::{
+    Acknowledgement, ClientCommand, Control, NodeCommand, Role, ServerNode, Stream, TransactionControl,
 };
-use crate::history::action::UserAction;
-use crate::history::story::since;
-use crate::lab::{Lab, TopicSummary};
-use crate::message::Message;
+use crate::simulator::script::{Client, ClientKind};
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -25,13 +25,8 @@ pub struct JournalEntry {
     pub us: i64,
     pub action: UserAction,
     /// Why the cluster or the client refused the action later.
-    // The Rust API gives the error as English text. JavaScript gets the translatable `error_message` under this name.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[cfg_attr(target_arch = "wasm32", serde(skip))]
-    pub error: Option<String>,
-    #[serde(rename = "error", skip_serializing_if = "Option::is_none")]
-    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
-    error_message: Option<Message>,
+    pub error: Option<Message>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -108,7 +103,7 @@ impl Session {
         let programs = self.run().ok().map(|run| run.frontier().programs());
         let entries = self.numbered_actions().map(|NumberedAction { us, action, number }| {
             let error = number.and_then(|number| programs?.action_error(number));
-            JournalEntry { us, action, error: error.map(Message::to_string), error_message: error.cloned() }
+            JournalEntry { us, action, error: error.cloned() }
         });
         entries.collect()
     }

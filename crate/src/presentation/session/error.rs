@@ -2,11 +2,11 @@
 
 use std::fmt;
 
-use crate::experiment::{ControlError, UnknownChoice};
-use crate::history::action::SPAN_US_MAX;
-use crate::history::unplayable::{RunError, Unplayable};
-use crate::message::{Argument, Message, message};
-use crate::sim::ReplayDiverged;
+use crate::basics::message::{Argument, Message, message};
+use crate::presentation::history::action::SPAN_US_MAX;
+use crate::presentation::history::error::RunError;
+use crate::simulator::experiment::{ControlError, UnknownChoice};
+use crate::simulator::sim::ReplayDiverged;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
@@ -15,7 +15,7 @@ pub enum SessionError {
     NotReady,
     Knob(UnknownChoice),
     /// A setting is invalid, or the cluster does not start.
-    Run(Unplayable),
+    Run(RunError),
     UnknownBranch(u32),
     UnknownClient(String),
     /// No frame has this name, or no fault can affect it.
@@ -67,12 +67,6 @@ impl From<ControlError> for SessionError {
     }
 }
 
-impl From<Unplayable> for SessionError {
-    fn from(error: Unplayable) -> SessionError {
-        SessionError::Run(error)
-    }
-}
-
 impl From<ReplayDiverged> for SessionError {
     fn from(error: ReplayDiverged) -> SessionError {
         SessionError::Run(error.into())
@@ -81,14 +75,14 @@ impl From<ReplayDiverged> for SessionError {
 
 impl From<RunError> for SessionError {
     fn from(error: RunError) -> SessionError {
-        SessionError::Run(error.into())
+        SessionError::Run(error)
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::message::Language;
+    use crate::basics::message::Language;
 
     #[test]
     fn a_diverged_replay_is_reported_in_chinese() {

@@ -3,11 +3,11 @@
 use serde::Serialize;
 
 use super::Session;
-use crate::checker::{CheckError, Checker, checked_with, faults};
-use crate::experiment::Text;
-use crate::experiment::exercise::ExerciseFault;
-use crate::history::action::{Entry, UserAction};
-use crate::message::Message;
+use crate::basics::message::Message;
+use crate::presentation::checker::{CheckError, Checker, checked_with, faults};
+use crate::presentation::history::action::{Entry, UserAction};
+use crate::simulator::experiment::Text;
+use crate::simulator::experiment::exercise::ExerciseFault;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -27,7 +27,6 @@ pub struct ExerciseView {
     pub explanation: Text,
 }
 
-#[doc(hidden)]
 impl Session {
     pub fn exercise(&self) -> Option<ExerciseView> {
         let exercise = self.variant().presentation.exercise.clone()?;
@@ -63,7 +62,7 @@ impl Session {
             .iter()
             .filter_map(|text| Entry::parse(text, &self.variant().experiment));
         let mut names = Vec::new();
-        for fault in entries.flat_map(|entry| crate::checker::linked_faults::kinds_of(&entry.action)) {
+        for fault in entries.flat_map(|entry| crate::presentation::checker::linked_faults::kinds_of(&entry.action)) {
             if !names.contains(&fault.name()) {
                 names.push(fault.name());
             }

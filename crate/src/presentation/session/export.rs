@@ -1,11 +1,11 @@
 //! The current branch as an experiment file.
 
 use super::{Session, SessionError};
-use crate::experiment::{Control, Target};
-use crate::history::action::{Entry, UserAction};
-use crate::history::unplayable::RunError;
-use crate::lab::Export;
-use crate::node::Duration;
+use crate::lab::simulation::Export;
+use crate::presentation::history::action::{Entry, UserAction};
+use crate::presentation::history::error::RunError;
+use crate::protocol::node::Duration;
+use crate::simulator::experiment::{Control, Target};
 
 impl Session {
     /// An `experiment.toml` for the current branch up to the position, with its knobs and settings applied.

@@ -1,10 +1,10 @@
 //! The brokers' files at the position.
 
 use super::{Session, SessionError};
-use crate::history::run::Run;
-use crate::log::parse_log_directory_name;
-use crate::node::{Note, TopicPartition};
-use crate::view::files::{Directory, ReplicaDirectory, replica};
+use crate::kafka::log::parse_log_directory_name;
+use crate::presentation::history::run::Run;
+use crate::presentation::view::files::{Directory, ReplicaDirectory, replica};
+use crate::protocol::node::{Note, TopicPartition};
 
 impl Session {
     /// Every partition directory on every node.

@@ -6,19 +6,19 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Session, SessionError};
-use crate::client::topics;
-use crate::experiment::{ClientCommand, Control};
-use crate::history::accumulated::Sender;
-use crate::history::action::{Entry, UserAction};
-use crate::history::observer::Observer;
-use crate::history::observer::idle::{Idle, Subscription};
-use crate::history::run::{Placement, Run};
-use crate::history::story::Stop;
+use crate::basics::message::{Message, message};
+use crate::basics::scrollback::PrintedLine;
 use crate::java::{Location, Source, Stream, ThreadState};
-use crate::message::{Message, message};
-use crate::node::Instant;
-use crate::runner::{Activity, ClientLogLine, Deserializers, Ending, Lifecycle};
-use crate::scrollback::PrintedLine;
+use crate::kafka::client::topics;
+use crate::presentation::history::accumulated::Sender;
+use crate::presentation::history::action::{Entry, UserAction};
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::observer::idle::{Idle, Subscription};
+use crate::presentation::history::run::{Placement, Run};
+use crate::presentation::history::story::Stop;
+use crate::protocol::node::Instant;
+use crate::simulator::experiment::{ClientCommand, Control};
+use crate::simulator::runner::{Activity, ClientLogLine, Deserializers, Ending, Lifecycle};
 
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -122,13 +122,15 @@ pub struct FoundStop {
     pub us: i64,
 }
 
-#[doc(hidden)]
 impl Session {
     /// Schedules the generation of code for a program that an action is about to start.
     #[cfg(target_arch = "wasm32")]
     pub(crate) fn schedule_code(&self, action: &UserAction) -> Result<(), SessionError> {
         if let UserAction::Control(Control::RunJava { name, files }) = action {
-            crate::experiment::java::schedule_generation(files, &self.run()?.lab().experiment().java_config(name));
+            crate::simulator::experiment::java::schedule_generation(
+                files,
+                &self.run()?.lab().experiment().java_config(name),
+            );
         }
         Ok(())
     }

@@ -5,13 +5,13 @@
 //! Knobs, settings and edited programs are the *initial* actions. The actions during the run are the *timed* ones.
 
 use super::link::ACTIONS_MAX;
-use crate::config::{BrokerConfigs, check_topic_configs};
-use crate::experiment::{Experiment, InvalidConfig, Lesson, Role, UnknownChoice, Variant};
-use crate::history::action::{ACTION_US_MAX, Entry, JOURNAL_MAX, Target, UserAction};
-use crate::history::run::Placement;
-use crate::lab::check_partition_count;
-use crate::message::{Argument, message};
-use crate::ordered::BTreeMap;
+use crate::basics::message::{Argument, message};
+use crate::basics::ordered::BTreeMap;
+use crate::lab::simulation::check_partition_count;
+use crate::presentation::history::action::{ACTION_US_MAX, Entry, JOURNAL_MAX, Target, UserAction};
+use crate::presentation::history::run::Placement;
+use crate::protocol::config::{BrokerConfigs, check_topic_configs};
+use crate::simulator::experiment::{BadConfig, Experiment, Lesson, Role, UnknownChoice, Variant};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Journal {
@@ -35,7 +35,7 @@ pub(super) struct InitialSetting {
 }
 
 impl Journal {
-    pub fn new(lesson: &Lesson, knobs: &BTreeMap<String, String>) -> Result<Journal, UnknownChoice> {
+    pub(crate) fn new(lesson: &Lesson, knobs: &BTreeMap<String, String>) -> Result<Journal, UnknownChoice> {
         let knobs = lesson.variant(knobs)?.choices.clone();
         let variant = lesson.variants.iter().position(|variant| variant.choices == knobs);
         Ok(Journal {
@@ -47,21 +47,21 @@ impl Journal {
         })
     }
 
-    pub fn variant<'a>(&self, lesson: &'a Lesson) -> &'a Variant {
+    pub(crate) fn variant<'a>(&self, lesson: &'a Lesson) -> &'a Variant {
         &lesson.variants[self.variant]
     }
 
     /// Whether the run is the variant as its author wrote it. Only then do its narration and facts apply.
-    pub fn is_scripted(&self) -> bool {
+    pub(crate) fn is_scripted(&self) -> bool {
         self.is_original_experiment() && self.timed.is_empty()
     }
 
-    pub fn is_original_experiment(&self) -> bool {
+    pub(crate) fn is_original_experiment(&self) -> bool {
         self.settings.is_empty() && self.programs.is_empty()
     }
 
     /// The actions other than knobs, in the order in which they apply.
-    pub fn entries(&self) -> Vec<Entry> {
+    pub(crate) fn entries(&self) -> Vec<Entry> {
         let settings = self.settings.iter().cloned();
         let settings = settings.map(|InitialSetting { target, key, value }| UserAction::Setting { target, key, value });
         let timed = self.timed.iter().filter_map(|placement| match placement {
@@ -78,7 +78,7 @@ impl Journal {
 
     /// The journal after a knob has changed. It keeps the settings that are still valid, except for keys that the knob
     /// itself changes.
-    pub fn with_knob(&self, lesson: &Lesson, name: String, value: String) -> Result<Journal, UnknownChoice> {
+    pub(crate) fn with_knob(&self, lesson: &Lesson, name: String, value: String) -> Result<Journal, UnknownChoice> {
         let mut knobs = self.knobs.clone();
         // An exercise can have a knob that changes only its input data.
         let is_data_set = self.variant(lesson).selects_data_set(&name);
@@ -121,7 +121,7 @@ impl Journal {
         }
     }
 
-    pub fn without_timed(&self) -> Journal {
+    pub(crate) fn without_timed(&self) -> Journal {
         let knobs = self.knobs.clone();
         let settings = self.settings.clone();
         let programs = self.programs.clone();
@@ -129,7 +129,7 @@ impl Journal {
     }
 
     /// The journal with a program's new text, which is compiled when the journal is replayed.
-    pub fn with_program(&self, client: String, text: String) -> Journal {
+    pub(crate) fn with_program(&self, client: String, text: String) -> Journal {
         let mut journal = self.without_timed();
         journal.programs.retain(|(other, _)| *other != client);
         journal.programs.push((client, text));
@@ -137,7 +137,7 @@ impl Journal {
     }
 
     /// The journal with another setting, which is checked when the journal is replayed.
-    pub fn with_setting(&self, target: Target, key: String, value: String) -> Journal {
+    pub(crate) fn with_setting(&self, target: Target, key: String, value: String) -> Journal {
         let mut journal = self.without_timed();
         journal
             .settings
@@ -151,7 +151,7 @@ impl Journal {
     /// A link lists its initial actions first, and then its timed ones. Some settings are valid only together. So an
     /// initial action that makes the journal invalid is kept *tentatively*, and is accepted if a later initial action
     /// makes the journal valid again.
-    pub fn with_link(&self, lesson: &Lesson, actions: &[String]) -> (Journal, usize) {
+    pub(crate) fn with_link(&self, lesson: &Lesson, actions: &[String]) -> (Journal, usize) {
         // The journal with the first `accepted_count` actions.
         let mut accepted = self.clone();
         let mut accepted_count = 0;
@@ -206,12 +206,12 @@ impl Journal {
 
     /// The variant's experiment with the edited programs and the settings. This checks the programs and the settings of
     /// topics. Client and broker settings are checked when the experiment's processes are created.
-    pub fn experiment(&self, lesson: &Lesson) -> Result<Experiment, InvalidConfig> {
+    pub(crate) fn experiment(&self, lesson: &Lesson) -> Result<Experiment, BadConfig> {
         let mut experiment = self.variant(lesson).experiment.clone();
         for (client, text) in &self.programs {
             if let Err(errors) = experiment.replace_java(client, text) {
                 let first = errors.into_iter().next().map(|error| error.message);
-                return Err(InvalidConfig::new(client, first.unwrap_or_else(|| message!("file-invalid"))));
+                return Err(BadConfig::new(client, first.unwrap_or_else(|| message!("file-invalid"))));
             }
         }
 
@@ -230,11 +230,10 @@ impl Journal {
 }
 
 impl InitialSetting {
-    fn apply_to(&self, experiment: &mut Experiment) -> Result<(), InvalidConfig> {
+    fn apply_to(&self, experiment: &mut Experiment) -> Result<(), BadConfig> {
         let InitialSetting { target, key, value } = self;
         if matches!(target, Target::Brokers | Target::Node { .. }) {
-            check_partition_count(key, value)
-                .map_err(|why| InvalidConfig { of: message!("setting-of-brokers"), why })?;
+            check_partition_count(key, value).map_err(|why| BadConfig { of: message!("setting-of-brokers"), why })?;
         }
 
         // A Java program sets its client's keys in code, so the reader's value is stored as an override of the program.
@@ -269,16 +268,16 @@ pub(super) fn config<'a>(experiment: &'a Experiment, target: &Target) -> Option<
 fn configs_mut<'a>(
     experiment: &'a mut Experiment,
     target: &Target,
-) -> Result<Vec<&'a mut BTreeMap<String, String>>, InvalidConfig> {
+) -> Result<Vec<&'a mut BTreeMap<String, String>>, BadConfig> {
     Ok(match target {
         Target::Client { name } => {
             let client = experiment.clients.iter_mut().find(|client| client.name == *name);
-            let client = client.ok_or_else(|| InvalidConfig::new(name, message!("control-unknown-client")))?;
+            let client = client.ok_or_else(|| BadConfig::new(name, message!("control-unknown-client")))?;
             vec![&mut client.config]
         }
         Target::Topic { name } => {
             let topic = experiment.topics.iter_mut().find(|topic| topic.name == *name);
-            let topic = topic.ok_or_else(|| InvalidConfig::new(name, message!("setting-unknown-topic")))?;
+            let topic = topic.ok_or_else(|| BadConfig::new(name, message!("setting-unknown-topic")))?;
             vec![&mut topic.config]
         }
         Target::Brokers => experiment
@@ -289,17 +288,17 @@ fn configs_mut<'a>(
             .collect(),
         Target::Node { id } => {
             let node = experiment.cluster.nodes.iter_mut().find(|node| node.id == *id);
-            let unknown = || InvalidConfig { of: message!("file-node", id), why: message!("setting-unknown-node") };
+            let unknown = || BadConfig { of: message!("file-node", id), why: message!("setting-unknown-node") };
             vec![&mut node.ok_or_else(unknown)?.config]
         }
     })
 }
 
 /// Checks a topic's keys as the controller will during the warm-up.
-fn check_topic(experiment: &Experiment, name: &str) -> Result<(), InvalidConfig> {
+fn check_topic(experiment: &Experiment, name: &str) -> Result<(), BadConfig> {
     let Some(topic) = experiment.topics.iter().find(|topic| topic.name == name) else { return Ok(()) };
     let Some(node) = experiment.cluster.nodes.first() else { return Ok(()) };
     let server = experiment.simulated_server(node)?;
     check_topic_configs(&topic.config, BrokerConfigs { node: None, cluster: None, server: server.config() })
-        .map_err(|error| InvalidConfig::new(name, error.to_message()))
+        .map_err(|error| BadConfig::new(name, error.to_message()))
 }

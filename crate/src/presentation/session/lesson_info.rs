@@ -5,14 +5,15 @@ use serde::Serialize;
 
 use super::journal::config;
 use super::{Session, SessionError};
-use crate::experiment::{ADMIN, Ask, CellText, Client, ClientKind, Detail, Tab, Text};
-use crate::history::action::{Target, UserAction};
-use crate::history::run::{Placement, Run};
-use crate::message::Message;
-use crate::ordered::BTreeMap;
-use crate::script::program::plugins::Does as HookAction;
-use crate::script::program::{Action, Program, StatementKind};
-use crate::view::scene::ClientRole;
+use crate::basics::message::Message;
+use crate::basics::ordered::BTreeMap;
+use crate::presentation::history::action::{Target, UserAction};
+use crate::presentation::history::run::{Placement, Run};
+use crate::presentation::view::scene::ClientRole;
+use crate::simulator::experiment::{ADMIN, Ask, CellText, Detail, Tab, Text};
+use crate::simulator::script::program::plugins::Does as HookAction;
+use crate::simulator::script::program::{Action, Program, StatementKind};
+use crate::simulator::script::{Client, ClientKind};
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -56,13 +57,7 @@ pub struct LessonInfo {
     /// The console commands that the file suggests.
     pub commands: Vec<String>,
     /// The file's warnings, each as `file:line:column: message`.
-    #[cfg_attr(target_arch = "wasm32", serde(skip))]
-    pub warnings: Vec<String>,
-    // The same warnings in translatable form. The page gets this field under the name `warnings`, in place of the
-    // English one above. Native builds serialize only the English one.
-    #[serde(rename = "warnings")]
-    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
-    warning_messages: Vec<Message>,
+    pub warnings: Vec<Message>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -213,8 +208,7 @@ impl Session {
                 .collect(),
             broker_config: config(experiment, &Target::Brokers).map(pairs).unwrap_or_default(),
             commands: presentation.console.commands.clone(),
-            warning_messages: lesson.warning_messages(),
-            warnings: lesson.warnings.iter().map(ToString::to_string).collect(),
+            warnings: lesson.warning_messages(),
         }
     }
 

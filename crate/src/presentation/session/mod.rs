@@ -36,28 +36,35 @@ mod sharing;
 mod storyboard;
 mod timeline;
 
-pub use crate::scrollback::PrintedLine;
-pub use branches::BranchInfo;
-pub use challenge::{ChallengeState, ChallengeView};
-pub(crate) use checks::ViolationEvent;
-pub use checks::{Checks, FactUnit, FactValue, FactView, Violation};
+#[cfg(target_arch = "wasm32")]
+pub(crate) use self::{
+    branches::BranchInfo,
+    challenge::ChallengeView,
+    checks::Checks,
+    controls::{Controls, JournalEntry},
+    exercise::ExerciseView,
+    java::{FoundStop, StopQuery},
+    lesson_info::{CodeView, LessonInfo},
+    recorded::RecordingInfo,
+    series::Series,
+    setting_keys::SettingKey,
+    timeline::TimelineInfo,
+};
+pub use challenge::ChallengeState;
+pub use checks::FactValue;
+pub use checks::ViolationEvent;
 #[cfg(target_arch = "wasm32")]
 pub(crate) use consumers::{BlockConsumer, ConsumerOwner};
-pub use controls::{ClientControls, Controls, JournalEntry, NodeControls};
+pub use controls::ClientControls;
 pub use error::SessionError;
-#[doc(hidden)]
-pub use exercise::ExerciseView;
-pub use java::{FoundStop, JavaProcess, JavaState, StopQuery};
-pub use lesson_info::{ClientInfo, CodeView, JavaView, KnobInfo, KnobValueInfo, LessonInfo, OpeningInfo, TopicInfo};
+pub use java::{JavaProcess, JavaState};
 #[cfg(target_arch = "wasm32")]
 pub(crate) use outcomes::ProgramOutcome;
 #[cfg(target_arch = "wasm32")]
 pub(crate) use real::RealProgress;
-pub use recorded::RecordingInfo;
-pub use series::{GroupLag, Series};
-pub use setting_keys::{SettingKey, SettingKind, setting_keys};
-pub use storyboard::Shot;
-pub use timeline::{LaneInfo, LaneKind, OutageInfo, TimelineInfo};
+pub use setting_keys::{SettingKind, setting_keys};
+pub(crate) use storyboard::Shot;
+pub use timeline::LaneKind;
 
 use serde::Serialize;
 
@@ -65,19 +72,21 @@ use self::branches::Branch;
 use self::journal::Journal;
 use self::link::Translation;
 use self::replay::Replay;
-use crate::experiment::java::generate_scheduled;
-use crate::experiment::{Lesson, Variant};
-use crate::history::run::Run;
-use crate::history::story::{ShownTraffic, Story, Stride};
-use crate::lab::Lab;
-use crate::message::{Localized, Message};
-use crate::ordered::BTreeMap;
-use crate::script::expression::{Expr, Value};
-use crate::sim::Event;
-use crate::view::inspect::{self, Inspected};
-use crate::view::scene::{Scene, SceneOptions};
-use crate::view::scope::Scope;
-use crate::view::sequence::{SequenceView, sequence};
+use crate::basics::message::Message;
+use crate::basics::ordered::BTreeMap;
+use crate::lab::simulation::Lab;
+use crate::presentation::history::run::Run;
+use crate::presentation::history::story::{ShownTraffic, Story, Stride};
+use crate::presentation::history::why::WhyQuery;
+use crate::presentation::view::inspect::{self, Inspected};
+use crate::presentation::view::scene::{Scene, SceneOptions};
+use crate::presentation::view::scope::Scope;
+use crate::presentation::view::sequence::{MarkView, SequenceView, latest_marks, sequence};
+use crate::presentation::view::why::Why;
+use crate::simulator::experiment::java::generate_scheduled;
+use crate::simulator::experiment::{Lesson, Variant};
+use crate::simulator::script::expression::{Expr, Value};
+use crate::simulator::sim::Event;
 
 pub struct Session {
     lesson: Lesson,
@@ -97,8 +106,8 @@ pub struct Session {
     translation: Option<Translation>,
     /// The actions of the opened link that the replay has not applied, or not yet.
     unapplied: Vec<String>,
-    /// Why the first of `unapplied` does not apply, as a message and as English text.
-    link_error: Option<(Message, String)>,
+    /// Why the first of `unapplied` does not apply.
+    link_error: Option<Message>,
     /// Whether every run of the session is live.
     is_live: bool,
     /// What the host of an embedded cluster has recorded, if the session replays that instead of a lesson.
@@ -118,13 +127,8 @@ pub struct Progress {
     /// The actions of the opened link that could not be applied. They are listed once the run is ready.
     pub unapplied: Vec<String>,
     /// Why a live run cannot continue: it needs too much memory. An action lets it try again.
-    // The Rust API gives English text. JavaScript gets the translatable `stop_message` under this name.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[cfg_attr(target_arch = "wasm32", serde(skip))]
-    pub stopped: Option<String>,
-    #[serde(rename = "stopped", skip_serializing_if = "Option::is_none")]
-    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
-    stop_message: Option<Message>,
+    pub stopped: Option<Message>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -142,11 +146,7 @@ pub struct Position {
 impl Session {
     /// Creates a session without simulating anything yet. `seed` replaces the experiment's seed, and a knob that is not
     /// named has its default.
-    pub(crate) fn create(
-        lesson: Lesson,
-        seed: Option<u64>,
-        knobs: &BTreeMap<String, String>,
-    ) -> Result<Session, Localized<SessionError>> {
+    pub fn new(lesson: Lesson, seed: Option<u64>, knobs: &BTreeMap<String, String>) -> Result<Session, SessionError> {
         let journal = Journal::new(&lesson, knobs)?;
         Ok(Session {
             replay: Replay::new(&lesson, &journal, seed)?,
@@ -167,10 +167,7 @@ impl Session {
     /// Warms up, replays the journal and computes ahead. Before each event it stops if `should_pause` returns true.
     ///
     /// If an action keeps the cluster from starting, this returns the error and goes back to the previous branch.
-    pub(crate) fn simulate(
-        &mut self,
-        should_pause: &mut dyn FnMut() -> bool,
-    ) -> Result<Progress, Localized<SessionError>> {
+    pub fn work(&mut self, should_pause: &mut dyn FnMut() -> bool) -> Result<Progress, SessionError> {
         while !self.is_done() && !should_pause() {
             // Generating the code of a Java program is a unit of work too, and comes before the next event.
             if generate_scheduled() {
@@ -195,8 +192,7 @@ impl Session {
             ready: run.is_some(),
             done: self.is_done(),
             computed_us: run.map_or(0, Run::end),
-            stopped: limit.map(Message::to_string),
-            stop_message: limit.cloned(),
+            stopped: limit.cloned(),
             unapplied: if run.is_some() { self.unapplied.clone() } else { Vec::new() },
         })
     }
@@ -216,7 +212,7 @@ impl Session {
     }
 
     /// Does one unit of work: an event of a link's translation, or an event or action of the replay.
-    fn advance(&mut self) -> Result<(), Localized<SessionError>> {
+    fn advance(&mut self) -> Result<(), SessionError> {
         if let Some(translation) = &mut self.translation {
             let Some(placements) = translation.advance() else { return Ok(()) };
 
@@ -292,7 +288,7 @@ impl Session {
     }
 
     /// Moves to where this stride stops. It stays if there is no such position.
-    pub(crate) fn seek_stop(&mut self, stride: Stride) -> Result<(), SessionError> {
+    pub fn step(&mut self, stride: Stride) -> Result<(), SessionError> {
         Ok(self.run_mut()?.seek_stop(stride)?)
     }
 
@@ -303,7 +299,6 @@ impl Session {
 
     /// The scenes that lead to a narration step from the step before it. The run must have reached the step, and the
     /// position moves there.
-    #[doc(hidden)]
     pub fn shots(&mut self, step: usize) -> Result<Vec<Shot>, SessionError> {
         let steps = self.replay.steps();
         let previous = step.checked_sub(1).and_then(|previous| steps.get(previous)).cloned();
@@ -313,13 +308,28 @@ impl Session {
     }
 
     /// The sequence view, up to the position.
-    pub(crate) fn sequence_in(
+    pub fn sequence(
         &self,
         scope: Option<&Scope>,
         span_us: std::ops::RangeInclusive<i64>,
         traffic: ShownTraffic,
     ) -> Result<SequenceView, SessionError> {
         Ok(sequence(self.run()?, self.replay.steps(), scope, span_us, traffic))
+    }
+
+    /// The distinct instants at which the sequence view draws something, ascending.
+    pub fn beats(&self, traffic: ShownTraffic) -> Result<Vec<i64>, SessionError> {
+        Ok(self.run()?.story().beats(traffic))
+    }
+
+    /// The marks of the most recent event since t = 0 that has any. Marks of background traffic do not count.
+    pub fn latest_marks(&self) -> Result<Vec<MarkView>, SessionError> {
+        Ok(latest_marks(self.run()?))
+    }
+
+    /// The causes of the state of a record at the position.
+    pub fn why(&self, query: &WhyQuery) -> Result<Why, SessionError> {
+        Ok(Why::of(self.run()?, query))
     }
 
     /// The bytes of a frame of the sequence view, with their fields.
@@ -334,7 +344,6 @@ impl Session {
 }
 
 /// Accessors that only tests use.
-#[doc(hidden)]
 impl Session {
     /// The rows of all computed events.
     pub fn story(&self) -> Result<&Story, SessionError> {

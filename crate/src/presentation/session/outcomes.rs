@@ -4,9 +4,9 @@
 use serde::Serialize;
 
 use super::{JavaState, Session, SessionError};
-use crate::console::LineOutcome;
-use crate::message::{Message, ids};
-use crate::scrollback::ScrolledLines;
+use crate::basics::message::{Message, ids};
+use crate::basics::scrollback::ScrolledLines;
+use crate::lab::console::LineOutcome;
 
 /// What a Java program has done since its last start.
 #[derive(Debug, Clone, Serialize)]
@@ -38,7 +38,6 @@ pub struct ProgramOutcome {
     notices: Vec<Message>,
 }
 
-#[doc(hidden)]
 impl Session {
     pub fn line_outcome(&self, terminal: usize) -> Result<LineOutcome, SessionError> {
         Ok(self.run()?.lab().line_outcome(terminal))

@@ -5,12 +5,12 @@ use serde::Serialize;
 
 use super::replay::Replay;
 use super::{Session, SessionError};
-use crate::history::run::WarmUp;
-use crate::history::unplayable::RunError;
-use crate::lab::Lab;
-use crate::lab::real::{ReadChangedFiles, RealEffect, RealInput, node_addresses, real_obstacle};
-use crate::message::{Argument, Message, message};
-use crate::node::Duration;
+use crate::basics::message::{Argument, Message, message};
+use crate::lab::simulation::Lab;
+use crate::lab::simulation::real::{ReadChangedFiles, RealEffect, RealInput, node_addresses, real_obstacle};
+use crate::presentation::history::error::RunError;
+use crate::presentation::history::run::WarmUp;
+use crate::protocol::node::Duration;
 
 #[derive(Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -24,7 +24,6 @@ pub struct RealProgress {
     idle_us: Option<u64>,
 }
 
-#[doc(hidden)]
 impl Session {
     /// Why the session's nodes cannot be native processes, or `None` if they can.
     pub fn real_obstacle(&self) -> Option<Message> {
@@ -67,8 +66,8 @@ impl Session {
         let is_warm_up_over = self.replay.warm_up_until(until);
         if is_warm_up_over {
             self.run_until(target_us);
-            let progress = self.simulate(&mut || false).map_err(|error| error.message)?;
-            if let Some(why) = progress.stop_message {
+            let progress = self.work(&mut || false).map_err(|error| error.to_message())?;
+            if let Some(why) = progress.stopped {
                 return Err(why);
             }
             self.seek(target_us).map_err(|error| error.to_message())?;

@@ -11,16 +11,16 @@ use serde::Serialize;
 
 use super::replay::Replay;
 use super::{Session, SessionError};
-use crate::embedded::{Setup, Status, VERSION};
-use crate::experiment::{Control, ControlError, Lesson, Presentation, Variant};
-use crate::findings::Finding;
-use crate::gateway::{Entry, EntryKind, HostInput, SharedJournal};
-use crate::history::unplayable::RunError;
-use crate::intercept::FaultStatus;
-use crate::message::{Argument, Localized, Message, message};
-use crate::node::Instant;
-use crate::ordered::BTreeMap;
-use crate::wire::frame::FrameSplitter;
+use crate::basics::message::{Argument, Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::lab::embedded::{Setup, Status, VERSION};
+use crate::lab::findings::Finding;
+use crate::lab::gateway::{Entry, EntryKind, HostInput, SharedJournal};
+use crate::presentation::history::error::RunError;
+use crate::protocol::node::Instant;
+use crate::protocol::wire::frame::FrameSplitter;
+use crate::simulator::experiment::{Control, ControlError, Lesson, Presentation, Variant};
+use crate::simulator::intercept::FaultStatus;
 
 /// A summary of the journal that has been received so far. It does not depend on the position.
 #[derive(Debug, Clone, Default, PartialEq, Serialize)]
@@ -33,12 +33,8 @@ pub struct RecordingInfo {
     /// Where the host serves the brokers.
     pub addresses: Vec<String>,
     /// Why the host records no more.
-    // The Rust API gives English text. JavaScript gets the translatable `stop_message` under this name.
-    #[cfg_attr(target_arch = "wasm32", serde(skip))]
-    pub stopped: Option<String>,
-    #[serde(rename = "stopped", skip_serializing_if = "Option::is_none")]
-    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
-    stop_message: Option<Message>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stopped: Option<Message>,
     pub faults: Vec<FaultStatus>,
     pub findings: Vec<Finding>,
     /// The injections and cancellations of request faults, oldest first.
@@ -74,7 +70,7 @@ fn error(message: Message) -> SessionError {
 }
 
 impl Recorded {
-    pub fn replay(&self) -> Result<Replay, RunError> {
+    pub(crate) fn replay(&self) -> Result<Replay, RunError> {
         let lab = self.setup.lab().map_err(RunError::Config)?;
         Ok(Replay::of_host(lab.hosted(Some((self.journal.clone(), self.header_bytes)))))
     }
@@ -103,8 +99,7 @@ impl Recorded {
         let info = &mut self.info;
         info.end_us = end_us;
         self.has_status = true;
-        info.stop_message = stopped.map(|limit| limit.to_message());
-        info.stopped = info.stop_message.as_ref().map(Message::to_string);
+        info.stopped = stopped.map(|limit| limit.to_message());
 
         if let Some(faults) = faults {
             info.replace_faults(faults);
@@ -140,15 +135,15 @@ impl RecordingInfo {
 
 impl Session {
     /// Starts to replay a host's journal. `bytes` are its start, with at least the header.
-    pub(crate) fn open_recording(bytes: &[u8]) -> Result<Session, Localized<SessionError>> {
+    pub fn of_recording(bytes: &[u8]) -> Result<Session, SessionError> {
         let mut received = FrameSplitter::new(i32::MAX);
         received.push(Bytes::copy_from_slice(bytes));
         let header = received.next_frame().ok().flatten().unwrap_or_default();
         let Ok((VERSION, setup)) = postcard::from_bytes::<(&str, Setup)>(&header) else {
-            return Err(unreadable_journal().into());
+            return Err(unreadable_journal());
         };
 
-        let mut session = Session::create(lesson(&setup)?, None, &BTreeMap::new())?;
+        let mut session = Session::new(lesson(&setup)?, None, &BTreeMap::new())?;
         let journal = SharedJournal::default();
         journal.lock().append(&header);
         let header_bytes = journal.lock().len();
@@ -224,7 +219,6 @@ fn lesson(setup: &Setup) -> Result<Lesson, RunError> {
         full_size: None,
         knobs: Vec::new(),
         warnings: Vec::new(),
-        chinese_warnings: Vec::new(),
         variants: vec![Variant {
             choices: BTreeMap::new(),
             experiment,

@@ -13,16 +13,16 @@ use std::sync::Arc;
 
 use super::challenge::SolutionWatch;
 use super::journal::Journal;
-use crate::experiment::{Experiment, Lesson, Presentation};
-use crate::history::action::{Entry, TimePosition, UserAction};
-use crate::history::observer::current_reason;
-use crate::history::run::{Intervention, Placement, Run, WarmUp};
-use crate::history::unplayable::RunError;
-use crate::lab::Lab;
-use crate::message::Message;
-use crate::node::Instant;
-use crate::view::narration::{Narrator, StepView};
-use crate::view::scene::Outcome;
+use crate::basics::message::Message;
+use crate::lab::simulation::Lab;
+use crate::presentation::history::action::{Entry, TimePosition, UserAction};
+use crate::presentation::history::error::RunError;
+use crate::presentation::history::observer::current_reason;
+use crate::presentation::history::run::{Intervention, Placement, Run, WarmUp};
+use crate::presentation::view::narration::{Narrator, StepView};
+use crate::presentation::view::scene::Outcome;
+use crate::protocol::node::Instant;
+use crate::simulator::experiment::{Experiment, Lesson, Presentation};
 
 /// The longest run that a version 1 link can refer to.
 const VERSION_1_RUN_US_MAX: i64 = 600_000_000;
@@ -82,12 +82,12 @@ fn is_due(placement: &Placement, run: &Run) -> bool {
 }
 
 impl Replay {
-    pub fn new(lesson: &Lesson, journal: &Journal, seed: Option<u64>) -> Result<Replay, RunError> {
+    pub(crate) fn new(lesson: &Lesson, journal: &Journal, seed: Option<u64>) -> Result<Replay, RunError> {
         Replay::after(lesson, journal, &|experiment| WarmUp::new(experiment, seed))
     }
 
     /// Replays a journal after a warm-up that the caller creates, for example with native nodes.
-    pub fn after(
+    pub(crate) fn after(
         lesson: &Lesson,
         journal: &Journal,
         warm_up: &dyn Fn(Arc<Experiment>) -> Result<WarmUp, RunError>,
@@ -120,7 +120,7 @@ impl Replay {
     }
 
     /// The replay of a lab that takes its inputs from a host's journal.
-    pub fn of_host(lab: Lab) -> Replay {
+    pub(crate) fn of_host(lab: Lab) -> Replay {
         Replay {
             experiment: lab.experiment().clone(),
             stage: Stage::WarmingUp(Box::new(WarmUp::of(lab))),
@@ -133,7 +133,7 @@ impl Replay {
     }
 
     /// The experiment. Once a live run is ready, it includes what the reader has added up to the position.
-    pub fn experiment(&self) -> &Experiment {
+    pub(crate) fn experiment(&self) -> &Experiment {
         match self.run() {
             Some(run) if run.is_live() => run.lab().experiment(),
             _ => &self.experiment,
@@ -141,14 +141,14 @@ impl Replay {
     }
 
     /// Makes the run live, if it is not yet. It is computed up to its last action.
-    pub fn make_live(&mut self) {
+    pub(crate) fn make_live(&mut self) {
         if self.horizon_us.is_none() {
             self.run_until(0);
         }
     }
 
     /// Makes the run live. It is computed up to its last action or up to `us`, whichever is later.
-    pub fn run_until(&mut self, us: i64) {
+    pub(crate) fn run_until(&mut self, us: i64) {
         self.horizon_us = Some(us);
         self.update_horizon();
     }
@@ -167,7 +167,7 @@ impl Replay {
     }
 
     /// The newest state, and the instant up to which it has been computed. A change to it cannot be replayed.
-    pub fn frontier_mut(&mut self) -> (&mut Lab, Instant) {
+    pub(crate) fn frontier_mut(&mut self) -> (&mut Lab, Instant) {
         match &mut self.stage {
             Stage::WarmingUp(warm_up) => warm_up.frontier_mut(),
             Stage::Running(run) => run.frontier_mut(),
@@ -175,13 +175,13 @@ impl Replay {
     }
 
     /// Computes the warm-up no further than `limit`. Returns whether it has succeeded or failed.
-    pub fn warm_up_until(&mut self, limit: Instant) -> bool {
+    pub(crate) fn warm_up_until(&mut self, limit: Instant) -> bool {
         let Stage::WarmingUp(warm_up) = &mut self.stage else { return true };
         warm_up.advance_until(limit)
     }
 
     /// Computes one event, or takes one action.
-    pub fn advance(&mut self) -> Result<(), RunError> {
+    pub(crate) fn advance(&mut self) -> Result<(), RunError> {
         match &mut self.stage {
             Stage::WarmingUp(warm_up) => {
                 if let Some(run) = warm_up.advance()? {
@@ -255,7 +255,7 @@ impl Replay {
 
     /// Acts at the position of a run that is ready, and returns the actions that it now has. A live run stays ready,
     /// with its horizon at the position.
-    pub fn act(&mut self, intervention: Intervention) -> Vec<Entry> {
+    pub(crate) fn act(&mut self, intervention: Intervention) -> Vec<Entry> {
         if matches!(intervention, Intervention::Control(_)) {
             self.make_live();
         }
@@ -273,7 +273,7 @@ impl Replay {
 
     /// Removes an action of a live run that is ready, with everything after it, and moves to where it was taken.
     /// Returns the remaining actions, or `None` if the journal has to be replayed instead.
-    pub fn remove_action(&mut self, index: usize) -> Result<Option<Vec<Entry>>, RunError> {
+    pub(crate) fn remove_action(&mut self, index: usize) -> Result<Option<Vec<Entry>>, RunError> {
         let Stage::Running(run) = &mut self.stage else { return Ok(None) };
         if !self.is_ready || !run.is_live() || !run.remove_action(index)? {
             return Ok(None);
@@ -289,46 +289,46 @@ impl Replay {
     }
 
     /// The run, once it is ready.
-    pub fn run(&self) -> Option<&Run> {
+    pub(crate) fn run(&self) -> Option<&Run> {
         match &self.stage {
             Stage::Running(run) if self.is_ready => Some(run),
             _ => None,
         }
     }
 
-    pub fn run_mut(&mut self) -> Option<&mut Run> {
+    pub(crate) fn run_mut(&mut self) -> Option<&mut Run> {
         match &mut self.stage {
             Stage::Running(run) if self.is_ready => Some(run),
             _ => None,
         }
     }
 
-    pub fn is_done(&self) -> bool {
+    pub(crate) fn is_done(&self) -> bool {
         self.run().is_some_and(Run::is_computed)
     }
 
     /// How many events had happened when the lesson's challenge was first found solved.
-    pub fn solved_at(&self) -> Option<u64> {
+    pub(crate) fn solved_at(&self) -> Option<u64> {
         self.solution.as_ref()?.solved_at
     }
 
     /// The narration steps reached so far.
-    pub fn steps(&self) -> &[StepView] {
+    pub(crate) fn steps(&self) -> &[StepView] {
         self.narrator.as_ref().map_or(&[], Narrator::steps)
     }
 
     /// The index of the right choice for the narration's question, once it is known.
-    pub fn answer(&self) -> Option<usize> {
+    pub(crate) fn answer(&self) -> Option<usize> {
         self.narrator.as_ref()?.answer()
     }
 
     /// The mistakes in the narration that this run has shown so far.
-    pub fn problems(&self) -> &[Message] {
+    pub(crate) fn problems(&self) -> &[Message] {
         self.narrator.as_ref().map_or(&[], Narrator::problems)
     }
 
     /// The outcome at the last narration step, or else at the end. It is `None` until the run has got there.
-    pub fn outcome(&self, presentation: &Presentation) -> Option<Outcome> {
+    pub(crate) fn outcome(&self, presentation: &Presentation) -> Option<Outcome> {
         if let Some(narrator) = &self.narrator
             && let Some(outcome) = narrator.outcome()
         {

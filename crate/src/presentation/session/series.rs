@@ -3,8 +3,8 @@
 use serde::Serialize;
 
 use super::{Session, SessionError};
-use crate::history::run::Sample;
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::presentation::history::run::Sample;
 
 const POINTS_MAX: usize = 2_000;
 

@@ -2,9 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::client::config::KnownKey;
-use crate::config::{BROKER_KEYS, Key, TOPIC_KEYS, Table};
-use crate::experiment::ClientKind;
+use crate::kafka::client::config::KnownKey;
+use crate::protocol::config::{BROKER_KEYS, Key, TOPIC_KEYS, Table};
+use crate::simulator::script::ClientKind;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]

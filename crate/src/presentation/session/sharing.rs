@@ -3,9 +3,9 @@
 use super::branches::check_limits;
 use super::link::Translation;
 use super::{Session, SessionError};
-use crate::history::action::{Entry, UserAction};
-use crate::history::unplayable::RunError;
-use crate::message::{Localized, Message, message};
+use crate::basics::message::{Argument, Message, message};
+use crate::presentation::history::action::{Entry, UserAction};
+use crate::presentation::history::error::RunError;
 
 impl Session {
     /// The current branch as a share link holds it. Knobs that have their initial value are left out.
@@ -29,7 +29,7 @@ impl Session {
 
     /// Starts to replay a share link's actions on the initial knobs. The first action that does not apply and those
     /// after it are reported in [`super::Progress::unapplied`].
-    pub(crate) fn replay_link(&mut self, actions: &[String]) -> Result<(), Localized<SessionError>> {
+    pub fn open_link(&mut self, actions: &[String]) -> Result<(), SessionError> {
         let (journal, accepted) = self.branches[0]
             .journal
             .without_timed()
@@ -45,19 +45,7 @@ impl Session {
     }
 
     /// Why the first of [`super::Progress::unapplied`] could not be applied, once the run is ready.
-    pub fn link_error(&self) -> Option<&str> {
-        let (_, english) = self.current_link_error()?;
-        Some(english)
-    }
-
-    #[cfg(target_arch = "wasm32")]
-    pub(crate) fn link_error_message(&self) -> Option<&Message> {
-        let (message, _) = self.current_link_error()?;
-        Some(message)
-    }
-
-    /// The link's error, as long as some of its actions are unapplied.
-    fn current_link_error(&self) -> Option<&(Message, String)> {
+    pub fn link_error(&self) -> Option<&Message> {
         if self.unapplied.is_empty() { None } else { self.link_error.as_ref() }
     }
 
@@ -67,14 +55,14 @@ impl Session {
             return message!("link-unknown-action");
         };
         match self.check_entry(entry) {
-            Err(error) => error.message,
+            Err(error) => error.to_message(),
             // The action is valid in itself, so the run must lack the frame or the position that it refers to.
             Ok(()) => message!("link-no-counterpart"),
         }
     }
 
     /// Checks whether an action could be added to the current branch.
-    fn check_entry(&self, Entry { position, action }: Entry) -> Result<(), Localized<SessionError>> {
+    fn check_entry(&self, Entry { position, action }: Entry) -> Result<(), SessionError> {
         let journal = self.journal();
         check_limits(journal.timed.len(), position.us)?;
 

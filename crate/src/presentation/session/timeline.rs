@@ -6,12 +6,12 @@
 use serde::Serialize;
 
 use super::{Session, SessionError};
-use crate::experiment::{Role, Text};
-use crate::history::run::Run;
-use crate::history::story::Lane;
-use crate::lab::Lab;
-use crate::message::Message;
-use crate::view::narration::StepView;
+use crate::basics::message::Message;
+use crate::lab::simulation::Lab;
+use crate::presentation::history::run::Run;
+use crate::presentation::history::story::Lane;
+use crate::presentation::view::narration::StepView;
+use crate::simulator::experiment::{Role, Text};
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -28,12 +28,7 @@ pub struct TimelineInfo {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub answer: Option<usize>,
     /// Mistakes in the narration, such as a step that is never reached or a false `check`.
-    // The Rust API gives English text. JavaScript gets the translatable `problem_messages` under this name.
-    #[cfg_attr(target_arch = "wasm32", serde(skip))]
-    pub problems: Vec<String>,
-    #[serde(rename = "problems")]
-    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
-    problem_messages: Vec<Message>,
+    pub problems: Vec<Message>,
     pub lanes: Vec<LaneInfo>,
     pub outages: Vec<OutageInfo>,
 }
@@ -54,8 +49,7 @@ pub struct LaneInfo {
     /// Whether the lane runs the console's tools.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
-    #[cfg_attr(not(target_arch = "wasm32"), serde(skip))]
-    is_terminal: bool,
+    pub is_terminal: bool,
     /// When the process was added to the cluster, or 0 if it is part of the experiment.
     pub added_us: i64,
     /// The times of the lane's first and last activity: with background traffic, and without.
@@ -142,8 +136,7 @@ impl Session {
             end_us: run.end(),
             steps: self.replay.steps().to_vec(),
             answer: self.replay.answer(),
-            problems: self.replay.problems().iter().map(Message::to_string).collect(),
-            problem_messages: self.replay.problems().to_vec(),
+            problems: self.replay.problems().to_vec(),
             lanes: lanes.collect(),
             outages: outages.collect(),
         })

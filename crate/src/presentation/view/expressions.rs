@@ -14,23 +14,24 @@
 
 use bytes::Bytes;
 
-use crate::experiment::{Party, Role};
-use crate::history::accumulated::{Send, SendState, Sender};
-use crate::history::observer::Observer;
-use crate::history::observer::consumption::Consumed;
-use crate::history::observer::logs::{LogTotals, Metadata, Presence, ReplicaLog};
-use crate::history::state;
-use crate::history::status::RecordMark;
-use crate::history::story::FrameKind;
-use crate::node::{FetchedBatch, TopicPartition};
-use crate::ordered::BTreeSet;
-use crate::record::Batch;
-use crate::record::payload::display_text;
-use crate::script::expression::{
+use crate::basics::ordered::BTreeSet;
+use crate::presentation::history::accumulated::{Send, SendState, Sender};
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::observer::consumption::Consumed;
+use crate::presentation::history::observer::logs::{LogTotals, Metadata, Presence, ReplicaLog};
+use crate::presentation::history::state;
+use crate::presentation::history::status::RecordMark;
+use crate::presentation::history::story::FrameKind;
+use crate::protocol::node::{FetchedBatch, TopicPartition};
+use crate::protocol::record::Batch;
+use crate::protocol::record::payload::display_text;
+use crate::simulator::experiment::Role;
+use crate::simulator::script::Party;
+use crate::simulator::script::expression::{
     Argument, ClientObservation, Context, GroupObservation, Ids, LogObservation, Observation, SendObservation,
     ShareObservation, Texts, TotalObservation, TransactionObservation, Value,
 };
-use crate::script::{Field, Measures};
+use crate::simulator::script::{Field, Measures};
 
 impl Context for Observer<'_> {
     fn measures(&self) -> &Measures {
@@ -94,7 +95,9 @@ impl Context for Observer<'_> {
                 log_value(wanted, log.replicas.iter().find(|replica| replica.node == node)?)
             }
             (Observation::Log(wanted), _) => log_value(wanted, self.logs().partitions.get(partition?)?.reference()),
-            (Observation::Files(wanted), _) => crate::view::files::narration::observe(self, wanted, arguments),
+            (Observation::Files(wanted), _) => {
+                crate::presentation::view::files::narration::observe(self, wanted, arguments)
+            }
             (Observation::Group(wanted), [Name(id), ..]) => self.group_value(wanted, id, partition),
             (Observation::Share(wanted), [Name(id), .., last_argument]) => {
                 self.share_value(wanted, id, partition?, last_argument)
@@ -394,14 +397,14 @@ impl Observer<'_> {
     }
 
     /// Counts the marks of one kind since t = 0, on a party's lane or on all lanes.
-    fn count_marks(&self, kind: u8, party: Option<&Party>) -> Option<Value> {
+    fn count_marks(&self, kind: crate::simulator::script::MarkKind, party: Option<&Party>) -> Option<Value> {
         let lane = match party {
             Some(party) => Some(self.lane_of_party(party)?),
             None => None,
         };
 
-        let marks = self.snapshot.story.mark_rows.iter().filter(|mark| {
-            mark.what.kind() as u8 == kind
+        let marks = self.snapshot.story.marks.iter().filter(|mark| {
+            mark.what.kind() == kind
                 && self.has_happened_since_start(mark.event)
                 && lane.is_none_or(|lane| mark.lane == lane)
         });

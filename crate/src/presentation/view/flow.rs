@@ -8,17 +8,17 @@
 
 use serde::Serialize;
 
-use crate::experiment::ClientKind;
-use crate::history::accumulated::{ClientHistory, Sender};
-use crate::history::observer::Observer;
-use crate::history::run::Snapshot;
-use crate::history::status::Status;
-use crate::history::story::{Lane, since};
-use crate::node::{GroupState, Instant, TopicPartition, earliest};
+use crate::presentation::history::accumulated::{ClientHistory, Sender};
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::run::Snapshot;
+use crate::presentation::history::status::Status;
+use crate::presentation::history::story::{Lane, since};
+use crate::protocol::node::{GroupState, Instant, TopicPartition, earliest};
+use crate::simulator::script::ClientKind;
 
 #[derive(Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-pub struct Flow {
+pub(crate) struct Flow {
     /// The topics by name, without the internal ones.
     topics: Vec<FlowTopic>,
     clients: Vec<FlowClients>,

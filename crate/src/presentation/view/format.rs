@@ -1,8 +1,8 @@
 //! An expression's value as text, for narration and for counters.
 
-use crate::experiment::{Presentation, Text};
-use crate::message::{Language, Message, message};
-use crate::script::expression::{Expr, GroupObservation, Observation, Value};
+use crate::basics::message::{Language, Message, message};
+use crate::simulator::experiment::{Presentation, Text};
+use crate::simulator::script::expression::{Expr, GroupObservation, Observation, Value};
 
 /// A longer list is written as its first and last item.
 const LIST_ITEMS_MAX: usize = 7;

@@ -7,11 +7,11 @@
 
 use bytes::Bytes;
 
-use crate::history::run::Run;
-use crate::history::story::{FrameKind, FrameRow};
-use crate::record::{Batch, Batches, CompressionType, RECORD_BATCH_OVERHEAD, read_varint, read_varlong};
-use crate::wire::tree::{Label, Leaf, Node, Tree};
-use crate::wire::{self, ApiKey};
+use crate::presentation::history::run::Run;
+use crate::presentation::history::story::{FrameKind, FrameRow};
+use crate::protocol::record::{Batch, Batches, CompressionType, RECORD_BATCH_OVERHEAD, read_varint, read_varlong};
+use crate::protocol::wire::tree::{Label, Leaf, Node, Tree};
+use crate::protocol::wire::{self, ApiKey};
 
 /// A field and its byte range. In a list, a parent comes before its children.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
@@ -34,7 +34,7 @@ pub struct Inspected {
 const SIZE_PREFIX_BYTES: usize = 4;
 
 /// The header of a batch, field by field: name, offset, length.
-pub const BATCH_HEADER: [(&str, usize, usize); 13] = [
+pub(crate) const BATCH_HEADER: [(&str, usize, usize); 13] = [
     ("base_offset", 0, 8),
     ("batch_length", 8, 4),
     ("partition_leader_epoch", 12, 4),
@@ -51,7 +51,7 @@ pub const BATCH_HEADER: [(&str, usize, usize); 13] = [
 ];
 
 /// The fields of a record in wire order. The last four are repeated for each header.
-pub const RECORD_FIELDS: [&str; 13] = [
+pub(crate) const RECORD_FIELDS: [&str; 13] = [
     "length",
     "attributes",
     "timestamp_delta",
@@ -112,12 +112,6 @@ pub(super) fn frame(bytes: Bytes, row: &FrameRow) -> Inspected {
         depth: 0,
     }];
     add_tree(&mut fields, &bytes, &tree, SIZE_PREFIX_BYTES);
-    Inspected { bytes, fields }
-}
-
-pub(crate) fn segment(bytes: Bytes) -> Inspected {
-    let mut fields = Vec::new();
-    add_batches(&mut fields, &bytes, 0, bytes.len(), 0);
     Inspected { bytes, fields }
 }
 

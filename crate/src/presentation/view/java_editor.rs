@@ -4,9 +4,9 @@
 
 use serde::Serialize;
 
-pub use crate::experiment::java::JavaCheck;
-use crate::experiment::java::{completions, needed};
 use crate::java::{Completion, Source};
+pub use crate::simulator::experiment::java::JavaCheck;
+use crate::simulator::experiment::java::{completions, needed};
 
 #[derive(Debug, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]

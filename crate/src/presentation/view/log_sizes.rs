@@ -1,7 +1,7 @@
 //! The encoded size of each record field, summed over a batch.
 
 use super::inspect::{RECORD_FIELDS, split_record, visit_fields};
-use crate::record::{Batch, CompressionType, RecordError, decompressed_bytes_max};
+use crate::protocol::record::{Batch, CompressionType, RecordError, decompressed_bytes_max};
 
 // Indexes in `RECORD_FIELDS`.
 const KEY: usize = 5;

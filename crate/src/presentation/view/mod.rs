@@ -1,11 +1,11 @@
 //! Read-only projections of a run, computed when they are drawn. In: a run or a snapshot of it. Out: plain data.
 
 mod expressions;
-pub mod files;
+pub(crate) mod files;
 pub(crate) mod flow;
 mod format;
 pub(crate) mod inspect;
-pub mod java_editor;
+pub(crate) mod java_editor;
 pub(crate) mod log_sizes;
 pub(crate) mod narration;
 pub(crate) mod record_table;
@@ -15,6 +15,3 @@ pub(crate) mod sequence;
 mod step_action;
 pub(crate) mod step_frame;
 pub(crate) mod why;
-
-#[doc(hidden)]
-pub use crate::compat::view::*;

@@ -14,15 +14,15 @@ use super::format::{format_value, with_labels};
 use super::scene::{OUTPUT_LINES_MAX, Outcome};
 use super::step_action::{self, StepAction};
 use super::step_frame::{self, StepFrame};
-use crate::experiment::writer::expression_text;
-use crate::experiment::{Anchor, FilesFocus, Fragment, NarrationStep, Prediction, Presentation, Tab, Text};
-use crate::history::observer::Observer;
-use crate::history::run::Snapshot;
-use crate::history::state::servers;
-use crate::message::{Message, message};
-use crate::node::{EffectKind, Input, Note};
-use crate::script::expression::{Expr, Observation, Operator, Value};
-use crate::sim::{Event, EventKind};
+use crate::basics::message::{Message, message};
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::run::Snapshot;
+use crate::presentation::history::state::servers;
+use crate::protocol::node::{EffectKind, Input, Note};
+use crate::simulator::experiment::writer::expression_text;
+use crate::simulator::experiment::{Anchor, FilesFocus, Fragment, NarrationStep, Prediction, Presentation, Tab, Text};
+use crate::simulator::script::expression::{Expr, Observation, Operator, Value};
+use crate::simulator::sim::{Event, EventKind};
 
 /// A step of a lesson at its event.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -77,12 +77,12 @@ pub(crate) struct Narrator {
 }
 
 impl Narrator {
-    pub fn new(presentation: &Presentation) -> Narrator {
+    pub(crate) fn new(presentation: &Presentation) -> Narrator {
         Narrator { presentation: presentation.clone(), ..Narrator::default() }
     }
 
     /// Records the next step if the run has reached it. Call this at t = 0 and after each event.
-    pub fn observe(&mut self, snapshot: &Snapshot<'_>) {
+    pub(crate) fn observe(&mut self, snapshot: &Snapshot<'_>) {
         let is_reached = match self.next_step().map(|step| &step.when) {
             Some(Anchor::Start) => true,
             Some(Anchor::When(condition)) => {
@@ -105,7 +105,7 @@ impl Narrator {
     }
 
     /// Records the steps that are anchored at the end. Call this after the last event has been observed.
-    pub fn finish(&mut self, snapshot: &Snapshot<'_>) {
+    pub(crate) fn finish(&mut self, snapshot: &Snapshot<'_>) {
         while self.next_step().is_some_and(|step| step.when == Anchor::End) {
             self.reach(snapshot);
         }
@@ -122,22 +122,22 @@ impl Narrator {
     }
 
     /// The steps reached so far.
-    pub fn steps(&self) -> &[StepView] {
+    pub(crate) fn steps(&self) -> &[StepView] {
         &self.steps
     }
 
     /// The index of the right choice, once the last step is reached.
-    pub fn answer(&self) -> Option<usize> {
+    pub(crate) fn answer(&self) -> Option<usize> {
         self.answer
     }
 
     /// The outcome at the last step, or at the end of a run that does not reach one.
-    pub fn outcome(&self) -> Option<&Outcome> {
+    pub(crate) fn outcome(&self) -> Option<&Outcome> {
         self.outcome.as_ref()
     }
 
     /// The mistakes in the lesson that this run has shown so far.
-    pub fn problems(&self) -> &[Message] {
+    pub(crate) fn problems(&self) -> &[Message] {
         &self.problems
     }
 

@@ -5,12 +5,12 @@
 
 use serde::Deserialize;
 
-use crate::history::run::Run;
-use crate::history::story::{FrameKind, FrameRow, MarkRow};
-use crate::intercept::Resources;
-use crate::node::{Note, Observation};
-use crate::ordered::BTreeSet;
-use crate::wire::{ApiKey, RequestFrame};
+use crate::basics::ordered::BTreeSet;
+use crate::presentation::history::run::Run;
+use crate::presentation::history::story::{FrameKind, FrameRow, MarkRow};
+use crate::protocol::node::{Note, Observation};
+use crate::protocol::wire::{ApiKey, RequestFrame};
+use crate::simulator::intercept::Resources;
 
 #[derive(Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]

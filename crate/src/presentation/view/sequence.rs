@@ -10,13 +10,15 @@ use serde::Serialize;
 
 use super::narration::StepView;
 use super::scope::Scope;
-use crate::history::kinds::MarkKind;
-use crate::history::run::Run;
-use crate::history::story::{DELIVERED, FrameKind, FrameRow, FrameSource, IN_FLIGHT, MarkEvent, MarkRow, ShownTraffic};
-use crate::node::{Command, Input, Note, Observation};
-use crate::record::payload::display_text;
-use crate::sim::{EventKind, WriteId};
-use crate::wire::ApiKey;
+use crate::presentation::history::run::Run;
+use crate::presentation::history::story::{
+    DELIVERED, FrameKind, FrameRow, FrameSource, IN_FLIGHT, MarkEvent, MarkRow, ShownTraffic,
+};
+use crate::protocol::node::{Command, Input, Note, Observation};
+use crate::protocol::record::payload::display_text;
+use crate::protocol::wire::ApiKey;
+use crate::simulator::script::MarkKind;
+use crate::simulator::sim::{EventKind, WriteId};
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -84,7 +86,7 @@ pub struct MarkView {
     pub us: i64,
     pub lane: usize,
     pub kind: MarkKind,
-    pub(crate) what: MarkEvent,
+    pub what: MarkEvent,
     /// The record's value, for a mark about one record.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub record: Option<String>,
@@ -196,7 +198,7 @@ fn is_in_share_group(run: &Run, mark: &MarkRow) -> bool {
 
 fn mark_view(run: &Run, index: usize) -> MarkView {
     let story = run.story();
-    let mark = &story.mark_rows[index];
+    let mark = &story.marks[index];
     let partition = story.partition_of(mark);
     MarkView {
         index,
@@ -216,9 +218,7 @@ fn mark_view(run: &Run, index: usize) -> MarkView {
 
 /// How many marks have happened at the position.
 fn mark_count(run: &Run) -> usize {
-    run.story()
-        .mark_rows
-        .partition_point(|mark| mark.event < run.ordinal())
+    run.story().marks.partition_point(|mark| mark.event < run.ordinal())
 }
 
 /// The frames and marks of a scope in a span of time, as far as the position.
@@ -251,10 +251,9 @@ pub(crate) fn sequence(
 
     let is_mark_shown =
         |mark: &MarkRow| traffic.includes(mark.background) && scope.is_none_or(|scope| scope.has_mark(run, mark));
-    let first_mark = story.mark_rows.partition_point(|mark| mark.at < from_us);
-    let end_mark = story.mark_rows.partition_point(|mark| mark.at <= until_us);
-    let mark_indices =
-        (first_mark..end_mark.min(mark_count(run))).filter(|index| is_mark_shown(&story.mark_rows[*index]));
+    let first_mark = story.marks.partition_point(|mark| mark.at < from_us);
+    let end_mark = story.marks.partition_point(|mark| mark.at <= until_us);
+    let mark_indices = (first_mark..end_mark.min(mark_count(run))).filter(|index| is_mark_shown(&story.marks[*index]));
 
     SequenceView {
         us: run.at().min(until_us),
@@ -270,7 +269,7 @@ pub(crate) fn sequence(
 
 /// The marks of the last event since t = 0 that has any, without background ones.
 pub(crate) fn latest_marks(run: &Run) -> Vec<MarkView> {
-    let marks = &run.story().mark_rows[..mark_count(run)];
+    let marks = &run.story().marks[..mark_count(run)];
     let Some(last) = marks.iter().rfind(|mark| !mark.background) else { return Vec::new() };
     let is_warm_up = last.at < 0;
     if is_warm_up {

@@ -9,15 +9,15 @@ use std::ops::Range;
 use serde::Serialize;
 
 use super::scene::RecordView;
-use crate::experiment::{Fault, FaultKind, Presentation, Role};
-use crate::history::fault::FaultEvent;
-use crate::history::kinds::MarkKind;
-use crate::history::run::Snapshot;
-use crate::history::state::node_of;
-use crate::history::story::{MarkEvent, MarkRow};
-use crate::ordered::BTreeSet;
-use crate::record::payload::{display_text, value_text};
-use crate::sim::Verb;
+use crate::basics::ordered::BTreeSet;
+use crate::presentation::history::fault::FaultEvent;
+use crate::presentation::history::run::Snapshot;
+use crate::presentation::history::state::node_of;
+use crate::presentation::history::story::{MarkEvent, MarkRow};
+use crate::protocol::record::payload::{display_text, value_text};
+use crate::simulator::experiment::{Fault, FaultKind, Presentation, Role};
+use crate::simulator::script::MarkKind;
+use crate::simulator::sim::Verb;
 
 /// How many of a step's sends are listed. Further ones are only counted.
 const RECORDS_MAX: usize = 3;
@@ -46,7 +46,7 @@ pub(crate) enum StepAction {
 /// The action of the step that has the events from `first_event` to the snapshot. A send counts only if the step begins
 /// with it. A fault or a new member counts anywhere in the step, because it is then what the step is about.
 pub(crate) fn of(snapshot: &Snapshot<'_>, presentation: &Presentation, first_event: u64) -> Option<StepAction> {
-    let first_mark_from = |ordinal| snapshot.story.mark_rows.partition_point(|mark| mark.event < ordinal);
+    let first_mark_from = |ordinal| snapshot.story.marks.partition_point(|mark| mark.event < ordinal);
     let step =
         Step { snapshot, presentation, mark_indices: first_mark_from(first_event)..first_mark_from(snapshot.ordinal) };
     step.fault().or_else(|| step.send()).or_else(|| step.join())
@@ -62,12 +62,12 @@ struct Step<'a, 'b> {
 impl Step<'_, '_> {
     /// The marks of this step.
     fn marks(&self) -> &[MarkRow] {
-        &self.snapshot.story.mark_rows[self.mark_indices.clone()]
+        &self.snapshot.story.marks[self.mark_indices.clone()]
     }
 
     /// All marks of the run before the one with this index.
     fn marks_before(&self, index: usize) -> &[MarkRow] {
-        &self.snapshot.story.mark_rows[..index]
+        &self.snapshot.story.marks[..index]
     }
 
     /// The card of a mark's lane, if that lane is drawn.

@@ -3,14 +3,14 @@
 use serde::Serialize;
 
 use super::inspect::{self, Field, Inspected};
-use crate::experiment::{Direction, FrameFocus};
-use crate::history::observer::Observer;
-use crate::history::story::{FrameKind, FrameRow};
-use crate::message::{Message, message};
-use crate::wire::messages::consumer_protocol::{ConsumerProtocolAssignment, ConsumerProtocolSubscription};
-use crate::wire::prefixed::decode_versioned;
-use crate::wire::tree::{Leaf, Tree};
-use crate::wire::{ApiKey, ErrorCode};
+use crate::basics::message::{Message, message};
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::story::{FrameKind, FrameRow};
+use crate::protocol::wire::messages::consumer_protocol::{ConsumerProtocolAssignment, ConsumerProtocolSubscription};
+use crate::protocol::wire::prefixed::decode_versioned;
+use crate::protocol::wire::tree::{Leaf, Tree};
+use crate::protocol::wire::{ApiKey, ErrorCode};
+use crate::simulator::experiment::{Direction, FrameFocus};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]

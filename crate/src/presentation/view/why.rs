@@ -6,12 +6,12 @@
 
 use serde::Serialize;
 
-use crate::history::accumulated::Sender;
-use crate::history::kinds::WhyKind;
-use crate::history::run::Run;
-use crate::history::story::real_member;
-use crate::history::why::{Link, LinkEvent, WhyQuery, WhyReason, covers, explain, transitions};
-use crate::sim::EventKind;
+use crate::presentation::history::accumulated::Sender;
+use crate::presentation::history::kinds::WhyKind;
+use crate::presentation::history::run::Run;
+use crate::presentation::history::story::real_member;
+use crate::presentation::history::why::{Link, LinkEvent, WhyQuery, WhyReason, covers, explain, transitions};
+use crate::simulator::sim::EventKind;
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -41,7 +41,7 @@ pub struct WhyStep {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lane: Option<usize>,
     pub kind: WhyKind,
-    pub(crate) what: LinkEvent,
+    pub what: LinkEvent,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub frame: Option<usize>,
     /// The partition of an append, such as `orders-0`.

@@ -17,7 +17,7 @@ const EXTRA: u8 = 4;
 const NAME: u8 = 8;
 const COMMENT: u8 = 16;
 
-pub fn compress(level: i32, bytes: &[u8]) -> Vec<u8> {
+pub(crate) fn compress(level: i32, bytes: &[u8]) -> Vec<u8> {
     let level = u8::try_from(level).map_or(DEFAULT_LEVEL, |level| level.clamp(1, 9));
     let deflated = miniz_oxide::deflate::compress_to_vec(bytes, level);
 
@@ -29,7 +29,7 @@ pub fn compress(level: i32, bytes: &[u8]) -> Vec<u8> {
     out
 }
 
-pub fn decompress(mut bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
+pub(crate) fn decompress(mut bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
     let mut out = Vec::new();
     loop {
         skip_header(&mut bytes)?;

@@ -36,7 +36,7 @@ fn descriptor_checksum(descriptor: &[u8]) -> u8 {
 /// The default level selects the fast compressor. All other levels select the high compressor.
 const FAST_LEVEL: i32 = 9;
 
-pub fn compress(level: i32, bytes: &[u8]) -> Vec<u8> {
+pub(crate) fn compress(level: i32, bytes: &[u8]) -> Vec<u8> {
     let mut out = Vec::with_capacity(bytes.len() / 2 + 64);
     out.extend_from_slice(&MAGIC.to_le_bytes());
     let descriptor = [FLAGS, BLOCK_DESCRIPTOR];
@@ -123,7 +123,7 @@ fn take_header(bytes: &mut &[u8]) -> Result<FrameHeader, Refused> {
     Ok(FrameHeader { flags, block_bytes_max })
 }
 
-pub fn decompress(mut bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
+pub(crate) fn decompress(mut bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
     let FrameHeader { flags, block_bytes_max } = take_header(&mut bytes)?;
 
     let mut out = Vec::new();

@@ -77,7 +77,7 @@ impl Chains<'_> {
     }
 }
 
-pub fn compress_block(input: &[u8], level: i32) -> Vec<u8> {
+pub(crate) fn compress_block(input: &[u8], level: i32) -> Vec<u8> {
     let attempts = 1 << (level.clamp(1, 17) - 1);
     let newest = vec![0; 1 << HASH_BITS];
     let mut chains = Chains { input, newest, before: Vec::with_capacity(input.len()), attempts };

@@ -11,7 +11,7 @@ const XERIAL_MAGIC_SIZE: usize = 8;
 /// The uncompressed size of a SnappyOutputStream chunk.
 const CHUNK_BYTES: usize = 32 * 1024;
 
-pub fn compress(bytes: &[u8]) -> Vec<u8> {
+pub(crate) fn compress(bytes: &[u8]) -> Vec<u8> {
     let mut out = XERIAL_HEADER.to_vec();
     let mut encoder = Encoder::new();
     for chunk in bytes.chunks(CHUNK_BYTES) {
@@ -32,7 +32,7 @@ pub fn compress(bytes: &[u8]) -> Vec<u8> {
     out
 }
 
-pub fn decompress(mut bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
+pub(crate) fn decompress(mut bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
     let mut out = Vec::new();
     let mut decoder = Decoder::new();
     let magic = XERIAL_HEADER.get(..XERIAL_MAGIC_SIZE).unwrap_or_default();

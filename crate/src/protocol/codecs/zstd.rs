@@ -10,13 +10,13 @@ use super::Refused;
 /// zstd-jni's maximum window size. Frames that need a larger window are rejected.
 const WINDOW_BYTES_MAX: u64 = 1 << 27;
 
-pub fn compress(level: i32, bytes: &[u8]) -> Vec<u8> {
+pub(crate) fn compress(level: i32, bytes: &[u8]) -> Vec<u8> {
     compress_slice_to_vec(bytes, CompressionLevel::from_level(level))
 }
 
 /// Decodes as a stream, like Kafka. Most producers omit the content size that the one-shot decoder needs for its
 /// buffer, and that decoder ignores the window limit.
-pub fn decompress(bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
+pub(crate) fn decompress(bytes: &[u8], limit: usize) -> Result<Vec<u8>, Refused> {
     // zstd-jni treats input without frames as an empty stream.
     if bytes.is_empty() {
         return Ok(Vec::new());

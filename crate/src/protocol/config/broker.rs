@@ -7,7 +7,7 @@
 use super::ServerConfig;
 use super::key::{BROKER_KEYS, QUOTA_KEYS};
 use super::typed::{BrokerKey, Value};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
 
 /// The source of a config value. The discriminants are those of `DescribeConfigsResponse.ConfigSource`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -157,7 +157,7 @@ impl<'a> BrokerConfigs<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::Address;
+    use crate::protocol::node::Address;
 
     #[test]
     fn dynamic_config_overrides_static_synonyms() {

@@ -2,8 +2,8 @@
 
 use super::key::CLIENT_METRICS_KEYS;
 use super::value;
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::wire::ErrorCode;
 
 /// The client attributes that a `match` pattern can select on.
 const MATCHED_BY: [&str; 6] = [
@@ -16,7 +16,10 @@ const MATCHED_BY: [&str; 6] = [
 ];
 
 /// Validates a subscription's configs. As in Kafka, some errors are INVALID_REQUEST rather than INVALID_CONFIG.
-pub fn check_client_metrics(subscription: &str, configs: &BTreeMap<String, String>) -> Result<(), (ErrorCode, String)> {
+pub(crate) fn check_client_metrics(
+    subscription: &str,
+    configs: &BTreeMap<String, String>,
+) -> Result<(), (ErrorCode, String)> {
     let invalid_request = |text: String| Err((ErrorCode::INVALID_REQUEST, text));
     let invalid_config = |text: String| Err((ErrorCode::INVALID_CONFIG, text));
 

@@ -13,7 +13,7 @@ pub(super) struct Decimal {
 
 impl Decimal {
     /// Parses the syntax of `Double.parseDouble`, except hexadecimal.
-    pub fn parse(text: &str) -> Option<Decimal> {
+    pub(crate) fn parse(text: &str) -> Option<Decimal> {
         let text = text.strip_suffix(['f', 'F', 'd', 'D']).unwrap_or(text);
         let (negative, text) = match text.strip_prefix('-') {
             Some(rest) => (true, rest),
@@ -49,7 +49,7 @@ impl Decimal {
         }
     }
 
-    pub fn compare(&self, other: &Decimal) -> Ordering {
+    pub(crate) fn compare(&self, other: &Decimal) -> Ordering {
         let by_magnitude = self
             .exponent
             .cmp(&other.exponent)
@@ -59,7 +59,7 @@ impl Decimal {
     }
 
     /// The first six decimal places of a number from 0 to 1, as an integer.
-    pub fn millionths(&self) -> u32 {
+    pub(crate) fn millionths(&self) -> u32 {
         // Six decimal places take `exponent + 6` digits: six for 0.5 (500000), and seven for 1 (1000000).
         let length = (self.exponent + 6).clamp(0, 7) as usize;
         let digits = self.digits.iter().chain(std::iter::repeat(&b'0')).take(length);
@@ -67,7 +67,7 @@ impl Decimal {
     }
 
     /// Formats like `Double.toString`: always with a decimal point, and with an exponent below 0.001 or from 10^7.
-    pub fn to_java(&self) -> String {
+    pub(crate) fn to_java(&self) -> String {
         if self.digits.is_empty() {
             return "0.0".to_string();
         }

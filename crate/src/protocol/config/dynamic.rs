@@ -4,7 +4,7 @@ use super::broker::{BrokerConfigs, base_name};
 use super::key::{BROKER_KEYS, Key, QUOTA_KEYS, Type};
 use super::typed::{BrokerKey, broker_key};
 use super::value::{self, ConfigError, invalid};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
 
 /// Thread pool sizes. One change may at most double or halve them.
 const THREAD_POOLS: [&str; 9] = [
@@ -21,7 +21,7 @@ const THREAD_POOLS: [&str; 9] = [
 
 /// Validates the complete proposed set of per-broker or cluster-wide dynamic configs. The checks, their order and their
 /// messages are Kafka's.
-pub fn check_broker_change(
+pub(crate) fn check_broker_change(
     proposed: &BTreeMap<String, String>,
     is_per_broker: bool,
     current: BrokerConfigs<'_>,

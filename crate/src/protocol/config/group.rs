@@ -4,7 +4,7 @@ use super::broker::BrokerConfigs;
 use super::key::{BROKER_KEYS, GROUP_KEYS, Key};
 use super::typed::{Group, TypedKey, Value};
 use super::value::{self, ConfigError};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
 
 /// A group's own configuration over the broker's defaults.
 #[derive(Debug, Clone, Copy)]
@@ -15,7 +15,7 @@ pub(crate) struct GroupConfigs<'a> {
 
 impl GroupConfigs<'_> {
     /// The effective value of a key.
-    pub fn get<T: Value>(&self, key: TypedKey<Group, T>) -> T {
+    pub(crate) fn get<T: Value>(&self, key: TypedKey<Group, T>) -> T {
         let value = match self.bounded_override(key.name()) {
             Some(number) => Some(number),
             None => group_value(&key.key, self.group, self.broker).0,
@@ -40,7 +40,7 @@ fn broker_name(name: &str) -> Option<&'static str> {
 }
 
 /// The effective value of a group key, and the broker key that supplies its default.
-pub fn group_value(
+pub(crate) fn group_value(
     key: &Key,
     overrides: Option<&BTreeMap<String, String>>,
     broker: BrokerConfigs<'_>,
@@ -56,7 +56,10 @@ pub fn group_value(
 }
 
 /// Validates a group's configs: names, values, and the bounds set by the broker.
-pub fn check_group_configs(overrides: &BTreeMap<String, String>, broker: BrokerConfigs<'_>) -> Result<(), ConfigError> {
+pub(crate) fn check_group_configs(
+    overrides: &BTreeMap<String, String>,
+    broker: BrokerConfigs<'_>,
+) -> Result<(), ConfigError> {
     let conflict = |text: String| Err(ConfigError::Conflict(text));
     if let Some(name) = overrides.keys().find(|name| GROUP_KEYS.find(name).is_none()) {
         return conflict(format!("Unknown group config name: {name}"));

@@ -20,7 +20,7 @@
 
 use std::cmp::Ordering;
 
-use crate::spelling::nearest_within;
+use crate::basics::spelling::nearest_within;
 
 /// A config's type. The discriminants are those of `DescribeConfigsResponse.ConfigType`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -139,12 +139,12 @@ pub const BROKER_KEYS: Table = sorted(include_str!("broker_keys.txt"));
 pub const TOPIC_KEYS: Table = sorted(include_str!("topic_keys.txt"));
 /// Every group key of `org.apache.kafka.coordinator.group.GroupConfig`, in Kafka's validation order. A key without a
 /// default inherits from the broker key with the prefix `group.`.
-pub const GROUP_KEYS: Table = unsorted(include_str!("group_keys.txt"));
+pub(crate) const GROUP_KEYS: Table = unsorted(include_str!("group_keys.txt"));
 /// `org.apache.kafka.server.metrics.ClientMetricsConfigs`.
-pub const CLIENT_METRICS_KEYS: Table =
+pub(crate) const CLIENT_METRICS_KEYS: Table =
     unsorted("interval.ms int 300000 -\nmatch list \"\" list\nmetrics list \"\" list\n");
 /// Broker keys that can only be set dynamically (`QuotaConfig.brokerQuotaConfigs`).
-pub const QUOTA_KEYS: Table = sorted(
+pub(crate) const QUOTA_KEYS: Table = sorted(
     "follower.replication.throttled.rate long 9223372036854775807 >=0 d\n\
      leader.replication.throttled.rate long 9223372036854775807 >=0 d\n\
      replica.alter.log.dirs.io.max.bytes.per.second long 9223372036854775807 >=0 d\n",

@@ -8,14 +8,14 @@
 use super::typed::{BrokerKey, broker_key};
 use super::value::{ConfigError, malformed};
 use super::{Listener, ProcessRoles, Values};
-use crate::message::{Localized, Message, message};
-use crate::node::Address;
-use crate::ordered::BTreeMap;
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::Address;
 
 const WILDCARD_HOST: &str = "0.0.0.0";
 
 /// Parses the entries of `controller.quorum.voters`, each `id@host:port`.
-pub(super) fn parse_voters(entries: &[String]) -> Result<BTreeMap<i32, Address>, Localized<ConfigError>> {
+pub(super) fn parse_voters(entries: &[String]) -> Result<BTreeMap<i32, Address>, ConfigError> {
     let mut voters = BTreeMap::new();
     for entry in entries {
         let invalid = |why| malformed("controller.quorum.voters", entry, why);
@@ -36,7 +36,7 @@ pub(super) fn check_bootstrap_servers(
     values: &Values<'_>,
     roles: ProcessRoles,
     voters: &BTreeMap<i32, Address>,
-) -> Result<(), Localized<ConfigError>> {
+) -> Result<(), ConfigError> {
     let bootstrap = values.get(broker_key!("controller.quorum.bootstrap.servers" as Vec<String>));
     for entry in &bootstrap {
         Address::parse(entry).map_err(|why| malformed("controller.quorum.bootstrap.servers", entry, why))?;
@@ -47,14 +47,12 @@ pub(super) fn check_bootstrap_servers(
 
     // Without voters, a controller can only be a quorum by itself, and a broker needs a bootstrap server.
     if roles.controller && bootstrap.len() > 1 {
-        let text = message!("server-config-dynamic-quorum");
-        let message = message!("server-config-unsupported", text);
-        return Err(Localized { error: ConfigError::NotYet(text.to_string()), message });
+        return Err(ConfigError::NotYet(message!("server-config-dynamic-quorum")));
     }
     if !roles.controller && bootstrap.is_empty() {
         let text = "If using process.roles, either controller.quorum.bootstrap.servers must contain the set of bootstrap \
                     controllers or controller.quorum.voters must contain a parseable set of controllers.";
-        return Err(ConfigError::Conflict(text.to_string()).into());
+        return Err(ConfigError::Conflict(text.to_string()));
     }
     Ok(())
 }
@@ -164,7 +162,7 @@ fn names(listeners: &[Listener]) -> String {
 pub(super) fn parse_listeners(
     values: &Values<'_>,
     key: BrokerKey<Option<Vec<String>>>,
-) -> Result<Vec<Listener>, Localized<ConfigError>> {
+) -> Result<Vec<Listener>, ConfigError> {
     let mut listeners: Vec<Listener> = Vec::new();
     for entry in values.get(key).unwrap_or_default() {
         let invalid = |why| malformed(key.name(), &entry, why);

@@ -2,9 +2,8 @@
 //! override it. `broker` and `topic` resolve precedence, `dynamic` validates updates, and `group` and `client_metrics`
 //! validate the configs of those resources.
 
-use crate::message::Localized;
-use crate::node::{Address, Duration, Rules};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Address, Duration, Rules};
 
 mod broker;
 mod client_metrics;
@@ -22,32 +21,26 @@ mod topic;
 pub(crate) mod typed;
 mod value;
 
-#[doc(hidden)]
-pub use broker::{BrokerConfigs, ConfigSource, Synonym};
-#[doc(hidden)]
-pub use client_metrics::check_client_metrics;
+pub(crate) use broker::{BrokerConfigs, ConfigSource, Synonym};
+pub(crate) use client_metrics::check_client_metrics;
 pub(crate) use duration::duration_ms;
-#[doc(hidden)]
-pub use dynamic::check_broker_change;
+pub(crate) use dynamic::check_broker_change;
 pub(crate) use group::GroupConfigs;
-#[doc(hidden)]
-pub use group::{check_group_configs, group_value};
-#[doc(hidden)]
-pub use key::{BROKER_KEYS, CLIENT_METRICS_KEYS, GROUP_KEYS, Key, QUOTA_KEYS, TOPIC_KEYS, Table, Type};
+pub(crate) use group::{check_group_configs, group_value};
+pub use key::{BROKER_KEYS, Key, TOPIC_KEYS, Table, Type};
+pub(crate) use key::{CLIENT_METRICS_KEYS, GROUP_KEYS, QUOTA_KEYS};
 use listeners::{
     advertised_by_controller, check_advertised, check_bootstrap_servers, check_roles, parse_listeners, parse_voters,
 };
 pub(crate) use share::{ShareConfig, ShareOffsetReset};
-#[doc(hidden)]
-pub use topic::{TopicConfig, TopicConfigs, broker_name_of, check_topic_configs};
+pub(crate) use topic::{TopicConfig, TopicConfigs, broker_name_of, check_topic_configs};
 use typed::Value;
 pub(crate) use typed::{BrokerKey, broker_key, group_key, topic_key};
 pub use value::ConfigError;
 pub(crate) use value::described_value;
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) use value::invalid;
-#[doc(hidden)]
-pub use value::{list, shown};
+pub(crate) use value::list;
 
 /// `process.roles`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -112,11 +105,6 @@ pub struct ServerConfig {
 impl ServerConfig {
     /// Parses the keys of a `server.properties`, with Kafka's names, defaults, ranges and error messages.
     pub fn from_properties(properties: &BTreeMap<String, String>) -> Result<ServerConfig, ConfigError> {
-        ServerConfig::parse(properties).map_err(|localized| localized.error)
-    }
-
-    /// Parses the keys like [`ServerConfig::from_properties`], but has its error in each language.
-    pub(crate) fn parse(properties: &BTreeMap<String, String>) -> Result<ServerConfig, Localized<ConfigError>> {
         let given = validated_keys(properties)?;
         let values = Values { given: &given };
         let process_roles = parse_roles(&values)?;
@@ -134,7 +122,7 @@ impl ServerConfig {
         if process_roles.controller && controller_listeners.is_empty() {
             let text = "controller.listener.names must contain at least one value appearing in the 'listeners' \
                         configuration when running the KRaft controller role";
-            return Err(ConfigError::Conflict(text.to_string()).into());
+            return Err(ConfigError::Conflict(text.to_string()));
         }
 
         let advertised = parse_listeners(&values, broker_key!("advertised.listeners" as Option<Vec<String>>))?;

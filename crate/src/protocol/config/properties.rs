@@ -6,7 +6,7 @@ use std::iter::Peekable;
 use std::str::Chars;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Property {
+pub(crate) struct Property {
     pub key: String,
     pub value: String,
     /// The first line of the entry, counted from 1.
@@ -25,8 +25,8 @@ impl std::fmt::Display for MalformedEscape {
     }
 }
 
-pub fn parse(text: &str) -> Result<Vec<Property>, MalformedEscape> {
-    let text = crate::pasted::with_line_feeds(text);
+pub(crate) fn parse(text: &str) -> Result<Vec<Property>, MalformedEscape> {
+    let text = crate::basics::pasted::with_line_feeds(text);
     logical_lines(&text)
         .map(|(line, text)| parse_entry(line, &text))
         .collect()
@@ -34,7 +34,7 @@ pub fn parse(text: &str) -> Result<Vec<Property>, MalformedEscape> {
 
 /// Formats the keys as a file that [`parse`] can read.
 #[cfg(not(target_arch = "wasm32"))]
-pub fn write(keys: &std::collections::BTreeMap<String, String>) -> String {
+pub(crate) fn write(keys: &std::collections::BTreeMap<String, String>) -> String {
     keys.iter()
         .map(|(key, value)| format!("{key}={}\n", value.trim().replace('\\', "\\\\")))
         .collect()

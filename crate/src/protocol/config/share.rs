@@ -2,7 +2,7 @@
 
 use super::typed::{Group, TypedKey};
 use super::{BrokerKey, GroupConfigs, broker_key, duration_ms, group_key};
-use crate::node::Duration;
+use crate::protocol::node::Duration;
 
 #[derive(Clone, Copy)]
 pub(crate) struct ShareConfig {
@@ -24,7 +24,7 @@ pub(crate) enum ShareOffsetReset {
 impl GroupConfigs<'_> {
     /// The group's share settings. Every ShareFetch calls this, so it avoids the slow lookup in the key tables
     /// (`self.get`) for each key that the group does not set.
-    pub fn share(&self) -> ShareConfig {
+    pub(crate) fn share(&self) -> ShareConfig {
         let is_set = |name: &str| self.group.is_some_and(|overrides| overrides.contains_key(name));
         let number = |key: TypedKey<Group, i32>, default: BrokerKey<i32>| {
             if is_set(key.name()) { self.get(key) } else { self.broker.get(default) }
@@ -55,7 +55,7 @@ impl GroupConfigs<'_> {
         }
     }
 
-    pub fn share_offset_reset(&self) -> ShareOffsetReset {
+    pub(crate) fn share_offset_reset(&self) -> ShareOffsetReset {
         let strategy = self.get(group_key!("share.auto.offset.reset" as String));
         match strategy.strip_prefix("by_duration:").and_then(duration_ms) {
             Some(ms) => ShareOffsetReset::ByDuration { ms },

@@ -4,8 +4,8 @@ use super::broker::{BrokerConfigs, ConfigSource};
 use super::key::{Key, TOPIC_KEYS};
 use super::typed::{Topic, TypedKey, Value, topic_key};
 use super::value::{self, ConfigError};
-use crate::ordered::BTreeMap;
-use crate::record::Compression;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::record::Compression;
 
 /// The broker keys that supply a topic key's default, in order of precedence, each with its unit conversion factor.
 fn synonyms(topic_key: &str) -> &'static [(&'static str, i64)] {
@@ -47,13 +47,16 @@ fn synonyms(topic_key: &str) -> &'static [(&'static str, i64)] {
 }
 
 /// The primary broker synonym of a topic key, which is used to describe the key's default.
-pub fn broker_name_of(topic_key: &str) -> Option<&'static str> {
+pub(crate) fn broker_name_of(topic_key: &str) -> Option<&'static str> {
     synonyms(topic_key).first().map(|(name, _)| *name)
 }
 
 /// Validates a topic's configs, as the controller does before it persists them: names, values, and constraints between
 /// keys (`LogConfig.validate`).
-pub fn check_topic_configs(configs: &BTreeMap<String, String>, broker: BrokerConfigs<'_>) -> Result<(), ConfigError> {
+pub(crate) fn check_topic_configs(
+    configs: &BTreeMap<String, String>,
+    broker: BrokerConfigs<'_>,
+) -> Result<(), ConfigError> {
     let conflict = |text: String| Err(ConfigError::Conflict(text));
     if let Some(name) = configs.keys().find(|name| TOPIC_KEYS.find(name).is_none()) {
         return conflict(format!("Unknown topic config name: {name}"));
@@ -195,7 +198,7 @@ pub struct TopicConfig {
 mod tests {
     use super::super::ServerConfig;
     use super::*;
-    use crate::node::Address;
+    use crate::protocol::node::Address;
 
     fn server(more: &[(&str, &str)]) -> ServerConfig {
         let address = Address { host: "127.0.0.1".to_string(), port: 9092 };

@@ -8,7 +8,7 @@ use std::marker::PhantomData;
 use super::decimal::Decimal;
 use super::key::{Table, Type};
 use super::value::list;
-use crate::node::Duration;
+use crate::protocol::node::Duration;
 
 /// A Rust type that configuration values can be read as.
 pub(crate) trait Value {
@@ -132,7 +132,7 @@ impl<S, T> Copy for TypedKey<S, T> {}
 impl<S: Scope, T: Value> TypedKey<S, T> {
     /// Finds a key, and checks that it can be read as `T`. The macros call this in a constant, where a panic is a
     /// compile error.
-    pub const fn checked(name: &str) -> Self {
+    pub(crate) const fn checked(name: &str) -> Self {
         let Some(key) = S::KEYS.find(name) else { panic!("unknown configuration key") };
 
         // This is `T::TYPES.contains(&key.kind)`, which a `const fn` cannot call.
@@ -151,7 +151,7 @@ impl<S: Scope, T: Value> TypedKey<S, T> {
         TypedKey { key, marker: PhantomData }
     }
 
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         self.key.name
     }
 
@@ -162,8 +162,8 @@ impl<S: Scope, T: Value> TypedKey<S, T> {
 
 macro_rules! typed_key {
     ($scope:ident, $name:literal, $type:ty) => {{
-        const KEY: $crate::config::typed::TypedKey<$crate::config::typed::$scope, $type> =
-            $crate::config::typed::TypedKey::checked($name);
+        const KEY: $crate::protocol::config::typed::TypedKey<$crate::protocol::config::typed::$scope, $type> =
+            $crate::protocol::config::typed::TypedKey::checked($name);
         KEY
     }};
 }
@@ -171,21 +171,21 @@ macro_rules! typed_key {
 /// A key of `broker_keys.txt`.
 macro_rules! broker_key {
     ($name:literal as $type:ty) => {
-        $crate::config::typed::typed_key!(Broker, $name, $type)
+        $crate::protocol::config::typed::typed_key!(Broker, $name, $type)
     };
 }
 
 /// A key of `topic_keys.txt`.
 macro_rules! topic_key {
     ($name:literal as $type:ty) => {
-        $crate::config::typed::typed_key!(Topic, $name, $type)
+        $crate::protocol::config::typed::typed_key!(Topic, $name, $type)
     };
 }
 
 /// A key of `group_keys.txt`.
 macro_rules! group_key {
     ($name:literal as $type:ty) => {
-        $crate::config::typed::typed_key!(Group, $name, $type)
+        $crate::protocol::config::typed::typed_key!(Group, $name, $type)
     };
 }
 

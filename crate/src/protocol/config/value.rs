@@ -17,8 +17,8 @@ use std::fmt;
 
 use super::decimal::Decimal;
 use super::key::{Key, Table, Type};
-use crate::message::{Argument, Localized, Message, message};
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::basics::message::{Argument, Message, message};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
 
 /// Why a configuration is invalid. Displays as Kafka's `ConfigException` message.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -30,7 +30,7 @@ pub enum ConfigError {
     Invalid {
         key: String,
         value: String,
-        why: String,
+        why: Message,
     },
     /// No such key. `nearest` is empty if no valid key is similar.
     Unknown {
@@ -40,7 +40,7 @@ pub enum ConfigError {
     /// A violated constraint between keys, or another error with a custom message. The message is Kafka's.
     Conflict(String),
     /// Kafka supports it, this server does not.
-    NotYet(String),
+    NotYet(Message),
 }
 
 impl Argument for ConfigError {
@@ -49,7 +49,7 @@ impl Argument for ConfigError {
             ConfigError::Missing { key } => {
                 Message::verbatim(format!("Missing required configuration \"{key}\" which has no default value."))
             }
-            ConfigError::Invalid { key, value, why } => invalid_value(key, value, why.to_message()),
+            ConfigError::Invalid { key, value, why } => invalid_value(key, value, why.clone()),
             ConfigError::Unknown { key, nearest: "" } => message!("server-config-unknown", key),
             ConfigError::Unknown { key, nearest } => message!("server-config-misspelt", key, nearest),
             ConfigError::Conflict(text) => text.to_message(),
@@ -67,13 +67,13 @@ impl fmt::Display for ConfigError {
 impl std::error::Error for ConfigError {}
 
 pub(crate) fn invalid(key: &str, value: impl Into<String>, why: impl Into<String>) -> ConfigError {
-    ConfigError::Invalid { key: key.to_string(), value: value.into(), why: why.into() }
+    malformed(key, &value.into(), Message::verbatim(why.into()))
 }
 
 /// The error for an invalid value, like [`invalid`]. Use it if the reason is steplog's own text, which has
 /// translations.
-pub(super) fn malformed(key: &str, value: &str, why: Message) -> Localized<ConfigError> {
-    Localized { error: invalid(key, value, why.to_string()), message: invalid_value(key, value, why) }
+pub(super) fn malformed(key: &str, value: &str, why: Message) -> ConfigError {
+    ConfigError::Invalid { key: key.to_owned(), value: value.to_owned(), why }
 }
 
 fn invalid_value(key: &str, value: &str, why: Message) -> Message {
@@ -81,7 +81,7 @@ fn invalid_value(key: &str, value: &str, why: Message) -> Message {
 }
 
 /// Validates a value, as `ConfigDef.parseType` and the key's validator do. Returns the value in canonical form.
-pub fn check(key: &Key, value: &str) -> Result<String, ConfigError> {
+pub(crate) fn check(key: &Key, value: &str) -> Result<String, ConfigError> {
     let parsed = parse(key, value).map_err(|why| invalid(key.name, value, why))?;
     check_valid(key, &parsed)?;
     Ok(parsed)
@@ -131,11 +131,6 @@ impl Validator {
         let (rule, choices) = key.valid.split_once(':').unwrap_or((key.valid, ""));
         Validator { rule, choices }
     }
-}
-
-/// A value of this type in canonical form.
-pub fn shown(kind: Type, value: &str) -> String {
-    canonical(kind, value).unwrap_or_else(|_| value.to_string())
 }
 
 /// Parses a value and formats it like `ConfigDef.convertToString`. The error is the reason why parsing failed.
@@ -290,7 +285,7 @@ fn check_offset_reset(name: &str, parsed: &str) -> Result<(), ConfigError> {
 }
 
 /// Splits a comma-separated list and trims its elements. A blank string is the empty list.
-pub fn list(value: &str) -> Vec<&str> {
+pub(crate) fn list(value: &str) -> Vec<&str> {
     if value.trim().is_empty() { Vec::new() } else { value.split(',').map(str::trim).collect() }
 }
 

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
 
 /// A write to a shared chunk copies it, so this bounds the cost of an append after a snapshot. It is also the largest
 /// possible zero-copy read.
@@ -59,7 +59,7 @@ fn data_len(chunks: &BTreeMap<u64, Chunk>) -> u64 {
 
 impl Content {
     /// Fills up the last chunk if it is a data chunk, and puts the remaining bytes into new chunks.
-    pub fn append(&mut self, mut bytes: &[u8]) {
+    pub(crate) fn append(&mut self, mut bytes: &[u8]) {
         self.data_len += bytes.len() as u64;
 
         if let Some(mut last) = self.chunks.last_entry()
@@ -83,7 +83,7 @@ impl Content {
     }
 
     /// Reads `len` bytes, or fewer at the end of the file.
-    pub fn read(&self, position: u64, len: u64) -> Bytes {
+    pub(crate) fn read(&self, position: u64, len: u64) -> Bytes {
         let end = position.saturating_add(len).min(self.len);
         if position >= end {
             return Bytes::new();
@@ -118,7 +118,7 @@ impl Content {
     }
 
     /// Extends the file with zeros, or truncates it.
-    pub fn set_len(&mut self, len: u64) {
+    pub(crate) fn set_len(&mut self, len: u64) {
         if len > self.len {
             self.chunks.insert(self.len, Chunk::Zeros(len - self.len));
             self.len = len;
@@ -146,7 +146,7 @@ impl Content {
     }
 
     /// Overwrites the bytes at `position`, and extends the file if necessary.
-    pub fn write_at(&mut self, position: u64, bytes: &[u8]) {
+    pub(crate) fn write_at(&mut self, position: u64, bytes: &[u8]) {
         let end = position + bytes.len() as u64;
         if position > self.len {
             self.set_len(position);

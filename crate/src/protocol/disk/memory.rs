@@ -13,7 +13,7 @@ use bytes::Bytes;
 
 use super::content::Content;
 use super::{Disk, DiskError, FileId, Slice};
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
 
 /// A [`Disk`] in memory, which distinguishes written from flushed data.
 #[derive(Debug, Clone, Default)]

@@ -173,7 +173,7 @@ pub trait Disk {
     /// Truncates the file, or extends it with zeros that take no space until they are overwritten.
     fn set_len(&mut self, file: FileId, len: u64) -> Result<(), DiskError>;
     /// Blocks until the file and its directory entry are on stable storage. For shells, and for nodes during startup
-    /// and shutdown. A running node uses the asynchronous [`crate::node::EffectKind::Flush`] instead.
+    /// and shutdown. A running node uses the asynchronous [`crate::protocol::node::EffectKind::Flush`] instead.
     fn flush(&mut self, file: FileId) -> Result<(), DiskError>;
     /// Blocks until the names of the files in a directory are on stable storage, but not their contents.
     fn flush_directory(&mut self, _directory: &str) -> Result<(), DiskError> {
@@ -204,7 +204,7 @@ pub trait Disk {
         None
     }
     /// Whether a flush takes real time. If so, a running broker flushes its partitions with
-    /// [`crate::node::EffectKind::Flush`], even if a response has to wait for the flush.
+    /// [`crate::protocol::node::EffectKind::Flush`], even if a response has to wait for the flush.
     fn has_slow_flush(&self) -> bool {
         false
     }

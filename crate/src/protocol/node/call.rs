@@ -4,10 +4,13 @@
 use bytes::Bytes;
 
 use super::{
-    Address, ConsoleInput, ConsoleOutput, Duration, GroupDescription, GroupMetadata, RawProduce, RawResponse,
-    RebalanceEvent, SubscribeTo, TransactionDescription,
+    AcknowledgeType, ActiveProducer, AdminCommand, ClusterMetadata, ConfigEntry, ConsoleInput, ConsoleOutput,
+    CreatedTopic, Duration, GroupDescription, GroupListing, GroupMetadata, InvalidOffset, LogEvent, OffsetAndMetadata,
+    OffsetAndTimestamp, PartitionReassignment, PartitionState, QuorumState, RawProduce, RawResponse, RebalanceEvent,
+    ReplicaRead, SubscribeTo, TransactionDescription,
 };
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::wire::Uuid;
 
 /// Identifies a command. Chosen by the caller, and unique within one run of the node.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, serde::Serialize, serde::Deserialize)]
@@ -50,22 +53,12 @@ pub struct ConsumerRecord {
     pub headers: Vec<(String, Option<Bytes>)>,
 }
 
-/// A topic to create (Kafka's NewTopic).
-#[derive(Debug, Clone, PartialEq, Eq, Default, serde::Serialize, serde::Deserialize)]
-pub struct NewTopic {
-    pub name: String,
-    pub partitions: i32,
-    pub replication_factor: i16,
-    /// Each partition's replicas, the preferred leader first. Empty: the cluster chooses.
-    pub assignment: Vec<Vec<i32>>,
-    /// Topic configuration, with Kafka's keys.
-    pub configs: Vec<(String, String)>,
-}
-
 /// The target of a consumer's seek.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum SeekTo {
     Offset(i64),
+    /// An offset that the consumer validates against the leader's log, if it has a leader epoch.
+    Committed(OffsetAndMetadata),
     Beginning,
     End,
 }
@@ -112,12 +105,12 @@ pub enum Command {
     ListenerReturned,
     /// Makes a consumer commit `offsets`, or with `None` the position of every assigned partition. Retries for up to
     /// `default.api.timeout.ms`. Reply: `Offsets` with what was committed, or `Failed`.
-    CommitSync { offsets: Option<Vec<(TopicPartition, i64)>> },
+    CommitSync { offsets: Option<Vec<(TopicPartition, OffsetAndMetadata)>> },
     /// Commits like `CommitSync`, without retries. Replies: `Returned` at once, then the callback (`Offsets` or
     /// `Failed`) during a later poll, commit or close. If the call itself throws, `Threw` is the only reply.
-    CommitAsync { offsets: Option<Vec<(TopicPartition, i64)>> },
-    /// Asks a consumer for its group's committed offsets. Reply: `Offsets` (partitions without one are omitted) or
-    /// `Failed`.
+    CommitAsync { offsets: Option<Vec<(TopicPartition, OffsetAndMetadata)>> },
+    /// Asks a consumer for its group's committed offsets. Reply: `CommittedOffsets`, which omits the partitions
+    /// without one, or `Failed`.
     Committed { partitions: Vec<TopicPartition> },
     /// Asks a consumer for the offset of the next record that `Poll` returns. Reply: `Offset` or `Failed`.
     Position { partition: TopicPartition },
@@ -125,8 +118,7 @@ pub enum Command {
     Assignment,
     /// Asks a consumer for the log start offset of each partition. Reply: `Offsets` or `Failed`.
     BeginningOffsets { partitions: Vec<TopicPartition> },
-    /// Asks a consumer for the first offset at or after each timestamp. Reply: `Offsets` (partitions without such a
-    /// record are omitted) or `Failed`.
+    /// Asks a consumer for the first offset at or after each timestamp. Reply: `Timestamps` or `Failed`.
     OffsetsForTimes { timestamps: Vec<(TopicPartition, i64)> },
     /// Asks a consumer for its identity in its group. Reply: `GroupMetadata`, or `Failed` without a `group.id`.
     GroupMetadata,
@@ -141,10 +133,68 @@ pub enum Command {
     Console(ConsoleInput),
     /// Makes a share consumer acknowledge a record of the last poll. The next poll, commit or close sends that to the
     /// leader. Reply: `Done` or `Failed`.
-    #[doc(hidden)]
-    Acknowledge { partition: TopicPartition, offset: i64, kind: super::AcknowledgeType },
-    #[doc(hidden)]
-    Extended(super::ExtendedCommand),
+    Acknowledge { partition: TopicPartition, offset: i64, kind: AcknowledgeType },
+    /// Runs a command of a consumer, share consumer or admin client with `timeout` in place of
+    /// `default.api.timeout.ms`.
+    WithTimeout { timeout: Duration, command: Box<Command> },
+    /// Fails `call` with WakeupException if it is still blocked. A share consumer accepts it too. No reply.
+    Wakeup { call: CallId },
+    /// Pauses or resumes a consumer's partitions. Reply: `Done` or `Failed`. A paused one is not fetched, and keeps its buffered records. A revocation resumes
+    /// it.
+    SetPaused { partitions: Vec<TopicPartition>, paused: bool },
+    /// Lists a consumer's paused partitions. Reply: `Assignment`.
+    Paused,
+    /// Lists the subscribed topics, or for a pattern those that match. A share consumer accepts it too. Reply:
+    /// `Topics`.
+    Subscription,
+    /// Lists the positions that a commit without arguments would commit. Reply: `CommittedOffsets`.
+    Positions,
+    /// Undoes the end of the last poll after a deserializer has failed: the consumer returns to `positions`, and reads
+    /// `batches` again from there.
+    Unread {
+        positions: Vec<(TopicPartition, OffsetAndMetadata)>,
+        /// How many of the poll's records the program gets all the same.
+        returned: usize,
+        batches: Vec<FetchedBatch>,
+    },
+    /// Replies from now on: `CommittedOffsets` for each successful commit, automatic ones included. A share consumer replies
+    /// `Acknowledged`.
+    WatchCommits,
+    /// Replies from now on, just before a poll returns: `CommittedOffsets` with the positions of the partitions in which it has
+    /// passed only markers and aborted records, if there are any.
+    WatchSkips,
+    /// The `partitionsFor()` of a consumer or producer. With `None`, a consumer's `listTopics()`. Reply: `Metadata`.
+    TopicMetadata { topic: Option<String> },
+    /// Runs the first part of a producer's `send()`, which waits for metadata before the serializers run. The next
+    /// `Send` to the topic may then block only for the rest of `max.block.ms`, and its partition need not exist. From
+    /// now on, a `Send` may reply `InBatch`. Reply: `Metadata`, or `Done` if the metadata's version is still
+    /// `known_version`.
+    PrepareSend { topic: String, partition: Option<i32>, known_version: Option<u32> },
+    /// Makes any client report what it logs. Replies from now on: `Log`.
+    WatchLog,
+    /// Suspends or resumes the client's network I/O, for the times at which Kafka's client has no thread to do it. That
+    /// is while a producer's sender thread runs callbacks, and between the calls of a classic consumer before its first
+    /// poll. No reply.
+    SuspendNetwork(bool),
+    /// Asks a consumer for its lag. Reply: `Offset`, or `Done` if the lag is not known yet.
+    CurrentLag { partition: TopicPartition },
+    /// Makes a consumer join its group again. Reply: `Done` or `Failed`.
+    EnforceRebalance { reason: String },
+    /// Ends the current `auto.commit.interval.ms`, so that the next poll commits. With `group.protocol=consumer`, the
+    /// consumer commits at once. No reply.
+    ExpireAutoCommit,
+    /// Asks for the fields of the consumer's last InvalidOffsetException, for which [`Exception`] has no room. Reply:
+    /// `InvalidOffsets`.
+    InvalidOffsets,
+}
+
+impl Command {
+    /// Whether the command is one that steplog uses to drive a Java program's client, and not a call of the
+    /// application.
+    pub(crate) fn is_internal(&self) -> bool {
+        use Command::{ExpireAutoCommit, SuspendNetwork, WatchLog, WatchSkips};
+        matches!(self, WatchLog | WatchSkips | SuspendNetwork(_) | ExpireAutoCommit)
+    }
 }
 
 /// The transactional methods of KafkaProducer.
@@ -153,182 +203,9 @@ pub enum Command {
 pub enum TransactionCommand {
     Init,
     Begin,
-    SendOffsets { offsets: Vec<(TopicPartition, i64)>, group: GroupMetadata },
+    SendOffsets { offsets: Vec<(TopicPartition, OffsetAndMetadata)>, group: GroupMetadata },
     Commit,
     Abort,
-}
-
-/// An admin operation (a method of Kafka's Admin). Reply: `Done` unless stated otherwise, or `Failed` with the first
-/// error.
-#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub enum AdminCommand {
-    CreateTopics {
-        topics: Vec<NewTopic>,
-    },
-    DeleteTopics {
-        topics: Vec<String>,
-    },
-    /// `total` includes the existing partitions.
-    CreatePartitions {
-        topic: String,
-        total: i32,
-    },
-    /// Reply: `Cluster`.
-    DescribeCluster,
-    /// Reply: `Configs`.
-    DescribeConfigs {
-        resource: ConfigResource,
-    },
-    /// Sets keys, or with `None` deletes them.
-    AlterConfigs {
-        resource: ConfigResource,
-        changes: Vec<(String, Option<String>)>,
-    },
-    /// Elects the preferred leader of a partition. With `unclean`, any live replica may be elected, even if it lacks
-    /// records.
-    ElectLeaders {
-        partition: TopicPartition,
-        unclean: bool,
-    },
-    /// `offset` is the first offset to keep; −1 means the high watermark.
-    DeleteRecords {
-        partition: TopicPartition,
-        offset: i64,
-    },
-    /// Reassigns a partition to `replicas`. Replies as soon as the reassignment has started.
-    Reassign {
-        partition: TopicPartition,
-        replicas: Vec<i32>,
-    },
-    /// Reply: `Partition`.
-    DescribePartition {
-        partition: TopicPartition,
-    },
-    /// Reply: `Quorum`.
-    DescribeQuorum,
-    /// Looks up an offset by ListOffsets timestamp: −1 is the latest, −2 the earliest. The request goes to the leader,
-    /// like a consumer's, or to the broker `of`, which responds from its own log. Reply: `Offset`.
-    ListOffset {
-        partition: TopicPartition,
-        timestamp: i64,
-        of: Option<i32>,
-    },
-    /// Fetches the batches from `offset` that the broker `of` serves to consumers. Reply: `Replica`.
-    FetchReplica {
-        partition: TopicPartition,
-        offset: i64,
-        of: i32,
-    },
-    /// Describes a classic or consumer group. Reply: `Group`; GroupIdNotFoundException if it does not exist.
-    DescribeGroup {
-        group: String,
-    },
-    /// Every committed offset of a group. With `require_stable` it waits for open transactions. Reply: `Offsets`.
-    ListGroupOffsets {
-        group: String,
-        require_stable: bool,
-    },
-    /// Commits offsets for a group that has no members.
-    AlterGroupOffsets {
-        group: String,
-        offsets: Vec<(TopicPartition, i64)>,
-    },
-    /// Reply: `Transaction`.
-    DescribeTransaction {
-        transactional_id: String,
-    },
-    /// The end offset for `read_committed` consumers. Reply: `Offset`.
-    LastStableOffset {
-        partition: TopicPartition,
-    },
-    /// Reply: `Partitions`. Fails for a topic with more partitions than one response holds (2000 by default).
-    CountPartitions {
-        topic: String,
-    },
-    #[doc(hidden)]
-    Extended(super::ExtendedAdminCommand),
-}
-
-impl AdminCommand {
-    /// The name of the call in the messages of Kafka's client.
-    pub fn name(&self) -> &'static str {
-        match self {
-            AdminCommand::CreateTopics { .. } => "createTopics",
-            AdminCommand::DeleteTopics { .. } => "deleteTopics",
-            AdminCommand::CreatePartitions { .. } => "createPartitions",
-            AdminCommand::DescribeCluster => "describeCluster",
-            AdminCommand::DescribeConfigs { .. } => "describeConfigs",
-            AdminCommand::AlterConfigs { .. } => "incrementalAlterConfigs",
-            AdminCommand::ElectLeaders { .. } => "electLeaders",
-            AdminCommand::DeleteRecords { .. } => "deleteRecords",
-            AdminCommand::Reassign { .. } => "alterPartitionReassignments",
-            AdminCommand::DescribePartition { .. } | AdminCommand::CountPartitions { .. } => "describeTopics",
-            AdminCommand::DescribeQuorum => "describeMetadataQuorum",
-            AdminCommand::ListOffset { .. } | AdminCommand::LastStableOffset { .. } => "listOffsets",
-            AdminCommand::FetchReplica { .. } => "fetch",
-            AdminCommand::DescribeGroup { .. } => "describeConsumerGroups",
-            AdminCommand::ListGroupOffsets { .. } => "listConsumerGroupOffsets",
-            AdminCommand::AlterGroupOffsets { .. } => "alterConsumerGroupOffsets",
-            AdminCommand::DescribeTransaction { .. } => "describeTransactions",
-            AdminCommand::Extended(command) => command.name(),
-        }
-    }
-}
-
-/// The resource that a configuration belongs to (Kafka's ConfigResource).
-#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub enum ConfigResource {
-    Topic(String),
-    Broker(i32),
-    /// The default for brokers that do not override the key.
-    ClusterDefault,
-    Group(String),
-}
-
-/// A key and its value (Kafka's ConfigEntry). Sensitive values are omitted.
-#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
-pub struct ConfigEntry {
-    pub name: String,
-    pub value: Option<String>,
-    pub is_sensitive: bool,
-}
-
-/// One partition as the cluster describes it (Kafka's TopicPartitionInfo, with the leader epoch).
-#[derive(Debug, Clone, PartialEq, Eq, Default, serde::Serialize)]
-pub struct PartitionState {
-    /// The leader's node id, or −1 if there is no leader.
-    pub leader: i32,
-    pub leader_epoch: i32,
-    /// The replicas, with the preferred leader first.
-    pub replicas: Vec<i32>,
-    pub isr: Vec<i32>,
-    pub eligible_leader_replicas: Vec<i32>,
-    pub last_known_elr: Vec<i32>,
-}
-
-/// The metadata quorum (Kafka's QuorumInfo).
-#[derive(Debug, Clone, PartialEq, Eq, Default, serde::Serialize)]
-pub struct QuorumState {
-    /// The active controller, or −1 if it is unknown.
-    pub leader: i32,
-    pub leader_epoch: i32,
-    pub voters: Vec<i32>,
-    pub observers: Vec<i32>,
-}
-
-/// The result of a fetch from one replica.
-#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
-pub struct ReplicaRead {
-    pub high_watermark: i64,
-    /// Whole batches.
-    pub records: Bytes,
-}
-
-/// A broker in the cluster metadata (Kafka's Node).
-#[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
-pub struct ClusterNode {
-    pub id: i32,
-    pub address: Address,
 }
 
 /// Kafka's RecordMetadata. With acks=0 the offset is −1.
@@ -397,8 +274,6 @@ pub enum Reply {
     },
     Offsets(Vec<(TopicPartition, i64)>),
     Produced(RawResponse),
-    /// The brokers of a cluster.
-    Cluster(Vec<ClusterNode>),
     Configs(Vec<ConfigEntry>),
     Partition(PartitionState),
     Quorum(QuorumState),
@@ -418,7 +293,6 @@ pub enum Reply {
     /// The output of a command-line tool, which arrives with [`CallId::NONE`].
     Console(ConsoleOutput),
     /// A share consumer's reply to `Poll`.
-    #[doc(hidden)]
     Acquired {
         records: Vec<ConsumerRecord>,
         /// The delivery count of each record.
@@ -426,8 +300,33 @@ pub enum Reply {
         /// The batches from which `records` were taken, as in `Polled`. Renewed records have none.
         batches: Vec<FetchedBatch>,
     },
-    #[doc(hidden)]
-    Extended(super::ExtendedReply),
+    /// Offsets with their leader epochs and metadata.
+    CommittedOffsets(Vec<(TopicPartition, OffsetAndMetadata)>),
+    ListedOffset(OffsetAndTimestamp),
+    CreatedTopics(Vec<CreatedTopic>),
+    Topics(Vec<String>),
+    /// The offset is −1 if no record is at or after the timestamp.
+    Timestamps(Vec<(TopicPartition, OffsetAndTimestamp)>),
+    Metadata(ClusterMetadata),
+    /// Precedes the result of a batched record that has failed, or that is the last of its batch.
+    InBatch {
+        partition: i32,
+        is_last: bool,
+    },
+    /// The result of a share consumer's acknowledgements. `commit` is the `CommitSync` that waits for it.
+    Acknowledged {
+        partition: TopicPartition,
+        topic_id: Uuid,
+        offsets: Vec<i64>,
+        failure: Option<Exception>,
+        commit: Option<CallId>,
+    },
+    Groups(Vec<GroupListing>),
+    PartitionErrors(Vec<(TopicPartition, Exception)>),
+    Log(LogEvent),
+    InvalidOffsets(Vec<InvalidOffset>),
+    Reassignments(Vec<(TopicPartition, PartitionReassignment)>),
+    Producers(Vec<ActiveProducer>),
 }
 
 impl Reply {

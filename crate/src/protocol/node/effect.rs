@@ -1,7 +1,7 @@
 //! The effects that a node requests from its shell.
 
 use super::{Address, CallId, ConnId, ConnectToken, EventId, FlushToken, ListenerId, Note, Reply, SliceToken};
-use crate::disk::{FileId, Slice};
+use crate::protocol::disk::{FileId, Slice};
 
 /// The causes of an effect: the event being handled and, for delayed work (purgatory, timers, retries), the earlier
 /// events that it also depends on.

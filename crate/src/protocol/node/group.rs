@@ -75,7 +75,7 @@ impl GroupDescription {
     pub(crate) fn offsets<E>(
         &self,
         group: &str,
-        call: impl FnOnce(AdminCommand) -> Result<Vec<(TopicPartition, i64)>, E>,
+        call: impl FnOnce(AdminCommand) -> Result<Vec<(TopicPartition, super::OffsetAndMetadata)>, E>,
     ) -> Result<Vec<(TopicPartition, i64, Option<i64>)>, E> {
         if self.protocol == "share" {
             let offsets = self.share_offsets.iter();
@@ -84,10 +84,10 @@ impl GroupDescription {
                 .collect());
         }
 
-        let committed = call(AdminCommand::ListGroupOffsets { group: group.to_owned(), require_stable: false })?;
+        let committed = call(AdminCommand::list_group_offsets(group.to_owned()))?;
         Ok(committed
             .into_iter()
-            .map(|(partition, offset)| (partition, offset, None))
+            .map(|(partition, committed)| (partition, committed.offset, None))
             .collect())
     }
 }

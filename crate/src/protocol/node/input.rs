@@ -3,9 +3,9 @@
 use bytes::Bytes;
 
 use super::{CallId, Command};
-use crate::disk::DiskError;
-use crate::message::{Argument, Message, message};
-use crate::pasted::Pasted;
+use crate::basics::message::{Argument, Message, message};
+use crate::basics::pasted::Pasted;
+use crate::protocol::disk::DiskError;
 
 /// Identifies one end of a TCP connection. Assigned by the shell, which never reuses an id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]

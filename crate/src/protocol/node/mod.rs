@@ -4,10 +4,10 @@
 //! executes the resulting [`Effect`]s in order. The simulator does so on a virtual clock, and `native` on real sockets
 //! and files. A node behaves the same in both.
 
+mod admin;
 mod call;
 mod console;
 mod effect;
-mod extended;
 mod group;
 mod input;
 mod note;
@@ -16,38 +16,30 @@ mod outbox;
 pub(crate) mod pattern;
 mod raw;
 pub(crate) mod re2;
+mod results;
 mod rng;
 mod rule;
 mod share;
 mod time;
 mod tool_note;
 
+pub use admin::*;
 pub use call::*;
-#[doc(hidden)]
 pub use console::{ConsoleInput, ConsoleOutput};
 pub use effect::*;
-#[doc(hidden)]
-pub use extended::*;
 pub use group::*;
 pub use input::*;
 pub use note::*;
-#[doc(hidden)]
-pub use observation::{Observation, ObservedRecord};
-#[doc(hidden)]
+pub(crate) use observation::{Observation, ObservedRecord};
 pub use outbox::Outbox;
-#[doc(hidden)]
-pub use raw::{RawDomain, RawField, RawProduce, RawResponse, records as raw_records};
+pub(crate) use raw::records as raw_records;
+pub use raw::{RawDomain, RawField, RawProduce, RawResponse};
+pub use results::*;
 pub use rng::Rng;
-#[doc(hidden)]
-pub use rule::{Invariant, Rule, RuleText, Rules};
-#[doc(hidden)]
+pub(crate) use rule::{Invariant, Rule, RuleText, Rules};
 pub use share::{AcknowledgeType, RecordState, ShareTransition, TransitionCause};
 pub use time::*;
-#[doc(hidden)]
-pub use tool_note::ToolNote;
-
-#[doc(hidden)]
-pub use self::RawResponse as RawAnswer;
+pub(crate) use tool_note::ToolNote;
 
 /// A state machine that a shell drives.
 pub trait Node {

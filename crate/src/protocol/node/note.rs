@@ -315,7 +315,6 @@ pub enum Note {
         directory: String,
     },
     // --- real clients ---
-    #[doc(hidden)]
     Observed(super::Observation),
     // --- share groups ---
     /// The leader has read a group's state of the partition, which replaces all earlier state. The transitions of the
@@ -327,7 +326,6 @@ pub enum Note {
         start_offset: i64,
     },
     /// A change that can be rolled back is reported once the share coordinator has stored it.
-    #[doc(hidden)]
     ShareTransition(Box<super::ShareTransition>),
     /// The group has finished with all records before this offset.
     ShareStartOffset {
@@ -335,7 +333,6 @@ pub enum Note {
         partition: TopicPartition,
         offset: i64,
     },
-    #[doc(hidden)]
     Tool(Box<super::ToolNote>),
 }
 

@@ -80,13 +80,13 @@ pub enum RawField {
 }
 
 /// The values of [`RawField::Records`].
-pub mod records {
-    pub const BATCH: i64 = 0;
-    pub const NULL: i64 = 1;
-    pub const NONE: i64 = 2;
-    pub const TWICE: i64 = 3;
-    pub const CUT: i64 = 4;
-    pub const RUBBISH_BEHIND: i64 = 5;
+pub(crate) mod records {
+    pub(crate) const BATCH: i64 = 0;
+    pub(crate) const NULL: i64 = 1;
+    pub(crate) const NONE: i64 = 2;
+    pub(crate) const TWICE: i64 = 3;
+    pub(crate) const CUT: i64 = 4;
+    pub(crate) const RUBBISH_BEHIND: i64 = 5;
 }
 
 /// The largest batch size that can be requested. It exceeds all default broker limits.

@@ -182,7 +182,7 @@ impl<T: AsRef<[u8]>> Batch<T> {
     }
 
     pub(crate) fn compute_crc(&self) -> u32 {
-        crate::checksum::crc32c(self.0.as_ref().get(ATTRIBUTES_OFFSET..).unwrap_or_default())
+        crc32c::crc32c(self.0.as_ref().get(ATTRIBUTES_OFFSET..).unwrap_or_default())
     }
 
     /// Iterates over the records of an uncompressed batch. Control and metadata batches are never compressed.
@@ -235,10 +235,7 @@ impl<T: AsRef<[u8]>> Batch<T> {
             let bit = if timestamp_type == TimestampType::LogAppendTime { TIMESTAMP_TYPE_MASK } else { 0 };
             put(&mut header, ATTRIBUTES_OFFSET, ((self.attributes() & !TIMESTAMP_TYPE_MASK) | bit).to_be_bytes());
             put(&mut header, MAX_TIMESTAMP_OFFSET, max_timestamp.to_be_bytes());
-            let crc = crate::checksum::crc32c_append(
-                crate::checksum::crc32c(&header[ATTRIBUTES_OFFSET..]),
-                self.compressed_records(),
-            );
+            let crc = crc32c::crc32c_append(crc32c::crc32c(&header[ATTRIBUTES_OFFSET..]), self.compressed_records());
             put(&mut header, CRC_OFFSET, crc.to_be_bytes());
         }
         header
@@ -365,7 +362,7 @@ pub fn add_to_sequence(sequence: i32, increment: i32) -> i32 {
 }
 
 fn put_crc(batch: &mut [u8]) {
-    let crc = crate::checksum::crc32c(&batch[ATTRIBUTES_OFFSET..]);
+    let crc = crc32c::crc32c(&batch[ATTRIBUTES_OFFSET..]);
     put(batch, CRC_OFFSET, crc.to_be_bytes());
 }
 

@@ -25,9 +25,6 @@ pub(crate) use legacy::is_legacy_message;
 pub use records::{Headers, Record, RecordError, Records};
 pub use varint::{put_uvarint, put_varlong, read_uvarint, read_varint, read_varlong, size_of_varint, size_of_varlong};
 
-#[doc(hidden)]
-pub use self::decompressed_bytes_max as unpacked_bytes_max;
-
 /// The producer id of a batch without idempotence.
 pub const NO_PRODUCER_ID: i64 = -1;
 /// The producer epoch of a batch without idempotence.

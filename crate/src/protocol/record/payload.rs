@@ -92,7 +92,7 @@ fn schema_id(bytes: &[u8]) -> Option<u32> {
 
 impl Payload {
     /// Guesses the format of `bytes`. The text stands for at most `bytes_max` of them.
-    pub fn new(bytes: &[u8], bytes_max: usize) -> Payload {
+    pub(crate) fn new(bytes: &[u8], bytes_max: usize) -> Payload {
         // Four or eight bytes are shown as a number only if they are not text, as `abcd` is.
         if let Some((format, text)) = as_number(bytes)
             && as_text(bytes, bytes_max).is_none()
@@ -117,7 +117,7 @@ impl Payload {
         Payload { format, text, prefix, schema_id, bytes: bytes.len(), is_cut: body.len() > bytes_max }
     }
 
-    pub fn into_label(mut self) -> String {
+    pub(crate) fn into_label(mut self) -> String {
         self.text.insert_str(0, &self.prefix);
         self.text
     }

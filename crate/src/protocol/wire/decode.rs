@@ -6,7 +6,7 @@ use bytes::Bytes;
 use super::reader::Reader;
 use super::schema::{Field, Kind, Message, Schema, Slot, Struct, Type, UnknownTag};
 use super::{WireError, WireErrorKind};
-use crate::disk;
+use crate::protocol::disk;
 
 /// The most array elements and tagged fields in one request. An element of one byte can decode to a hundred, so
 /// `socket.request.max.bytes` alone does not bound the memory.

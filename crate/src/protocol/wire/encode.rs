@@ -9,7 +9,7 @@ use super::reader::STRING_BYTES_MAX;
 use super::schema::{Field, Kind, Message, Preset, Schema, Struct, Type, UnknownTag, Value};
 use super::writer::{Writer, length_u32};
 use super::{WireError, WireErrorKind};
-use crate::disk::Slice;
+use crate::protocol::disk::Slice;
 
 /// Encodes a request frame with its 4-byte size prefix. The header determines the API key and version. Large record
 /// batches are returned as separate slices, without copying.

@@ -32,13 +32,13 @@ impl RequestHeader {
     }
 }
 
-pub const fn request_header_version(flexible: bool) -> i16 {
+pub(crate) const fn request_header_version(flexible: bool) -> i16 {
     if flexible { 2 } else { 1 }
 }
 
 /// ApiVersions responses always use header version 0, because a client must parse them before it knows the broker's
 /// versions (KIP-511).
-pub const fn response_header_version(key: i16, flexible: bool) -> i16 {
+pub(crate) const fn response_header_version(key: i16, flexible: bool) -> i16 {
     if flexible && key != ApiKey::API_VERSIONS.0 { 1 } else { 0 }
 }
 

@@ -2,7 +2,7 @@
 //! which provides its struct, decoder, encoder and a field tree with byte ranges.
 //!
 //! Decoding takes a frame without its 4-byte size prefix and yields a message struct or a [`tree::Tree`]. Encoding
-//! yields [`crate::disk::Slice`]s, including the size prefix. Both fail with a [`WireError`]. Large record batches are
+//! yields [`crate::protocol::disk::Slice`]s, including the size prefix. Both fail with a [`WireError`]. Large record batches are
 //! not copied, and every length is checked against the available bytes before it is used.
 //!
 //! To add an API: declare its messages in `messages/`, list them in `messages/mod.rs`, mark it as served in `api.rs`.

@@ -20,13 +20,13 @@ pub(super) struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    pub fn new(frame: &'a Bytes, at: usize, version: i16, flexible: bool) -> Reader<'a> {
+    pub(crate) fn new(frame: &'a Bytes, at: usize, version: i16, flexible: bool) -> Reader<'a> {
         let end = frame.len();
         Reader { frame, position: at.min(end), end, version, flexible, elements_left: usize::MAX }
     }
 
     /// Counts `count` elements against the limit for the message. Fails if that exceeds it.
-    pub fn take_elements(&mut self, count: usize) -> Result<(), WireError> {
+    pub(crate) fn take_elements(&mut self, count: usize) -> Result<(), WireError> {
         let Some(left) = self.elements_left.checked_sub(count) else {
             // `Display` reports the limit on elements, and not a lack of bytes, if `left` is at least `count`.
             return self.fail(self.position, WireErrorKind::CountTooLarge { count, left: self.left().max(count) });
@@ -35,20 +35,20 @@ impl<'a> Reader<'a> {
         Ok(())
     }
 
-    pub fn frame(&self) -> &'a Bytes {
+    pub(crate) fn frame(&self) -> &'a Bytes {
         self.frame
     }
 
-    pub fn left(&self) -> usize {
+    pub(crate) fn left(&self) -> usize {
         self.end - self.position
     }
 
     #[cold]
-    pub fn fail<T>(&self, at: usize, kind: WireErrorKind) -> Result<T, WireError> {
+    pub(crate) fn fail<T>(&self, at: usize, kind: WireErrorKind) -> Result<T, WireError> {
         Err(WireError::new(at, kind))
     }
 
-    pub fn take(&mut self, length: usize) -> Result<&'a [u8], WireError> {
+    pub(crate) fn take(&mut self, length: usize) -> Result<&'a [u8], WireError> {
         match self.frame[self.position..self.end].get(..length) {
             Some(bytes) => {
                 self.position += length;
@@ -58,7 +58,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    pub fn array<const N: usize>(&mut self) -> Result<[u8; N], WireError> {
+    pub(crate) fn array<const N: usize>(&mut self) -> Result<[u8; N], WireError> {
         match self.frame[self.position..self.end].first_chunk::<N>() {
             Some(bytes) => {
                 self.position += N;
@@ -70,7 +70,7 @@ impl<'a> Reader<'a> {
 
     /// Reads a varint: seven bits per byte, least significant first. Excess bits in the fifth byte are dropped, as in
     /// Kafka's `ByteUtils`.
-    pub fn unsigned_varint(&mut self) -> Result<u32, WireError> {
+    pub(crate) fn unsigned_varint(&mut self) -> Result<u32, WireError> {
         let at = self.position;
         let mut value = 0;
         for shift in [0, 7, 14, 21, 28] {
@@ -84,7 +84,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads a length or count in this field's encoding. `None` is null, which in Kafka is any negative length.
-    pub fn length(&mut self, field: &Field, ty: &Type) -> Result<Option<usize>, WireError> {
+    pub(crate) fn length(&mut self, field: &Field, ty: &Type) -> Result<Option<usize>, WireError> {
         let at = self.position;
         let length = if self.flexible && !field.old_encoding {
             // A compact length is stored plus one, so that 0 means null.
@@ -103,7 +103,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Like `length`, for an array. Each element takes at least one byte, so the count cannot exceed the bytes left.
-    pub fn count(&mut self, field: &Field, ty: &Type) -> Result<Option<usize>, WireError> {
+    pub(crate) fn count(&mut self, field: &Field, ty: &Type) -> Result<Option<usize>, WireError> {
         let at = self.position;
         let count = self.length(field, ty)?;
         match count {
@@ -115,12 +115,12 @@ impl<'a> Reader<'a> {
     }
 
     /// `count` for an array, `length` for the rest.
-    pub fn length_or_count(&mut self, field: &Field, ty: &Type) -> Result<Option<usize>, WireError> {
+    pub(crate) fn length_or_count(&mut self, field: &Field, ty: &Type) -> Result<Option<usize>, WireError> {
         if matches!(ty, Type::Array(_)) { self.count(field, ty) } else { self.length(field, ty) }
     }
 
     /// Reads whether a struct is present. A null struct is marked by a negative byte, or by zero in a tagged field.
-    pub fn presence(&mut self, field: &Field) -> Result<bool, WireError> {
+    pub(crate) fn presence(&mut self, field: &Field) -> Result<bool, WireError> {
         if !field.may_be_null(self.version) {
             return Ok(true);
         }
@@ -130,7 +130,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads a string of `length` bytes. As in Kafka, invalid UTF-8 is replaced rather than rejected.
-    pub fn text(&mut self, length: usize) -> Result<String, WireError> {
+    pub(crate) fn text(&mut self, length: usize) -> Result<String, WireError> {
         if length > STRING_BYTES_MAX {
             return self.fail(self.position, WireErrorKind::StringTooLong { length });
         }
@@ -142,19 +142,19 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads `length` bytes as a slice of the frame, without copying.
-    pub fn bytes(&mut self, length: usize) -> Result<Bytes, WireError> {
+    pub(crate) fn bytes(&mut self, length: usize) -> Result<Bytes, WireError> {
         let start = self.position;
         self.take(length)?;
         Ok(self.frame.slice(start..self.position))
     }
 
     /// Reads the tag and size that precede a tagged field.
-    pub fn tag(&mut self) -> Result<(u32, usize), WireError> {
+    pub(crate) fn tag(&mut self) -> Result<(u32, usize), WireError> {
         Ok((self.unsigned_varint()?, self.unsigned_varint()? as usize))
     }
 
     /// Limits the reader to the `size` bytes of a tagged field. Returns the previous limit for [`Reader::leave_tag`].
-    pub fn enter_tag(&mut self, size: usize) -> Result<usize, WireError> {
+    pub(crate) fn enter_tag(&mut self, size: usize) -> Result<usize, WireError> {
         if size > self.left() {
             return self.fail(self.position, WireErrorKind::TooShort { needed: size, left: self.left() });
         }
@@ -162,7 +162,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Restores the limit after a tagged field. Fails if the field was not fully consumed.
-    pub fn leave_tag(&mut self, tag: u32, end: usize) -> Result<(), WireError> {
+    pub(crate) fn leave_tag(&mut self, tag: u32, end: usize) -> Result<(), WireError> {
         if self.left() > 0 {
             return self.fail(self.position, WireErrorKind::TagSize { tag });
         }

@@ -8,7 +8,7 @@ use super::messages::produce::ProduceRequest;
 use super::reader::Reader;
 use super::schema::Message;
 use super::{ApiKey, WireError, decode, encode_response};
-use crate::disk::Slice;
+use crate::protocol::disk::Slice;
 
 /// A request frame without its size prefix.
 #[derive(Debug, Clone, PartialEq)]

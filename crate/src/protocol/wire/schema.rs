@@ -31,7 +31,7 @@
 use bytes::Bytes;
 
 use super::Uuid;
-use crate::disk;
+use crate::protocol::disk;
 
 /// Record batches: a slice of a received frame, or a file range to send.
 pub type Records = disk::Slice;
@@ -392,20 +392,20 @@ macro_rules! message {
         pub struct $name {
             $( $(#[$field_attribute])* pub $field: $ty, )*
             /// Tagged fields from later versions, preserved unchanged.
-            pub unknown_tags: $crate::wire::schema::UnknownTags,
+            pub unknown_tags: $crate::protocol::wire::schema::UnknownTags,
         }
 
         impl Default for $name {
             fn default() -> Self {
                 $name {
-                    $( $field: $crate::wire::schema::default_value!($($default)? $([$($empty)?])?), )*
+                    $( $field: $crate::protocol::wire::schema::default_value!($($default)? $([$($empty)?])?), )*
                     unknown_tags: Default::default(),
                 }
             }
         }
 
         const _: () = {
-            use $crate::wire::schema::{FieldType, Slot, Struct, Table, Type, UnknownTags, Value};
+            use $crate::protocol::wire::schema::{FieldType, Slot, Struct, Table, Type, UnknownTags, Value};
 
             // `At::field as usize` is the index of a field.
             #[allow(non_camel_case_types, dead_code)]
@@ -414,12 +414,12 @@ macro_rules! message {
             static TABLE: Table = Table {
                 name: stringify!($name),
                 fields: &[$(
-                    $crate::wire::schema::attributes!(
-                        $crate::wire::schema::Field::new(
+                    $crate::protocol::wire::schema::attributes!(
+                        $crate::protocol::wire::schema::Field::new(
                             stringify!($field),
                             <$ty as FieldType>::TYPE,
                             <$ty as FieldType>::IS_OPTION,
-                            $crate::wire::schema::preset!($($default)? $([$($empty)?])?),
+                            $crate::protocol::wire::schema::preset!($($default)? $([$($empty)?])?),
                         );
                         $($($attribute)*)?
                     ),
@@ -461,12 +461,12 @@ macro_rules! message {
                 }
             }
 
-            $( impl $crate::wire::schema::Message for $name {
-                const SCHEMA: &'static $crate::wire::schema::Schema = &$crate::wire::schema::Schema {
-                    kind: $crate::wire::schema::kind!($kind $($key)?),
+            $( impl $crate::protocol::wire::schema::Message for $name {
+                const SCHEMA: &'static $crate::protocol::wire::schema::Schema = &$crate::protocol::wire::schema::Schema {
+                    kind: $crate::protocol::wire::schema::kind!($kind $($key)?),
                     first_version: $first,
                     last_version: $last,
-                    flexible_from: $crate::wire::schema::flexible!($($flexible)? $($never)?),
+                    flexible_from: $crate::protocol::wire::schema::flexible!($($flexible)? $($never)?),
                     root: &TABLE,
                 };
             } )?
@@ -490,31 +490,31 @@ macro_rules! default_value {
 /// The [`Preset`] for what follows a field's `=`.
 macro_rules! preset {
     () => {
-        $crate::wire::schema::Preset::Zero
+        $crate::protocol::wire::schema::Preset::Zero
     };
     ([]) => {
-        $crate::wire::schema::Preset::Empty
+        $crate::protocol::wire::schema::Preset::Empty
     };
     ($value:literal) => {
-        $crate::wire::schema::Preset::Int($value as i64)
+        $crate::protocol::wire::schema::Preset::Int($value as i64)
     };
 }
 
 macro_rules! kind {
     (request $key:literal) => {
-        $crate::wire::schema::Kind::Request($key)
+        $crate::protocol::wire::schema::Kind::Request($key)
     };
     (response $key:literal) => {
-        $crate::wire::schema::Kind::Response($key)
+        $crate::protocol::wire::schema::Kind::Response($key)
     };
     (record $key:literal) => {
-        $crate::wire::schema::Kind::Record($key)
+        $crate::protocol::wire::schema::Kind::Record($key)
     };
     (header) => {
-        $crate::wire::schema::Kind::Header
+        $crate::protocol::wire::schema::Kind::Header
     };
     (data) => {
-        $crate::wire::schema::Kind::Data
+        $crate::protocol::wire::schema::Kind::Data
     };
 }
 
@@ -532,25 +532,25 @@ macro_rules! flexible {
 macro_rules! attributes {
     ($row:expr; ) => { $row };
     ($row:expr; ignorable $(, $($rest:tt)*)?) => {
-        $crate::wire::schema::attributes!($row.ignorable(); $($($rest)*)?)
+        $crate::protocol::wire::schema::attributes!($row.ignorable(); $($($rest)*)?)
     };
     ($row:expr; old_encoding $(, $($rest:tt)*)?) => {
-        $crate::wire::schema::attributes!($row.old_encoding(); $($($rest)*)?)
+        $crate::protocol::wire::schema::attributes!($row.old_encoding(); $($($rest)*)?)
     };
     ($row:expr; tag $tag:literal $(, $($rest:tt)*)?) => {
-        $crate::wire::schema::attributes!($row.tag($tag); $($($rest)*)?)
+        $crate::protocol::wire::schema::attributes!($row.tag($tag); $($($rest)*)?)
     };
     ($row:expr; null $from:literal .. $(, $($rest:tt)*)?) => {
-        $crate::wire::schema::attributes!($row.null_from($from); $($($rest)*)?)
+        $crate::protocol::wire::schema::attributes!($row.null_from($from); $($($rest)*)?)
     };
     ($row:expr; $first:literal ..= $last:literal $(, $($rest:tt)*)?) => {
-        $crate::wire::schema::attributes!($row.versions($first, $last); $($($rest)*)?)
+        $crate::protocol::wire::schema::attributes!($row.versions($first, $last); $($($rest)*)?)
     };
     ($row:expr; $first:literal .. $(, $($rest:tt)*)?) => {
-        $crate::wire::schema::attributes!($row.versions($first, i16::MAX); $($($rest)*)?)
+        $crate::protocol::wire::schema::attributes!($row.versions($first, i16::MAX); $($($rest)*)?)
     };
     ($row:expr; ..= $last:literal $(, $($rest:tt)*)?) => {
-        $crate::wire::schema::attributes!($row.versions(0, $last); $($($rest)*)?)
+        $crate::protocol::wire::schema::attributes!($row.versions(0, $last); $($($rest)*)?)
     };
 }
 

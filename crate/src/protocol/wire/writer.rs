@@ -4,7 +4,7 @@
 use bytes::{BufMut, Bytes, BytesMut};
 
 use super::{WireError, WireErrorKind};
-use crate::disk::Slice;
+use crate::protocol::disk::Slice;
 
 /// Shorter records are copied into the buffer, because an extra slice in a socket write costs more than the copy.
 const COPY_BYTES_MAX: usize = 512;
@@ -22,15 +22,15 @@ pub(super) struct Writer {
 }
 
 impl Writer {
-    pub fn new(version: i16, flexible: bool) -> Writer {
+    pub(crate) fn new(version: i16, flexible: bool) -> Writer {
         Writer { buffer: BytesMut::with_capacity(128), external: Vec::new(), external_bytes: 0, version, flexible }
     }
 
-    pub fn put(&mut self, bytes: &[u8]) {
+    pub(crate) fn put(&mut self, bytes: &[u8]) {
         self.buffer.put_slice(bytes);
     }
 
-    pub fn unsigned_varint(&mut self, mut value: u32) {
+    pub(crate) fn unsigned_varint(&mut self, mut value: u32) {
         while value >= 0x80 {
             self.buffer.put_u8(value as u8 | 0x80);
             value >>= 7;
@@ -39,7 +39,7 @@ impl Writer {
     }
 
     /// Appends a slice: by copy if it is short and in memory, otherwise by reference.
-    pub fn put_records(&mut self, slice: &Slice) {
+    pub(crate) fn put_records(&mut self, slice: &Slice) {
         match slice {
             Slice::Bytes(bytes) if bytes.len() < COPY_BYTES_MAX => self.put(bytes),
             _ => {
@@ -50,17 +50,17 @@ impl Writer {
     }
 
     /// The number of bytes written, including external slices.
-    pub fn len(&self) -> u64 {
+    pub(crate) fn len(&self) -> u64 {
         self.buffer.len() as u64 + self.external_bytes
     }
 
     /// Where a tagged field's content begins, for [`Writer::close_tag`].
-    pub fn open_tag(&self) -> TagStart {
+    pub(crate) fn open_tag(&self) -> TagStart {
         TagStart { buffer: self.buffer.len(), external: self.external.len(), len: self.len() }
     }
 
     /// Inserts the tag and size before the content written since `start`, now that the size is known.
-    pub fn close_tag(&mut self, start: TagStart, tag: u32) -> Result<(), WireError> {
+    pub(crate) fn close_tag(&mut self, start: TagStart, tag: u32) -> Result<(), WireError> {
         let size = length_u32(self.len() - start.len)?;
 
         // Append the tag and the size, and then rotate them to the front of the field's content.
@@ -76,12 +76,12 @@ impl Writer {
     }
 
     /// Reserves space for the size prefix.
-    pub fn open_frame(&mut self) {
+    pub(crate) fn open_frame(&mut self) {
         self.put(&[0; SIZE_BYTES]);
     }
 
     /// Fills in the size prefix and returns the frame's slices in order.
-    pub fn close_frame(mut self) -> Result<Vec<Slice>, WireError> {
+    pub(crate) fn close_frame(mut self) -> Result<Vec<Slice>, WireError> {
         let size = self.len().saturating_sub(SIZE_BYTES as u64);
         let size = i32::try_from(size).map_err(|_| too_large(size))?;
         if let Some(prefix) = self.buffer.first_chunk_mut::<SIZE_BYTES>() {
@@ -106,7 +106,7 @@ impl Writer {
     }
 
     /// Returns everything written as one buffer, without a size prefix. Fails if it includes a file range.
-    pub fn into_bytes(self) -> Result<Bytes, WireError> {
+    pub(crate) fn into_bytes(self) -> Result<Bytes, WireError> {
         if self.external.is_empty() {
             return Ok(self.buffer.freeze());
         }

@@ -5,19 +5,21 @@
 
 use std::fmt;
 
-use super::{Client as DeclaredClient, ClientKind, Experiment, Role, ServerNode};
-use crate::broker::{Server, ServerConfig};
-use crate::client::config::KnownKey;
-use crate::client::{
-    AdminConfig, Client, ConfigError, ConsumerConfig, ConsumerPlugins, ConsumerSettings, ProducerConfig,
-    ProducerPlugins, ProducerSettings, ShareConsumerSettings,
+use super::{Experiment, Role, ServerNode};
+use crate::basics::message::{Argument, Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::config::KnownKey;
+use crate::kafka::client::{
+    AdminConfig, Client, ConfigError, ConsumerConfig, ConsumerPlugins, ProducerConfig, ProducerPlugins,
+    ShareConsumerConfig,
 };
-use crate::config::{self, GROUP_KEYS};
-use crate::disk::MemoryDisk;
-use crate::message::{Argument, Localized, Message, message};
-use crate::node::{Address, Duration};
-use crate::ordered::BTreeMap;
-use crate::script::program::Program;
+use crate::kafka::server::Server;
+use crate::protocol::config::ServerConfig;
+use crate::protocol::config::{self, GROUP_KEYS};
+use crate::protocol::disk::MemoryDisk;
+use crate::protocol::node::{Address, Duration};
+use crate::simulator::script::program::Program;
+use crate::simulator::script::{Client as DeclaredClient, ClientKind};
 
 /// All simulated brokers use the same port, because each node has its own host.
 pub(crate) const BROKER_PORT: u16 = 9092;
@@ -39,80 +41,54 @@ pub(crate) const INTERNAL_TOPIC_KEYS: [(&str, usize); 5] = [
 
 /// A client's settings, and the plugins that its program defines.
 #[derive(Debug, Clone)]
-pub enum ClientConfig {
+pub(crate) enum ClientConfig {
     Producer(ProducerConfig, ProducerPlugins),
     Consumer(ConsumerConfig, ConsumerPlugins),
     Admin(AdminConfig),
     Raw(AdminConfig),
-    /// A producer with settings that [`ProducerConfig`] cannot hold, such as a transactional id.
-    ExtendedProducer(ProducerSettings, ProducerPlugins),
-    /// A consumer with settings that [`ConsumerConfig`] cannot hold, such as a group.
-    ExtendedConsumer(ConsumerSettings, ConsumerPlugins),
-    #[doc(hidden)]
-    ShareConsumer(ShareConsumerSettings),
+    ShareConsumer(ShareConsumerConfig),
 }
 
-/// A configuration that Kafka would reject. This is the public form of the error, with English texts.
+/// A configuration that Kafka would reject.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BadConfig {
     /// The client's name, or `node 1`.
-    pub of: String,
-    pub why: String,
-}
-
-impl fmt::Display for BadConfig {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.of, self.why)
-    }
-}
-
-impl std::error::Error for BadConfig {}
-
-impl From<InvalidConfig> for BadConfig {
-    fn from(InvalidConfig { of, why }: InvalidConfig) -> BadConfig {
-        BadConfig { of: of.to_string(), why: why.to_string() }
-    }
-}
-
-/// The internal form of [`BadConfig`], whose messages can be shown in any language.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct InvalidConfig {
     pub of: Message,
     pub why: Message,
 }
 
-impl InvalidConfig {
+impl BadConfig {
     /// Creates an error about the thing that is named `of`. The name is not translated.
-    pub fn new(of: &str, why: Message) -> InvalidConfig {
-        InvalidConfig { of: of.to_message(), why }
+    pub(crate) fn new(of: &str, why: Message) -> BadConfig {
+        BadConfig { of: of.to_message(), why }
     }
 
-    pub(super) fn of_node(node: &ServerNode, why: Message) -> InvalidConfig {
-        InvalidConfig { of: message!("file-node", id = node.id), why }
+    pub(super) fn of_node(node: &ServerNode, why: Message) -> BadConfig {
+        BadConfig { of: message!("file-node", id = node.id), why }
     }
 
-    pub(super) fn of_client(client: &DeclaredClient, error: &ConfigError) -> InvalidConfig {
+    pub(super) fn of_client(client: &DeclaredClient, error: &ConfigError) -> BadConfig {
         let why = match misplaced_group_key(client) {
             Some((_, advice)) => advice,
             None => error.to_message(),
         };
-        InvalidConfig::new(&client.name, why)
+        BadConfig::new(&client.name, why)
     }
 }
 
-impl Argument for InvalidConfig {
+impl Argument for BadConfig {
     fn to_message(&self) -> Message {
         self.of.with_detail(&self.why)
     }
 }
 
-impl fmt::Display for InvalidConfig {
+impl fmt::Display for BadConfig {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.to_message().fmt(f)
     }
 }
 
-impl std::error::Error for InvalidConfig {}
+impl std::error::Error for BadConfig {}
 
 impl ServerNode {
     /// The node's name, which is also its host name in the simulated network.
@@ -211,7 +187,7 @@ impl Experiment {
     }
 
     /// Validates the configuration of every node and client.
-    pub(crate) fn validate_configs(&self) -> Result<(), InvalidConfig> {
+    pub(crate) fn validate_configs(&self) -> Result<(), BadConfig> {
         for node in &self.cluster.nodes {
             self.simulated_server(node)?;
         }
@@ -221,11 +197,8 @@ impl Experiment {
         Ok(())
     }
 
-    pub(super) fn simulated_server_config(
-        &self,
-        node: &ServerNode,
-    ) -> Result<ServerConfig, Localized<config::ConfigError>> {
-        let mut config = ServerConfig::parse(&node.properties(self, simulated_address))?;
+    pub(super) fn simulated_server_config(&self, node: &ServerNode) -> Result<ServerConfig, config::ConfigError> {
+        let mut config = ServerConfig::from_properties(&node.properties(self, simulated_address))?;
         config.features = self.cluster.features.clone();
         for rule in &self.cluster.rules_off {
             config.rules = config.rules.without(*rule);
@@ -234,34 +207,34 @@ impl Experiment {
     }
 
     /// Creates the node's server, with an empty disk.
-    pub(crate) fn simulated_server(&self, node: &ServerNode) -> Result<Server<MemoryDisk>, InvalidConfig> {
+    pub(crate) fn simulated_server(&self, node: &ServerNode) -> Result<Server<MemoryDisk>, BadConfig> {
         let config = self
             .simulated_server_config(node)
-            .map_err(|error| InvalidConfig::of_node(node, error.message))?;
+            .map_err(|error| BadConfig::of_node(node, error.to_message()))?;
         Ok(Server::new(config, MemoryDisk::new(), 0))
     }
 
-    pub(crate) fn simulated_client_config(&self, client: &DeclaredClient) -> Result<ClientConfig, InvalidConfig> {
+    pub(crate) fn simulated_client_config(&self, client: &DeclaredClient) -> Result<ClientConfig, BadConfig> {
         ClientConfig::read(self, client, &self.simulated_bootstrap())
-            .map_err(|error| InvalidConfig::of_client(client, &error))
+            .map_err(|error| BadConfig::of_client(client, &error))
     }
 }
 
 impl ClientKind {
     pub(crate) fn config_error(self, keys: &BTreeMap<String, String>) -> Option<ConfigError> {
         match self {
-            ClientKind::Producer => ProducerSettings::parse(keys).err(),
-            ClientKind::Consumer => ConsumerSettings::parse(keys).err(),
-            ClientKind::ShareConsumer => ShareConsumerSettings::parse(keys).err(),
+            ClientKind::Producer => ProducerConfig::parse(keys).err(),
+            ClientKind::Consumer => ConsumerConfig::parse(keys).err(),
+            ClientKind::ShareConsumer => ShareConsumerConfig::parse(keys).err(),
             ClientKind::Admin | ClientKind::Raw => AdminConfig::parse(keys).err(),
         }
     }
 
     pub(crate) fn known_keys(self) -> Vec<KnownKey> {
         match self {
-            ClientKind::Producer => ProducerSettings::known_keys(),
-            ClientKind::Consumer => ConsumerSettings::known_keys(),
-            ClientKind::ShareConsumer => ShareConsumerSettings::known_keys(),
+            ClientKind::Producer => ProducerConfig::known_keys(),
+            ClientKind::Consumer => ConsumerConfig::known_keys(),
+            ClientKind::ShareConsumer => ShareConsumerConfig::known_keys(),
             ClientKind::Admin | ClientKind::Raw => AdminConfig::known_keys(),
         }
     }
@@ -293,9 +266,7 @@ pub(super) fn misplaced_group_key(client: &DeclaredClient) -> Option<(&str, Mess
 
 impl ClientConfig {
     /// Parses the settings of a declared client, which connects to `bootstrap`.
-    ///
-    /// A producer or a consumer gets the extended variant only if the basic config type cannot hold its settings.
-    pub fn read(
+    pub(crate) fn read(
         experiment: &Experiment,
         client: &DeclaredClient,
         bootstrap: &str,
@@ -307,24 +278,13 @@ impl ClientConfig {
         Ok(match client.kind {
             ClientKind::Producer => {
                 let plugins = program.map(Program::producer_plugins).unwrap_or_default();
-                let settings = ProducerSettings::parse(&given)?;
-                if settings.transaction.is_none() {
-                    ClientConfig::Producer(settings.producer, plugins)
-                } else {
-                    ClientConfig::ExtendedProducer(settings, plugins)
-                }
+                ClientConfig::Producer(ProducerConfig::parse(&given)?, plugins)
             }
             ClientKind::Consumer => {
                 let plugins = program.map(Program::consumer_plugins).unwrap_or_default();
-                let settings = ConsumerSettings::parse(&given)?;
-                let is_plain = settings == ConsumerSettings::from(settings.consumer.clone());
-                if is_plain {
-                    ClientConfig::Consumer(settings.consumer, plugins)
-                } else {
-                    ClientConfig::ExtendedConsumer(settings, plugins)
-                }
+                ClientConfig::Consumer(ConsumerConfig::parse(&given)?, plugins)
             }
-            ClientKind::ShareConsumer => ClientConfig::ShareConsumer(ShareConsumerSettings::parse(&given)?),
+            ClientKind::ShareConsumer => ClientConfig::ShareConsumer(ShareConsumerConfig::parse(&given)?),
             ClientKind::Admin => {
                 // With Kafka's default of 30 s, a request to a paused node would stall the program that long.
                 given
@@ -336,21 +296,11 @@ impl ClientConfig {
         })
     }
 
-    /// Creates the client. The `_with` constructors take the basic config types, and `_from` the extended ones.
-    pub fn make(&self, name: &str, seed: u64) -> Client {
+    /// Creates the client.
+    pub(crate) fn make(&self, name: &str, seed: u64) -> Client {
         match self {
-            ClientConfig::Producer(config, plugins) => {
-                Client::producer_with(name, config.clone(), plugins.clone(), seed)
-            }
-            ClientConfig::Consumer(config, plugins) => {
-                Client::consumer_with(name, config.clone(), plugins.clone(), seed)
-            }
-            ClientConfig::ExtendedProducer(settings, plugins) => {
-                Client::producer_from(name, settings.clone(), plugins.clone(), seed)
-            }
-            ClientConfig::ExtendedConsumer(settings, plugins) => {
-                Client::consumer_from(name, settings.clone(), plugins.clone(), seed)
-            }
+            ClientConfig::Producer(config, plugins) => Client::producer(name, config.clone(), plugins.clone(), seed),
+            ClientConfig::Consumer(config, plugins) => Client::consumer(name, config.clone(), plugins.clone(), seed),
             ClientConfig::ShareConsumer(settings) => Client::share_consumer(name, settings.clone(), seed),
             ClientConfig::Admin(config) => Client::admin(name, config.clone(), seed),
             ClientConfig::Raw(config) => Client::raw(name, config.clone()),

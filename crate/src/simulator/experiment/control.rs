@@ -1,13 +1,13 @@
 //! Direct control: what a reader can do to a running cluster and its clients, as data.
 //!
-//! [`crate::lab::Lab::check_control`] says whether a control applies, and [`crate::lab::Action::Control`] executes it.
+//! [`crate::lab::simulation::Lab::check_control`] says whether a control applies, and [`crate::lab::simulation::Action::Control`] executes it.
 
 use serde::{Deserialize, Serialize};
 
+use crate::basics::message::{Argument, Message};
+use crate::basics::ordered::BTreeMap;
 use crate::java::Source;
-use crate::message::{Argument, Message};
-use crate::ordered::BTreeMap;
-use crate::sim::Verb;
+use crate::simulator::sim::Verb;
 
 /// The token of the wake-up event in which a control takes effect.
 pub(crate) const CONTROL_TOKEN: u64 = u64::MAX;
@@ -144,7 +144,6 @@ pub enum Control {
     },
     /// Like `Console`, but `docker kill` and `docker start` take no time. It replays the share links of older releases,
     /// in which they took none.
-    #[doc(hidden)]
     ConsoleWithoutDelays {
         terminal: usize,
         line: String,
@@ -291,30 +290,18 @@ pub struct Stream {
 }
 
 /// Why a control does not apply.
-#[derive(Debug, Clone, Eq)]
-#[non_exhaustive]
-pub struct ControlError {
-    pub message: String,
-    /// `message` in every language.
-    text: Message,
-}
-
-/// Only the English text is compared, so that an error made from a plain string equals a translated one.
-impl PartialEq for ControlError {
-    fn eq(&self, other: &ControlError) -> bool {
-        self.message == other.message
-    }
-}
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ControlError(pub Message);
 
 impl Argument for ControlError {
     fn to_message(&self) -> Message {
-        self.text.clone()
+        self.0.clone()
     }
 }
 
 impl std::fmt::Display for ControlError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(&self.message)
+        self.0.fmt(f)
     }
 }
 
@@ -322,6 +309,6 @@ impl std::error::Error for ControlError {}
 
 impl From<Message> for ControlError {
     fn from(text: Message) -> ControlError {
-        ControlError { message: text.to_string(), text }
+        ControlError(text)
     }
 }

@@ -6,7 +6,7 @@
 //! or header at the start of a line. `tests/native/new_command.rs` compares each copy with its original.
 
 use super::reader::{Catalog, read_lesson};
-use crate::message::{Argument, Language, Message, message};
+use crate::basics::message::{Argument, Language, Message, message};
 
 /// The keys that a copy leaves out, as pairs of a table's header and a key. They tie a file to our recordings of Kafka,
 /// and would be wrong once the copy is edited.

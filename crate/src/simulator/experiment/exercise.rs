@@ -4,7 +4,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Experiment, KnobValue, Lesson, Text, Variant};
-use crate::node::Duration;
+use crate::protocol::node::Duration;
 
 /// How long a long fault lasts. It outlasts a program that waits for a minute, but ends before a producer's default
 /// `delivery.timeout.ms` expires.
@@ -93,7 +93,7 @@ pub(crate) enum ExerciseFault {
 }
 
 impl ExerciseFault {
-    pub const ALL: [(&str, ExerciseFault); 13] = [
+    pub(crate) const ALL: [(&str, ExerciseFault); 13] = [
         ("crash", ExerciseFault::Crash),
         ("lost-response", ExerciseFault::LostResponse),
         ("retriable-error", ExerciseFault::RetriableError),
@@ -110,7 +110,7 @@ impl ExerciseFault {
     ];
 
     /// Whether a run has this fault at most once, because it changes the cluster or the group so much.
-    pub fn is_once_in_a_run(self) -> bool {
+    pub(crate) fn is_once_in_a_run(self) -> bool {
         matches!(self, Self::Outage | Self::Failover | Self::Rebalance | Self::Shutdown | Self::Pause | Self::Expiry)
     }
 
@@ -118,12 +118,12 @@ impl ExerciseFault {
     ///
     /// A hang ends in a crash and a pause starts a second instance, so each is two faults already. An expiry takes too
     /// long.
-    pub fn is_paired(self) -> bool {
+    pub(crate) fn is_paired(self) -> bool {
         !matches!(self, Self::Hang | Self::Pause | Self::Expiry)
     }
 
     /// The longest time that the fault lasts, or zero if it is over at once.
-    pub fn duration_max(self) -> Duration {
+    pub(crate) fn duration_max(self) -> Duration {
         match self {
             Self::Reject | Self::Outage | Self::Hang | Self::Slow | Self::Throw | Self::Pause => LONG_FAULT,
             Self::Expiry => LONG_FAULT + LONG_FAULT,
@@ -131,11 +131,11 @@ impl ExerciseFault {
         }
     }
 
-    pub fn is_long(self) -> bool {
+    pub(crate) fn is_long(self) -> bool {
         self.duration_max() > Duration::ZERO
     }
 
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         Self::ALL[self as usize].0
     }
 }

@@ -2,11 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::{Party, Role};
-use crate::node::Duration;
-use crate::script::Measures;
-use crate::script::expression::Expr;
-use crate::sim::{self, FrameAction, ProcessId, Verb};
+use super::Role;
+use crate::protocol::node::Duration;
+use crate::simulator::script::Measures;
+use crate::simulator::script::Party;
+use crate::simulator::script::expression::Expr;
+use crate::simulator::sim::{self, FrameAction, ProcessId, Verb};
 
 /// A `[[fault]]` of an experiment file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -52,9 +53,8 @@ pub enum StopMode {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum NodeSelector {
     Node(i32),
-    /// An expression that gives the node's id. It is evaluated when the fault starts. The variant keeps its released
-    /// name, which means that the expression tells which node is meant.
-    Told(Expr),
+    /// An expression that gives the node's id. It is evaluated when the fault starts.
+    Expression(Expr),
 }
 
 /// The start or the end of a fault.
@@ -117,7 +117,7 @@ impl StopMode {
             StopMode::Kill { .. } => sim::Fault::Kill(process),
             StopMode::Shutdown => sim::Fault::Shutdown(process),
             StopMode::PowerCut { batches } => sim::Fault::PowerCut { process, batches },
-            StopMode::DiskLost => sim::Fault::LoseDisk(process),
+            StopMode::DiskLost => sim::Fault::DiskLost(process),
             StopMode::TornWrite { bytes } => sim::Fault::TornWrite { process, bytes },
         }
     }
@@ -127,7 +127,7 @@ impl NodeSelector {
     pub fn node(&self, measures: &Measures) -> Option<i32> {
         match self {
             NodeSelector::Node(node) => Some(*node),
-            NodeSelector::Told(expr) => expr.number(measures),
+            NodeSelector::Expression(expr) => expr.number(measures),
         }
     }
 }
@@ -171,7 +171,7 @@ impl FaultKind {
     /// A node that an expression selects is not known. Nor is a frame, because frames are counted only once the fault
     /// has started.
     pub fn is_known_before(&self) -> bool {
-        !self.is_on_frames() && !matches!(self.node(), Some(NodeSelector::Told(_)))
+        !self.is_on_frames() && !matches!(self.node(), Some(NodeSelector::Expression(_)))
     }
 
     /// When the fault ends or its node restarts. `None` if never.
@@ -221,15 +221,15 @@ impl FaultKind {
             }
             FaultKind::Pause { node: selector, .. } => {
                 let process = node(selector)?;
-                (sim::Fault::Stop(process), Some(sim::Fault::Continue(process)))
+                (sim::Fault::Pause(process), Some(sim::Fault::Resume(process)))
             }
             FaultKind::CutLink { between: [one, other], one_way, .. } => {
                 let between = (party(one)?, party(other)?);
                 let one_way = *one_way;
-                (sim::Fault::CutLink { between, one_way }, Some(sim::Fault::MendLink { between, one_way }))
+                (sim::Fault::CutLink { between, one_way }, Some(sim::Fault::HealLink { between, one_way }))
             }
             FaultKind::LogDir { node: selector, log_dir } => {
-                (sim::Fault::FailLogDir { process: node(selector)?, log_dir: *log_dir }, None)
+                (sim::Fault::LogDirFails { process: node(selector)?, log_dir: *log_dir }, None)
             }
             FaultKind::Frame(_) | FaultKind::KillClient { .. } => return None,
         })

@@ -1,14 +1,14 @@
 //! Where faults are injected, for an exercise's checker and for `steplog sweep`.
 
 use super::exercise::ExerciseFault;
-use crate::wire::ApiKey;
+use crate::protocol::wire::ApiKey;
 
 /// The requests whose loss or repetition can harm an application, the most likely first.
 const WRITES: [ApiKey; 4] = [ApiKey::PRODUCE, ApiKey::OFFSET_COMMIT, ApiKey::END_TXN, ApiKey::TXN_OFFSET_COMMIT];
 
 impl ExerciseFault {
     /// The requests at which the fault is injected.
-    pub fn apis(self) -> &'static [ApiKey] {
+    pub(crate) fn apis(self) -> &'static [ApiKey] {
         match self {
             Self::Crash | Self::LostResponse | Self::Rebalance | Self::Shutdown | Self::Slow | Self::Pause => &WRITES,
             Self::RetriableError | Self::Reject | Self::Outage | Self::Failover | Self::Expiry => &[ApiKey::PRODUCE],

@@ -14,19 +14,20 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use super::exercise::Exercise;
-use super::reader::{FileError, ReadError};
-use super::{Client, ClientKind, Direction, Experiment, Party, Text};
-use crate::message::{Argument, Message, message};
-use crate::node::TopicPartition;
-use crate::ordered::BTreeMap;
-use crate::script::expression::{Expr, Value};
-use crate::script::program::{ConsumerCall, StatementKind};
+use super::reader::FileError;
+use super::{Direction, Experiment, Text};
+use crate::basics::message::{Argument, Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::TopicPartition;
+use crate::simulator::script::expression::{Expr, Value};
+use crate::simulator::script::program::{ConsumerCall, StatementKind};
+use crate::simulator::script::{Client, ClientKind, Party};
 
 /// The first bytes of a compiled lesson. The format version follows as a big-endian `u16`.
 const MAGIC: &[u8; 8] = b"STEPLOG\0";
 
 /// Increase this whenever the serialized form of [`Lesson`], or of a type in it, changes after a release.
-const FORMAT_VERSION: u16 = 6;
+const FORMAT_VERSION: u16 = 7;
 
 /// Everything in one `experiment.toml`. A file without knobs has one variant.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,9 +43,6 @@ pub struct Lesson {
     pub variants: Vec<Variant>,
     /// Mistakes in the file that do not keep it from running.
     pub warnings: Vec<FileError>,
-    /// The message of each warning in Chinese. Empty if the lesson was compiled without them.
-    #[serde(skip)]
-    pub(crate) chinese_warnings: Vec<String>,
 }
 
 /// A choice that the reader can change.
@@ -363,30 +361,16 @@ impl Lesson {
             .any(|variant| !variant.presentation.steps.is_empty())
     }
 
-    pub(crate) fn translated_warnings(&self) -> Vec<ReadError> {
-        let mut translated = Vec::new();
-        for (index, warning) in self.warnings.iter().enumerate() {
-            let FileError { file, line, column, message } = warning.clone();
-            let chinese = self.chinese_warnings.get(index).unwrap_or(&message).clone();
-            translated.push(ReadError { file, line, column, message: Message::translated(message, chinese) });
-        }
-        translated
-    }
-
     /// Each warning as `file:line:column: message`.
     pub(crate) fn warning_messages(&self) -> Vec<Message> {
-        self.translated_warnings().iter().map(ReadError::to_message).collect()
+        self.warnings.iter().map(FileError::to_message).collect()
     }
 
-    /// The compiled form: a magic number, the format version, and the lesson in postcard's encoding. The Chinese texts
-    /// of its warnings may follow.
+    /// The compiled form: a magic number, the format version, and the lesson in postcard's encoding.
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut bytes = [MAGIC.as_slice(), &FORMAT_VERSION.to_be_bytes()].concat();
         // postcard fails only on sequences of unknown length, and no field is one.
         postcard::to_extend(self, &mut bytes).unwrap_or_default();
-        if !self.chinese_warnings.is_empty() {
-            postcard::to_extend(&self.chinese_warnings, &mut bytes).unwrap_or_default();
-        }
         bytes
     }
 
@@ -398,16 +382,8 @@ impl Lesson {
             return Err(DecodeLessonError::Version { found: version, supported: FORMAT_VERSION });
         }
 
-        let (lesson, rest) = postcard::take_from_bytes::<Lesson>(body).map_err(|_| DecodeLessonError::Corrupt)?;
-        if rest.is_empty() {
-            return Ok(lesson);
-        }
-
-        // The remaining bytes must be exactly one Chinese text for each warning.
-        match postcard::take_from_bytes::<Vec<String>>(rest) {
-            Ok((texts, [])) if !texts.is_empty() && texts.len() == lesson.warnings.len() => {
-                Ok(Lesson { chinese_warnings: texts, ..lesson })
-            }
+        match postcard::take_from_bytes(body) {
+            Ok((lesson, [])) => Ok(lesson),
             _ => Err(DecodeLessonError::Corrupt),
         }
     }
@@ -431,7 +407,6 @@ impl From<Experiment> for Lesson {
                 presentation,
             }],
             warnings: Vec::new(),
-            chinese_warnings: Vec::new(),
         }
     }
 }
@@ -567,8 +542,8 @@ impl std::error::Error for DecodeLessonError {}
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::experiment::reader::read_lesson;
-    use crate::message::Language;
+    use crate::basics::message::Language;
+    use crate::simulator::experiment::reader::read_lesson;
 
     fn lesson_with_warning() -> Lesson {
         read_lesson("a", "a.toml", "[[fault]]\nkind = 'kill'\nnode = 1\nwhen = 'count(ok) == 3'", None).unwrap()
@@ -582,13 +557,6 @@ mod tests {
         let warning = &decoded.warning_messages()[0];
         assert_eq!(warning.text(Language::English), lesson.warnings[0].to_string());
         assert_ne!(warning.text(Language::Chinese), warning.text(Language::English));
-    }
-
-    #[test]
-    fn a_lesson_compiled_without_translations_warns_in_english() {
-        let lesson = Lesson { chinese_warnings: Vec::new(), ..lesson_with_warning() };
-        let decoded = Lesson::from_bytes(&lesson.to_bytes()).unwrap();
-        assert_eq!(decoded.warning_messages()[0].text(Language::Chinese), lesson.warnings[0].to_string());
         assert_eq!(Lesson::from_bytes(&[lesson.to_bytes(), vec![0]].concat()), Err(DecodeLessonError::Corrupt));
     }
 }

@@ -3,10 +3,10 @@
 use serde::Serialize;
 
 use super::{Expected, Experiment, Fact, FactKind, RunMode, Variant};
-use crate::node::Duration;
-use crate::script::Measures;
-use crate::script::expression::{Ids, Value};
-use crate::script::program::{Program, StatementKind};
+use crate::protocol::node::Duration;
+use crate::simulator::script::Measures;
+use crate::simulator::script::expression::{Ids, Value};
+use crate::simulator::script::program::{Program, StatementKind};
 
 /// What `steplog run --json` prints, and what the page shows beside the book's figures.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -5,13 +5,13 @@
 use serde::{Deserialize, Serialize};
 
 use super::fault::Fault;
-use crate::message::Language;
-use crate::node::{Duration, Rule};
-use crate::ordered::BTreeMap;
-use crate::record::Codec;
-use crate::script::expression::{Expr, Value};
-use crate::script::program::{Program, StatementKind};
-use crate::script::{Client, Topic};
+use crate::basics::message::Language;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Duration, Rule};
+use crate::protocol::record::Codec;
+use crate::simulator::script::expression::{Expr, Value};
+use crate::simulator::script::program::{Program, StatementKind};
+use crate::simulator::script::{Client, Topic};
 
 /// A text in both of the book's languages.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -1,9 +1,9 @@
 //! Parses the error of an injected fault, under the name that Kafka or one of its client libraries gives it.
 
 use super::pairs;
-use crate::message::{Message, message};
-use crate::spelling::excerpt;
-use crate::wire::ErrorCode;
+use crate::basics::message::{Message, message};
+use crate::basics::spelling::excerpt;
+use crate::protocol::wire::ErrorCode;
 
 /// The names that librdkafka 2.16, kafkajs 2.2 or kafka-python use in place of Kafka's.
 const ALIASES: [(&str, ErrorCode); 14] = [

@@ -6,12 +6,12 @@ use std::str::FromStr;
 use super::error_names::error_code;
 use super::filter::{self, RequestFilter};
 use super::pairs::{self, Pairs};
-use crate::message::{Message, message};
-use crate::network::error_injection::error_response_apis;
-use crate::node::Duration;
-use crate::sim::{FrameAction, Verb};
-use crate::spelling::excerpt;
-use crate::wire::{ApiKey, ErrorCode};
+use crate::basics::message::{Message, message};
+use crate::basics::spelling::excerpt;
+use crate::kafka::network::error_injection::error_response_apis;
+use crate::protocol::node::Duration;
+use crate::protocol::wire::{ApiKey, ErrorCode};
+use crate::simulator::sim::{FrameAction, Verb};
 
 const KINDS: [&str; 4] = [Verb::CutBefore.name(), Verb::CutAfter.name(), Verb::Hold.name(), Verb::Error.name()];
 const KEYS: [&str; 5] = ["kind", "ms", "error", "skip", "times"];

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use super::log::Entry;
-use crate::network::error_injection::Partitions;
-use crate::ordered::BTreeMap;
-use crate::wire::messages::fetch::{FetchRequest, FetchResponse};
-use crate::wire::messages::share::fetch::{ShareFetchRequest, ShareFetchResponse};
-use crate::wire::{ApiKey, Uuid};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::network::error_injection::Partitions;
+use crate::protocol::wire::messages::fetch::{FetchRequest, FetchResponse};
+use crate::protocol::wire::messages::share::fetch::{ShareFetchRequest, ShareFetchResponse};
+use crate::protocol::wire::{ApiKey, Uuid};
 
 const INVALID_SESSION_ID: i32 = 0;
 const INITIAL_EPOCH: i32 = 0;
@@ -38,7 +38,7 @@ pub(super) struct FetchSessions {
 
 impl FetchSessions {
     /// The partitions of the session that a request opens or continues.
-    pub fn on_request(&mut self, entry: &Entry) -> Option<SessionPartitions> {
+    pub(crate) fn on_request(&mut self, entry: &Entry) -> Option<SessionPartitions> {
         match entry.request.api_key() {
             ApiKey::FETCH => self.on_fetch(entry.broker, entry.request.read()?),
             ApiKey::SHARE_FETCH => self.on_share_fetch(entry.broker, entry.request.read()?),
@@ -88,7 +88,7 @@ impl FetchSessions {
     }
 
     /// Stores the request's partitions if the broker accepted them.
-    pub fn on_response(&mut self, entry: &Entry) {
+    pub(crate) fn on_response(&mut self, entry: &Entry) {
         let Some(partitions) = entry.session_partitions.clone() else { return };
         let Some(id) = accepted_session(entry) else { return };
 

@@ -6,11 +6,11 @@ use super::TopicNames;
 use super::log::Entry;
 use super::pairs::{self, Pairs};
 use super::resources::{ResourceType, Resources, topic_name};
-use crate::message::{Message, message};
-use crate::network::error_injection::Partitions;
-use crate::spelling::excerpt;
-use crate::wire::ApiKey;
-use crate::wire::api::{self, ListenerKind};
+use crate::basics::message::{Message, message};
+use crate::basics::spelling::excerpt;
+use crate::kafka::network::error_injection::Partitions;
+use crate::protocol::wire::ApiKey;
+use crate::protocol::wire::api::{self, ListenerKind};
 
 pub(super) const KEYS: [&str; 6] = ["api", "topic", "partition", "group", "clientId", "broker"];
 

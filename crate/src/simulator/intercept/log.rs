@@ -9,13 +9,13 @@ use bytes::Bytes;
 
 use super::RequestOutcome;
 use super::fetch_sessions::SessionPartitions;
-use crate::sim::Verb;
-use crate::wire::messages::consumer_group_heartbeat::ConsumerGroupHeartbeatResponse;
-use crate::wire::messages::fetch::{FetchResponse, PartitionData};
-use crate::wire::messages::heartbeat::HeartbeatResponse;
-use crate::wire::messages::share::fetch::{ShareFetchRequest, ShareFetchResponse};
-use crate::wire::messages::share::heartbeat::ShareGroupHeartbeatResponse;
-use crate::wire::{ApiKey, Message, RequestFrame, decode_response};
+use crate::protocol::wire::messages::consumer_group_heartbeat::ConsumerGroupHeartbeatResponse;
+use crate::protocol::wire::messages::fetch::{FetchResponse, PartitionData};
+use crate::protocol::wire::messages::heartbeat::HeartbeatResponse;
+use crate::protocol::wire::messages::share::fetch::{ShareFetchRequest, ShareFetchResponse};
+use crate::protocol::wire::messages::share::heartbeat::ShareGroupHeartbeatResponse;
+use crate::protocol::wire::{ApiKey, Message, RequestFrame, decode_response};
+use crate::simulator::sim::Verb;
 
 /// The limits of each class. The log is always on, so they are small compared with the memory of a cluster.
 const ENTRIES_MAX: usize = 10_000;
@@ -41,12 +41,12 @@ pub(super) struct Entry {
 }
 
 impl Entry {
-    pub fn new(ordinal: u64, time_ms: i64, broker: i32, request: RequestFrame) -> Entry {
+    pub(crate) fn new(ordinal: u64, time_ms: i64, broker: i32, request: RequestFrame) -> Entry {
         let outcome = RequestOutcome::Pending;
         Entry { ordinal, time_ms, broker, request, session_partitions: None, fault: None, outcome, response: None }
     }
 
-    pub fn read_response<M: Message>(&self) -> Option<M> {
+    pub(crate) fn read_response<M: Message>(&self) -> Option<M> {
         decode_response(self.response.as_ref()?, self.request.version())
             .ok()
             .map(|(_, body)| body)
@@ -129,7 +129,7 @@ pub(super) struct RequestLog {
 }
 
 impl RequestLog {
-    pub fn push(&mut self, entry: Entry, outcome: RequestOutcome) {
+    pub(crate) fn push(&mut self, entry: Entry, outcome: RequestOutcome) {
         // Requests with a fault go with the rare ones, so that a flood of requests of the same API does not evict them.
         let queue = if entry.fault.is_some() {
             &mut self.other
@@ -146,7 +146,7 @@ impl RequestLog {
     }
 
     /// The entries of all classes, in no particular order.
-    pub fn entries(&self) -> impl Iterator<Item = &Entry> {
+    pub(crate) fn entries(&self) -> impl Iterator<Item = &Entry> {
         [&self.idle, &self.produce, &self.fetch, &self.other]
             .into_iter()
             .flat_map(|queue| &queue.entries)

@@ -6,11 +6,11 @@ use serde_json::Value;
 use super::TopicNames;
 use super::log::Entry;
 use super::resources::Resources;
-use crate::sim::Verb;
-use crate::wire::json::body_to_json;
-use crate::wire::schema::Kind;
-use crate::wire::tree::{self, Reading};
-use crate::wire::{ApiKey, ErrorCode};
+use crate::protocol::wire::json::body_to_json;
+use crate::protocol::wire::schema::Kind;
+use crate::protocol::wire::tree::{self, Reading};
+use crate::protocol::wire::{ApiKey, ErrorCode};
+use crate::simulator::sim::Verb;
 
 /// How a request ended for its client.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

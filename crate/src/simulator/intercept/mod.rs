@@ -17,12 +17,12 @@ use std::cell::LazyCell;
 
 use bytes::Bytes;
 
-use crate::message::{Message, message};
-use crate::network::error_injection::{Partitions, Scope};
-use crate::ordered::BTreeMap;
-use crate::sim::FrameAction;
-use crate::sorting::SharedSort;
-use crate::wire::{ApiKey, ErrorCode, RequestFrame, Uuid};
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::basics::sorting::SharedSort;
+use crate::kafka::network::error_injection::{Partitions, Scope};
+use crate::protocol::wire::{ApiKey, ErrorCode, RequestFrame, Uuid};
+use crate::simulator::sim::FrameAction;
 
 use self::fetch_sessions::FetchSessions;
 use self::log::{Entry, RequestLog, unshared};
@@ -93,7 +93,7 @@ pub(crate) struct Interceptor {
 
 impl Interceptor {
     /// Adds a fault, and returns its id. Fails if no request to one of `brokers` could match it.
-    pub fn inject(&mut self, fault: RequestFault, brokers: &[i32]) -> Result<u32, Message> {
+    pub(crate) fn inject(&mut self, fault: RequestFault, brokers: &[i32]) -> Result<u32, Message> {
         fault.validate()?;
         if let Some(broker) = fault.filter.broker.filter(|broker| !brokers.contains(broker)) {
             let brokers: Vec<String> = brokers.iter().map(i32::to_string).collect();
@@ -107,19 +107,19 @@ impl Interceptor {
     }
 
     /// Deactivates a fault. Does nothing to one that is no longer active.
-    pub fn cancel(&mut self, id: u32) -> Result<(), Message> {
+    pub(crate) fn cancel(&mut self, id: u32) -> Result<(), Message> {
         let found = self.faults.iter_mut().find(|injected| injected.status.id == id);
         let injected = found.ok_or_else(|| message!("intercept-unknown-fault", id))?;
         injected.status.active = false;
         Ok(())
     }
 
-    pub fn faults(&self) -> Vec<FaultStatus> {
+    pub(crate) fn faults(&self) -> Vec<FaultStatus> {
         self.faults.iter().map(|injected| injected.status.clone()).collect()
     }
 
     /// Logs a request, and returns the action to apply to it. Ignores a frame without a valid header.
-    pub fn on_request(
+    pub(crate) fn on_request(
         &mut self,
         conn: u64,
         broker: i32,
@@ -166,7 +166,7 @@ impl Interceptor {
     }
 
     /// Logs a response that reaches the client.
-    pub fn on_response(&mut self, conn: u64, frame: &Bytes) {
+    pub(crate) fn on_response(&mut self, conn: u64, frame: &Bytes) {
         let Some(Connection { pending, .. }) = self.connections.get_mut(&conn) else { return };
         let Some(mut entry) = pending.complete(frame) else { return };
         entry.response = Some(unshared(frame));
@@ -174,13 +174,13 @@ impl Interceptor {
         self.log.push(entry, RequestOutcome::Responded);
     }
 
-    pub fn has_pending_request(&self, conn: u64) -> bool {
+    pub(crate) fn has_pending_request(&self, conn: u64) -> bool {
         self.connections
             .get(&conn)
             .is_some_and(|connection| !connection.pending.is_empty())
     }
 
-    pub fn on_close(&mut self, conn: u64) {
+    pub(crate) fn on_close(&mut self, conn: u64) {
         let Some(connection) = self.connections.remove(&conn) else { return };
         for entry in connection.pending.into_requests() {
             self.log.push(entry, RequestOutcome::Disconnected);
@@ -188,7 +188,7 @@ impl Interceptor {
     }
 
     /// The matching requests, oldest first.
-    pub fn requests(&self, filter: &RequestFilter, topic_names: TopicNames<'_>) -> Vec<LoggedRequest> {
+    pub(crate) fn requests(&self, filter: &RequestFilter, topic_names: TopicNames<'_>) -> Vec<LoggedRequest> {
         let pending = self
             .connections
             .values()

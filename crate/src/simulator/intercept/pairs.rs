@@ -1,9 +1,9 @@
 //! `KEY=VALUE` pairs, the form in which every host passes a fault or a filter. A quoted value is a JSON string.
 
-use crate::message::{Message, message};
-use crate::ordered::BTreeMap;
-use crate::pasted::Pasted;
-use crate::spelling::excerpt;
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::basics::pasted::Pasted;
+use crate::basics::spelling::excerpt;
 
 pub(super) type Pairs = BTreeMap<String, String>;
 

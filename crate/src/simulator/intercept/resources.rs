@@ -5,11 +5,11 @@
 
 use super::TopicNames;
 use super::log::Entry;
-use crate::network::error_injection::Partitions;
-use crate::ordered::BTreeSet;
-use crate::wire::schema::{Kind, Type};
-use crate::wire::tree::{self, Label, Leaf};
-use crate::wire::{ApiKey, RequestFrame, Uuid, messages};
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::network::error_injection::Partitions;
+use crate::protocol::wire::schema::{Kind, Type};
+use crate::protocol::wire::tree::{self, Label, Leaf};
+use crate::protocol::wire::{ApiKey, RequestFrame, Uuid, messages};
 
 /// The values of Kafka's `ConfigResource.Type`.
 const TOPIC_CONFIG: i64 = 2;
@@ -48,7 +48,7 @@ impl ResourceType {
     }
 
     /// Whether a request of `api` can refer to such a resource.
-    pub fn occurs_in(self, api: ApiKey) -> bool {
+    pub(crate) fn occurs_in(self, api: ApiKey) -> bool {
         messages::schema(Kind::Request(api.0))
             .is_some_and(|schema| self.occurs_in_field("", "", &Type::Struct(schema.root)))
     }
@@ -84,11 +84,11 @@ impl Resources {
         Resources::read(&entry.request, entry.session_partitions.as_deref().cloned().unwrap_or_default())
     }
 
-    pub fn of_request(request: &RequestFrame) -> Resources {
+    pub(crate) fn of_request(request: &RequestFrame) -> Resources {
         Resources::read(request, Partitions::default())
     }
 
-    pub fn topic_names(&self, names: TopicNames<'_>) -> BTreeSet<String> {
+    pub(crate) fn topic_names(&self, names: TopicNames<'_>) -> BTreeSet<String> {
         self.topics.0.keys().map(|topic| topic_name(topic, names)).collect()
     }
 

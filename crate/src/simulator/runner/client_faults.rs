@@ -4,8 +4,8 @@
 use super::process::AfterBoot;
 use super::recorder::Recorder;
 use super::{Order, Programs};
-use crate::experiment::{Experiment, FaultKind, Until, When};
-use crate::node::Instant;
+use crate::protocol::node::Instant;
+use crate::simulator::experiment::{Experiment, FaultKind, Until, When};
 
 #[derive(Debug, Clone, Copy)]
 enum Phase {
@@ -37,7 +37,7 @@ enum Step {
 }
 
 impl ClientFaults {
-    pub fn new(experiment: &Experiment, begun: Instant) -> ClientFaults {
+    pub(crate) fn new(experiment: &Experiment, begun: Instant) -> ClientFaults {
         let mut pending = Vec::new();
         for (index, fault) in experiment.faults.iter().enumerate() {
             let FaultKind::KillClient { delay, .. } = &fault.what else { continue };
@@ -50,7 +50,7 @@ impl ClientFaults {
         ClientFaults { pending }
     }
 
-    pub fn next_timeout(&self, experiment: &Experiment) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self, experiment: &Experiment) -> Option<Instant> {
         let timeout = |fault: &PendingFault| match (fault.phase, experiment.faults[fault.index].what.ends()) {
             (Phase::KillsAt(at), _) => Some(at),
             (Phase::DownSince(at), Some(Until::After(after))) => Some(at + *after),

@@ -8,12 +8,13 @@ use super::process::{Overrides, Process, Processes};
 use super::recorder::{ProgramNote, Recorder};
 use super::workers::WorkerPool;
 use super::{Order, client_name};
-use crate::experiment::{Client, ClientKind, Experiment};
-use crate::message::Message;
-use crate::node::{CallId, Command, ConsumerRecord, Duration, Exception, Instant};
-use crate::ordered::BTreeMap;
-use crate::script::program::HANDLED;
-use crate::script::suffix::Suffix;
+use crate::basics::message::Message;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{CallId, Command, ConsumerRecord, Duration, Exception, Instant};
+use crate::simulator::experiment::Experiment;
+use crate::simulator::script::program::HANDLED;
+use crate::simulator::script::suffix::Suffix;
+use crate::simulator::script::{Client, ClientKind};
 
 /// One program's access to the run, at one instant.
 pub(super) struct Context<'a> {
@@ -30,7 +31,7 @@ pub(super) struct Context<'a> {
 }
 
 impl<'a> Context<'a> {
-    pub fn new(
+    pub(crate) fn new(
         now: Instant,
         client: usize,
         experiment: &'a Experiment,
@@ -45,33 +46,33 @@ impl<'a> Context<'a> {
     // --- clients ---
 
     /// The program's own client, as the experiment declares it.
-    pub fn client(&self) -> &'a Client {
+    pub(crate) fn client(&self) -> &'a Client {
         &self.experiment.clients[self.client]
     }
 
     /// The program's own client, with the settings of its last restart.
-    pub fn configured_client(&self) -> Client {
+    pub(crate) fn configured_client(&self) -> Client {
         self.processes[self.client].configure(self.client())
     }
 
     /// The client that receives the program's sends.
-    pub fn producer_name(&self) -> &'a str {
+    pub(crate) fn producer_name(&self) -> &'a str {
         client_name(self.experiment, self.processes.producer_of(self.client))
     }
 
     /// Gives a command to the program's own client, or to its producer if it is a producer's command.
-    pub fn order(&mut self, command: Command) -> CallId {
+    pub(crate) fn order(&mut self, command: Command) -> CallId {
         self.processes.order(self.client_for(&command), command, self.out)
     }
 
     /// Gives a further command of the current statement, which does not count as a new line.
-    pub fn follow_up(&mut self, command: Command) -> CallId {
+    pub(crate) fn follow_up(&mut self, command: Command) -> CallId {
         self.processes
             .order_without_line(self.client_for(&command), command, self.out)
     }
 
     /// Gives a command to the producer that the script names with `use`. Returns `None` if it names none.
-    pub fn order_to_producer(&mut self, command: Command) -> Option<CallId> {
+    pub(crate) fn order_to_producer(&mut self, command: Command) -> Option<CallId> {
         let producer = self.processes.producer_of(self.client);
         if producer == self.client {
             return None;
@@ -85,7 +86,11 @@ impl<'a> Context<'a> {
     }
 
     /// Starts a client in the program's process, and returns its index. It accepts orders at once.
-    pub fn create_client(&mut self, kind: ClientKind, config: BTreeMap<String, String>) -> Result<usize, Message> {
+    pub(crate) fn create_client(
+        &mut self,
+        kind: ClientKind,
+        config: BTreeMap<String, String>,
+    ) -> Result<usize, Message> {
         let declaration = Client { name: self.unused_client_name(kind), kind, config: config.clone() };
 
         self.experiment
@@ -110,40 +115,40 @@ impl<'a> Context<'a> {
     }
 
     /// How many clients all programs have created.
-    pub fn created_clients(&self) -> usize {
+    pub(crate) fn created_clients(&self) -> usize {
         self.processes.created_count()
     }
 
     /// Gives a command to a client that a Java program has created. The command has the program's plain names.
-    pub fn order_to(&mut self, client: usize, command: Command) -> CallId {
+    pub(crate) fn order_to(&mut self, client: usize, command: Command) -> CallId {
         self.processes.order(client, self.suffix.command(command), self.out)
     }
 
     /// Kills the program's clients. Returns false if they are already down.
-    pub fn kill(&mut self) -> bool {
+    pub(crate) fn kill(&mut self) -> bool {
         self.processes.kill(self.client, self.out)
     }
 
     /// Marks a killed process as up again, and counts the restart. It boots no client: a Java program creates its own.
-    pub fn revive(&mut self) {
+    pub(crate) fn revive(&mut self) {
         self.processes.revive(self.client);
     }
 
     /// Starts the program's clients again. The call completes when they have booted.
-    pub fn restart(&mut self, overrides: Overrides) -> CallId {
+    pub(crate) fn restart(&mut self, overrides: Overrides) -> CallId {
         self.processes[self.client].set_overrides(overrides);
         self.processes.start(self.client, self.out)
     }
 
     // --- progress ---
 
-    pub fn is_running(&self) -> bool {
+    pub(crate) fn is_running(&self) -> bool {
         self.processes[self.client].is_running()
     }
 
     /// The name of the result to which a Java program's `handle` adds its records. An experiment can declare one
     /// result for each start of the program. The last one applies to all further starts.
-    pub fn handled_list(&self) -> &'a str {
+    pub(crate) fn handled_list(&self) -> &'a str {
         let results = self.experiment.results_of(&self.client().name);
         let restarts = self.processes[self.client].restarts() as usize;
         let result = results.get(restarts).or(results.last());
@@ -151,24 +156,24 @@ impl<'a> Context<'a> {
     }
 
     /// Whether the program that drives another client has ended.
-    pub fn has_ended(&self, client: usize) -> bool {
+    pub(crate) fn has_ended(&self, client: usize) -> bool {
         self.processes.owner(client).is_none_or(Process::has_ended)
     }
 
     /// Attributes later orders and failures to `line`, which counts from 0.
-    pub fn enter_line(&mut self, line: u32) {
+    pub(crate) fn enter_line(&mut self, line: u32) {
         self.processes[self.client].enter_line(line);
     }
 
     /// Ends the program normally.
-    pub fn exit(&mut self) {
+    pub(crate) fn exit(&mut self) {
         self.processes[self.client].end();
         self.recorder
             .program_ended(self.now, client_name(self.experiment, self.client));
     }
 
     /// Ends the program at its current line, and fails the run.
-    pub fn fail(&mut self, what: Message) {
+    pub(crate) fn fail(&mut self, what: Message) {
         let process = &mut self.processes[self.client];
         process.abort();
         self.recorder
@@ -177,20 +182,20 @@ impl<'a> Context<'a> {
 
     // --- effects ---
 
-    pub fn print(&mut self, text: String) {
+    pub(crate) fn print(&mut self, text: String) {
         self.recorder.print(self.now, text);
     }
 
-    pub fn note(&mut self, note: ProgramNote) {
+    pub(crate) fn note(&mut self, note: ProgramNote) {
         self.recorder.notes.push((self.client, note));
     }
 
-    pub fn database(&mut self) -> Database<'_> {
+    pub(crate) fn database(&mut self) -> Database<'_> {
         Database::new(&mut self.processes[self.client].database, self.recorder)
     }
 
     /// Whether the open transaction of another process has written the row.
-    pub fn is_row_locked(&self, table: &str, key: &str) -> bool {
+    pub(crate) fn is_row_locked(&self, table: &str, key: &str) -> bool {
         let others = self
             .processes
             .iter()
@@ -201,21 +206,21 @@ impl<'a> Context<'a> {
             .any(|write| write.table == table && write.key == key)
     }
 
-    pub fn workers(&mut self) -> &mut WorkerPool {
+    pub(crate) fn workers(&mut self) -> &mut WorkerPool {
         &mut self.processes[self.client].workers
     }
 
-    pub fn finish_due_tasks(&mut self) {
+    pub(crate) fn finish_due_tasks(&mut self) {
         self.processes[self.client].finish_due_tasks(self.now, self.recorder);
     }
 
     /// The processing time for each record, if the reader has set one. It replaces the program's own.
-    pub fn processing_time(&self) -> Option<Duration> {
+    pub(crate) fn processing_time(&self) -> Option<Duration> {
         self.processes[self.client].direct.processing_time()
     }
 
     /// Counts a record as processed, in the result named `list`.
-    pub fn add_processed(&mut self, list: &str, record: ConsumerRecord, delivery_count: i16) {
+    pub(crate) fn add_processed(&mut self, list: &str, record: ConsumerRecord, delivery_count: i16) {
         self.processes[self.client].add_processed(self.now, list, record, delivery_count, self.recorder);
     }
 }

@@ -10,9 +10,10 @@ use super::client_faults::ClientFaults;
 use super::direct::{Completion, DirectControl};
 use super::process::{AfterBoot, Process};
 use super::{Order, Programs, client_name};
-use crate::experiment::{ClientCommand, Experiment, JavaFault, Stream, Topic, TransactionControl};
-use crate::message::Message;
-use crate::node::{AdminCommand, CallId, Command, Duration, Instant, NewTopic, Reply};
+use crate::basics::message::Message;
+use crate::protocol::node::{AdminCommand, CallId, Command, Duration, Instant, NewTopic, Reply};
+use crate::simulator::experiment::{ClientCommand, Experiment, JavaFault, Stream, TransactionControl};
+use crate::simulator::script::Topic;
 
 impl Programs {
     fn direct(&self, client: usize) -> Option<&DirectControl> {
@@ -314,7 +315,7 @@ impl Programs {
     /// Adds the topics and partitions that the cluster has created to the experiment.
     fn declare_topics(&mut self, command: AdminCommand) {
         match command {
-            AdminCommand::CreateTopics { topics } => {
+            AdminCommand::CreateTopics { topics, .. } => {
                 for topic in topics.into_iter().map(Topic::created_as) {
                     let declared = &mut self.experiment_mut().topics;
                     // A topic that was deleted and created again replaces its old declaration.
@@ -324,7 +325,7 @@ impl Programs {
                     }
                 }
             }
-            AdminCommand::CreatePartitions { topic, total } => {
+            AdminCommand::CreatePartitions { topic, total, .. } => {
                 let declared = &mut self.experiment_mut().topics;
                 if let Some(topic) = declared.iter_mut().find(|known| known.name == topic) {
                     topic.partitions = total;

@@ -1,9 +1,9 @@
-//! The database that all programs share. Committed rows are in [`crate::script::Measures::tables`].
+//! The database that all programs share. Committed rows are in [`crate::simulator::script::Measures::tables`].
 
 use super::limits::ITEM_BYTES;
 use super::recorder::Recorder;
-use crate::message::{Message, message};
-use crate::script::program::Insert;
+use crate::basics::message::{Message, message};
+use crate::simulator::script::program::Insert;
 
 /// One change to a table.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -23,7 +23,7 @@ pub(super) struct Connection {
 }
 
 impl Connection {
-    pub fn uncommitted_writes(&self) -> &[DatabaseWrite] {
+    pub(crate) fn uncommitted_writes(&self) -> &[DatabaseWrite] {
         self.transaction.as_deref().unwrap_or_default()
     }
 }
@@ -35,11 +35,11 @@ pub(super) struct Database<'a> {
 }
 
 impl<'a> Database<'a> {
-    pub fn new(connection: &'a mut Connection, recorder: &'a mut Recorder) -> Database<'a> {
+    pub(crate) fn new(connection: &'a mut Connection, recorder: &'a mut Recorder) -> Database<'a> {
         Database { connection, recorder }
     }
 
-    pub fn begin(&mut self) -> Result<(), Message> {
+    pub(crate) fn begin(&mut self) -> Result<(), Message> {
         if self.connection.transaction.is_some() {
             return Err(message!("runner-transaction-open"));
         }
@@ -48,7 +48,7 @@ impl<'a> Database<'a> {
         Ok(())
     }
 
-    pub fn commit(&mut self) -> Result<(), Message> {
+    pub(crate) fn commit(&mut self) -> Result<(), Message> {
         let Some(writes) = self.connection.transaction.take() else {
             return Err(message!("runner-no-transaction"));
         };
@@ -60,16 +60,16 @@ impl<'a> Database<'a> {
         Ok(())
     }
 
-    pub fn rollback(&mut self) {
+    pub(crate) fn rollback(&mut self) {
         self.connection.transaction = None;
     }
 
-    pub fn has_uncommitted_writes(&self) -> bool {
+    pub(crate) fn has_uncommitted_writes(&self) -> bool {
         !self.connection.uncommitted_writes().is_empty()
     }
 
     /// The keys and values that this connection sees: the committed ones, with the writes of its open transaction.
-    pub fn visible_rows(&self, table: &str) -> Vec<(String, String)> {
+    pub(crate) fn visible_rows(&self, table: &str) -> Vec<(String, String)> {
         let mut rows = self.rows(table).to_vec();
         for write in self.connection.uncommitted_writes() {
             if write.table == table {
@@ -80,12 +80,12 @@ impl<'a> Database<'a> {
     }
 
     /// The committed keys and values.
-    pub fn rows(&self, table: &str) -> &[(String, String)] {
+    pub(crate) fn rows(&self, table: &str) -> &[(String, String)] {
         self.recorder.measures().tables.get(table).map_or(&[], Vec::as_slice)
     }
 
     /// Writes a row, in the open transaction if there is one. A `value` of `None` deletes the key.
-    pub fn write(&mut self, table: &str, key: String, value: Option<String>, on_conflict: Insert) {
+    pub(crate) fn write(&mut self, table: &str, key: String, value: Option<String>, on_conflict: Insert) {
         self.recorder
             .add_bytes(ITEM_BYTES + key.len() + value.as_ref().map_or(0, String::len));
         let write = DatabaseWrite { table: table.to_string(), key, value, on_conflict };

@@ -12,10 +12,12 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::stream::Streaming;
-use crate::experiment::{Stream, TransactionControl};
-use crate::message::Message;
-use crate::node::{AdminCommand, CallId, Command, Duration, Exception, Instant, NewTopic, Reply, TransactionCommand};
-use crate::ordered::BTreeMap;
+use crate::basics::message::Message;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{
+    AdminCommand, CallId, Command, Duration, Exception, Instant, NewTopic, Reply, TransactionCommand,
+};
+use crate::simulator::experiment::{Stream, TransactionControl};
 
 /// The state that is common to the reader's actions on all clients.
 #[derive(Debug, Clone, Default)]
@@ -26,18 +28,18 @@ pub(super) struct Actions {
 }
 
 impl Actions {
-    pub fn error(&self, action: usize) -> Option<&Message> {
+    pub(crate) fn error(&self, action: usize) -> Option<&Message> {
         self.errors.get(&action)
     }
 
     /// Records that an action has failed. An action keeps its first error.
-    pub fn fail(&mut self, action: usize, error: Message) {
+    pub(crate) fn fail(&mut self, action: usize, error: Message) {
         if !self.errors.contains_key(&action) {
             Arc::make_mut(&mut self.errors).insert(action, error);
         }
     }
 
-    pub fn start_stream(&mut self, now: Instant, stream: Stream) -> Streaming {
+    pub(crate) fn start_stream(&mut self, now: Instant, stream: Stream) -> Streaming {
         let stream_index = self.streams_started;
         self.streams_started += 1;
         Streaming::start(now, stream, stream_index)
@@ -121,7 +123,7 @@ impl ClientStatus {
 
 impl DirectControl {
     /// Updates the client's status. It must see every command that the client is given, including the program's.
-    pub fn observe(&mut self, call: CallId, command: &Command) {
+    pub(crate) fn observe(&mut self, call: CallId, command: &Command) {
         match command {
             Command::Crash => {
                 self.current_call = None;
@@ -148,53 +150,53 @@ impl DirectControl {
 
     // --- starting and closing ---
 
-    pub fn started_by(&self) -> Option<usize> {
+    pub(crate) fn started_by(&self) -> Option<usize> {
         self.started_by
     }
 
-    pub fn set_started_by(&mut self, action: usize) {
+    pub(crate) fn set_started_by(&mut self, action: usize) {
         self.started_by = Some(action);
     }
 
-    pub fn request_close(&mut self, action: usize) {
+    pub(crate) fn request_close(&mut self, action: usize) {
         self.close_request = Some(action);
     }
 
-    pub fn is_close_requested(&self) -> bool {
+    pub(crate) fn is_close_requested(&self) -> bool {
         self.close_request.is_some()
     }
 
-    pub fn take_close_request(&mut self) -> Option<usize> {
+    pub(crate) fn take_close_request(&mut self) -> Option<usize> {
         self.close_request.take()
     }
 
-    pub fn will_be_closed(&self) -> bool {
+    pub(crate) fn will_be_closed(&self) -> bool {
         self.status_after_queue().is_closed
     }
 
-    pub fn is_closed(&self) -> bool {
+    pub(crate) fn is_closed(&self) -> bool {
         self.status.is_closed
     }
 
-    pub fn has_finished_closing(&self) -> bool {
+    pub(crate) fn has_finished_closing(&self) -> bool {
         self.status.is_closed && self.status.closing.is_none()
     }
 
     // --- transactions ---
 
-    pub fn is_transactional(&self) -> bool {
+    pub(crate) fn is_transactional(&self) -> bool {
         self.is_transactional
     }
 
-    pub fn set_transactional(&mut self, is_transactional: bool) {
+    pub(crate) fn set_transactional(&mut self, is_transactional: bool) {
         self.is_transactional = is_transactional;
     }
 
-    pub fn is_in_transaction(&self) -> bool {
+    pub(crate) fn is_in_transaction(&self) -> bool {
         self.status_after_queue().is_in_transaction
     }
 
-    pub fn transact(&mut self, action: usize, control: TransactionControl) {
+    pub(crate) fn transact(&mut self, action: usize, control: TransactionControl) {
         if !self.status_after_queue().has_initialized_transactions {
             self.enqueue(action, Command::Transaction(TransactionCommand::Init));
         }
@@ -210,25 +212,25 @@ impl DirectControl {
 
     // --- rates ---
 
-    pub fn processing_time(&self) -> Option<Duration> {
+    pub(crate) fn processing_time(&self) -> Option<Duration> {
         self.processing_time
     }
 
-    pub fn set_processing_time(&mut self, time: Duration) {
+    pub(crate) fn set_processing_time(&mut self, time: Duration) {
         self.processing_time = Some(time);
     }
 
-    pub fn stream(&self) -> Option<&Stream> {
+    pub(crate) fn stream(&self) -> Option<&Stream> {
         self.stream.as_ref().map(|stream| stream.streaming.stream())
     }
 
-    pub fn set_stream(&mut self, action: usize, streaming: Option<Streaming>) {
+    pub(crate) fn set_stream(&mut self, action: usize, streaming: Option<Streaming>) {
         self.stream = streaming.map(|streaming| ReaderStream { action, streaming });
     }
 
     /// When the stream's next record is due. The stream of a transactional producer pauses while no transaction is
     /// open.
-    pub fn stream_timeout(&self) -> Option<Instant> {
+    pub(crate) fn stream_timeout(&self) -> Option<Instant> {
         let ReaderStream { streaming, .. } = self.stream.as_ref()?;
         if self.is_transactional && !self.is_in_transaction() {
             return None;
@@ -238,7 +240,7 @@ impl DirectControl {
 
     /// Queues the stream's next record, and returns whether it did. A record that is due while another call blocks is
     /// skipped.
-    pub fn queue_record(&mut self, now: Instant) -> bool {
+    pub(crate) fn queue_record(&mut self, now: Instant) -> bool {
         let Some(ReaderStream { action, streaming }) = &mut self.stream else { return false };
         streaming.start_interval(now);
         if !self.queue.is_empty() {
@@ -252,19 +254,19 @@ impl DirectControl {
 
     // --- calls ---
 
-    pub fn enqueue(&mut self, action: usize, command: Command) {
+    pub(crate) fn enqueue(&mut self, action: usize, command: Command) {
         self.queue.push_back(QueuedCall { action, command });
     }
 
-    pub fn pending_topics(&self) -> impl Iterator<Item = &NewTopic> {
+    pub(crate) fn pending_topics(&self) -> impl Iterator<Item = &NewTopic> {
         self.queue.iter().flat_map(|queued| match &queued.command {
-            Command::Admin(AdminCommand::CreateTopics { topics }) => topics.as_slice(),
+            Command::Admin(AdminCommand::CreateTopics { topics, .. }) => topics.as_slice(),
             _ => &[],
         })
     }
 
     /// The last control whose admin request has no response yet.
-    pub fn pending_admin_action(&self) -> Option<usize> {
+    pub(crate) fn pending_admin_action(&self) -> Option<usize> {
         self.queue
             .iter()
             .rfind(|queued| matches!(queued.command, Command::Admin(_)))
@@ -272,7 +274,7 @@ impl DirectControl {
     }
 
     /// The queued command to give to the client next. `None` while the client boots or is in a call.
-    pub fn next_command(&self) -> Option<Command> {
+    pub(crate) fn next_command(&self) -> Option<Command> {
         let queued = self.queue.front()?;
         let is_busy = self.current_call.is_some() || self.status.starting.is_some();
         if is_busy { None } else { Some(queued.command.clone()) }
@@ -280,7 +282,7 @@ impl DirectControl {
 
     /// Records that the client was given [`DirectControl::next_command`] as `call`. `is_streamed` says that the command
     /// sends a record of the stream, whose callback is not tracked.
-    pub fn on_called(&mut self, call: CallId, is_streamed: bool) {
+    pub(crate) fn on_called(&mut self, call: CallId, is_streamed: bool) {
         self.current_call = Some(call);
         if !is_streamed && let Some(QueuedCall { action, command: Command::Send(_) }) = self.queue.front() {
             self.sends.insert(call, *action);
@@ -288,7 +290,7 @@ impl DirectControl {
     }
 
     /// Handles a reply of the client, and returns what the caller must do about it.
-    pub fn reply<'a>(&mut self, call: CallId, reply: &'a Reply) -> Option<Completion<'a>> {
+    pub(crate) fn reply<'a>(&mut self, call: CallId, reply: &'a Reply) -> Option<Completion<'a>> {
         if self.status.starting == Some(call) {
             self.status.starting = None;
             return Some(Completion::Booted);

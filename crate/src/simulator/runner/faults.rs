@@ -9,10 +9,11 @@
 
 use super::Programs;
 use super::recorder::Recorder;
-use crate::experiment::{Experiment, FaultTransition, NodeSelector, Party, Until, When};
-use crate::node::{Duration, Instant};
-use crate::ordered::BTreeMap;
-use crate::sim::{self, ProcessId};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Duration, Instant};
+use crate::simulator::experiment::{Experiment, FaultTransition, NodeSelector, Until, When};
+use crate::simulator::script::Party;
+use crate::simulator::sim::{self, ProcessId};
 
 /// The processes of a run.
 #[derive(Clone, Copy)]
@@ -56,7 +57,7 @@ impl RunState<'_> {
         let node = |selector: &NodeSelector| match selector {
             NodeSelector::Node(node) => self.ids.servers.get(node).copied(),
             // The selector is an expression.
-            NodeSelector::Told(_) => self.ids.servers.get(&target?).copied(),
+            NodeSelector::Expression(_) => self.ids.servers.get(&target?).copied(),
         };
         let fault = self.experiment.faults.get(index)?;
         let (start, end) = fault
@@ -94,14 +95,14 @@ pub(super) struct FaultSchedule {
 }
 
 impl FaultSchedule {
-    pub fn begin(&mut self, experiment: &Experiment) {
+    pub(crate) fn begin(&mut self, experiment: &Experiment) {
         for index in 0..experiment.faults.len() {
             self.wait_for(index, FaultTransition::Begins, experiment);
         }
     }
 
     /// Watches the transition's condition, if it has one.
-    pub fn wait_for(&mut self, index: usize, transition: FaultTransition, experiment: &Experiment) {
+    pub(crate) fn wait_for(&mut self, index: usize, transition: FaultTransition, experiment: &Experiment) {
         let Some(fault) = experiment.faults.get(index) else { return };
 
         // `ClientFaults` watches the conditions of faults that kill a client.
@@ -112,7 +113,7 @@ impl FaultSchedule {
     }
 
     /// Removes and returns the transitions whose conditions now hold.
-    pub fn take_due(&mut self, experiment: &Experiment, recorder: &Recorder) -> Vec<(usize, FaultTransition)> {
+    pub(crate) fn take_due(&mut self, experiment: &Experiment, recorder: &Recorder) -> Vec<(usize, FaultTransition)> {
         // A condition can change only when the measures do, and most events change none of them.
         if self.checked_revision == Some(recorder.revision()) {
             return Vec::new();
@@ -130,7 +131,7 @@ impl FaultSchedule {
     }
 
     /// The steps of the faults that begin at a fixed time after `now`.
-    pub fn timed_steps(&mut self, now: Instant, run: RunState<'_>) -> Vec<FaultStep> {
+    pub(crate) fn timed_steps(&mut self, now: Instant, run: RunState<'_>) -> Vec<FaultStep> {
         let mut steps = Vec::new();
         for (index, fault) in run.experiment.faults.iter().enumerate() {
             let When::At(offset) = fault.begins else { continue };
@@ -146,7 +147,7 @@ impl FaultSchedule {
     }
 
     /// The steps of the faults whose condition to begin or end now holds.
-    pub fn due_steps(&mut self, now: Instant, run: RunState<'_>) -> Vec<FaultStep> {
+    pub(crate) fn due_steps(&mut self, now: Instant, run: RunState<'_>) -> Vec<FaultStep> {
         let mut steps = Vec::new();
         for (index, transition) in self.take_due(run.experiment, run.recorder) {
             match transition {
@@ -162,7 +163,7 @@ impl FaultSchedule {
     }
 
     /// The steps that start a fault at `at`, and that end it if it has a fixed duration.
-    pub fn start(&mut self, index: usize, at: Instant, run: RunState<'_>) -> Vec<FaultStep> {
+    pub(crate) fn start(&mut self, index: usize, at: Instant, run: RunState<'_>) -> Vec<FaultStep> {
         let Some(fault) = run.experiment.faults.get(index) else { return Vec::new() };
         if fault.what.is_on_frames() {
             return vec![FaultStep { index, at, kind: FaultStepKind::Arm }];
@@ -180,7 +181,7 @@ impl FaultSchedule {
 
     /// Finds the fault of the experiment that has not begun yet and whose first step injects `fault`. Returns its
     /// index.
-    pub fn pending(&self, fault: sim::Fault, run: RunState<'_>) -> Option<usize> {
+    pub(crate) fn pending(&self, fault: sim::Fault, run: RunState<'_>) -> Option<usize> {
         (0..run.experiment.faults.len()).find(|index| {
             if run.recorder.measures().fault_at.contains_key(index) {
                 return false;
@@ -192,7 +193,7 @@ impl FaultSchedule {
 
     /// Resolves the fault's node selector. A selector keeps the first node that it resolves to, so that the fault ends
     /// where it started.
-    pub fn select_target(&mut self, index: usize, experiment: &Experiment, recorder: &Recorder) -> Option<i32> {
+    pub(crate) fn select_target(&mut self, index: usize, experiment: &Experiment, recorder: &Recorder) -> Option<i32> {
         let selector = experiment.faults.get(index)?.what.node()?;
         let node = self.target(index).or_else(|| selector.node(recorder.measures()))?;
         self.targets.insert(index, node);

@@ -2,7 +2,7 @@
 //! that can be computed in advance, but cannot know how long a loop without a count runs.
 
 use super::recorder::Recorder;
-use crate::message::{Message, message};
+use crate::basics::message::{Message, message};
 
 /// The most that the programs may send, print and store.
 const BYTES_MAX: u64 = 1 << 30;
@@ -40,11 +40,11 @@ pub(super) struct Limits {
 }
 
 impl Limits {
-    pub fn statements(&self) -> u64 {
+    pub(crate) fn statements(&self) -> u64 {
         self.statements
     }
 
-    pub fn add_statement(&mut self, client: usize, is_endless: bool) {
+    pub(crate) fn add_statement(&mut self, client: usize, is_endless: bool) {
         self.statements += 1;
         self.client = client;
         self.may_be_endless |= is_endless;
@@ -52,7 +52,7 @@ impl Limits {
 
     /// The usage to subtract before the limits are checked. In a run that may be endless it is all usage so far, so
     /// that only what the programs do in one tick is limited. In any other run it is zero.
-    pub fn baseline(&self, recorder: &Recorder) -> Usage {
+    pub(crate) fn baseline(&self, recorder: &Recorder) -> Usage {
         if self.may_be_endless {
             Usage { bytes: recorder.bytes(), statements: self.statements }
         } else {
@@ -61,7 +61,7 @@ impl Limits {
     }
 
     /// Why the run must stop, if it must.
-    pub fn exceeded(&self, baseline: Usage, recorder: &Recorder) -> Option<Message> {
+    pub(crate) fn exceeded(&self, baseline: Usage, recorder: &Recorder) -> Option<Message> {
         if recorder.bytes() - baseline.bytes > BYTES_MAX {
             Some(message!("runner-too-many-bytes"))
         } else if self.statements - baseline.statements > STATEMENTS_MAX {
@@ -72,12 +72,12 @@ impl Limits {
     }
 
     /// Marks the run as stopped, and returns the client whose program ran last.
-    pub fn stop(&mut self) -> usize {
+    pub(crate) fn stop(&mut self) -> usize {
         self.is_stopped = true;
         self.client
     }
 
-    pub fn is_stopped(&self) -> bool {
+    pub(crate) fn is_stopped(&self) -> bool {
         self.is_stopped
     }
 }

@@ -46,7 +46,7 @@ use std::sync::Arc;
 
 use self::client_faults::ClientFaults;
 use self::context::{Context, exception_message};
-pub use self::database::DatabaseWrite;
+pub(crate) use self::database::DatabaseWrite;
 use self::direct::Actions;
 use self::faults::FaultSchedule;
 pub(crate) use self::faults::{FaultStep, FaultStepKind, ProcessIds};
@@ -55,22 +55,23 @@ pub(crate) use self::java::{
 };
 use self::limits::{ITEM_BYTES, Limits, Usage};
 use self::process::{Process, Processes};
-pub use self::processed::ProcessedRecord;
+pub(crate) use self::processed::ProcessedRecord;
 use self::program::Program;
 pub(crate) use self::program::{Ending, Lifecycle};
 pub(crate) use self::recorder::ProgramNote;
 use self::recorder::Recorder;
 use self::warm_up::WarmUp;
 pub(crate) use self::workers::Thread;
-use crate::experiment::{Client, ClientKind, Experiment};
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::BTreeSet;
 use crate::java::Stream;
-use crate::message::{Message, message};
-use crate::node::{CallId, Command, Duration, Instant, Reply};
-use crate::ordered::BTreeSet;
-use crate::script::Measures;
-use crate::script::expression::Expr;
-use crate::script::program::ProgramSource;
-use crate::script::suffix::Suffix;
+use crate::protocol::node::{CallId, Command, Duration, Instant, Reply};
+use crate::simulator::experiment::Experiment;
+use crate::simulator::script::Measures;
+use crate::simulator::script::expression::Expr;
+use crate::simulator::script::program::ProgramSource;
+use crate::simulator::script::suffix::Suffix;
+use crate::simulator::script::{Client, ClientKind};
 
 /// A command for one of the experiment's clients.
 #[derive(Debug, Clone, PartialEq, Eq)]

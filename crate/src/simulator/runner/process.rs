@@ -23,9 +23,9 @@ use super::processed::Processed;
 use super::recorder::Recorder;
 use super::workers::{Task, WorkerPool};
 use super::{Order, ProcessedRecord};
-use crate::experiment::{Client, ClientKind};
-use crate::node::{CallId, Command, ConsumerRecord, Duration, Instant};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{CallId, Command, ConsumerRecord, Duration, Instant};
+use crate::simulator::script::{Client, ClientKind};
 
 /// `close` has no timeout, like KafkaProducer.close().
 pub(super) const CLOSE: Command = Command::Close { timeout: Duration(u64::MAX) };
@@ -109,45 +109,45 @@ pub(super) enum AfterBoot {
 }
 
 impl Process {
-    pub fn line(&self) -> Option<u32> {
+    pub(crate) fn line(&self) -> Option<u32> {
         self.line
     }
 
-    pub fn restarts(&self) -> u32 {
+    pub(crate) fn restarts(&self) -> u32 {
         self.restarts
     }
 
-    pub fn enter_line(&mut self, line: u32) {
+    pub(crate) fn enter_line(&mut self, line: u32) {
         self.line = Some(line);
     }
 
-    pub fn is_running(&self) -> bool {
+    pub(crate) fn is_running(&self) -> bool {
         self.phase == Phase::Running
     }
 
-    pub fn has_ended(&self) -> bool {
+    pub(crate) fn has_ended(&self) -> bool {
         self.phase == Phase::Ended
     }
 
     /// Whether its program may still make calls.
-    pub fn may_call(&self) -> bool {
+    pub(crate) fn may_call(&self) -> bool {
         !matches!(self.phase, Phase::Ended | Phase::Starting(AfterBoot::StayIdle))
     }
 
-    pub fn begin_program(&mut self) {
+    pub(crate) fn begin_program(&mut self) {
         self.phase = Phase::Running;
     }
 
     /// Begins a process that has no program to run, and so counts as ended.
-    pub fn begin_without_program(&mut self) {
+    pub(crate) fn begin_without_program(&mut self) {
         self.phase = Phase::Ended;
     }
 
-    pub fn begin_after_boot(&mut self, then: AfterBoot) {
+    pub(crate) fn begin_after_boot(&mut self, then: AfterBoot) {
         self.phase = Phase::Starting(then);
     }
 
-    pub fn on_booted(&mut self) {
+    pub(crate) fn on_booted(&mut self) {
         match self.phase {
             Phase::Starting(AfterBoot::RunProgram) => self.begin_program(),
             Phase::Starting(AfterBoot::StayIdle) => self.begin_without_program(),
@@ -155,35 +155,35 @@ impl Process {
         }
     }
 
-    pub fn end(&mut self) {
+    pub(crate) fn end(&mut self) {
         self.phase = Phase::Ended;
         self.line = None;
     }
 
     /// Ends the program, but keeps its line, which shows where it failed.
-    pub fn abort(&mut self) {
+    pub(crate) fn abort(&mut self) {
         self.phase = Phase::Ended;
     }
 
-    pub fn is_started_by_program(&self) -> bool {
+    pub(crate) fn is_started_by_program(&self) -> bool {
         self.slot.is_some()
     }
 
-    pub fn take_declaration(&mut self) -> Option<Client> {
+    pub(crate) fn take_declaration(&mut self) -> Option<Client> {
         self.slot.as_mut()?.declaration.take()
     }
 
-    pub fn set_overrides(&mut self, overrides: Overrides) {
+    pub(crate) fn set_overrides(&mut self, overrides: Overrides) {
         self.overrides = overrides;
     }
 
     /// The settings with which a Java program last created the client.
-    pub fn created_config(&self) -> Option<&BTreeMap<String, String>> {
+    pub(crate) fn created_config(&self) -> Option<&BTreeMap<String, String>> {
         self.slot.as_ref()?.config.as_ref()
     }
 
     /// The declared `client` with its current settings: those of the Java code, or else its own with the overrides.
-    pub fn configure(&self, client: &Client) -> Client {
+    pub(crate) fn configure(&self, client: &Client) -> Client {
         match self.created_config().cloned() {
             Some(config) => Client { name: client.name.clone(), kind: client.kind, config },
             None => client.with_overrides(&self.overrides),
@@ -191,7 +191,7 @@ impl Process {
     }
 
     /// Counts the records of the tasks that have finished as processed, and returns the output of those tasks.
-    pub fn finish_due_tasks(&mut self, now: Instant, recorder: &mut Recorder) -> String {
+    pub(crate) fn finish_due_tasks(&mut self, now: Instant, recorder: &mut Recorder) -> String {
         let mut printed = String::new();
         while let Some(Task { record, delivery_count, list, output }) = self.workers.take_finished(now) {
             self.add_processed(now, &list, record, delivery_count, recorder);
@@ -200,7 +200,7 @@ impl Process {
         printed
     }
 
-    pub fn add_processed(
+    pub(crate) fn add_processed(
         &mut self,
         now: Instant,
         list: &str,
@@ -237,7 +237,7 @@ impl DerefMut for Processes {
 
 impl Processes {
     /// Appends the entry of a client. `producer` is the client that its script names with `use`.
-    pub fn add(&mut self, client: &Client, producer: Option<usize>) {
+    pub(crate) fn add(&mut self, client: &Client, producer: Option<usize>) {
         let mut process = Process { producer, ..Process::default() };
         process
             .direct
@@ -246,13 +246,13 @@ impl Processes {
     }
 
     /// Leaves the start of a declared client to the program of `owner`.
-    pub fn reserve(&mut self, client: usize, owner: usize, kind: ClientKind) {
+    pub(crate) fn reserve(&mut self, client: usize, owner: usize, kind: ClientKind) {
         self[client].slot.get_or_insert(Slot::new(owner, kind, None));
     }
 
     /// Starts a client in the process of `owner`, and returns its index. It reuses a free slot of the same kind, whose
     /// name it keeps. If there is none, it adds a client with the declaration's name.
-    pub fn create(&mut self, owner: usize, declaration: Client, out: &mut Vec<Order>) -> usize {
+    pub(crate) fn create(&mut self, owner: usize, declaration: Client, out: &mut Vec<Order>) -> usize {
         let kind = declaration.kind;
         let config = declaration.config.clone();
 
@@ -291,21 +291,21 @@ impl Processes {
     }
 
     /// Whether a client of this name is about to be added to the experiment.
-    pub fn will_declare(&self, name: &str) -> bool {
+    pub(crate) fn will_declare(&self, name: &str) -> bool {
         self.iter()
             .filter_map(|process| process.slot.as_ref()?.declaration.as_ref())
             .any(|new| new.name == name)
     }
 
     /// How many clients the running programs have created.
-    pub fn created_count(&self) -> usize {
+    pub(crate) fn created_count(&self) -> usize {
         self.iter()
             .filter(|process| process.slot.as_ref().is_some_and(|slot| slot.is_taken))
             .count()
     }
 
     /// If `call` has started a created client, gives it the orders that have waited, and returns true.
-    pub fn release_if_booted(&mut self, client: usize, call: CallId, out: &mut Vec<Order>) -> bool {
+    pub(crate) fn release_if_booted(&mut self, client: usize, call: CallId, out: &mut Vec<Order>) -> bool {
         let Some(slot) = self.get_mut(client).and_then(|process| process.slot.as_mut()) else { return false };
         let Some(booted) = slot.booting.take_if(|booting| booting.call == call) else { return false };
 
@@ -314,7 +314,7 @@ impl Processes {
     }
 
     /// The client whose program drives `client`.
-    pub fn owner_of(&self, client: usize) -> usize {
+    pub(crate) fn owner_of(&self, client: usize) -> usize {
         if let Some(slot) = self.get(client).and_then(|process| process.slot.as_ref()) {
             return slot.owner;
         }
@@ -323,18 +323,18 @@ impl Processes {
         user_of_producer.unwrap_or(client)
     }
 
-    pub fn owner(&self, client: usize) -> Option<&Process> {
+    pub(crate) fn owner(&self, client: usize) -> Option<&Process> {
         self.get(self.owner_of(client))
     }
 
     /// The client that receives a program's sends.
-    pub fn producer_of(&self, client: usize) -> usize {
+    pub(crate) fn producer_of(&self, client: usize) -> usize {
         self.get(client)
             .and_then(|process| process.producer)
             .unwrap_or(client)
     }
 
-    pub fn is_down(&self, client: usize) -> bool {
+    pub(crate) fn is_down(&self, client: usize) -> bool {
         let is_process_down = self.owner(client).is_none_or(|owner| owner.is_down);
         if is_process_down {
             return true;
@@ -345,7 +345,7 @@ impl Processes {
     }
 
     /// Whether the client is running, and is not closed or about to be.
-    pub fn is_open(&self, client: usize) -> bool {
+    pub(crate) fn is_open(&self, client: usize) -> bool {
         if self.is_down(client) {
             return false;
         }
@@ -357,11 +357,11 @@ impl Processes {
     }
 
     /// Gives a command to a client, as an order of the line that the client's owner is at.
-    pub fn order(&mut self, client: usize, command: Command, out: &mut Vec<Order>) -> CallId {
+    pub(crate) fn order(&mut self, client: usize, command: Command, out: &mut Vec<Order>) -> CallId {
         self.push_order(client, command, self.owner(client).and_then(Process::line), out)
     }
 
-    pub fn order_without_line(&mut self, client: usize, command: Command, out: &mut Vec<Order>) -> CallId {
+    pub(crate) fn order_without_line(&mut self, client: usize, command: Command, out: &mut Vec<Order>) -> CallId {
         self.push_order(client, command, None, out)
     }
 
@@ -390,7 +390,7 @@ impl Processes {
     }
 
     /// Kills a process with all its clients. Returns false if it is already down.
-    pub fn kill(&mut self, owner: usize, out: &mut Vec<Order>) -> bool {
+    pub(crate) fn kill(&mut self, owner: usize, out: &mut Vec<Order>) -> bool {
         let Some(process) = self.get_mut(owner).filter(|process| !process.is_down) else { return false };
 
         process.is_down = true;
@@ -422,7 +422,7 @@ impl Processes {
     }
 
     /// Lets a new or killed process run again.
-    pub fn revive(&mut self, owner: usize) {
+    pub(crate) fn revive(&mut self, owner: usize) {
         if self[owner].is_down {
             self[owner].is_down = false;
             self[owner].restarts += 1;
@@ -430,13 +430,13 @@ impl Processes {
     }
 
     /// Boots the clients of a new or killed process.
-    pub fn start(&mut self, owner: usize, out: &mut Vec<Order>) -> CallId {
+    pub(crate) fn start(&mut self, owner: usize, out: &mut Vec<Order>) -> CallId {
         self.revive(owner);
         self.order_all(owner, Command::Restart, out)
     }
 
     /// Queues the close that the reader has requested, for the producer first.
-    pub fn close(&mut self, owner: usize) {
+    pub(crate) fn close(&mut self, owner: usize) {
         let Some(action) = self[owner].direct.take_close_request() else { return };
         let producer = self.producer_of(owner);
         if producer != owner {
@@ -447,7 +447,7 @@ impl Processes {
 
     /// Makes the reader's next call on every client that is not in one. First, each stream of sends queues its next
     /// record if that is due.
-    pub fn make_direct_calls(&mut self, now: Instant, out: &mut Vec<Order>) {
+    pub(crate) fn make_direct_calls(&mut self, now: Instant, out: &mut Vec<Order>) {
         for client in 0..self.len() {
             let is_record_due = self.stream_timeout(client).is_some_and(|at| at <= now);
             let is_streamed = if is_record_due { self[client].direct.queue_record(now) } else { false };
@@ -459,7 +459,7 @@ impl Processes {
     }
 
     /// When the next record of a stream is due, or a worker finishes a task.
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         let streams = (0..self.len()).filter_map(|client| self.stream_timeout(client));
         streams
             .chain(self.iter().filter_map(|process| process.workers.next_finish()))

@@ -5,10 +5,11 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::limits::surplus;
-use crate::experiment::{ClientKind, Experiment};
-use crate::node::{ConsumerRecord, Duration, TopicPartition};
-use crate::script::expression::Value;
-use crate::script::{Field, QueryResult};
+use crate::protocol::node::{ConsumerRecord, Duration, TopicPartition};
+use crate::simulator::experiment::Experiment;
+use crate::simulator::script::ClientKind;
+use crate::simulator::script::expression::Value;
+use crate::simulator::script::{Field, QueryResult};
 
 /// A record that a program has processed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,19 +36,19 @@ pub(super) struct Processed {
 }
 
 impl Processed {
-    pub fn recent(&self) -> &[ProcessedRecord] {
+    pub(crate) fn recent(&self) -> &[ProcessedRecord] {
         &self.recent
     }
 
-    pub fn count(&self) -> usize {
+    pub(crate) fn count(&self) -> usize {
         self.forgotten + self.recent.len()
     }
 
-    pub fn push(&mut self, record: ProcessedRecord) {
+    pub(crate) fn push(&mut self, record: ProcessedRecord) {
         Arc::make_mut(&mut self.recent).push(record);
     }
 
-    pub fn forget_old(&mut self) {
+    pub(crate) fn forget_old(&mut self) {
         let old = surplus(self.recent.len());
         if old > 0 {
             self.recent = Arc::new(self.recent[old..].to_vec());

@@ -8,11 +8,11 @@ use std::sync::Arc;
 use super::context::Context;
 use super::java::{Activity, ClientLogLine};
 use super::recorder::ProgramNote;
-use crate::experiment::{Experiment, JavaFault, Stream};
+use crate::basics::message::Message;
+use crate::basics::scrollback::Scrollback;
 use crate::java::{self, Location, Race, Source, ThreadState};
-use crate::message::Message;
-use crate::node::{CallId, Duration, Instant, Reply};
-use crate::scrollback::Scrollback;
+use crate::protocol::node::{CallId, Duration, Instant, Reply};
+use crate::simulator::experiment::{Experiment, JavaFault, Stream};
 
 /// A program's execution state, as plain data that a keyframe can clone. It acts only through its [`Context`].
 ///

@@ -6,11 +6,11 @@
 use super::process::Process;
 use super::program::{Inspection, Lifecycle, Outline, Position, Program};
 use super::{DatabaseWrite, ProcessedRecord, Programs, Thread, Unfinished, client_name};
-use crate::experiment::Client;
+use crate::basics::message::Message;
 use crate::java::ThreadState;
-use crate::message::Message;
-use crate::node::Instant;
-use crate::script::suffix::ID_KEYS;
+use crate::protocol::node::Instant;
+use crate::simulator::script::Client;
+use crate::simulator::script::suffix::ID_KEYS;
 
 impl Programs {
     pub(super) fn program(&self, client: usize) -> Option<&dyn Program> {

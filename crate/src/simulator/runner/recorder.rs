@@ -18,15 +18,17 @@ use super::Operation;
 use super::limits::{ITEM_BYTES, LINE_BYTES, surplus};
 use super::processed::{add_record, no_records};
 use super::tally::Tally;
-use crate::experiment::Experiment;
+use crate::basics::message::Message;
+use crate::basics::ordered::BTreeMap;
 use crate::java::{Location, Stream};
-use crate::message::Message;
-use crate::node::{ConsumerRecord, Duration, Instant, RawResponse};
-use crate::ordered::BTreeMap;
-use crate::script::expression::{Expr, Function, Texts, Value};
-use crate::script::identity::identifying_value;
-use crate::script::suffix::Suffix;
-use crate::script::{Acked, Drained, Failure, Measures, Outcome, QueryKind, QueryResult, Question, Sent, Thrown};
+use crate::protocol::node::{ConsumerRecord, Duration, Instant, RawResponse};
+use crate::simulator::experiment::Experiment;
+use crate::simulator::script::expression::{Expr, Function, Texts, Value};
+use crate::simulator::script::identity::identifying_value;
+use crate::simulator::script::suffix::Suffix;
+use crate::simulator::script::{
+    Acked, Drained, Failure, Measures, Outcome, QueryKind, QueryResult, Question, Sent, Thrown,
+};
 
 /// Send ids by topic and value.
 type SendIds = BTreeMap<Arc<str>, BTreeMap<Arc<str>, usize>>;
@@ -70,7 +72,7 @@ pub(super) struct Recorder {
 
 impl Recorder {
     /// Creates a recorder in which every list, counter, response and table that the programs name exists and is empty.
-    pub fn new(experiment: &Experiment) -> Recorder {
+    pub(crate) fn new(experiment: &Experiment) -> Recorder {
         let mut recorder = Recorder::default();
         for list in record_lists(experiment) {
             recorder.declare_list(list, experiment);
@@ -91,7 +93,7 @@ impl Recorder {
         recorder
     }
 
-    pub fn measures(&self) -> &Measures {
+    pub(crate) fn measures(&self) -> &Measures {
         &self.measures
     }
 
@@ -102,36 +104,36 @@ impl Recorder {
     }
 
     /// The number of changes to the measures. While it stays the same, so does the value of every expression.
-    pub fn revision(&self) -> u64 {
+    pub(crate) fn revision(&self) -> u64 {
         self.revision
     }
 
     /// Whether a condition is true now. `record` is a program's current record with its delivery count.
-    pub fn holds(&self, condition: &Expr, record: Option<(&ConsumerRecord, i16)>) -> bool {
+    pub(crate) fn holds(&self, condition: &Expr, record: Option<(&ConsumerRecord, i16)>) -> bool {
         self.tally.holds(condition, &self.measures, record)
     }
 
     // --- times ---
 
-    pub fn begin(&mut self, now: Instant) {
+    pub(crate) fn begin(&mut self, now: Instant) {
         self.begun = Some(now);
     }
 
-    pub fn begun(&self) -> Option<Instant> {
+    pub(crate) fn begun(&self) -> Option<Instant> {
         self.begun
     }
 
-    pub fn since_begin(&self, now: Instant) -> Duration {
+    pub(crate) fn since_begin(&self, now: Instant) -> Duration {
         self.begun.map_or(Duration::ZERO, |begun| now.since(begun))
     }
 
-    pub fn node_stopped(&mut self, now: Instant, node: i32) {
+    pub(crate) fn node_stopped(&mut self, now: Instant, node: i32) {
         if let Some(begun) = self.begun {
             self.edit().dead_at.entry(node).or_insert(now.since(begun));
         }
     }
 
-    pub fn node_serving(&mut self, now: Instant, node: i32) {
+    pub(crate) fn node_serving(&mut self, now: Instant, node: i32) {
         if self.measures.dead_at.contains_key(&node) {
             let at = self.since_begin(now);
             self.edit().serving_at.entry(node).or_insert(at);
@@ -139,7 +141,7 @@ impl Recorder {
     }
 
     /// Records the start of a fault. Returns false before t = 0, and if the fault had begun before.
-    pub fn fault_began(&mut self, now: Instant, index: usize) -> bool {
+    pub(crate) fn fault_began(&mut self, now: Instant, index: usize) -> bool {
         let Some(begun) = self.begun else { return false };
         if self.measures.fault_at.contains_key(&index) {
             return false;
@@ -150,25 +152,25 @@ impl Recorder {
     }
 
     /// Records when a script first executed `reach` with this label.
-    pub fn reach(&mut self, now: Instant, label: &str) {
+    pub(crate) fn reach(&mut self, now: Instant, label: &str) {
         let at = self.since_begin(now);
         self.edit().reached.entry(label.to_string()).or_insert(at);
     }
 
-    pub fn program_ended(&mut self, now: Instant, client: &str) {
+    pub(crate) fn program_ended(&mut self, now: Instant, client: &str) {
         let at = self.since_begin(now);
         self.edit().ended.insert(client.to_string(), at);
     }
 
     // --- output and failures ---
 
-    pub fn print(&mut self, now: Instant, text: String) {
+    pub(crate) fn print(&mut self, now: Instant, text: String) {
         self.add_bytes(LINE_BYTES + text.len());
         self.printed_at.push(self.since_begin(now));
         self.edit().printed.push(text.into());
     }
 
-    pub fn output(&self) -> impl ExactSizeIterator<Item = (Duration, &str)> {
+    pub(crate) fn output(&self) -> impl ExactSizeIterator<Item = (Duration, &str)> {
         self.printed_at
             .iter()
             .zip(&self.measures.printed)
@@ -176,32 +178,32 @@ impl Recorder {
     }
 
     /// Appends a Java program's exact output, for [`Recorder::take_written`].
-    pub fn write(&mut self, stream: Stream, text: &str) {
+    pub(crate) fn write(&mut self, stream: Stream, text: &str) {
         match self.written.last_mut() {
             Some((last, written)) if *last == stream => written.push_str(text),
             _ => self.written.push((stream, text.to_owned())),
         }
     }
 
-    pub fn take_written(&mut self) -> Vec<(Stream, String)> {
+    pub(crate) fn take_written(&mut self) -> Vec<(Stream, String)> {
         std::mem::take(&mut self.written)
     }
 
-    pub fn fail(&mut self, client: &str, line: Option<u32>, what: Message) {
+    pub(crate) fn fail(&mut self, client: &str, line: Option<u32>, what: Message) {
         self.edit()
             .failures
             .push(Failure { client: client.to_string(), line, what: what.to_string() });
         self.failure_messages.push(what);
     }
 
-    pub fn failure_messages(&self) -> &[Message] {
+    pub(crate) fn failure_messages(&self) -> &[Message] {
         &self.failure_messages
     }
 
     // --- records ---
 
     /// Records a send, and returns its id. `value` is its [`identifying_value`].
-    pub fn add_send(&mut self, now: Instant, client: &str, topic: &str, value: String) -> usize {
+    pub(crate) fn add_send(&mut self, now: Instant, client: &str, topic: &str, value: String) -> usize {
         let id = self.measures.sends.len();
         let sent_at = self.since_begin(now);
         self.add_bytes(ITEM_BYTES + value.len());
@@ -219,14 +221,14 @@ impl Recorder {
         id
     }
 
-    pub fn send_returned(&mut self, now: Instant, id: usize) {
+    pub(crate) fn send_returned(&mut self, now: Instant, id: usize) {
         let at = self.since_begin(now);
         self.edit().sends[id].returned_at = Some(at);
     }
 
     /// Records the result of a send. `threw` says that `send` itself has thrown the error, instead of its callback
     /// getting it.
-    pub fn complete_send(&mut self, now: Instant, id: usize, result: Result<Acked, Thrown>, threw: bool) {
+    pub(crate) fn complete_send(&mut self, now: Instant, id: usize, result: Result<Acked, Thrown>, threw: bool) {
         let at = self.since_begin(now);
         let sent = &mut self.edit().sends[id];
         sent.threw = threw;
@@ -235,14 +237,14 @@ impl Recorder {
     }
 
     /// The id of the first send with this record's topic and value.
-    pub fn id_of(&self, record: &ConsumerRecord, suffix: &Suffix) -> Option<i64> {
+    pub(crate) fn id_of(&self, record: &ConsumerRecord, suffix: &Suffix) -> Option<i64> {
         let value = identifying_value("", record.key.as_deref(), record.value.as_deref());
         let sent_to_topic = self.send_ids.get(suffix.strip(&record.partition.topic))?;
         let id = sent_to_topic.get(value.as_str())?;
         i64::try_from(*id).ok()
     }
 
-    pub fn add_polled(&mut self, records: &[ConsumerRecord], suffix: &Suffix) {
+    pub(crate) fn add_polled(&mut self, records: &[ConsumerRecord], suffix: &Suffix) {
         let ids: Vec<i64> = records
             .iter()
             .filter_map(|record| self.id_of(record, suffix))
@@ -254,7 +256,7 @@ impl Recorder {
     }
 
     /// Adds what a `drain` statement has read from the log.
-    pub fn add_drained(&mut self, read: Drained) {
+    pub(crate) fn add_drained(&mut self, read: Drained) {
         let drained = self.edit().drained.get_or_insert_default();
         drained.ids.extend(read.ids);
         drained.strangers += read.strangers;
@@ -262,13 +264,13 @@ impl Recorder {
     }
 
     /// Creates a result that counts processed records, unless it exists.
-    pub fn declare_list(&mut self, list: &str, experiment: &Experiment) {
+    pub(crate) fn declare_list(&mut self, list: &str, experiment: &Experiment) {
         if !self.measures.kept.contains_key(list) {
             self.keep(list, no_records(experiment));
         }
     }
 
-    pub fn add_processed(&mut self, list: &str, record: &ConsumerRecord, delivery_count: i16) {
+    pub(crate) fn add_processed(&mut self, list: &str, record: &ConsumerRecord, delivery_count: i16) {
         self.add_bytes_of(record);
         if let Some(result) = self.edit().kept.get_mut(list) {
             add_record(result, record, delivery_count);
@@ -277,26 +279,26 @@ impl Recorder {
 
     // --- named results ---
 
-    pub fn increment(&mut self, counter: &str) {
+    pub(crate) fn increment(&mut self, counter: &str) {
         if let Some(count) = self.edit().counters.get_mut(counter) {
             *count += 1;
         }
     }
 
     /// Stores the result of a query under the name that the script has given it.
-    pub fn keep(&mut self, name: &str, result: QueryResult) {
+    pub(crate) fn keep(&mut self, name: &str, result: QueryResult) {
         self.edit().kept.insert(name.to_string(), result);
     }
 
     /// Replaces the latest result of a query that a condition refers to. `None` means that the query has failed.
-    pub fn set_asked(&mut self, question: &Question, result: Option<QueryResult>) {
+    pub(crate) fn set_asked(&mut self, question: &Question, result: Option<QueryResult>) {
         match result {
             Some(result) => self.edit().asked.insert(question.clone(), result),
             None => self.edit().asked.remove(question),
         };
     }
 
-    pub fn add_raw_response(&mut self, name: &str, response: RawResponse) {
+    pub(crate) fn add_raw_response(&mut self, name: &str, response: RawResponse) {
         self.edit()
             .answers
             .entry(name.to_string())
@@ -304,28 +306,28 @@ impl Recorder {
             .push(response);
     }
 
-    pub fn table_mut(&mut self, table: String) -> &mut Vec<(String, String)> {
+    pub(crate) fn table_mut(&mut self, table: String) -> &mut Vec<(String, String)> {
         self.edit().tables.entry(table).or_default()
     }
 
     // --- memory ---
 
-    pub fn bytes(&self) -> u64 {
+    pub(crate) fn bytes(&self) -> u64 {
         self.bytes
     }
 
-    pub fn add_bytes(&mut self, bytes: usize) {
+    pub(crate) fn add_bytes(&mut self, bytes: usize) {
         self.bytes += bytes as u64;
     }
 
-    pub fn add_bytes_of(&mut self, record: &ConsumerRecord) {
+    pub(crate) fn add_bytes_of(&mut self, record: &ConsumerRecord) {
         let key_bytes = record.key.as_ref().map_or(0, |key| key.len());
         let value_bytes = record.value.as_ref().map_or(0, |value| value.len());
         self.add_bytes(ITEM_BYTES + key_bytes + value_bytes);
     }
 
     /// An estimate of what a clone allocates.
-    pub fn clone_bytes(&self) -> usize {
+    pub(crate) fn clone_bytes(&self) -> usize {
         /// The estimate for a printed line, whose text is shared, and for the id of a polled record.
         const SMALL_ITEM_BYTES: usize = 24;
 
@@ -336,7 +338,7 @@ impl Recorder {
 
     /// Drops the oldest processed records and printed lines, and remembers in `shortened` which lists have lost items.
     /// A list is cut only once it has grown long; see [`surplus`].
-    pub fn forget_old(&mut self, experiment: &Experiment) {
+    pub(crate) fn forget_old(&mut self, experiment: &Experiment) {
         let mut newly_shortened = Vec::new();
         for name in record_lists(experiment) {
             let Some(result) = self.measures.kept.get_mut(name) else { continue };
@@ -365,7 +367,7 @@ impl Recorder {
     }
 
     /// Whether the expression needs items that [`Recorder::forget_old`] has dropped.
-    pub fn lacks_items_for(&self, expr: &Expr) -> bool {
+    pub(crate) fn lacks_items_for(&self, expr: &Expr) -> bool {
         match expr {
             // The last item of a list is never dropped.
             Expr::Call(Function::Last, arguments) if arguments.iter().all(|list| self.shortened.contains(list)) => {

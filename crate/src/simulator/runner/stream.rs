@@ -2,8 +2,8 @@
 
 use bytes::Bytes;
 
-use crate::experiment::Stream;
-use crate::node::{Duration, Instant, ProducerRecord};
+use crate::protocol::node::{Duration, Instant, ProducerRecord};
+use crate::simulator::experiment::Stream;
 
 pub(super) const US_PER_SECOND: u64 = 1_000_000;
 
@@ -32,23 +32,23 @@ pub(super) struct Streaming {
 
 impl Streaming {
     /// Starts the run's n-th stream.
-    pub fn start(now: Instant, stream: Stream, n: usize) -> Streaming {
+    pub(crate) fn start(now: Instant, stream: Stream, n: usize) -> Streaming {
         Streaming { stream, prefix: Stream::value_prefix(n), sent: 0, next_at: now }
     }
 
-    pub fn stream(&self) -> &Stream {
+    pub(crate) fn stream(&self) -> &Stream {
         &self.stream
     }
 
-    pub fn next_at(&self) -> Instant {
+    pub(crate) fn next_at(&self) -> Instant {
         self.next_at
     }
 
-    pub fn start_interval(&mut self, now: Instant) {
+    pub(crate) fn start_interval(&mut self, now: Instant) {
         self.next_at = now + self.stream.interval();
     }
 
-    pub fn next_record(&mut self) -> ProducerRecord {
+    pub(crate) fn next_record(&mut self) -> ProducerRecord {
         // The keys cycle through `k0`, `k1`, and so on. If `keys` is 0, `checked_rem` gives `None`: no key.
         let key = self
             .sent

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use crate::node::ConsumerRecord;
-use crate::ordered::BTreeMap;
-use crate::script::expression::{Context, Expr, Ids, Value};
-use crate::script::{Measures, Sent};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::ConsumerRecord;
+use crate::simulator::script::expression::{Context, Expr, Ids, Value};
+use crate::simulator::script::{Measures, Sent};
 
 /// The lists of send ids that depend on a send's outcome. A completed send can be in several of them.
 const OUTCOMES: [Ids; 4] = [Ids::Ok, Ids::Failed, Ids::Thrown, Ids::OffsetMinusOne];
@@ -38,11 +38,11 @@ impl ClientTally {
 }
 
 impl Tally {
-    pub fn sent(&mut self, client: &str, id: usize) {
+    pub(crate) fn sent(&mut self, client: &str, id: usize) {
         self.by_client.entry(client.into()).or_default().sends.push(id);
     }
 
-    pub fn completed(&mut self, sent: &Sent) {
+    pub(crate) fn completed(&mut self, sent: &Sent) {
         let tally = self.by_client.entry(sent.client.clone()).or_default();
         for (list, count) in OUTCOMES.iter().zip(&mut tally.outcomes) {
             if sent.is_in(*list) {
@@ -53,7 +53,7 @@ impl Tally {
 
     /// Evaluates a condition like [`Expr::holds`], but with the totals. `record` is a program's current record and its
     /// delivery count.
-    pub fn holds(&self, condition: &Expr, measures: &Measures, record: Option<(&ConsumerRecord, i16)>) -> bool {
+    pub(crate) fn holds(&self, condition: &Expr, measures: &Measures, record: Option<(&ConsumerRecord, i16)>) -> bool {
         condition.evaluate(&Tallied { tally: self, measures, record }) == Some(Value::Bool(true))
     }
 }

@@ -5,19 +5,19 @@ use std::sync::Arc;
 use bytes::Bytes;
 
 use super::*;
-use crate::experiment::{
-    ClientKind, Cluster, Fault, FaultKind, FaultTransition, Focus, Links, NodeSelector, Opening, Text, Topic, Until,
-    When,
+use crate::basics::message::Language;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{
+    AdminCommand, ConsumerRecord, Exception, OffsetSource, PartitionState, RawField, RawResponse, RecordMetadata,
+    ReplicaRead, TopicPartition,
 };
-use crate::message::Language;
-use crate::node::{
-    AdminCommand, ConsumerRecord, Exception, PartitionState, RawField, RawResponse, RecordMetadata, ReplicaRead,
-    TopicPartition,
+use crate::simulator::experiment::{
+    Cluster, Fault, FaultKind, FaultTransition, Focus, Links, NodeSelector, Opening, Text, Until, When,
 };
-use crate::ordered::BTreeMap;
-use crate::script::expression::Value;
-use crate::script::program::parse;
-use crate::script::{Field, Names};
+use crate::simulator::script::expression::Value;
+use crate::simulator::script::program::Program;
+use crate::simulator::script::{ClientKind, Topic};
+use crate::simulator::script::{Field, Names};
 
 fn experiment(program: &str) -> Arc<Experiment> {
     let text = || Text { en: String::new(), zh: String::new() };
@@ -42,8 +42,8 @@ fn experiment(program: &str) -> Arc<Experiment> {
         links: Links { delay: Duration::ZERO, jitter: Duration::ZERO, bytes_per_second: 0 },
         clients: vec![client("P", ClientKind::Producer), client("C", ClientKind::Consumer)],
         programs: vec![
-            parse("P", ClientKind::Producer, program, &names).unwrap(),
-            parse("C", ClientKind::Consumer, "wait for P\nassign(t-0, earliest)\npoll 5 ms", &names).unwrap(),
+            Program::parse("P", ClientKind::Producer, program, &names).unwrap(),
+            Program::parse("C", ClientKind::Consumer, "wait for P\nassign(t-0, earliest)\npoll 5 ms", &names).unwrap(),
         ],
         faults: Vec::new(),
         facts: Vec::new(),
@@ -351,7 +351,7 @@ fn admin_program(program: &str) -> Programs {
     experiment
         .clients
         .push(Client { name: "A".to_string(), kind: ClientKind::Admin, config: BTreeMap::new() });
-    experiment.programs = vec![parse("A", ClientKind::Admin, program, &names).unwrap()];
+    experiment.programs = vec![Program::parse("A", ClientKind::Admin, program, &names).unwrap()];
     Programs::new(Arc::new(experiment))
 }
 
@@ -402,8 +402,18 @@ fn logs_reads_each_replica_and_tolerates_an_unavailable_one() {
     programs.reply(Instant(1), 2, call, &led_by(2, &[2]), &mut out);
     for offset in [3, 5] {
         let (call, command) = take_admin_call(&mut out);
-        assert!(matches!(command, AdminCommand::ListOffset { of: Some(2), .. }), "{command:?}");
-        programs.reply(Instant(2), 2, call, &Reply::Offset(offset), &mut out);
+        assert!(matches!(command, AdminCommand::ListOffset { from: OffsetSource::Replica(2), .. }), "{command:?}");
+        programs.reply(
+            Instant(2),
+            2,
+            call,
+            &Reply::ListedOffset(crate::protocol::node::OffsetAndTimestamp {
+                offset,
+                timestamp: -1,
+                leader_epoch: None,
+            }),
+            &mut out,
+        );
     }
 
     let (call, command) = take_admin_call(&mut out);
@@ -412,7 +422,7 @@ fn logs_reads_each_replica_and_tolerates_an_unavailable_one() {
     programs.reply(Instant(3), 2, call, &Reply::Replica(read), &mut out);
 
     let (_, command) = take_admin_call(&mut out);
-    assert!(matches!(command, AdminCommand::ListOffset { of: Some(1), .. }), "{command:?}");
+    assert!(matches!(command, AdminCommand::ListOffset { from: OffsetSource::Replica(1), .. }), "{command:?}");
     programs.tick(Instant(2_000 * MS), &mut out);
 
     let list = |numbers: [i64; 2]| Value::List(numbers.to_vec());
@@ -443,7 +453,7 @@ fn an_admin_error_runs_on_error_or_ends_the_program() {
 fn a_fault_waits_for_a_label_to_begin_and_for_another_condition_to_end() {
     let mut experiment = Arc::unwrap_or_clone(experiment("wait 5 ms\nreach alone\nwait 5 ms"));
     let names = Names { faults: 1, ..parse_names() };
-    let condition = |text: &str| crate::script::expression::condition(text, &names).unwrap();
+    let condition = |text: &str| crate::simulator::script::expression::parse_condition(text, &names).unwrap();
     experiment.faults = vec![Fault {
         begins: When::Once(condition("reached(alone)")),
         what: FaultKind::Pause {

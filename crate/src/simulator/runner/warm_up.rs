@@ -3,10 +3,10 @@
 
 use super::Order;
 use super::process::Processes;
-use crate::experiment::{ADMIN, Experiment};
-use crate::node::{AdminCommand, CallId, Command, Exception, NewTopic, Reply};
-use crate::ordered::BTreeSet;
-use crate::script::suffix::Suffix;
+use crate::basics::ordered::BTreeSet;
+use crate::protocol::node::{AdminCommand, CallId, Command, Exception, NewTopic, Reply};
+use crate::simulator::experiment::{ADMIN, Experiment};
+use crate::simulator::script::suffix::Suffix;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct WarmUp {
@@ -18,7 +18,7 @@ pub(super) struct WarmUp {
 }
 
 impl WarmUp {
-    pub fn start(
+    pub(crate) fn start(
         experiment: &Experiment,
         suffix: &Suffix,
         metadata: Vec<(usize, String)>,
@@ -33,11 +33,11 @@ impl WarmUp {
         warm_up
     }
 
-    pub fn is_complete(&self) -> bool {
+    pub(crate) fn is_complete(&self) -> bool {
         self.has_started && self.pending.is_empty()
     }
 
-    pub fn reply<'a>(
+    pub(crate) fn reply<'a>(
         &mut self,
         client: usize,
         call: CallId,
@@ -80,5 +80,5 @@ fn create_topics(experiment: &Experiment, suffix: &Suffix) -> Command {
             .map(|(key, value)| (key.clone(), value.clone()))
             .collect(),
     });
-    Command::Admin(AdminCommand::CreateTopics { topics: topics.collect() })
+    Command::Admin(AdminCommand::create_topics(topics.collect()))
 }

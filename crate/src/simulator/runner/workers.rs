@@ -1,7 +1,7 @@
 //! A consumer's worker pool. Each thread processes its records in order, while the program continues.
 
-use crate::client::partition_for_key;
-use crate::node::{ConsumerRecord, Duration, Instant};
+use crate::kafka::client::partition_for_key;
+use crate::protocol::node::{ConsumerRecord, Duration, Instant};
 
 /// A submit blocks above this many unfinished records, so that a slow pool needs bounded memory.
 const TASKS_MAX: usize = 1_000;
@@ -45,30 +45,30 @@ pub(crate) struct Thread<'a> {
 }
 
 impl WorkerPool {
-    pub fn new(now: Instant, threads: usize, by_key: bool) -> WorkerPool {
+    pub(crate) fn new(now: Instant, threads: usize, by_key: bool) -> WorkerPool {
         WorkerPool { idle_at: vec![now; threads], by_key, tasks: Vec::new() }
     }
 
-    pub fn next_finish(&self) -> Option<Instant> {
+    pub(crate) fn next_finish(&self) -> Option<Instant> {
         self.tasks.first().map(|task| task.finishes_at)
     }
 
-    pub fn last_finish(&self) -> Option<Instant> {
+    pub(crate) fn last_finish(&self) -> Option<Instant> {
         self.tasks.last().map(|task| task.finishes_at)
     }
 
     /// When the pool has room for another task again. `None` if it has room now.
-    pub fn full_until(&self) -> Option<Instant> {
+    pub(crate) fn full_until(&self) -> Option<Instant> {
         if self.tasks.len() > TASKS_MAX { self.next_finish() } else { None }
     }
 
     /// Drops the unfinished tasks, as a crash does.
-    pub fn abort(&mut self) {
+    pub(crate) fn abort(&mut self) {
         self.tasks.clear();
         self.idle_at.fill(Instant::default());
     }
 
-    pub fn submit(&mut self, now: Instant, task: Task, duration: Duration) {
+    pub(crate) fn submit(&mut self, now: Instant, task: Task, duration: Duration) {
         let thread = if self.by_key {
             partition_for_key(task.record.key.as_deref().unwrap_or_default(), self.idle_at.len() as i32) as usize
         } else {
@@ -88,21 +88,21 @@ impl WorkerPool {
     }
 
     /// Starts a task at once, and adds a thread if none is idle. This is for a Java program, which has its own threads.
-    pub fn start(&mut self, now: Instant, task: Task, duration: Duration) {
+    pub(crate) fn start(&mut self, now: Instant, task: Task, duration: Duration) {
         if self.idle_at.iter().all(|at| *at > now) {
             self.idle_at.push(now);
         }
         self.submit(now, task, duration);
     }
 
-    pub fn take_finished(&mut self, now: Instant) -> Option<Task> {
+    pub(crate) fn take_finished(&mut self, now: Instant) -> Option<Task> {
         if self.next_finish()? > now {
             return None;
         }
         Some(self.tasks.remove(0).task)
     }
 
-    pub fn threads(&self, now: Instant) -> Vec<Thread<'_>> {
+    pub(crate) fn threads(&self, now: Instant) -> Vec<Thread<'_>> {
         let mut threads = vec![Thread::default(); self.idle_at.len()];
         for Scheduled { task, thread, starts_at, finishes_at } in &self.tasks {
             let Some(Thread { records, percent }) = threads.get_mut(*thread) else { continue };

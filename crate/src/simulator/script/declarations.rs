@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::node::NewTopic;
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::NewTopic;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Topic {

@@ -9,7 +9,7 @@
 //! `parse` builds the tree and `evaluate` computes its value. `docs/reference/scripts.md` has the grammar, and
 //! `docs/reference/narration.md` the further functions of narration.
 //!
-//! [`Measures`]: crate::script::Measures
+//! [`Measures`]: crate::simulator::script::Measures
 
 use serde::{Deserialize, Serialize};
 
@@ -26,24 +26,18 @@ mod types;
 
 pub(crate) use evaluate::Context;
 pub(crate) use function::FUNCTIONS;
-pub use function::Function;
-pub use observation::{
+pub(crate) use function::Function;
+pub(crate) use observation::{
     Argument, ClientObservation, FileObservation, GroupObservation, LogObservation, Observation, SendObservation,
     ShareObservation, TotalObservation, TransactionObservation,
 };
-pub use parse::is_measured;
-pub(crate) use parse::{
-    Scope, parse_challenge, parse_condition, parse_condition_in, parse_fact, parse_narration, parse_node, vocabulary,
-};
-pub use record::RecordField;
+pub(crate) use parse::is_measured;
+pub(crate) use parse::{Scope, parse_challenge, parse_condition_in, vocabulary};
+pub use parse::{parse_condition, parse_fact, parse_narration, parse_node};
+pub(crate) use record::RecordField;
 pub(crate) use record::{DELIVERY_COUNT, no_delivery_count};
 pub(crate) use satisfiable::opposite;
 pub use types::Type;
-
-#[doc(hidden)]
-pub use self::SendState as Fate;
-#[doc(hidden)]
-pub use crate::compat::script::{condition, condition_in, node, observation, parse};
 
 /// The value of an expression.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

@@ -11,8 +11,8 @@
 //! A send's *id* is its index in the measures' list of sends. The *writer* of a copy is the send that wrote it.
 
 use super::{Drained, Measures, Sent};
-use crate::ordered::BTreeMap;
-use crate::record::Batch;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::record::Batch;
 
 /// Sends with the same topic and value cannot be told apart.
 #[derive(Debug, Clone, Copy)]

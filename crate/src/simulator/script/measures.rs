@@ -10,9 +10,9 @@ use std::sync::Arc;
 use super::expression::{AnswerField, BatchField, Expr, Ids, SendState, Texts, Value};
 use super::identity;
 use super::question::{QueryResult, Question};
-use crate::node::{Duration, FetchedBatch, RawResponse};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::record::{Batch, Record};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{Duration, FetchedBatch, RawResponse};
+use crate::protocol::record::{Batch, Record};
 
 /// What the clients' programs have observed. Facts are evaluated on it.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -343,7 +343,7 @@ fn batch_field(fetched: &FetchedBatch, field: BatchField) -> Option<i64> {
             for range in DIFFERS_BY_RUN {
                 comparable.get_mut(range)?.fill(0);
             }
-            crate::checksum::crc32c(&comparable).into()
+            crc32c::crc32c(&comparable).into()
         }
     })
 }

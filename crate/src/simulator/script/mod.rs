@@ -1,16 +1,19 @@
 //! The script language: programs, expressions and what they are evaluated on, and their translation to Java.
 
 mod declarations;
-pub mod expression;
+pub(crate) mod expression;
 pub(crate) mod identity;
 pub(crate) mod measures;
 mod names;
-pub mod program;
+pub(crate) mod program;
 pub(crate) mod question;
 pub(crate) mod suffix;
-pub mod syntax;
+pub(crate) mod syntax;
 
 pub use self::declarations::{Client, ClientKind, Party, Topic};
+pub use self::mark_kind::MarkKind;
 pub use self::measures::{Acked, Drained, Failure, Measures, Outcome, Sent, Thrown};
 pub use self::names::Names;
 pub use self::question::{Field, QueryKind, QueryResult, Question};
+
+mod mark_kind;

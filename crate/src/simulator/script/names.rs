@@ -2,9 +2,9 @@
 
 use super::question::QueryKind;
 use super::syntax::{Cursor, ParseError, is_bare, is_identifier, is_word};
-use crate::message::message;
-use crate::node::TopicPartition;
-use crate::spelling::excerpt;
+use crate::basics::message::message;
+use crate::basics::spelling::excerpt;
+use crate::protocol::node::TopicPartition;
 
 #[derive(Debug, Clone, Default)]
 pub struct Names<'a> {

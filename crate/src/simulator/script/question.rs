@@ -10,7 +10,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::expression::{Type, Value};
-use crate::node::TopicPartition;
+use crate::protocol::node::TopicPartition;
 
 /// A kind of query.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

@@ -1,8 +1,8 @@
 //! Maps an experiment's names to names on the cluster, so that runs on a shared cluster do not affect each other.
 
-use crate::coordinator::partition_for;
-use crate::node::TopicPartition;
-use crate::sorting::SharedSort;
+use crate::basics::sorting::SharedSort;
+use crate::kafka::coordinator::partition_for;
+use crate::protocol::node::TopicPartition;
 
 pub(crate) const TRANSACTION_STATE_TOPIC: &str = "__transaction_state";
 pub(crate) const INTERNAL_TOPICS: [&str; 3] = ["__consumer_offsets", TRANSACTION_STATE_TOPIC, "__share_group_state"];
@@ -19,16 +19,16 @@ const PARTITION_COUNTS: i32 = 600;
 pub(crate) struct Suffix(pub String);
 
 impl Suffix {
-    pub fn topic(&self, topic: &str) -> String {
+    pub(crate) fn topic(&self, topic: &str) -> String {
         if INTERNAL_TOPICS.contains(&topic) { topic.to_string() } else { format!("{topic}{}", self.0) }
     }
 
-    pub fn partition(&self, partition: &TopicPartition) -> TopicPartition {
+    pub(crate) fn partition(&self, partition: &TopicPartition) -> TopicPartition {
         TopicPartition { topic: self.topic(&partition.topic), partition: partition.partition }
     }
 
     /// A regular expression that matches only this run's topics.
-    pub fn pattern(&self, pattern: &str) -> String {
+    pub(crate) fn pattern(&self, pattern: &str) -> String {
         if self.0.is_empty() {
             return pattern.to_string();
         }
@@ -40,7 +40,7 @@ impl Suffix {
 
     /// A group id or transactional id with the suffix. A number follows the suffix, chosen so that the new id hashes to
     /// the same coordinator partition as the plain one.
-    pub fn id(&self, id: &str) -> String {
+    pub(crate) fn id(&self, id: &str) -> String {
         if self.0.is_empty() {
             return id.to_string();
         }
@@ -51,12 +51,12 @@ impl Suffix {
     }
 
     /// A topic's name in the experiment.
-    pub fn strip<'a>(&self, topic: &'a str) -> &'a str {
+    pub(crate) fn strip<'a>(&self, topic: &'a str) -> &'a str {
         topic.strip_suffix(&self.0).unwrap_or(topic)
     }
 
     /// A client's text, such as an exception's message, with the plain names of its topics and ids.
-    pub fn remove_from(&self, text: &str) -> String {
+    pub(crate) fn remove_from(&self, text: &str) -> String {
         if self.0.is_empty() {
             return text.to_string();
         }
@@ -73,7 +73,7 @@ impl Suffix {
     }
 
     /// `orders-0` for each partition, without the suffix, sorted.
-    pub fn labels(&self, partitions: &[TopicPartition]) -> Vec<String> {
+    pub(crate) fn labels(&self, partitions: &[TopicPartition]) -> Vec<String> {
         let mut sorted: Vec<_> = partitions
             .iter()
             .map(|partition| (self.strip(&partition.topic), partition.partition))

@@ -5,17 +5,13 @@
 //! Scripts are also typed with Chinese input methods, so full-width punctuation counts as its ASCII form.
 //! [`half_width`] makes that conversion.
 
-use crate::message::{Argument, Message, message};
-use crate::node::Duration;
-use crate::pasted::half_width;
-
-#[doc(hidden)]
-pub use crate::compat::script::SyntaxError;
-pub use crate::spelling::{did_you_mean, nearest};
+use crate::basics::message::{Argument, Message, message};
+use crate::basics::pasted::half_width;
+use crate::protocol::node::Duration;
 
 /// An error in a program or an expression. Lines and columns count from 1.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct ParseError {
+pub struct ParseError {
     pub line: u32,
     pub column: u32,
     /// What is wrong, and how to fix it.
@@ -39,7 +35,7 @@ const UNITS: [(&str, u128); 5] =
     [("us", 1), ("ms", 1_000), ("s", 1_000_000), ("min", 60_000_000), ("h", 3_600_000_000)];
 
 /// Parses a duration, such as `20 ms`, `6.5s` or `2 min`. It must be a whole number of microseconds.
-pub fn duration(text: &str) -> Option<Duration> {
+pub(crate) fn duration(text: &str) -> Option<Duration> {
     let mut cursor = Cursor::new(1, text);
     let duration = cursor.duration()?;
     cursor.is_at_end().then_some(duration)
@@ -69,7 +65,7 @@ impl Quoted<'_> {
 
     /// The first character of `rest`, a part of this string, and what follows it. A backslash that does not start an
     /// escape is an ordinary character.
-    pub fn next_character(self, rest: &str) -> Option<(char, &str)> {
+    pub(crate) fn next_character(self, rest: &str) -> Option<(char, &str)> {
         let mut characters = rest.chars();
         let first = characters.next()?;
         let after = characters.as_str();
@@ -185,7 +181,7 @@ pub(crate) fn outside_strings(text: &str) -> impl Iterator<Item = (usize, char)>
 
 /// One line (or one expression), read word by word.
 #[derive(Debug, Clone)]
-pub struct Cursor<'a> {
+pub(crate) struct Cursor<'a> {
     pub line: u32,
     text: &'a str,
     /// The byte offset in `text` of the first character that has not been taken.
@@ -195,20 +191,20 @@ pub struct Cursor<'a> {
 }
 
 impl<'a> Cursor<'a> {
-    pub fn new(line: u32, text: &'a str) -> Cursor<'a> {
+    pub(crate) fn new(line: u32, text: &'a str) -> Cursor<'a> {
         Cursor { line, text, at: 0, warnings: Vec::new() }
     }
 
-    pub fn rest(&self) -> &'a str {
+    pub(crate) fn rest(&self) -> &'a str {
         &self.text[self.at..]
     }
 
-    pub fn skip_spaces(&mut self) {
+    pub(crate) fn skip_spaces(&mut self) {
         self.at += self.rest().len() - self.rest().trim_start().len();
     }
 
     /// Takes `token` if it comes next, in ASCII or full-width characters.
-    pub fn take(&mut self, token: &str) -> bool {
+    pub(crate) fn take(&mut self, token: &str) -> bool {
         self.skip_spaces();
         let mut rest = self.rest().chars();
         let found = token
@@ -221,7 +217,7 @@ impl<'a> Cursor<'a> {
     }
 
     /// Takes the next word if it equals `word`. A longer word that begins with `word` is not taken.
-    pub fn take_word(&mut self, word: &str) -> bool {
+    pub(crate) fn take_word(&mut self, word: &str) -> bool {
         let mut ahead = self.clone();
         let found = ahead.run(is_identifier) == word;
         if found {
@@ -231,7 +227,7 @@ impl<'a> Cursor<'a> {
     }
 
     /// Skips spaces, and takes the longest run of characters that fit. It may be empty.
-    pub fn run(&mut self, fits: fn(char) -> bool) -> &'a str {
+    pub(crate) fn run(&mut self, fits: fn(char) -> bool) -> &'a str {
         self.skip_spaces();
         let rest = self.rest();
         let run = &rest[..rest.find(|c| !fits(c)).unwrap_or(rest.len())];
@@ -324,7 +320,7 @@ impl<'a> Cursor<'a> {
         true
     }
 
-    pub fn is_at_end(&mut self) -> bool {
+    pub(crate) fn is_at_end(&mut self) -> bool {
         self.skip_spaces();
         self.rest().is_empty()
     }
@@ -350,18 +346,18 @@ impl<'a> Cursor<'a> {
     }
 
     /// Skips spaces, and returns the byte offset of the next token.
-    pub fn place(&mut self) -> usize {
+    pub(crate) fn place(&mut self) -> usize {
         self.skip_spaces();
         self.at
     }
 }
 
-pub fn is_word(c: char) -> bool {
+pub(crate) fn is_word(c: char) -> bool {
     c.is_ascii_alphanumeric() || c == '_'
 }
 
 /// Characters of Kafka's topic names and client ids.
-pub fn is_name(c: char) -> bool {
+pub(crate) fn is_name(c: char) -> bool {
     is_word(c) || c == '.' || c == '-'
 }
 
@@ -398,13 +394,5 @@ mod tests {
         for wrong in ["20", "ms", "1.5 us", "1. s", "-1 s", "1 mins", "99999999999999999999 s"] {
             assert_eq!(duration(wrong), None, "{wrong}");
         }
-    }
-
-    #[test]
-    fn the_nearest_word_is_named_only_when_it_is_near() {
-        assert_eq!(nearest("partitons", ["partitions", "topics"]), Some("partitions"));
-        assert_eq!(nearest("TOPICS", ["partitions", "topics"]), Some("topics"));
-        assert_eq!(nearest("普通", ["db", "send"]), None);
-        assert_eq!(nearest("frobnicate", ["partitions", "topics"]), None);
     }
 }

@@ -16,8 +16,8 @@ use super::process::{ProcessId, ProcessState, link_rng};
 use super::queue::Item;
 use super::trace::{Cause, LostIn, LostWhy};
 use super::world::{Change, Stepped, World};
-use crate::disk::{DiskError, Slice};
-use crate::node::{Address, CloseReason, ConnId, ConnectToken, EffectKind, Input, Instant, ListenerId, Note};
+use crate::protocol::disk::{DiskError, Slice};
+use crate::protocol::node::{Address, CloseReason, ConnId, ConnectToken, EffectKind, Input, Instant, ListenerId, Note};
 
 /// The first port assigned to a listener on port 0: the start of Linux's ephemeral range.
 const FIRST_EPHEMERAL_PORT: u16 = 32_768;

@@ -2,8 +2,8 @@
 //! platform, so that every build reaches a memory limit at the same event.
 
 use super::{Event, EventKind};
-use crate::disk::Slice;
-use crate::node::{Command, Effect, EffectKind, Input, Reply};
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{Command, Effect, EffectKind, Input, Reply};
 
 /// The size of an event without its effects, including the rows that describe it on the page (the story).
 const EVENT_BYTES: usize = 400;

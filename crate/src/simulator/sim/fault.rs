@@ -4,7 +4,7 @@
 //! which move between the values of [`ProcessState`]. Each start of a process begins a new *run*.
 //!
 //! ```text
-//! Down --spawn--> Booting --boot--> Running --stop--> Stopped --resume--> Running
+//! Down --spawn--> Booting --boot--> Running --pause--> Paused --resume--> Running
 //! ```
 //!
 //! `kill` leads from any state to `Down`. Faults on frames are in `frame_fault`, and those on links in `partition`.
@@ -15,7 +15,7 @@ use super::process::{ProcessId, ProcessRun, ProcessState};
 use super::queue::{Item, QueuedCommand};
 use super::trace::{Cause, EventKind, LostWhy, Trace};
 use super::world::{Change, Stepped, World};
-use crate::node::{CallId, Command, Duration, EventId, Input};
+use crate::protocol::node::{CallId, Command, Duration, EventId, Input};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum Fault {
@@ -28,9 +28,9 @@ pub enum Fault {
     /// listens.
     Start { process: ProcessId, boot: Duration },
     /// SIGSTOP. The kernel still accepts connections and buffers data, and the clock keeps running.
-    Stop(ProcessId),
+    Pause(ProcessId),
     /// SIGCONT. The process handles its pending inputs, and overdue timers fire.
-    Continue(ProcessId),
+    Resume(ProcessId),
     /// Applies `action` to one frame in flight. Has no effect if the frame has already arrived.
     Frame { write: WriteId, action: FrameAction },
     /// SIGTERM: requests a controlled shutdown. A `Start` during the shutdown is deferred until the process exits.
@@ -39,14 +39,14 @@ pub enum Fault {
     /// [`DiskLoss`].
     PowerCut { process: ProcessId, batches: Option<u32> },
     /// SIGKILL, and the disk is erased.
-    LoseDisk(ProcessId),
+    DiskLost(ProcessId),
     /// A network partition: blocks traffic from the first process to the second, and in reverse unless `one_way` is
     /// set.
     CutLink { between: (ProcessId, ProcessId), one_way: bool },
     /// Restores the link. Data sent during the partition arrives with the sender's next retransmission.
-    MendLink { between: (ProcessId, ProcessId), one_way: bool },
+    HealLink { between: (ProcessId, ProcessId), one_way: bool },
     /// Reads and writes fail in the log directory with this zero-based index. It is repaired before the next start.
-    FailLogDir { process: ProcessId, log_dir: u32 },
+    LogDirFails { process: ProcessId, log_dir: u32 },
     /// A power cut that can leave part of a batch; see [`DiskLoss::Tail`].
     TornWrite { process: ProcessId, bytes: u32 },
     /// Blocks all traffic between this process and every other, including those that are added later.
@@ -62,16 +62,16 @@ impl Fault {
             Fault::Kill(process)
             | Fault::Die { process, .. }
             | Fault::Start { process, .. }
-            | Fault::Stop(process)
-            | Fault::Continue(process)
+            | Fault::Pause(process)
+            | Fault::Resume(process)
             | Fault::Shutdown(process)
             | Fault::PowerCut { process, .. }
             | Fault::TornWrite { process, .. }
-            | Fault::LoseDisk(process)
-            | Fault::FailLogDir { process, .. } => Some(*process),
+            | Fault::DiskLost(process)
+            | Fault::LogDirFails { process, .. } => Some(*process),
             Fault::Frame { .. }
             | Fault::CutLink { .. }
-            | Fault::MendLink { .. }
+            | Fault::HealLink { .. }
             | Fault::Isolate(_)
             | Fault::Reconnect(_) => None,
         }
@@ -79,7 +79,7 @@ impl Fault {
 
     /// Whether the fault ends its process at once.
     pub(crate) fn is_crash(&self) -> bool {
-        matches!(self, Fault::Kill(_) | Fault::PowerCut { .. } | Fault::TornWrite { .. } | Fault::LoseDisk(_))
+        matches!(self, Fault::Kill(_) | Fault::PowerCut { .. } | Fault::TornWrite { .. } | Fault::DiskLost(_))
     }
 
     /// What the fault does to its process's disk.
@@ -87,8 +87,8 @@ impl Fault {
         match *self {
             Fault::PowerCut { batches, .. } => Some(DiskLoss::Unflushed { batches }),
             Fault::TornWrite { bytes, .. } => Some(DiskLoss::Tail { bytes }),
-            Fault::LoseDisk(_) => Some(DiskLoss::Everything),
-            Fault::FailLogDir { log_dir, .. } => Some(DiskLoss::LogDir(log_dir)),
+            Fault::DiskLost(_) => Some(DiskLoss::Everything),
+            Fault::LogDirFails { log_dir, .. } => Some(DiskLoss::LogDir(log_dir)),
             _ => None,
         }
     }
@@ -121,15 +121,15 @@ impl<M: Machine> World<M> {
 
         let fault_cause = Cause::from(stepped.event);
         match fault {
-            Fault::Kill(process) | Fault::LoseDisk(process) => self.kill(process, HostPower::On, fault_cause),
+            Fault::Kill(process) | Fault::DiskLost(process) => self.kill(process, HostPower::On, fault_cause),
             Fault::Die { process, dying } => {
-                self.stop(process);
+                self.pause(process);
                 let kill = Item::Fault { fault: Fault::Kill(process), earlier: Vec::new() };
                 self.queue.push(self.now + dying, Some(fault_cause), kill);
             }
             Fault::Start { process, boot } => self.spawn(process, boot, stepped.event),
-            Fault::Stop(process) => self.stop(process),
-            Fault::Continue(process) => self.resume(process),
+            Fault::Pause(process) => self.pause(process),
+            Fault::Resume(process) => self.resume(process),
             Fault::Frame { write, action } => self.mark_frame_for_fault(write, action, stepped.event),
             Fault::Shutdown(process) => self.shut_down(process, fault_cause),
             Fault::PowerCut { process, .. } | Fault::TornWrite { process, .. } => {
@@ -141,7 +141,7 @@ impl<M: Machine> World<M> {
                     self.cut_link(to, from);
                 }
             }
-            Fault::MendLink { between: (from, to), one_way } => {
+            Fault::HealLink { between: (from, to), one_way } => {
                 self.restore_link(from, to, stepped.event);
                 if !one_way {
                     self.restore_link(to, from, stepped.event);
@@ -150,7 +150,7 @@ impl<M: Machine> World<M> {
             Fault::Isolate(process) => self.isolate(process),
             Fault::Reconnect(process) => self.reconnect(process, stepped.event),
             // This fault affects only the disk, which is handled below.
-            Fault::FailLogDir { .. } => {}
+            Fault::LogDirFails { .. } => {}
         }
 
         if let Some((process, loss)) = fault.process().zip(fault.disk_loss())
@@ -200,18 +200,18 @@ impl<M: Machine> World<M> {
             .push(self.now, Some(cause), Item::Command(Box::new(queued)));
     }
 
-    fn stop(&mut self, process: ProcessId) {
+    fn pause(&mut self, process: ProcessId) {
         if let Some(owner) = self.process_mut(process)
             && owner.state == ProcessState::Running
         {
-            owner.state = ProcessState::Stopped;
+            owner.state = ProcessState::Paused;
         }
     }
 
     /// Resumes a paused process. Items that became due during the pause are requeued in their original order.
     fn resume(&mut self, process: ProcessId) {
         let Some(owner) = self.process_mut(process) else { return };
-        if owner.state != ProcessState::Stopped {
+        if owner.state != ProcessState::Paused {
             return;
         }
 

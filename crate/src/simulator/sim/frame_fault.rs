@@ -14,7 +14,7 @@ use super::process::ProcessId;
 use super::queue::Item;
 use super::trace::{Cause, EventKind, LostIn, LostWhy, Trace};
 use super::world::{Stepped, World};
-use crate::node::{Duration, EventId, Instant};
+use crate::protocol::node::{Duration, EventId, Instant};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum FrameAction {

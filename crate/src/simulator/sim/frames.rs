@@ -13,10 +13,10 @@ use super::fault::Fault;
 use super::frame_fault::{FrameAction, WriteId};
 use super::link::{CONNECTING, peer_of, split};
 use super::trace::{Cause, Event, EventKind, LostIn, LostWhy};
-use crate::disk::Slice;
-use crate::node::{Address, ConnId, EffectKind, EventId, Input, Instant, OpenedBy};
-use crate::numbered;
-use crate::ordered::BTreeMap;
+use crate::basics::numbered;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{Address, ConnId, EffectKind, EventId, Input, Instant, OpenedBy};
 
 /// How many requests without a response are remembered for each connection. A client never has this many in flight, so
 /// any older ones were sent with acks=0, and will get no response.
@@ -63,7 +63,7 @@ pub struct Header {
 
 /// The lifecycle of one connection.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Wire {
+pub(crate) struct Wire {
     pub opener: ProcessId,
     /// The process that accepted the connection, or whose kernel has accepted it.
     pub acceptor: Option<ProcessId>,
@@ -232,10 +232,6 @@ impl Frames {
             EventKind::Buffered { write, .. } | EventKind::Lost { write, .. } => self.by_write(*write),
             _ => None,
         }
-    }
-
-    pub fn wires(&self) -> impl Iterator<Item = &Wire> {
-        self.wires.values()
     }
 
     pub fn absorb(&mut self, event: &Event) {

@@ -6,8 +6,8 @@ use std::fmt;
 use serde::Serialize;
 
 use super::trace::{Cause, Event, EventKind};
-use crate::disk::{DiskError, Slice};
-use crate::node::{Causes, Effect, EffectKind, EventId, ExitReason, Input, Instant, Note, OpenedBy};
+use crate::protocol::disk::{DiskError, Slice};
+use crate::protocol::node::{Causes, Effect, EffectKind, EventId, ExitReason, Input, Instant, Note, OpenedBy};
 
 /// A running hash. Numbers are hashed as `u64`, and bytes as little-endian 8-byte words, so the result does not depend
 /// on the platform's word size or byte order.

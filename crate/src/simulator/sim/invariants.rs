@@ -11,8 +11,8 @@ use super::fault::Fault;
 use super::partition_model::{Batch, LostRecords, PartitionModel, ReplicaLog};
 use super::process::ProcessId;
 use super::trace::{Event, EventKind};
-use crate::node::{AdminCommand, Command, Effect, EffectKind, EventId, Input, Note, Reply, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{AdminCommand, Command, Effect, EffectKind, EventId, Input, Note, Reply, TopicPartition};
 
 /// A violation of an invariant.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
@@ -66,7 +66,7 @@ impl Responders {
 
 /// The invariant checker. It must observe a run from the first event.
 #[derive(Debug, Clone, Default)]
-pub struct Invariants {
+pub(crate) struct Invariants {
     partitions: BTreeMap<TopicPartition, PartitionModel>,
     responders: Responders,
     violations: Vec<InvariantViolation>,
@@ -76,19 +76,14 @@ pub struct Invariants {
 }
 
 impl Invariants {
-    /// The violations so far, in chronological order.
-    pub fn broken(&self) -> &[InvariantViolation] {
-        &self.violations
-    }
-
     /// Removes and returns the violations found since the last call.
-    pub fn take_violations(&mut self) -> Vec<InvariantViolation> {
+    pub(crate) fn take_violations(&mut self) -> Vec<InvariantViolation> {
         std::mem::take(&mut self.violations)
     }
 
     /// Whether the node's log has the record written at `offset` in `leader_epoch`, or has removed it through deletion
     /// or compaction.
-    pub fn has(&self, node: ProcessId, partition: &TopicPartition, offset: i64, leader_epoch: i32) -> bool {
+    pub(crate) fn has(&self, node: ProcessId, partition: &TopicPartition, offset: i64, leader_epoch: i32) -> bool {
         self.partitions
             .get(partition)
             .is_some_and(|model| model.has(node, offset, leader_epoch))
@@ -103,7 +98,7 @@ impl Invariants {
     }
 
     /// The node that has led the partition in the highest epoch so far.
-    pub fn latest_leader(&self, partition: &TopicPartition) -> Option<ProcessId> {
+    pub(crate) fn latest_leader(&self, partition: &TopicPartition) -> Option<ProcessId> {
         self.partitions
             .get(partition)?
             .leaders
@@ -112,7 +107,7 @@ impl Invariants {
     }
 
     /// The last offset and the leader epoch of the last batch that was below any replica's high watermark.
-    pub fn last_committed(&self, partition: &TopicPartition) -> Option<(i64, i32)> {
+    pub(crate) fn last_committed(&self, partition: &TopicPartition) -> Option<(i64, i32)> {
         if !self.covers(partition) {
             return None;
         }
@@ -130,7 +125,7 @@ impl Invariants {
     }
 
     /// Checks the next event.
-    pub fn observe(&mut self, event: &Event) {
+    pub(crate) fn observe(&mut self, event: &Event) {
         match &event.what {
             EventKind::Handled { process, input, effects } => {
                 if let Input::Command(_, Command::Admin(AdminCommand::DeleteTopics { topics })) = input {
@@ -141,7 +136,7 @@ impl Invariants {
                 }
             }
             // The restarted node has no log to load, so no note would reset these replicas.
-            EventKind::Fault(Fault::LoseDisk(process)) => {
+            EventKind::Fault(Fault::DiskLost(process)) => {
                 for partition in self.partitions.values_mut() {
                     if let Some(replica) = partition.replicas.get_mut(process) {
                         *replica = ReplicaLog::default();
@@ -255,8 +250,8 @@ impl Invariants {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::{Causes, Instant, RecordMetadata};
-    use crate::sim::Cause;
+    use crate::protocol::node::{Causes, Instant, RecordMetadata};
+    use crate::simulator::sim::Cause;
 
     fn partition() -> TopicPartition {
         TopicPartition { topic: "orders".into(), partition: 0 }
@@ -273,7 +268,11 @@ mod tests {
             let cause = Some(Cause { event: before, effect: None });
             invariants.observe(&Event { id, at: Instant(ordinal), cause, earlier: Vec::new(), what });
         }
-        invariants.broken().iter().map(|broken| broken.how.clone()).collect()
+        invariants
+            .take_violations()
+            .iter()
+            .map(|broken| broken.how.clone())
+            .collect()
     }
 
     fn appended(offset: i64, leader_epoch: i32) -> EffectKind {
@@ -293,7 +292,7 @@ mod tests {
 
     fn acknowledged(offset: i64) -> EffectKind {
         let metadata = RecordMetadata { partition: partition(), offset, timestamp: 0 };
-        EffectKind::Reply(crate::node::CallId(1), Reply::Acked(metadata))
+        EffectKind::Reply(crate::protocol::node::CallId(1), Reply::Acked(metadata))
     }
 
     #[test]

@@ -20,8 +20,8 @@ use bytes::Bytes;
 use super::ProcessId;
 use super::frame_fault::{Cut, DuplicateResponse, FrameAction, Hold};
 use super::trace::{Cause, LostWhy};
-use crate::node::{Address, CloseReason, ConnId, ConnectToken, Duration, EventId, Instant, Rng};
-use crate::wire::ApiKey;
+use crate::protocol::node::{Address, CloseReason, ConnId, ConnectToken, Duration, EventId, Instant, Rng};
+use crate::protocol::wire::ApiKey;
 
 /// The side of the end that opens a connection.
 pub(super) const CONNECTING: usize = 0;
@@ -62,7 +62,7 @@ impl Default for LinkSpec {
     }
 }
 
-/// One [`crate::node::EffectKind::Send`], or the FIN after the last.
+/// One [`crate::protocol::node::EffectKind::Send`], or the FIN after the last.
 #[derive(Debug, Clone)]
 pub(super) struct Write {
     pub cause: Cause,
@@ -77,20 +77,20 @@ pub(super) struct Write {
 }
 
 impl Write {
-    pub fn data(cause: Cause, bytes: Bytes, up_to: u64) -> Write {
+    pub(crate) fn data(cause: Cause, bytes: Bytes, up_to: u64) -> Write {
         Write { cause, bytes, fin: false, up_to, marked: None, held_by: None }
     }
 
-    pub fn fin(cause: Cause, up_to: u64) -> Write {
+    pub(crate) fn fin(cause: Cause, up_to: u64) -> Write {
         Write { fin: true, ..Write::data(cause, Bytes::new(), up_to) }
     }
 
-    pub fn len(&self) -> u64 {
+    pub(crate) fn len(&self) -> u64 {
         self.bytes.len() as u64
     }
 }
 
-/// A write that the send buffer accepted, reported to the sender as [`crate::node::Input::Written`].
+/// A write that the send buffer accepted, reported to the sender as [`crate::protocol::node::Input::Written`].
 #[derive(Debug, Clone, Copy)]
 pub(super) struct AcceptedWrite {
     pub cause: Cause,
@@ -130,17 +130,17 @@ pub(super) struct Pipe {
 }
 
 impl Pipe {
-    pub fn write(&mut self, cause: Cause, bytes: Bytes) {
+    pub(crate) fn write(&mut self, cause: Cause, bytes: Bytes) {
         self.written += bytes.len() as u64;
         self.waiting.push_back(Write::data(cause, bytes, self.written));
     }
 
-    pub fn write_fin(&mut self, cause: Cause) {
+    pub(crate) fn write_fin(&mut self, cause: Cause) {
         self.waiting.push_back(Write::fin(cause, self.written));
     }
 
     /// Moves one write into the send buffer if it fits. An empty buffer accepts a write of any size.
-    pub fn buffer_next(&mut self) -> Option<AcceptedWrite> {
+    pub(crate) fn buffer_next(&mut self) -> Option<AcceptedWrite> {
         let len = self.waiting.front()?.len();
         if self.send_buffered > 0 && self.send_buffered + len > self.spec.send_buffer_bytes {
             return None;
@@ -155,7 +155,7 @@ impl Pipe {
 
     /// Transmits one write if the receive window allows it, and returns its arrival time. An empty window allows a
     /// write of any size.
-    pub fn transmit(&mut self, now: Instant, rng: &mut Rng) -> Option<Instant> {
+    pub(crate) fn transmit(&mut self, now: Instant, rng: &mut Rng) -> Option<Instant> {
         let len = self.unsent.front()?.len();
         if self.window_used > 0 && self.window_used + len > self.spec.receive_window_bytes {
             return None;
@@ -177,7 +177,7 @@ impl Pipe {
     }
 
     /// The arrival time of a segment sent at `departs`. Jitter never moves it before an earlier segment.
-    pub fn arrival_after(&mut self, departs: Instant, rng: &mut Rng) -> Instant {
+    pub(crate) fn arrival_after(&mut self, departs: Instant, rng: &mut Rng) -> Instant {
         let jitter = match self.spec.jitter.0 {
             0 => 0,
             most => rng.below(most + 1),
@@ -189,25 +189,25 @@ impl Pipe {
     }
 
     /// Removes the oldest write in flight. It frees its send buffer space, but occupies the window until it is read.
-    pub fn arrive(&mut self) -> Option<Write> {
+    pub(crate) fn arrive(&mut self) -> Option<Write> {
         let write = self.in_flight.pop_front()?;
         self.send_buffered -= write.len();
         Some(write)
     }
 
     /// Inserts a write that the sender did not make, as the next one to arrive.
-    pub fn insert_next(&mut self, write: Write) {
+    pub(crate) fn insert_next(&mut self, write: Write) {
         self.send_buffered += write.len();
         self.window_used += write.len();
         self.in_flight.push_front(write);
     }
 
     /// The writes that have not reached the receiver, oldest first.
-    pub fn in_transit(&self) -> impl Iterator<Item = &Write> {
+    pub(crate) fn in_transit(&self) -> impl Iterator<Item = &Write> {
         self.in_flight.iter().chain(&self.unsent).chain(&self.waiting)
     }
 
-    pub fn in_transit_mut(&mut self) -> impl Iterator<Item = &mut Write> {
+    pub(crate) fn in_transit_mut(&mut self) -> impl Iterator<Item = &mut Write> {
         self.in_flight
             .iter_mut()
             .chain(&mut self.unsent)
@@ -215,18 +215,18 @@ impl Pipe {
     }
 
     /// The number of bytes transmitted so far.
-    pub fn on_wire(&self) -> u64 {
+    pub(crate) fn on_wire(&self) -> u64 {
         let untransmitted = self.unsent.iter().chain(&self.waiting).map(Write::len).sum::<u64>();
         self.written - untransmitted
     }
 
     /// Frees window space after the receiving process has read `len` bytes, or its kernel has discarded them.
-    pub fn free_window(&mut self, len: u64) {
+    pub(crate) fn free_window(&mut self, len: u64) {
         self.window_used -= len;
     }
 
     /// Whether any write is waiting for buffer or window space.
-    pub fn blocked(&self) -> bool {
+    pub(crate) fn blocked(&self) -> bool {
         !self.waiting.is_empty() || !self.unsent.is_empty()
     }
 }
@@ -250,7 +250,7 @@ pub(super) struct End {
 }
 
 impl End {
-    pub fn new(process: ProcessId, run: u32) -> End {
+    pub(crate) fn new(process: ProcessId, run: u32) -> End {
         End {
             process,
             run,
@@ -277,12 +277,12 @@ pub(super) struct Connection {
 }
 
 impl Connection {
-    pub fn new(from: End, to: End, specs: [LinkSpec; 2], token: ConnectToken, address: Address) -> Connection {
+    pub(crate) fn new(from: End, to: End, specs: [LinkSpec; 2], token: ConnectToken, address: Address) -> Connection {
         let pipes = specs.map(|spec| Pipe { spec, ..Pipe::default() });
         Connection { ends: [from, to], pipes, token, address, established: false }
     }
 
-    pub fn write(&mut self, side: usize, cause: Cause, bytes: Bytes) {
+    pub(crate) fn write(&mut self, side: usize, cause: Cause, bytes: Bytes) {
         let is_first_request = side == CONNECTING && self.pipes[CONNECTING].written == 0;
         if is_first_request {
             // In a request, the API key follows the size.
@@ -293,7 +293,7 @@ impl Connection {
     }
 
     /// Whether both ends are closed and no data is in transit.
-    pub fn is_finished(&self) -> bool {
+    pub(crate) fn is_finished(&self) -> bool {
         self.ends.iter().all(|end| !end.open)
             && self
                 .pipes

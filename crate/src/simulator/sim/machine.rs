@@ -1,7 +1,7 @@
 //! The interface between the simulator and the node in a simulated process.
 
-use crate::disk::{DiskError, FileId};
-use crate::node::{ConnId, Node};
+use crate::protocol::disk::{DiskError, FileId};
+use crate::protocol::node::{ConnId, Node};
 
 /// A node together with the state that survives a restart: its configuration and its disk.
 ///

@@ -50,29 +50,18 @@ mod world;
 pub(crate) use link::peer_of;
 pub use trace::{NoTrace, Trace};
 
-// The names that earlier releases used.
-#[doc(hidden)]
-pub use self::{
-    EventKind as What, InvariantViolation as Broken, ProcessRun as Life, ReplayDiverged as Astray, Violation as Breach,
-};
-#[doc(hidden)]
-pub use self::{
-    fault::*,
-    frame_fault::{FrameAction, WriteId},
-    frames::*,
-    hash::*,
-    invariants::{InvariantViolation, Invariants, Violation},
-    link::LinkSpec,
-    machine::*,
-    process::{ProcessId, ProcessRun, ProcessSpec, ProcessState},
-    provenance::*,
-    replay::{ReplayDiverged, Replayable},
-    trace::*,
-    trap::Trap,
-    verb::Verb,
-    world::*,
-};
-#[doc(hidden)]
-pub use crate::compat::timeline::{Journal, KEYFRAME_EVERY, Position, Taken, Timeline};
-#[doc(hidden)]
-pub use crate::compat::trace::{Link, why};
+pub use self::fault::*;
+pub use self::frame_fault::{FrameAction, WriteId};
+pub use self::frames::*;
+pub use self::hash::TraceHash;
+pub(crate) use self::invariants::Invariants;
+pub(crate) use self::invariants::{InvariantViolation, Violation};
+pub use self::link::LinkSpec;
+pub use self::machine::*;
+pub use self::process::{ProcessId, ProcessRun, ProcessSpec, ProcessState};
+pub use self::provenance::*;
+pub use self::replay::{ReplayDiverged, Replayable};
+pub use self::trace::*;
+pub use self::trap::Trap;
+pub(crate) use self::verb::Verb;
+pub use self::world::*;

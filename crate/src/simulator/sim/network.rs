@@ -22,7 +22,7 @@ use super::process::{ProcessId, ProcessState, link_rng};
 use super::queue::Item;
 use super::trace::{Cause, EventKind, LostIn, LostWhy, Trace};
 use super::world::{Stepped, World};
-use crate::node::{Address, CloseReason, ConnId, Input, ListenerId, OpenedBy};
+use crate::protocol::node::{Address, CloseReason, ConnId, Input, ListenerId, OpenedBy};
 
 /// The first source port of outgoing connections. Source ports appear only in peer addresses.
 const FIRST_CONNECTING_PORT: u64 = 49_152;
@@ -90,7 +90,7 @@ impl<M: Machine> World<M> {
     /// The listener of `target` on this port, if the process accepts connections.
     fn accepting_listener(&self, target: ProcessId, port: u16) -> Option<ListenerId> {
         let process = self.process(target)?;
-        let refuses_as_paused = self.refuses_while_paused && process.state == ProcessState::Stopped;
+        let refuses_as_paused = self.refuses_while_paused && process.state == ProcessState::Paused;
         if !process.is_alive() || refuses_as_paused {
             return None;
         }

@@ -14,8 +14,8 @@ use super::process::ProcessId;
 use super::queue::Item;
 use super::trace::Cause;
 use super::world::World;
-use crate::node::{Duration, EventId, Instant};
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{Duration, EventId, Instant};
 
 /// Linux's initial retransmission timeouts (`TCP_RTO_MIN`, `TCP_TIMEOUT_INIT`) and its maximum (`TCP_RTO_MAX`).
 const DATA_TIMEOUT: Duration = Duration::from_ms(200);
@@ -42,7 +42,7 @@ struct Undelivered {
 
 impl Outages {
     /// The number of cuts and of undelivered segments, for the state hash.
-    pub fn len(&self) -> (u64, u64) {
+    pub(crate) fn len(&self) -> (u64, u64) {
         let segments = self
             .undelivered
             .values()

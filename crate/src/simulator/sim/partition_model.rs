@@ -12,8 +12,8 @@
 use std::ops::Range;
 
 use super::process::ProcessId;
-use crate::node::EventId;
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::EventId;
 
 /// When acknowledged offsets are merged into ranges, only this many of the latest ranges are tried for an extension.
 const RECENT_RANGES: usize = 4;
@@ -60,7 +60,7 @@ pub(super) struct ReplicaLog {
 }
 
 impl ReplicaLog {
-    pub fn truncate(&mut self, log_end: i64) {
+    pub(crate) fn truncate(&mut self, log_end: i64) {
         let kept_count = self.batches.partition_point(|batch| batch.last_offset < log_end);
         // The truncation point can fall inside a merged batch, whose first part is then kept.
         let mut first_part = None;
@@ -147,20 +147,20 @@ pub(super) struct PartitionModel {
 
 impl PartitionModel {
     /// Whether the node's log has the record at `offset` from `leader_epoch`, or has deleted or compacted it.
-    pub fn has(&self, node: ProcessId, offset: i64, leader_epoch: i32) -> bool {
+    pub(crate) fn has(&self, node: ProcessId, offset: i64, leader_epoch: i32) -> bool {
         self.replicas
             .get(&node)
             .is_some_and(|replica| replica.has(offset, leader_epoch, self.compacted_to))
     }
 
     /// The highest batch that was committed since the last merge.
-    pub fn last_committed(&self) -> Option<&Batch> {
+    pub(crate) fn last_committed(&self) -> Option<&Batch> {
         self.committed.last_key_value().map(|(_, batch)| batch)
     }
 
     /// Handles a node's new high watermark. Each batch that it has passed is compared with the one that was committed
     /// first at its offset. Returns the first offset at which they differ.
-    pub fn commit(&mut self, node: ProcessId, high_watermark: i64) -> Option<i64> {
+    pub(crate) fn commit(&mut self, node: ProcessId, high_watermark: i64) -> Option<i64> {
         // A follower need not truncate diverging batches that are below the leader's log start: it deletes them. So
         // nothing below any replica's log start is compared.
         let log_starts = self.replicas.values().map(|replica| replica.log_start);
@@ -194,7 +194,7 @@ impl PartitionModel {
     }
 
     /// Records an acknowledged offset. The record's epoch is looked up in the log of the broker that has responded.
-    pub fn acknowledge(&mut self, offset: i64, responder: Option<ProcessId>, event: EventId) {
+    pub(crate) fn acknowledge(&mut self, offset: i64, responder: Option<ProcessId>, event: EventId) {
         let epoch_in = |replica: &ReplicaLog| replica.epoch_at(offset);
         let responder_epoch = responder.and_then(|node| self.replicas.get(&node)).and_then(epoch_in);
         // If the responder no longer has the offset, use the replicas that copied it.
@@ -206,7 +206,7 @@ impl PartitionModel {
     }
 
     /// Finds the acknowledged records that a new leader lacks. A later call does not return them again.
-    pub fn take_lost(&mut self, leader: ProcessId, leader_epoch: i32) -> Option<LostRecords> {
+    pub(crate) fn take_lost(&mut self, leader: ProcessId, leader_epoch: i32) -> Option<LostRecords> {
         let log = &*self.replicas.entry(leader).or_default();
         let compacted_to = self.compacted_to;
         let is_in_log = |offset: i64, ack: &Acknowledgement| log.has(offset, ack.leader_epoch, compacted_to);
@@ -244,7 +244,7 @@ impl PartitionModel {
         lost
     }
 
-    pub fn merge(&mut self) {
+    pub(crate) fn merge(&mut self) {
         self.replicas.values_mut().for_each(ReplicaLog::merge);
         self.merge_committed();
         self.merge_acknowledged();

@@ -2,8 +2,8 @@
 
 use super::queue::Item;
 use super::trace::Cause;
-use crate::node::{Duration, EventId, Instant, ListenerId, Rng};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Duration, EventId, Instant, ListenerId, Rng};
 
 /// Identifies a process. Processes are numbered from 0 in the order in which they were added.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize, serde::Deserialize)]
@@ -42,7 +42,7 @@ pub enum ProcessState {
     Booting,
     Running,
     /// Paused by SIGSTOP. Its kernel still accepts connections and data.
-    Stopped,
+    Paused,
 }
 
 /// The timestamps and exit code of one run of a process.
@@ -51,7 +51,7 @@ pub struct ProcessRun {
     pub spawned_at: Instant,
     /// When the node was created, after the boot time.
     pub started_at: Option<Instant>,
-    /// When the node first emitted [`crate::node::Note::Serving`].
+    /// When the node first emitted [`crate::protocol::node::Note::Serving`].
     pub serving_at: Option<Instant>,
     pub dead_at: Option<Instant>,
     /// The exit code, if the process exited rather than being killed.
@@ -87,7 +87,7 @@ pub(super) struct Timer {
 }
 
 impl<M> Process<M> {
-    pub fn new(spec: ProcessSpec, machine: M) -> Process<M> {
+    pub(crate) fn new(spec: ProcessSpec, machine: M) -> Process<M> {
         Process {
             spec,
             machine,
@@ -103,12 +103,12 @@ impl<M> Process<M> {
     }
 
     /// The number of the current or latest run, from 1; 0 if the process was never started.
-    pub fn run_number(&self) -> u32 {
+    pub(crate) fn run_number(&self) -> u32 {
         self.runs.len() as u32
     }
 
     /// Ends the current run and discards its listeners, pending items and timer.
-    pub fn go_down(&mut self, now: Instant) {
+    pub(crate) fn go_down(&mut self, now: Instant) {
         self.state = ProcessState::Down;
         self.listeners.clear();
         self.stalled.clear();
@@ -119,8 +119,8 @@ impl<M> Process<M> {
         }
     }
 
-    pub fn is_alive(&self) -> bool {
-        matches!(self.state, ProcessState::Running | ProcessState::Stopped)
+    pub(crate) fn is_alive(&self) -> bool {
+        matches!(self.state, ProcessState::Running | ProcessState::Paused)
     }
 }
 

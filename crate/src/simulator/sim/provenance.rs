@@ -1,7 +1,7 @@
 //! The recorded causes of an event.
 
 use super::trace::{Event, EventKind, Events};
-use crate::node::{EffectKind, EventId, Note};
+use crate::protocol::node::{EffectKind, EventId, Note};
 
 /// The direct causes of `event`, without duplicates, in this order:
 ///

@@ -5,7 +5,7 @@ use std::collections::BinaryHeap;
 
 use super::trace::{Cause, LostIn, LostWhy};
 use super::{Fault, ProcessId};
-use crate::node::{CallId, Command, ConnId, EventId, Input, Instant, SliceToken};
+use crate::protocol::node::{CallId, Command, ConnId, EventId, Input, Instant, SliceToken};
 
 /// A scheduled item.
 ///
@@ -152,7 +152,7 @@ pub(super) struct Queue {
 }
 
 impl Queue {
-    pub fn push(&mut self, at: Instant, cause: Option<Cause>, item: Item) {
+    pub(crate) fn push(&mut self, at: Instant, cause: Option<Cause>, item: Item) {
         let kept = Some((cause, item));
         let slot = match self.free.pop() {
             Some(slot) => {
@@ -170,15 +170,15 @@ impl Queue {
     }
 
     /// How many items have been popped.
-    pub fn popped(&self) -> u64 {
+    pub(crate) fn popped(&self) -> u64 {
         self.next_ordinal - self.heap.len() as u64
     }
 
-    pub fn next_at(&self) -> Option<Instant> {
+    pub(crate) fn next_at(&self) -> Option<Instant> {
         self.heap.peek().map(|Reverse(key)| key.at)
     }
 
-    pub fn pop_until(&mut self, limit: Instant) -> Option<Entry> {
+    pub(crate) fn pop_until(&mut self, limit: Instant) -> Option<Entry> {
         if self.next_at()? > limit {
             return None;
         }
@@ -190,7 +190,7 @@ impl Queue {
     }
 
     /// Removes every scheduled fault, and frees its slot.
-    pub fn remove_faults(&mut self) {
+    pub(crate) fn remove_faults(&mut self) {
         for Reverse(key) in &self.heap {
             let slot = &mut self.slots[key.slot as usize];
             if let Some((_, Item::Fault { .. })) = slot {
@@ -204,7 +204,7 @@ impl Queue {
     }
 
     /// The time and ordinal of every queued item, in no particular order.
-    pub fn keys(&self) -> impl Iterator<Item = (Instant, u64)> + '_ {
+    pub(crate) fn keys(&self) -> impl Iterator<Item = (Instant, u64)> + '_ {
         self.heap.iter().map(|Reverse(key)| (key.at, key.ordinal))
     }
 }

@@ -1,8 +1,8 @@
 //! What a simulation must provide so that it can be replayed from a keyframe.
 
 use super::trace::Trace;
-use crate::message::{Argument, Message, message};
-use crate::node::Instant;
+use crate::basics::message::{Argument, Message, message};
+use crate::protocol::node::Instant;
 
 /// A world together with the runner of its programs.
 ///

@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use super::{Fault, ProcessId};
-use crate::node::{CallId, CloseReason, ConnId, Effect, EffectKind, EventId, Input, Instant, Note};
+use crate::protocol::node::{CallId, CloseReason, ConnId, Effect, EffectKind, EventId, Input, Instant, Note};
 
 /// One step of a simulation, with a unique id.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -46,7 +46,7 @@ pub enum EventKind {
     Lost {
         /// The receiving end.
         conn: ConnId,
-        /// The [`crate::node::EffectKind::Send`] that wrote the data.
+        /// The [`crate::protocol::node::EffectKind::Send`] that wrote the data.
         write: Cause,
         len: u64,
         place: LostIn,

@@ -13,8 +13,8 @@ use super::process::ProcessId;
 use super::queue::Item;
 use super::trace::Cause;
 use super::world::World;
-use crate::node::Duration;
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::Duration;
 
 /// How long after `lose_next_response` has dropped a response the connection closes. It is long enough for the user to
 /// see the producer wait.

@@ -4,7 +4,7 @@
 //! table.
 
 use super::{Fault, FrameAction};
-use crate::node::Duration;
+use crate::protocol::node::Duration;
 
 /// Declares `Verb` and the conversions to and from its names. Each row is `Variant = "name" | "alias" | ...`.
 macro_rules! verbs {
@@ -35,8 +35,7 @@ macro_rules! verbs {
     };
 }
 
-// The aliases are the other released spellings, and are accepted wherever the name is. `stop` is not among them, because
-// it means `shutdown` in `steplog cluster` and `pause` in `--on`.
+// The aliases are the other spellings of stored files and links, and are accepted wherever the name is.
 verbs! {
     Kill = "kill" | "crash",
     Shutdown = "shutdown" | "shut-down" | "term",
@@ -93,14 +92,14 @@ impl Fault {
             Fault::Kill(_) => Verb::Kill,
             Fault::Shutdown(_) => Verb::Shutdown,
             Fault::PowerCut { .. } | Fault::TornWrite { .. } => Verb::PowerCut,
-            Fault::LoseDisk(_) => Verb::DiskLost,
+            Fault::DiskLost(_) => Verb::DiskLost,
             Fault::Start { .. } => Verb::Restart,
-            Fault::Stop(_) | Fault::Die { .. } => Verb::Pause,
-            Fault::Continue(_) => Verb::Resume,
-            Fault::FailLogDir { .. } => Verb::LogDirFails,
+            Fault::Pause(_) | Fault::Die { .. } => Verb::Pause,
+            Fault::Resume(_) => Verb::Resume,
+            Fault::LogDirFails { .. } => Verb::LogDirFails,
             Fault::CutLink { .. } => Verb::CutLink,
             Fault::Isolate(_) => Verb::Isolate,
-            Fault::MendLink { .. } | Fault::Reconnect(_) => Verb::Heal,
+            Fault::HealLink { .. } | Fault::Reconnect(_) => Verb::Heal,
             Fault::Frame { action, .. } => action.verb(),
         }
     }

@@ -18,11 +18,11 @@ use super::queue::{Entry, Item, Queue, QueuedCommand};
 use super::trace::{Cause, Event, EventKind, Trace};
 use super::trap::Traps;
 use super::{Fault, Machine};
-use crate::node::{At, CallId, Causes, Command, Effect, EventId, Input, Instant, Now, Reply, Rng};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{At, CallId, Causes, Command, Effect, EventId, Input, Instant, Now, Reply, Rng};
 
 /// 2026-01-01T00:00:00Z, the default wall-clock time at the start of a simulation.
-pub const EPOCH_MS: i64 = 1_767_225_600_000;
+pub(crate) const EPOCH_MS: i64 = 1_767_225_600_000;
 
 /// The initial parameters of a world. Together with the processes and the interventions, they determine the trace.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -322,7 +322,7 @@ impl<M: Machine> World<M> {
         };
 
         match process {
-            Some(process) if self.state(process) == ProcessState::Stopped => {
+            Some(process) if self.state(process) == ProcessState::Paused => {
                 self.process_mut(process)?.stalled.push((item, cause));
                 None
             }
@@ -350,7 +350,7 @@ impl<M: Machine> World<M> {
         None
     }
 
-    /// Calls [`crate::node::Node::handle`] once, executes the effects and records the event.
+    /// Calls [`crate::protocol::node::Node::handle`] once, executes the effects and records the event.
     pub(super) fn feed(
         &mut self,
         process: ProcessId,

@@ -5,13 +5,13 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use tsify::Tsify;
 
-use crate::embedded::{Event, SocketEvent};
-use crate::node::{
+use crate::basics::ordered::BTreeMap;
+use crate::basics::sorting::SharedSort;
+use crate::lab::embedded::{Event, SocketEvent};
+use crate::protocol::node::{
     AdminCommand, CloseReason, Command, ConsumerRecord, Duration, Exception, NewTopic, ProducerRecord, Reply, SeekTo,
     TopicPartition,
 };
-use crate::ordered::BTreeMap;
-use crate::sorting::SharedSort;
 
 #[derive(Serialize, Deserialize, Tsify)]
 pub struct RecordHeader {
@@ -110,19 +110,18 @@ impl From<ClientRequest> for Command {
             ClientRequest::CreateTopic { name, partitions, replication_factor, config } => {
                 let configs = config.into_iter().collect();
                 let topic = NewTopic { name, partitions, replication_factor, assignment: Vec::new(), configs };
-                Command::Admin(AdminCommand::CreateTopics { topics: vec![topic] })
+                Command::Admin(AdminCommand::create_topics(vec![topic]))
             }
             ClientRequest::DeleteTopic { name } => Command::Admin(AdminCommand::DeleteTopics { topics: vec![name] }),
-            ClientRequest::Reassign { topic, partition, replicas } => {
-                Command::Admin(AdminCommand::Reassign { partition: TopicPartition { topic, partition }, replicas })
-            }
+            ClientRequest::Reassign { topic, partition, replicas } => Command::Admin(AdminCommand::Reassign {
+                partition: TopicPartition { topic, partition },
+                replicas: Some(replicas),
+            }),
             ClientRequest::ElectLeader { topic, partition } => Command::Admin(AdminCommand::ElectLeaders {
                 partition: TopicPartition { topic, partition },
                 unclean: false,
             }),
-            ClientRequest::GroupOffsets { group } => {
-                Command::Admin(AdminCommand::ListGroupOffsets { group, require_stable: false })
-            }
+            ClientRequest::GroupOffsets { group } => Command::Admin(AdminCommand::list_group_offsets(group)),
             ClientRequest::ShareOffsets { group } => Command::Admin(AdminCommand::DescribeGroup { group }),
             ClientRequest::DescribeTransaction { id } => {
                 Command::Admin(AdminCommand::DescribeTransaction { transactional_id: id })
@@ -152,8 +151,9 @@ impl From<ClientRequest> for Command {
             }
             ClientRequest::Poll { timeout_ms } => Command::Poll { timeout: Duration::from_ms(timeout_ms.into()) },
             ClientRequest::Commit { offsets } => {
-                let pair =
-                    |PartitionOffset { topic, partition, offset }| (TopicPartition { topic, partition }, offset as i64);
+                let pair = |PartitionOffset { topic, partition, offset }| {
+                    (TopicPartition { topic, partition }, (offset as i64).into())
+                };
                 Command::CommitSync { offsets: Some(offsets.into_iter().map(pair).collect()) }
             }
         }
@@ -247,6 +247,12 @@ impl From<Reply> for ClientReply {
                     PartitionOffset { topic, partition, offset: offset as f64 }
                 };
                 ClientReply::Offsets { offsets: offsets.into_iter().map(to_offset).collect() }
+            }
+            Reply::CommittedOffsets(offsets) => {
+                let offsets = offsets
+                    .into_iter()
+                    .map(|(partition, committed)| (partition, committed.offset));
+                Reply::Offsets(offsets.collect()).into()
             }
             Reply::Offset(offset) => ClientReply::Offset { offset: offset as f64 },
             Reply::Group(group) => {

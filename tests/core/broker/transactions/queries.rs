@@ -3,7 +3,9 @@
 use steplog::record::{Batches, EndTransactionMarker};
 use steplog::wire::messages::administration::describe_producers::*;
 use steplog::wire::messages::describe_transactions::*;
-use steplog::wire::messages::{fetch::*, list_offsets::*, offset_fetch::*};
+use steplog::wire::messages::fetch::*;
+use steplog::wire::messages::list_offsets::*;
+use steplog::wire::messages::offset_fetch::*;
 
 use super::script::{Broker, Session, Step, error_name};
 

@@ -1,7 +1,10 @@
 //! Races that need a slow follower. They cannot be recorded; the expected values follow Kafka's `UnifiedLog`.
 
 use bytes::Bytes;
-use steplog::wire::messages::{create_topics::*, fetch::*, init_producer_id::*, write_txn_markers::*};
+use steplog::wire::messages::create_topics::*;
+use steplog::wire::messages::fetch::*;
+use steplog::wire::messages::init_producer_id::*;
+use steplog::wire::messages::write_txn_markers::*;
 
 use super::SETTINGS;
 use super::script::{Broker, Session, Step};

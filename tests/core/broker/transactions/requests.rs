@@ -2,11 +2,16 @@
 
 use steplog::record::{BatchBuilder, ProducerIdentity};
 use steplog::wire::Records;
+use steplog::wire::messages::add_offsets_to_txn::*;
+use steplog::wire::messages::add_partitions_to_txn::*;
 use steplog::wire::messages::administration::update_features::*;
-use steplog::wire::messages::{
-    add_offsets_to_txn::*, add_partitions_to_txn::*, configs::*, delete_records::*, end_txn::*, init_producer_id::*,
-    produce::*, txn_offset_commit::*, write_txn_markers::*,
-};
+use steplog::wire::messages::configs::*;
+use steplog::wire::messages::delete_records::*;
+use steplog::wire::messages::end_txn::*;
+use steplog::wire::messages::init_producer_id::*;
+use steplog::wire::messages::produce::*;
+use steplog::wire::messages::txn_offset_commit::*;
+use steplog::wire::messages::write_txn_markers::*;
 
 use super::script::{Broker, Session, Step, error_name};
 

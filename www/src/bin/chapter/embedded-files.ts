@@ -49,7 +49,7 @@ function embedLab(tag: MarkdownTag, path: string, { project, listedClients }: Ma
 }
 
 function embedStyleSheet(tag: MarkdownTag, path: string, { project, source }: MarkdownFile): void {
-  const css = project.readStyleSheet(path, source.language).replace(CSS_URL, (written, ...groups: string[]) => {
+  const css = project.readStyleSheet(path).replace(CSS_URL, (written, ...groups: string[]) => {
     // At most one of the pattern's four groups has the address.
     const image = project.find(groups.slice(0, 4).join(""), dirname(path));
     try {

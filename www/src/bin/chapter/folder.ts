@@ -4,7 +4,7 @@ import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
 
 import { UsageError } from "../command.js";
-import { isChapter, readExperiment } from "../experiment-file.js";
+import { isChapter, readTextFile } from "../experiment-file.js";
 import { type ChapterMessages, chapterMessages } from "./messages.js";
 import { Project } from "./project.js";
 
@@ -17,7 +17,7 @@ export const isFolder = (path: string): boolean => existsSync(path) && statSync(
 /** An experiment may be in a file of any name, such as the lab.toml.txt that Notepad saves. */
 function isExperiment(path: string): boolean {
   try {
-    return TOML_START.test(readExperiment(path).replaceAll("\r", ""));
+    return TOML_START.test(readTextFile(path).replaceAll("\r", ""));
   } catch {
     return false;
   }

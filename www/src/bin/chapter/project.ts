@@ -15,7 +15,7 @@ import { parse as parseToml } from "smol-toml";
 import { loadEngine } from "../../engine/node.js";
 import type { Language } from "../../messages/language.js";
 import { UsageError } from "../command.js";
-import { isChapter, readExperiment, readTextFile } from "../experiment-file.js";
+import { isChapter, readTextFile } from "../experiment-file.js";
 import { compileText } from "../experiment.js";
 import type { Include } from "../markdown/includes.js";
 import { CONTENT_TYPES } from "../site-server.js";
@@ -63,7 +63,7 @@ function hiddenLinePrefixesIn(book: string | undefined): Table {
 
   try {
     const settings: { output?: { html?: { code?: { hidelines?: Table } } } } = parseToml(
-      readExperiment(join(book, MDBOOK_FILE)),
+      readTextFile(join(book, MDBOOK_FILE)),
     );
     return settings.output?.html?.code?.hidelines ?? {};
   } catch {
@@ -163,18 +163,18 @@ export class Project {
     return chapter;
   }
 
-  readIncluded(path: string, language: Language): string {
+  readIncluded(path: string): string {
     this.checkText(path);
-    const text = readTextFile(path, language);
+    const text = readTextFile(path);
     if (text.includes("\0")) throw refusal((say) => say.notText(path));
     this.read.add(path);
     return text;
   }
 
-  readStyleSheet(path: string, language: Language): string {
+  readStyleSheet(path: string): string {
     this.#checkLocation(path);
     if (extname(realpathSync(path)).toLowerCase() !== ".css") throw refusal((say) => say.notStyleSheet(path));
-    const css = readTextFile(path, language);
+    const css = readTextFile(path);
     this.read.add(path);
     return css;
   }
@@ -183,7 +183,7 @@ export class Project {
   readLab(path: string, listed: string[]): string {
     this.#checkLocation(path);
 
-    const toml = readExperiment(path);
+    const toml = readTextFile(path);
     loadEngine();
     try {
       compileText(path, toml, listed);

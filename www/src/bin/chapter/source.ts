@@ -52,8 +52,7 @@ export class Source {
   constructor(path: string, language: Language, given?: string[], markdown?: string) {
     this.path = path;
     this.language = language;
-    this.content =
-      markdown === undefined ? readTextWithBytes(path, language) : { bytes: Buffer.from(markdown), text: markdown };
+    this.content = markdown === undefined ? readTextWithBytes(path) : { bytes: Buffer.from(markdown), text: markdown };
     const text = withLineFeeds(this.content.text);
     this.project = new Project(dirname(path), given);
     this.frontMatter = this.#readFrontMatter(text, { line: 1 });
@@ -117,7 +116,7 @@ export class Source {
   #read(file: string, include: Include, place: Place): Line[] {
     if (this.#includedLines > INCLUDED_LINES_MAX) throw new Error(this.say.includesTooMuch(INCLUDED_LINES_MAX));
 
-    const text = withLineFeeds(this.project.readIncluded(file, this.language)).replace(/\n$/, "");
+    const text = withLineFeeds(this.project.readIncluded(file)).replace(/\n$/, "");
     this.includedFiles.add(realpathSync.native(file));
 
     const placeOf = (line: number): Place => ({ line: place.line, origin: { file, line } });

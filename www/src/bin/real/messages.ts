@@ -1,12 +1,9 @@
 // The text of `steplog check --real`.
 
 import type { Language } from "../../messages/language.js";
-import { commandMessages } from "../messages.js";
 
 const en = {
-  noBinary: (file: string) =>
-    "--real needs the package with the native broker, in the same version as this one.\n" +
-    commandMessages.en.installNative(file),
+  noBinary: "--real needs the native binary, in the same version as this package.",
   commaInTemporaryFolder: (path: string) =>
     `--real keeps the brokers' files in the temporary folder, ${path}, but log.dirs cannot have a path with a comma.\n` +
     "Name another folder in the environment variable TMPDIR, or TEMP on Windows.",
@@ -25,8 +22,7 @@ const en = {
 export type RealMessages = typeof en;
 
 const zh: RealMessages = {
-  noBinary: (file) =>
-    `--real 需要包含原生 broker 的 npm 包，且版本与当前包相同。\n${commandMessages.zh.installNative(file)}`,
+  noBinary: "--real 需要原生的 steplog 程序，且版本与当前的 npm 包相同。",
   commaInTemporaryFolder: (path) =>
     `--real 把 broker 的文件保存在临时目录 ${path} 中，但 log.dirs 的路径不能含有逗号。\n请用环境变量 TMPDIR（Windows 上是 TEMP）指定其他目录。`,
   running: (path) => `正在原生 broker 上按真实时间运行 ${path}…`,

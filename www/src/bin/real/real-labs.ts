@@ -9,9 +9,9 @@ import type { Lab } from "../../chapter/labs.js";
 import { type Host, type Opened, type Result, outcomeOf } from "../../chapter/runner.js";
 import { LocalizedError } from "../../messages/error-message.js";
 import type { Language } from "../../messages/language.js";
-import { UnsupportedError, UsageError } from "../command.js";
+import { UnsupportedError, UsageError, installNative } from "../command.js";
 import { onStopSignals } from "../interrupted.js";
-import { NATIVE_PACKAGE, nativeBinary, ownVersion } from "../native.js";
+import { nativeBinary } from "../native.js";
 import { type RealMessages, realMessages } from "./messages.js";
 import { RealRun, type RunOwner } from "./real-run.js";
 
@@ -25,7 +25,7 @@ export function checkRequirements(): void {
 function requireBinary(): string {
   const binary = nativeBinary();
   if (binary) return binary;
-  throw new UnsupportedError((_, language) => realMessages[language].noBinary(`${NATIVE_PACKAGE}-${ownVersion()}.tgz`));
+  throw new UnsupportedError((say, language) => `${realMessages[language].noBinary}\n${installNative(say)}`);
 }
 
 export class RealLabs<L extends Lab> implements Host<L>, RunOwner {

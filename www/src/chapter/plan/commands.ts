@@ -8,7 +8,6 @@
 // A command is one line of the shell with the lines that continue it. A call is one start of a program by a command, so
 // the command `seq 3 | kafka-console-producer.sh …` has two calls.
 
-import { escapeRegExp } from "../../basics/escape-regexp.js";
 import { hereDocument, shellQuoted } from "../../basics/shell-words.js";
 import type { DryLine, DryRun, Engine, ListedCall, Message } from "../../engine/index.js";
 import { inBoth } from "../../messages/error-message.js";
@@ -144,7 +143,7 @@ function limitOfBlock({ lines, leftOut }: Commands, results: CommandResult[]): M
 
 /** Fills in a placeholder where it is an option's address. A record on the same line may have the same text. */
 const withAddressFor = (placeholder: string, line: string): string =>
-  line.replace(new RegExp(`(?<=${ADDRESS_OPTION.source})${escapeRegExp(placeholder)}`, "g"), ADDRESS);
+  line.replace(new RegExp(`(?<=${ADDRESS_OPTION.source})${RegExp.escape(placeholder)}`, "g"), ADDRESS);
 
 /** Whether an option gives the cluster's address. `-b` is kcat's. */
 export const isBootstrapOption = ([name]: [string, string]): boolean => name === "bootstrap-server" || name === "b";

@@ -10,6 +10,7 @@ import { partitionName } from "../../basics/partition-name.js";
 import { icon } from "../../dom/icons.js";
 import { shortName, shortNamesIn } from "../../dom/short-name.js";
 import type { ClientView, NodeView, PartitionView, ReplicaView, TransactionView } from "../../engine/index.js";
+import { quorumOf } from "../../run/quorum.js";
 import { cardAction, cardHeader, cutPill, isCut, isCutFromClient, pill, statusPill } from "./card.js";
 import { hasQuorum, placeholder } from "./cards.js";
 import type { Picture } from "./cluster-view.js";
@@ -166,12 +167,15 @@ function processPill({ status, isShuttingDown, recoveredFrom }: NodeView, pictur
   return recoveredFrom ? pill(picture.text.recovered(recoveredFrom), "plain") : nothing;
 }
 
-/** Counts down a broker's session. Until the controller fences the broker, it stays the leader and in the ISR. */
+/**
+ * Counts down a broker's session. Until the controller fences the broker, it stays the leader and in the ISR. Without a
+ * working controller, nothing happens at the end of the session.
+ */
 function expiringSession(
   { id, expiringSession }: NodeView,
   { scene, us, text }: Picture,
 ): TemplateResult | typeof nothing {
-  if (!expiringSession) return nothing;
+  if (!expiringSession || !quorumOf(scene).isWorking) return nothing;
   const { untilUs, timeoutMs } = expiringSession;
   const leads = scene.partitions.some(({ leader }) => leader === id);
   const setting = `broker.session.timeout.ms=${timeoutMs}`;

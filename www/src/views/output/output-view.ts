@@ -2,7 +2,6 @@
 
 import { css, html, type TemplateResult } from "lit";
 
-import { escapeRegExp } from "../../basics/escape-regexp.js";
 import { elapsed } from "../../basics/format.js";
 import type { Scene } from "../../engine/index.js";
 import { labelWithName, type LabelOf } from "../../messages/client-labels.js";
@@ -30,7 +29,7 @@ export function outputView(
   });
 
   const isPrinted = (name: string): boolean => {
-    const word = new RegExp(`(?<!\\w)${escapeRegExp(name)}(?!\\w)`);
+    const word = new RegExp(`(?<!\\w)${RegExp.escape(name)}(?!\\w)`);
     return output.some((line) => word.test(line.text));
   };
   const labeled = clients.filter(({ name }) => labelOf(name) !== name && isPrinted(name));

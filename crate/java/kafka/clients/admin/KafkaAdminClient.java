@@ -146,8 +146,7 @@ public class KafkaAdminClient extends AdminClient {
         boolean committed = options instanceof ListOffsetsOptions it && it.level == IsolationLevel.READ_COMMITTED;
         return submit(options, "listOffset", Wire.of(partition), spec.timestamp, committed);
     }
-    private static ListOffsetsResultInfo offset(Object found) {
-        Object it = Wire.at(Wire.at(found, 0), 1);
+    private static ListOffsetsResultInfo offset(Object it) {
         return new ListOffsetsResultInfo((Long) Wire.at(it, 0), (Long) Wire.at(it, 2), Wire.epoch(it));
     }
     public ListOffsetsResult listOffsets(Map<TopicPartition, OffsetSpec> wanted, ListOffsetsOptions options) {

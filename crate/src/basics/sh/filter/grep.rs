@@ -2,7 +2,7 @@
 
 use super::options::Options;
 use super::pattern::{Pattern, Rules, Syntax};
-use crate::message::Message;
+use crate::basics::message::Message;
 
 /// A running `grep`.
 #[derive(Debug, Clone)]
@@ -17,7 +17,7 @@ pub(super) struct Grep {
 
 impl Grep {
     /// Takes the pattern from `-e`, or else out of `operands`. Returns `None` if there is none, or if `-A` is invalid.
-    pub fn new(name: &str, options: &Options, operands: &mut Vec<String>) -> Option<Result<Grep, Message>> {
+    pub(crate) fn new(name: &str, options: &Options, operands: &mut Vec<String>) -> Option<Result<Grep, Message>> {
         if options.get(&'A').is_some_and(|count| count.parse::<usize>().is_err()) {
             return None;
         }
@@ -40,7 +40,7 @@ impl Grep {
     }
 
     /// Takes the line with this number, without its line break, and appends what it prints to `output`.
-    pub fn take_line(&mut self, text: &str, line_number: usize, options: &Options, output: &mut String) {
+    pub(crate) fn take_line(&mut self, text: &str, line_number: usize, options: &Options, output: &mut String) {
         let has = |option| options.contains_key(&option);
         let inverts = has('v');
         let only_matches = has('o');

@@ -13,11 +13,11 @@ use self::grep::Grep;
 use self::options::{Options, parse_options};
 use self::sort::{SortKey, sorted};
 use super::{check_length, unsupported};
-use crate::message::{Message, message};
+use crate::basics::message::{Message, message};
 
 /// Each filter's name, its options without a value, its options with one, and its usage for an error. A usage ends
 /// in `...` if the real program reads several files as one. The others would print each file's name.
-pub const FILTERS: [(&str, &str, &str, &str); 10] = [
+pub(crate) const FILTERS: [(&str, &str, &str, &str); 10] = [
     ("cat", "", "", "cat [FILE]..."),
     ("less", "", "", "less [FILE]..."),
     ("more", "", "", "more [FILE]..."),
@@ -56,7 +56,7 @@ enum Kind {
 
 /// A running filter. The default one copies its input.
 #[derive(Debug, Clone, Default)]
-pub struct Filter {
+pub(crate) struct Filter {
     kind: Kind,
     options: Options,
     /// The start of a line that has no line break yet.
@@ -70,7 +70,7 @@ pub struct Filter {
 
 impl Filter {
     /// The filter of this name, if there is one, and the files that it reads in place of its input.
-    pub fn new(name: &str, args: &[String]) -> Option<Result<(Filter, Vec<String>), Message>> {
+    pub(crate) fn new(name: &str, args: &[String]) -> Option<Result<(Filter, Vec<String>), Message>> {
         let (_, switches, with_value, usage) = FILTERS.into_iter().find(|(known, ..)| *known == name)?;
 
         if let Some((options, mut operands)) = parse_options(args, switches, with_value)
@@ -83,7 +83,7 @@ impl Filter {
     }
 
     /// Takes a piece of input, and returns the output for it.
-    pub fn write(&mut self, input: &str) -> Result<String, Message> {
+    pub(crate) fn write(&mut self, input: &str) -> Result<String, Message> {
         if matches!(self.kind, Kind::Copy) {
             return Ok(input.to_owned());
         }
@@ -106,7 +106,7 @@ impl Filter {
     }
 
     /// Whether the filter needs no more input.
-    pub fn has_ended(&self) -> bool {
+    pub(crate) fn has_ended(&self) -> bool {
         match &self.kind {
             Kind::Head(count) => self.lines >= *count,
             Kind::Grep(grep) => grep.matches > 0 && self.has('q'),
@@ -115,7 +115,7 @@ impl Filter {
     }
 
     /// Ends the input. Returns the rest of the output, and the exit code.
-    pub fn finish(mut self) -> (String, i32) {
+    pub(crate) fn finish(mut self) -> (String, i32) {
         let unfinished_line = std::mem::take(&mut self.partial);
         let mut output = String::new();
         if !unfinished_line.is_empty() {

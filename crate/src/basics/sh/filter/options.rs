@@ -1,6 +1,6 @@
 //! Parses the command line of a filter.
 
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
 
 /// The options that do not change the text in a pipe or a file.
 const WITHOUT_EFFECT: [&str; 4] = ["--color", "--color=auto", "--color=never", "--line-buffered"];

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use super::options::Options;
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
 
 /// The fields of a line that are compared, counted from 1.
 #[derive(Debug, Clone, Copy)]
@@ -14,7 +14,7 @@ pub(super) struct SortKey {
 
 impl SortKey {
     /// Parses the value of `-k`, such as `2`, `2,3` or `2n`. Without a last field, the key extends to the line's end.
-    pub fn parse(text: &str) -> Option<SortKey> {
+    pub(crate) fn parse(text: &str) -> Option<SortKey> {
         let range = text.replace('n', "");
         let (first, last) = match range.split_once(',') {
             Some((first, last)) => (first.parse().ok()?, last.parse().ok()?),

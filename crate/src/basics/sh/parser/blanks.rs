@@ -5,8 +5,8 @@
 //! what to change for a real shell.
 
 use super::{Parsed, Parser, SyntaxError};
-use crate::pasted::is_dash;
-use crate::sh::Repair;
+use crate::basics::pasted::is_dash;
+use crate::basics::sh::Repair;
 
 /// The characters that continue a line in sh, cmd and PowerShell.
 const CONTINUATIONS: [char; 3] = ['\\', '^', '`'];

@@ -7,9 +7,9 @@
 use super::blanks::starts_with_option;
 use super::words::{Role, WrittenWord};
 use super::{Parsed, Parser};
-use crate::message::message;
-use crate::sh::Command;
-use crate::sh::word::{Part, Word, is_name, split_name};
+use crate::basics::message::message;
+use crate::basics::sh::Command;
+use crate::basics::sh::word::{Part, Word, is_name, split_name};
 
 /// The commands whose arguments are text. Typographic dashes stay in those arguments, except in short options.
 const TEXT_COMMANDS: [&str; 3] = ["echo", "printf", "grep"];

@@ -4,9 +4,9 @@
 //! [`Parser::refuse`] notes syntax that the console lacks, but parsing continues, to find where the command ends.
 
 use super::{Parsed, Parser, SyntaxError};
-use crate::message::message;
-use crate::sh::Escapes;
-use crate::sh::word::{Part, Word, is_name, split_name};
+use crate::basics::message::message;
+use crate::basics::sh::Escapes;
+use crate::basics::sh::word::{Part, Word, is_name, split_name};
 
 /// After `$`, these name a script's arguments, or the state of a real shell.
 const SPECIAL_PARAMETERS: &str = "0123456789@*#$!-[";

@@ -4,9 +4,9 @@
 //! each of its commands. So `docker exec kafka bash -c "a; b"` runs `docker exec kafka a` and `docker exec kafka b`.
 
 use super::{Parsed, Parser};
-use crate::message::message;
-use crate::sh::word::{Part, Word, split_name};
-use crate::sh::{Command, InlineShell, Nesting, base_name};
+use crate::basics::message::message;
+use crate::basics::sh::word::{Part, Word, split_name};
+use crate::basics::sh::{Command, InlineShell, Nesting, base_name};
 
 /// What the commands within `docker exec NAME bash -c "…"` have in common.
 #[derive(Default)]

@@ -25,13 +25,13 @@ use std::ops::Range;
 use self::inline_script::InlineScript;
 use super::repairs::{Repair, Repairs, with_edits};
 use super::{Edit, InlineShell, Line, Nesting, Operation, Script, without_prompt};
-use crate::message::{Message, message};
+use crate::basics::message::{Message, message};
 
 /// How deeply substitutions, loops and groups may be nested.
 const DEPTH_MAX: usize = 8;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum SyntaxError {
+pub(crate) enum SyntaxError {
     /// The command continues on the next line.
     Incomplete,
     /// The command continues on the next line, and will be refused when it is complete.
@@ -75,7 +75,7 @@ struct Parser {
     expanded_bytes: usize,
 }
 
-pub fn parse(line: &str) -> Parsed<Line> {
+pub(crate) fn parse(line: &str) -> Parsed<Line> {
     let text = without_prompt(line).replace("\r\n", "\n");
     let mut parser = Parser { source: Source { text, origin: Some(0), ..Source::default() }, ..Parser::default() };
 

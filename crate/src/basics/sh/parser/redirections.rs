@@ -2,8 +2,8 @@
 
 use super::words::{Role, WrittenWord};
 use super::{Parsed, Parser, Source, SyntaxError};
-use crate::message::message;
-use crate::sh::{Command, Redirection, Repair, Stream, Word};
+use crate::basics::message::message;
+use crate::basics::sh::{Command, Redirection, Repair, Stream, Word};
 
 /// What an interactive shell prints before each line of a here-document.
 const SECOND_PROMPT: &str = "> ";
@@ -122,7 +122,7 @@ impl Parser {
 }
 
 impl Redirection {
-    pub fn is_input(&self) -> bool {
+    pub(crate) fn is_input(&self) -> bool {
         !matches!(self, Redirection::Output { .. })
     }
 }

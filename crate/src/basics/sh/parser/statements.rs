@@ -23,8 +23,8 @@
 
 use super::words::Role;
 use super::{Parsed, Parser, Source, SyntaxError};
-use crate::message::message;
-use crate::sh::{Command, Operation, Redirection, Statement, Word, is_name};
+use crate::basics::message::message;
+use crate::basics::sh::{Command, Operation, Redirection, Statement, Word, is_name};
 
 /// A reserved operation that will become the `Operation::Statement` of a top-level pipeline.
 struct PendingStatement {

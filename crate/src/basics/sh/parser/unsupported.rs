@@ -9,8 +9,8 @@ use std::sync::LazyLock;
 use regex_lite::Regex;
 
 use super::{Parsed, Parser, SyntaxError};
-use crate::message::{Message, message};
-use crate::sh::{split_name, unsupported};
+use crate::basics::message::{Message, message};
+use crate::basics::sh::{split_name, unsupported};
 
 /// Matches what precedes the body of a function or of PowerShell's loop: `function f`, `f()` or `foreach (…)`.
 static BODY_HEADER: LazyLock<Option<Regex>> =

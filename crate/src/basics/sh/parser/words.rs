@@ -9,11 +9,11 @@ use std::sync::LazyLock;
 use regex_lite::Regex;
 
 use super::{Parsed, Parser, Source, SyntaxError};
-use crate::message::message;
-use crate::pasted::half_width;
-use crate::sh::braces::Spelling;
-use crate::sh::word::{Part, WILDCARDS, Word};
-use crate::sh::{Repair, check_length};
+use crate::basics::message::message;
+use crate::basics::pasted::half_width;
+use crate::basics::sh::braces::Spelling;
+use crate::basics::sh::word::{Part, WILDCARDS, Word};
+use crate::basics::sh::{Repair, check_length};
 
 /// Matches a path that begins with a drive, `.\` or `%NAME%\`, or that ends in a file name with an extension.
 static WINDOWS_PATH: LazyLock<Option<Regex>> =
@@ -46,7 +46,7 @@ impl WrittenWord {
     /// not expanded.
     ///
     /// `previous` is the word before this one.
-    pub fn is_template(&self, previous: &str) -> bool {
+    pub(crate) fn is_template(&self, previous: &str) -> bool {
         let syntax = self.spelling.syntax.as_str();
         let (flag, value) = match syntax.split_once('=') {
             Some(attached) if syntax.starts_with("--") => attached,

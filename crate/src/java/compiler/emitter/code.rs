@@ -12,10 +12,10 @@ const VARIABLES_PER_WORK_UNIT: usize = 8;
 
 /// The target of jumps whose distance is not known yet. It is unique in its function.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Label(pub(super) usize);
+pub(crate) struct Label(pub(super) usize);
 
 #[derive(Debug, Clone)]
-pub enum Step {
+pub(crate) enum Step {
     Op(Op),
     /// A jump out of this code, such as a `break`. An enclosing statement binds its label.
     Exit(Exit),
@@ -38,18 +38,18 @@ pub enum Step {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Exit {
+pub(crate) struct Exit {
     target: Label,
     /// Whether the value of a `yield` is on the stack.
     has_value: bool,
 }
 
 impl Step {
-    pub fn exit(target: Label) -> Step {
+    pub(crate) fn exit(target: Label) -> Step {
         Step::Exit(Exit { target, has_value: false })
     }
 
-    pub fn exit_with_value(target: Label) -> Step {
+    pub(crate) fn exit_with_value(target: Label) -> Step {
         Step::Exit(Exit { target, has_value: true })
     }
 }
@@ -73,7 +73,7 @@ impl Departure {
 
 /// A sequence of steps. Jumps are relative, so a piece of code can be moved and copied.
 #[derive(Debug, Clone, Default)]
-pub struct Code(Vec<Step>);
+pub(crate) struct Code(Vec<Step>);
 
 /// Joins instructions, steps and other code.
 macro_rules! code {
@@ -100,28 +100,28 @@ impl<T: Into<Code>> From<Option<T>> for Code {
 }
 
 impl Code {
-    pub fn then(mut self, part: impl Into<Code>) -> Code {
+    pub(crate) fn then(mut self, part: impl Into<Code>) -> Code {
         self.push(part);
         self
     }
 
-    pub fn push(&mut self, part: impl Into<Code>) {
+    pub(crate) fn push(&mut self, part: impl Into<Code>) {
         let Code(mut steps) = part.into();
         if self.0.is_empty() { self.0 = steps } else { self.0.append(&mut steps) }
     }
 
-    pub fn len(&self) -> i32 {
+    pub(crate) fn len(&self) -> i32 {
         self.0.len() as i32
     }
 
     /// Appends the reads of a chain of fields, as in `value.a.b`.
-    pub fn get_fields(self, symbols: &Symbols<'_>, path: &[FieldId]) -> Code {
+    pub(crate) fn get_fields(self, symbols: &Symbols<'_>, path: &[FieldId]) -> Code {
         path.iter()
             .fold(self, |code, field| code.then(Op::GetField(symbols.field_slot(*field))))
     }
 
     /// The two branches of an `if`, which follow the code of its condition.
-    pub fn branch(then: Code, otherwise: Code) -> Code {
+    pub(crate) fn branch(then: Code, otherwise: Code) -> Code {
         if otherwise.len() == 0 {
             return code![Op::JumpIf(false, then.len()), then];
         }
@@ -131,7 +131,7 @@ impl Code {
 
     /// Binds the label `target` to the current end of the code: the exits to it become jumps there. Returns whether
     /// there are any such exits.
-    pub fn bind(&mut self, target: Label) -> bool {
+    pub(crate) fn bind(&mut self, target: Label) -> bool {
         let end = self.len();
         let mut is_used = false;
         for (index, step) in self.0.iter_mut().enumerate() {
@@ -155,7 +155,7 @@ impl Code {
     /// ```text
     /// Try(to handler), body, EndTry, on_exit, Jump(to end), stubs, handler
     /// ```
-    pub fn guarded(mut self, on_exit: &Code, handler: Code, result_slot: u16) -> Code {
+    pub(crate) fn guarded(mut self, on_exit: &Code, handler: Code, result_slot: u16) -> Code {
         let mut stubs = Code::default();
         // For each distinct departure, the index in `stubs` at which its stub begins.
         let mut stub_offsets = Vec::<(Departure, i32)>::new();
@@ -190,7 +190,7 @@ impl Code {
 
     /// An estimate of the work of [`Code::unassigned_use`] and [`Code::final_reassignment`], which make a pass for each
     /// variable without a value.
-    pub fn analysis_work(&self) -> usize {
+    pub(crate) fn analysis_work(&self) -> usize {
         let unset = self
             .0
             .iter()
@@ -203,7 +203,7 @@ impl Code {
     ///
     /// This search along the jumps replaces Java's rules for definite assignment (JLS 16). It starts at each
     /// [`Op::Unset`], which is the code of a variable that is declared without a value.
-    pub fn unassigned_use(&self) -> Option<(Position, Name)> {
+    pub(crate) fn unassigned_use(&self) -> Option<(Position, Name)> {
         let first_use = |(start, slot)| {
             self.first_reached(&[start], Op::Store(slot), &|step| match step {
                 Step::Use { slot: used, at, name } if *used == slot => Some((*at, name.clone())),
@@ -217,7 +217,7 @@ impl Code {
     ///
     /// An exception's path is followed only from the start of its `try`, so this accepts a second assignment in a
     /// `catch`, which javac does not.
-    pub fn final_reassignment(&self) -> Option<(Position, Name)> {
+    pub(crate) fn final_reassignment(&self) -> Option<(Position, Name)> {
         let first_reassignment = |(_, slot)| {
             let assignment = |step: &Step| match step {
                 Step::FinalAssigned { slot: assigned, at, name } if *assigned == slot => Some((*at, name.clone())),

@@ -10,7 +10,7 @@ use crate::java::compiler::symbols::{ClassId, FieldId, Symbols, Type};
 use crate::java::syntax::tree::{CONSTRUCTOR, Name, Position};
 
 #[derive(Default)]
-pub struct Frame {
+pub(crate) struct Frame {
     /// The method's name in stack traces.
     method: Name,
     /// The slot of `this`.
@@ -26,7 +26,7 @@ pub struct Frame {
 }
 
 impl Frame {
-    pub fn new(method: &str, has_this: bool, last_line: Option<u32>) -> Frame {
+    pub(crate) fn new(method: &str, has_this: bool, last_line: Option<u32>) -> Frame {
         Frame {
             method: method.into(),
             this: has_this.then_some(0),
@@ -38,7 +38,7 @@ impl Frame {
 
     /// The frame of a lambda in this function. Its slots begin with its own object, its parameters and a copy of
     /// `this`.
-    pub fn lambda(&self, parameters: usize, has_this: bool) -> Frame {
+    pub(crate) fn lambda(&self, parameters: usize, has_this: bool) -> Frame {
         // In a stack trace, a lambda in `run` is `lambda$run`, however deeply it is nested.
         let enclosing_method = self.method.trim_start_matches("lambda$").replace(CONSTRUCTOR, "new");
         let method = format!("lambda${enclosing_method}");
@@ -52,27 +52,27 @@ impl Frame {
     }
 
     /// The slot of `this`, outside a static context.
-    pub fn this(&self) -> Option<u16> {
+    pub(crate) fn this(&self) -> Option<u16> {
         self.this
     }
 
     /// Reads a chain of fields from `this`.
-    pub fn load(&self, symbols: &Symbols<'_>, path: &[FieldId]) -> Code {
+    pub(crate) fn load(&self, symbols: &Symbols<'_>, path: &[FieldId]) -> Code {
         debug_assert!(self.this.is_some(), "a static context has no instance");
         Code::from(self.this.map(Op::Load)).get_fields(symbols, path)
     }
 
-    pub fn is_user_code(&self) -> bool {
+    pub(crate) fn is_user_code(&self) -> bool {
         self.last_line.is_some()
     }
 
     /// Allocates a slot. If there are too many, [`Frame::finish`] refuses the function.
-    pub fn new_slot(&mut self) -> u16 {
+    pub(crate) fn new_slot(&mut self) -> u16 {
         self.slots += 1;
         (self.slots - 1) as u16
     }
 
-    pub fn new_label(&mut self) -> Label {
+    pub(crate) fn new_label(&mut self) -> Label {
         self.labels += 1;
         Label(self.labels)
     }
@@ -80,7 +80,7 @@ impl Frame {
     /// Adds a local variable, and returns its slot and its index in `debug_variables`.
     ///
     /// `previous` is that index for the last variable in scope.
-    pub fn add_variable(&mut self, name: &str, ty: &Type, previous: Option<u16>) -> (u16, u16) {
+    pub(crate) fn add_variable(&mut self, name: &str, ty: &Type, previous: Option<u16>) -> (u16, u16) {
         let slot = self.new_slot();
         let debug_index = self.debug_variables.len() as u16;
         let address = Address::Local { slot, previous };
@@ -90,7 +90,7 @@ impl Frame {
     }
 
     /// The instruction that marks the start of code on a line. Returns `None` if this is not user code.
-    pub fn line(&self, at: Position, is_statement: bool, variable: Option<u16>) -> Option<Op> {
+    pub(crate) fn line(&self, at: Position, is_statement: bool, variable: Option<u16>) -> Option<Op> {
         let last_line = self.last_line?;
         let is_visible = at.line <= last_line && !at.is_supplied();
         Some(Op::Line(Line { number: at.line, is_visible, is_statement, variable }))
@@ -98,7 +98,7 @@ impl Frame {
 
     /// The step with the message of a NullPointerException, in the JVM's form (JEP 358):
     /// `Cannot ACTION because DESCRIBED is null`. Returns `None` if this is not user code.
-    pub fn because_null(&self, described: &Option<String>, action: impl FnOnce() -> String) -> Option<Step> {
+    pub(crate) fn because_null(&self, described: &Option<String>, action: impl FnOnce() -> String) -> Option<Step> {
         if !self.is_user_code() {
             return None;
         }
@@ -111,7 +111,7 @@ impl Frame {
     }
 
     /// The function of `class` with this code. `None` if it has too many slots.
-    pub fn finish(
+    pub(crate) fn finish(
         self,
         symbols: &Symbols<'_>,
         emitter: &mut Emitter,

@@ -14,11 +14,11 @@ pub(super) use self::frame::Frame;
 
 use super::symbols::{ClassId, Field, FieldId, MethodId, Symbols, Type};
 use super::{Checked, Error};
+use crate::basics::ordered::BTreeMap;
 use crate::java::bytecode::Class;
 use crate::java::bytecode::{Address, Bytecode, DebugVariable, Element, Function, Native, Op, Value, WellKnown};
 use crate::java::syntax::tree::{Access, MethodDeclaration};
 use crate::java::{INTERNAL_PACKAGE, Source};
-use crate::ordered::BTreeMap;
 
 /// The classes that store the contents of the collections without a lock, each with the field that counts its
 /// structural changes. The other such collections, such as `HashSet`, keep their contents in one of these.
@@ -31,7 +31,7 @@ const CHANGE_COUNTERS: [(&str, &str); 4] = [
 
 /// A function that is compiled on demand.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Body {
+pub(crate) enum Body {
     Method(MethodId),
     /// The initializers of a class's instance fields, or of its static ones.
     Initializers {
@@ -43,7 +43,7 @@ pub enum Body {
 }
 
 impl Body {
-    pub fn class(self, symbols: &Symbols<'_>) -> ClassId {
+    pub(crate) fn class(self, symbols: &Symbols<'_>) -> ClassId {
         match self {
             Body::Method(id) => symbols.method(id).owner,
             Body::Initializers { class, .. } | Body::Factory(class) => class,
@@ -53,7 +53,7 @@ impl Body {
 
 /// A file of the program.
 #[derive(Clone)]
-pub struct File {
+pub(crate) struct File {
     /// The file's index among the program's sources.
     source: usize,
     /// The file's name without its directory, as in a stack trace.
@@ -73,7 +73,7 @@ struct Instantiated {
 }
 
 #[derive(Clone, Default)]
-pub struct Emitter {
+pub(crate) struct Emitter {
     files: Vec<File>,
     functions: Vec<Function>,
     /// The functions that have a number and no code yet.
@@ -131,7 +131,7 @@ fn change_counter(symbols: &Symbols<'_>, class: ClassId) -> Option<u16> {
 }
 
 impl Emitter {
-    pub fn set_files(&mut self, sources: &[Source]) {
+    pub(crate) fn set_files(&mut self, sources: &[Source]) {
         let to_file = |(index, source): (usize, &Source)| File {
             source: index,
             name: source.name.rsplit(['/', '\\']).next().unwrap_or_default().into(),
@@ -141,14 +141,14 @@ impl Emitter {
     }
 
     /// The program's file that declares `class`, or `None` for a class of the library.
-    pub fn file_of(&self, symbols: &Symbols<'_>, class: ClassId) -> Option<&File> {
+    pub(crate) fn file_of(&self, symbols: &Symbols<'_>, class: ClassId) -> Option<&File> {
         // The compiler numbers the library's files first, and the program's from `main_unit` on.
         let source = symbols.class(class).place.unit.checked_sub(symbols.main_unit())?;
         self.files.get(source)
     }
 
     /// The number of the function for `body`. A new function is queued for compilation.
-    pub fn function_number(&mut self, body: Body) -> u32 {
+    pub(crate) fn function_number(&mut self, body: Body) -> u32 {
         if let Some(number) = self.bodies.get(&body) {
             return *number;
         }
@@ -160,45 +160,45 @@ impl Emitter {
     }
 
     /// Takes a function from the queue. The caller compiles it, and passes its number to [`Emitter::define`].
-    pub fn next_pending(&mut self, symbols: &Symbols<'_>) -> Option<(Body, u32)> {
+    pub(crate) fn next_pending(&mut self, symbols: &Symbols<'_>) -> Option<(Body, u32)> {
         if self.pending.is_empty() {
             self.fill_method_tables(symbols);
         }
         self.pending.pop()
     }
 
-    pub fn define(&mut self, number: u32, function: Function) {
+    pub(crate) fn define(&mut self, number: u32, function: Function) {
         debug_assert!(self.functions[number as usize].code.is_empty(), "a function is compiled once");
         self.functions[number as usize] = function;
     }
 
-    pub fn add_function(&mut self, function: Function) -> u32 {
+    pub(crate) fn add_function(&mut self, function: Function) -> u32 {
         self.functions.push(function);
         self.functions.len() as u32 - 1
     }
 
     /// Adds a function that has no source: it runs `code` and returns. Its only locals are its parameters.
-    pub fn add_synthetic(&mut self, parameters: u16, code: Code) -> u32 {
+    pub(crate) fn add_synthetic(&mut self, parameters: u16, code: Code) -> u32 {
         let mut function = Function { parameters, locals: parameters, ..Function::default() };
         code.then(Op::Return).assemble(&mut function);
         self.add_function(function)
     }
 
-    pub fn string(&mut self, text: &[u16]) -> u32 {
+    pub(crate) fn string(&mut self, text: &[u16]) -> u32 {
         let next = self.strings.len() as u32;
         *self.strings.entry(text.to_vec()).or_insert(next)
     }
 
-    pub fn static_field(&mut self, field: FieldId) -> u32 {
+    pub(crate) fn static_field(&mut self, field: FieldId) -> u32 {
         index_of(&mut self.statics, field)
     }
 
-    pub fn host_method(&mut self, name: &str) -> u32 {
+    pub(crate) fn host_method(&mut self, name: &str) -> u32 {
         index_of(&mut self.host_methods, name.to_string())
     }
 
     /// The number of the class for a type's erasure. A new class is added to the table.
-    pub fn class_number(&mut self, symbols: &Symbols<'_>, ty: &Type) -> u32 {
+    pub(crate) fn class_number(&mut self, symbols: &Symbols<'_>, ty: &Type) -> u32 {
         let erased = symbols.erasure(ty);
         if let Some(number) = self.class_numbers.get(&erased) {
             return *number;
@@ -250,7 +250,7 @@ impl Emitter {
     /// Records that `class` has instances, and returns its number.
     ///
     /// For the class of a lambda, `lambda` is the function that implements the abstract method.
-    pub fn instantiate(&mut self, symbols: &Symbols<'_>, class: ClassId, lambda: Option<u32>) -> u32 {
+    pub(crate) fn instantiate(&mut self, symbols: &Symbols<'_>, class: ClassId, lambda: Option<u32>) -> u32 {
         if self.instantiated.iter().all(|known| known.class != class) {
             self.instantiated
                 .push(Instantiated { class, lambda, selectors_done: 0 });
@@ -318,7 +318,7 @@ impl Emitter {
     }
 
     /// The instruction that calls a method. With `is_virtual`, the receiver's class chooses the code.
-    pub fn call(&mut self, symbols: &Symbols<'_>, id: MethodId, is_virtual: bool) -> Checked<Op> {
+    pub(crate) fn call(&mut self, symbols: &Symbols<'_>, id: MethodId, is_virtual: bool) -> Checked<Op> {
         let method = symbols.method(id);
         let MethodDeclaration { modifiers, name, parameters, .. } = method.declaration;
         let class = symbols.class(method.owner).declaration;
@@ -342,7 +342,7 @@ impl Emitter {
     /// Generates a factory for every plugin class, such as a serializer.
     ///
     /// Kafka creates plugins from the class names in its configuration, so any of them may be needed at run time.
-    pub fn add_plugins(&mut self, symbols: &Symbols<'_>) -> Checked<()> {
+    pub(crate) fn add_plugins(&mut self, symbols: &Symbols<'_>) -> Checked<()> {
         for plugin in symbols.plugins()? {
             self.class_mut(symbols, plugin).factory = Some(self.function_number(Body::Factory(plugin)));
         }
@@ -350,14 +350,14 @@ impl Emitter {
     }
 
     /// The instruction that runs a class's static initializers, the first time.
-    pub fn initialize(&mut self, symbols: &Symbols<'_>, class: ClassId) -> Op {
+    pub(crate) fn initialize(&mut self, symbols: &Symbols<'_>, class: ClassId) -> Op {
         self.class_mut(symbols, class).initializer =
             Some(self.function_number(Body::Initializers { class, is_static: true }));
         Op::Initialize(self.class_number(symbols, &Type::raw(class)))
     }
 
     /// The code that creates an array with the values of `items`.
-    pub fn array_of(&mut self, symbols: &Symbols<'_>, element: &Type, items: Vec<Code>) -> Code {
+    pub(crate) fn array_of(&mut self, symbols: &Symbols<'_>, element: &Type, items: Vec<Code>) -> Code {
         let class = self.class_number(symbols, &Type::Array(element.clone().into()));
         let mut code = code![Op::Push(Value::Int(items.len() as i32)), Op::NewArray { class, dimensions: 1 }];
         for (index, item) in (0..).zip(items) {
@@ -368,7 +368,7 @@ impl Emitter {
 
     /// Records which fields of `class` a debugger shows: `statics`, and the instance fields that the program declares
     /// or captures. The hidden field for the enclosing instance, which is called `this`, is left out.
-    pub fn show_fields(&mut self, symbols: &Symbols<'_>, class: ClassId, statics: &[(FieldId, Address)]) {
+    pub(crate) fn show_fields(&mut self, symbols: &Symbols<'_>, class: ClassId, statics: &[(FieldId, Address)]) {
         let fields = symbols
             .instance_fields(class)
             .enumerate()
@@ -404,7 +404,7 @@ impl Emitter {
     }
 
     /// Completes the tables, once every function is compiled. `start` is the function of the first thread.
-    pub fn finish(mut self, symbols: &Symbols<'_>, well_known: WellKnown, start: u32) -> Bytecode {
+    pub(crate) fn finish(mut self, symbols: &Symbols<'_>, well_known: WellKnown, start: u32) -> Bytecode {
         let object = self.class_number(symbols, &symbols.object());
 
         let mut classes = Vec::new();

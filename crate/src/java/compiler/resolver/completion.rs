@@ -7,7 +7,7 @@ use crate::java::syntax::tree::{Access, CONSTRUCTOR};
 
 /// Which members of a class are offered.
 #[derive(Clone, Copy)]
-pub enum Members {
+pub(crate) enum Members {
     /// The members after a class's name, as in `List.`.
     Static,
     /// The members after a value, as in `list.`.
@@ -29,7 +29,7 @@ impl Resolver {
     /// The names that can follow `receiver` and a dot, or all names in scope if there is no receiver.
     ///
     /// `receiver` has the type before the dot, and which of its members are wanted.
-    pub fn names_at_cursor(&self, symbols: &Symbols<'_>, receiver: Option<(&Type, Members)>) -> Vec<Completion> {
+    pub(crate) fn names_at_cursor(&self, symbols: &Symbols<'_>, receiver: Option<(&Type, Members)>) -> Vec<Completion> {
         let mut names = Vec::new();
         let mut add = |label: &str, detail, kind| names.push(Completion { label: label.into(), detail, kind });
         match receiver {

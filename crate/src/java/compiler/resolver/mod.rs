@@ -12,14 +12,14 @@ mod completion;
 
 use std::ops::Range;
 
-pub use self::completion::Members;
+pub(crate) use self::completion::Members;
 
 use super::symbols::{ClassId, FieldId, MethodId, Place, Symbols, Type, VariableId};
 use super::{Checked, Error, Role, Unresolved};
+use crate::basics::message::{Message, message};
+use crate::basics::spelling::is_typo;
 use crate::java::completion::CURSOR;
 use crate::java::syntax::tree::{Access, ClassDeclaration, ClassKind, Member, Name, Position, TypeName};
-use crate::message::{Message, message};
-use crate::spelling::is_typo;
 
 /// Names that are taken for constants if they do not resolve. Any other name in capitals without an underscore, such as
 /// `UUID`, is taken for a class.
@@ -27,7 +27,7 @@ const CONSTANTS: [&str; 3] = ["LOG", "LOGGER", "TOPIC"];
 
 /// The names in scope in one function.
 #[derive(Default)]
-pub struct Resolver {
+pub(crate) struct Resolver {
     /// The file and class that contain the function, and the types that the function has declared so far.
     place: Place,
     context: FunctionContext,
@@ -36,7 +36,7 @@ pub struct Resolver {
 
 /// What a function's code may refer to, apart from its local variables.
 #[derive(Clone, Copy, Default)]
-pub struct FunctionContext {
+pub(crate) struct FunctionContext {
     /// Whether there is a `this`, which a static context lacks.
     pub has_instance: bool,
     /// Whether the user wrote the code. The library, and the members that Java implies, may use internal methods.
@@ -44,7 +44,7 @@ pub struct FunctionContext {
 }
 
 #[derive(Clone)]
-pub struct Local {
+pub(crate) struct Local {
     pub name: Name,
     pub ty: Type,
     pub slot: u16,
@@ -57,14 +57,14 @@ pub struct Local {
 
 /// How many variables and types were declared when a scope began.
 #[derive(Clone, Copy)]
-pub struct ScopeStart {
+pub(crate) struct ScopeStart {
     locals: usize,
     types: usize,
 }
 
 /// How to reach `this` or an enclosing instance such as `Outer.this`.
 #[derive(Clone)]
-pub struct Instance {
+pub(crate) struct Instance {
     pub class: ClassId,
     /// The hidden fields to read, starting from `this`. It is empty for `this` itself.
     pub path: Vec<FieldId>,
@@ -79,7 +79,7 @@ impl Instance {
 }
 
 /// The variable that a simple name means.
-pub enum Binding {
+pub(crate) enum Binding {
     Local(Local),
     /// A local class's copy of a local variable. Reading the fields of `path`, starting from `this`, gives its value.
     Captured {
@@ -92,13 +92,13 @@ pub enum Binding {
 }
 
 /// What a call without a qualifier is made on.
-pub enum Receiver {
+pub(crate) enum Receiver {
     Instance(Instance),
     Type(Type),
 }
 
 /// A class and its enclosing classes, the innermost first, each with its instance if the code can reach one.
-pub fn enclosing(symbols: &Symbols<'_>, class: ClassId, has_instance: bool) -> Vec<(ClassId, Option<Instance>)> {
+pub(crate) fn enclosing(symbols: &Symbols<'_>, class: ClassId, has_instance: bool) -> Vec<(ClassId, Option<Instance>)> {
     let mut classes = Vec::new();
     let mut inner = class;
     let mut instance = has_instance.then_some(Instance { class, path: Vec::new() });
@@ -129,7 +129,7 @@ fn captured_by_class(symbols: &Symbols<'_>, class: ClassId) -> Vec<VariableId> {
 ///
 /// That is the case for a plain "unknown class", which means that no library has this or a similar name. Any other
 /// error already explains the name, for example by a missing import, and gets no `Unresolved`.
-pub fn with_unresolved_class(error: Error, name: &str) -> Error {
+pub(crate) fn with_unresolved_class(error: Error, name: &str) -> Error {
     if error.message != message!("java-unknown-class", name) {
         return Error { unresolved: None, ..error };
     }
@@ -151,43 +151,43 @@ enum NameKind {
 }
 
 impl Resolver {
-    pub fn new(place: Place, context: FunctionContext) -> Resolver {
+    pub(crate) fn new(place: Place, context: FunctionContext) -> Resolver {
         Resolver { place, context, locals: Vec::new() }
     }
 
-    pub fn place(&self) -> &Place {
+    pub(crate) fn place(&self) -> &Place {
         &self.place
     }
 
     // --- declarations in code ---
 
-    pub fn begin_scope(&self) -> ScopeStart {
+    pub(crate) fn begin_scope(&self) -> ScopeStart {
         ScopeStart { locals: self.locals.len(), types: self.place.types.len() }
     }
 
     /// Forgets the variables and types that were declared since `start`.
-    pub fn end_scope(&mut self, start: ScopeStart) {
+    pub(crate) fn end_scope(&mut self, start: ScopeStart) {
         debug_assert!(start.locals <= self.locals.len() && start.types <= self.place.types.len(), "scopes nest");
         self.locals.truncate(start.locals);
         self.place.types.truncate(start.types);
     }
 
     /// The local variables in scope, in the order of their declaration.
-    pub fn locals(&self) -> &[Local] {
+    pub(crate) fn locals(&self) -> &[Local] {
         &self.locals
     }
 
-    pub fn add_locals(&mut self, locals: &[Local]) {
+    pub(crate) fn add_locals(&mut self, locals: &[Local]) {
         self.locals.extend_from_slice(locals);
     }
 
-    pub fn local(&self, name: &str) -> Option<&Local> {
+    pub(crate) fn local(&self, name: &str) -> Option<&Local> {
         self.locals.iter().rev().find(|local| &*local.name == name)
     }
 
     /// Declares a local or anonymous class, and returns it and its member classes. `base` is the supertype of an
     /// anonymous class.
-    pub fn add_class<'a>(
+    pub(crate) fn add_class<'a>(
         &mut self,
         symbols: &mut Symbols<'a>,
         declaration: &'a ClassDeclaration,
@@ -216,7 +216,7 @@ impl Resolver {
     ///
     /// These are the variables that it mentions, and those captured by any local class that it mentions. If the
     /// editor's cursor is in the body, all variables are captured, so that completion can offer them.
-    pub fn captured_locals(&self, symbols: &Symbols<'_>, mentioned: &[Name]) -> Vec<Local> {
+    pub(crate) fn captured_locals(&self, symbols: &Symbols<'_>, mentioned: &[Name]) -> Vec<Local> {
         let has_cursor = mentioned.iter().any(|name| &**name == CURSOR);
         let mut captured_by_classes = Vec::new();
         // `place.types` has the local classes that are in scope.
@@ -238,7 +238,7 @@ impl Resolver {
     }
 
     /// The path to the copy of a local variable, in the innermost class that has captured it.
-    pub fn path_to_captured(&self, symbols: &Symbols<'_>, variable: VariableId) -> Option<Vec<FieldId>> {
+    pub(crate) fn path_to_captured(&self, symbols: &Symbols<'_>, variable: VariableId) -> Option<Vec<FieldId>> {
         self.enclosing(symbols).into_iter().find_map(|(class, instance)| {
             let (field, _) = symbols
                 .class(class)
@@ -251,14 +251,14 @@ impl Resolver {
 
     // --- types and instances ---
 
-    pub fn resolve_type(&self, symbols: &Symbols<'_>, name: &TypeName) -> Checked<Type> {
+    pub(crate) fn resolve_type(&self, symbols: &Symbols<'_>, name: &TypeName) -> Checked<Type> {
         symbols.resolve(name, &self.place)
     }
 
     /// The type that the dotted `names` before a dot mean, or `None` if they are an expression.
     ///
     /// It is an error if they seem to name a class, but no such class exists.
-    pub fn qualifying_type(&self, symbols: &Symbols<'_>, at: Position, names: &[Name]) -> Checked<Option<Type>> {
+    pub(crate) fn qualifying_type(&self, symbols: &Symbols<'_>, at: Position, names: &[Name]) -> Checked<Option<Type>> {
         // A variable obscures a type or a package of its name (JLS 6.4.2).
         if self.find_variable(symbols, at, &names[0])?.is_some() {
             return Ok(None);
@@ -284,14 +284,14 @@ impl Resolver {
     }
 
     /// The current class and its enclosing classes, the innermost first, each with its instance if there is one.
-    pub fn enclosing(&self, symbols: &Symbols<'_>) -> Vec<(ClassId, Option<Instance>)> {
+    pub(crate) fn enclosing(&self, symbols: &Symbols<'_>) -> Vec<(ClassId, Option<Instance>)> {
         self.place
             .class
             .map_or_else(Vec::new, |class| enclosing(symbols, class, self.context.has_instance))
     }
 
     /// The instance that `this` or `Outer.this` means. `qualifier` is the `Outer`.
-    pub fn this(&self, symbols: &Symbols<'_>, at: Position, qualifier: Option<&TypeName>) -> Checked<Instance> {
+    pub(crate) fn this(&self, symbols: &Symbols<'_>, at: Position, qualifier: Option<&TypeName>) -> Checked<Instance> {
         let named = qualifier.map(|name| self.resolve_type(symbols, name)).transpose()?;
         // Without a qualifier, the innermost class is meant.
         let is_meant = |class: ClassId| named.as_ref().is_none_or(|named| named.class() == Some(class));
@@ -303,7 +303,7 @@ impl Resolver {
     }
 
     /// The instance that `super` or `Qualifier.super` means, and the type whose members it selects.
-    pub fn super_instance(
+    pub(crate) fn super_instance(
         &self,
         symbols: &Symbols<'_>,
         at: Position,
@@ -324,7 +324,7 @@ impl Resolver {
 
     // --- variables ---
 
-    pub fn variable(&self, symbols: &Symbols<'_>, at: Position, name: &Name) -> Checked<Binding> {
+    pub(crate) fn variable(&self, symbols: &Symbols<'_>, at: Position, name: &Name) -> Checked<Binding> {
         self.find_variable(symbols, at, name)?.ok_or_else(|| {
             let known = self.locals.iter().map(|local| &*local.name);
             let message = message!("java-unknown-variable", name = &**name).suggesting(name, known);
@@ -428,13 +428,13 @@ impl Resolver {
         Ok(Binding::Static(field))
     }
 
-    pub fn field(&self, symbols: &Symbols<'_>, at: Position, ty: &Type, name: &Name) -> Checked<FieldId> {
+    pub(crate) fn field(&self, symbols: &Symbols<'_>, at: Position, ty: &Type, name: &Name) -> Checked<FieldId> {
         let place = &self.place;
         let found = symbols.find_field(ty, name, &|access, owner| symbols.is_accessible(access, owner, place));
         found.ok_or_else(|| place.error(at, symbols.unknown_member(ty, name, place)))
     }
 
-    pub fn static_field(&self, symbols: &Symbols<'_>, at: Position, ty: &Type, name: &Name) -> Checked<FieldId> {
+    pub(crate) fn static_field(&self, symbols: &Symbols<'_>, at: Position, ty: &Type, name: &Name) -> Checked<FieldId> {
         let field = self.field(symbols, at, ty, name)?;
         self.check_static(symbols, at, field).map(|()| field)
     }
@@ -454,7 +454,7 @@ impl Resolver {
     ///
     /// It is the innermost class that has a method of this name, even if only the method of an outer class fits the
     /// arguments (JLS 15.12.1).
-    pub fn implicit_receiver(&self, symbols: &Symbols<'_>, at: Position, name: &Name) -> Checked<Receiver> {
+    pub(crate) fn implicit_receiver(&self, symbols: &Symbols<'_>, at: Position, name: &Name) -> Checked<Receiver> {
         let has_method = |class: ClassId, accepts: &dyn Fn(Access, ClassId) -> bool| {
             !symbols.find_methods(&Type::raw(class), name, accepts).is_empty()
         };
@@ -487,7 +487,7 @@ impl Resolver {
         !self.context.is_user_code && access > Access::Private
     }
 
-    pub fn accessible_methods(&self, symbols: &Symbols<'_>, ty: &Type, name: &str) -> Vec<MethodId> {
+    pub(crate) fn accessible_methods(&self, symbols: &Symbols<'_>, ty: &Type, name: &str) -> Vec<MethodId> {
         symbols.find_methods(ty, name, &|access, owner| {
             // A private method is no member of a subclass, even where it is accessible (JLS 8.2).
             let is_member = access > Access::Private || symbols.is_library_class(owner) || ty.class() == Some(owner);
@@ -496,7 +496,7 @@ impl Resolver {
     }
 
     /// The accessible methods of this name. It is an error if there are none.
-    pub fn methods(&self, symbols: &Symbols<'_>, at: Position, ty: &Type, name: &str) -> Checked<Vec<MethodId>> {
+    pub(crate) fn methods(&self, symbols: &Symbols<'_>, at: Position, ty: &Type, name: &str) -> Checked<Vec<MethodId>> {
         let methods = self.accessible_methods(symbols, ty, name);
         if !methods.is_empty() {
             return Ok(methods);

@@ -18,9 +18,9 @@
 use super::foreign::foreign_name;
 use super::newer::{newer, newer_class};
 use super::{ClassId, Place, Symbols, Type};
+use crate::basics::message::{Message, message};
+use crate::basics::spelling::is_typo;
 use crate::java::syntax::tree::{CONSTRUCTOR, Import, Name, primitive_named};
-use crate::message::{Message, message};
-use crate::spelling::is_typo;
 
 /// The packages in which a class name of one word, such as `Scanner`, is looked up although it has no import.
 /// A name from another package, such as `Order`, more often means a class of the listing itself.
@@ -45,7 +45,7 @@ struct Row<'a> {
 }
 
 /// What a call passes for a parameter.
-pub enum Passed<'t> {
+pub(crate) enum Passed<'t> {
     Value(&'t Type),
     /// A lambda or method reference, with the numbers of parameters that it can take. Empty if it can take any.
     Function(&'t [usize]),
@@ -109,7 +109,7 @@ impl<'a> Symbols<'a> {
     }
 
     /// The error for a field, method or nested class, if the real class has or had one of this name.
-    pub fn absent_member(&self, ty: &Type, name: &str) -> Option<Message> {
+    pub(crate) fn absent_member(&self, ty: &Type, name: &str) -> Option<Message> {
         let row = self.rows_for_member(ty, name).into_iter().find(|row| row.has(name))?;
         Some(row.error(&self.member_text(ty, name), None))
     }
@@ -117,7 +117,7 @@ impl<'a> Symbols<'a> {
     /// The error for a call, if the real class has or had a method that takes these arguments.
     ///
     /// `available_overloads` are those that our library has.
-    pub fn absent_call(
+    pub(crate) fn absent_call(
         &self,
         ty: &Type,
         name: &str,
@@ -137,7 +137,7 @@ impl<'a> Symbols<'a> {
     }
 
     /// The release that removed the method of this call.
-    pub fn removed_in(&self, ty: &Type, name: &str, passed: &[Passed<'_>]) -> Option<&'a str> {
+    pub(crate) fn removed_in(&self, ty: &Type, name: &str, passed: &[Passed<'_>]) -> Option<&'a str> {
         let (row, _) = self.absent_overload(ty, name, passed)?;
         row.release
     }
@@ -220,7 +220,7 @@ impl<'a> Symbols<'a> {
     }
 
     /// The error for a value that cannot be converted.
-    pub fn incompatible(&self, from: &Type, to: &Type) -> Message {
+    pub(crate) fn incompatible(&self, from: &Type, to: &Type) -> Message {
         let found = self.text(from);
         let wanted = self.text(to);
         if self.lacks_supertype(from, &self.text(&self.erasure(to))) {

@@ -13,17 +13,17 @@ use std::rc::Rc;
 
 use super::{Class, ClassId, Field, FieldId, KnownClasses, Method, Place, Signature, Symbols, Type};
 use super::{TypeVariable, VariableId};
+use crate::basics::message::message;
+use crate::basics::ordered::BTreeMap;
 use crate::java::compiler::Checked;
 use crate::java::syntax::tree::*;
-use crate::message::message;
-use crate::ordered::BTreeMap;
 
 /// The limit for a chain of supertypes. It also catches a class that extends itself.
 const INHERITANCE_DEPTH_MAX: usize = 64;
 
 impl<'a> Symbols<'a> {
     /// The tables of the library. `no_members` is an empty declaration, which the classes of lambdas borrow.
-    pub fn of_library(units: &'a [Unit], no_members: &'a ClassDeclaration) -> Checked<Symbols<'a>> {
+    pub(crate) fn of_library(units: &'a [Unit], no_members: &'a ClassDeclaration) -> Checked<Symbols<'a>> {
         let mut symbols = Symbols {
             units: Vec::new(),
             library_units: units.len(),
@@ -49,7 +49,7 @@ impl<'a> Symbols<'a> {
         Ok(symbols)
     }
 
-    pub fn add_program(&mut self, units: &'a [Unit]) -> Checked<()> {
+    pub(crate) fn add_program(&mut self, units: &'a [Unit]) -> Checked<()> {
         let first = self.classes.len();
         self.enter_units(units)?;
         self.complete_top_level(first)
@@ -57,7 +57,7 @@ impl<'a> Symbols<'a> {
 
     /// Adds a local or anonymous class at `place`, and returns it and its member classes. `base` is the supertype of
     /// an anonymous class.
-    pub fn add_local_class(
+    pub(crate) fn add_local_class(
         &mut self,
         declaration: &'a ClassDeclaration,
         base: Option<Type>,
@@ -78,14 +78,14 @@ impl<'a> Symbols<'a> {
     }
 
     /// Gives a local class a hidden field for its copy of a local variable.
-    pub fn add_capture(&mut self, class: ClassId, name: Name, ty: Type, variable: VariableId) {
+    pub(crate) fn add_capture(&mut self, class: ClassId, name: Name, ty: Type, variable: VariableId) {
         debug_assert!(self.classes[class].is_local, "only a class in code can capture a variable");
         let field = self.add_field(class, name, ty, None);
         self.classes[class].captures.push((field, variable));
     }
 
     /// Adds the class of a lambda, which has `fields` hidden fields.
-    pub fn add_lambda(&mut self, place: Place, interface: Type, fields: usize) -> Checked<ClassId> {
+    pub(crate) fn add_lambda(&mut self, place: Place, interface: Type, fields: usize) -> Checked<ClassId> {
         let outer = place.class.map_or("", |class| &self.classes[class].name);
         let class = self.enter(self.no_members, format!("{outer}$$Lambda${}", self.classes.len()), place);
         self.classes[class].is_local = true;

@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use serde::Deserialize;
 
-use crate::message::{Message, message};
+use crate::basics::message::{Message, message};
 
 /// The words by which a library is recognized, separated by spaces.
 ///
@@ -23,7 +23,7 @@ static LIBRARIES: LazyLock<Vec<Names>> =
     LazyLock::new(|| serde_json::from_str(include_str!("foreign.json")).unwrap_or_default());
 
 /// The error for an unresolved name, if it belongs to one of the known libraries.
-pub fn foreign_name(name: &str) -> Option<Message> {
+pub(crate) fn foreign_name(name: &str) -> Option<Message> {
     let first = name.split('.').next()?;
     // The variable `objectMapper` stands for its class.
     let is_variable = first.starts_with(char::is_lowercase) && first.contains(char::is_uppercase);

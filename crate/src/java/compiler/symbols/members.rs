@@ -5,10 +5,10 @@
 
 use super::Method;
 use super::{ClassId, FieldId, MethodId, Place, Signature, Symbols, Type};
+use crate::basics::message::{Message, message};
 use crate::java::INTERNAL_PACKAGE;
 use crate::java::compiler::{Checked, Error};
 use crate::java::syntax::tree::{Access, CONSTRUCTOR, Name};
-use crate::message::{Message, message};
 
 /// A declared field or method, as far as an error message needs it.
 struct NamedMember<'s> {
@@ -28,7 +28,7 @@ impl Symbols<'_> {
     /// Whether code at `place` may use a member of `owner`.
     ///
     /// The library may use any member. A program cannot use the library's private and package-private members.
-    pub fn is_accessible(&self, access: Access, owner: ClassId, place: &Place) -> bool {
+    pub(crate) fn is_accessible(&self, access: Access, owner: ClassId, place: &Place) -> bool {
         let is_in_same_top_level_class = || {
             place
                 .class
@@ -44,7 +44,7 @@ impl Symbols<'_> {
     }
 
     /// Whether `subclass` inherits a member of `owner`. The library counts as one package, and the program as another.
-    pub fn is_inherited(&self, access: Access, owner: ClassId, subclass: ClassId) -> bool {
+    pub(crate) fn is_inherited(&self, access: Access, owner: ClassId, subclass: ClassId) -> bool {
         match access {
             Access::Private => owner == subclass,
             Access::Package => self.is_library_class(owner) == self.is_library_class(subclass),
@@ -53,7 +53,7 @@ impl Symbols<'_> {
     }
 
     /// The classes that may declare a member of `ty`, each before its supertypes.
-    pub fn owners(&self, ty: &Type) -> Vec<ClassId> {
+    pub(crate) fn owners(&self, ty: &Type) -> Vec<ClassId> {
         self.bounds(ty)
             .iter()
             .filter_map(Type::class)
@@ -62,7 +62,12 @@ impl Symbols<'_> {
     }
 
     /// The nearest field of this name for whose access and owner `accepts` holds.
-    pub fn find_field(&self, ty: &Type, name: &str, accepts: &dyn Fn(Access, ClassId) -> bool) -> Option<FieldId> {
+    pub(crate) fn find_field(
+        &self,
+        ty: &Type,
+        name: &str,
+        accepts: &dyn Fn(Access, ClassId) -> bool,
+    ) -> Option<FieldId> {
         for owner in self.owners(ty) {
             for id in &self.classes[owner].fields {
                 let field = &self.fields[*id];
@@ -77,12 +82,17 @@ impl Symbols<'_> {
     }
 
     /// Like [`Symbols::find_methods`], whatever the methods' access.
-    pub fn all_methods(&self, ty: &Type, name: &str) -> Vec<MethodId> {
+    pub(crate) fn all_methods(&self, ty: &Type, name: &str) -> Vec<MethodId> {
         self.find_methods(ty, name, &|_access, _owner| true)
     }
 
     /// The methods of this name for which `accepts` holds, without those that another one overrides or hides.
-    pub fn find_methods(&self, ty: &Type, name: &str, accepts: &dyn Fn(Access, ClassId) -> bool) -> Vec<MethodId> {
+    pub(crate) fn find_methods(
+        &self,
+        ty: &Type,
+        name: &str,
+        accepts: &dyn Fn(Access, ClassId) -> bool,
+    ) -> Vec<MethodId> {
         let mut found: Vec<MethodId> = Vec::new();
         for (index, owner) in self.owners(ty).into_iter().enumerate() {
             for id in self.classes[owner].methods.iter().copied() {
@@ -127,7 +137,7 @@ impl Symbols<'_> {
         self.have_same_parameters(nearer, method, &compared_in)
     }
 
-    pub fn erased_parameters(&self, signature: &Signature) -> Vec<Type> {
+    pub(crate) fn erased_parameters(&self, signature: &Signature) -> Vec<Type> {
         signature
             .parameters
             .iter()
@@ -136,7 +146,7 @@ impl Symbols<'_> {
     }
 
     /// Whether two methods have the same erased parameters, either as declared or as members of `receiver`.
-    pub fn have_same_parameters(&self, first: MethodId, second: MethodId, receiver: &Type) -> bool {
+    pub(crate) fn have_same_parameters(&self, first: MethodId, second: MethodId, receiver: &Type) -> bool {
         let first_signature = &self.methods[first].signature;
         let second_signature = &self.methods[second].signature;
         if first_signature.parameters.len() != second_signature.parameters.len() {
@@ -149,7 +159,7 @@ impl Symbols<'_> {
     }
 
     /// Whether in `class`, a call of `declared` may run `method`.
-    pub fn overrides(&self, method: MethodId, declared: MethodId, class: ClassId) -> bool {
+    pub(crate) fn overrides(&self, method: MethodId, declared: MethodId, class: ClassId) -> bool {
         if method == declared {
             return true;
         }
@@ -170,7 +180,7 @@ impl Symbols<'_> {
     /// The method that a call of `declared` runs on an instance of `class`, or `None` if that is abstract.
     ///
     /// A class's method takes precedence over an interface's default method, even if it is abstract (JLS 8.4.8).
-    pub fn implementation(&self, class: ClassId, declared: MethodId) -> Option<MethodId> {
+    pub(crate) fn implementation(&self, class: ClassId, declared: MethodId) -> Option<MethodId> {
         let ancestors = self.classes[class]
             .ancestors
             .iter()
@@ -187,7 +197,7 @@ impl Symbols<'_> {
     }
 
     /// The abstract methods that `class` does not implement.
-    pub fn unimplemented(&self, class: ClassId) -> impl Iterator<Item = MethodId> {
+    pub(crate) fn unimplemented(&self, class: ClassId) -> impl Iterator<Item = MethodId> {
         let methods = self.classes[class]
             .ancestors
             .iter()
@@ -199,7 +209,7 @@ impl Symbols<'_> {
     }
 
     /// The signature of a lambda that implements the type, if it is a functional interface.
-    pub fn function_type(&self, ty: &Type) -> Option<Signature> {
+    pub(crate) fn function_type(&self, ty: &Type) -> Option<Signature> {
         let class = ty.class().filter(|class| self.classes[*class].is_interface())?;
         // The `equals` that `Comparator` declares counts as implemented, since `Object` is an ancestor (JLS 9.8).
         let mut methods = self.unimplemented(class);
@@ -232,7 +242,7 @@ impl Symbols<'_> {
     }
 
     /// The error for a field, method, constructor or nested class that `place` cannot find.
-    pub fn unknown_member(&self, ty: &Type, name: &Name, place: &Place) -> Message {
+    pub(crate) fn unknown_member(&self, ty: &Type, name: &Name, place: &Place) -> Message {
         let name = &**name;
         let owner = self.text(&self.erasure(ty));
         let (usable, inaccessible): (Vec<_>, Vec<_>) = self
@@ -279,7 +289,7 @@ impl Symbols<'_> {
     }
 
     /// A method's name and parameters, such as `send(ProducerRecord<K, V>)`.
-    pub fn method_text(&self, method: MethodId, receiver: &Type) -> String {
+    pub(crate) fn method_text(&self, method: MethodId, receiver: &Type) -> String {
         let parameters = self.signature(method, receiver).parameters;
         let method = &self.methods[method];
         // A constructor has no result type, and is shown with the name of its class.
@@ -292,7 +302,7 @@ impl Symbols<'_> {
     }
 
     /// A method as the JVM writes it in the message of a NullPointerException.
-    pub fn jvm_method_text(&self, receiver: &Type, method: MethodId) -> String {
+    pub(crate) fn jvm_method_text(&self, receiver: &Type, method: MethodId) -> String {
         let method = &self.methods[method];
         let parameters: Vec<String> = method
             .signature
@@ -305,7 +315,7 @@ impl Symbols<'_> {
     }
 
     /// A library method that generated code relies on. Pass `parameters` to choose among overloads.
-    pub fn required_method(&self, ty: &Type, name: &str, parameters: Option<&[Type]>) -> Checked<MethodId> {
+    pub(crate) fn required_method(&self, ty: &Type, name: &str, parameters: Option<&[Type]>) -> Checked<MethodId> {
         let is_meant = |id: &MethodId| parameters.is_none_or(|wanted| self.methods[*id].signature.parameters == wanted);
         self.all_methods(ty, name)
             .into_iter()
@@ -314,12 +324,12 @@ impl Symbols<'_> {
     }
 
     /// A static method of the library's own package.
-    pub fn internal_method(&self, class: &str, name: &str) -> Checked<MethodId> {
+    pub(crate) fn internal_method(&self, class: &str, name: &str) -> Checked<MethodId> {
         self.required_method(&Type::raw(self.required(INTERNAL_PACKAGE, class)?), name, None)
     }
 
     /// The first `public static main(String[])` in the program's first file.
-    pub fn main_method(&self) -> Option<MethodId> {
+    pub(crate) fn main_method(&self) -> Option<MethodId> {
         let arguments = [Type::Array(self.string().into())];
         let is_main = |method: &Method<'_>| {
             let declaration = method.declaration;

@@ -17,23 +17,23 @@ mod types;
 use std::ops::Range;
 use std::rc::Rc;
 
-pub use self::absent::Passed;
-pub use self::types::{BOOLEAN, INT, Signature, Type};
+pub(crate) use self::absent::Passed;
+pub(crate) use self::types::{BOOLEAN, INT, Signature, Type};
 
 use super::{Checked, Error};
+use crate::basics::message::Message;
+use crate::basics::ordered::BTreeMap;
 use crate::java::INTERNAL_PACKAGE;
 use crate::java::syntax::tree::*;
-use crate::message::Message;
-use crate::ordered::BTreeMap;
 
-pub type ClassId = usize;
-pub type FieldId = usize;
-pub type MethodId = usize;
+pub(crate) type ClassId = usize;
+pub(crate) type FieldId = usize;
+pub(crate) type MethodId = usize;
 /// Identifies a local variable in its function, and in the lambdas and classes that capture it.
-pub type VariableId = usize;
+pub(crate) type VariableId = usize;
 
 #[derive(Clone)]
-pub struct Symbols<'a> {
+pub(crate) struct Symbols<'a> {
     /// The syntax trees of all files. Those of the library come first.
     units: Vec<&'a Unit>,
     /// How many of the units are the library's.
@@ -59,7 +59,7 @@ struct KnownClasses {
 }
 
 #[derive(Clone)]
-pub struct Class<'a> {
+pub(crate) struct Class<'a> {
     pub declaration: &'a ClassDeclaration,
     /// The name as `Class.getName` returns it.
     pub name: String,
@@ -84,7 +84,7 @@ pub struct Class<'a> {
 
 /// A place in the source, as far as it decides what a type's name means and which members are accessible.
 #[derive(Clone, Default)]
-pub struct Place {
+pub(crate) struct Place {
     pub unit: usize,
     /// The innermost class around the place.
     pub class: Option<ClassId>,
@@ -93,7 +93,7 @@ pub struct Place {
 }
 
 #[derive(Clone)]
-pub struct Field<'a> {
+pub(crate) struct Field<'a> {
     pub owner: ClassId,
     pub name: Name,
     pub declared: Type,
@@ -101,7 +101,7 @@ pub struct Field<'a> {
     pub declaration: Option<&'a Variable>,
 }
 
-pub struct Method<'a> {
+pub(crate) struct Method<'a> {
     pub owner: ClassId,
     pub declaration: &'a MethodDeclaration,
     pub type_parameters: Vec<Type>,
@@ -109,80 +109,80 @@ pub struct Method<'a> {
 }
 
 #[derive(Clone)]
-pub struct TypeVariable {
+pub(crate) struct TypeVariable {
     pub name: Name,
     /// The upper bounds, of which there is at least one.
     pub bounds: Vec<Type>,
 }
 
 impl Place {
-    pub fn error(&self, at: Position, message: Message) -> Error {
+    pub(crate) fn error(&self, at: Position, message: Message) -> Error {
         Error::new(self.unit, at, message)
     }
 }
 
 impl Class<'_> {
-    pub fn is_interface(&self) -> bool {
+    pub(crate) fn is_interface(&self) -> bool {
         self.declaration.kind == ClassKind::Interface
     }
 
-    pub fn is_abstract(&self) -> bool {
+    pub(crate) fn is_abstract(&self) -> bool {
         self.is_interface() || self.declaration.modifiers.is_abstract
     }
 
-    pub fn superclass(&self) -> Option<ClassId> {
+    pub(crate) fn superclass(&self) -> Option<ClassId> {
         self.supertypes.first()?.class()
     }
 }
 
 impl Field<'_> {
-    pub fn is_static(&self) -> bool {
+    pub(crate) fn is_static(&self) -> bool {
         self.declaration.is_some_and(|field| field.modifiers.is_static)
     }
 }
 
 impl Method<'_> {
-    pub fn is_static(&self) -> bool {
+    pub(crate) fn is_static(&self) -> bool {
         self.declaration.modifiers.is_static
     }
 
-    pub fn is_abstract(&self) -> bool {
+    pub(crate) fn is_abstract(&self) -> bool {
         self.declaration.modifiers.is_abstract
     }
 
     /// Whether Kafka has removed the method. The library still declares it, so that a call of it can be corrected.
-    pub fn is_removed(&self) -> bool {
+    pub(crate) fn is_removed(&self) -> bool {
         self.declaration.modifiers.removal.is_some()
     }
 }
 
 impl<'a> Symbols<'a> {
-    pub fn class(&self, id: ClassId) -> &Class<'a> {
+    pub(crate) fn class(&self, id: ClassId) -> &Class<'a> {
         &self.classes[id]
     }
 
-    pub fn field(&self, id: FieldId) -> &Field<'a> {
+    pub(crate) fn field(&self, id: FieldId) -> &Field<'a> {
         &self.fields[id]
     }
 
-    pub fn method(&self, id: MethodId) -> &Method<'a> {
+    pub(crate) fn method(&self, id: MethodId) -> &Method<'a> {
         &self.methods[id]
     }
 
-    pub fn type_variable(&self, index: usize) -> &TypeVariable {
+    pub(crate) fn type_variable(&self, index: usize) -> &TypeVariable {
         &self.type_variables[index]
     }
 
-    pub fn class_ids(&self) -> Range<ClassId> {
+    pub(crate) fn class_ids(&self) -> Range<ClassId> {
         0..self.classes.len()
     }
 
-    pub fn field_ids(&self) -> Range<FieldId> {
+    pub(crate) fn field_ids(&self) -> Range<FieldId> {
         0..self.fields.len()
     }
 
     /// The unit of the program's first file. The program's other files follow it.
-    pub fn main_unit(&self) -> usize {
+    pub(crate) fn main_unit(&self) -> usize {
         self.library_units
     }
 
@@ -195,35 +195,35 @@ impl<'a> Symbols<'a> {
     }
 
     /// A class that the compiler itself relies on.
-    pub fn required(&self, package: &str, name: &str) -> Checked<ClassId> {
+    pub(crate) fn required(&self, package: &str, name: &str) -> Checked<ClassId> {
         self.top_level_class(package, name)
             .ok_or_else(|| Error::missing_in_library(name))
     }
 
     /// A required class of `java.lang`.
-    pub fn java_lang(&self, name: &str) -> Checked<Type> {
+    pub(crate) fn java_lang(&self, name: &str) -> Checked<Type> {
         self.required("java.lang", name).map(Type::raw)
     }
 
-    pub fn package_of(&self, class: ClassId) -> &'a str {
+    pub(crate) fn package_of(&self, class: ClassId) -> &'a str {
         &self.units[self.classes[class].place.unit].package
     }
 
-    pub fn is_library(&self, unit: usize) -> bool {
+    pub(crate) fn is_library(&self, unit: usize) -> bool {
         unit < self.library_units
     }
 
-    pub fn is_library_class(&self, class: ClassId) -> bool {
+    pub(crate) fn is_library_class(&self, class: ClassId) -> bool {
         self.is_library(self.classes[class].place.unit)
     }
 
     /// The place directly inside a class's body.
-    pub fn inside(&self, class: ClassId) -> Place {
+    pub(crate) fn inside(&self, class: ClassId) -> Place {
         Place { unit: self.classes[class].place.unit, class: Some(class), types: Vec::new() }
     }
 
     /// The instance fields of a class, including inherited ones, in the order of their slots.
-    pub fn instance_fields(&self, class: ClassId) -> impl Iterator<Item = FieldId> {
+    pub(crate) fn instance_fields(&self, class: ClassId) -> impl Iterator<Item = FieldId> {
         let fields = self.classes[class]
             .ancestors
             .iter()
@@ -233,7 +233,7 @@ impl<'a> Symbols<'a> {
     }
 
     /// The index of an instance field among the fields of an object.
-    pub fn field_slot(&self, field: FieldId) -> u16 {
+    pub(crate) fn field_slot(&self, field: FieldId) -> u16 {
         debug_assert!(!self.fields[field].is_static(), "a static field has no slot");
         self.instance_fields(self.fields[field].owner)
             .take_while(|other| *other != field)
@@ -241,7 +241,7 @@ impl<'a> Symbols<'a> {
     }
 
     /// The classes that a configuration can name: those that `steplog.Plugins` lists, and then the program's.
-    pub fn plugins(&self) -> Checked<Vec<ClassId>> {
+    pub(crate) fn plugins(&self) -> Checked<Vec<ClassId>> {
         let list = self.required(INTERNAL_PACKAGE, "Plugins")?;
         // `Plugins` lists them as class literals, in array fields such as `{ A.class, B.class }`.
         let mut plugins = Vec::new();

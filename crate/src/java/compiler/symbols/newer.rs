@@ -3,7 +3,7 @@
 //! With this list, an error can say which release a name needs.
 
 use super::{Symbols, Type};
-use crate::message::{Message, message};
+use crate::basics::message::{Message, message};
 
 /// The simple name of a class, its new members, and their release.
 const MEMBERS: [(&str, &str, u8); 12] = [
@@ -29,7 +29,7 @@ fn has(names: &str, name: &str) -> bool {
     names.split(' ').any(|known| known == name)
 }
 
-pub fn newer(what: &str, release: u8) -> Message {
+pub(crate) fn newer(what: &str, release: u8) -> Message {
     message!("java-newer", what, release = u32::from(release))
 }
 
@@ -41,7 +41,7 @@ pub(super) fn newer_class(name: &str) -> Option<Message> {
 }
 
 impl Symbols<'_> {
-    pub fn newer_member(&self, ty: &Type, name: &str) -> Option<Message> {
+    pub(crate) fn newer_member(&self, ty: &Type, name: &str) -> Option<Message> {
         let (owner, _, release) = MEMBERS
             .iter()
             .find(|(owner, names, _)| has(names, name) && self.is_real_subtype(ty, owner))?;

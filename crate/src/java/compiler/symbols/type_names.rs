@@ -6,18 +6,18 @@
 use super::foreign::foreign_name;
 use super::newer::newer_class;
 use super::{ClassId, Place, Symbols, Type};
+use crate::basics::message::{Message, message};
+use crate::basics::spelling::{is_typo, nearest_within};
 use crate::java::INTERNAL_PACKAGE;
 use crate::java::compiler::{Checked, Error};
 use crate::java::syntax::tree::*;
-use crate::message::{Message, message};
-use crate::spelling::{is_typo, nearest_within};
 
 /// The length of a class name above which any close name is suggested, and not only a likely typo.
 const LONG_NAME_LENGTH: usize = 12;
 
 impl Symbols<'_> {
     /// The type with which a variable is declared. It is an error if that is `var` or `void`.
-    pub fn declared_type(&self, variable: &Variable, place: &Place) -> Checked<Type> {
+    pub(crate) fn declared_type(&self, variable: &Variable, place: &Place) -> Checked<Type> {
         let declared = variable
             .declared
             .as_ref()
@@ -31,12 +31,12 @@ impl Symbols<'_> {
         }
     }
 
-    pub fn resolve_all(&self, names: &[TypeName], place: &Place) -> Checked<Vec<Type>> {
+    pub(crate) fn resolve_all(&self, names: &[TypeName], place: &Place) -> Checked<Vec<Type>> {
         names.iter().map(|name| self.resolve(name, place)).collect()
     }
 
     /// The type that a name means at `place`. A name with the diamond, `<>`, gives the raw type.
-    pub fn resolve(&self, name: &TypeName, place: &Place) -> Checked<Type> {
+    pub(crate) fn resolve(&self, name: &TypeName, place: &Place) -> Checked<Type> {
         match name {
             TypeName::Array(element) => Ok(Type::Array(self.resolve(element, place)?.into())),
             TypeName::Wildcard { bound: None, .. } => Ok(self.unbounded_wildcard()),
@@ -81,7 +81,7 @@ impl Symbols<'_> {
     }
 
     /// Checks that the type arguments of `ty` are within their bounds. The library is not checked.
-    pub fn check_bounds(&self, ty: &Type, at: Position, place: &Place) -> Checked<()> {
+    pub(crate) fn check_bounds(&self, ty: &Type, at: Position, place: &Place) -> Checked<()> {
         if self.is_library(place.unit) {
             return Ok(());
         }
@@ -100,7 +100,11 @@ impl Symbols<'_> {
     ///
     /// An argument is accepted if its class is still being declared, so that its ancestors are not listed yet. It is
     /// also accepted if the real class has the supertype, and only ours lacks it.
-    pub fn violated_bound<'t>(&'t self, variables: &[Type], arguments: &'t [Type]) -> Option<(&'t Type, &'t Type)> {
+    pub(crate) fn violated_bound<'t>(
+        &'t self,
+        variables: &[Type],
+        arguments: &'t [Type],
+    ) -> Option<(&'t Type, &'t Type)> {
         for (variable, argument) in variables.iter().zip(arguments) {
             let Type::Variable(variable) = variable else { continue };
             let Some(class) = argument.class() else { continue };
@@ -121,7 +125,7 @@ impl Symbols<'_> {
     }
 
     /// The type that `path` means. Its first name is a type in scope, or else the start of a package's name.
-    pub fn find_type(&self, path: &[Name], place: &Place) -> Option<Type> {
+    pub(crate) fn find_type(&self, path: &[Name], place: &Place) -> Option<Type> {
         let (first, members) = path.split_first()?;
         match self.find_simple(first, place) {
             Some(found) if members.is_empty() => Some(found),
@@ -193,7 +197,7 @@ impl Symbols<'_> {
     }
 
     /// The type that a name without dots means. The search goes outwards from `place`, and ends with the imports.
-    pub fn find_simple(&self, name: &Name, place: &Place) -> Option<Type> {
+    pub(crate) fn find_simple(&self, name: &Name, place: &Place) -> Option<Type> {
         if let Some(primitive) = primitive_named(name) {
             return Some(Type::Primitive(primitive));
         }
@@ -270,7 +274,7 @@ impl Symbols<'_> {
     }
 
     /// The classes from which a static member of this name may be imported.
-    pub fn static_imports(&self, name: &Name, place: &Place) -> Vec<ClassId> {
+    pub(crate) fn static_imports(&self, name: &Name, place: &Place) -> Vec<ClassId> {
         let imports = self.units[place.unit]
             .imports
             .iter()
@@ -290,7 +294,7 @@ impl Symbols<'_> {
     }
 
     /// The error for an unresolved name, if the imports or the name itself show that it belongs to an API that we lack.
-    pub fn missing_library(&self, name: &str, place: &Place) -> Option<Message> {
+    pub(crate) fn missing_library(&self, name: &str, place: &Place) -> Option<Message> {
         let first = name.split('.').next()?;
         // The name is imported and has still not resolved, so the import itself is what is missing.
         if let Some(Import { path, .. }) = self.single_import(first, place) {
@@ -356,7 +360,7 @@ impl Symbols<'_> {
     }
 
     /// The error for a `path` that means no type.
-    pub fn unknown_class(&self, at: Position, path: &[Name], place: &Place) -> Error {
+    pub(crate) fn unknown_class(&self, at: Position, path: &[Name], place: &Place) -> Error {
         let name = &*path[0];
         // If the first name is a package or a known type, then a later name is the unknown one.
         let is_package = path.len() > 1 && name.starts_with(char::is_lowercase);

@@ -7,7 +7,7 @@ use crate::java::bytecode::Primitive;
 use crate::java::syntax::tree::PRIMITIVES;
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Type {
+pub(crate) enum Type {
     Void,
     Null,
     Primitive(Primitive),
@@ -27,28 +27,28 @@ pub enum Type {
     Unknown(usize),
 }
 
-pub const BOOLEAN: Type = Type::Primitive(Primitive::Boolean);
-pub const INT: Type = Type::Primitive(Primitive::Int);
+pub(crate) const BOOLEAN: Type = Type::Primitive(Primitive::Boolean);
+pub(crate) const INT: Type = Type::Primitive(Primitive::Int);
 
 impl Type {
-    pub fn raw(class: ClassId) -> Type {
+    pub(crate) fn raw(class: ClassId) -> Type {
         Type::Class(class, Rc::new([]))
     }
 
-    pub fn primitive(&self) -> Option<Primitive> {
+    pub(crate) fn primitive(&self) -> Option<Primitive> {
         if let Type::Primitive(primitive) = self { Some(*primitive) } else { None }
     }
 
-    pub fn class(&self) -> Option<ClassId> {
+    pub(crate) fn class(&self) -> Option<ClassId> {
         if let Type::Class(class, _) = self { Some(*class) } else { None }
     }
 
-    pub fn is_reference(&self) -> bool {
+    pub(crate) fn is_reference(&self) -> bool {
         !matches!(self, Type::Void | Type::Primitive(_))
     }
 
     /// The type arguments of a class, the element of an array, or the bound of a wildcard.
-    pub fn parts(&self) -> &[Type] {
+    pub(crate) fn parts(&self) -> &[Type] {
         match self {
             Type::Class(_, arguments) => arguments,
             Type::Array(inner) | Type::Wildcard { bound: inner, .. } => std::slice::from_ref(inner),
@@ -57,65 +57,65 @@ impl Type {
     }
 
     /// Whether `test` holds for this type, or for one of its parts at any depth.
-    pub fn contains(&self, test: &mut dyn FnMut(&Type) -> bool) -> bool {
+    pub(crate) fn contains(&self, test: &mut dyn FnMut(&Type) -> bool) -> bool {
         test(self) || self.parts().iter().any(|part| part.contains(test))
     }
 
-    pub fn has_unknowns(&self) -> bool {
+    pub(crate) fn has_unknowns(&self) -> bool {
         self.contains(&mut |part| matches!(part, Type::Unknown(_)))
     }
 
     /// The bound of a wildcard, whether upper or lower. Any other type stays as it is.
-    pub fn without_wildcard(&self) -> &Type {
+    pub(crate) fn without_wildcard(&self) -> &Type {
         if let Type::Wildcard { bound, .. } = self { bound } else { self }
     }
 }
 
 /// A method's types as a member of some type.
 #[derive(Clone)]
-pub struct Signature {
+pub(crate) struct Signature {
     pub parameters: Vec<Type>,
     pub result: Type,
     pub throws: Vec<Type>,
 }
 
 impl Signature {
-    pub fn map(&self, change: &mut dyn FnMut(&Type) -> Type) -> Signature {
+    pub(crate) fn map(&self, change: &mut dyn FnMut(&Type) -> Type) -> Signature {
         let mut all = |types: &[Type]| types.iter().map(&mut *change).collect();
         Signature { parameters: all(&self.parameters), throws: all(&self.throws), result: change(&self.result) }
     }
 }
 
 impl Symbols<'_> {
-    pub fn object_class(&self) -> ClassId {
+    pub(crate) fn object_class(&self) -> ClassId {
         self.known.object
     }
 
-    pub fn object(&self) -> Type {
+    pub(crate) fn object(&self) -> Type {
         Type::raw(self.known.object)
     }
 
-    pub fn string(&self) -> Type {
+    pub(crate) fn string(&self) -> Type {
         Type::raw(self.known.string)
     }
 
     /// The wildcard `?`.
-    pub fn unbounded_wildcard(&self) -> Type {
+    pub(crate) fn unbounded_wildcard(&self) -> Type {
         Type::Wildcard { bound: self.object().into(), is_lower: false }
     }
 
     /// The type of `this`.
-    pub fn own_type(&self, class: ClassId) -> Type {
+    pub(crate) fn own_type(&self, class: ClassId) -> Type {
         Type::Class(class, self.classes[class].type_parameters.as_slice().into())
     }
 
-    pub fn boxed(&self, ty: &Type) -> Type {
+    pub(crate) fn boxed(&self, ty: &Type) -> Type {
         ty.primitive()
             .map_or_else(|| ty.clone(), |primitive| Type::raw(self.known.boxes[primitive as usize]))
     }
 
     /// The primitive type that `ty` is or boxes.
-    pub fn unboxed(&self, ty: &Type) -> Option<Primitive> {
+    pub(crate) fn unboxed(&self, ty: &Type) -> Option<Primitive> {
         if let Some(primitive) = ty.primitive() {
             return Some(primitive);
         }
@@ -127,7 +127,7 @@ impl Symbols<'_> {
 
     /// The type of a value that is read from a variable of type `ty`: `? extends T` gives `T`, and `? super T` gives
     /// `Object`.
-    pub fn readable(&self, ty: &Type) -> Type {
+    pub(crate) fn readable(&self, ty: &Type) -> Type {
         match ty {
             Type::Wildcard { is_lower: true, .. } => self.object(),
             Type::Array(element) => Type::Array(self.readable(element).into()),
@@ -135,7 +135,7 @@ impl Symbols<'_> {
         }
     }
 
-    pub fn erasure(&self, ty: &Type) -> Type {
+    pub(crate) fn erasure(&self, ty: &Type) -> Type {
         match ty {
             Type::Class(class, arguments) if !arguments.is_empty() => Type::raw(*class),
             Type::Array(element) => Type::Array(self.erasure(element).into()),
@@ -147,7 +147,7 @@ impl Symbols<'_> {
     }
 
     /// Copies a type, and replaces each part for which `replacement_for` returns a type.
-    pub fn replace(&self, ty: &Type, replacement_for: &mut dyn FnMut(&Type) -> Option<Type>) -> Type {
+    pub(crate) fn replace(&self, ty: &Type, replacement_for: &mut dyn FnMut(&Type) -> Option<Type>) -> Type {
         replacement_for(ty).unwrap_or_else(|| match ty {
             Type::Class(class, arguments) if !arguments.is_empty() => Type::Class(
                 *class,
@@ -168,7 +168,7 @@ impl Symbols<'_> {
     }
 
     /// Replaces each of the type `variables` in `ty` by the type at the same index of `values`.
-    pub fn substitute(&self, ty: &Type, variables: &[Type], values: &[Type]) -> Type {
+    pub(crate) fn substitute(&self, ty: &Type, variables: &[Type], values: &[Type]) -> Type {
         self.replace(ty, &mut |part| {
             values
                 .get(variables.iter().position(|variable| variable == part)?)
@@ -176,12 +176,12 @@ impl Symbols<'_> {
         })
     }
 
-    pub fn inherits(&self, class: ClassId, ancestor: ClassId) -> bool {
+    pub(crate) fn inherits(&self, class: ClassId, ancestor: ClassId) -> bool {
         self.classes[class].ancestors.contains(&ancestor)
     }
 
     /// The classes whose members a value of this type has.
-    pub fn bounds(&self, ty: &Type) -> Vec<Type> {
+    pub(crate) fn bounds(&self, ty: &Type) -> Vec<Type> {
         match ty {
             Type::Class(..) => vec![ty.clone()],
             Type::Variable(variable) => self.type_variables[*variable]
@@ -196,7 +196,7 @@ impl Symbols<'_> {
     }
 
     /// The type `ty` as one of its supertypes. For example, `List<String>` as `Iterable` is `Iterable<String>`.
-    pub fn as_ancestor(&self, ty: &Type, ancestor: ClassId) -> Option<Type> {
+    pub(crate) fn as_ancestor(&self, ty: &Type, ancestor: ClassId) -> Option<Type> {
         let leads_there = |other: &Type| other.class().is_some_and(|class| self.inherits(class, ancestor));
         let Type::Class(class, arguments) = ty else {
             return self.as_ancestor(&self.bounds(ty).into_iter().find(leads_there)?, ancestor);
@@ -233,12 +233,12 @@ impl Symbols<'_> {
     }
 
     /// The type of a member of `owner` when it is used on `receiver`: `E` of `List` is `String` for a `List<String>`.
-    pub fn member_type(&self, declared: &Type, owner: ClassId, receiver: &Type) -> Type {
+    pub(crate) fn member_type(&self, declared: &Type, owner: ClassId, receiver: &Type) -> Type {
         let as_owner = self.as_ancestor(receiver, owner);
         as_owner.map_or_else(|| declared.clone(), |as_owner| self.as_member(declared, owner, as_owner.parts()))
     }
 
-    pub fn signature(&self, method: MethodId, receiver: &Type) -> Signature {
+    pub(crate) fn signature(&self, method: MethodId, receiver: &Type) -> Signature {
         let method = &self.methods[method];
         if method.is_static() {
             return method.signature.clone();
@@ -249,7 +249,7 @@ impl Symbols<'_> {
     }
 
     /// Whether `sub` is a subtype of `sup` if type arguments are ignored.
-    pub fn is_erased_subtype(&self, sub: &Type, sup: &Type) -> bool {
+    pub(crate) fn is_erased_subtype(&self, sub: &Type, sup: &Type) -> bool {
         match (self.erasure(sub), self.erasure(sup)) {
             (Type::Class(sub, _), Type::Class(sup, _)) => self.inherits(sub, sup),
             (Type::Array(sub), Type::Array(sup)) => {
@@ -268,7 +268,7 @@ impl Symbols<'_> {
     }
 
     /// Whether an exception must be caught or declared (JLS 11.1.1).
-    pub fn is_checked(&self, exception: &Type) -> bool {
+    pub(crate) fn is_checked(&self, exception: &Type) -> bool {
         let is_a = |name| {
             self.java_lang(name)
                 .is_ok_and(|ty| self.is_erased_subtype(exception, &ty))
@@ -277,7 +277,7 @@ impl Symbols<'_> {
     }
 
     /// Whether no type can be a subtype of both types. Like javac's inference, it ignores that a class is final.
-    pub fn exclude_each_other(&self, first: &Type, second: &Type) -> bool {
+    pub(crate) fn exclude_each_other(&self, first: &Type, second: &Type) -> bool {
         let is_array = |ty: &Type| matches!(ty, Type::Array(_));
         let is_interface = |ty: &Type| ty.class().is_some_and(|class| self.classes[class].is_interface());
         let is_class_or_array = |ty: &Type| ty.class().is_some() || is_array(ty);
@@ -299,7 +299,7 @@ impl Symbols<'_> {
     /// A common supertype of two reference types.
     ///
     /// Where Java would have an intersection such as `Number & Comparable`, this keeps one part, and prefers a class.
-    pub fn common_type(&self, first: &Type, second: &Type) -> Type {
+    pub(crate) fn common_type(&self, first: &Type, second: &Type) -> Type {
         match (first, second) {
             (Type::Null, other) | (other, Type::Null) => return other.clone(),
             _ if first == second => return first.clone(),
@@ -346,7 +346,7 @@ impl Symbols<'_> {
     }
 
     /// A type as javac writes it in an error.
-    pub fn text(&self, ty: &Type) -> String {
+    pub(crate) fn text(&self, ty: &Type) -> String {
         match ty {
             Type::Void => "void".into(),
             Type::Null => "null".into(),
@@ -368,13 +368,13 @@ impl Symbols<'_> {
         }
     }
 
-    pub fn list_text(&self, types: &[Type]) -> String {
+    pub(crate) fn list_text(&self, types: &[Type]) -> String {
         types.iter().map(|ty| self.text(ty)).collect::<Vec<_>>().join(", ")
     }
 
     /// A type as the JVM writes it in the message of a NullPointerException: with its package, except for `Object` and
     /// `String`.
-    pub fn jvm_text(&self, ty: &Type) -> String {
+    pub(crate) fn jvm_text(&self, ty: &Type) -> String {
         match self.erasure(ty) {
             Type::Class(class, _) if class != self.known.object && class != self.known.string => {
                 self.classes[class].name.clone()

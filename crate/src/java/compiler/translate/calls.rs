@@ -16,6 +16,7 @@ use super::classes::{allocate, declare_class};
 use super::expressions::{Qualifier, Typed};
 use super::lambdas::{Functional, is_functional};
 use super::overloads::select;
+use crate::basics::message::message;
 use crate::java::bytecode::{Native, Op, Value};
 use crate::java::compiler::Checked;
 use crate::java::compiler::emitter::{Code, code};
@@ -24,7 +25,6 @@ use crate::java::compiler::symbols::{ClassId, Place, Type};
 use crate::java::compiler::typing::{ArgumentType, Candidates, Selected};
 use crate::java::completion::CURSOR;
 use crate::java::syntax::tree::{ExpressionKind as Kind, *};
-use crate::message::message;
 
 /// The limit for the size of a call's result type. Each generic call can double that size.
 const TYPE_PARTS_MAX: usize = 200;
@@ -34,7 +34,7 @@ const ENUM_NAME_SLOT: u16 = 0;
 const ENUM_ORDINAL_SLOT: u16 = 1;
 
 /// An argument of a call whose method is not selected yet.
-pub enum Argument<'a> {
+pub(crate) enum Argument<'a> {
     /// A value that is compiled completely.
     Typed(Typed),
     /// A `switch` or conditional with numbers in its branches. It is compiled again once its parameter is known,
@@ -48,7 +48,7 @@ pub enum Argument<'a> {
 
 impl<'a> Argument<'a> {
     /// Compiles the arguments of a call. Each leaves one operand in the data flow.
-    pub fn all(cx: &mut Translator<'_, 'a>, expressions: &'a [Expression]) -> Checked<Vec<Argument<'a>>> {
+    pub(crate) fn all(cx: &mut Translator<'_, 'a>, expressions: &'a [Expression]) -> Checked<Vec<Argument<'a>>> {
         let mut arguments = Vec::new();
         for expression in expressions {
             let first_operand = cx.findings.flow.next_operand();
@@ -80,7 +80,7 @@ impl<'a> Argument<'a> {
         Ok(if is_choice { Argument::Choice(typed, expression) } else { Argument::Typed(typed) })
     }
 
-    pub fn argument_type(&self) -> ArgumentType<'_> {
+    pub(crate) fn argument_type(&self) -> ArgumentType<'_> {
         match self {
             Argument::Typed(typed) | Argument::Choice(typed, _) => {
                 ArgumentType::Value { ty: &typed.ty, branches: &typed.branches }
@@ -92,7 +92,7 @@ impl<'a> Argument<'a> {
 }
 
 /// A call that has been begun. Its method is selected, but its types may still have unknowns.
-pub struct Call<'a> {
+pub(crate) struct Call<'a> {
     at: Position,
     callee: Callee<'a>,
     selected: Selected,
@@ -114,7 +114,7 @@ enum Callee<'a> {
 
 /// How an object is created, apart from its class and arguments.
 #[derive(Default)]
-pub struct Construction<'a> {
+pub(crate) struct Construction<'a> {
     /// The `new` expression, which a constructor reference such as `ArrayList::new` lacks.
     creation: Option<&'a Creation>,
     /// The explicit enclosing instance, as in `outer.new Inner()`.
@@ -141,7 +141,7 @@ fn candidates(
 
 impl<'a> Call<'a> {
     /// Compiles the receiver and the arguments of a call or a `new` expression, and selects its method.
-    pub fn begin(cx: &mut Translator<'_, 'a>, expression: &'a Expression) -> Checked<Call<'a>> {
+    pub(crate) fn begin(cx: &mut Translator<'_, 'a>, expression: &'a Expression) -> Checked<Call<'a>> {
         let at = expression.at;
         let first_operand = cx.findings.flow.next_operand();
         let call = match &expression.kind {
@@ -202,7 +202,7 @@ impl<'a> Call<'a> {
     }
 
     /// Records the call in the data flow. The operands from `first_operand` on are its receiver and each argument.
-    pub fn record_flow(&self, cx: &mut Translator<'_, 'a>, first_operand: usize) {
+    pub(crate) fn record_flow(&self, cx: &mut Translator<'_, 'a>, first_operand: usize) {
         let mut function_inputs = Vec::new();
         for argument in &self.arguments {
             if let Argument::Function(function) = argument {
@@ -214,7 +214,7 @@ impl<'a> Call<'a> {
     }
 
     /// Begins a call of a method, whose receiver and arguments are compiled already.
-    pub fn of_method(
+    pub(crate) fn of_method(
         cx: &mut Translator<'_, 'a>,
         at: Position,
         receiver: Qualifier,
@@ -280,7 +280,7 @@ impl<'a> Call<'a> {
     }
 
     /// Begins a call of a constructor of `ty`. With `is_diamond`, the class's type arguments are inferred.
-    pub fn of_constructor(
+    pub(crate) fn of_constructor(
         cx: &mut Translator<'_, 'a>,
         at: Position,
         mut ty: Type,
@@ -316,7 +316,12 @@ impl<'a> Call<'a> {
     }
 
     /// Compiles `this(…)` or `super(…)`, which calls a constructor of `to`.
-    pub fn delegate(cx: &mut Translator<'_, 'a>, at: Position, to: Type, arguments: &'a [Expression]) -> Checked<Code> {
+    pub(crate) fn delegate(
+        cx: &mut Translator<'_, 'a>,
+        at: Position,
+        to: Type,
+        arguments: &'a [Expression],
+    ) -> Checked<Code> {
         let first_operand = cx.findings.flow.next_operand();
         // This adds an empty operand in the place of the receiver.
         cx.findings.flow.merge(first_operand);
@@ -333,7 +338,7 @@ impl<'a> Call<'a> {
     /// Completes the call for the type that is `wanted` of it.
     ///
     /// If `wanted` cannot be met it is ignored here, and the caller's conversion reports it.
-    pub fn complete(mut self, cx: &mut Translator<'_, 'a>, wanted: Option<&Type>) -> Checked<Typed> {
+    pub(crate) fn complete(mut self, cx: &mut Translator<'_, 'a>, wanted: Option<&Type>) -> Checked<Typed> {
         // Nothing guides the inference of the result's type arguments. The last step below allows for that.
         let is_inferred_without_target = wanted.is_none() && self.result.has_unknowns();
 

@@ -5,6 +5,7 @@
 
 use super::expressions::Typed;
 use super::{Initializers, Translator};
+use crate::basics::message::message;
 use crate::java::bytecode::{Address, Op};
 use crate::java::compiler::Checked;
 use crate::java::compiler::emitter::{Body, Code, code};
@@ -12,7 +13,6 @@ use crate::java::compiler::resolver::{Instance, enclosing};
 use crate::java::compiler::symbols::{Class, ClassId, FieldId, MethodId, Symbols, Type, VariableId};
 use crate::java::compiler::typing::CLASS_WORK;
 use crate::java::syntax::tree::{ExpressionKind as Kind, *};
-use crate::message::message;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum MemberKind {
@@ -21,7 +21,7 @@ enum MemberKind {
 }
 
 /// Queues all of a class's code for compilation, since javac reports errors in unused code too.
-pub fn include_class(cx: &mut Translator<'_, '_>, class: ClassId) {
+pub(crate) fn include_class(cx: &mut Translator<'_, '_>, class: ClassId) {
     for method in cx.symbols.class(class).methods.iter().copied() {
         if cx.symbols.method(method).declaration.body.is_some() {
             cx.emitter.function_number(Body::Method(method));
@@ -43,7 +43,7 @@ pub fn include_class(cx: &mut Translator<'_, '_>, class: ClassId) {
 }
 
 /// Declares a local or anonymous class. `base` is the supertype of an anonymous class.
-pub fn declare_class<'a>(
+pub(crate) fn declare_class<'a>(
     cx: &mut Translator<'_, 'a>,
     declaration: &'a ClassDeclaration,
     base: Option<Type>,
@@ -62,7 +62,12 @@ pub fn declare_class<'a>(
 /// It sets the hidden fields, which the compiler has added to the class and to each ancestor: the enclosing instance of
 /// an inner class, and the copies of the variables that a local class captures. `outer` is the explicit enclosing
 /// instance of `outer.new Inner()`.
-pub fn allocate(cx: &mut Translator<'_, '_>, at: Position, class: ClassId, outer: Option<Typed>) -> Checked<Code> {
+pub(crate) fn allocate(
+    cx: &mut Translator<'_, '_>,
+    at: Position,
+    class: ClassId,
+    outer: Option<Typed>,
+) -> Checked<Code> {
     let mut code = Code::default();
     let mut explicit_outer = None;
     if let Some(outer) = outer {
@@ -146,7 +151,7 @@ fn load_captured(cx: &Translator<'_, '_>, at: Position, variable: VariableId) ->
 
 /// What Java initializes before a class: its superclass, and then its interfaces that have a default method
 /// (JLS 12.4.2). An interface has nothing before it.
-pub fn initialized_before(symbols: &Symbols<'_>, class: ClassId) -> Vec<ClassId> {
+pub(crate) fn initialized_before(symbols: &Symbols<'_>, class: ClassId) -> Vec<ClassId> {
     let class = symbols.class(class);
     if class.is_interface() {
         return Vec::new();
@@ -171,7 +176,7 @@ pub fn initialized_before(symbols: &Symbols<'_>, class: ClassId) -> Vec<ClassId>
 
 impl Translator<'_, '_> {
     /// Calls a method whose arguments are on the stack. With `is_virtual`, the receiver's class chooses the code.
-    pub fn invoke(&mut self, id: MethodId, is_virtual: bool) -> Checked<Code> {
+    pub(crate) fn invoke(&mut self, id: MethodId, is_virtual: bool) -> Checked<Code> {
         // The class that declares a static method is initialized, not the one that the call names (JLS 12.4.1).
         let method = self.symbols.method(id);
         let before = if method.is_static() { self.initialize(method.owner) } else { None };
@@ -179,22 +184,22 @@ impl Translator<'_, '_> {
     }
 
     /// Calls exactly this method, whatever the receiver's class.
-    pub fn invoke_direct(&mut self, id: MethodId) -> Checked<Code> {
+    pub(crate) fn invoke_direct(&mut self, id: MethodId) -> Checked<Code> {
         self.invoke(id, /* is_virtual */ false)
     }
 
     /// Calls the method that the receiver's class has for this one.
-    pub fn invoke_virtual(&mut self, id: MethodId) -> Checked<Code> {
+    pub(crate) fn invoke_virtual(&mut self, id: MethodId) -> Checked<Code> {
         self.invoke(id, /* is_virtual */ true)
     }
 
     /// Calls a method of `steplog.Runtime17`, the library's support for the language's own constructs.
-    pub fn call_runtime(&mut self, name: &str) -> Checked<Code> {
+    pub(crate) fn call_runtime(&mut self, name: &str) -> Checked<Code> {
         self.invoke_direct(self.symbols.internal_method("Runtime17", name)?)
     }
 
     /// Runs the static initializers of a class and its supertypes, the first time.
-    pub fn initialize(&mut self, class: ClassId) -> Option<Op> {
+    pub(crate) fn initialize(&mut self, class: ClassId) -> Option<Op> {
         self.needs_initialization(class)
             .then(|| self.emitter.initialize(self.symbols, class))
     }
@@ -215,7 +220,7 @@ impl Translator<'_, '_> {
     }
 
     /// Runs the initializers of the instance fields that `class` declares, on the object that `load_object` pushes.
-    pub fn initialize_fields(&mut self, class: ClassId, load_object: Op) -> Option<Code> {
+    pub(crate) fn initialize_fields(&mut self, class: ClassId, load_object: Op) -> Option<Code> {
         if !self.has_initializers(class, MemberKind::Instance) {
             return None;
         }
@@ -252,7 +257,7 @@ impl Translator<'_, '_> {
     }
 
     /// The value of a `final` field with a constant initializer (JLS 15.29).
-    pub fn constant_of(&mut self, id: FieldId) -> Option<Constant> {
+    pub(crate) fn constant_of(&mut self, id: FieldId) -> Option<Constant> {
         let field = self.symbols.field(id);
         let owner = field.owner;
         let ty = field.declared.clone();

@@ -14,12 +14,12 @@ use crate::java::syntax::tree::*;
 
 impl<'a> Translator<'_, 'a> {
     /// Like [`Self::coerce`], for a caller that needs only the code.
-    pub fn coerce_to_code(&mut self, typed: Typed, to: &Type) -> Checked<Code> {
+    pub(crate) fn coerce_to_code(&mut self, typed: Typed, to: &Type) -> Checked<Code> {
         self.coerce(typed, to).map(|typed| typed.code)
     }
 
     /// Converts a value as an assignment to a variable of type `to` does, or fails if that is not allowed (JLS 5.2).
-    pub fn coerce(&mut self, mut typed: Typed, to: &Type) -> Checked<Typed> {
+    pub(crate) fn coerce(&mut self, mut typed: Typed, to: &Type) -> Checked<Typed> {
         let to = self.inference.current(to.without_wildcard());
         // An `int` constant is narrowed if its value fits, as in `byte b = 1`.
         if let Some(narrow) = typing::narrowed_type(self.symbols, typed.operand(), &to) {
@@ -50,7 +50,7 @@ impl<'a> Translator<'_, 'a> {
     }
 
     /// Converts an argument to its parameter's type. Overload resolution has already accepted the argument.
-    pub fn argument_code(&mut self, typed: Typed, parameter: &Type) -> Checked<Code> {
+    pub(crate) fn argument_code(&mut self, typed: Typed, parameter: &Type) -> Checked<Code> {
         if !parameter.is_reference() {
             return self.coerce_to_code(typed, parameter);
         }
@@ -85,18 +85,18 @@ impl<'a> Translator<'_, 'a> {
     }
 
     /// The code of an object whose members are used. It is cast to its static type if the erased type is wider.
-    pub fn object_code(&mut self, typed: Typed) -> Code {
+    pub(crate) fn object_code(&mut self, typed: Typed) -> Code {
         let ty = typed.ty.clone();
         self.cast_if_erased(typed, &ty)
     }
 
     /// The code of an object, followed by a check that throws a NullPointerException if it is null.
-    pub fn non_null(&mut self, typed: Typed) -> Code {
+    pub(crate) fn non_null(&mut self, typed: Typed) -> Code {
         // Getting the class of a copy is the null check. The class itself is dropped.
         code![self.object_code(typed), Op::Duplicate, Op::Native(Native::ClassOf), Op::Pop]
     }
 
-    pub fn boxed(&mut self, typed: Typed) -> Checked<Typed> {
+    pub(crate) fn boxed(&mut self, typed: Typed) -> Checked<Typed> {
         if typed.ty.is_reference() {
             return Ok(typed);
         }
@@ -111,7 +111,7 @@ impl<'a> Translator<'_, 'a> {
     }
 
     /// Unboxes an `Integer` or another box, by reading its first field. Any other value stays as it is.
-    pub fn unbox(&mut self, typed: Typed) -> Typed {
+    pub(crate) fn unbox(&mut self, typed: Typed) -> Typed {
         if !typed.ty.is_reference() {
             return typed;
         }
@@ -125,7 +125,7 @@ impl<'a> Translator<'_, 'a> {
         Typed::new(at, code![self.object_code(typed), message, Op::GetField(0)], ty)
     }
 
-    pub fn cast_expression(&mut self, to: &TypeName, operand: &'a Expression) -> Checked<Typed> {
+    pub(crate) fn cast_expression(&mut self, to: &TypeName, operand: &'a Expression) -> Checked<Typed> {
         let to = self.resolver.resolve_type(self.symbols, to)?;
         // Only a lambda or method reference takes its type from the cast.
         let wanted = if is_functional(operand) { Some(&to) } else { None };
@@ -134,7 +134,7 @@ impl<'a> Translator<'_, 'a> {
     }
 
     /// Converts a value as the cast `(to) value` does (JLS 5.5).
-    pub fn cast(&mut self, typed: Typed, to: &Type) -> Checked<Typed> {
+    pub(crate) fn cast(&mut self, typed: Typed, to: &Type) -> Checked<Typed> {
         let Some(to_primitive) = to.primitive() else { return self.cast_to_reference(typed, to) };
 
         if let Some(from_primitive) = self.symbols.unboxed(&typed.ty) {
@@ -169,13 +169,13 @@ impl<'a> Translator<'_, 'a> {
     }
 
     /// The step that records the message of the NullPointerException for a call of `method` on a null `receiver`.
-    pub fn null_message(&self, receiver: &Typed, method: MethodId) -> Option<Step> {
+    pub(crate) fn null_message(&self, receiver: &Typed, method: MethodId) -> Option<Step> {
         self.frame.because_null(&receiver.described, || {
             format!("invoke {}", self.symbols.jvm_method_text(&receiver.ty, method))
         })
     }
 
-    pub fn check_castable(&self, Typed { at, ty, .. }: &Typed, to: &Type) -> Checked<()> {
+    pub(crate) fn check_castable(&self, Typed { at, ty, .. }: &Typed, to: &Type) -> Checked<()> {
         if typing::is_castable(self.symbols, ty, to) {
             return Ok(());
         }

@@ -9,13 +9,13 @@ use crate::java::compiler::emitter::{Code, code};
 use crate::java::compiler::symbols::Type;
 
 /// Queues the entry points. Returns what the machine uses, and the function that runs `main` if the program has one.
-pub fn entry_points(cx: &mut Translator<'_, '_>, arguments: &[String]) -> Checked<(WellKnown, Option<u32>)> {
+pub(crate) fn entry_points(cx: &mut Translator<'_, '_>, arguments: &[String]) -> Checked<(WellKnown, Option<u32>)> {
     cx.emitter.add_plugins(cx.symbols)?;
     Ok((well_known(cx)?, start(cx, arguments)?))
 }
 
 /// Queues the entry points of the code that all programs share.
-pub fn common_entry_points(cx: &mut Translator<'_, '_>) -> Checked<()> {
+pub(crate) fn common_entry_points(cx: &mut Translator<'_, '_>) -> Checked<()> {
     entry_points(cx, &[])?;
     internal(cx, "Common", "use").map(drop)
 }

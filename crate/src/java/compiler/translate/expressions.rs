@@ -8,6 +8,7 @@ use super::lambdas::Functional;
 use super::operators;
 use super::statements::Statements;
 use super::variables::{VariableAccess, Yields};
+use crate::basics::message::message;
 use crate::java::arithmetic::convert;
 use crate::java::bytecode::{Op, Primitive, Value};
 use crate::java::compiler::emitter::{Code, code};
@@ -16,11 +17,10 @@ use crate::java::compiler::symbols::{BOOLEAN, INT, Type};
 use crate::java::compiler::typing::Operand;
 use crate::java::compiler::{Checked, Role};
 use crate::java::syntax::tree::{ExpressionKind as Kind, *};
-use crate::message::message;
 
 /// A compiled expression.
 #[derive(Clone)]
-pub struct Typed {
+pub(crate) struct Typed {
     pub at: Position,
     pub code: Code,
     /// The expression's static type.
@@ -41,19 +41,19 @@ pub struct Typed {
 
 /// The variables of the patterns in a condition, by the outcome for which they have a value (JLS 6.3.1).
 #[derive(Clone, Default)]
-pub struct Bindings {
+pub(crate) struct Bindings {
     pub when_true: Vec<Local>,
     pub when_false: Vec<Local>,
 }
 
 impl Bindings {
-    pub fn when(&self, outcome: bool) -> &[Local] {
+    pub(crate) fn when(&self, outcome: bool) -> &[Local] {
         if outcome { &self.when_true } else { &self.when_false }
     }
 }
 
 impl Typed {
-    pub fn new(at: Position, code: impl Into<Code>, ty: Type) -> Typed {
+    pub(crate) fn new(at: Position, code: impl Into<Code>, ty: Type) -> Typed {
         Typed {
             at,
             code: code.into(),
@@ -67,21 +67,21 @@ impl Typed {
         }
     }
 
-    pub fn number(at: Position, ty: Primitive, value: Value) -> Typed {
+    pub(crate) fn number(at: Position, ty: Primitive, value: Value) -> Typed {
         Typed { constant: Some(Constant::Number(ty, value)), ..Typed::new(at, Op::Push(value), Type::Primitive(ty)) }
     }
 
-    pub fn operand(&self) -> Operand<'_> {
+    pub(crate) fn operand(&self) -> Operand<'_> {
         Operand { ty: &self.ty, constant: self.constant.as_ref() }
     }
 
     /// The types of the branches, or else the expression's own type.
-    pub fn alternatives(&self) -> Vec<Type> {
+    pub(crate) fn alternatives(&self) -> Vec<Type> {
         if self.branches.is_empty() { vec![self.ty.clone()] } else { self.branches.clone() }
     }
 
     /// Converts the value from one primitive type to another.
-    pub fn converted(self, to: Primitive) -> Typed {
+    pub(crate) fn converted(self, to: Primitive) -> Typed {
         match self.constant {
             _ if self.ty.primitive() == Some(to) => self,
             // A constant is converted at compile time. The exception is the value of a `yield`: its `code` is empty
@@ -93,7 +93,7 @@ impl Typed {
 }
 
 /// What stands before a dot.
-pub enum Qualifier {
+pub(crate) enum Qualifier {
     Type(Type),
     Value(Typed),
     /// The instance, as its supertype.
@@ -102,20 +102,20 @@ pub enum Qualifier {
 
 impl Qualifier {
     /// The type whose members follow the dot.
-    pub fn ty(&self) -> &Type {
+    pub(crate) fn ty(&self) -> &Type {
         let (Qualifier::Type(ty) | Qualifier::Value(Typed { ty, .. }) | Qualifier::Super(Typed { ty, .. })) = self;
         ty
     }
 }
 
 impl<'a> Translator<'_, 'a> {
-    pub fn condition(&mut self, condition: &'a Expression) -> Checked<Typed> {
+    pub(crate) fn condition(&mut self, condition: &'a Expression) -> Checked<Typed> {
         let typed = self.deciding_value(condition, Some(&BOOLEAN))?;
         self.coerce(typed, &BOOLEAN)
     }
 
     /// Compiles a value that selects a branch, such as a condition, and records that decision in the data flow.
-    pub fn deciding_value(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
+    pub(crate) fn deciding_value(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
         let first_operand = self.findings.flow.next_operand();
         let line = self.line_in_first_file(expression.at);
         let typed = self.value(expression, wanted);
@@ -124,13 +124,13 @@ impl<'a> Translator<'_, 'a> {
     }
 
     /// Compiles an expression as the value of a variable of type `ty`.
-    pub fn expression_as(&mut self, expression: &'a Expression, ty: &Type) -> Checked<Code> {
+    pub(crate) fn expression_as(&mut self, expression: &'a Expression, ty: &Type) -> Checked<Code> {
         let typed = self.value(expression, Some(ty))?;
         self.coerce_to_code(typed, ty)
     }
 
     /// Compiles an expression for its effect only, so it leaves nothing on the stack.
-    pub fn effect(&mut self, expression: &'a Expression) -> Checked<Code> {
+    pub(crate) fn effect(&mut self, expression: &'a Expression) -> Checked<Code> {
         match &expression.kind {
             Kind::Assign { operator, target, value, .. } => {
                 Ok(VariableAccess::assignment(self, *operator, target, value, Yields::Nothing)?.code)
@@ -143,13 +143,13 @@ impl<'a> Translator<'_, 'a> {
     }
 
     /// Like [`Self::expression`], but it is an error if the expression is `void`.
-    pub fn value(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
+    pub(crate) fn value(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
         let typed = self.expression(expression, wanted)?;
         if typed.ty == Type::Void { self.error(typed.at, message!("java-void-value")) } else { Ok(typed) }
     }
 
     /// Compiles an expression, which may be `void`. `wanted` guides inference, and the result is not converted to it.
-    pub fn expression(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
+    pub(crate) fn expression(&mut self, expression: &'a Expression, wanted: Option<&Type>) -> Checked<Typed> {
         let first_operand = self.findings.flow.next_operand();
         match self.nested(expression.at, |this| this.expression_kind(expression, wanted)) {
             Ok(typed) => {
@@ -199,7 +199,7 @@ impl<'a> Translator<'_, 'a> {
     }
 
     /// Compiles what stands before a dot or `::`.
-    pub fn qualifier(&mut self, expression: &'a Expression) -> Checked<Qualifier> {
+    pub(crate) fn qualifier(&mut self, expression: &'a Expression) -> Checked<Qualifier> {
         let at = expression.at;
         let named_type = match (&expression.kind, expression.path()) {
             (Kind::Super(class), _) => {
@@ -216,7 +216,7 @@ impl<'a> Translator<'_, 'a> {
         }
     }
 
-    pub fn constant(&mut self, at: Position, constant: Constant) -> Typed {
+    pub(crate) fn constant(&mut self, at: Position, constant: Constant) -> Typed {
         let text = match &constant {
             Constant::Number(ty, value) => return Typed::number(at, *ty, *value),
             Constant::Text(text) => text,
@@ -228,7 +228,7 @@ impl<'a> Translator<'_, 'a> {
     }
 
     /// The value of `this`, or of an enclosing instance.
-    pub fn instance(&self, at: Position, Instance { class, path }: &Instance) -> Typed {
+    pub(crate) fn instance(&self, at: Position, Instance { class, path }: &Instance) -> Typed {
         let typed = Typed::new(at, self.frame.load(self.symbols, path), self.symbols.own_type(*class));
         Typed { described: Some("\"this\"".into()), ..typed }
     }
@@ -252,7 +252,7 @@ impl<'a> Translator<'_, 'a> {
     }
 
     /// The code that gets the `java.lang.Class` of a type.
-    pub fn class_object(&mut self, ty: &Type) -> Checked<Code> {
+    pub(crate) fn class_object(&mut self, ty: &Type) -> Checked<Code> {
         let number = Value::Int(self.emitter.class_number(self.symbols, ty) as i32);
         let class = self.symbols.java_lang("Class")?;
         let method = self.symbols.required_method(&class, "of", None)?;

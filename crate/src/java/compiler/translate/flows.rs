@@ -17,16 +17,16 @@ use crate::java::syntax::tree::{Constant, Expression, ExpressionKind, Name, Posi
 
 impl Translator<'_, '_> {
     /// The line of `at`, or `None` outside the program's first file.
-    pub fn line_in_first_file(&self, at: Position) -> Option<u32> {
+    pub(crate) fn line_in_first_file(&self, at: Position) -> Option<u32> {
         (self.resolver.place().unit == self.symbols.main_unit()).then_some(at.line)
     }
 
-    pub fn is_immutable(&self, ty: &Type) -> bool {
+    pub(crate) fn is_immutable(&self, ty: &Type) -> bool {
         *ty == self.symbols.string() || !ty.is_reference()
     }
 
     /// The name under which the data flow knows a method. A constructor has the name of its class.
-    pub fn flow_name(&self, id: MethodId) -> Name {
+    pub(crate) fn flow_name(&self, id: MethodId) -> Name {
         let method = self.symbols.method(id);
         let class = &self.symbols.class(method.owner).declaration.name;
         // Only a constructor has no result type.
@@ -41,7 +41,7 @@ impl Translator<'_, '_> {
     ///
     /// `function_inputs` has a vertex for each argument that is a lambda or method reference. That vertex stands for
     /// the values with which the function is called.
-    pub fn record_call_flow(&mut self, id: MethodId, first_operand: usize, function_inputs: &[VertexId]) {
+    pub(crate) fn record_call_flow(&mut self, id: MethodId, first_operand: usize, function_inputs: &[VertexId]) {
         let operands = self.findings.flow.take(first_operand);
         // There are no operands if the data flow is not being recorded.
         let Some((&receiver, arguments)) = operands.split_first() else { return };
@@ -99,7 +99,7 @@ impl Translator<'_, '_> {
 
     /// Adds a constant or computed value to the data flow, in place of the expression's operands. Any other expression,
     /// such as a variable or a cast, keeps its operands.
-    pub fn record_value_flow(&mut self, expression: &Expression, typed: &Typed, first_operand: usize) {
+    pub(crate) fn record_value_flow(&mut self, expression: &Expression, typed: &Typed, first_operand: usize) {
         if !self.findings.flow.is_recording() {
             return;
         }

@@ -29,7 +29,7 @@ use crate::java::syntax::tree::*;
 const THIS_SLOT: u16 = 0;
 
 /// Compiles one function. `outside` is a translator that is in no class.
-pub fn function(outside: &mut Translator<'_, '_>, body: Body) -> Checked<Function> {
+pub(crate) fn function(outside: &mut Translator<'_, '_>, body: Body) -> Checked<Function> {
     match body {
         Body::Method(id) => method(outside, id),
         Body::Initializers { class, is_static: true } => static_initializers(outside, class),

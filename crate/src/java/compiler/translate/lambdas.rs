@@ -16,6 +16,7 @@ use super::calls::{Argument, Call, Construction};
 use super::expressions::{Qualifier, Typed};
 use super::statements::Statements;
 use super::{LocalKind, Translator};
+use crate::basics::message::message;
 use crate::java::bytecode::Primitive;
 use crate::java::bytecode::{Op, Value};
 use crate::java::compiler::Checked;
@@ -25,14 +26,13 @@ use crate::java::compiler::resolver::Local;
 use crate::java::compiler::symbols::{INT, MethodId, Signature, Type};
 use crate::java::compiler::typing::{CLASS_WORK, Shape};
 use crate::java::syntax::tree::{ExpressionKind as Kind, *};
-use crate::message::message;
 
 /// The slot of the lambda's object in the lambda's function.
 const OBJECT_SLOT: u16 = 0;
 const FIRST_ARGUMENT_SLOT: u16 = 1;
 
 /// A lambda or method reference whose interface is not known yet.
-pub struct Functional<'a> {
+pub(crate) struct Functional<'a> {
     at: Position,
     kind: Form<'a>,
     shape: Shape,
@@ -68,7 +68,7 @@ struct Captures {
 }
 
 /// Whether the expression is a lambda or method reference, or a conditional with one in a branch.
-pub fn is_functional(expression: &Expression) -> bool {
+pub(crate) fn is_functional(expression: &Expression) -> bool {
     match &expression.kind {
         // The first part is the condition, and the others are the branches.
         Kind::Conditional(parts) => parts[1..].iter().any(is_functional),
@@ -77,7 +77,7 @@ pub fn is_functional(expression: &Expression) -> bool {
 }
 
 impl<'a> Functional<'a> {
-    pub fn new(cx: &mut Translator<'_, 'a>, expression: &'a Expression) -> Checked<Functional<'a>> {
+    pub(crate) fn new(cx: &mut Translator<'_, 'a>, expression: &'a Expression) -> Checked<Functional<'a>> {
         let mut shape = Shape { arities: Vec::new(), may_be_void: true, may_have_result: true };
         let first_operand = cx.findings.flow.next_operand();
         let kind = match &expression.kind {
@@ -112,7 +112,7 @@ impl<'a> Functional<'a> {
         Ok(Functional { at: expression.at, kind, shape, inputs, result })
     }
 
-    pub fn shape(&self) -> &Shape {
+    pub(crate) fn shape(&self) -> &Shape {
         &self.shape
     }
 
@@ -120,7 +120,7 @@ impl<'a> Functional<'a> {
     ///
     /// A lambda contributes its declared parameter types. A method reference contributes those of its method, if it can
     /// mean only one.
-    pub fn infer_parameter_types(&self, cx: &mut Translator<'_, 'a>, interface: &Type) -> bool {
+    pub(crate) fn infer_parameter_types(&self, cx: &mut Translator<'_, 'a>, interface: &Type) -> bool {
         let Some(Signature { parameters, .. }) = cx.inference.function_type(cx.symbols, interface) else {
             return false;
         };
@@ -156,7 +156,7 @@ impl<'a> Functional<'a> {
     /// Compiles the function as an instance of `interface`.
     ///
     /// The result has the type of `null`, which fits any reference, since the function has been checked here.
-    pub fn compile(&self, cx: &mut Translator<'_, 'a>, interface: &Type) -> Checked<Typed> {
+    pub(crate) fn compile(&self, cx: &mut Translator<'_, 'a>, interface: &Type) -> Checked<Typed> {
         let at = self.at;
         let mut interface = cx.inference.current(interface.without_wildcard());
         if matches!(interface, Type::Unknown(_)) {
@@ -336,7 +336,7 @@ impl Captures {
 }
 
 /// The code that creates the object of a lambda: it implements `interface` by `function`, and has `fields` fields.
-pub fn new_lambda(cx: &mut Translator<'_, '_>, interface: Type, fields: usize, function: u32) -> Checked<Code> {
+pub(crate) fn new_lambda(cx: &mut Translator<'_, '_>, interface: Type, fields: usize, function: u32) -> Checked<Code> {
     let class = cx
         .symbols
         .add_lambda(cx.resolver.place().clone(), interface, fields)?;

@@ -22,9 +22,9 @@ mod unreached;
 mod unresolved;
 mod variables;
 
-pub use self::classes::include_class;
-pub use self::entry_points::{common_entry_points, entry_points};
-pub use self::functions::function;
+pub(crate) use self::classes::include_class;
+pub(crate) use self::entry_points::{common_entry_points, entry_points};
+pub(crate) use self::functions::function;
 
 use super::data_flow::DataFlow;
 use super::emitter::{Code, Emitter, Frame, code};
@@ -33,17 +33,17 @@ use super::symbols::{ClassId, Place, Symbols, Type, VariableId};
 use super::typing;
 use super::typing::{EXPRESSION_WORK, Inference, Thrown, Variables};
 use super::{Checked, Error, Reference, ReferenceKind};
+use crate::basics::message::{Message, message};
 use crate::java::bytecode::{Function, Op};
 use crate::java::completion::Completion;
 use crate::java::syntax::tree::{CONSTRUCTOR, Modifiers, Name, Position, Variable};
-use crate::message::{Message, message};
 
 /// The limit for nested constructs: that of the parser, with room for constants that use other constants.
 const DEPTH_MAX: usize = 200;
 
 /// What compiling the functions has produced so far, apart from their code.
 #[derive(Default)]
-pub struct Findings {
+pub(crate) struct Findings {
     pub errors: Vec<Error>,
     /// The uses of fields and methods in the program.
     pub references: Vec<Reference>,
@@ -66,7 +66,7 @@ enum LocalKind {
 /// The state of the function that is being compiled, with the compiler's tables.
 ///
 /// `'c` is the borrow of those tables, and `'a` is the lifetime of the syntax trees.
-pub struct Translator<'c, 'a> {
+pub(crate) struct Translator<'c, 'a> {
     symbols: &'c mut Symbols<'a>,
     inference: &'c mut Inference,
     variables: &'c mut Variables,
@@ -83,7 +83,7 @@ pub struct Translator<'c, 'a> {
 
 impl<'c, 'a> Translator<'c, 'a> {
     /// A translator for code outside any class.
-    pub fn new(
+    pub(crate) fn new(
         symbols: &'c mut Symbols<'a>,
         inference: &'c mut Inference,
         variables: &'c mut Variables,

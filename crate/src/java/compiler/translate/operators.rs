@@ -5,6 +5,7 @@
 
 use super::Translator;
 use super::expressions::{Bindings, Typed};
+use crate::basics::message::message;
 use crate::java::arithmetic::apply;
 use crate::java::bytecode::{Native, Op, Operator, Primitive, Value};
 use crate::java::compiler::emitter::{Code, code};
@@ -12,12 +13,11 @@ use crate::java::compiler::symbols::{BOOLEAN, INT, Type};
 use crate::java::compiler::typing;
 use crate::java::compiler::{Checked, Role};
 use crate::java::syntax::tree::*;
-use crate::message::message;
 
 /// A class file's limit for a string constant. Without it, constants could double in size with each line.
 const CONSTANT_LENGTH_MAX: usize = 65_535;
 
-pub fn unary<'a>(
+pub(crate) fn unary<'a>(
     cx: &mut Translator<'_, 'a>,
     at: Position,
     operator: Unary,
@@ -53,7 +53,7 @@ pub fn unary<'a>(
     binary(cx, at, binary_operator, left, right)
 }
 
-pub fn binary_expression<'a>(
+pub(crate) fn binary_expression<'a>(
     cx: &mut Translator<'_, 'a>,
     at: Position,
     operator: Operator,
@@ -71,7 +71,7 @@ pub fn binary_expression<'a>(
 }
 
 /// Applies an operator to operands that are compiled already.
-pub fn binary(
+pub(crate) fn binary(
     cx: &mut Translator<'_, '_>,
     at: Position,
     operator: Operator,
@@ -150,7 +150,7 @@ fn as_text(cx: &mut Translator<'_, '_>, typed: Typed) -> Checked<Code> {
 }
 
 /// Compiles `&&` or `||`. `ends_with` is the value of the left side that decides the result: true for `||`.
-pub fn short_circuit<'a>(
+pub(crate) fn short_circuit<'a>(
     cx: &mut Translator<'_, 'a>,
     at: Position,
     ends_with: bool,
@@ -182,7 +182,7 @@ pub fn short_circuit<'a>(
 ///
 /// If both branches are numbers or booleans, they are promoted to a common type, whatever type is wanted. Otherwise the
 /// conditional is a poly expression: each branch is converted to the wanted type separately.
-pub fn conditional<'a>(
+pub(crate) fn conditional<'a>(
     cx: &mut Translator<'_, 'a>,
     at: Position,
     parts: &'a [Expression; 3],
@@ -231,7 +231,7 @@ fn is_number_or_boolean(cx: &Translator<'_, '_>, branch: &Typed) -> bool {
 /// The text of a constant in a string concatenation.
 ///
 /// Returns `None` for a floating-point number. Only the library can format one, so it is joined at run time.
-pub fn constant_text(typed: &Typed) -> Option<Vec<u16>> {
+pub(crate) fn constant_text(typed: &Typed) -> Option<Vec<u16>> {
     let text = match typed.constant.as_ref()? {
         Constant::Text(text) => return Some(text.clone()),
         Constant::Number(Primitive::Char, Value::Int(unit)) => return Some(vec![*unit as u16]),
@@ -244,7 +244,7 @@ pub fn constant_text(typed: &Typed) -> Option<Vec<u16>> {
 }
 
 /// Compiles `operand instanceof ty`, or the pattern `operand instanceof ty name`.
-pub fn instance_of<'a>(
+pub(crate) fn instance_of<'a>(
     cx: &mut Translator<'_, 'a>,
     at: Position,
     operand: &'a Expression,

@@ -18,7 +18,7 @@ use crate::java::syntax::tree::Position;
 /// Selects the overload for a call, and records the reference to it.
 ///
 /// A lambda that had to be compiled for this is replaced by its code in `arguments`.
-pub fn select<'a>(
+pub(crate) fn select<'a>(
     cx: &mut Translator<'_, 'a>,
     at: Position,
     candidates: &Candidates,
@@ -85,7 +85,7 @@ fn record_reference(cx: &mut Translator<'_, '_>, at: Position, selected: &Select
 }
 
 /// The text of an argument, if it is a constant.
-pub fn constant(argument: &Argument<'_>) -> Option<String> {
+pub(crate) fn constant(argument: &Argument<'_>) -> Option<String> {
     let Argument::Typed(typed) = argument else { return None };
     Some(String::from_utf16_lossy(&constant_text(typed)?))
 }

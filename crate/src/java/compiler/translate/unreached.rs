@@ -32,7 +32,7 @@ enum Use {
 }
 
 /// Reports the unresolved names in `body` besides that of the error `first`, and returns `first`.
-pub fn report_others(cx: &mut Translator<'_, '_>, body: &[Statement], first: Error) -> Error {
+pub(crate) fn report_others(cx: &mut Translator<'_, '_>, body: &[Statement], first: Error) -> Error {
     let Some(reported) = &first.unresolved else { return first };
     let mut names = Names::default();
     names.statements(body);

@@ -13,6 +13,7 @@
 use super::Translator;
 use super::expressions::{Qualifier, Typed};
 use super::operators::binary;
+use crate::basics::message::message;
 use crate::java::bytecode::{Op, Operator, Primitive, Value};
 use crate::java::compiler::data_flow::Holder;
 use crate::java::compiler::emitter::{Code, Frame, Step, code};
@@ -20,10 +21,9 @@ use crate::java::compiler::resolver::{Binding, Local};
 use crate::java::compiler::symbols::{FieldId, INT, Symbols, Type, VariableId};
 use crate::java::compiler::{Checked, ReferenceKind, Role};
 use crate::java::syntax::tree::{ExpressionKind as Kind, *};
-use crate::message::message;
 
 /// A variable that an expression names, with the code of the object and the index that lead to it.
-pub struct VariableAccess {
+pub(crate) struct VariableAccess {
     at: Position,
     storage: Storage,
     ty: Type,
@@ -54,7 +54,7 @@ struct Element {
 
 /// The value that an assignment leaves on the stack.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Yields {
+pub(crate) enum Yields {
     Nothing,
     OldValue,
     NewValue,
@@ -82,7 +82,7 @@ struct Store {
 }
 
 impl VariableAccess {
-    pub fn new<'a>(cx: &mut Translator<'_, 'a>, expression: &'a Expression) -> Checked<Self> {
+    pub(crate) fn new<'a>(cx: &mut Translator<'_, 'a>, expression: &'a Expression) -> Checked<Self> {
         let at = expression.at;
         Ok(match &expression.kind {
             Kind::Name(name) => match cx.resolver.variable(cx.symbols, at, name)? {
@@ -116,7 +116,7 @@ impl VariableAccess {
         })
     }
 
-    pub fn static_field(cx: &Translator<'_, '_>, at: Position, ty: &Type, name: &Name) -> Checked<Self> {
+    pub(crate) fn static_field(cx: &Translator<'_, '_>, at: Position, ty: &Type, name: &Name) -> Checked<Self> {
         Ok(Self::field(cx.symbols, at, cx.resolver.static_field(cx.symbols, at, ty, name)?, None))
     }
 
@@ -152,7 +152,7 @@ impl VariableAccess {
         }
     }
 
-    pub fn read(self, cx: &mut Translator<'_, '_>) -> Typed {
+    pub(crate) fn read(self, cx: &mut Translator<'_, '_>) -> Typed {
         self.add_reference(cx, ReferenceKind::Read);
         if let Some(holder) = self.holder() {
             let is_immutable = cx.is_immutable(&self.ty);
@@ -198,7 +198,7 @@ impl VariableAccess {
     /// store      store the element
     ///            push the copy
     /// ```
-    pub fn assignment<'a>(
+    pub(crate) fn assignment<'a>(
         cx: &mut Translator<'_, 'a>,
         operator: Option<Operator>,
         target: &'a Expression,

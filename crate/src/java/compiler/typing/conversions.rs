@@ -7,7 +7,7 @@ use crate::java::syntax::tree::Constant;
 
 /// All that these rules need of an expression.
 #[derive(Clone, Copy)]
-pub struct Operand<'t> {
+pub(crate) struct Operand<'t> {
     pub ty: &'t Type,
     pub constant: Option<&'t Constant>,
 }
@@ -20,7 +20,7 @@ fn fits(operand: Operand<'_>, to: Primitive) -> bool {
 }
 
 /// The type that a constant takes when it is assigned: `Byte b = 1` is valid, but `Integer i = 'a'` is not (JLS 5.2).
-pub fn narrowed_type(symbols: &Symbols<'_>, operand: Operand<'_>, to: &Type) -> Option<Primitive> {
+pub(crate) fn narrowed_type(symbols: &Symbols<'_>, operand: Operand<'_>, to: &Type) -> Option<Primitive> {
     let primitive = symbols.unboxed(to)?;
     // Only `Byte`, `Short` and `Character` take a constant of another type.
     let is_wide_box = to.is_reference() && primitive >= Primitive::Int;
@@ -28,7 +28,7 @@ pub fn narrowed_type(symbols: &Symbols<'_>, operand: Operand<'_>, to: &Type) -> 
 }
 
 /// Whether references of the two types can be the same object (JLS 5.1.6.1).
-pub fn is_castable(symbols: &Symbols<'_>, from: &Type, to: &Type) -> bool {
+pub(crate) fn is_castable(symbols: &Symbols<'_>, from: &Type, to: &Type) -> bool {
     if !from.is_reference() || !to.is_reference() {
         return false;
     }
@@ -48,7 +48,7 @@ pub fn is_castable(symbols: &Symbols<'_>, from: &Type, to: &Type) -> bool {
 /// The type to which both operands are promoted (JLS 5.6), and the type of the result.
 ///
 /// Returns `None` if the operator does not accept these operands.
-pub fn operator_types(operator: Operator, left: Primitive, right: Primitive) -> Option<(Primitive, Primitive)> {
+pub(crate) fn operator_types(operator: Operator, left: Primitive, right: Primitive) -> Option<(Primitive, Primitive)> {
     use Operator::*;
     let is_equality = matches!(operator, Equal | NotEqual);
     let is_shift = matches!(operator, ShiftLeft | ShiftRight | ShiftRightUnsigned);
@@ -66,7 +66,7 @@ pub fn operator_types(operator: Operator, left: Primitive, right: Primitive) -> 
 }
 
 /// The type of a conditional or a `switch` with these alternatives, if it has no target (JLS 15.25, 15.28.1).
-pub fn joined_type(symbols: &Symbols<'_>, values: &[Operand<'_>]) -> Option<Type> {
+pub(crate) fn joined_type(symbols: &Symbols<'_>, values: &[Operand<'_>]) -> Option<Type> {
     let first = values.first()?.ty;
     if values.iter().all(|value| value.ty == first) {
         return Some(first.clone());

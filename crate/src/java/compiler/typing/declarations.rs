@@ -1,13 +1,13 @@
 //! Checks a class's declarations, apart from their code: annotations, duplicate members, unimplemented methods and
 //! overrides.
 
+use crate::basics::message::{Message, message};
 use crate::java::compiler::symbols::{ClassId, MethodId, Passed, Place, Symbols, Type};
 use crate::java::compiler::{Checked, Error};
 use crate::java::syntax::tree::*;
-use crate::message::{Message, message};
 
 /// All errors in the declarations of a class and of its fields and methods.
-pub fn check_class(symbols: &Symbols<'_>, id: ClassId) -> Vec<Error> {
+pub(crate) fn check_class(symbols: &Symbols<'_>, id: ClassId) -> Vec<Error> {
     let mut errors = Vec::new();
     let class = symbols.class(id);
     let place = symbols.inside(id);
@@ -62,7 +62,7 @@ fn must_implement_all(symbols: &Symbols<'_>, id: ClassId) -> bool {
 }
 
 /// Refuses an annotation that our library lacks, such as Spring's or Lombok's, since it would change the program.
-pub fn check_annotations(symbols: &Symbols<'_>, modifiers: &Modifiers, place: &Place) -> Checked<()> {
+pub(crate) fn check_annotations(symbols: &Symbols<'_>, modifiers: &Modifiers, place: &Place) -> Checked<()> {
     symbols.resolve_all(&modifiers.annotations, place).map(drop)
 }
 

@@ -2,19 +2,19 @@
 
 use std::ops::Range;
 
+use crate::basics::message::message;
 use crate::java::compiler::Checked;
 use crate::java::compiler::symbols::{Place, Symbols, Type};
 use crate::java::syntax::tree::Position;
-use crate::message::message;
 
 /// The checked exceptions of a function that nothing has caught so far, each with the position that throws it.
 ///
 /// They are in the order of the code, so those of one block are a range of indexes.
 #[derive(Default)]
-pub struct Thrown(Vec<(Type, Position)>);
+pub(crate) struct Thrown(Vec<(Type, Position)>);
 
 /// The checked exceptions of a `try` block, while its `catch` clauses are read.
-pub struct Catches {
+pub(crate) struct Catches {
     all: Vec<(Type, Position)>,
     /// The exceptions that none of the clauses so far catches.
     uncaught: Vec<(Type, Position)>,
@@ -23,7 +23,7 @@ pub struct Catches {
 }
 
 impl Thrown {
-    pub fn add(&mut self, symbols: &Symbols<'_>, at: Position, exceptions: &[Type]) {
+    pub(crate) fn add(&mut self, symbols: &Symbols<'_>, at: Position, exceptions: &[Type]) {
         self.0.extend(
             exceptions
                 .iter()
@@ -33,29 +33,29 @@ impl Thrown {
     }
 
     /// The index that the next exception will have.
-    pub fn next_index(&self) -> usize {
+    pub(crate) fn next_index(&self) -> usize {
         self.0.len()
     }
 
     /// Forgets the exceptions with these indexes.
-    pub fn discard(&mut self, indexes: Range<usize>) {
+    pub(crate) fn discard(&mut self, indexes: Range<usize>) {
         self.0.drain(indexes);
     }
 
     /// Takes the exceptions from the index `first` on. [`Thrown::end_catches`] gives back those that no clause catches.
-    pub fn begin_catches(&mut self, first: usize) -> Catches {
+    pub(crate) fn begin_catches(&mut self, first: usize) -> Catches {
         let all = self.0.split_off(first);
         Catches { uncaught: all.clone(), all, earlier: Vec::new() }
     }
 
-    pub fn end_catches(&mut self, catches: Catches) {
+    pub(crate) fn end_catches(&mut self, catches: Catches) {
         self.0.extend(catches.uncaught);
     }
 
     /// Checks that every remaining exception is declared.
     ///
     /// The library is not checked, so it can pass on what a program's code throws.
-    pub fn check(&self, symbols: &Symbols<'_>, place: &Place, declared: &[Type]) -> Checked<()> {
+    pub(crate) fn check(&self, symbols: &Symbols<'_>, place: &Place, declared: &[Type]) -> Checked<()> {
         let is_declared = |thrown: &Type| declared.iter().any(|ty| symbols.is_erased_subtype(thrown, ty));
         match self.0.iter().find(|(thrown, _)| !is_declared(thrown)) {
             Some((thrown, at)) if !symbols.is_library(place.unit) => {
@@ -68,7 +68,7 @@ impl Thrown {
 
 impl Catches {
     /// Adds the next type of a clause, and returns the checked exceptions that reach it.
-    pub fn catch(
+    pub(crate) fn catch(
         &mut self,
         symbols: &Symbols<'_>,
         place: &Place,

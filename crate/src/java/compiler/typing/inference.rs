@@ -23,12 +23,12 @@ const DEPTH_MAX: usize = 48;
 /// under a second.
 const WORK_MAX: usize = 3_000_000;
 /// The work that one expression counts as.
-pub const EXPRESSION_WORK: usize = 10;
+pub(crate) const EXPRESSION_WORK: usize = 10;
 /// The work that a lambda or a local class counts as. Overloads can make the compiler try one many times.
-pub const CLASS_WORK: usize = 1_000;
+pub(crate) const CLASS_WORK: usize = 1_000;
 
 #[derive(Default)]
-pub struct Inference {
+pub(crate) struct Inference {
     /// The state of each unknown, by the index in its [`Type::Unknown`].
     unknowns: Vec<Bounds>,
     /// Each changed unknown with its bounds before the change, for [`Inference::roll_back`].
@@ -52,7 +52,7 @@ struct Bounds {
 
 impl Inference {
     /// A copy with all that has been inferred so far. It cannot be rolled back to an earlier snapshot.
-    pub fn fork(&self) -> Inference {
+    pub(crate) fn fork(&self) -> Inference {
         Inference { unknowns: self.unknowns.clone(), work: self.work, ..Inference::default() }
     }
 
@@ -60,7 +60,7 @@ impl Inference {
     ///
     /// A bound may mention type parameters of the method's class. `as_member` replaces those by the receiver's type
     /// arguments.
-    pub fn unknowns_for(
+    pub(crate) fn unknowns_for(
         &mut self,
         symbols: &Symbols<'_>,
         variables: &[Type],
@@ -81,24 +81,24 @@ impl Inference {
     }
 
     /// The number of guesses so far: how often a wildcard was accepted where a specific type is required.
-    pub fn guesses(&self) -> usize {
+    pub(crate) fn guesses(&self) -> usize {
         self.guesses
     }
 
     /// Identifies the current bounds of all unknowns, for [`Inference::roll_back`].
-    pub fn snapshot(&self) -> usize {
+    pub(crate) fn snapshot(&self) -> usize {
         self.trail.len()
     }
 
     /// Undoes every change of bounds and values since `snapshot`.
-    pub fn roll_back(&mut self, snapshot: usize) {
+    pub(crate) fn roll_back(&mut self, snapshot: usize) {
         for (unknown, bounds) in self.trail.drain(snapshot..).rev() {
             self.unknowns[unknown] = bounds;
         }
     }
 
     /// Adds to the work of the compilation, and returns true if that now exceeds the limit.
-    pub fn add_work(&mut self, work: usize) -> bool {
+    pub(crate) fn add_work(&mut self, work: usize) -> bool {
         self.work = self.work.saturating_add(work);
         self.work > WORK_MAX
     }
@@ -110,7 +110,7 @@ impl Inference {
     }
 
     /// The value of an unknown that has one, and otherwise the type itself.
-    pub fn current(&self, ty: &Type) -> Type {
+    pub(crate) fn current(&self, ty: &Type) -> Type {
         let mut current = ty;
         while let Type::Unknown(unknown) = current
             && let Some(value) = &self.unknowns[*unknown].value
@@ -130,7 +130,7 @@ impl Inference {
     }
 
     /// Tests for a subtype like [`Inference::require_subtype`], but adds no bound if the test fails.
-    pub fn try_subtype(&mut self, symbols: &Symbols<'_>, sub: &Type, sup: &Type) -> bool {
+    pub(crate) fn try_subtype(&mut self, symbols: &Symbols<'_>, sub: &Type, sup: &Type) -> bool {
         let snapshot = self.snapshot();
         let is_subtype = self.require_subtype(symbols, sub, sup);
         if !is_subtype {
@@ -315,7 +315,7 @@ impl Inference {
     }
 
     /// Whether nothing is known yet about some unknown in `ty`, so that resolving it would choose an arbitrary type.
-    pub fn is_unconstrained(&self, ty: &Type) -> bool {
+    pub(crate) fn is_unconstrained(&self, ty: &Type) -> bool {
         ty.contains(&mut |part| {
             let Type::Unknown(unknown) = part else { return false };
             let Bounds { value, lower, upper, .. } = &self.unknowns[*unknown];
@@ -330,12 +330,12 @@ impl Inference {
 
     /// Whether `ty` is an unknown without lower bounds. In a `throws` clause, that stands for an unchecked exception
     /// (JLS 18.4).
-    pub fn is_bounded_only_above(&self, ty: &Type) -> bool {
+    pub(crate) fn is_bounded_only_above(&self, ty: &Type) -> bool {
         matches!(self.current(ty), Type::Unknown(unknown) if self.unknowns[unknown].lower.is_empty())
     }
 
     /// Chooses a value for each unknown in `ty`.
-    pub fn resolve(&mut self, symbols: &Symbols<'_>, ty: &Type) -> Type {
+    pub(crate) fn resolve(&mut self, symbols: &Symbols<'_>, ty: &Type) -> Type {
         symbols.replace(ty, &mut |part| match part {
             Type::Unknown(unknown) => Some(self.resolve_unknown(symbols, *unknown)),
             _ => None,
@@ -410,12 +410,12 @@ impl Inference {
     }
 
     /// Whether a value converts to the type `to`, with boxing or unboxing if needed.
-    pub fn is_convertible_with_boxing(&mut self, symbols: &Symbols<'_>, from: &Type, to: &Type) -> bool {
+    pub(crate) fn is_convertible_with_boxing(&mut self, symbols: &Symbols<'_>, from: &Type, to: &Type) -> bool {
         self.is_convertible(symbols, from, to, /* may_box */ true)
     }
 
     /// Whether an argument converts to its parameter (JLS 5.3). It adds the bounds that the conversion needs.
-    pub fn is_convertible(&mut self, symbols: &Symbols<'_>, from: &Type, to: &Type, may_box: bool) -> bool {
+    pub(crate) fn is_convertible(&mut self, symbols: &Symbols<'_>, from: &Type, to: &Type, may_box: bool) -> bool {
         if *from == Type::Void {
             return false;
         }
@@ -433,7 +433,7 @@ impl Inference {
     }
 
     /// The signature of a lambda for a parameter of this type, as far as it has been inferred.
-    pub fn function_type(&self, symbols: &Symbols<'_>, interface: &Type) -> Option<Signature> {
+    pub(crate) fn function_type(&self, symbols: &Symbols<'_>, interface: &Type) -> Option<Signature> {
         symbols.function_type(&self.current(interface.without_wildcard()))
     }
 }

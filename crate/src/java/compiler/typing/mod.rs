@@ -8,9 +8,9 @@ mod inference;
 mod overloads;
 mod variables;
 
-pub use self::conversions::{Operand, is_castable, joined_type, narrowed_type, operator_types};
-pub use self::declarations::{check_annotations, check_class};
-pub use self::exceptions::Thrown;
-pub use self::inference::{CLASS_WORK, EXPRESSION_WORK, Inference};
-pub use self::overloads::{ArgumentType, Candidates, Phase, RankedMethod, Resolution, Selected, Shape, Tie};
-pub use self::variables::Variables;
+pub(crate) use self::conversions::{Operand, is_castable, joined_type, narrowed_type, operator_types};
+pub(crate) use self::declarations::{check_annotations, check_class};
+pub(crate) use self::exceptions::Thrown;
+pub(crate) use self::inference::{CLASS_WORK, EXPRESSION_WORK, Inference};
+pub(crate) use self::overloads::{ArgumentType, Candidates, Phase, RankedMethod, Resolution, Selected, Shape, Tie};
+pub(crate) use self::variables::Variables;

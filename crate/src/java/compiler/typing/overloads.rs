@@ -12,13 +12,13 @@
 //! overload, its error says so.
 
 use super::Inference;
+use crate::basics::message::{Message, message};
+use crate::basics::sorting::SharedSort;
 use crate::java::compiler::symbols::{MethodId, Passed, Place, Signature, Symbols, Type};
 use crate::java::syntax::tree::CONSTRUCTOR;
-use crate::message::{Message, message};
-use crate::sorting::SharedSort;
 
 /// The methods that a call may mean.
-pub struct Candidates {
+pub(crate) struct Candidates {
     methods: Vec<MethodId>,
     receiver: Type,
     /// The explicit type arguments, as in `List.<String>of()`.
@@ -26,7 +26,7 @@ pub struct Candidates {
 }
 
 /// What is known about an argument before a method is selected.
-pub enum ArgumentType<'t> {
+pub(crate) enum ArgumentType<'t> {
     /// A value. For a conditional or `switch` whose branches are converted one by one, `branches` has their types.
     Value {
         ty: &'t Type,
@@ -40,20 +40,20 @@ pub enum ArgumentType<'t> {
 }
 
 /// What a lambda or method reference requires of an interface, whatever the types (JLS 15.12.2.1).
-pub struct Shape {
+pub(crate) struct Shape {
     /// The numbers of parameters that it can take. Empty if it can take any.
     pub arities: Vec<usize>,
     pub may_be_void: bool,
     pub may_have_result: bool,
 }
 
-pub enum Resolution {
+pub(crate) enum Resolution {
     Selected(Selected),
     Tie(Tie),
 }
 
 /// Methods between which the types of the arguments do not decide, although the bodies of lambdas may.
-pub struct Tie {
+pub(crate) struct Tie {
     /// The methods, with the lowest rank first.
     pub methods: Vec<RankedMethod>,
     pub phase: Phase,
@@ -62,14 +62,14 @@ pub struct Tie {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub struct RankedMethod {
+pub(crate) struct RankedMethod {
     /// The number of the method's parameters that are `void` functional interfaces. The lowest rank is preferred, so a
     /// lambda with a value is taken as a `Callable` rather than a `Runnable`.
     pub rank: usize,
     pub method: MethodId,
 }
 
-pub struct Selected {
+pub(crate) struct Selected {
     pub method: MethodId,
     /// The method's signature, with unknowns for its type parameters.
     pub signature: Signature,
@@ -83,7 +83,7 @@ pub struct Selected {
 ///
 /// A later phase counts only if no method applies in an earlier one, so `list.remove(1)` takes an index.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Phase {
+pub(crate) enum Phase {
     /// Arguments are neither boxed nor unboxed.
     Strict,
     Boxing,
@@ -100,13 +100,13 @@ fn parameter_at(signature: &Signature, index: usize, is_spread: bool) -> &Type {
 
 impl Selected {
     /// The type that the argument with this index must have.
-    pub fn parameter(&self, index: usize) -> &Type {
+    pub(crate) fn parameter(&self, index: usize) -> &Type {
         parameter_at(&self.signature, index, self.is_spread)
     }
 }
 
 impl Shape {
-    pub fn fits(&self, Signature { parameters, result, .. }: &Signature) -> bool {
+    pub(crate) fn fits(&self, Signature { parameters, result, .. }: &Signature) -> bool {
         let arity_fits = self.arities.is_empty() || self.arities.contains(&parameters.len());
         let result_fits = if *result == Type::Void { self.may_be_void } else { self.may_have_result };
         arity_fits && result_fits
@@ -187,12 +187,12 @@ fn value_fits(
 }
 
 impl Candidates {
-    pub fn new(methods: Vec<MethodId>, receiver: Type, type_arguments: Vec<Type>) -> Candidates {
+    pub(crate) fn new(methods: Vec<MethodId>, receiver: Type, type_arguments: Vec<Type>) -> Candidates {
         Candidates { methods, receiver, type_arguments }
     }
 
     /// The candidates without the methods that Kafka has removed. Returns `None` if none is removed, or all are.
-    pub fn without_removed(&self, symbols: &Symbols<'_>) -> Option<Candidates> {
+    pub(crate) fn without_removed(&self, symbols: &Symbols<'_>) -> Option<Candidates> {
         let methods: Vec<_> = self
             .methods
             .iter()
@@ -207,7 +207,7 @@ impl Candidates {
     }
 
     /// Selects a method for these arguments, and keeps the bounds that they give to its unknowns.
-    pub fn resolve(
+    pub(crate) fn resolve(
         &self,
         symbols: &Symbols<'_>,
         inference: &mut Inference,
@@ -283,7 +283,7 @@ impl Candidates {
     /// Applies a method to the arguments, or returns `None` if it is not applicable in that phase.
     ///
     /// Either way it may have added bounds.
-    pub fn apply(
+    pub(crate) fn apply(
         &self,
         symbols: &Symbols<'_>,
         inference: &mut Inference,
@@ -415,7 +415,7 @@ impl Candidates {
     }
 
     /// The reason why the selected method cannot be called from `place`, if there is one.
-    pub fn refusal(
+    pub(crate) fn refusal(
         &self,
         symbols: &Symbols<'_>,
         place: &Place,

@@ -3,14 +3,14 @@
 //! Deciding that needs the whole program: a variable may change after the lambda that captures it, and the methods of a
 //! local class are compiled after the function that declares it.
 
+use crate::basics::message::message;
+use crate::basics::ordered::BTreeMap;
 use crate::java::compiler::symbols::{ClassId, Field, FieldId, Place, Symbols, Type, VariableId};
 use crate::java::compiler::{Checked, Error};
 use crate::java::syntax::tree::{Constant, Name, Position, Variable};
-use crate::message::message;
-use crate::ordered::BTreeMap;
 
 #[derive(Clone, Default)]
-pub struct Variables {
+pub(crate) struct Variables {
     locals: Vec<LocalState>,
     /// Whether any code so far assigns each field. The list ends with the last field that is assigned.
     assigned_fields: Vec<bool>,
@@ -39,39 +39,39 @@ struct Capture {
 }
 
 impl Variables {
-    pub fn declare(&mut self, is_final: bool) -> VariableId {
+    pub(crate) fn declare(&mut self, is_final: bool) -> VariableId {
         self.locals.push(LocalState { is_final, ..LocalState::default() });
         self.locals.len() - 1
     }
 
     /// Records the initial value of a variable, if that is a constant.
-    pub fn initialize(&mut self, id: VariableId, constant: Option<Constant>) {
+    pub(crate) fn initialize(&mut self, id: VariableId, constant: Option<Constant>) {
         // Only a variable that is declared `final` is a constant. Being effectively final is not enough.
         let state = &mut self.locals[id];
         state.constant = if state.is_final { constant } else { None };
     }
 
-    pub fn constant(&self, id: VariableId) -> Option<Constant> {
+    pub(crate) fn constant(&self, id: VariableId) -> Option<Constant> {
         self.locals[id].constant.clone()
     }
 
-    pub fn is_final(&self, id: VariableId) -> bool {
+    pub(crate) fn is_final(&self, id: VariableId) -> bool {
         self.locals[id].is_final
     }
 
-    pub fn leave_unset(&mut self, id: VariableId) {
+    pub(crate) fn leave_unset(&mut self, id: VariableId) {
         self.locals[id].starts_unset = true;
     }
 
     /// Whether the variable can be in scope without a value.
-    pub fn starts_unset(&self, id: VariableId) -> bool {
+    pub(crate) fn starts_unset(&self, id: VariableId) -> bool {
         self.locals[id].starts_unset
     }
 
     /// Records an assignment, and returns whether it is allowed.
     ///
     /// A plain assignment to a variable that starts unset counts as its first, and not as a change.
-    pub fn assign(&mut self, id: VariableId, is_compound: bool) -> bool {
+    pub(crate) fn assign(&mut self, id: VariableId, is_compound: bool) -> bool {
         let state = &mut self.locals[id];
         if is_compound || !state.starts_unset {
             state.is_changed = true;
@@ -80,18 +80,18 @@ impl Variables {
     }
 
     /// Records that a lambda or local class uses the variable. Only the first such use is kept.
-    pub fn capture(&mut self, id: VariableId, place: &Place, at: Position, name: Name) {
+    pub(crate) fn capture(&mut self, id: VariableId, place: &Place, at: Position, name: Name) {
         self.locals[id]
             .first_capture
             .get_or_insert(Capture { unit: place.unit, at, name });
     }
 
-    pub fn captured_at(&self, id: VariableId) -> Option<Position> {
+    pub(crate) fn captured_at(&self, id: VariableId) -> Option<Position> {
         self.locals[id].first_capture.as_ref().map(|capture| capture.at)
     }
 
     /// An error for each captured variable that is not effectively final.
-    pub fn capture_errors(&self) -> impl Iterator<Item = Error> {
+    pub(crate) fn capture_errors(&self) -> impl Iterator<Item = Error> {
         let changed = self
             .locals
             .iter()
@@ -102,14 +102,14 @@ impl Variables {
         })
     }
 
-    pub fn set_caught(&mut self, id: VariableId, exceptions: Vec<Type>) {
+    pub(crate) fn set_caught(&mut self, id: VariableId, exceptions: Vec<Type>) {
         self.locals[id].caught = Some(exceptions);
     }
 
     /// The checked exceptions that `throw e` throws, if the variable `e` is a `catch` parameter that is never assigned.
     ///
     /// They are only those that the `try` block can throw, even if `e` is declared as `Exception` (JLS 11.2.2).
-    pub fn rethrown(&self, id: VariableId) -> Option<Vec<Type>> {
+    pub(crate) fn rethrown(&self, id: VariableId) -> Option<Vec<Type>> {
         let state = &self.locals[id];
         if state.is_changed { None } else { state.caught.clone() }
     }
@@ -117,7 +117,7 @@ impl Variables {
     /// Records an assignment to a field, and returns whether it is allowed.
     ///
     /// `initializes` is the class whose constructor or initializer contains the assignment, if it is in one.
-    pub fn assign_field(&mut self, symbols: &Symbols<'_>, id: FieldId, initializes: Option<ClassId>) -> bool {
+    pub(crate) fn assign_field(&mut self, symbols: &Symbols<'_>, id: FieldId, initializes: Option<ClassId>) -> bool {
         self.assigned_fields
             .resize(self.assigned_fields.len().max(id + 1), false);
         self.assigned_fields[id] = true;
@@ -131,7 +131,7 @@ impl Variables {
     /// Checks that each `final` field of the program has a value.
     ///
     /// One assignment anywhere is enough, whereas javac needs one in each constructor (JLS 8.3.1.2).
-    pub fn check_final_fields(&self, symbols: &Symbols<'_>) -> Checked<()> {
+    pub(crate) fn check_final_fields(&self, symbols: &Symbols<'_>) -> Checked<()> {
         for id in symbols
             .field_ids()
             .filter(|id| self.assigned_fields.get(*id) != Some(&true))
@@ -150,11 +150,11 @@ impl Variables {
     }
 
     /// What has been recorded about a field's constant value: `None` if nothing, and `Some(None)` if it has none.
-    pub fn field_constant(&self, id: FieldId) -> Option<&Option<Constant>> {
+    pub(crate) fn field_constant(&self, id: FieldId) -> Option<&Option<Constant>> {
         self.field_constants.get(&id)
     }
 
-    pub fn set_field_constant(&mut self, id: FieldId, constant: Option<Constant>) {
+    pub(crate) fn set_field_constant(&mut self, id: FieldId, constant: Option<Constant>) {
         self.field_constants.insert(id, constant);
     }
 }

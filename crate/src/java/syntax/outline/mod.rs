@@ -78,11 +78,11 @@ pub(crate) enum PartKind<'a> {
 }
 
 impl<'a> Part<'a> {
-    pub fn is_statement(&self) -> bool {
+    pub(crate) fn is_statement(&self) -> bool {
         matches!(self.kind, PartKind::Variables | PartKind::Statement)
     }
 
-    pub fn class(&self) -> Option<&'a str> {
+    pub(crate) fn class(&self) -> Option<&'a str> {
         if let PartKind::Class { name, .. } = self.kind { Some(name) } else { None }
     }
 }
@@ -107,7 +107,7 @@ impl<'a> Outline<'a> {
     }
 
     /// The outline of a text. After a syntax error, it has only the parts and items before that.
-    pub fn of_text(text: &'a str) -> Outline<'a> {
+    pub(crate) fn of_text(text: &'a str) -> Outline<'a> {
         let mut outline = Outline::default();
         outline.read(text, LISTING_LINE).ok();
         outline
@@ -185,7 +185,7 @@ impl<'a> Outline<'a> {
     }
 
     /// The index of the part that contains a position, or 0 if the position is before all parts.
-    pub fn part_at(&self, at: Position) -> usize {
+    pub(crate) fn part_at(&self, at: Position) -> usize {
         // The parts form up to three sorted runs: supplied, set-up and the listing's. Their lines might be
         // `[8, 9], [5, 7], [1, 2, 4]`. So the position is in the first run that begins at or before it.
         let mut run_start = 0;
@@ -203,7 +203,7 @@ impl<'a> Outline<'a> {
     }
 
     /// The name of the last method that begins before a position in its part. `None` among a fragment's own statements.
-    pub fn function_at(&self, at: Position) -> Option<&'a str> {
+    pub(crate) fn function_at(&self, at: Position) -> Option<&'a str> {
         let earlier = self
             .items
             .iter()
@@ -213,14 +213,14 @@ impl<'a> Outline<'a> {
     }
 
     /// The variables and methods that stand directly in the listing.
-    pub fn top_level(&self) -> impl Iterator<Item = &Item<'a>> {
+    pub(crate) fn top_level(&self) -> impl Iterator<Item = &Item<'a>> {
         self.items
             .iter()
             .filter(|item| item.depth == 1 && matches!(item.kind, ItemKind::Variable { .. } | ItemKind::Method))
     }
 
     /// Whether a use at `at` means a variable that the listing declares, even if that is not in scope there.
-    pub fn means_own_variable(&self, name: &str, at: Position) -> bool {
+    pub(crate) fn means_own_variable(&self, name: &str, at: Position) -> bool {
         let using_part = self.part_at(at);
         let is_meant = |item: &Item<'_>| {
             let declaring_part = self.part_at(item.at);
@@ -245,18 +245,18 @@ impl<'a> Outline<'a> {
     }
 
     /// Whether the listing has statements outside a class, not counting those of the set-up.
-    pub fn has_statements(&self) -> bool {
+    pub(crate) fn has_statements(&self) -> bool {
         self.parts.iter().any(|part| part.is_statement() && !part.is_setup)
     }
 
     /// Whether the listing declares a method `main` outside of any class. No other `main` can then be supplied.
-    pub fn has_bare_main(&self) -> bool {
+    pub(crate) fn has_bare_main(&self) -> bool {
         self.top_level()
             .any(|item| (item.name, item.kind) == ("main", ItemKind::Method))
     }
 
     /// The class whose `main` a fragment without statements of its own runs.
-    pub fn main_class(&self) -> Option<&'a str> {
+    pub(crate) fn main_class(&self) -> Option<&'a str> {
         if self.has_statements() {
             return None;
         }
@@ -266,7 +266,7 @@ impl<'a> Outline<'a> {
     }
 
     /// The length of the package declaration and the imports in the listing's text.
-    pub fn head_length(&self) -> usize {
+    pub(crate) fn head_length(&self) -> usize {
         let visible = self.parts.iter().filter(|part| !part.is_setup);
         visible
             .take_while(|part| matches!(part.kind, PartKind::Package | PartKind::Import))
@@ -275,11 +275,11 @@ impl<'a> Outline<'a> {
     }
 
     /// Whether these tokens stand in the listing, one after the other.
-    pub fn has(&self, tokens: &[&str]) -> bool {
+    pub(crate) fn has(&self, tokens: &[&str]) -> bool {
         self.tokens.windows(tokens.len()).any(|window| window == tokens)
     }
 
-    pub fn declares(&self, name: &str) -> bool {
+    pub(crate) fn declares(&self, name: &str) -> bool {
         self.declared.contains(&name)
     }
 
@@ -291,7 +291,7 @@ impl<'a> Outline<'a> {
     }
 
     /// Whether the listing imports a class of this package, or all of them.
-    pub fn imports_from(&self, package: &str) -> bool {
+    pub(crate) fn imports_from(&self, package: &str) -> bool {
         self.imports.iter().any(|import| {
             let parts = import.path.iter().map(|part| &**part);
             parts
@@ -301,11 +301,11 @@ impl<'a> Outline<'a> {
     }
 
     /// Whether the listing uses a name that it does not declare.
-    pub fn needs(&self, name: &str) -> bool {
+    pub(crate) fn needs(&self, name: &str) -> bool {
         self.mentioned.contains(&name) && !self.declares(name)
     }
 
-    pub fn tokens_of(&self, part: &Part<'_>) -> &[&'a str] {
+    pub(crate) fn tokens_of(&self, part: &Part<'_>) -> &[&'a str] {
         self.tokens.get(part.tokens.clone()).unwrap_or_default()
     }
 
@@ -317,24 +317,24 @@ impl<'a> Outline<'a> {
     }
 
     /// The names of the top-level classes.
-    pub fn classes(&self) -> impl Iterator<Item = &'a str> {
+    pub(crate) fn classes(&self) -> impl Iterator<Item = &'a str> {
         self.parts.iter().filter_map(Part::class)
     }
 
     /// Whether the listing has statements or members outside a class.
-    pub fn is_fragment(&self) -> bool {
+    pub(crate) fn is_fragment(&self) -> bool {
         self.parts
             .iter()
             .any(|part| part.is_statement() || part.kind == PartKind::Member)
     }
 
     /// Whether the listing ends inside a block.
-    pub fn is_cut_off(&self) -> bool {
+    pub(crate) fn is_cut_off(&self) -> bool {
         self.parts.iter().any(|part| part.ending.contains('}'))
     }
 
     /// Whether imports should be supplied. A whole file with imports of its own is given no others.
-    pub fn lacks_imports(&self) -> bool {
+    pub(crate) fn lacks_imports(&self) -> bool {
         let is_whole_file = !self.is_fragment() && !self.is_cut_off() && self.ellipses.is_empty();
         let has_imports = self
             .parts

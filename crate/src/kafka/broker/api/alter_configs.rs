@@ -8,24 +8,24 @@
 //! 2. It forwards the request to the controller, with only the undecided resources.
 //! 3. `configs_altered` fills in the controller's outcomes, and responds to the client.
 
-use crate::broker::controller_client::{ControllerCall, ControllerClient};
-use crate::broker::metadata_cache::MetadataCache;
-use crate::config::{BROKER_KEYS, Type, check_broker_change};
-use crate::controller::{APPEND, DELETE, SET, SUBTRACT, changed_list};
-use crate::metadata::{
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::broker::controller_client::{ControllerCall, ControllerClient};
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::controller::{APPEND, DELETE, SET, SUBTRACT, changed_list};
+use crate::kafka::metadata::{
     BROKER_LOGGER_RESOURCE, BROKER_RESOURCE, CLIENT_METRICS_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE,
 };
-use crate::network::Context;
-use crate::network::connections::{Connections, RequestId};
-use crate::network::controller_channel::{ControllerResponse, encode_controller_request};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::ErrorCode;
-use crate::wire::messages::configs::{
+use crate::kafka::network::Context;
+use crate::kafka::network::connections::{Connections, RequestId};
+use crate::kafka::network::controller_channel::{ControllerResponse, encode_controller_request};
+use crate::protocol::config::{BROKER_KEYS, Type, check_broker_change};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::configs::{
     AlterConfigsRequest, AlterConfigsResource, AlterConfigsResourceResponse, AlterConfigsResponse,
     IncrementalAlterConfigsRequest, IncrementalAlterConfigsResource, IncrementalAlterConfigsResponse,
     IncrementalAlterableConfig,
 };
-use crate::wire::schema::Message;
+use crate::protocol::wire::schema::Message;
 
 /// The only logger, named like Kafka's root logger.
 pub(crate) const ROOT_LOGGER: &str = "root";
@@ -74,7 +74,7 @@ pub(crate) struct ConfigsHandler<'a> {
 }
 
 impl ConfigsHandler<'_> {
-    pub fn handle_incremental(
+    pub(crate) fn handle_incremental(
         &mut self,
         cx: &mut Context<'_>,
         request: RequestId,
@@ -89,7 +89,12 @@ impl ConfigsHandler<'_> {
         self.forward_remaining(cx, AlterConfigsCall { request, is_incremental: true, results }, &body);
     }
 
-    pub fn handle_replacement(&mut self, cx: &mut Context<'_>, request: RequestId, mut body: AlterConfigsRequest) {
+    pub(crate) fn handle_replacement(
+        &mut self,
+        cx: &mut Context<'_>,
+        request: RequestId,
+        mut body: AlterConfigsRequest,
+    ) {
         let results = decide_locally(
             &mut body.resources,
             |resource| (resource.resource_type, resource.resource_name.clone()),

@@ -1,13 +1,13 @@
 //! ApiVersions: what this broker serves (`DefaultApiVersionManager`, KIP-511, KIP-584).
 
-use crate::metadata::{MetadataImage, served_features};
-use crate::network::Context;
-use crate::network::connections::{Connections, RequestId};
-use crate::wire::api::{self, ListenerKind};
-use crate::wire::messages::api_versions::{
+use crate::kafka::metadata::{MetadataImage, served_features};
+use crate::kafka::network::Context;
+use crate::kafka::network::connections::{Connections, RequestId};
+use crate::protocol::wire::api::{self, ListenerKind};
+use crate::protocol::wire::messages::api_versions::{
     ApiVersion, ApiVersionsRequest, ApiVersionsResponse, FinalizedFeatureKey, SupportedFeatureKey,
 };
-use crate::wire::{ApiKey, ErrorCode, RequestFrame};
+use crate::protocol::wire::{ApiKey, ErrorCode, RequestFrame};
 
 /// The first version with the client's name and version, and with features.
 const FIRST_WITH_SOFTWARE: i16 = 3;

@@ -3,13 +3,13 @@
 use super::group::{self, GroupApi};
 use super::share_state::share_state_call;
 use super::transaction::{self, TransactionApi};
-use crate::broker::Broker;
-use crate::broker::coordinators::Caller;
-use crate::coordinator::Producer;
-use crate::network::Context;
-use crate::network::connections::RequestId;
-use crate::wire::messages::txn_offset_commit::TxnOffsetCommitRequest;
-use crate::wire::{ApiKey, RequestFrame};
+use crate::kafka::broker::Broker;
+use crate::kafka::broker::coordinators::Caller;
+use crate::kafka::coordinator::Producer;
+use crate::kafka::network::Context;
+use crate::kafka::network::connections::RequestId;
+use crate::protocol::wire::messages::txn_offset_commit::TxnOffsetCommitRequest;
+use crate::protocol::wire::{ApiKey, RequestFrame};
 
 impl Broker {
     /// Submits a request to the group coordinator. Returns `None` if it is malformed or is no group request.

@@ -1,10 +1,10 @@
 //! Retries and expires delayed operations: requests that wait in the purgatory, such as a Fetch that has no data yet.
 //! Each operation is passed back to the handler of its API.
 
-use crate::broker::Broker;
-use crate::broker::replica::{DelayedId, PartitionKey};
-use crate::network::Context;
-use crate::ordered::BTreeSet;
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::broker::Broker;
+use crate::kafka::broker::replica::{DelayedId, PartitionKey};
+use crate::kafka::network::Context;
 
 use super::delete_records::DelayedDeleteRecords;
 use super::fetch::DelayedFetch;
@@ -23,7 +23,7 @@ pub(crate) enum Delayed {
 
 impl Broker {
     /// Checks the operations that wait on changed partitions. Returns false if no partition has changed.
-    pub fn complete_delayed(&mut self, cx: &mut Context<'_>) -> bool {
+    pub(crate) fn complete_delayed(&mut self, cx: &mut Context<'_>) -> bool {
         let mut changed = false;
         let mut waiting = BTreeSet::new();
         while let Some(key) = self.replicas.purgatory.next_touched() {
@@ -33,7 +33,7 @@ impl Broker {
         changed
     }
 
-    pub fn try_complete_watchers(&mut self, cx: &mut Context<'_>, key: PartitionKey) {
+    pub(crate) fn try_complete_watchers(&mut self, cx: &mut Context<'_>, key: PartitionKey) {
         self.check_watchers(cx, key, &mut BTreeSet::new());
     }
 
@@ -76,7 +76,7 @@ impl Broker {
         }
     }
 
-    pub fn expire_delayed(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn expire_delayed(&mut self, cx: &mut Context<'_>) {
         while let Some(operation) = self.replicas.purgatory.take_expired(cx.now()) {
             match operation {
                 Delayed::Produce(produce) => self.produce_handler().expire(cx, produce),

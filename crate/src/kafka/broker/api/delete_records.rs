@@ -1,15 +1,15 @@
 //! DeleteRecords: advances a partition's log start offset and deletes the segments below it (KIP-107;
 //! `ReplicaManager.deleteRecords`, `DelayedDeleteRecords`). The response waits until all live replicas have done so.
 
-use crate::broker::metadata_cache::MetadataCache;
-use crate::broker::replica::{PartitionKey, ReplicaManager, Wait};
-use crate::config::topic_key;
-use crate::network::Context;
-use crate::network::connections::{Connections, RequestId};
-use crate::node::Duration;
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
-use crate::wire::messages::delete_records::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::broker::replica::{PartitionKey, ReplicaManager, Wait};
+use crate::kafka::network::Context;
+use crate::kafka::network::connections::{Connections, RequestId};
+use crate::protocol::config::topic_key;
+use crate::protocol::node::Duration;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::delete_records::{
     DeleteRecordsPartition, DeleteRecordsPartitionResult, DeleteRecordsRequest, DeleteRecordsResponse,
     DeleteRecordsTopicResult,
 };
@@ -66,7 +66,7 @@ pub(crate) struct DeleteRecordsHandler<'a> {
 }
 
 impl DeleteRecordsHandler<'_> {
-    pub fn handle(&mut self, cx: &mut Context<'_>, request: RequestId, body: &DeleteRecordsRequest) {
+    pub(crate) fn handle(&mut self, cx: &mut Context<'_>, request: RequestId, body: &DeleteRecordsRequest) {
         let mut topics = Vec::with_capacity(body.topics.len());
         let mut waiting = BTreeMap::new();
         for (topic_at, topic) in body.topics.iter().enumerate() {
@@ -116,7 +116,7 @@ impl DeleteRecordsHandler<'_> {
     }
 
     /// Responds if all partitions are done. Returns the operation if it must keep waiting.
-    pub fn try_complete(
+    pub(crate) fn try_complete(
         &mut self,
         cx: &mut Context<'_>,
         mut delete: DelayedDeleteRecords,
@@ -139,7 +139,7 @@ impl DeleteRecordsHandler<'_> {
     }
 
     /// Responds with REQUEST_TIMED_OUT for the partitions whose low watermark has not reached the offset.
-    pub fn expire(&mut self, cx: &mut Context<'_>, mut delete: DelayedDeleteRecords) {
+    pub(crate) fn expire(&mut self, cx: &mut Context<'_>, mut delete: DelayedDeleteRecords) {
         for slot in std::mem::take(&mut delete.waiting).into_values() {
             delete.set(slot, ErrorCode::REQUEST_TIMED_OUT, None);
         }

@@ -1,12 +1,14 @@
 //! DescribeCluster: lists the brokers or controllers (KIP-700, KIP-919; `AuthHelper.computeDescribeClusterResponse`).
 
-use crate::broker::metadata_cache::MetadataCache;
-use crate::config::ServerConfig;
-use crate::controller::Controller;
-use crate::network::connections::RequestId;
-use crate::node::ListenerId;
-use crate::wire::messages::describe_cluster::{DescribeClusterBroker, DescribeClusterRequest, DescribeClusterResponse};
-use crate::wire::{ErrorCode, RequestFrame};
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::controller::Controller;
+use crate::kafka::network::connections::RequestId;
+use crate::protocol::config::ServerConfig;
+use crate::protocol::node::ListenerId;
+use crate::protocol::wire::messages::describe_cluster::{
+    DescribeClusterBroker, DescribeClusterRequest, DescribeClusterResponse,
+};
+use crate::protocol::wire::{ErrorCode, RequestFrame};
 
 use super::metadata::ALL_CLUSTER_OPERATIONS;
 

@@ -1,15 +1,15 @@
 //! DescribeTopicPartitions: describes topics one page at a time, in order of their names. A cursor names the topic and
 //! partition at which a page starts (KIP-966; `DescribeTopicPartitionsRequestHandler`).
 
-use crate::broker::metadata_cache::MetadataCache;
-use crate::config::broker_key;
-use crate::controller::check_topic_name;
-use crate::metadata::{NO_LEADER, PartitionRegistration, TopicImage};
-use crate::network::connections::RequestId;
-use crate::node::ListenerId;
-use crate::ordered::BTreeSet;
-use crate::wire::ErrorCode;
-use crate::wire::messages::describe_topic_partitions::{
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::controller::check_topic_name;
+use crate::kafka::metadata::{NO_LEADER, PartitionRegistration, TopicImage};
+use crate::kafka::network::connections::RequestId;
+use crate::protocol::config::broker_key;
+use crate::protocol::node::ListenerId;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::describe_topic_partitions::{
     Cursor, DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse, DescribeTopicPartitionsResponsePartition,
     DescribeTopicPartitionsResponseTopic,
 };

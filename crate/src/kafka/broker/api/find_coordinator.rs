@@ -2,13 +2,13 @@
 //! creates.
 
 use super::INVALID_REQUEST_TEXT;
-use crate::broker::controller_client::ControllerClient;
-use crate::broker::coordinators::InternalTopic;
-use crate::broker::metadata_cache::MetadataCache;
-use crate::network::connections::RequestId;
-use crate::node::Address;
-use crate::wire::messages::find_coordinator::{Coordinator, FindCoordinatorRequest, FindCoordinatorResponse};
-use crate::wire::{ErrorCode, Uuid};
+use crate::kafka::broker::controller_client::ControllerClient;
+use crate::kafka::broker::coordinators::InternalTopic;
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::network::connections::RequestId;
+use crate::protocol::node::Address;
+use crate::protocol::wire::messages::find_coordinator::{Coordinator, FindCoordinatorRequest, FindCoordinatorResponse};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 /// The first version with several keys per request (KIP-699), and the first with share partition keys.
 const FIRST_BATCHED: i16 = 4;

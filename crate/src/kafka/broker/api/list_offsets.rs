@@ -1,14 +1,14 @@
 //! ListOffsets: looks up offsets by timestamp, or the earliest or latest one (`ReplicaManager.fetchOffset`,
 //! `UnifiedLog.fetchOffsetByTimestamp`).
 
-use crate::broker::metadata_cache::MetadataCache;
-use crate::broker::replica::{Isolation, Partition, ReplicaManager};
-use crate::log::TimestampAndOffset;
-use crate::network::Context;
-use crate::network::connections::RequestId;
-use crate::ordered::BTreeSet;
-use crate::wire::ErrorCode;
-use crate::wire::messages::list_offsets::{
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::broker::replica::{Isolation, Partition, ReplicaManager};
+use crate::kafka::log::TimestampAndOffset;
+use crate::kafka::network::Context;
+use crate::kafka::network::connections::RequestId;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::list_offsets::{
     ListOffsetsPartition, ListOffsetsPartitionResponse, ListOffsetsRequest, ListOffsetsResponse,
     ListOffsetsTopicResponse,
 };

@@ -1,20 +1,20 @@
 //! Metadata: lists brokers and partition leaders, and creates missing topics automatically
 //! (`KafkaApis.handleTopicMetadataRequest`, `AutoTopicCreationManager`).
 
-use crate::broker::controller_client::ControllerClient;
-use crate::broker::coordinators::InternalTopic;
-use crate::broker::metadata_cache::MetadataCache;
-use crate::controller::check_topic_name;
-use crate::metadata::{PartitionRegistration, TopicImage};
-use crate::network::connections::RequestId;
-use crate::node::ListenerId;
-use crate::ordered::BTreeSet;
-use crate::wire::messages::create_topics::CreatableTopic;
-use crate::wire::messages::metadata::{
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::broker::controller_client::ControllerClient;
+use crate::kafka::broker::coordinators::InternalTopic;
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::controller::check_topic_name;
+use crate::kafka::metadata::{PartitionRegistration, TopicImage};
+use crate::kafka::network::connections::RequestId;
+use crate::protocol::node::ListenerId;
+use crate::protocol::wire::messages::create_topics::CreatableTopic;
+use crate::protocol::wire::messages::metadata::{
     MetadataRequest, MetadataRequestTopic, MetadataResponse, MetadataResponseBroker, MetadataResponsePartition,
     MetadataResponseTopic,
 };
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 /// The first version in which a topic can be requested by id (KIP-516).
 const FIRST_BY_ID: i16 = 12;

@@ -23,10 +23,10 @@ mod share_state;
 pub(super) mod transaction;
 pub(super) mod write_txn_markers;
 
-use crate::network::Context;
-use crate::network::connections::RequestId;
-use crate::wire::api::ListenerKind;
-use crate::wire::{ApiKey, RequestFrame};
+use crate::kafka::network::Context;
+use crate::kafka::network::connections::RequestId;
+use crate::protocol::wire::api::ListenerKind;
+use crate::protocol::wire::{ApiKey, RequestFrame};
 
 use self::administration::{client_quotas, describe_configs, describe_producers, disabled_groups, log_dirs, security};
 use self::alter_configs::ConfigsHandler;
@@ -45,7 +45,7 @@ const INVALID_REQUEST_TEXT: &str = "This most likely occurs because of a request
 
 impl Broker {
     /// Handles a request. Closes its connection if it is malformed, or if its API or version is not supported.
-    pub fn serve(&mut self, cx: &mut Context<'_>, request: RequestId, frame: &RequestFrame) {
+    pub(crate) fn serve(&mut self, cx: &mut Context<'_>, request: RequestId, frame: &RequestFrame) {
         let is_handled = if frame.api_key() == ApiKey::API_VERSIONS {
             handle_api_versions(&mut self.connections, cx, request, frame, &self.metadata.image, ListenerKind::Broker)
         } else {

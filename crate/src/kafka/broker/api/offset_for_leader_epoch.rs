@@ -1,9 +1,9 @@
 //! OffsetForLeaderEpoch: returns an epoch's end offset in the leader's log, with which a follower or consumer detects
 //! divergence (KIP-101, KIP-320; `ReplicaManager.lastOffsetForLeaderEpoch`).
 
-use crate::broker::metadata_cache::MetadataCache;
-use crate::broker::replica::ReplicaManager;
-use crate::wire::messages::offset_for_leader_epoch::{
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::broker::replica::ReplicaManager;
+use crate::protocol::wire::messages::offset_for_leader_epoch::{
     EpochEndOffset, OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse, OffsetForLeaderPartition,
     OffsetForLeaderTopicResult,
 };

@@ -1,11 +1,11 @@
 //! The five share state APIs, which other brokers send to the share coordinator (`ShareCoordinatorService`). Each
 //! partition of a request becomes one operation on the coordinator.
 
-use crate::broker::coordinators::{Call, InternalTopic, Part};
-use crate::broker::metadata_cache::MetadataCache;
-use crate::coordinator::share::{SharePartitionKey, ShareShard, ShareState, StateOperation, StateResult};
-use crate::wire::messages::share::state::*;
-use crate::wire::{ApiKey, ErrorCode, RequestFrame, Uuid};
+use crate::kafka::broker::coordinators::{Call, InternalTopic, Part};
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::coordinator::share::{SharePartitionKey, ShareShard, ShareState, StateOperation, StateResult};
+use crate::protocol::wire::messages::share::state::*;
+use crate::protocol::wire::{ApiKey, ErrorCode, RequestFrame, Uuid};
 
 /// The topics of a request, each with its partitions.
 type Topics = Vec<(Uuid, Vec<i32>)>;

@@ -3,15 +3,15 @@
 
 use std::collections::VecDeque;
 
-use crate::broker::metadata_cache::MetadataCache;
-use crate::broker::replica::{PartitionKey, ReplicaManager, TxnMarker, Wait};
-use crate::config::broker_key;
-use crate::network::Context;
-use crate::network::connections::{Connections, RequestId};
-use crate::node::{Duration, EventId};
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
-use crate::wire::messages::write_txn_markers::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::broker::replica::{PartitionKey, ReplicaManager, TxnMarker, Wait};
+use crate::kafka::network::Context;
+use crate::kafka::network::connections::{Connections, RequestId};
+use crate::protocol::config::broker_key;
+use crate::protocol::node::{Duration, EventId};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::write_txn_markers::{
     WritableTxnMarker, WritableTxnMarkerPartitionResult, WritableTxnMarkerResult, WritableTxnMarkerTopicResult,
     WriteTxnMarkersRequest, WriteTxnMarkersResponse,
 };
@@ -50,7 +50,7 @@ pub(crate) struct MarkerHandler<'a> {
 }
 
 impl MarkerHandler<'_> {
-    pub fn handle(&mut self, cx: &mut Context<'_>, source: MarkerSource, body: &WriteTxnMarkersRequest) {
+    pub(crate) fn handle(&mut self, cx: &mut Context<'_>, source: MarkerSource, body: &WriteTxnMarkersRequest) {
         let mut markers = DelayedMarkers { source, results: BTreeMap::new(), causes: vec![cx.event()] };
         let mut partitions = Vec::new();
         for marker in &body.markers {
@@ -108,7 +108,7 @@ impl MarkerHandler<'_> {
     }
 
     /// Responds if all markers are done. Returns the operation if it must keep waiting.
-    pub fn try_complete(&mut self, cx: &mut Context<'_>, mut markers: DelayedMarkers) -> Option<DelayedMarkers> {
+    pub(crate) fn try_complete(&mut self, cx: &mut Context<'_>, mut markers: DelayedMarkers) -> Option<DelayedMarkers> {
         let mut is_waiting = false;
         for result in markers
             .results
@@ -131,7 +131,7 @@ impl MarkerHandler<'_> {
     }
 
     /// Responds. Markers that are not replicated yet get REQUEST_TIMED_OUT.
-    pub fn complete(&mut self, cx: &mut Context<'_>, markers: DelayedMarkers) {
+    pub(crate) fn complete(&mut self, cx: &mut Context<'_>, markers: DelayedMarkers) {
         let results = markers
             .results
             .into_iter()

@@ -1,6 +1,6 @@
 //! Batches work for other brokers, with one request in flight to each.
 
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
 
 #[derive(Debug, Clone)]
 pub(super) struct BrokerQueues<T> {
@@ -10,23 +10,23 @@ pub(super) struct BrokerQueues<T> {
 }
 
 impl<T> BrokerQueues<T> {
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         BrokerQueues { queued: BTreeMap::new(), in_flight: BTreeMap::new() }
     }
 
-    pub fn push(&mut self, broker: i32, item: T) {
+    pub(crate) fn push(&mut self, broker: i32, item: T) {
         self.queued.entry(broker).or_default().push(item);
     }
 
     /// Starts a request to a broker that has none in flight, and returns that broker and the request's items. The
     /// response identifies items by `key`, so a second item with the same key stays queued for the next request.
-    pub fn next_batch<K: Ord>(&mut self, key: impl Fn(&T) -> K) -> Option<(i32, &[T])> {
+    pub(crate) fn next_batch<K: Ord>(&mut self, key: impl Fn(&T) -> K) -> Option<(i32, &[T])> {
         let mut keys = BTreeSet::new();
         self.start_batch(|item| keys.insert(key(item)))
     }
 
     /// Like [`Self::next_batch`], for a request that can only carry items of one kind: that of the oldest item.
-    pub fn next_uniform_batch<K: PartialEq>(&mut self, kind: impl Fn(&T) -> K) -> Option<(i32, &[T])> {
+    pub(crate) fn next_uniform_batch<K: PartialEq>(&mut self, kind: impl Fn(&T) -> K) -> Option<(i32, &[T])> {
         let mut oldest = None;
         self.start_batch(|item| *oldest.get_or_insert_with(|| kind(item)) == kind(item))
     }
@@ -46,7 +46,7 @@ impl<T> BrokerQueues<T> {
 
     /// Ends the request in flight to `broker`, and returns its items. If the broker was unreachable, also returns the
     /// items that are queued for it, so that they can be routed again.
-    pub fn finish(&mut self, broker: i32, was_reachable: bool) -> Vec<T> {
+    pub(crate) fn finish(&mut self, broker: i32, was_reachable: bool) -> Vec<T> {
         let mut items = self.in_flight.remove(&broker).unwrap_or_default();
         if !was_reachable {
             items.extend(self.queued.remove(&broker).unwrap_or_default());

@@ -7,9 +7,9 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use crate::coordinator::Shard;
-use crate::metadata::MetadataImage;
-use crate::wire::{ErrorCode, Message, encode_response, without_size};
+use crate::kafka::coordinator::Shard;
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::wire::{ErrorCode, Message, encode_response, without_size};
 
 /// An operation with the partition of its shard, or the error that rejects it beforehand.
 pub(crate) type Part<S> = Result<(i32, <S as Shard>::Request), ErrorCode>;
@@ -33,7 +33,7 @@ impl<S: Shard<Request: Clone>> Clone for Call<S> {
 
 impl<S: Shard> Call<S> {
     /// A call of several operations. `respond` receives one result for each, in order, and the metadata at that time.
-    pub fn many<M: Message>(
+    pub(crate) fn many<M: Message>(
         parts: Vec<Part<S>>,
         respond: impl Fn(Vec<PartResult<S>>, &MetadataImage) -> M + Send + Sync + 'static,
     ) -> Self {
@@ -43,14 +43,14 @@ impl<S: Shard> Call<S> {
         Call { parts, responder }
     }
 
-    pub fn one<M: Message>(part: Part<S>, respond: impl Fn(PartResult<S>) -> M + Send + Sync + 'static) -> Self {
+    pub(crate) fn one<M: Message>(part: Part<S>, respond: impl Fn(PartResult<S>) -> M + Send + Sync + 'static) -> Self {
         Call::many(vec![part], move |mut results, _| {
             respond(results.pop().unwrap_or(Err(ErrorCode::UNKNOWN_SERVER_ERROR)))
         })
     }
 
     /// A request that needs no shard.
-    pub fn ready<M: Message + Clone + Send + Sync + 'static>(response: M) -> Self {
+    pub(crate) fn ready<M: Message + Clone + Send + Sync + 'static>(response: M) -> Self {
         Call::many(Vec::new(), move |_, _| response.clone())
     }
 

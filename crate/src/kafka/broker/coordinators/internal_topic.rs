@@ -1,9 +1,9 @@
 //! The topics that hold coordinator state: their names, their settings, and which partition a key belongs to.
 
-use crate::config::{BrokerKey, ServerConfig, broker_key};
-use crate::coordinator::partition_for;
-use crate::metadata::MetadataImage;
-use crate::wire::messages::create_topics::{CreatableTopic, CreatableTopicConfig};
+use crate::kafka::coordinator::partition_for;
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::config::{BrokerKey, ServerConfig, broker_key};
+use crate::protocol::wire::messages::create_topics::{CreatableTopic, CreatableTopicConfig};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum InternalTopic {
@@ -13,13 +13,13 @@ pub(crate) enum InternalTopic {
 }
 
 impl InternalTopic {
-    pub fn named(name: &str) -> Option<Self> {
+    pub(crate) fn named(name: &str) -> Option<Self> {
         [Self::ConsumerOffsets, Self::TransactionState, Self::ShareGroupState]
             .into_iter()
             .find(|topic| topic.name() == name)
     }
 
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Self::ConsumerOffsets => "__consumer_offsets",
             Self::TransactionState => "__transaction_state",
@@ -27,7 +27,7 @@ impl InternalTopic {
         }
     }
 
-    pub fn replication_factor_key(self) -> BrokerKey<i16> {
+    pub(crate) fn replication_factor_key(self) -> BrokerKey<i16> {
         match self {
             Self::ConsumerOffsets => broker_key!("offsets.topic.replication.factor" as i16),
             Self::TransactionState => broker_key!("transaction.state.log.replication.factor" as i16),
@@ -44,7 +44,7 @@ impl InternalTopic {
     }
 
     /// The partition that stores a group, a transactional id or a share partition.
-    pub fn partition_for(self, key: &str, image: &MetadataImage, config: &ServerConfig) -> i32 {
+    pub(crate) fn partition_for(self, key: &str, image: &MetadataImage, config: &ServerConfig) -> i32 {
         let existing = image
             .topic(self.name())
             .and_then(|topic| i32::try_from(topic.partitions.len()).ok());
@@ -52,7 +52,7 @@ impl InternalTopic {
     }
 
     /// The topic as a broker creates it on first use.
-    pub fn creatable(self, config: &ServerConfig) -> CreatableTopic {
+    pub(crate) fn creatable(self, config: &ServerConfig) -> CreatableTopic {
         // The topic configs with a constant value, and those whose value comes from a broker key.
         let (fixed, configured): (&[_], &[_]) = match self {
             Self::ConsumerOffsets => (

@@ -4,16 +4,16 @@
 //! offset comes from the leader, by ListOffsets if that is another broker (KIP-1226; `NetworkPartitionMetadataClient`).
 
 use super::send;
-use crate::broker::Broker;
-use crate::broker::api::list_offsets::{LATEST, look_up};
-use crate::broker::replica::Isolation;
-use crate::coordinator::group::PartId;
-use crate::coordinator::share::{SharePartitionKey, ShareState, StateResult};
-use crate::network::Context;
-use crate::network::peers::{Channel, Peers};
-use crate::node::{EventId, TopicPartition};
-use crate::wire::ErrorCode;
-use crate::wire::messages::list_offsets::{
+use crate::kafka::broker::Broker;
+use crate::kafka::broker::api::list_offsets::{LATEST, look_up};
+use crate::kafka::broker::replica::Isolation;
+use crate::kafka::coordinator::group::PartId;
+use crate::kafka::coordinator::share::{SharePartitionKey, ShareState, StateResult};
+use crate::kafka::network::Context;
+use crate::kafka::network::peers::{Channel, Peers};
+use crate::protocol::node::{EventId, TopicPartition};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::list_offsets::{
     ListOffsetsPartition, ListOffsetsRequest, ListOffsetsResponse, ListOffsetsTopic,
 };
 

@@ -2,15 +2,15 @@
 //! result goes back to the coordinator, which decides what to retry.
 
 use super::send;
-use crate::broker::Broker;
-use crate::broker::api::write_txn_markers::MarkerSource;
-use crate::coordinator::transaction::{Marker, by_topic};
-use crate::network::Context;
-use crate::network::peers::{Channel, Peers};
-use crate::node::TopicPartition;
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
-use crate::wire::messages::write_txn_markers::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::broker::Broker;
+use crate::kafka::broker::api::write_txn_markers::MarkerSource;
+use crate::kafka::coordinator::transaction::{Marker, by_topic};
+use crate::kafka::network::Context;
+use crate::kafka::network::peers::{Channel, Peers};
+use crate::protocol::node::TopicPartition;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::write_txn_markers::{
     WritableTxnMarker, WritableTxnMarkerTopic, WriteTxnMarkersRequest, WriteTxnMarkersResponse,
 };
 

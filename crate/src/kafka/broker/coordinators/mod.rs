@@ -25,16 +25,16 @@ use self::verification_channel::Verification;
 use super::Broker;
 use super::controller_client::ControllerCall;
 use super::metadata_cache::MetadataCache;
-use crate::config::{ServerConfig, broker_key};
-use crate::coordinator::Runtime;
-use crate::coordinator::group::{self, GroupShard};
-use crate::coordinator::share::ShareShard;
-use crate::coordinator::transaction::{Marker, Shared, TransactionShard};
-use crate::network::Context;
-use crate::network::peers::{Channel, PeerResponse, Peers};
-use crate::node::{Duration, EffectKind, Instant, Rng, SliceToken, earliest};
-use crate::wire::messages::broker_lifecycle::{AllocateProducerIdsRequest, AllocateProducerIdsResponse};
-use crate::wire::{Message, decode_response};
+use crate::kafka::coordinator::Runtime;
+use crate::kafka::coordinator::group::{self, GroupShard};
+use crate::kafka::coordinator::share::ShareShard;
+use crate::kafka::coordinator::transaction::{Marker, Shared, TransactionShard};
+use crate::kafka::network::Context;
+use crate::kafka::network::peers::{Channel, PeerResponse, Peers};
+use crate::protocol::config::{ServerConfig, broker_key};
+use crate::protocol::node::{Duration, EffectKind, Instant, Rng, SliceToken, earliest};
+use crate::protocol::wire::messages::broker_lifecycle::{AllocateProducerIdsRequest, AllocateProducerIdsResponse};
+use crate::protocol::wire::{Message, decode_response};
 
 #[derive(Clone)]
 pub(crate) struct Coordinators {
@@ -96,7 +96,7 @@ impl Coordinators {
 
     /// Applies leadership, high-watermark and metadata changes. Called before each request, so that no shard acts on
     /// stale leadership.
-    pub fn handle_events(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>) {
+    pub(crate) fn handle_events(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>) {
         loop {
             if let Some(event) = host.replicas.next_event() {
                 self.groups.on_replica_event(cx, host, &event);
@@ -119,7 +119,7 @@ impl Coordinators {
         }
     }
 
-    pub fn continue_loading(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>) {
+    pub(crate) fn continue_loading(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>) {
         self.is_load_scheduled = false;
         self.groups.continue_loading(cx, host);
         self.transactions.continue_loading(cx, host);
@@ -137,7 +137,7 @@ impl Coordinators {
 
 impl Broker {
     /// The coordinators, and the parts of the broker that they use.
-    pub fn coordinators_with_host(&mut self) -> (&mut Coordinators, Host<'_>) {
+    pub(crate) fn coordinators_with_host(&mut self) -> (&mut Coordinators, Host<'_>) {
         let Broker { coordinators, metadata, replicas, connections, .. } = self;
         (coordinators, Host { metadata, replicas, connections })
     }

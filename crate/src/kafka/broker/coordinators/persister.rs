@@ -13,14 +13,14 @@ use std::mem::discriminant;
 
 use super::broker_queues::BrokerQueues;
 use super::{InternalTopic, state_requests};
-use crate::broker::Broker;
-use crate::coordinator::group::{PartId, StateRequest};
-use crate::coordinator::share::{NO_START_OFFSET, SharePartitionKey, StateOperation, StateResult};
-use crate::network::Context;
-use crate::network::peers::Peers;
-use crate::node::{Duration, EventId, Instant};
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::broker::Broker;
+use crate::kafka::coordinator::group::{PartId, StateRequest};
+use crate::kafka::coordinator::share::{NO_START_OFFSET, SharePartitionKey, StateOperation, StateResult};
+use crate::kafka::network::Context;
+use crate::kafka::network::peers::Peers;
+use crate::protocol::node::{Duration, EventId, Instant};
+use crate::protocol::wire::ErrorCode;
 
 /// A failing operation is given up once it has had `ATTEMPTS_MIN` attempts and has also been retried for
 /// `RETRY_PERIOD`. Kafka makes five attempts with 15 s of backoff in all. The backoffs here are shorter, to find a new
@@ -92,11 +92,11 @@ impl Persister {
     }
 
     /// Starts an operation of a partition's leader. Exactly one [`Completion`] follows.
-    pub fn submit(&mut self, token: u64, key: SharePartitionKey, operation: StateOperation, cause: EventId) {
+    pub(crate) fn submit(&mut self, token: u64, key: SharePartitionKey, operation: StateOperation, cause: EventId) {
         self.enqueue(key, operation, (Waiter::Leader { token }, cause));
     }
 
-    pub fn next_completion(&mut self) -> Option<Completion> {
+    pub(crate) fn next_completion(&mut self) -> Option<Completion> {
         self.completions.pop_front()
     }
 

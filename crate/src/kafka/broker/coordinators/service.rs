@@ -8,15 +8,15 @@ use bytes::Bytes;
 
 use super::InternalTopic;
 use super::call::{Call, PartResult, Responder};
-use crate::broker::metadata_cache::MetadataCache;
-use crate::broker::replica::{AppendOrigin, Isolation, ReadParams, ReplicaEvent, ReplicaManager};
-use crate::coordinator::{Environment, Output, RequestToken, Runtime, Shard};
-use crate::network::Context;
-use crate::network::connections::{Connections, RequestId};
-use crate::node::{Note, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::record::Batch;
-use crate::wire::{ErrorCode, Uuid};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::broker::replica::{AppendOrigin, Isolation, ReadParams, ReplicaEvent, ReplicaManager};
+use crate::kafka::coordinator::{Environment, Output, RequestToken, Runtime, Shard};
+use crate::kafka::network::Context;
+use crate::kafka::network::connections::{Connections, RequestId};
+use crate::protocol::node::{Note, TopicPartition};
+use crate::protocol::record::Batch;
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 /// How much of a log is replayed before yielding to other inputs.
 const LOAD_BYTES_PER_SLICE: u64 = 1 << 20;
@@ -75,7 +75,7 @@ impl<S: Shard> Service<S> {
     }
 
     /// Runs a call's operations. The caller receives the response when all of them have finished.
-    pub fn submit(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>, caller: Caller, call: Call<S>) {
+    pub(crate) fn submit(&mut self, cx: &mut Context<'_>, host: &mut Host<'_>, caller: Caller, call: Call<S>) {
         let first = self.next_token;
         let count = call.parts.len();
         self.next_token += count as u64;

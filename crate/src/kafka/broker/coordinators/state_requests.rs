@@ -7,14 +7,14 @@ use bytes::Bytes;
 
 use super::persister::Pending;
 use super::{decode, send};
-use crate::broker::metadata_cache::MetadataCache;
-use crate::broker::replica::PartitionKey;
-use crate::coordinator::share::StateOperation::{self, Delete, Initialize, Read, ReadSummary, Write};
-use crate::coordinator::share::{ShareState, StateResult};
-use crate::network::Context;
-use crate::network::peers::{Channel, Peers};
-use crate::wire::ErrorCode;
-use crate::wire::messages::share::state::*;
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::broker::replica::PartitionKey;
+use crate::kafka::coordinator::share::StateOperation::{self, Delete, Initialize, Read, ReadSummary, Write};
+use crate::kafka::coordinator::share::{ShareState, StateResult};
+use crate::kafka::network::Context;
+use crate::kafka::network::peers::{Channel, Peers};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::share::state::*;
 
 /// The name that Kafka's error messages use for the operation.
 pub(super) fn name(operation: &StateOperation) -> &'static str {

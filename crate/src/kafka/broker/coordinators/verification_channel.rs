@@ -14,22 +14,22 @@
 //! 4. `resume` continues the Produce or TxnOffsetCommit with the results.
 
 use super::{Call, Caller, InternalTopic, decode, send};
-use crate::broker::Broker;
-use crate::broker::api::transaction::{TransactionApi, add_partitions_to_txn};
-use crate::broker::replica::{PartitionKey, VerificationGuard};
-use crate::coordinator::group::GroupShard;
-use crate::coordinator::transaction::by_topic;
-use crate::coordinator::{Producer, client_error};
-use crate::network::Context;
-use crate::network::connections::RequestId;
-use crate::network::peers::{Channel, Peers};
-use crate::node::{EventId, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::record::NO_SEQUENCE;
-use crate::wire::messages::add_partitions_to_txn::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::broker::Broker;
+use crate::kafka::broker::api::transaction::{TransactionApi, add_partitions_to_txn};
+use crate::kafka::broker::replica::{PartitionKey, VerificationGuard};
+use crate::kafka::coordinator::group::GroupShard;
+use crate::kafka::coordinator::transaction::by_topic;
+use crate::kafka::coordinator::{Producer, client_error};
+use crate::kafka::network::Context;
+use crate::kafka::network::connections::RequestId;
+use crate::kafka::network::peers::{Channel, Peers};
+use crate::protocol::node::{EventId, TopicPartition};
+use crate::protocol::record::NO_SEQUENCE;
+use crate::protocol::wire::messages::add_partitions_to_txn::{
     AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, AddPartitionsToTxnTopic, AddPartitionsToTxnTransaction,
 };
-use crate::wire::{ErrorCode, Message};
+use crate::protocol::wire::{ErrorCode, Message};
 
 /// The first version of TxnOffsetCommit whose client knows TRANSACTION_ABORTABLE.
 const FIRST_OFFSET_COMMIT_WITH_ABORTABLE: i16 = 4;
@@ -56,7 +56,7 @@ enum Waiter {
 
 impl Broker {
     /// Runs a TxnOffsetCommit once its `__consumer_offsets` partition is known to be part of the transaction.
-    pub(in crate::broker) fn verify_offset_commit(
+    pub(in crate::kafka::broker) fn verify_offset_commit(
         &mut self,
         cx: &mut Context<'_>,
         request: RequestId,

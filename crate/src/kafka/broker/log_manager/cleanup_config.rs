@@ -3,14 +3,14 @@
 //! For a topic that steplog 0.1.0 or Apache Kafka created, both are suspended until the operator sets
 //! `steplog.cleanup.existing.topics`. This keeps an upgrade from deleting records unexpectedly.
 
-use crate::broker::coordinators::InternalTopic;
-use crate::config::typed::Millionths;
-use crate::config::{TopicConfigs, broker_key, topic_key};
-use crate::log::CleanupConfig;
-use crate::metadata::{TopicImage, has_cleanup_marker};
+use crate::kafka::broker::coordinators::InternalTopic;
+use crate::kafka::log::CleanupConfig;
+use crate::kafka::metadata::{TopicImage, has_cleanup_marker};
+use crate::protocol::config::typed::Millionths;
+use crate::protocol::config::{TopicConfigs, broker_key, topic_key};
 
-/// The text of [`crate::node::Note::CleanupSuspended`].
-pub fn cleanup_suspended_warning(topic: &str) -> String {
+/// The text of [`crate::protocol::node::Note::CleanupSuspended`].
+pub(crate) fn cleanup_suspended_warning(topic: &str) -> String {
     format!(
         "Retention and compaction are suspended for topic {topic}, which was created by steplog 0.1.0 or by Apache \
          Kafka. Check its retention.ms (default: 7 days) and cleanup.policy, then set the broker key \

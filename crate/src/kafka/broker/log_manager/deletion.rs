@@ -1,14 +1,16 @@
 //! Deletes logs: a directory is renamed at once and removed after `log.segment.delete.delay.ms`
 //! (`LogManager.asyncDelete`).
 
-use crate::broker::publisher::PARTITIONS_PER_SLICE;
-use crate::config::broker_key;
-use crate::disk::{Disk, DiskError};
-use crate::log::{DELETE_SUFFIX, Log, STRAY_SUFFIX, log_directory_put_aside, log_name, parse_log_directory_name};
-use crate::metadata::MetadataImage;
-use crate::network::Context;
-use crate::node::{Duration, Instant, Note, Rng};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::broker::publisher::PARTITIONS_PER_SLICE;
+use crate::kafka::log::{
+    DELETE_SUFFIX, Log, STRAY_SUFFIX, log_directory_put_aside, log_name, parse_log_directory_name,
+};
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::network::Context;
+use crate::protocol::config::broker_key;
+use crate::protocol::disk::{Disk, DiskError};
+use crate::protocol::node::{Duration, Instant, Note, Rng};
 
 use super::LogManager;
 
@@ -20,7 +22,7 @@ use super::LogManager;
 pub(crate) struct Deletions(BTreeMap<(Instant, String), Option<Log>>);
 
 impl Deletions {
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         self.0.keys().next().map(|(due, _)| *due)
     }
 
@@ -31,7 +33,7 @@ impl Deletions {
     }
 
     /// Drops the pending deletions in a failed log directory. Their files stay on disk.
-    pub fn forget(&mut self, disk: &mut dyn Disk, is_in_dir: impl Fn(&str) -> bool) {
+    pub(crate) fn forget(&mut self, disk: &mut dyn Disk, is_in_dir: impl Fn(&str) -> bool) {
         self.0.retain(|(_, directory), log| {
             let is_gone = is_in_dir(directory);
             if is_gone && let Some(log) = log.take() {
@@ -44,7 +46,7 @@ impl Deletions {
 
 impl LogManager {
     /// Renames a log's directory, so that its name can be reused immediately, and schedules its removal.
-    pub fn delete_log(&mut self, cx: &mut Context<'_>, image: &MetadataImage, log: Log) {
+    pub(crate) fn delete_log(&mut self, cx: &mut Context<'_>, image: &MetadataImage, log: Log) {
         match self.rename_log(cx, &log, DELETE_SUFFIX) {
             Some(renamed) => self.delete_later(image, cx.now(), renamed, Some(log)),
             None => log.close(cx.disk),
@@ -53,7 +55,7 @@ impl LogManager {
 
     /// Renames a log's directory, and returns the new path, or `None` on failure. If a power cut undoes the rename, the
     /// next start finds a stray log.
-    pub fn rename_log(&mut self, cx: &mut Context<'_>, log: &Log, suffix: &str) -> Option<String> {
+    pub(crate) fn rename_log(&mut self, cx: &mut Context<'_>, log: &Log, suffix: &str) -> Option<String> {
         let renamed = renamed_path(&mut self.rng, log.directory(), suffix)?;
         self.dirs.remove(log);
         if let Err(error) = cx.disk.rename_deferred(log.directory(), &renamed) {
@@ -63,7 +65,7 @@ impl LogManager {
         Some(renamed)
     }
 
-    pub fn delete_later(&mut self, image: &MetadataImage, now: Instant, directory: String, log: Option<Log>) {
+    pub(crate) fn delete_later(&mut self, image: &MetadataImage, now: Instant, directory: String, log: Option<Log>) {
         let delay = image
             .broker_configs(&self.config)
             .get(broker_key!("log.segment.delete.delay.ms" as Duration));
@@ -71,20 +73,20 @@ impl LogManager {
     }
 
     /// Removes the `.deleted` files of a log after `file.delete.delay.ms`.
-    pub fn delete_files_later(&mut self, now: Instant, log: &mut Log) {
+    pub(crate) fn delete_files_later(&mut self, now: Instant, log: &mut Log) {
         let due = now + Duration::from_ms(log.cleanup_config().file_delete_delay_ms.unsigned_abs());
         for path in log.take_deleted_files() {
             self.deletions.0.insert((due, path), None);
         }
     }
 
-    pub fn delete_due(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn delete_due(&mut self, cx: &mut Context<'_>) {
         self.delete_due_by(cx, cx.now());
     }
 
     /// Removes up to [`PARTITIONS_PER_SLICE`] of the entries that are due by `instant`. A caller that needs disk space
     /// can pass a future instant, to remove entries before their delay has passed.
-    pub fn delete_due_by(&mut self, cx: &mut Context<'_>, instant: Instant) {
+    pub(crate) fn delete_due_by(&mut self, cx: &mut Context<'_>, instant: Instant) {
         for _ in 0..PARTITIONS_PER_SLICE {
             let Some((directory, log)) = self.deletions.take_due(instant) else { break };
             if let Some(log) = log {

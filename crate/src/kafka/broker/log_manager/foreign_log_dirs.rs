@@ -1,11 +1,11 @@
 //! Rejects log directories that do not belong to this node, such as wrongly mounted, copied or swapped ones
 //! (`MetaPropertiesEnsemble.verify`, `KafkaRaftServer.initializeLogDirs`).
 
-use crate::config::ServerConfig;
-use crate::disk::{Disk, DiskError};
-use crate::log::{MetaProperties, PathContents, log_name, parse_log_directory_name};
-use crate::raft::METADATA_TOPIC;
-use crate::wire::Uuid;
+use crate::kafka::log::{MetaProperties, PathContents, log_name, parse_log_directory_name};
+use crate::kafka::raft::METADATA_TOPIC;
+use crate::protocol::config::ServerConfig;
+use crate::protocol::disk::{Disk, DiskError};
+use crate::protocol::wire::Uuid;
 
 use super::log_dirs::LogDir;
 

@@ -1,10 +1,10 @@
 //! Reads or writes `meta.properties` and the clean-shutdown files at start-up (`KafkaRaftServer.initializeLogDirs`).
 
-use crate::config::ServerConfig;
-use crate::disk::{Disk, DiskError};
-use crate::log::{CheckpointError, DirectoryError, MetaProperties, read_clean_shutdown};
-use crate::node::{ExitReason, Rng};
-use crate::wire::Uuid;
+use crate::kafka::log::{CheckpointError, DirectoryError, MetaProperties, read_clean_shutdown};
+use crate::protocol::config::ServerConfig;
+use crate::protocol::disk::{Disk, DiskError};
+use crate::protocol::node::{ExitReason, Rng};
+use crate::protocol::wire::Uuid;
 
 use super::log_dirs::{LogDir, LogDirs};
 
@@ -33,7 +33,7 @@ pub(crate) enum StartError {
 }
 
 impl StartError {
-    pub fn exit_reason(self, config: &ServerConfig) -> ExitReason {
+    pub(crate) fn exit_reason(self, config: &ServerConfig) -> ExitReason {
         // Paths in the metadata directory are relative, so a message about one must also name that directory.
         let located = |path: &str, text: String| {
             let is_full_path = config.log_dirs.iter().any(|log_dir| {

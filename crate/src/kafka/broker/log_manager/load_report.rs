@@ -1,7 +1,7 @@
 //! What loading the logs found, for the log of a native broker. It is not a note, so it does not change a trace.
 
 use super::LogManager;
-use crate::log::{Log, parse_log_directory_name};
+use crate::kafka::log::{Log, parse_log_directory_name};
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct LoadReport {
@@ -27,7 +27,7 @@ pub(crate) struct DroppedTail {
 }
 
 impl LogManager {
-    pub fn load_report(&self) -> &LoadReport {
+    pub(crate) fn load_report(&self) -> &LoadReport {
         &self.loading.report
     }
 

@@ -12,19 +12,19 @@
 
 use std::collections::VecDeque;
 
-use crate::broker::replica::PartitionKey;
-use crate::log::{
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::broker::replica::PartitionKey;
+use crate::kafka::log::{
     CheckpointError, DELETE_SUFFIX, DirectoryError, FUTURE_SUFFIX, Loaded, Log, LogError, OpenOptions,
     PartitionMetadata, PathContents, Progress, Recovery, STRAY_SUFFIX, flush_new_files, has_unique_suffix, log_name,
     parse_log_directory_name, remove_clean_shutdown,
 };
-use crate::metadata::MetadataImage;
-use crate::network::Context;
-use crate::node::{EffectKind, Note, SliceToken, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::raft::METADATA_TOPIC;
-use crate::record::BatchError;
-use crate::wire::Uuid;
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::network::Context;
+use crate::kafka::raft::METADATA_TOPIC;
+use crate::protocol::node::{EffectKind, Note, SliceToken, TopicPartition};
+use crate::protocol::record::BatchError;
+use crate::protocol::wire::Uuid;
 
 use super::identity::StartError;
 use super::{LogManager, is_replica};
@@ -49,7 +49,7 @@ pub(crate) struct Loading {
 }
 
 impl Loading {
-    pub fn is_recovering(&self) -> bool {
+    pub(crate) fn is_recovering(&self) -> bool {
         self.opening.is_some()
     }
 }
@@ -123,7 +123,7 @@ fn to_start_error(directory: &str, error: LogError) -> StartError {
 
 impl LogManager {
     /// Lists the logs to load. Returns false if loading has already begun.
-    pub fn begin_loading(&mut self, cx: &mut Context<'_>, image: &MetadataImage) -> Result<bool, StartError> {
+    pub(crate) fn begin_loading(&mut self, cx: &mut Context<'_>, image: &MetadataImage) -> Result<bool, StartError> {
         if self.loading.started {
             return Ok(false);
         }
@@ -184,7 +184,7 @@ impl LogManager {
     }
 
     /// Loads until a slice's worth of logs or batches was read. Returns true once all logs are loaded.
-    pub fn continue_loading(&mut self, cx: &mut Context<'_>, image: &MetadataImage) -> Result<bool, StartError> {
+    pub(crate) fn continue_loading(&mut self, cx: &mut Context<'_>, image: &MetadataImage) -> Result<bool, StartError> {
         let mut logs_left = LOGS_PER_SLICE;
         while let Some(mut opening) = self.next_to_load(cx, image)? {
             let progress = if logs_left > 0 {
@@ -262,7 +262,7 @@ impl LogManager {
 
     /// Renames a loaded log that is not a replica of this broker, and keeps it for inspection
     /// (`LogManager.isStrayReplica`).
-    pub fn mark_stray(&mut self, cx: &mut Context<'_>, log: Log) {
+    pub(crate) fn mark_stray(&mut self, cx: &mut Context<'_>, log: Log) {
         if let Some(directory) = self.rename_log(cx, &log, STRAY_SUFFIX) {
             cx.out.note(Note::StrayLog { directory });
         }
@@ -334,7 +334,7 @@ impl LogManager {
     }
 
     /// Renames the loaded logs that the metadata does not assign to this broker.
-    pub fn remove_strays(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
+    pub(crate) fn remove_strays(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
         for (key, log) in std::mem::take(&mut self.loaded_logs) {
             if is_replica(image, self.config.node_id, key) {
                 self.loaded_logs.insert(key, log);

@@ -1,13 +1,13 @@
 //! The directories of `log.dirs`, their checkpoint files and their failures (KIP-112, KIP-858).
 
-use crate::broker::replica::PartitionKey;
-use crate::disk::{Disk, DiskError};
-use crate::log::{
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::broker::replica::PartitionKey;
+use crate::kafka::log::{
     CheckpointError, Log, LogError, encode_offset_checkpoint, log_directory_name, read_offset_checkpoint,
     write_clean_shutdown, write_offset_checkpoint,
 };
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::disk::{Disk, DiskError};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 const HIGH_WATERMARK_CHECKPOINT: &str = "replication-offset-checkpoint";
 const RECOVERY_POINT_CHECKPOINT: &str = "recovery-point-offset-checkpoint";
@@ -43,21 +43,21 @@ pub(crate) struct LogDir {
 
 impl LogDir {
     /// The names of the files and directories in this log directory.
-    pub fn names(&self, disk: &dyn Disk) -> Result<Vec<String>, DiskError> {
+    pub(crate) fn names(&self, disk: &dyn Disk) -> Result<Vec<String>, DiskError> {
         disk.list(self.directory())
     }
 
     /// The directory's path on the [`Disk`].
-    pub fn directory(&self) -> &str {
+    pub(crate) fn directory(&self) -> &str {
         self.prefix.trim_end_matches('/')
     }
 
     /// Waits until the checkpoints, which are written in the background, are durable.
-    pub fn flush_checkpoints(&self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    pub(crate) fn flush_checkpoints(&self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         disk.flush_directory(self.directory())
     }
 
-    pub fn read_checkpoints(&mut self, disk: &mut dyn Disk) -> Result<(), CheckpointError> {
+    pub(crate) fn read_checkpoints(&mut self, disk: &mut dyn Disk) -> Result<(), CheckpointError> {
         let mut read = |name| read_offset_checkpoint(disk, &format!("{}{name}", self.prefix));
         self.high_watermarks = read(HIGH_WATERMARK_CHECKPOINT)?;
         self.recovery_points = read(RECOVERY_POINT_CHECKPOINT)?;
@@ -67,12 +67,12 @@ impl LogDir {
     }
 
     /// Writes `replication-offset-checkpoint`, if it changed.
-    pub fn write_high_watermarks(&mut self, disk: &mut dyn Disk, offsets: Checkpoint) -> Result<(), DiskError> {
+    pub(crate) fn write_high_watermarks(&mut self, disk: &mut dyn Disk, offsets: Checkpoint) -> Result<(), DiskError> {
         write_if_changed(disk, &self.prefix, HIGH_WATERMARK_CHECKPOINT, &mut self.high_watermarks, offsets)
     }
 
     /// Writes `recovery-point-offset-checkpoint` and `log-start-offset-checkpoint`, if they changed.
-    pub fn write_log_checkpoints(
+    pub(crate) fn write_log_checkpoints(
         &mut self,
         disk: &mut dyn Disk,
         recovery_points: Checkpoint,
@@ -83,12 +83,16 @@ impl LogDir {
     }
 
     /// Writes `cleaner-offset-checkpoint`, if it changed.
-    pub fn write_first_dirty_offsets(&mut self, disk: &mut dyn Disk, offsets: Checkpoint) -> Result<(), DiskError> {
+    pub(crate) fn write_first_dirty_offsets(
+        &mut self,
+        disk: &mut dyn Disk,
+        offsets: Checkpoint,
+    ) -> Result<(), DiskError> {
         write_if_changed(disk, &self.prefix, CLEANER_CHECKPOINT, &mut self.first_dirty_offsets, offsets)
     }
 
     /// Removes from the checkpoints every log whose directory is not in `kept`.
-    pub fn retain_checkpoints(&mut self, disk: &mut dyn Disk, kept: &BTreeSet<&str>) -> Result<(), DiskError> {
+    pub(crate) fn retain_checkpoints(&mut self, disk: &mut dyn Disk, kept: &BTreeSet<&str>) -> Result<(), DiskError> {
         let retained = |checkpoint: &Checkpoint| {
             let mut retained = checkpoint.clone();
             retained.retain(|(topic, index), _| kept.contains(&*self.directory_of(topic, *index)));
@@ -105,7 +109,7 @@ impl LogDir {
         self.flush_checkpoints(disk)
     }
 
-    pub fn directory_of(&self, topic: &str, index: i32) -> String {
+    pub(crate) fn directory_of(&self, topic: &str, index: i32) -> String {
         format!("{}{}", self.prefix, log_directory_name(topic, index))
     }
 
@@ -113,7 +117,7 @@ impl LogDir {
     ///
     /// The cleaner checkpoint is not written again, because closing a log does not change it. It is written whenever a
     /// compaction pass ends.
-    pub fn close(&self, disk: &mut dyn Disk, broker_epoch: i64) -> Result<(), DiskError> {
+    pub(crate) fn close(&self, disk: &mut dyn Disk, broker_epoch: i64) -> Result<(), DiskError> {
         let prefix = &self.prefix;
         write_offset_checkpoint(disk, &format!("{prefix}{RECOVERY_POINT_CHECKPOINT}"), &self.recovery_points)?;
         write_offset_checkpoint(disk, &format!("{prefix}{LOG_START_CHECKPOINT}"), &self.log_starts)?;
@@ -148,7 +152,7 @@ pub(crate) struct LogDirs {
 impl LogDirs {
     /// The index of the log directory that contains `path`. The longest prefix wins, because the empty prefix of the
     /// metadata directory matches every path.
-    pub fn index_of(&self, path: &str) -> Option<usize> {
+    pub(crate) fn index_of(&self, path: &str) -> Option<usize> {
         let containing = self
             .all
             .iter()
@@ -160,12 +164,12 @@ impl LogDirs {
     }
 
     /// The log directory that contains `path`.
-    pub fn of(&self, path: &str) -> Option<&LogDir> {
+    pub(crate) fn of(&self, path: &str) -> Option<&LogDir> {
         self.all.get(self.index_of(path)?)
     }
 
     /// Adds a log to its directory's count.
-    pub fn add(&mut self, log: &Log) {
+    pub(crate) fn add(&mut self, log: &Log) {
         if let Some(log_dir) = self
             .index_of(log.directory())
             .and_then(|dir_index| self.all.get_mut(dir_index))
@@ -175,7 +179,7 @@ impl LogDirs {
     }
 
     /// Removes a log from its directory's count.
-    pub fn remove(&mut self, log: &Log) {
+    pub(crate) fn remove(&mut self, log: &Log) {
         if let Some(log_dir) = self
             .index_of(log.directory())
             .and_then(|dir_index| self.all.get_mut(dir_index))
@@ -184,33 +188,37 @@ impl LogDirs {
         }
     }
 
-    pub fn online(&self) -> impl Iterator<Item = &LogDir> {
+    pub(crate) fn online(&self) -> impl Iterator<Item = &LogDir> {
         self.all.iter().filter(|log_dir| !log_dir.is_offline)
     }
 
     /// Whether a partition's log is, or may be, in an offline directory.
-    pub fn has_lost(&self, key: PartitionKey) -> bool {
+    pub(crate) fn has_lost(&self, key: PartitionKey) -> bool {
         self.all.iter().any(|log_dir| log_dir.lost.contains(&key))
     }
 
     /// The error for a partition without a local log: KAFKA_STORAGE_ERROR if its directory is offline, else
     /// `otherwise`.
-    pub fn error_for(&self, key: PartitionKey, otherwise: ErrorCode) -> ErrorCode {
+    pub(crate) fn error_for(&self, key: PartitionKey, otherwise: ErrorCode) -> ErrorCode {
         if self.has_lost(key) { ErrorCode::KAFKA_STORAGE_ERROR } else { otherwise }
     }
 
-    pub fn offline(&self) -> impl Iterator<Item = &LogDir> {
+    pub(crate) fn offline(&self) -> impl Iterator<Item = &LogDir> {
         self.all.iter().filter(|log_dir| log_dir.is_offline)
     }
 
     /// Records that a storage operation has failed. Before any other work, the server takes the error from
     /// [`Self::next_failure`], and takes its directory offline.
-    pub fn failed(&mut self, error: impl Into<LogError>) {
+    pub(crate) fn failed(&mut self, error: impl Into<LogError>) {
         self.failures.push(error.into());
     }
 
     /// Runs `write` on a directory unless it is offline, and passes any error to [`Self::failed`].
-    pub fn write_if_online(&mut self, dir_index: usize, write: impl FnOnce(&mut LogDir) -> Result<(), DiskError>) {
+    pub(crate) fn write_if_online(
+        &mut self,
+        dir_index: usize,
+        write: impl FnOnce(&mut LogDir) -> Result<(), DiskError>,
+    ) {
         let log_dir = self.all.get_mut(dir_index).filter(|log_dir| !log_dir.is_offline);
         if let Some(Err(error)) = log_dir.map(write) {
             self.failed(error);
@@ -218,7 +226,7 @@ impl LogDirs {
     }
 
     /// Takes the latest storage error that has not been handled yet.
-    pub fn next_failure(&mut self) -> Option<LogError> {
+    pub(crate) fn next_failure(&mut self) -> Option<LogError> {
         self.failures.pop()
     }
 }

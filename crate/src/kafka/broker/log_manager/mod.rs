@@ -13,20 +13,20 @@ mod topic_settings;
 
 use std::sync::Arc;
 
-use crate::config::{ServerConfig, TopicConfig, broker_key};
-use crate::log::{Log, LogConfig, LogError, PartitionMetadata, parse_log_directory_name, write_clean_shutdown};
-use crate::metadata::{MetadataImage, MetadataVersion, directory};
-use crate::network::Context;
-use crate::node::{ExitReason, Instant, Note, Rng, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::record::TimestampType;
-use crate::wire::Uuid;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::log::{Log, LogConfig, LogError, PartitionMetadata, parse_log_directory_name, write_clean_shutdown};
+use crate::kafka::metadata::{MetadataImage, MetadataVersion, directory};
+use crate::kafka::network::Context;
+use crate::protocol::config::{ServerConfig, TopicConfig, broker_key};
+use crate::protocol::node::{ExitReason, Instant, Note, Rng, TopicPartition};
+use crate::protocol::record::TimestampType;
+use crate::protocol::wire::Uuid;
 
 use self::deletion::{Deletions, vacate};
 use self::loading::Loading;
 use super::replica::PartitionKey;
 
-pub use cleanup_config::cleanup_suspended_warning;
+pub(crate) use cleanup_config::cleanup_suspended_warning;
 pub(crate) use identity::{Identity, StartError, identify, in_metadata_dir, random_uuid};
 #[cfg(not(target_arch = "wasm32"))]
 pub(crate) use load_report::LoadReport;
@@ -56,7 +56,7 @@ pub(crate) fn is_replica(image: &MetadataImage, node_id: i32, (topic_id, index):
 }
 
 impl LogManager {
-    pub fn new(config: Arc<ServerConfig>, dirs: LogDirs, rng: Rng) -> LogManager {
+    pub(crate) fn new(config: Arc<ServerConfig>, dirs: LogDirs, rng: Rng) -> LogManager {
         LogManager {
             config,
             dirs,
@@ -68,13 +68,13 @@ impl LogManager {
         }
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         self.deletions.next_timeout()
     }
 
     /// Returns the partition's log that was loaded at start-up, or else creates one. Returns `None` if the log is, or
     /// may be, in an offline directory, or if another topic's directory has its name.
-    pub fn open_log(
+    pub(crate) fn open_log(
         &mut self,
         cx: &mut Context<'_>,
         image: &MetadataImage,
@@ -122,15 +122,15 @@ impl LogManager {
     }
 
     /// Whether a log was loaded at the start and is not yet claimed.
-    pub fn is_loaded(&self, key: PartitionKey) -> bool {
+    pub(crate) fn is_loaded(&self, key: PartitionKey) -> bool {
         self.loaded_logs.contains_key(&key)
     }
 
-    pub fn topic_config(&self, image: &MetadataImage, topic: &str) -> TopicConfig {
+    pub(crate) fn topic_config(&self, image: &MetadataImage, topic: &str) -> TopicConfig {
         image.topic_configs(topic, &self.config).resolve()
     }
 
-    pub fn log_config(&self, image: &MetadataImage, topic: &TopicConfig) -> LogConfig {
+    pub(crate) fn log_config(&self, image: &MetadataImage, topic: &TopicConfig) -> LogConfig {
         let unsigned = |value: i64| u64::try_from(value).unwrap_or(0);
         let expiration = image
             .broker_configs(&self.config)
@@ -158,7 +158,7 @@ impl LogManager {
     /// Selects the directory for a new log: the assigned one, or else the one with the fewest logs, preferring those
     /// that are not cordoned. Returns an offline directory if the log may already be in it, so that it is not created
     /// again.
-    pub fn select_log_dir(&self, image: &MetadataImage, assigned: Option<Uuid>) -> Option<usize> {
+    pub(crate) fn select_log_dir(&self, image: &MetadataImage, assigned: Option<Uuid>) -> Option<usize> {
         let log_dirs = &self.dirs.all;
         if let Some(dir_index) = log_dirs.iter().position(|log_dir| log_dir.id == assigned) {
             return Some(dir_index);
@@ -177,7 +177,7 @@ impl LogManager {
     }
 
     /// Whether a directory is cordoned against new logs (`cordoned.log.dirs`, KIP-1066).
-    pub fn is_cordoned(&self, image: &MetadataImage, log_dir: &LogDir) -> bool {
+    pub(crate) fn is_cordoned(&self, image: &MetadataImage, log_dir: &LogDir) -> bool {
         if image.metadata_version() < MetadataVersion::CORDONED_LOG_DIRS {
             return false;
         }
@@ -190,7 +190,7 @@ impl LogManager {
 
     /// The cordoned directories, if they differ from the registered ones. The controller assigns no replicas to a
     /// broker whose directories are all cordoned.
-    pub fn changed_cordoned_dirs(&self, image: &MetadataImage) -> Option<Vec<Uuid>> {
+    pub(crate) fn changed_cordoned_dirs(&self, image: &MetadataImage) -> Option<Vec<Uuid>> {
         let cordoned = self.dirs.online().filter(|log_dir| self.is_cordoned(image, log_dir));
         let cordoned: Vec<Uuid> = cordoned.filter_map(|log_dir| log_dir.id).collect();
         let known = image.brokers.get(&self.config.node_id)?.cordoned_log_dirs.as_deref();
@@ -199,7 +199,7 @@ impl LogManager {
 
     /// Takes the directory of a disk error offline and returns its index, or `None` if it was offline already.
     /// Fails if it is the last directory or holds the metadata log, and for errors that are not disk errors.
-    pub fn take_offline(&mut self, cx: &mut Context<'_>, error: &LogError) -> Result<Option<usize>, ExitReason> {
+    pub(crate) fn take_offline(&mut self, cx: &mut Context<'_>, error: &LogError) -> Result<Option<usize>, ExitReason> {
         let LogError::Disk(disk_error) = error else { return Err(ExitReason::StorageFailed(error.to_string())) };
         // Running out of file descriptors does not damage the directory, but leaves an operation half done. Only a
         // restart repairs that.
@@ -236,7 +236,7 @@ impl LogManager {
 
     /// Closes the logs of the partitions, given with their high watermarks, and the unclaimed logs, then marks each
     /// directory as cleanly shut down. Returns the first error; the other directories are still closed.
-    pub fn close(
+    pub(crate) fn close(
         &mut self,
         cx: &mut Context<'_>,
         partitions: impl Iterator<Item = (i64, Log)>,

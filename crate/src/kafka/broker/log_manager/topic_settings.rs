@@ -1,10 +1,10 @@
 //! Resolves the log and cleanup settings of a topic. The result is cached, because it is the same for all partitions of
 //! a topic, and for all topics without configs of their own.
 
-use crate::config::TopicConfig;
-use crate::log::{CleanupConfig, LogConfig};
-use crate::metadata::{MetadataImage, TOPIC_RESOURCE, TopicImage};
-use crate::wire::Uuid;
+use crate::kafka::log::{CleanupConfig, LogConfig};
+use crate::kafka::metadata::{MetadataImage, TOPIC_RESOURCE, TopicImage};
+use crate::protocol::config::TopicConfig;
+use crate::protocol::wire::Uuid;
 
 use super::LogManager;
 use super::cleanup_config::{cleanup_config, predates_cleanup};
@@ -31,7 +31,7 @@ struct Source {
 
 impl LogManager {
     /// Resolves a topic's settings. Partitions are handled topic by topic, so only the last result is cached.
-    pub fn settings(&mut self, image: &MetadataImage, topic: &TopicImage) -> &TopicSettings {
+    pub(crate) fn settings(&mut self, image: &MetadataImage, topic: &TopicImage) -> &TopicSettings {
         let source = Source {
             metadata_end_offset: image.end_offset,
             configured_topic: image.configs_of(TOPIC_RESOURCE, &topic.name).map(|_| topic.id),

@@ -2,12 +2,12 @@
 
 use bytes::Bytes;
 
-use crate::log::{AppendError, Appended};
-use crate::metadata::MetadataImage;
-use crate::network::Context;
-use crate::node::{EventId, Instant, Note, Rule};
-use crate::record::Batch;
-use crate::wire::ErrorCode;
+use crate::kafka::log::{AppendError, Appended};
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::network::Context;
+use crate::protocol::node::{EventId, Instant, Note, Rule};
+use crate::protocol::record::Batch;
+use crate::protocol::wire::ErrorCode;
 
 use super::partition::{Partition, PartitionKey};
 use super::transactions::{TxnMarker, VerificationGuard};
@@ -36,12 +36,12 @@ pub(crate) enum AppendFailure {
     /// The producer or its coordinator is fenced, or the transaction was not verified.
     Transaction(ErrorCode),
     Log(AppendError),
-    /// See [`crate::disk::Disk::reason_to_reject_records`].
+    /// See [`crate::protocol::disk::Disk::reason_to_reject_records`].
     NoRoom(String),
 }
 
 impl AppendFailure {
-    pub fn error_code(&self) -> ErrorCode {
+    pub(crate) fn error_code(&self) -> ErrorCode {
         match self {
             AppendFailure::Unavailable(error) | AppendFailure::Transaction(error) => *error,
             AppendFailure::NotEnoughReplicas => ErrorCode::NOT_ENOUGH_REPLICAS,
@@ -54,7 +54,7 @@ impl AppendFailure {
 
 impl ReplicaManager {
     /// Appends a batch with base offset 0 to a partition that this broker leads.
-    pub fn append(
+    pub(crate) fn append(
         &mut self,
         cx: &mut Context<'_>,
         image: &MetadataImage,
@@ -119,7 +119,7 @@ impl ReplicaManager {
     }
 
     /// The size of the largest batch that a coordinator can append now, or the error that any append would get.
-    pub fn append_limit(&self, key: PartitionKey) -> Result<usize, ErrorCode> {
+    pub(crate) fn append_limit(&self, key: PartitionKey) -> Result<usize, ErrorCode> {
         let partition = self.led_partition(key)?;
         if !partition.has_enough_replicas() {
             return Err(ErrorCode::NOT_ENOUGH_REPLICAS);
@@ -130,7 +130,7 @@ impl ReplicaManager {
 
     /// The result of an acks=all append that ended at `end_offset`, or `None` while it is still being replicated.
     /// The fetches that completed it are added to `causes`.
-    pub fn replication_result(
+    pub(crate) fn replication_result(
         &self,
         key: PartitionKey,
         end_offset: i64,
@@ -153,7 +153,7 @@ impl ReplicaManager {
     }
 
     /// The result of an acks=1 append that ended at `end_offset`, or `None` while it waits for `flush.messages`.
-    pub fn flush_result(&self, key: PartitionKey, end_offset: i64) -> Option<ErrorCode> {
+    pub(crate) fn flush_result(&self, key: PartitionKey, end_offset: i64) -> Option<ErrorCode> {
         match self.awaited_partition(key) {
             Err(error) => Some(error),
             Ok(_) if self.awaits_flush(key, end_offset) => None,
@@ -162,7 +162,12 @@ impl ReplicaManager {
     }
 
     /// Advances the log start offset and deletes the segments before it. An earlier offset changes nothing.
-    pub fn delete_records(&mut self, cx: &mut Context<'_>, key: PartitionKey, offset: i64) -> Result<(), ErrorCode> {
+    pub(crate) fn delete_records(
+        &mut self,
+        cx: &mut Context<'_>,
+        key: PartitionKey,
+        offset: i64,
+    ) -> Result<(), ErrorCode> {
         let Some(partition) = self.partitions.get_mut(&key) else { return Err(self.missing_log_error(key)) };
         if offset < 0 || offset > partition.high_watermark() {
             return Err(ErrorCode::OFFSET_OUT_OF_RANGE);
@@ -189,7 +194,12 @@ impl ReplicaManager {
     }
 
     /// The lowest log start offset among the live replicas of a partition that this broker leads.
-    pub fn low_watermark(&self, image: &MetadataImage, key: PartitionKey, now: Instant) -> Result<i64, ErrorCode> {
+    pub(crate) fn low_watermark(
+        &self,
+        image: &MetadataImage,
+        key: PartitionKey,
+        now: Instant,
+    ) -> Result<i64, ErrorCode> {
         Ok(self
             .awaited_partition(key)?
             .low_watermark(&self.isr_context(image, now)))

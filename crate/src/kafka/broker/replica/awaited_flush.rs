@@ -4,9 +4,9 @@
 //! request to that partition's leader. Kafka blocks a thread for this; here the broker keeps serving other requests.
 //! Nothing waits on a disk whose flushes take no time.
 
-use crate::disk::DiskError;
-use crate::metadata::MetadataImage;
-use crate::network::Context;
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::network::Context;
+use crate::protocol::disk::DiskError;
 
 use super::ReplicaManager;
 use super::fetcher::Fetcher;
@@ -74,7 +74,7 @@ impl ReplicaManager {
     }
 
     /// Whether an append that ended at `end_offset` may not be acknowledged yet.
-    pub fn awaits_flush(&self, key: PartitionKey, end_offset: i64) -> bool {
+    pub(crate) fn awaits_flush(&self, key: PartitionKey, end_offset: i64) -> bool {
         self.awaited_flushes
             .get(&key)
             .is_some_and(|flush| flush.from < end_offset)

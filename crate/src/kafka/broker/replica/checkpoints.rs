@@ -6,11 +6,11 @@
 //! - After a truncation, the file may have offsets beyond the end of the log. Only that partition waits.
 //! - When a new log reuses a deleted log's name, it must not inherit that log's offsets. The whole broker waits.
 
-use crate::broker::log_manager::Checkpoint;
-use crate::config::broker_key;
-use crate::network::Context;
-use crate::node::{Duration, Instant, earliest};
-use crate::ordered::BTreeSet;
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::broker::log_manager::Checkpoint;
+use crate::kafka::network::Context;
+use crate::protocol::config::broker_key;
+use crate::protocol::node::{Duration, Instant, earliest};
 
 use super::ReplicaManager;
 use super::partition::{Partition, PartitionKey};
@@ -34,18 +34,18 @@ pub(super) struct CheckpointTasks {
 }
 
 impl CheckpointTasks {
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         earliest(&[self.high_watermarks_due, self.logs_due])
     }
 
-    pub fn note_deletion(&mut self, partition: &Partition) {
+    pub(crate) fn note_deletion(&mut self, partition: &Partition) {
         self.deleted_names.insert((partition.topic.clone(), partition.index));
         self.deletions_since_write += 1;
     }
 
     /// Whether the files need a rewrite to drop a deleted log. If they were rewritten but are not durable yet, this is
     /// false, although the log is still in `deleted_names`.
-    pub fn lists_deleted_logs(&self) -> bool {
+    pub(crate) fn lists_deleted_logs(&self) -> bool {
         self.deletions_since_write > 0
     }
 }
@@ -68,7 +68,7 @@ impl ReplicaManager {
         self.checkpoints.logs_due.get_or_insert(now + logs_interval);
     }
 
-    pub fn write_due_checkpoints(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn write_due_checkpoints(&mut self, cx: &mut Context<'_>) {
         let now = cx.now();
         if self.checkpoints.high_watermarks_due.is_some_and(|due| due <= now) {
             self.checkpoints.high_watermarks_due = None;
@@ -81,7 +81,7 @@ impl ReplicaManager {
     }
 
     /// Rewrites the files if enough logs were deleted. Call it once a metadata change has deleted all its logs.
-    pub fn checkpoint_after_deletions(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn checkpoint_after_deletions(&mut self, cx: &mut Context<'_>) {
         let CheckpointTasks { deleted_names, deletions_since_write, .. } = &self.checkpoints;
         if deleted_names.len() > DELETED_NAMES_MAX {
             self.checkpoint_all_durably(cx);
@@ -172,7 +172,7 @@ impl ReplicaManager {
     }
 
     /// The log start offsets of one directory. As in Kafka, a log that begins where its first segment does is left out.
-    pub fn log_start_checkpoint(&self, dir_index: usize) -> Checkpoint {
+    pub(crate) fn log_start_checkpoint(&self, dir_index: usize) -> Checkpoint {
         self.checkpoint_of(dir_index, |partition| {
             let start = partition.log.log_start_offset();
             (partition.log.segment_base_offsets().next() != Some(start)).then_some(start)

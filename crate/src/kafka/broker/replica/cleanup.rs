@@ -7,15 +7,15 @@
 //! segments of all logs. Compaction, which Kafka calls *cleaning*, makes a *pass* over one log at a time. It chooses
 //! the *dirtiest* log: the one with the highest share of bytes that no pass has compacted yet.
 
-use crate::broker::log_manager::TopicSettings;
-use crate::config::{BrokerConfigs, ServerConfig, broker_key};
-use crate::disk::DiskError;
-use crate::log::{CleaningStats, CleaningStep, DirtyRange, LogError};
-use crate::metadata::MetadataImage;
-use crate::network::Context;
-use crate::node::{DeletionReason, Duration, EffectKind, Instant, Note, Now, SliceToken, earliest};
-use crate::ordered::BTreeSet;
-use crate::wire::Uuid;
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::broker::log_manager::TopicSettings;
+use crate::kafka::log::{CleaningStats, CleaningStep, DirtyRange, LogError};
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::network::Context;
+use crate::protocol::config::{BrokerConfigs, ServerConfig, broker_key};
+use crate::protocol::disk::DiskError;
+use crate::protocol::node::{DeletionReason, Duration, EffectKind, Instant, Note, Now, SliceToken, earliest};
+use crate::protocol::wire::Uuid;
 
 use super::ReplicaManager;
 use super::partition::{Partition, PartitionKey};
@@ -38,12 +38,12 @@ pub(super) struct Periodic {
 }
 
 impl Periodic {
-    pub fn new(first: Instant, interval: Duration) -> Periodic {
+    pub(crate) fn new(first: Instant, interval: Duration) -> Periodic {
         Periodic { first, interval, due: None }
     }
 
     /// The first run at or after an instant.
-    pub fn run_at(&self, not_before: Instant) -> Instant {
+    pub(crate) fn run_at(&self, not_before: Instant) -> Instant {
         let interval = self.interval.0.max(1);
         let intervals = not_before.since(self.first).0.div_ceil(interval);
         self.first + Duration(intervals.saturating_mul(interval))
@@ -88,7 +88,7 @@ pub(super) struct CleanupTasks {
 }
 
 impl CleanupTasks {
-    pub fn new(config: &ServerConfig, now: Instant) -> CleanupTasks {
+    pub(crate) fn new(config: &ServerConfig, now: Instant) -> CleanupTasks {
         let initial_delay = config.get(broker_key!("log.initial.task.delay.ms" as Duration));
         let mut tasks = CleanupTasks {
             retention: Periodic::new(
@@ -107,7 +107,7 @@ impl CleanupTasks {
         tasks
     }
 
-    pub fn configure(&mut self, configs: BrokerConfigs<'_>) {
+    pub(crate) fn configure(&mut self, configs: BrokerConfigs<'_>) {
         self.cleaner.interval = configs.get(broker_key!("log.cleaner.backoff.ms" as Duration));
         self.is_cleaner_enabled = configs.get(broker_key!("log.cleaner.enable" as bool))
             && configs.get(broker_key!("log.cleaner.threads" as i32)) > 0;
@@ -117,7 +117,7 @@ impl CleanupTasks {
             .unwrap_or(0);
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         earliest(&[self.retention.due, self.cleaner.due])
     }
 
@@ -134,7 +134,7 @@ impl CleanupTasks {
     }
 
     /// Called when a partition's log, high watermark or configuration has changed.
-    pub fn schedule(&mut self, now: Now, partition: &Partition) {
+    pub(crate) fn schedule(&mut self, now: Now, partition: &Partition) {
         self.retention
             .request(now, || partition.log.retention_due_ms(partition.high_watermark()));
         if self.is_cleaner_enabled && self.cleaning.is_none() && !partition.is_uncleanable {
@@ -346,7 +346,7 @@ impl ReplicaManager {
     }
 
     /// Runs the next slice of the compaction pass. When the pass ends, starts one on the next log.
-    pub fn continue_cleaning(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn continue_cleaning(&mut self, cx: &mut Context<'_>) {
         let Some(key) = self.cleanup.cleaning else { return };
         let Some(partition) = self.partitions.get_mut(&key) else {
             // The partition has left this broker during its pass.

@@ -2,13 +2,13 @@
 //! `AssignmentsManager`). That happens when the broker chooses among several directories, or after a disk was replaced.
 //! Until the assignment is recorded, this broker is not elected leader of those partitions.
 
-use crate::metadata::{MetadataImage, MetadataVersion};
-use crate::network::Context;
-use crate::node::{Duration, Instant};
-use crate::wire::messages::assign_replicas_to_dirs::{
+use crate::kafka::metadata::{MetadataImage, MetadataVersion};
+use crate::kafka::network::Context;
+use crate::protocol::node::{Duration, Instant};
+use crate::protocol::wire::messages::assign_replicas_to_dirs::{
     AssignReplicasToDirsRequest, AssignReplicasToDirsResponse, Directory, Partition as AssignedPartition, Topic,
 };
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 use super::partition::PartitionKey;
 use super::{ReplicaManager, ReplicaRequest};
@@ -50,7 +50,7 @@ impl ReplicaManager {
 
     /// Whether [`Self::send_assignments`] should be called after a change to this partition. This check is cheap, while
     /// that function examines all partitions.
-    pub fn needs_assignment(&self, image: &MetadataImage, key: PartitionKey) -> bool {
+    pub(crate) fn needs_assignment(&self, image: &MetadataImage, key: PartitionKey) -> bool {
         let Some(partition) = self.partitions.get(&key) else { return self.logs.dirs.has_lost(key) };
         let actual = self
             .logs
@@ -65,7 +65,7 @@ impl ReplicaManager {
     }
 
     /// Queues a request with all unreported assignments, unless there are none or a request is in flight.
-    pub fn send_assignments(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
+    pub(crate) fn send_assignments(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
         if self.assignments.in_flight || image.metadata_version() < MetadataVersion::DIRECTORY_ASSIGNMENT {
             return;
         }
@@ -89,7 +89,7 @@ impl ReplicaManager {
     }
 
     /// Schedules another check if the request failed, or if the metadata does not show all assignments yet.
-    pub fn handle_assignments_response(
+    pub(crate) fn handle_assignments_response(
         &mut self,
         cx: &mut Context<'_>,
         image: &MetadataImage,

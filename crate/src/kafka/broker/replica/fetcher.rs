@@ -7,10 +7,10 @@
 //! all partitions. Later ones list only the partitions that have changed, and those to remove, which the protocol calls
 //! *forgotten*. A partition that backs off after an error is *delayed*, and leaves the session until its backoff ends.
 
-use crate::node::{Duration, Instant};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::ErrorCode;
-use crate::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, FetchTopic, ForgottenTopic};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{Duration, Instant};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, FetchTopic, ForgottenTopic};
 
 use super::partition::PartitionKey;
 
@@ -70,23 +70,23 @@ pub(crate) struct Fetcher {
 }
 
 impl Fetcher {
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.partitions.is_empty()
     }
 
-    pub fn follows(&self, key: PartitionKey) -> bool {
+    pub(crate) fn follows(&self, key: PartitionKey) -> bool {
         self.partitions.contains_key(&key)
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         if self.in_flight.is_some() { None } else { self.idle_until }
     }
 
-    pub fn can_send(&self, now: Instant) -> bool {
+    pub(crate) fn can_send(&self, now: Instant) -> bool {
         self.in_flight.is_none() && self.idle_until.is_none_or(|due| due <= now)
     }
 
-    pub fn add(&mut self, key: PartitionKey, leader_epoch: i32) {
+    pub(crate) fn add(&mut self, key: PartitionKey, leader_epoch: i32) {
         self.remove(key);
         self.partitions
             .insert(key, PartitionFetchState { leader_epoch, delayed_until: None, in_session: None });
@@ -94,7 +94,7 @@ impl Fetcher {
         self.idle_until = None;
     }
 
-    pub fn remove(&mut self, key: PartitionKey) {
+    pub(crate) fn remove(&mut self, key: PartitionKey) {
         let Some(followed) = self.partitions.remove(&key) else { return };
         if followed.in_session.is_some() {
             self.forgotten.insert(key);
@@ -108,7 +108,7 @@ impl Fetcher {
 
     /// The leader epoch with which a partition was fetched. `None` if the response is stale: the partition was since
     /// removed, added again or delayed, or its log end offset changed.
-    pub fn requested_epoch(&self, key: PartitionKey, log_end_offset: i64) -> Option<i32> {
+    pub(crate) fn requested_epoch(&self, key: PartitionKey, log_end_offset: i64) -> Option<i32> {
         let followed = self
             .partitions
             .get(&key)
@@ -121,13 +121,13 @@ impl Fetcher {
     }
 
     /// Whether the partition is still fetched in `leader_epoch`. If not, a ListOffsets response is stale.
-    pub fn is_followed_in(&self, key: PartitionKey, leader_epoch: i32) -> bool {
+    pub(crate) fn is_followed_in(&self, key: PartitionKey, leader_epoch: i32) -> bool {
         self.partitions
             .get(&key)
             .is_some_and(|followed| followed.leader_epoch == leader_epoch)
     }
 
-    pub fn schedule(&mut self, key: PartitionKey, next: Next, now: Instant, backoff: Duration) {
+    pub(crate) fn schedule(&mut self, key: PartitionKey, next: Next, now: Instant, backoff: Duration) {
         match next {
             Next::Fetch => {
                 self.changed.insert(key);
@@ -151,7 +151,7 @@ impl Fetcher {
     }
 
     /// Resets the session and backs off, after a request failed or could not be sent.
-    pub fn failed(&mut self, now: Instant, backoff: Duration) {
+    pub(crate) fn failed(&mut self, now: Instant, backoff: Duration) {
         self.session_epoch = INITIAL_EPOCH;
         self.idle_until = Some(now + backoff);
         let keys: Vec<PartitionKey> = self.partitions.keys().copied().collect();
@@ -161,7 +161,7 @@ impl Fetcher {
     }
 
     /// The next pending ListOffsets request. These are sent before any fetch.
-    pub fn next_lookup(&mut self) -> Option<LeaderRequest> {
+    pub(crate) fn next_lookup(&mut self) -> Option<LeaderRequest> {
         let (key, timestamp) = self.lookups.pop_first()?;
         let leader_epoch = self.partitions.get(&key)?.leader_epoch;
         Some(LeaderRequest::Offset { key, leader_epoch, timestamp })
@@ -169,7 +169,7 @@ impl Fetcher {
 
     /// Builds the next Fetch request, without the configured limits. If there is nothing to fetch, backs off and returns
     /// `None`. `position` returns the fetch parameters for a partition and leader epoch.
-    pub fn next_fetch(
+    pub(crate) fn next_fetch(
         &mut self,
         now: Instant,
         backoff: Duration,
@@ -261,20 +261,20 @@ impl Fetcher {
         }
     }
 
-    pub fn sent(&mut self, number: u64, request: LeaderRequest) {
+    pub(crate) fn sent(&mut self, number: u64, request: LeaderRequest) {
         self.idle_until = None;
         debug_assert!(self.in_flight.is_none(), "one request per leader at a time");
         self.in_flight = Some((number, request));
     }
 
-    pub fn take_in_flight(&mut self, number: u64) -> Option<LeaderRequest> {
+    pub(crate) fn take_in_flight(&mut self, number: u64) -> Option<LeaderRequest> {
         self.in_flight
             .take_if(|(sent_number, _)| *sent_number == number)
             .map(|(_, request)| request)
     }
 
     /// Updates the session id and epoch from a response. Returns false if the response has a top-level error.
-    pub fn update_session(&mut self, response: &FetchResponse) -> bool {
+    pub(crate) fn update_session(&mut self, response: &FetchResponse) -> bool {
         if response.error_code != ErrorCode::NONE.0 {
             // The next request opens a new session, and closes this one if the leader still has it.
             self.session_epoch = INITIAL_EPOCH;
@@ -297,7 +297,7 @@ impl Fetcher {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::wire::Uuid;
+    use crate::protocol::wire::Uuid;
 
     /// Otherwise the leader would respond to every fetch immediately, with an error for that partition.
     #[test]

@@ -13,18 +13,20 @@
 
 use bytes::Bytes;
 
-use crate::broker::api::list_offsets::{EARLIEST, LATEST};
-use crate::broker::metadata_cache::MetadataCache;
-use crate::log::{EpochEnd, Log, LogError, ReplicationError};
-use crate::metadata::NO_LEADER;
-use crate::network::Context;
-use crate::network::peers::{Channel, PeerResponse, Peers};
-use crate::node::{Address, Note, Rule};
-use crate::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, PartitionData, ReplicaState};
-use crate::wire::messages::list_offsets::{
+use crate::kafka::broker::api::list_offsets::{EARLIEST, LATEST};
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::log::{EpochEnd, Log, LogError, ReplicationError};
+use crate::kafka::metadata::NO_LEADER;
+use crate::kafka::network::Context;
+use crate::kafka::network::peers::{Channel, PeerResponse, Peers};
+use crate::protocol::node::{Address, Note, Rule};
+use crate::protocol::wire::messages::fetch::{
+    FetchPartition, FetchRequest, FetchResponse, PartitionData, ReplicaState,
+};
+use crate::protocol::wire::messages::list_offsets::{
     ListOffsetsPartition, ListOffsetsRequest, ListOffsetsResponse, ListOffsetsTopic,
 };
-use crate::wire::{ErrorCode, Records, decode_response};
+use crate::protocol::wire::{ErrorCode, Records, decode_response};
 
 use super::ReplicaManager;
 use super::fetcher::{Fetcher, LeaderRequest, Next};
@@ -39,7 +41,7 @@ struct UnusableResponse;
 
 impl ReplicaManager {
     /// Starts fetching a partition from its log end offset, after a change of leader or leader epoch.
-    pub fn follow(&mut self, cx: &mut Context<'_>, key: PartitionKey) -> Result<(), LogError> {
+    pub(crate) fn follow(&mut self, cx: &mut Context<'_>, key: PartitionKey) -> Result<(), LogError> {
         self.stop_following(key);
         let by_epoch = self.config.rules.holds(Rule::TruncationByLeaderEpoch);
         let Some(partition) = self.partitions.get(&key) else { return Ok(()) };
@@ -61,13 +63,13 @@ impl ReplicaManager {
         Ok(())
     }
 
-    pub fn stop_following(&mut self, key: PartitionKey) {
+    pub(crate) fn stop_following(&mut self, key: PartitionKey) {
         self.fetchers.values_mut().for_each(|fetcher| fetcher.remove(key));
     }
 
     /// Sends the next request to each leader that has none in flight, and disconnects from leaders of which no
     /// partition is followed any more. Returns whether any work was done.
-    pub fn run_fetchers(&mut self, cx: &mut Context<'_>, metadata: &MetadataCache, peers: &mut Peers) -> bool {
+    pub(crate) fn run_fetchers(&mut self, cx: &mut Context<'_>, metadata: &MetadataCache, peers: &mut Peers) -> bool {
         let now = cx.now();
         let mut due = Vec::new();
         for (leader, fetcher) in &self.fetchers {
@@ -173,7 +175,7 @@ impl ReplicaManager {
     }
 
     /// Handles the response to a Fetch or ListOffsets request, or its failure.
-    pub fn handle_leader_response(&mut self, cx: &mut Context<'_>, completed: &PeerResponse) {
+    pub(crate) fn handle_leader_response(&mut self, cx: &mut Context<'_>, completed: &PeerResponse) {
         let Channel::Replicas(leader) = completed.channel else { return };
         let Some(mut fetcher) = self.fetchers.remove(&leader) else { return };
         if let Some(sent) = fetcher.take_in_flight(completed.number) {

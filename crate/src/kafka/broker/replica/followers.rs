@@ -1,9 +1,9 @@
 //! The leader's view of each follower, updated by its fetches (`org.apache.kafka.server.replica.Replica`).
 
-use crate::metadata::MetadataImage;
-use crate::network::Context;
-use crate::node::{Duration, EventId, Instant, Note, Rule, Rules};
-use crate::wire::ErrorCode;
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::network::Context;
+use crate::protocol::node::{Duration, EventId, Instant, Note, Rule, Rules};
+use crate::protocol::wire::ErrorCode;
 
 use super::ReplicaManager;
 use super::partition::PartitionKey;
@@ -48,7 +48,7 @@ pub(crate) struct IsrContext<'a> {
 
 impl ReplicaManager {
     /// Updates a follower's state after a fetch, which may expand the ISR and advance the high watermark.
-    pub fn follower_fetched(
+    pub(crate) fn follower_fetched(
         &mut self,
         cx: &mut Context<'_>,
         image: &MetadataImage,
@@ -84,7 +84,7 @@ impl ReplicaManager {
 impl Follower {
     /// A follower that has not fetched yet. An ISR member counts as caught up at `now`, so that it has
     /// `replica.lag.time.max.ms` to send its first fetch.
-    pub fn new(in_sync: bool, now: Instant) -> Follower {
+    pub(crate) fn new(in_sync: bool, now: Instant) -> Follower {
         Follower {
             log_start_offset: -1,
             log_end_offset: -1,
@@ -97,7 +97,7 @@ impl Follower {
     }
 
     /// Resets the lag tracking when the same leader starts a new epoch.
-    pub fn begin_epoch(&mut self, leader_end: i64, in_sync: bool, now: Instant) {
+    pub(crate) fn begin_epoch(&mut self, leader_end: i64, in_sync: bool, now: Instant) {
         self.last_fetch_leader_end = leader_end;
         self.last_fetch = in_sync.then_some(now);
         self.last_caught_up = self.last_fetch;
@@ -105,7 +105,12 @@ impl Follower {
 
     /// Records a fetch. One with a stale broker epoch is rejected, because the broker may have lost data in its restart
     /// (KIP-903).
-    pub fn fetched(&mut self, id: i32, fetch: &FollowerFetch, isr_context: &IsrContext<'_>) -> Result<(), ErrorCode> {
+    pub(crate) fn fetched(
+        &mut self,
+        id: i32,
+        fetch: &FollowerFetch,
+        isr_context: &IsrContext<'_>,
+    ) -> Result<(), ErrorCode> {
         let alive = isr_context.image.brokers.get(&id).filter(|broker| !broker.fenced);
         // A broker epoch of −1 means that the fetch has none.
         let is_stale = fetch.broker_epoch != -1 && alive.is_some_and(|broker| broker.broker_epoch > fetch.broker_epoch);
@@ -135,19 +140,19 @@ impl Follower {
         Ok(())
     }
 
-    pub fn is_caught_up(&self, leader_end: i64, isr_context: &IsrContext<'_>) -> bool {
+    pub(crate) fn is_caught_up(&self, leader_end: i64, isr_context: &IsrContext<'_>) -> bool {
         let is_recent = |caught_up: Instant| isr_context.now.since(caught_up) <= isr_context.lag_max;
         self.log_end_offset == leader_end || self.last_caught_up.is_some_and(is_recent)
     }
 
     /// The time since the follower was last caught up.
-    pub fn behind_for(&self, now: Instant) -> Duration {
+    pub(crate) fn behind_for(&self, now: Instant) -> Duration {
         now.since(self.last_caught_up.unwrap_or_default())
     }
 
     /// Whether the follower may join the ISR: its broker is active (KIP-841), and its last fetch had the current broker
     /// epoch or none (KIP-903).
-    pub fn is_eligible(&self, id: i32, isr_context: &IsrContext<'_>) -> bool {
+    pub(crate) fn is_eligible(&self, id: i32, isr_context: &IsrContext<'_>) -> bool {
         let Some(broker) = isr_context.image.brokers.get(&id).filter(|broker| broker.is_active()) else { return false };
         let Some(fetch_epoch) = self.broker_epoch else { return false };
 

@@ -9,13 +9,13 @@
 //! A metadata update can clear the partition's `IsrChange` at any step. The proposal is then *superseded*: it stays
 //! queued until its result arrives, and that result is ignored.
 
-use crate::metadata::{MetadataImage, RecoveryState};
-use crate::network::Context;
-use crate::node::{Duration, EventId, Instant, Note, Rule, earliest};
-use crate::ordered::BTreeMap;
-use crate::sorting::SharedSort;
-use crate::wire::ErrorCode;
-use crate::wire::messages::alter_partition::{
+use crate::basics::ordered::BTreeMap;
+use crate::basics::sorting::SharedSort;
+use crate::kafka::metadata::{MetadataImage, RecoveryState};
+use crate::kafka::network::Context;
+use crate::protocol::node::{Duration, EventId, Instant, Note, Rule, earliest};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::alter_partition::{
     AlterPartitionData, AlterPartitionRequest, AlterPartitionResponse, AlterPartitionTopic, AlteredPartition,
     BrokerState,
 };
@@ -68,11 +68,11 @@ struct Proposal {
 }
 
 impl IsrChanges {
-    pub fn new(started: Instant) -> IsrChanges {
+    pub(crate) fn new(started: Instant) -> IsrChanges {
         IsrChanges { started, ..Default::default() }
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         earliest(&[self.retry, self.next_check])
     }
 
@@ -133,7 +133,13 @@ fn sorted(ids: impl Iterator<Item = i32>) -> Vec<i32> {
 }
 
 impl ReplicaManager {
-    pub fn maybe_expand_isr(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey, follower: i32) {
+    pub(crate) fn maybe_expand_isr(
+        &mut self,
+        cx: &mut Context<'_>,
+        image: &MetadataImage,
+        key: PartitionKey,
+        follower: i32,
+    ) {
         let isr_context = self.isr_context(image, cx.now());
         let expanded = self
             .partitions
@@ -145,13 +151,13 @@ impl ReplicaManager {
     }
 
     /// Schedules the lag check. Called when this broker leads a partition with followers.
-    pub fn watch_followers(&mut self, now: Instant) {
+    pub(crate) fn watch_followers(&mut self, now: Instant) {
         let lag_max = self.settings.lag_max;
         self.isr_changes.schedule_lag_check(now, lag_max);
     }
 
     /// Proposes to remove lagging followers from the ISR, and retries failed AlterPartition requests.
-    pub fn tick_isr(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
+    pub(crate) fn tick_isr(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
         let now = cx.now();
         if self.isr_changes.next_check.is_some_and(|due| due <= now) {
             self.isr_changes.next_check = None;
@@ -272,7 +278,7 @@ impl ReplicaManager {
     }
 
     /// Applies the controller's results. `response` is `None` if it could not be decoded.
-    pub fn handle_alter_partition_response(
+    pub(crate) fn handle_alter_partition_response(
         &mut self,
         cx: &mut Context<'_>,
         image: &MetadataImage,

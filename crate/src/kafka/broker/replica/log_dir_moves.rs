@@ -3,13 +3,13 @@
 //! A future log replicates the current log as a follower would, one chunk at a time between other requests. Once it has
 //! caught up, it replaces the current log.
 
-use crate::log::{
+use crate::kafka::log::{
     FUTURE_SUFFIX, Log, LogError, OpenOptions, PartitionMetadata, ReadError, ReplicationError, log_directory_put_aside,
 };
-use crate::metadata::MetadataImage;
-use crate::network::Context;
-use crate::node::{EffectKind, SliceToken};
-use crate::wire::ErrorCode;
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::network::Context;
+use crate::protocol::node::{EffectKind, SliceToken};
+use crate::protocol::wire::ErrorCode;
 
 use super::ReplicaManager;
 use super::follow::common_end;
@@ -28,7 +28,7 @@ enum CopyProgress {
 impl ReplicaManager {
     /// Starts to move a partition's log to the directory at `dir_index`, unless it is there or is being moved there.
     /// Cancels a move to any other directory.
-    pub fn move_log(&mut self, cx: &mut Context<'_>, key: PartitionKey, dir_index: usize) -> ErrorCode {
+    pub(crate) fn move_log(&mut self, cx: &mut Context<'_>, key: PartitionKey, dir_index: usize) -> ErrorCode {
         let Some(partition) = self.partitions.get(&key) else { return self.missing_log_error(key) };
 
         let current_dir_index = self.logs.dirs.index_of(partition.log.directory());
@@ -70,7 +70,7 @@ impl ReplicaManager {
     }
 
     /// Copies the next chunk of the first future log.
-    pub fn continue_moves(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
+    pub(crate) fn continue_moves(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
         if let Some((key, future)) = self.future_logs.pop_first() {
             self.continue_move(cx, image, key, future);
         }

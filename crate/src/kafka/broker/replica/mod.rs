@@ -26,14 +26,14 @@ mod transactions;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-use crate::config::{ServerConfig, broker_key};
-use crate::metadata::MetadataImage;
-use crate::network::Context;
-use crate::node::{Duration, EventId, Instant, Note, TopicPartition, earliest};
-use crate::ordered::BTreeMap;
-use crate::wire::messages::alter_partition::AlterPartitionRequest;
-use crate::wire::messages::assign_replicas_to_dirs::AssignReplicasToDirsRequest;
-use crate::wire::{ErrorCode, Uuid};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::network::Context;
+use crate::protocol::config::{ServerConfig, broker_key};
+use crate::protocol::node::{Duration, EventId, Instant, Note, TopicPartition, earliest};
+use crate::protocol::wire::messages::alter_partition::AlterPartitionRequest;
+use crate::protocol::wire::messages::assign_replicas_to_dirs::AssignReplicasToDirsRequest;
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 use self::checkpoints::CheckpointTasks;
 use self::cleanup::CleanupTasks;
@@ -127,7 +127,7 @@ pub(crate) struct ReplicaManager {
     /// Boxed to save memory: a partition is large, and the map's nodes are often half empty.
     partitions: BTreeMap<PartitionKey, Box<Partition>>,
     /// Copies in other log directories that will replace the current logs.
-    pub future_logs: BTreeMap<PartitionKey, crate::log::Log>,
+    pub future_logs: BTreeMap<PartitionKey, crate::kafka::log::Log>,
     storage: StorageTasks,
     awaited_flushes: BTreeMap<PartitionKey, awaited_flush::AwaitedFlush>,
     checkpoints: CheckpointTasks,
@@ -143,7 +143,7 @@ pub(crate) struct ReplicaManager {
 }
 
 impl ReplicaManager {
-    pub fn new(config: Arc<ServerConfig>, logs: LogManager, now: Instant) -> ReplicaManager {
+    pub(crate) fn new(config: Arc<ServerConfig>, logs: LogManager, now: Instant) -> ReplicaManager {
         ReplicaManager {
             logs,
             purgatory: Purgatory::new(),
@@ -167,7 +167,7 @@ impl ReplicaManager {
     }
 
     /// This broker's replica of a partition, leader or follower.
-    pub fn partition(&self, key: PartitionKey) -> Result<&Partition, ErrorCode> {
+    pub(crate) fn partition(&self, key: PartitionKey) -> Result<&Partition, ErrorCode> {
         self.partitions
             .get(&key)
             .map(Box::as_ref)
@@ -175,7 +175,7 @@ impl ReplicaManager {
     }
 
     /// A partition that this broker leads.
-    pub fn led_partition(&self, key: PartitionKey) -> Result<&Partition, ErrorCode> {
+    pub(crate) fn led_partition(&self, key: PartitionKey) -> Result<&Partition, ErrorCode> {
         let partition = self.partition(key)?;
         if partition.is_leader() { Ok(partition) } else { Err(ErrorCode::NOT_LEADER_OR_FOLLOWER) }
     }
@@ -193,26 +193,26 @@ impl ReplicaManager {
         self.logs.dirs.error_for(key, ErrorCode::NOT_LEADER_OR_FOLLOWER)
     }
 
-    pub fn partitions(&self) -> &BTreeMap<PartitionKey, Box<Partition>> {
+    pub(crate) fn partitions(&self) -> &BTreeMap<PartitionKey, Box<Partition>> {
         &self.partitions
     }
 
-    pub fn partitions_of(&self, topic_id: Uuid) -> impl Iterator<Item = PartitionKey> {
+    pub(crate) fn partitions_of(&self, topic_id: Uuid) -> impl Iterator<Item = PartitionKey> {
         self.partitions
             .range((topic_id, i32::MIN)..=(topic_id, i32::MAX))
             .map(|(key, _)| *key)
     }
 
-    pub fn next_event(&mut self) -> Option<ReplicaEvent> {
+    pub(crate) fn next_event(&mut self) -> Option<ReplicaEvent> {
         self.events.pop_front()
     }
 
     /// The next request for the controller, and the event that caused it.
-    pub fn next_controller_request(&mut self) -> Option<(ReplicaRequest, EventId)> {
+    pub(crate) fn next_controller_request(&mut self) -> Option<(ReplicaRequest, EventId)> {
         self.controller_requests.pop_front()
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         let fetchers = self
             .fetchers
             .values()
@@ -230,7 +230,7 @@ impl ReplicaManager {
         ])
     }
 
-    pub fn tick(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
+    pub(crate) fn tick(&mut self, cx: &mut Context<'_>, image: &MetadataImage) {
         self.tick_isr(cx, image);
         if self.assignments.retry.is_some_and(|due| due <= cx.now()) {
             self.send_assignments(cx, image);

@@ -1,12 +1,12 @@
 //! A broker's replica of one partition: its log, leader, ISR and high watermark (`kafka.cluster.Partition`).
 
-use crate::config::{ServerConfig, TopicConfig};
-use crate::disk::{Disk, DiskError};
-use crate::log::{Log, LogError};
-use crate::metadata::PartitionRegistration;
-use crate::node::{EventId, Rule, Rules, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::wire::{ErrorCode, Uuid};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::log::{Log, LogError};
+use crate::kafka::metadata::PartitionRegistration;
+use crate::protocol::config::{ServerConfig, TopicConfig};
+use crate::protocol::disk::{Disk, DiskError};
+use crate::protocol::node::{EventId, Rule, Rules, TopicPartition};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 use super::followers::{Follower, IsrContext};
 use super::isr::IsrChange;
@@ -51,7 +51,7 @@ pub(crate) enum ReplicaRole {
 }
 
 impl Partition {
-    pub fn new(
+    pub(crate) fn new(
         topic: String,
         index: i32,
         mut log: Log,
@@ -81,32 +81,32 @@ impl Partition {
         }
     }
 
-    pub fn name(&self) -> TopicPartition {
+    pub(crate) fn name(&self) -> TopicPartition {
         TopicPartition { topic: self.topic.clone(), partition: self.index }
     }
 
-    pub fn node_id(&self) -> i32 {
+    pub(crate) fn node_id(&self) -> i32 {
         self.node_id
     }
 
-    pub fn is_leader(&self) -> bool {
+    pub(crate) fn is_leader(&self) -> bool {
         self.registration.leader == self.node_id
     }
 
-    pub fn leader_epoch(&self) -> i32 {
+    pub(crate) fn leader_epoch(&self) -> i32 {
         self.registration.leader_epoch
     }
 
-    pub fn epoch_start_offset(&self) -> i64 {
+    pub(crate) fn epoch_start_offset(&self) -> i64 {
         self.epoch_start_offset
     }
 
-    pub fn high_watermark(&self) -> i64 {
+    pub(crate) fn high_watermark(&self) -> i64 {
         self.high_watermark
     }
 
     /// The first offset that a read_committed consumer may not see.
-    pub fn last_stable_offset(&self) -> i64 {
+    pub(crate) fn last_stable_offset(&self) -> i64 {
         if !self.rules.holds(Rule::LastStableOffset) {
             return self.high_watermark;
         }
@@ -122,7 +122,7 @@ impl Partition {
     }
 
     /// Applies a partition's metadata and returns the replica's role; `None` if the partition epoch is stale.
-    pub fn register(
+    pub(crate) fn register(
         &mut self,
         registration: PartitionRegistration,
         isr_context: &IsrContext<'_>,
@@ -176,17 +176,17 @@ impl Partition {
     }
 
     /// `min.insync.replicas`, at most the number of replicas (KIP-966).
-    pub fn effective_min_isr(&self) -> usize {
+    pub(crate) fn effective_min_isr(&self) -> usize {
         let min_isr = usize::try_from(self.config.min_insync_replicas).unwrap_or(1);
         min_isr.min(self.registration.replicas.len())
     }
 
-    pub fn has_enough_replicas(&self) -> bool {
+    pub(crate) fn has_enough_replicas(&self) -> bool {
         self.registration.isr.len() >= self.effective_min_isr()
     }
 
     /// The min ISR check after a write has been replicated. It uses the maximal ISR, which includes a joining replica.
-    pub fn had_enough_replicas(&self) -> bool {
+    pub(crate) fn had_enough_replicas(&self) -> bool {
         let mut maximal_isr_size = self.registration.isr.len();
         if self.joining().is_some() {
             maximal_isr_size += 1;
@@ -205,7 +205,7 @@ impl Partition {
     /// Advances the leader's high watermark to the lowest log end offset in the ISR, at most to `limit`. Returns
     /// whether it moved. A caught-up follower outside the ISR counts too, or it could never join. The high watermark
     /// does not advance while the ISR is below its minimum (KIP-966).
-    pub fn raise_high_watermark(&mut self, isr_context: &IsrContext<'_>, limit: i64) -> bool {
+    pub(crate) fn raise_high_watermark(&mut self, isr_context: &IsrContext<'_>, limit: i64) -> bool {
         let needs_min_isr = isr_context.rules.holds(Rule::HighWatermarkNeedsMinIsr);
         if !self.is_leader() || (needs_min_isr && !self.has_enough_replicas()) {
             return false;
@@ -229,20 +229,20 @@ impl Partition {
     }
 
     /// The fetch events that caused the current high watermark: one for each follower in the maximal ISR.
-    pub fn raised_by(&self) -> impl Iterator<Item = EventId> + '_ {
+    pub(crate) fn raised_by(&self) -> impl Iterator<Item = EventId> + '_ {
         let maximal_isr = self.followers.iter().filter(|(id, _)| self.is_in_maximal_isr(**id));
         maximal_isr.filter_map(|(_, follower)| follower.reported_by)
     }
 
     /// Adopts the leader's high watermark, within the bounds of the local log. Returns whether it changed.
-    pub fn follow_high_watermark(&mut self, high_watermark: i64) -> bool {
+    pub(crate) fn follow_high_watermark(&mut self, high_watermark: i64) -> bool {
         let before = self.high_watermark;
         self.set_high_watermark(high_watermark);
         self.high_watermark != before
     }
 
     /// The lowest log start offset of all live replicas. Earlier records are deleted on all of them.
-    pub fn low_watermark(&self, isr_context: &IsrContext<'_>) -> i64 {
+    pub(crate) fn low_watermark(&self, isr_context: &IsrContext<'_>) -> i64 {
         let is_alive = |id: &i32| isr_context.image.brokers.get(id).is_some_and(|broker| !broker.fenced);
         let live = self.followers.iter().filter(|(id, _)| is_alive(id));
         live.map(|(_, follower)| follower.log_start_offset)
@@ -253,7 +253,7 @@ impl Partition {
 
     /// Truncates the log to `offset`. If `offset` is above the log end offset, empties the log and restarts it there.
     /// Returns whether the log changed.
-    pub fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64, now_ms: i64) -> Result<bool, LogError> {
+    pub(crate) fn truncate_to(&mut self, disk: &mut dyn Disk, offset: i64, now_ms: i64) -> Result<bool, LogError> {
         let changed = if offset > self.log.log_end_offset() {
             self.log.truncate_fully_and_start_at(disk, offset, now_ms)?;
             true
@@ -270,13 +270,13 @@ impl Partition {
 
     /// Records that the leader's epoch starts at the log end offset. This precedes any append, so that followers can
     /// find the end of the previous epoch (KIP-101).
-    pub fn begin_epoch(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
+    pub(crate) fn begin_epoch(&mut self, disk: &mut dyn Disk) -> Result<(), DiskError> {
         let epoch = self.leader_epoch();
         self.log.assign_leader_epoch(disk, epoch)
     }
 
     /// Checks a request's leader epoch against the current one (KIP-320). A negative epoch is not checked.
-    pub fn check_epoch(&self, current_leader_epoch: i32) -> Result<(), ErrorCode> {
+    pub(crate) fn check_epoch(&self, current_leader_epoch: i32) -> Result<(), ErrorCode> {
         let epoch = self.leader_epoch();
         if current_leader_epoch < 0 || current_leader_epoch == epoch || !self.rules.holds(Rule::FencingByLeaderEpoch) {
             Ok(())
@@ -288,7 +288,7 @@ impl Partition {
     }
 
     /// [`Self::check_epoch`], then a check that this broker is the leader.
-    pub fn check_leadership(&self, current_leader_epoch: i32) -> Result<(), ErrorCode> {
+    pub(crate) fn check_leadership(&self, current_leader_epoch: i32) -> Result<(), ErrorCode> {
         self.check_epoch(current_leader_epoch)?;
         if self.is_leader() { Ok(()) } else { Err(ErrorCode::NOT_LEADER_OR_FOLLOWER) }
     }

@@ -3,8 +3,8 @@
 //! An operation is stored once and watches each partition that it waits for, so an event on one partition checks no
 //! other operation. It ends when its condition holds, at its deadline, or when its connection closes.
 
-use crate::node::{ConnId, Instant};
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{ConnId, Instant};
 
 use super::partition::PartitionKey;
 
@@ -34,7 +34,7 @@ pub(crate) struct Purgatory<T> {
 }
 
 impl<T> Purgatory<T> {
-    pub fn new() -> Purgatory<T> {
+    pub(crate) fn new() -> Purgatory<T> {
         Purgatory {
             next_id: 0,
             operations: BTreeMap::new(),
@@ -45,7 +45,7 @@ impl<T> Purgatory<T> {
         }
     }
 
-    pub fn add(&mut self, wait: Wait, operation: T) {
+    pub(crate) fn add(&mut self, wait: Wait, operation: T) {
         let id = DelayedId(self.next_id);
         self.next_id += 1;
         self.watchers.extend(wait.partitions.iter().map(|key| (*key, id)));
@@ -57,7 +57,7 @@ impl<T> Purgatory<T> {
     }
 
     /// The operations that watch a partition, oldest first.
-    pub fn watchers(&self, key: PartitionKey) -> Vec<DelayedId> {
+    pub(crate) fn watchers(&self, key: PartitionKey) -> Vec<DelayedId> {
         self.watchers
             .range((key, DelayedId(0))..=(key, DelayedId(u64::MAX)))
             .map(|(_, id)| *id)
@@ -65,17 +65,17 @@ impl<T> Purgatory<T> {
     }
 
     /// Takes an operation out to check it. Call [`Self::put_back`] or [`Self::remove`] afterwards.
-    pub fn take(&mut self, id: DelayedId) -> Option<T> {
+    pub(crate) fn take(&mut self, id: DelayedId) -> Option<T> {
         self.operations.get_mut(&id)?.1.take()
     }
 
-    pub fn put_back(&mut self, id: DelayedId, operation: T) {
+    pub(crate) fn put_back(&mut self, id: DelayedId, operation: T) {
         if let Some((_, slot)) = self.operations.get_mut(&id) {
             *slot = Some(operation);
         }
     }
 
-    pub fn remove(&mut self, id: DelayedId) -> Option<T> {
+    pub(crate) fn remove(&mut self, id: DelayedId) -> Option<T> {
         let (wait, operation) = self.operations.remove(&id)?;
         for key in wait.partitions {
             self.watchers.remove(&(key, id));
@@ -88,27 +88,27 @@ impl<T> Purgatory<T> {
     }
 
     /// Drops the operation of a closed connection.
-    pub fn cancel(&mut self, conn: ConnId) {
+    pub(crate) fn cancel(&mut self, conn: ConnId) {
         if let Some(id) = self.by_connection.get(&conn).copied() {
             self.remove(id);
         }
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         self.deadlines.first().map(|(deadline, _)| *deadline)
     }
 
-    pub fn take_expired(&mut self, now: Instant) -> Option<T> {
+    pub(crate) fn take_expired(&mut self, now: Instant) -> Option<T> {
         let (_, id) = self.deadlines.first().filter(|(deadline, _)| *deadline <= now)?;
         self.remove(*id)
     }
 
     /// Marks a partition as changed.
-    pub fn touch(&mut self, key: PartitionKey) {
+    pub(crate) fn touch(&mut self, key: PartitionKey) {
         self.touched.insert(key);
     }
 
-    pub fn next_touched(&mut self) -> Option<PartitionKey> {
+    pub(crate) fn next_touched(&mut self) -> Option<PartitionKey> {
         self.touched.pop_first()
     }
 }
@@ -116,7 +116,7 @@ impl<T> Purgatory<T> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::wire::Uuid;
+    use crate::protocol::wire::Uuid;
 
     #[test]
     fn a_completed_operation_stops_watching_its_idle_partitions() {

@@ -1,8 +1,8 @@
 //! Reads from a replica's log, up to the offset that the reader may see.
 
-use crate::disk::Disk;
-use crate::log::{AbortedTxn, LogError, Read, ReadError};
-use crate::wire::ErrorCode;
+use crate::kafka::log::{AbortedTxn, LogError, Read, ReadError};
+use crate::protocol::disk::Disk;
+use crate::protocol::wire::ErrorCode;
 
 use super::ReplicaManager;
 use super::partition::{Partition, PartitionKey};
@@ -22,7 +22,7 @@ pub(crate) enum Isolation {
 
 impl Isolation {
     /// The isolation of a consumer's request with this `isolation_level`.
-    pub fn of_consumer(isolation_level: i8) -> Isolation {
+    pub(crate) fn of_consumer(isolation_level: i8) -> Isolation {
         if isolation_level == READ_COMMITTED { Isolation::TxnCommitted } else { Isolation::HighWatermark }
     }
 }
@@ -38,7 +38,7 @@ pub(crate) struct ReadParams {
 
 impl Partition {
     /// The first offset that a reader may not see.
-    pub fn read_limit(&self, isolation: Isolation) -> i64 {
+    pub(crate) fn read_limit(&self, isolation: Isolation) -> i64 {
         match isolation {
             Isolation::LogEnd => self.log.log_end_offset(),
             Isolation::HighWatermark => self.high_watermark(),
@@ -49,7 +49,7 @@ impl Partition {
 
 impl ReplicaManager {
     /// Reads from one segment. The records may end in a partial batch. A disk error takes the log directory offline.
-    pub fn read(&mut self, disk: &dyn Disk, key: PartitionKey, params: ReadParams) -> Result<Read, ErrorCode> {
+    pub(crate) fn read(&mut self, disk: &dyn Disk, key: PartitionKey, params: ReadParams) -> Result<Read, ErrorCode> {
         let partition = self.partition(key)?;
         let limit = partition.read_limit(params.isolation);
         let read = partition
@@ -59,7 +59,7 @@ impl ReplicaManager {
     }
 
     /// The aborted transactions that a read_committed consumer must skip in the records of `read`.
-    pub fn aborted_transactions(
+    pub(crate) fn aborted_transactions(
         &mut self,
         disk: &dyn Disk,
         key: PartitionKey,
@@ -70,7 +70,7 @@ impl ReplicaManager {
     }
 
     /// The error code for a failed read. A disk error takes the log directory offline.
-    pub fn read_failed(&mut self, error: ReadError) -> ErrorCode {
+    pub(crate) fn read_failed(&mut self, error: ReadError) -> ErrorCode {
         match error {
             ReadError::OffsetOutOfRange { .. } => return ErrorCode::OFFSET_OUT_OF_RANGE,
             ReadError::Log(LogError::Disk(error)) => self.logs.dirs.failed(error),

@@ -3,8 +3,8 @@
 
 use std::cmp::Reverse;
 
-use crate::broker::metadata_cache::MetadataCache;
-use crate::node::{Instant, ListenerId};
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::protocol::node::{Instant, ListenerId};
 
 use super::ReplicaManager;
 use super::partition::Partition;
@@ -12,7 +12,7 @@ use super::partition::Partition;
 impl ReplicaManager {
     /// An in-sync follower in the consumer's rack that has `fetch_offset`; `None` if the consumer should stay with the
     /// leader.
-    pub fn preferred_read_replica(
+    pub(crate) fn preferred_read_replica(
         &self,
         metadata: &MetadataCache,
         now: Instant,

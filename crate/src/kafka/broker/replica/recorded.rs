@@ -13,22 +13,22 @@ use std::sync::Arc;
 
 use bytes::Bytes;
 
-use crate::broker::Broker;
-use crate::broker::log_manager::{Identity, LogDir, LogDirs};
-use crate::config::ServerConfig;
-use crate::disk::{MemoryDisk, Slice};
-use crate::metadata::MetadataRecord;
-use crate::network::Context;
-use crate::network::connections::{Connections, RequestId};
-use crate::network::peers::Peers;
-use crate::node::*;
-use crate::record::{Batch, BatchBuilder, ProducerIdentity};
-use crate::wire::messages::broker_lifecycle::Listener;
-use crate::wire::messages::fetch::{FetchRequest, FetchResponse};
-use crate::wire::messages::metadata_records::{
+use crate::kafka::broker::Broker;
+use crate::kafka::broker::log_manager::{Identity, LogDir, LogDirs};
+use crate::kafka::metadata::MetadataRecord;
+use crate::kafka::network::Context;
+use crate::kafka::network::connections::{Connections, RequestId};
+use crate::kafka::network::peers::Peers;
+use crate::protocol::config::ServerConfig;
+use crate::protocol::disk::{MemoryDisk, Slice};
+use crate::protocol::node::*;
+use crate::protocol::record::{Batch, BatchBuilder, ProducerIdentity};
+use crate::protocol::wire::messages::broker_lifecycle::Listener;
+use crate::protocol::wire::messages::fetch::{FetchRequest, FetchResponse};
+use crate::protocol::wire::messages::metadata_records::{
     PartitionChangeRecord, PartitionRecord, RegisterBrokerRecord, TopicRecord,
 };
-use crate::wire::{RequestFrame, Uuid, decode_response, encode_response, without_size};
+use crate::protocol::wire::{RequestFrame, Uuid, decode_response, encode_response, without_size};
 
 use super::partition::PartitionKey;
 

@@ -1,17 +1,17 @@
 //! Applies metadata changes to partitions: create, lead, follow, reconfigure, remove (`ReplicaManager.applyDelta`).
 
-use crate::broker::log_manager::TopicSettings;
-use crate::log::{Log, LogError};
-use crate::metadata::{MetadataImage, NO_LEADER, PartitionRegistration, TOPIC_RESOURCE, TopicImage};
-use crate::network::Context;
-use crate::node::Note;
+use crate::kafka::broker::log_manager::TopicSettings;
+use crate::kafka::log::{Log, LogError};
+use crate::kafka::metadata::{MetadataImage, NO_LEADER, PartitionRegistration, TOPIC_RESOURCE, TopicImage};
+use crate::kafka::network::Context;
+use crate::protocol::node::Note;
 
 use super::partition::{Partition, PartitionKey, ReplicaRole};
 use super::{ReplicaEvent, ReplicaManager};
 
 impl ReplicaManager {
     /// Opens a partition if necessary and gives it the role that the metadata assigns.
-    pub fn update_partition(
+    pub(crate) fn update_partition(
         &mut self,
         cx: &mut Context<'_>,
         image: &MetadataImage,
@@ -125,7 +125,7 @@ impl ReplicaManager {
     }
 
     /// Applies a config change to the partitions that it affects: those of the topic `name`, or else all of them.
-    pub fn reconfigure(&mut self, cx: &mut Context<'_>, image: &MetadataImage, resource: i8, name: &str) {
+    pub(crate) fn reconfigure(&mut self, cx: &mut Context<'_>, image: &MetadataImage, resource: i8, name: &str) {
         self.cleanup.configure(image.broker_configs(&self.config));
         let concerned: Vec<PartitionKey> = match resource {
             TOPIC_RESOURCE => {
@@ -148,7 +148,7 @@ impl ReplicaManager {
     }
 
     /// Deletes a replica that is no longer assigned to this broker.
-    pub fn remove_partition(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey) {
+    pub(crate) fn remove_partition(&mut self, cx: &mut Context<'_>, image: &MetadataImage, key: PartitionKey) {
         for log_dir in &mut self.logs.dirs.all {
             log_dir.lost.remove(&key);
         }
@@ -162,7 +162,7 @@ impl ReplicaManager {
     }
 
     /// Closes the partitions in a failed log directory and returns them.
-    pub fn close_partitions_in(&mut self, cx: &mut Context<'_>, dir_index: usize) -> Vec<PartitionKey> {
+    pub(crate) fn close_partitions_in(&mut self, cx: &mut Context<'_>, dir_index: usize) -> Vec<PartitionKey> {
         let is_in_dir = |partition: &Partition| self.logs.dirs.index_of(partition.log.directory()) == Some(dir_index);
         let lost: Vec<PartitionKey> = self
             .partitions

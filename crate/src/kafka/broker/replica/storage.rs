@@ -2,12 +2,12 @@
 
 use std::collections::VecDeque;
 
-use crate::config::{ServerConfig, broker_key};
-use crate::disk::{DiskError, FileId};
-use crate::metadata::MetadataImage;
-use crate::network::Context;
-use crate::node::{Duration, EffectKind, FlushToken, Instant, SliceToken};
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::network::Context;
+use crate::protocol::config::{ServerConfig, broker_key};
+use crate::protocol::disk::{DiskError, FileId};
+use crate::protocol::node::{Duration, EffectKind, FlushToken, Instant, SliceToken};
 
 use super::ReplicaManager;
 use super::cleanup::Periodic;
@@ -40,7 +40,7 @@ pub(super) struct StorageTasks {
 }
 
 impl StorageTasks {
-    pub fn new(config: &ServerConfig, now: Instant) -> StorageTasks {
+    pub(crate) fn new(config: &ServerConfig, now: Instant) -> StorageTasks {
         // Kafka's default interval is `i64::MAX`, with which it never checks `flush.ms`. Here that value, like a
         // negative one, becomes 0, so that a log is flushed as soon as `flush.ms` has passed.
         let configured_ms = config.get(broker_key!("log.flush.scheduler.interval.ms" as i64));
@@ -49,7 +49,7 @@ impl StorageTasks {
         StorageTasks { flush_scheduler, ..Default::default() }
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         self.flush_timers.first().map(|(due, _)| *due)
     }
 
@@ -80,7 +80,7 @@ impl StorageTasks {
 
 impl ReplicaManager {
     /// Asks for an fsync of everything before `up_to`, as Kafka does in the background after a roll.
-    pub fn flush_up_to(&mut self, cx: &mut Context<'_>, key: PartitionKey, up_to: i64) {
+    pub(crate) fn flush_up_to(&mut self, cx: &mut Context<'_>, key: PartitionKey, up_to: i64) {
         let Some(partition) = self.partitions.get(&key) else { return };
         self.flush_files(cx, key, partition.log.files_to_flush(up_to), FlushPurpose::RecoveryPoint(up_to));
     }
@@ -108,7 +108,7 @@ impl ReplicaManager {
     ///
     /// - The recovery point advances only in memory, because no checkpoint is written to an offline directory.
     /// - The next slice of the cleaning pass finds its partition gone, and lets the cleaner start on another log.
-    pub fn partition_flushed(
+    pub(crate) fn partition_flushed(
         &mut self,
         cx: &mut Context<'_>,
         image: &MetadataImage,
@@ -194,7 +194,7 @@ impl ReplicaManager {
     ///
     /// `logs_are_claimed` is false if the broker stops before its partitions have taken over the loaded logs. The log
     /// start offsets cannot be collected from the partitions then, so those of the existing checkpoint are kept.
-    pub fn close(
+    pub(crate) fn close(
         &mut self,
         cx: &mut Context<'_>,
         logs_are_claimed: bool,

@@ -6,13 +6,13 @@
 
 use bytes::Bytes;
 
-use crate::config::{BrokerKey, broker_key};
-use crate::log::{Appended, Origin};
-use crate::metadata::MetadataImage;
-use crate::network::Context;
-use crate::node::{Duration, Rule};
-use crate::record::{Batch, EndTransactionMarker, end_transaction_marker_batch};
-use crate::wire::ErrorCode;
+use crate::kafka::log::{Appended, Origin};
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::network::Context;
+use crate::protocol::config::{BrokerKey, broker_key};
+use crate::protocol::node::{Duration, Rule};
+use crate::protocol::record::{Batch, EndTransactionMarker, end_transaction_marker_batch};
+use crate::protocol::wire::ErrorCode;
 
 use super::ReplicaManager;
 use super::append::AppendOrigin;
@@ -105,7 +105,7 @@ impl Partition {
 impl ReplicaManager {
     /// `transaction.partition.verification.enable`. Producers on transaction.version 2 need the coordinator in any
     /// case, because the same request adds the partition to their transaction.
-    pub fn is_verification_enabled(&self, image: &MetadataImage) -> bool {
+    pub(crate) fn is_verification_enabled(&self, image: &MetadataImage) -> bool {
         self.config.rules.holds(Rule::TransactionVerification)
             && image
                 .broker_configs(&self.config)
@@ -114,7 +114,7 @@ impl ReplicaManager {
 
     /// Takes the guard for a transactional write. `None` if the transaction is already open in this partition, so that
     /// the coordinator need not be asked.
-    pub fn start_verification(
+    pub(crate) fn start_verification(
         &mut self,
         key: PartitionKey,
         producer_id: i64,
@@ -154,7 +154,7 @@ impl ReplicaManager {
     }
 
     /// Whether a coordinator may append a transactional batch now. `guard` is `None` if no verification was needed.
-    pub fn check_verification(
+    pub(crate) fn check_verification(
         &self,
         key: PartitionKey,
         producer_id: i64,
@@ -167,7 +167,7 @@ impl ReplicaManager {
     }
 
     /// Ends a transaction in a partition that this broker leads.
-    pub fn append_marker(
+    pub(crate) fn append_marker(
         &mut self,
         cx: &mut Context<'_>,
         image: &MetadataImage,

@@ -5,12 +5,12 @@
 
 use super::partition::{SharePartition, push_state};
 use super::ranges::{Lock, PendingChange, Range};
-use crate::config::ShareConfig;
-use crate::coordinator::ApiError;
-use crate::node::{AcknowledgeType, EventId, Outbox, RecordState, TransitionCause};
-use crate::wire::ErrorCode;
-use crate::wire::messages::share::fetch::AcknowledgementBatch;
-use crate::wire::messages::share::state::StateBatch;
+use crate::kafka::coordinator::ApiError;
+use crate::protocol::config::ShareConfig;
+use crate::protocol::node::{AcknowledgeType, EventId, Outbox, RecordState, TransitionCause};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::share::fetch::AcknowledgementBatch;
+use crate::protocol::wire::messages::share::state::StateBatch;
 
 /// The code of the acknowledgement type that marks a gap.
 const GAP: i8 = 0;
@@ -48,7 +48,7 @@ pub(super) fn is_well_formed(batches: &[AcknowledgementBatch], is_renew_ack: boo
 impl SharePartition {
     /// Marks the changes that the batches request as pending, and returns the states to write. The batches must be well
     /// formed. An error discards all pending changes, but renewals remain, because they take effect at once.
-    pub fn acknowledge(
+    pub(crate) fn acknowledge(
         &mut self,
         out: &mut Outbox<'_>,
         by: &Acknowledger<'_>,

@@ -9,11 +9,11 @@
 
 use super::partition::SharePartition;
 use super::ranges::{Lock, Range};
-use crate::config::ShareConfig;
-use crate::log::{BatchReader, LogError};
-use crate::node::{Outbox, RecordState, TransitionCause};
-use crate::wire::Records;
-use crate::wire::messages::share::fetch::AcquiredRecords;
+use crate::kafka::log::{BatchReader, LogError};
+use crate::protocol::config::ShareConfig;
+use crate::protocol::node::{Outbox, RecordState, TransitionCause};
+use crate::protocol::wire::Records;
+use crate::protocol::wire::messages::share::fetch::AcquiredRecords;
 
 /// What a ShareFetch may acquire.
 #[derive(Clone, Copy)]
@@ -28,14 +28,14 @@ pub(super) struct AcquireLimits {
 impl SharePartition {
     /// The first offset that is available for delivery. Returns `None` while the partition is loading, or if delivering
     /// that offset would exceed the limit of records in flight.
-    pub fn fetch_offset(&self, config: &ShareConfig) -> Option<i64> {
+    pub(crate) fn fetch_offset(&self, config: &ShareConfig) -> Option<i64> {
         let offset = self.ranges.skip_while(|state| state != RecordState::Available);
         let has_room = offset < self.ranges.end_offset() || self.ranges.in_flight() < config.max_record_locks;
         (self.is_loaded && has_room).then_some(offset)
     }
 
     /// Archives `offset..end`, which compaction has removed.
-    pub fn skip_compacted(&mut self, out: &mut Outbox<'_>, offset: i64, end: i64) {
+    pub(crate) fn skip_compacted(&mut self, out: &mut Outbox<'_>, offset: i64, end: i64) {
         if self.ranges.all.first().is_none_or(|range| range.first >= end) {
             // Nothing before `end` is in flight, so the start offset can simply move there.
             self.skip_to(out, end);
@@ -46,7 +46,7 @@ impl SharePartition {
 
     /// Acquires records of `reader`, which starts at the fetch offset. Returns the log's batches, and the ranges in
     /// them that are now locked. On an error nothing is acquired.
-    pub fn acquire(
+    pub(crate) fn acquire(
         &mut self,
         out: &mut Outbox<'_>,
         config: &ShareConfig,

@@ -12,13 +12,13 @@ use super::ShareHandler;
 use super::acquire::AcquireLimits;
 use super::request::ShareRequest;
 use super::sessions::{FINAL_EPOCH, INITIAL_EPOCH};
-use crate::broker::api::delayed::Delayed;
-use crate::broker::replica::{Isolation, Partition, PartitionKey, ReadParams, Wait};
-use crate::log::LogError;
-use crate::network::Context;
-use crate::node::Duration;
-use crate::wire::ErrorCode;
-use crate::wire::messages::share::fetch::{PartitionData, ShareFetchRequest};
+use crate::kafka::broker::api::delayed::Delayed;
+use crate::kafka::broker::replica::{Isolation, Partition, PartitionKey, ReadParams, Wait};
+use crate::kafka::log::LogError;
+use crate::kafka::network::Context;
+use crate::protocol::node::Duration;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::share::fetch::{PartitionData, ShareFetchRequest};
 
 /// The values of `share_acquire_mode` (KIP-1206).
 const BATCH_OPTIMIZED: i8 = 0;
@@ -39,7 +39,7 @@ pub(super) struct Fetch {
 
 impl Fetch {
     /// Records a partition's error. As in Kafka, an error does not end the wait.
-    pub fn fail(&mut self, key: PartitionKey, error: ErrorCode) {
+    pub(crate) fn fail(&mut self, key: PartitionKey, error: ErrorCode) {
         self.results
             .push((key, PartitionData { error_code: error.0, ..Default::default() }));
     }
@@ -116,7 +116,7 @@ impl ShareHandler<'_> {
     }
 
     /// Completes a delayed fetch if it can, after one of its partitions changed. Otherwise returns its token.
-    pub fn try_complete(&mut self, cx: &mut Context<'_>, token: u64) -> Option<u64> {
+    pub(crate) fn try_complete(&mut self, cx: &mut Context<'_>, token: u64) -> Option<u64> {
         let request = self.shares.requests.get(&token)?;
         if !self.has_enough(cx, request, request.fetch.as_ref()?) {
             return Some(token);
@@ -126,7 +126,7 @@ impl ShareHandler<'_> {
     }
 
     /// Ends a delayed fetch with whatever it can acquire.
-    pub fn complete(&mut self, cx: &mut Context<'_>, token: u64) {
+    pub(crate) fn complete(&mut self, cx: &mut Context<'_>, token: u64) {
         let Some(mut request) = self.shares.requests.remove(&token) else { return };
         let cx = &mut cx.because([request.id.cause]);
         if let Some(fetch) = request.fetch.take()

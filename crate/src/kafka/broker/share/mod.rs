@@ -27,11 +27,11 @@ use super::Broker;
 use super::coordinators::Persister;
 use super::metadata_cache::MetadataCache;
 use super::replica::{PartitionKey, ReplicaManager};
-use crate::config::ShareConfig;
-use crate::network::Context;
-use crate::network::connections::Connections;
-use crate::node::{ConnId, Instant, TransitionCause, earliest};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::network::Context;
+use crate::kafka::network::connections::Connections;
+use crate::protocol::config::ShareConfig;
+use crate::protocol::node::{ConnId, Instant, TransitionCause, earliest};
 
 /// A partition and a group.
 type ShareKey = (PartitionKey, Arc<str>);
@@ -49,7 +49,7 @@ pub(crate) struct Shares {
 }
 
 impl Shares {
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         self.expiry_check
     }
 
@@ -72,7 +72,7 @@ impl Shares {
     }
 
     /// Unloads a partition's state unless this broker has led it without interruption.
-    pub fn on_partition_change(&mut self, replicas: &ReplicaManager, key: PartitionKey) {
+    pub(crate) fn on_partition_change(&mut self, replicas: &ReplicaManager, key: PartitionKey) {
         let epoch = replicas
             .led_partition(key)
             .ok()
@@ -96,7 +96,7 @@ impl Shares {
     }
 
     /// Drops all sessions and partitions if `share.version` is 0.
-    pub fn on_metadata_change(&mut self, metadata: &MetadataCache) {
+    pub(crate) fn on_metadata_change(&mut self, metadata: &MetadataCache) {
         if !metadata.image.supports_share_groups() {
             self.sessions = Sessions::default();
             self.partitions.clear();
@@ -122,7 +122,7 @@ impl Broker {
 
 impl ShareHandler<'_> {
     /// Handles one result of the persister or one closed connection. Returns false if there was none.
-    pub fn advance(&mut self, cx: &mut Context<'_>) -> bool {
+    pub(crate) fn advance(&mut self, cx: &mut Context<'_>) -> bool {
         if let Some(done) = self.persister.next_completion() {
             let key = ((done.key.topic_id, done.key.partition), done.key.group.into());
             self.on_completion(&mut cx.because([done.cause]), done.token, &key, done.result);
@@ -134,7 +134,7 @@ impl ShareHandler<'_> {
         true
     }
 
-    pub fn expire_locks(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn expire_locks(&mut self, cx: &mut Context<'_>) {
         let now = cx.now();
         if self.shares.expiry_check.is_none_or(|due| due > now) {
             return;

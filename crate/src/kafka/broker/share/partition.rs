@@ -6,8 +6,10 @@
 use std::sync::Arc;
 
 use super::ranges::{Lock, PendingChange, Range, Ranges, is_terminal};
-use crate::node::{Duration, Instant, Note, Outbox, RecordState, ShareTransition, TopicPartition, TransitionCause};
-use crate::wire::messages::share::state::{StateBatch, WritePartition};
+use crate::protocol::node::{
+    Duration, Instant, Note, Outbox, RecordState, ShareTransition, TopicPartition, TransitionCause,
+};
+use crate::protocol::wire::messages::share::state::{StateBatch, WritePartition};
 
 /// The wait before records at their delivery limit are archived again, after a failed write.
 const ARCHIVE_BACKOFF: Duration = Duration::from_ms(1000);
@@ -22,7 +24,7 @@ pub(super) struct SharePartitionName {
 
 impl SharePartitionName {
     /// Changes a range and reports it. Every change of a state or a lock passes here.
-    pub fn transition(
+    pub(crate) fn transition(
         &self,
         out: &mut Outbox<'_>,
         range: &mut Range,
@@ -79,7 +81,7 @@ pub(super) struct SharePartition {
 }
 
 impl SharePartition {
-    pub fn new(name: SharePartitionName, leader_epoch: i32) -> SharePartition {
+    pub(crate) fn new(name: SharePartitionName, leader_epoch: i32) -> SharePartition {
         SharePartition {
             name,
             leader_epoch,
@@ -93,7 +95,13 @@ impl SharePartition {
     }
 
     /// Adopts the stored state. `None` if it is inconsistent.
-    pub fn load(&mut self, out: &mut Outbox<'_>, epoch: i32, start_offset: i64, batches: &[StateBatch]) -> Option<()> {
+    pub(crate) fn load(
+        &mut self,
+        out: &mut Outbox<'_>,
+        epoch: i32,
+        start_offset: i64,
+        batches: &[StateBatch],
+    ) -> Option<()> {
         self.ranges.start_offset = start_offset;
         for &StateBatch { first_offset, last_offset, delivery_state, delivery_count, .. } in batches {
             if first_offset < self.ranges.end_offset() || !(first_offset..i64::MAX).contains(&last_offset) {
@@ -129,7 +137,7 @@ impl SharePartition {
         Some(())
     }
 
-    pub fn next_expiry(&self) -> Option<Instant> {
+    pub(crate) fn next_expiry(&self) -> Option<Instant> {
         self.ranges
             .all
             .iter()
@@ -139,7 +147,7 @@ impl SharePartition {
     }
 
     /// Releases the records whose lock matches, and returns the states to write. `token` identifies that write.
-    pub fn release(
+    pub(crate) fn release(
         &mut self,
         out: &mut Outbox<'_>,
         token: u64,
@@ -167,7 +175,7 @@ impl SharePartition {
         batches
     }
 
-    pub fn write_request(&self, state_batches: Vec<StateBatch>) -> WritePartition {
+    pub(crate) fn write_request(&self, state_batches: Vec<StateBatch>) -> WritePartition {
         WritePartition {
             partition: self.name.partition.partition,
             state_epoch: self.state_epoch,
@@ -180,7 +188,7 @@ impl SharePartition {
     }
 
     /// Applies the changes that a write has stored.
-    pub fn commit(&mut self, out: &mut Outbox<'_>, token: u64) {
+    pub(crate) fn commit(&mut self, out: &mut Outbox<'_>, token: u64) {
         for range in &mut self.ranges.all {
             if let Some(change) = range.pending.filter(|change| change.token == token) {
                 self.name.transition(out, range, change.state, None, change.cause);
@@ -191,7 +199,7 @@ impl SharePartition {
 
     /// Discards the pending changes of the write `token`. Their records stay acquired. A lock that ran out in the
     /// meantime expires now. If the change was itself caused by an expiry, it is retried after [`ARCHIVE_BACKOFF`].
-    pub fn roll_back(&mut self, token: u64, now: Instant) {
+    pub(crate) fn roll_back(&mut self, token: u64, now: Instant) {
         for range in &mut self.ranges.all {
             if let Some(change) = range.pending.take_if(|change| change.token == token)
                 && let Some(lock) = &mut range.lock
@@ -204,7 +212,7 @@ impl SharePartition {
 
     /// Archives the available offsets in `first..=last`, which have nothing to deliver. That needs no write, because
     /// the next leader finds the same in its log.
-    pub fn archive_gap(&mut self, out: &mut Outbox<'_>, first: i64, last: i64) {
+    pub(crate) fn archive_gap(&mut self, out: &mut Outbox<'_>, first: i64, last: i64) {
         self.ranges.fill(first, last);
         for range in self
             .ranges
@@ -218,12 +226,12 @@ impl SharePartition {
     }
 
     /// Moves the start offset past the records that are finished.
-    pub fn advance_start_offset(&mut self, out: &mut Outbox<'_>) {
+    pub(crate) fn advance_start_offset(&mut self, out: &mut Outbox<'_>) {
         self.skip_to(out, self.ranges.skip_while(is_terminal));
     }
 
     /// Moves the start offset forward, and archives the unfinished records before it.
-    pub fn skip_to(&mut self, out: &mut Outbox<'_>, offset: i64) {
+    pub(crate) fn skip_to(&mut self, out: &mut Outbox<'_>, offset: i64) {
         let start = self.ranges.start_offset;
         if offset <= start {
             return;

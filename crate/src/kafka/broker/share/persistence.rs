@@ -7,15 +7,15 @@ use std::sync::Arc;
 
 use super::partition::{SharePartition, SharePartitionName};
 use super::{ShareHandler, ShareKey};
-use crate::broker::api::list_offsets::{EARLIEST, LATEST, look_up};
-use crate::broker::replica::Isolation;
-use crate::config::ShareOffsetReset;
-use crate::coordinator::ApiError;
-use crate::coordinator::share::{SharePartitionKey, ShareState, StateOperation, StateResult};
-use crate::network::Context;
-use crate::node::EventId;
-use crate::wire::ErrorCode;
-use crate::wire::messages::share::state::StateBatch;
+use crate::kafka::broker::api::list_offsets::{EARLIEST, LATEST, look_up};
+use crate::kafka::broker::replica::Isolation;
+use crate::kafka::coordinator::ApiError;
+use crate::kafka::coordinator::share::{SharePartitionKey, ShareState, StateOperation, StateResult};
+use crate::kafka::network::Context;
+use crate::protocol::config::ShareOffsetReset;
+use crate::protocol::node::EventId;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::share::state::StateBatch;
 
 const UNINITIALIZED_START_OFFSET: i64 = -1;
 

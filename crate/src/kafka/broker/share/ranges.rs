@@ -4,7 +4,7 @@
 
 use std::sync::Arc;
 
-use crate::node::{EventId, Instant, RecordState, TransitionCause};
+use crate::protocol::node::{EventId, Instant, RecordState, TransitionCause};
 
 /// Records that were first acquired together (Kafka's `InFlightBatch`). They are the unit of redelivery.
 #[derive(Clone, Copy)]
@@ -49,7 +49,7 @@ pub(super) struct Range {
 
 impl Range {
     /// A batch of records that were never delivered.
-    pub fn new(first: i64, last: i64) -> Range {
+    pub(crate) fn new(first: i64, last: i64) -> Range {
         Range {
             first,
             last,
@@ -62,22 +62,22 @@ impl Range {
         }
     }
 
-    pub fn is_available(&self) -> bool {
+    pub(crate) fn is_available(&self) -> bool {
         self.state == RecordState::Available
     }
 
     /// The lock, unless a pending change ends it.
-    pub fn active_lock(&self) -> Option<&Lock> {
+    pub(crate) fn active_lock(&self) -> Option<&Lock> {
         if self.pending.is_some() { None } else { self.lock.as_ref() }
     }
 
     /// The state after the pending change, if there is one.
-    pub fn next_state(&self) -> RecordState {
+    pub(crate) fn next_state(&self) -> RecordState {
         self.pending.map_or(self.state, |change| change.state)
     }
 
     /// The state that a release leads to.
-    pub fn released_state(&self, delivery_count_limit: i16) -> RecordState {
+    pub(crate) fn released_state(&self, delivery_count_limit: i16) -> RecordState {
         if self.delivery_count < delivery_count_limit { RecordState::Available } else { RecordState::Archived }
     }
 }
@@ -97,11 +97,11 @@ pub(super) struct Ranges {
 
 impl Ranges {
     /// The offset after the last record in flight.
-    pub fn end_offset(&self) -> i64 {
+    pub(crate) fn end_offset(&self) -> i64 {
         self.all.last().map_or(self.start_offset, |range| range.last + 1)
     }
 
-    pub fn in_flight(&self) -> i64 {
+    pub(crate) fn in_flight(&self) -> i64 {
         self.end_offset() - self.start_offset
     }
 
@@ -111,19 +111,19 @@ impl Ranges {
     }
 
     /// The ranges that end at or after `offset`.
-    pub fn at_or_after(&self, offset: i64) -> &[Range] {
+    pub(crate) fn at_or_after(&self, offset: i64) -> &[Range] {
         self.all.split_at(self.index_of(offset)).1
     }
 
     /// The last range that starts at or before `offset`.
-    pub fn floor(&self, offset: i64) -> Option<&Range> {
+    pub(crate) fn floor(&self, offset: i64) -> Option<&Range> {
         let after = self.all.partition_point(|range| range.first <= offset);
         self.all.get(after.checked_sub(1)?)
     }
 
     /// Skips ranges from the start offset on while `is_skipped` accepts their state. Returns the first offset that is
     /// not skipped, which may be in a hole.
-    pub fn skip_while(&self, is_skipped: fn(RecordState) -> bool) -> i64 {
+    pub(crate) fn skip_while(&self, is_skipped: fn(RecordState) -> bool) -> i64 {
         let mut offset = self.start_offset;
         for range in &self.all {
             if range.first > offset || !is_skipped(range.state) {
@@ -135,7 +135,7 @@ impl Ranges {
     }
 
     /// Makes a new batch of each hole in `first..=last`.
-    pub fn fill(&mut self, mut first: i64, last: i64) {
+    pub(crate) fn fill(&mut self, mut first: i64, last: i64) {
         while first <= last {
             let index = self.index_of(first);
             match self.all.get(index) {
@@ -150,7 +150,7 @@ impl Ranges {
     }
 
     /// Splits the ranges that cross the bounds of `first..=last`, and returns those within them.
-    pub fn isolate(&mut self, first: i64, last: i64) -> &mut [Range] {
+    pub(crate) fn isolate(&mut self, first: i64, last: i64) -> &mut [Range] {
         let from = self.split_before(first);
         let to = self.split_before(last.saturating_add(1));
         let within = self.all.get_mut(from..to).unwrap_or_default();
@@ -170,7 +170,7 @@ impl Ranges {
         index + 1
     }
 
-    pub fn remove_before(&mut self, offset: i64) {
+    pub(crate) fn remove_before(&mut self, offset: i64) {
         debug_assert!(offset >= self.start_offset, "the start offset never decreases");
         let count = self.split_before(offset);
         self.all.drain(..count);
@@ -178,7 +178,7 @@ impl Ranges {
     }
 
     /// The records in flight that no longer count towards the lag (KIP-1226).
-    pub fn delivery_complete_count(&self) -> i32 {
+    pub(crate) fn delivery_complete_count(&self) -> i32 {
         let complete = self.all.iter().filter(|range| is_terminal(range.next_state()));
         i32::try_from(complete.map(|range| range.last - range.first + 1).sum::<i64>()).unwrap_or(i32::MAX)
     }

@@ -7,17 +7,17 @@ use super::acknowledge::{Acknowledger, is_well_formed};
 use super::fetch::Fetch;
 use super::ranges::Lock;
 use super::sessions::{FINAL_EPOCH, INITIAL_EPOCH, SessionKey};
-use crate::broker::replica::PartitionKey;
-use crate::config::{ShareConfig, broker_key};
-use crate::coordinator::ApiError;
-use crate::network::Context;
-use crate::network::connections::RequestId;
-use crate::node::Instant;
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::messages::share::fetch::{
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::broker::replica::PartitionKey;
+use crate::kafka::coordinator::ApiError;
+use crate::kafka::network::Context;
+use crate::kafka::network::connections::RequestId;
+use crate::protocol::config::{ShareConfig, broker_key};
+use crate::protocol::node::Instant;
+use crate::protocol::wire::messages::share::fetch::{
     AcknowledgementBatch, FetchTopic, PartitionData, ShareAcknowledgeRequest, ShareFetchRequest,
 };
-use crate::wire::{ApiKey, ErrorCode};
+use crate::protocol::wire::{ApiKey, ErrorCode};
 
 /// The length of a UUID with hyphens.
 const MEMBER_ID_LENGTH_MAX: usize = 36;
@@ -43,13 +43,13 @@ pub(super) struct ShareRequest {
 }
 
 impl ShareRequest {
-    pub fn new_lock(&self, now: Instant) -> Lock {
+    pub(crate) fn new_lock(&self, now: Instant) -> Lock {
         Lock { member: Arc::clone(&self.session.member), expiry: now + self.config.record_lock_duration }
     }
 
     /// Records the result of a persister operation on a partition: either the write of this request's acknowledgements,
     /// or the read that loads the partition for its fetch.
-    pub fn on_completion(&mut self, key: PartitionKey, error: Option<ApiError>) {
+    pub(crate) fn on_completion(&mut self, key: PartitionKey, error: Option<ApiError>) {
         if self.writes.remove(&key) {
             self.set_acknowledged(key, error);
         } else if let Some((fetch, error)) = self.fetch.as_mut().zip(error) {
@@ -68,7 +68,7 @@ impl ShareRequest {
 }
 
 impl ShareHandler<'_> {
-    pub fn handle_fetch(&mut self, cx: &mut Context<'_>, id: RequestId, body: &ShareFetchRequest) {
+    pub(crate) fn handle_fetch(&mut self, cx: &mut Context<'_>, id: RequestId, body: &ShareFetchRequest) {
         let group = body.group_id.as_deref();
         let member = body.member_id.as_deref();
         let mut request = self.new_request(id, ApiKey::SHARE_FETCH, group, member, body.share_session_epoch);
@@ -92,7 +92,7 @@ impl ShareHandler<'_> {
         self.respond_or_wait(cx, request);
     }
 
-    pub fn handle_acknowledge(&mut self, cx: &mut Context<'_>, id: RequestId, body: &ShareAcknowledgeRequest) {
+    pub(crate) fn handle_acknowledge(&mut self, cx: &mut Context<'_>, id: RequestId, body: &ShareAcknowledgeRequest) {
         let group = body.group_id.as_deref();
         let member = body.member_id.as_deref();
         let mut request = self.new_request(id, ApiKey::SHARE_ACKNOWLEDGE, group, member, body.share_session_epoch);

@@ -3,14 +3,14 @@
 use super::ShareHandler;
 use super::request::ShareRequest;
 use super::sessions::FINAL_EPOCH;
-use crate::broker::replica::PartitionKey;
-use crate::network::Context;
-use crate::node::ListenerId;
-use crate::wire::messages::share::fetch::{
+use crate::kafka::broker::replica::PartitionKey;
+use crate::kafka::network::Context;
+use crate::protocol::node::ListenerId;
+use crate::protocol::wire::messages::share::fetch::{
     AcknowledgedPartition, LeaderIdAndEpoch, NodeEndpoint, ShareAcknowledgeResponse, ShareAcknowledgeTopicResponse,
     ShareFetchResponse, ShareFetchableTopicResponse,
 };
-use crate::wire::{ApiKey, ErrorCode};
+use crate::protocol::wire::{ApiKey, ErrorCode};
 
 impl ShareHandler<'_> {
     pub(super) fn respond_if_complete(&mut self, cx: &mut Context<'_>, token: u64) {

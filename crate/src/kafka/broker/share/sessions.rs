@@ -3,11 +3,11 @@
 
 use std::sync::Arc;
 
-use crate::broker::replica::PartitionKey;
-use crate::node::ConnId;
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::messages::share::fetch::{PartitionData, ShareFetchRequest};
-use crate::wire::{ErrorCode, REQUEST_ELEMENTS_MAX};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::broker::replica::PartitionKey;
+use crate::protocol::node::ConnId;
+use crate::protocol::wire::messages::share::fetch::{PartitionData, ShareFetchRequest};
+use crate::protocol::wire::{ErrorCode, REQUEST_ELEMENTS_MAX};
 
 /// The session epochs of a request that opens a session, and of one that closes it.
 pub(super) const INITIAL_EPOCH: i32 = 0;
@@ -33,7 +33,7 @@ pub(super) struct Session {
 
 impl Session {
     /// Adds the request's partitions, and removes those that it forgets.
-    pub fn update(&mut self, body: &ShareFetchRequest) -> Result<(), ErrorCode> {
+    pub(crate) fn update(&mut self, body: &ShareFetchRequest) -> Result<(), ErrorCode> {
         let mut keys = BTreeSet::new();
         keys.extend(self.partitions.iter().copied());
 
@@ -68,7 +68,7 @@ impl Session {
 
     /// Returns whether the response must include a partition's result, and updates the session to match. A partition
     /// that returned records moves to the end of the read order.
-    pub fn report(&mut self, key: PartitionKey, data: &PartitionData) -> bool {
+    pub(crate) fn report(&mut self, key: PartitionKey, data: &PartitionData) -> bool {
         if self.epoch == INITIAL_EPOCH {
             return true;
         }
@@ -98,7 +98,12 @@ pub(super) struct Sessions {
 
 impl Sessions {
     /// Replaces the member's session, if it has one. Its records stay acquired.
-    pub fn create(&mut self, key: &SessionKey, conn: ConnId, sessions_max: usize) -> Result<&mut Session, ErrorCode> {
+    pub(crate) fn create(
+        &mut self,
+        key: &SessionKey,
+        conn: ConnId,
+        sessions_max: usize,
+    ) -> Result<&mut Session, ErrorCode> {
         self.open.remove(key);
         if self.open.len() >= sessions_max {
             return Err(ErrorCode::SHARE_SESSION_LIMIT_REACHED);
@@ -117,7 +122,7 @@ impl Sessions {
     }
 
     /// Accepts the next or the final request of a session.
-    pub fn advance(&mut self, key: &SessionKey, epoch: i32) -> Result<&mut Session, ErrorCode> {
+    pub(crate) fn advance(&mut self, key: &SessionKey, epoch: i32) -> Result<&mut Session, ErrorCode> {
         let session = self.open.get_mut(key).ok_or(ErrorCode::SHARE_SESSION_NOT_FOUND)?;
         let next_epoch = session.epoch.checked_add(1).unwrap_or(1);
         if epoch != FINAL_EPOCH && epoch != next_epoch {
@@ -127,7 +132,7 @@ impl Sessions {
         Ok(session)
     }
 
-    pub fn opened_by(&self, conn: ConnId) -> Vec<SessionKey> {
+    pub(crate) fn opened_by(&self, conn: ConnId) -> Vec<SessionKey> {
         self.open
             .iter()
             .filter(|(_, session)| session.conn == conn)
@@ -136,7 +141,7 @@ impl Sessions {
     }
 
     /// Forgets a closed connection. Returns those of its groups that have no session left.
-    pub fn remove_connection(&mut self, conn: ConnId) -> BTreeSet<String> {
+    pub(crate) fn remove_connection(&mut self, conn: ConnId) -> BTreeSet<String> {
         let mut groups = self.groups.remove(&conn).unwrap_or_default();
         for key in self.open.keys() {
             groups.remove(&*key.group);

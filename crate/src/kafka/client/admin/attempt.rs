@@ -7,18 +7,18 @@
 use std::sync::Arc;
 
 use super::outgoing::{Outgoing, Route};
-use crate::client::coordinator::{GROUP_KEY_TYPE, TRANSACTION_KEY_TYPE};
-use crate::client::exceptions::{exception, exception_with};
-use crate::client::network::{Completion, Outcome};
-use crate::node::{Address, ClusterNode, Exception, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::messages::find_coordinator::{FindCoordinatorRequest, FindCoordinatorResponse};
-use crate::wire::messages::metadata::{MetadataRequest, MetadataRequestTopic, MetadataResponse};
-use crate::wire::{ApiKey, ErrorCode, Message, decode_response};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::client::coordinator::{GROUP_KEY_TYPE, TRANSACTION_KEY_TYPE};
+use crate::kafka::client::exceptions::{exception, exception_with};
+use crate::kafka::client::network::{Completion, Outcome};
+use crate::protocol::node::{Address, ClusterNode, Exception, TopicPartition};
+use crate::protocol::wire::messages::find_coordinator::{FindCoordinatorRequest, FindCoordinatorResponse};
+use crate::protocol::wire::messages::metadata::{MetadataRequest, MetadataRequestTopic, MetadataResponse};
+use crate::protocol::wire::{ApiKey, ErrorCode, Message, decode_response};
 
 /// Why an attempt has no result.
 #[derive(Debug)]
-pub enum Failure {
+pub(crate) enum Failure {
     /// The attempt needs the response to this request.
     Send(Outgoing),
     /// The call starts over after the backoff.
@@ -34,8 +34,8 @@ impl From<Exception> for Failure {
     }
 }
 
-pub type Attempted<T> = Result<T, Failure>;
-pub type PartitionResults<T> = BTreeMap<TopicPartition, Result<T, Exception>>;
+pub(crate) type Attempted<T> = Result<T, Failure>;
+pub(crate) type PartitionResults<T> = BTreeMap<TopicPartition, Result<T, Exception>>;
 
 /// Whether an admin call is retried after this error. UNKNOWN_TOPIC_OR_PARTITION is retriable in the protocol, but is
 /// not retried here, so that an unknown topic is reported at once.
@@ -44,24 +44,24 @@ pub(super) fn is_retried(error: ErrorCode) -> bool {
 }
 
 /// Starts the attempt over if `is_retried` holds for the error. Any other error is left to the caller.
-pub fn retry_if_possible(error_code: i16) -> Attempted<()> {
+pub(crate) fn retry_if_possible(error_code: i16) -> Attempted<()> {
     if is_retried(ErrorCode(error_code)) { Err(Failure::Retry) } else { Ok(()) }
 }
 
 /// The result of one entry of a response.
-pub fn result(error_code: i16, message: Option<&str>) -> Result<(), Exception> {
+pub(crate) fn result(error_code: i16, message: Option<&str>) -> Result<(), Exception> {
     let message = message.filter(|message| !message.is_empty());
     if error_code == 0 { Ok(()) } else { Err(exception_with(ErrorCode(error_code), message)) }
 }
 
 /// Retries or fails the call if there is an error.
-pub fn check(error_code: i16, message: Option<&str>) -> Attempted<()> {
+pub(crate) fn check(error_code: i16, message: Option<&str>) -> Attempted<()> {
     retry_if_possible(error_code)?;
     Ok(result(error_code, message)?)
 }
 
 /// One run of a call's code. It yields the responses received so far, in the order of their requests.
-pub struct Attempt<'a> {
+pub(crate) struct Attempt<'a> {
     /// The responses that this run has not used yet.
     responses: std::slice::Iter<'a, Completion>,
 }
@@ -94,7 +94,7 @@ impl<'a> Attempt<'a> {
     }
 
     /// Sends a request to a broker, or with `None` to any. The result is `None` if the broker lacks the API.
-    pub fn send_if_supported<R: Message>(
+    pub(crate) fn send_if_supported<R: Message>(
         &mut self,
         broker: Option<&ClusterNode>,
         request: impl Message + Clone + Send + Sync + 'static,
@@ -111,7 +111,7 @@ impl<'a> Attempt<'a> {
     }
 
     /// Like `send_if_supported`, but fails the call if the broker lacks the API.
-    pub fn send<R: Message>(
+    pub(crate) fn send<R: Message>(
         &mut self,
         broker: Option<&ClusterNode>,
         request: impl Message + Clone + Send + Sync + 'static,
@@ -121,7 +121,7 @@ impl<'a> Attempt<'a> {
     }
 
     /// Requests the metadata of `topics`, or with `None` of all topics.
-    pub fn metadata(&mut self, topics: Option<BTreeSet<&str>>) -> Attempted<MetadataResponse> {
+    pub(crate) fn metadata(&mut self, topics: Option<BTreeSet<&str>>) -> Attempted<MetadataResponse> {
         let topic = |name: &str| MetadataRequestTopic { name: Some(name.to_owned()), ..Default::default() };
         let topics = topics.map(|names| names.into_iter().map(topic).collect());
         let request = MetadataRequest { topics, allow_auto_topic_creation: false, ..Default::default() };
@@ -130,11 +130,11 @@ impl<'a> Attempt<'a> {
     }
 
     /// The brokers by id, from a Metadata request for no topics.
-    pub fn brokers(&mut self) -> Attempted<BTreeMap<i32, ClusterNode>> {
+    pub(crate) fn brokers(&mut self) -> Attempted<BTreeMap<i32, ClusterNode>> {
         Ok(brokers(&self.metadata(Some(BTreeSet::new()))?))
     }
 
-    pub fn broker(&mut self, id: i32) -> Attempted<ClusterNode> {
+    pub(crate) fn broker(&mut self, id: i32) -> Attempted<ClusterNode> {
         let missing = || Exception::new("BrokerNotAvailableException", format!("Broker {id} is not available."));
         Ok(self.brokers()?.remove(&id).ok_or_else(missing)?)
     }
@@ -143,7 +143,7 @@ impl<'a> Attempt<'a> {
     ///
     /// A partition that is unknown or has no leader gets an exception as its result. A retriable error from a leader
     /// starts the whole attempt over.
-    pub fn on_leaders<T>(
+    pub(crate) fn on_leaders<T>(
         &mut self,
         partitions: &[TopicPartition],
         send: impl Fn(&mut Self, &ClusterNode, &[TopicPartition]) -> Attempted<Vec<(TopicPartition, i16, T)>>,
@@ -186,15 +186,15 @@ impl<'a> Attempt<'a> {
     }
 
     /// Looks up the coordinators of `groups`. Returns each coordinator with the groups that it manages.
-    pub fn group_coordinators(&mut self, groups: &[String]) -> Attempted<Vec<(ClusterNode, Vec<String>)>> {
+    pub(crate) fn group_coordinators(&mut self, groups: &[String]) -> Attempted<Vec<(ClusterNode, Vec<String>)>> {
         self.coordinators(GROUP_KEY_TYPE, groups)
     }
 
-    pub fn group_coordinator(&mut self, group: &str) -> Attempted<ClusterNode> {
+    pub(crate) fn group_coordinator(&mut self, group: &str) -> Attempted<ClusterNode> {
         self.coordinator(GROUP_KEY_TYPE, group)
     }
 
-    pub fn transaction_coordinator(&mut self, transactional_id: &str) -> Attempted<ClusterNode> {
+    pub(crate) fn transaction_coordinator(&mut self, transactional_id: &str) -> Attempted<ClusterNode> {
         self.coordinator(TRANSACTION_KEY_TYPE, transactional_id)
     }
 

@@ -12,11 +12,11 @@
 use super::attempt::{Attempt, Attempted, Failure};
 use super::expiry::{self, Stage};
 use super::outgoing::{Outgoing, Route};
-use crate::client::coordinator::Coordinator;
-use crate::client::network::{Completion, Network, Request, SendOptions, UnsupportedVersion};
-use crate::client::outbox::Outbox;
-use crate::node::{AdminCommand, At, CallId, Duration, EventId, Exception, ExtendedAdminCommand, Instant};
-use crate::wire::ApiKey;
+use crate::kafka::client::coordinator::Coordinator;
+use crate::kafka::client::network::{Completion, Network, Request, SendOptions, UnsupportedVersion};
+use crate::kafka::client::outbox::Outbox;
+use crate::protocol::node::{AdminCommand, At, CallId, Duration, EventId, Exception, Instant, OffsetSource};
+use crate::protocol::wire::ApiKey;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum State {
@@ -31,8 +31,8 @@ enum State {
     },
 }
 
-/// Details of timing and of recorded causes that differ between the calls of tools and of commands. They must not be
-/// unified, because trace hashes and share links depend on them.
+/// Details of timing and of recorded causes that differ between the calls of tools and of commands. The share links of
+/// release 0.1.0 name events by their number, and so depend on the timing of commands.
 #[derive(Debug, Clone, Copy)]
 struct Policy {
     /// The resolution of the call's timers, in microseconds.
@@ -50,6 +50,23 @@ impl Policy {
         Policy { tick_us: 1, backoff_min: Duration::from_ms(1), waits_for_broker: true, has_one_request: false };
     const COMMAND: Policy =
         Policy { tick_us: 1000, backoff_min: Duration(0), waits_for_broker: false, has_one_request: true };
+
+    /// The commands that a script can give have their own timing.
+    fn of(command: &AdminCommand) -> Policy {
+        match command {
+            AdminCommand::ListTopics
+            | AdminCommand::DescribeTopic { .. }
+            | AdminCommand::ListReassignments { .. }
+            | AdminCommand::ListOffset { from: OffsetSource::LeaderOfExistingTopic, .. }
+            | AdminCommand::DescribeProducers { .. }
+            | AdminCommand::DescribeCluster
+            | AdminCommand::DescribeConfigs { .. }
+            | AdminCommand::ListGroups
+            | AdminCommand::DeleteGroup { .. }
+            | AdminCommand::AlterGroupOffsets { .. } => Policy::TOOL,
+            _ => Policy::COMMAND,
+        }
+    }
 
     /// This policy, adjusted for a call that turns out to need a coordinator lookup.
     fn with_lookup(self) -> Policy {
@@ -82,17 +99,8 @@ pub(super) struct Call {
 }
 
 impl Call {
-    pub fn new(id: CallId, command: Option<AdminCommand>, timeout: Duration, backoff: Duration, at: At) -> Call {
-        use ExtendedAdminCommand::{AlterConfigs, CreatePartitions, CreateTopic};
-        // Extended commands are timed like a tool's calls, except for these three, which extend ordinary commands.
-        let policy = match command {
-            Some(AdminCommand::Extended(CreateTopic { .. } | CreatePartitions { .. } | AlterConfigs { .. })) => {
-                Policy::COMMAND
-            }
-            Some(AdminCommand::Extended(_)) | None => Policy::TOOL,
-            Some(_) => Policy::COMMAND,
-        };
-
+    pub(crate) fn new(id: CallId, command: Option<AdminCommand>, timeout: Duration, backoff: Duration, at: At) -> Call {
+        let policy = command.as_ref().map_or(Policy::TOOL, Policy::of);
         Call {
             id,
             policy,
@@ -108,20 +116,20 @@ impl Call {
         }
     }
 
-    pub fn is_due(&self, at: At) -> bool {
+    pub(crate) fn is_due(&self, at: At) -> bool {
         matches!(self.state, State::Due(due) if due <= at.now.mono)
     }
 
-    pub fn is_unsent(&self) -> bool {
+    pub(crate) fn is_unsent(&self) -> bool {
         matches!(self.state, State::Unsent { .. })
     }
 
-    pub fn is_expired(&self, at: At) -> bool {
+    pub(crate) fn is_expired(&self, at: At) -> bool {
         self.deadline <= at.now.mono
     }
 
     /// What the call throws at its deadline. `method` is its name in Kafka's client.
-    pub fn timeout_exception(&self, method: &str, network: &Network, at: At) -> Exception {
+    pub(crate) fn timeout_exception(&self, method: &str, network: &Network, at: At) -> Exception {
         let now_ms = at.now.wall_ms;
         let next_try_ms = now_ms.saturating_add_unsigned(self.backoff.as_ms());
         let in_flight = Stage::InFlight { now_ms, next_try_ms, tries: self.tries };
@@ -158,7 +166,7 @@ impl Call {
     ///
     /// CreateTopics is left to its response, which the broker sends at the same deadline. Closing its connection would
     /// renumber the events that the oldest share links name.
-    pub fn abandon_request(&self, network: &mut Network, outbox: &mut Outbox<'_>) {
+    pub(crate) fn abandon_request(&self, network: &mut Network, outbox: &mut Outbox<'_>) {
         let api = self.request.as_ref().map(|request| request.body.api());
         if let State::InFlight { node } = self.state
             && api != Some(ApiKey::CREATE_TOPICS)
@@ -167,22 +175,22 @@ impl Call {
         }
     }
 
-    pub fn next_timeout(&self) -> Instant {
+    pub(crate) fn next_timeout(&self) -> Instant {
         if let State::Due(due) = self.state { due.min(self.deadline) } else { self.deadline }
     }
 
     /// The events that the result waited for.
-    pub fn causes(&self) -> [EventId; 2] {
+    pub(crate) fn causes(&self) -> [EventId; 2] {
         [self.called_by, self.responses.last().map_or(self.called_by, |done| done.sent_by)]
     }
 
-    pub fn on_response(&mut self, done: Completion) {
+    pub(crate) fn on_response(&mut self, done: Completion) {
         self.responses.push(done);
         self.state = State::Due(Instant::ZERO);
     }
 
     /// Runs the call's function with the responses so far. Without a result, prepares a request or starts the backoff.
-    pub fn resume<T>(
+    pub(crate) fn resume<T>(
         &mut self,
         function: impl FnOnce(&mut Attempt<'_>) -> Attempted<T>,
         network: &mut Network,
@@ -226,7 +234,7 @@ impl Call {
     ///
     /// If the broker does not support the request, a call with only one request fails here. Any other call gets that
     /// outcome as its response, because its function may fall back to another request.
-    pub fn send(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) -> Result<bool, UnsupportedVersion> {
+    pub(crate) fn send(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) -> Result<bool, UnsupportedVersion> {
         let (State::Unsent { contacted }, Some(request)) = (self.state, &self.request) else { return Ok(false) };
 
         // If the attempt to connect to a resolved broker has failed, starting over looks the broker up again.

@@ -6,21 +6,23 @@
 use super::attempt::{Attempt, Attempted, Failure, is_retried, result};
 use super::outgoing::Route;
 use super::share;
-use crate::client::coordinator::CoordinatorKey;
-use crate::client::exceptions::{check, exception_with};
-use crate::client::network::Completion;
-use crate::client::{decode_assignment, group_offsets, topics};
-use crate::node::{
-    ExtendedReply, GroupDescription, GroupMetadata, MemberDescription, MemberDetails, OffsetAndMetadata, Reply,
-    TopicPartition, TransactionDescription,
+use crate::kafka::client::coordinator::CoordinatorKey;
+use crate::kafka::client::exceptions::{check, exception_with};
+use crate::kafka::client::network::Completion;
+use crate::kafka::client::{decode_assignment, group_offsets, topics};
+use crate::protocol::node::{
+    GroupDescription, GroupMetadata, MemberDescription, MemberDetails, OffsetAndMetadata, Reply, TopicPartition,
+    TransactionDescription,
 };
-use crate::wire::ErrorCode;
-use crate::wire::messages::consumer_group_describe::{
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::consumer_group_describe::{
     Assignment, ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse,
 };
-use crate::wire::messages::describe_groups::{DescribeGroupsRequest, DescribeGroupsResponse};
-use crate::wire::messages::describe_transactions::{DescribeTransactionsRequest, DescribeTransactionsResponse};
-use crate::wire::messages::offset_commit::OffsetCommitResponse;
+use crate::protocol::wire::messages::describe_groups::{DescribeGroupsRequest, DescribeGroupsResponse};
+use crate::protocol::wire::messages::describe_transactions::{
+    DescribeTransactionsRequest, DescribeTransactionsResponse,
+};
+use crate::protocol::wire::messages::offset_commit::OffsetCommitResponse;
 
 /// Describes a group of any protocol. As in Kafka, it tries ConsumerGroupDescribe first, then DescribeGroups. A group
 /// that exists and is neither a consumer group nor a classic group is then described as a share group.
@@ -41,47 +43,30 @@ pub(super) fn describe_group(group: &str, attempt: &mut Attempt<'_>) -> Attempte
         .map_err(|error| resend_or_fail(error, not_found_message(error, group)))
 }
 
-/// Fetches all committed offsets of a group. An error of any partition fails the call.
-pub(super) fn list_offsets(
-    group: &str,
-    require_stable: bool,
-    attempt: &mut Attempt<'_>,
-) -> Attempted<group_offsets::Offsets> {
-    let done = attempt.send_to(group_route(group), group_offsets::fetch_request(group, None, require_stable))?;
-    group_offsets::fetch_result(done).map_err(|error| resend_or_fail(error, not_found_message(error, group)))
-}
-
 /// Fetches a group's committed offsets. Like Kafka's admin client, it omits a partition with an error, such as one
 /// whose offset is in an open transaction.
-pub(super) fn fetch_offsets(
+pub(super) fn list_offsets(
     group: &str,
     partitions: Option<&[TopicPartition]>,
     require_stable: bool,
     attempt: &mut Attempt<'_>,
-) -> Attempted<ExtendedReply> {
+) -> Attempted<Reply> {
     let done = attempt.send_to(group_route(group), group_offsets::fetch_request(group, partitions, require_stable))?;
     let entries =
         group_offsets::fetched_entries(done).map_err(|error| resend_or_fail(error, not_found_message(error, group)))?;
-    Ok(ExtendedReply::Offsets(entries.into_iter().filter_map(Result::ok).collect()))
+    Ok(Reply::CommittedOffsets(entries.into_iter().filter_map(Result::ok).collect()))
 }
 
-fn send_commit<'a>(
-    group: &str,
-    offsets: &[(TopicPartition, OffsetAndMetadata)],
-    attempt: &mut Attempt<'a>,
-) -> Attempted<&'a Completion> {
-    let request =
-        group_offsets::commit_request(GroupMetadata::new(group.to_owned()), &offsets.iter().cloned().collect());
-    attempt.send_to(group_route(group), request)
-}
-
-/// Commits offsets for a group. Unlike [`alter_offsets`], it reports the error of each partition.
-pub(super) fn commit_offsets(
+/// Commits offsets for a group, and reports the error of each partition.
+pub(super) fn alter_offsets(
     group: &str,
     offsets: &[(TopicPartition, OffsetAndMetadata)],
     attempt: &mut Attempt<'_>,
-) -> Attempted<ExtendedReply> {
-    let response: OffsetCommitResponse = send_commit(group, offsets, attempt)?
+) -> Attempted<Reply> {
+    let request =
+        group_offsets::commit_request(GroupMetadata::new(group.to_owned()), &offsets.iter().cloned().collect());
+    let response: OffsetCommitResponse = attempt
+        .send_to(group_route(group), request)?
         .response()
         .map_err(|error| resend_or_fail(error, None))?;
 
@@ -97,23 +82,7 @@ pub(super) fn commit_offsets(
         }
     }
 
-    Ok(ExtendedReply::PartitionErrors(errors))
-}
-
-/// Commits offsets for a group. An error of any partition fails the call.
-pub(super) fn alter_offsets(
-    group: &str,
-    offsets: &[(TopicPartition, OffsetAndMetadata)],
-    attempt: &mut Attempt<'_>,
-) -> Attempted<Reply> {
-    let done = send_commit(group, offsets, attempt)?;
-    group_offsets::commit_result(done)
-        .map(|()| Reply::Done)
-        .map_err(|error| {
-            let partitions = topics::display_all(offsets.iter().map(|(partition, _)| partition));
-            let message = format!("Failed altering group offsets for the following partitions: {partitions}");
-            resend_or_fail(error, Some(message))
-        })
+    Ok(Reply::PartitionErrors(errors))
 }
 
 pub(super) fn describe_transaction(id: &str, attempt: &mut Attempt<'_>) -> Attempted<Reply> {

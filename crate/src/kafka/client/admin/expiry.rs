@@ -1,8 +1,8 @@
 //! The TimeoutException of an admin call. As in KafkaAdminClient, its message says how far the call had got.
 
-use crate::client::exceptions::timeout;
-use crate::node::Exception;
-use crate::wire::ApiKey;
+use crate::kafka::client::exceptions::timeout;
+use crate::protocol::node::Exception;
+use crate::protocol::wire::ApiKey;
 
 /// The calls that Kafka runs through its AdminApiDriver: each method's name, and the driver's name for it.
 const DRIVEN_CALLS: [(&str, &str); 16] = [

@@ -9,14 +9,14 @@ mod call;
 mod commands;
 mod coordinated;
 mod expiry;
-mod extended;
 mod outgoing;
+mod queries;
 pub(crate) mod requests;
 pub(crate) mod share;
 
 pub(crate) use self::attempt::{Attempt, Attempted, PartitionResults, check, result, retry_if_possible};
-pub(super) use self::commands::found_offset;
 pub(crate) use self::coordinated::assigned_partitions;
+pub(super) use self::queries::found_offset;
 
 use self::call::Call;
 use super::config::AdminConfig;
@@ -27,8 +27,8 @@ use super::instant;
 use super::metadata::{Metadata, TopicPolicy};
 use super::network::{Completion, Network, Request, UnsupportedVersion};
 use super::outbox::Outbox;
-use crate::node::{
-    AdminCommand, At, CallId, Command, Duration, Effect, Exception, ExtendedCommand, Input, Instant, Reply, Rng,
+use crate::protocol::node::{
+    AdminCommand, At, CallId, Command, Duration, Effect, Exception, Input, Instant, Reply, Rng,
 };
 
 /// Generous, like KafkaAdminClient's limit. In practice few calls are in flight.
@@ -45,7 +45,7 @@ pub(crate) struct AdminClient {
 }
 
 impl AdminClient {
-    pub fn new(client_id: String, config: &AdminConfig, rng: &Rng) -> AdminClient {
+    pub(crate) fn new(client_id: String, config: &AdminConfig, rng: &Rng) -> AdminClient {
         let policy = TopicPolicy { max_idle_ms: None, allow_auto_creation: false };
         let metadata = Metadata::new(&config.connection, policy, rng.fork("metadata"));
         let duration = |ms: i64| Duration::from_ms(ms.max(0).unsigned_abs());
@@ -58,11 +58,11 @@ impl AdminClient {
         }
     }
 
-    pub fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
+    pub(crate) fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
         drive(self, input, &mut Outbox::new(at, out));
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         if self.closed {
             return None;
         }
@@ -75,7 +75,7 @@ impl AdminClient {
 
     /// Starts or continues a tool's call, and returns its result once it has one. Each call needs an `id` of its own.
     /// `name` is the call's name in Kafka's client, and `timeout` replaces `default.api.timeout.ms`.
-    pub fn poll<T>(
+    pub(crate) fn poll<T>(
         &mut self,
         id: CallId,
         name: &str,
@@ -99,12 +99,12 @@ impl AdminClient {
     }
 
     /// Whether [`poll`](Self::poll) can make progress.
-    pub fn needs_poll(&self, at: At) -> bool {
+    pub(crate) fn needs_poll(&self, at: At) -> bool {
         self.calls.iter().any(|call| call.is_due(at) || call.is_expired(at))
     }
 
     /// Whether a request waits for [`handle`](Self::handle) to send it.
-    pub fn has_unsent(&self) -> bool {
+    pub(crate) fn has_unsent(&self) -> bool {
         self.calls.iter().any(Call::is_unsent)
     }
 
@@ -171,7 +171,7 @@ impl Driven for AdminClient {
 
     fn command(&mut self, call: CallId, command: Command, outbox: &mut Outbox<'_>) {
         let (command, timeout) = match command {
-            Command::Extended(ExtendedCommand::WithTimeout { timeout, command }) => (*command, timeout),
+            Command::WithTimeout { timeout, command } => (*command, timeout),
             command => (command, self.default_timeout),
         };
 

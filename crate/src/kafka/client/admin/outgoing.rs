@@ -3,12 +3,12 @@
 use std::fmt;
 use std::sync::Arc;
 
-use crate::client::coordinator::CoordinatorKey;
-use crate::client::group_offsets::LAST_VERSION_BY_NAME;
-use crate::client::network::{Network, Request, SendOptions, UnsupportedVersion};
-use crate::client::outbox::Outbox;
-use crate::node::{CallId, ClusterNode, TopicPartition};
-use crate::wire::{ApiKey, Message};
+use crate::kafka::client::coordinator::CoordinatorKey;
+use crate::kafka::client::group_offsets::LAST_VERSION_BY_NAME;
+use crate::kafka::client::network::{Network, Request, SendOptions, UnsupportedVersion};
+use crate::kafka::client::outbox::Outbox;
+use crate::protocol::node::{CallId, ClusterNode, TopicPartition};
+use crate::protocol::wire::{ApiKey, Message};
 
 /// The last Fetch version that identifies topics by name.
 const LAST_FETCH_BY_NAME: i16 = 12;

@@ -1,30 +1,32 @@
 //! Builds the requests that both admin commands and the tools send, and reads the responses that both need.
 
-use crate::client::group_offsets;
-use crate::client::topics::{by_topic, indexes_by_topic};
-use crate::node::{GroupMetadata, NewTopic, PartitionReassignment, TopicPartition};
-use crate::wire::messages::configs::{
+use crate::kafka::client::group_offsets;
+use crate::kafka::client::topics::{by_topic, indexes_by_topic};
+use crate::protocol::node::{GroupMetadata, NewTopic, PartitionReassignment, TopicPartition};
+use crate::protocol::wire::messages::configs::{
     DescribeConfigsRequest, DescribeConfigsResource, IncrementalAlterConfigsRequest, IncrementalAlterConfigsResource,
     IncrementalAlterableConfig,
 };
-use crate::wire::messages::create_topics::{
+use crate::protocol::wire::messages::create_topics::{
     CreatableReplicaAssignment, CreatableTopic, CreatableTopicConfig, CreateTopicsRequest,
 };
-use crate::wire::messages::delete_records::{DeleteRecordsPartition, DeleteRecordsRequest, DeleteRecordsTopic};
-use crate::wire::messages::delete_topics::{DeleteTopicState, DeleteTopicsRequest};
-use crate::wire::messages::describe_quorum::{AskedPartition, AskedTopic, DescribeQuorumRequest};
-use crate::wire::messages::describe_topic_partitions::{DescribeTopicPartitionsRequest, TopicRequest};
-use crate::wire::messages::elect_leaders::{ElectLeadersRequest, TopicPartitions};
-use crate::wire::messages::list_offsets::{ListOffsetsPartition, ListOffsetsRequest, ListOffsetsTopic};
-use crate::wire::messages::offset_commit::OffsetCommitRequest;
-use crate::wire::messages::reassignments::{
+use crate::protocol::wire::messages::delete_records::{
+    DeleteRecordsPartition, DeleteRecordsRequest, DeleteRecordsTopic,
+};
+use crate::protocol::wire::messages::delete_topics::{DeleteTopicState, DeleteTopicsRequest};
+use crate::protocol::wire::messages::describe_quorum::{AskedPartition, AskedTopic, DescribeQuorumRequest};
+use crate::protocol::wire::messages::describe_topic_partitions::{DescribeTopicPartitionsRequest, TopicRequest};
+use crate::protocol::wire::messages::elect_leaders::{ElectLeadersRequest, TopicPartitions};
+use crate::protocol::wire::messages::list_offsets::{ListOffsetsPartition, ListOffsetsRequest, ListOffsetsTopic};
+use crate::protocol::wire::messages::offset_commit::OffsetCommitRequest;
+use crate::protocol::wire::messages::reassignments::{
     AlterPartitionReassignmentsRequest, ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse,
     ListPartitionReassignmentsTopics, ReassignablePartition, ReassignableTopic,
 };
 
 /// Timestamps of ListOffsets.
-pub const LATEST: i64 = -1;
-pub const EARLIEST: i64 = -2;
+pub(crate) const LATEST: i64 = -1;
+pub(crate) const EARLIEST: i64 = -2;
 
 /// A consumer's `replica_id`.
 pub(super) const CONSUMER: i32 = -1;
@@ -34,9 +36,9 @@ const SET: i8 = 0;
 const DELETE: i8 = 1;
 
 /// A key with its new value, or with `None` to delete it.
-pub type ConfigChange<'a> = (&'a str, Option<&'a str>);
+pub(crate) type ConfigChange<'a> = (&'a str, Option<&'a str>);
 
-pub fn create_topics(topics: &[NewTopic], timeout_ms: i32) -> CreateTopicsRequest {
+pub(crate) fn create_topics(topics: &[NewTopic], timeout_ms: i32) -> CreateTopicsRequest {
     CreateTopicsRequest { topics: topics.iter().map(creatable).collect(), timeout_ms, ..Default::default() }
 }
 
@@ -65,21 +67,21 @@ fn creatable(topic: &NewTopic) -> CreatableTopic {
 }
 
 /// Builds a DeleteTopics request for version 6 and later.
-pub fn delete_topics(names: &[String], timeout_ms: i32) -> DeleteTopicsRequest {
+pub(crate) fn delete_topics(names: &[String], timeout_ms: i32) -> DeleteTopicsRequest {
     let topics = names
         .iter()
         .map(|name| DeleteTopicState { name: Some(name.clone()), ..Default::default() });
     DeleteTopicsRequest { topics: topics.collect(), timeout_ms, ..Default::default() }
 }
 
-pub fn describe_topic_partitions(names: &[String]) -> DescribeTopicPartitionsRequest {
+pub(crate) fn describe_topic_partitions(names: &[String]) -> DescribeTopicPartitionsRequest {
     let topics = names
         .iter()
         .map(|name| TopicRequest { name: name.clone(), ..Default::default() });
     DescribeTopicPartitionsRequest { topics: topics.collect(), ..Default::default() }
 }
 
-pub fn describe_configs(resource_type: i8, names: &[String], include_synonyms: bool) -> DescribeConfigsRequest {
+pub(crate) fn describe_configs(resource_type: i8, names: &[String], include_synonyms: bool) -> DescribeConfigsRequest {
     let resource =
         |name: &String| DescribeConfigsResource { resource_type, resource_name: name.clone(), ..Default::default() };
     DescribeConfigsRequest { resources: names.iter().map(resource).collect(), include_synonyms, ..Default::default() }
@@ -87,7 +89,7 @@ pub fn describe_configs(resource_type: i8, names: &[String], include_synonyms: b
 
 /// Builds an IncrementalAlterConfigs request. A deleted key has the value `deleted_value`: commands send null, and
 /// tools an empty string.
-pub fn alter_configs(
+pub(crate) fn alter_configs(
     resource_type: i8,
     name: &str,
     changes: &[ConfigChange<'_>],
@@ -106,21 +108,25 @@ pub fn alter_configs(
     IncrementalAlterConfigsRequest { resources: vec![resource], ..Default::default() }
 }
 
-pub fn describe_quorum() -> DescribeQuorumRequest {
+pub(crate) fn describe_quorum() -> DescribeQuorumRequest {
     let partitions = vec![AskedPartition::default()];
     let topic = AskedTopic { topic_name: "__cluster_metadata".to_owned(), partitions, ..Default::default() };
     DescribeQuorumRequest { topics: vec![topic], ..Default::default() }
 }
 
 /// Builds an ElectLeaders request for `partitions`, or with `None` for all partitions.
-pub fn elect_leaders(partitions: Option<&[TopicPartition]>, unclean: bool, timeout_ms: i32) -> ElectLeadersRequest {
+pub(crate) fn elect_leaders(
+    partitions: Option<&[TopicPartition]>,
+    unclean: bool,
+    timeout_ms: i32,
+) -> ElectLeadersRequest {
     let topic = |topic, partitions| TopicPartitions { topic, partitions, ..Default::default() };
     let topic_partitions = partitions.map(|partitions| indexes_by_topic(partitions, topic));
     ElectLeadersRequest { election_type: unclean.into(), topic_partitions, timeout_ms, ..Default::default() }
 }
 
 /// Builds a DeleteRecords request. `offsets` pairs each partition with the first offset to keep.
-pub fn delete_records(offsets: &[(&TopicPartition, i64)], timeout_ms: i32) -> DeleteRecordsRequest {
+pub(crate) fn delete_records(offsets: &[(&TopicPartition, i64)], timeout_ms: i32) -> DeleteRecordsRequest {
     let entries = offsets.iter().map(|&(partition, offset)| {
         (partition, DeleteRecordsPartition { partition_index: partition.partition, offset, ..Default::default() })
     });
@@ -129,7 +135,7 @@ pub fn delete_records(offsets: &[(&TopicPartition, i64)], timeout_ms: i32) -> De
 }
 
 /// Builds a reassignment request. `targets` pairs each partition with its new replicas, or with `None` to cancel.
-pub fn reassign(
+pub(crate) fn reassign(
     targets: &[(&TopicPartition, Option<&Vec<i32>>)],
     timeout_ms: i32,
 ) -> AlterPartitionReassignmentsRequest {
@@ -157,7 +163,7 @@ pub(super) fn list_reassignments(
     ListPartitionReassignmentsRequest { topics, timeout_ms, ..Default::default() }
 }
 
-pub fn ongoing_reassignments(
+pub(crate) fn ongoing_reassignments(
     response: ListPartitionReassignmentsResponse,
 ) -> Vec<(TopicPartition, PartitionReassignment)> {
     let mut reassignments = Vec::new();
@@ -176,7 +182,7 @@ pub fn ongoing_reassignments(
 }
 
 /// Builds a ListOffsets request as a `read_uncommitted` consumer sends it.
-pub fn list_offsets(partitions: &[TopicPartition], timestamp: i64, timeout_ms: i32) -> ListOffsetsRequest {
+pub(crate) fn list_offsets(partitions: &[TopicPartition], timestamp: i64, timeout_ms: i32) -> ListOffsetsRequest {
     let entries = partitions.iter().map(|partition| {
         (partition, ListOffsetsPartition { partition_index: partition.partition, timestamp, ..Default::default() })
     });
@@ -184,6 +190,9 @@ pub fn list_offsets(partitions: &[TopicPartition], timestamp: i64, timeout_ms: i
     ListOffsetsRequest { replica_id: CONSUMER, topics, timeout_ms, ..Default::default() }
 }
 
-pub fn alter_group_offsets(group: &str, offsets: &[(TopicPartition, i64)]) -> OffsetCommitRequest {
-    group_offsets::commit_request(GroupMetadata::new(group.to_owned()), &group_offsets::without_epochs(offsets))
+pub(crate) fn alter_group_offsets(group: &str, offsets: &[(TopicPartition, i64)]) -> OffsetCommitRequest {
+    let offsets = offsets
+        .iter()
+        .map(|(partition, offset)| (partition.clone(), (*offset).into()));
+    group_offsets::commit_request(GroupMetadata::new(group.to_owned()), &offsets.collect())
 }

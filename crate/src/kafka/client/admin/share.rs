@@ -2,9 +2,11 @@
 
 use super::attempt::{Attempt, Attempted, Failure, check};
 use super::coordinated::assigned_partitions;
-use crate::node::{ClusterNode, GroupDescription, MemberDescription, TopicPartition};
-use crate::wire::messages::share::describe::{DescribedGroup, ShareGroupDescribeRequest, ShareGroupDescribeResponse};
-use crate::wire::messages::share::offsets::{
+use crate::protocol::node::{ClusterNode, GroupDescription, MemberDescription, TopicPartition};
+use crate::protocol::wire::messages::share::describe::{
+    DescribedGroup, ShareGroupDescribeRequest, ShareGroupDescribeResponse,
+};
+use crate::protocol::wire::messages::share::offsets::{
     DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsRequestGroup, DescribeShareGroupOffsetsResponse,
 };
 

@@ -2,7 +2,7 @@
 
 use super::reader::Reader;
 use super::{ConfigError, ConnectionConfig, KnownKey, no_effect};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
 
 /// The admin client's default is shorter than that of producers and consumers.
 const ADMIN_CONNECTIONS_MAX_IDLE_MS: i64 = 300_000;

@@ -1,11 +1,11 @@
 //! A consumer's configuration (Kafka's ConsumerConfig).
 
-use super::group::{GROUP_KEYS, GroupConfig, GroupKeys, GroupProtocol};
+use super::group::{GROUP_KEYS, GroupConfig, GroupProtocol};
 use super::reader::Reader;
 use super::{CONNECTIONS_MAX_IDLE_MS, ConfigError, ConnectionConfig, KnownKey, no_effect};
-pub(crate) use crate::config::duration_ms;
-use crate::ordered::BTreeMap;
-use crate::sorting::SharedSort;
+use crate::basics::ordered::BTreeMap;
+use crate::basics::sorting::SharedSort;
+pub(crate) use crate::protocol::config::duration_ms;
 
 /// auto.offset.reset.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -36,84 +36,32 @@ pub struct ConsumerConfig {
     pub isolation_level: IsolationLevel,
     pub max_partition_fetch_bytes: i32,
     pub max_poll_records: i32,
+    /// Kafka has a consumer class for each `group.protocol`, and selects it even if there is no group.
+    pub protocol: GroupProtocol,
+    /// Present if `group.id` is set.
+    pub group: Option<GroupConfig>,
+    /// `auto.offset.reset=by_duration:…` (KIP-1106). Overrides `auto_offset_reset`.
+    pub reset_by_duration_ms: Option<i64>,
     /// Keys that were set but have no effect in this client.
     pub no_effect: Vec<&'static str>,
 }
 
 impl ConsumerConfig {
-    /// Reads Kafka's keys for a consumer without a group: group keys are validated and listed in `no_effect`. Use
-    /// [`ConsumerSettings::parse`] for groups and `auto.offset.reset=by_duration`.
-    pub fn parse(given: &BTreeMap<String, String>) -> Result<ConsumerConfig, ConfigError> {
-        let (settings, _) = read(given, GroupKeys::OnlyValidated)?;
-        if settings.reset_by_duration_ms.is_some() {
-            let key = "auto.offset.reset";
-            return Err(ConfigError::NotServed { key, value: given.get(key).cloned().unwrap_or_default() });
-        }
-        Ok(settings.consumer)
-    }
-
-    /// All consumer config keys. The group keys are marked as having no effect.
-    pub fn known_keys() -> Vec<KnownKey> {
-        let without_group = |key: KnownKey| KnownKey { acts: key.acts && !GROUP_KEYS.contains(&key.name), ..key };
-        ConsumerSettings::known_keys()
-            .into_iter()
-            .map(without_group)
-            .collect()
-    }
-}
-
-/// All settings of a consumer.
-#[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct ConsumerSettings {
-    pub consumer: ConsumerConfig,
-    /// Present if `group.id` is set.
-    pub group: Option<GroupConfig>,
-    /// `auto.offset.reset=by_duration:…` (KIP-1106). Overrides [`ConsumerConfig::auto_offset_reset`].
-    pub reset_by_duration_ms: Option<i64>,
-    /// The `group.protocol` that applies if `group` is absent.
-    pub(crate) protocol_without_group: GroupProtocol,
-}
-
-impl ConsumerSettings {
     /// Reads Kafka's keys. `bootstrap.servers` is the only one without a default.
-    pub fn parse(given: &BTreeMap<String, String>) -> Result<ConsumerSettings, ConfigError> {
-        read(given, GroupKeys::Used).map(|(settings, _)| settings)
+    pub fn parse(given: &BTreeMap<String, String>) -> Result<ConsumerConfig, ConfigError> {
+        read(given).map(|(config, _)| config)
     }
 
     /// All consumer config keys.
     pub fn known_keys() -> Vec<KnownKey> {
         // Reading a minimal valid config records every key, with its default.
         let given = BTreeMap::from([("bootstrap.servers".to_owned(), "localhost:9092".to_owned())]);
-        read(&given, GroupKeys::Used)
-            .map(|(_, known)| known)
-            .unwrap_or_default()
-    }
-
-    /// Kafka has a consumer class for each `group.protocol`, and selects it even if there is no group.
-    pub(crate) fn protocol(&self) -> GroupProtocol {
-        self.group
-            .as_ref()
-            .map_or(self.protocol_without_group, |group| group.protocol)
-    }
-}
-
-impl From<ConsumerConfig> for ConsumerSettings {
-    fn from(consumer: ConsumerConfig) -> ConsumerSettings {
-        ConsumerSettings {
-            consumer,
-            group: None,
-            reset_by_duration_ms: None,
-            protocol_without_group: GroupProtocol::Classic,
-        }
+        read(&given).map(|(_, known)| known).unwrap_or_default()
     }
 }
 
 /// Reads the settings, and lists all known keys.
-fn read(
-    given: &BTreeMap<String, String>,
-    group_keys: GroupKeys,
-) -> Result<(ConsumerSettings, Vec<KnownKey>), ConfigError> {
+fn read(given: &BTreeMap<String, String>) -> Result<(ConsumerConfig, Vec<KnownKey>), ConfigError> {
     let mut keys = Reader::new(given);
     let isolation = keys.one_of("isolation.level", "read_uncommitted", &["read_committed", "read_uncommitted"])?;
     let reset_text = keys.string("auto.offset.reset", "latest");
@@ -138,24 +86,24 @@ fn read(
         },
         max_partition_fetch_bytes: keys.int("max.partition.fetch.bytes", 1_048_576, 0..=i32::MAX)?,
         max_poll_records: keys.int("max.poll.records", 500, 1..=i32::MAX)?,
+        protocol: GroupProtocol::read(&mut keys)?,
+        group: None,
+        reset_by_duration_ms,
         no_effect: Vec::new(),
     };
 
-    let protocol = GroupProtocol::read(&mut keys)?;
-    let group = GroupConfig::read(&mut keys, protocol, group_keys)?;
+    config.group = GroupConfig::read(&mut keys, config.protocol)?;
     super::reject_interceptor_classes("consumer", &interceptors)?;
 
     let (no_effect, known) = keys.finish(&[no_effect::ALL_CLIENTS, no_effect::CONSUMER])?;
     config.no_effect = no_effect;
-    if group.is_none() {
-        let acts_without_group = |key: &str| key == "group.protocol" && group_keys == GroupKeys::Used;
-        let is_unused = |key: &&str| given.contains_key(*key) && !acts_without_group(key);
+    if config.group.is_none() {
+        let is_unused = |key: &&str| given.contains_key(*key) && *key != "group.protocol";
         config.no_effect.extend(GROUP_KEYS.iter().copied().filter(is_unused));
     }
     config.no_effect.shared_sort();
 
-    let settings = ConsumerSettings { consumer: config, group, reset_by_duration_ms, protocol_without_group: protocol };
-    Ok((settings, known))
+    Ok((config, known))
 }
 
 fn offset_reset(value: &str) -> Result<OffsetReset, ConfigError> {

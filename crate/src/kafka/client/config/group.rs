@@ -2,8 +2,8 @@
 
 use super::ConfigError;
 use super::reader::Reader;
-use crate::controller::check_topic_name;
-use crate::node::Exception;
+use crate::kafka::controller::check_topic_name;
+use crate::protocol::node::Exception;
 
 /// The keys that [`GroupProtocol::read`] and [`GroupConfig::read`] take.
 pub(super) const GROUP_KEYS: &[&str] = &[
@@ -22,14 +22,6 @@ pub(super) const GROUP_KEYS: &[&str] = &[
 
 const DEFAULT_ASSIGNORS: &str = "class org.apache.kafka.clients.consumer.RangeAssignor,\
                                  class org.apache.kafka.clients.consumer.CooperativeStickyAssignor";
-
-/// What a consumer does with the [`GROUP_KEYS`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum GroupKeys {
-    Used,
-    /// The consumer has no group, even if `group.id` is set.
-    OnlyValidated,
-}
 
 /// `group.protocol`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -102,11 +94,7 @@ pub struct GroupConfig {
 
 impl GroupConfig {
     /// Validates the group keys. Returns the config if they are used and include a `group.id`.
-    pub(super) fn read(
-        keys: &mut Reader<'_>,
-        protocol: GroupProtocol,
-        group_keys: GroupKeys,
-    ) -> Result<Option<GroupConfig>, ConfigError> {
+    pub(super) fn read(keys: &mut Reader<'_>, protocol: GroupProtocol) -> Result<Option<GroupConfig>, ConfigError> {
         let strategy = keys.string("partition.assignment.strategy", DEFAULT_ASSIGNORS);
         let config = GroupConfig {
             group_id: keys.optional("group.id").unwrap_or_default(),
@@ -148,9 +136,6 @@ impl GroupConfig {
             return failed("IllegalArgumentException", "Heartbeat must be set lower than the session timeout");
         }
 
-        if group_keys == GroupKeys::OnlyValidated {
-            return Ok(None);
-        }
         Ok(Some(GroupConfig { assignors: assignors(&strategy)?, ..config }))
     }
 }

@@ -16,14 +16,14 @@ mod share;
 use std::fmt;
 
 pub use admin::AdminConfig;
-pub use consumer::{ConsumerConfig, ConsumerSettings, IsolationLevel, OffsetReset};
-pub use group::{Assignor, GroupConfig, GroupProtocol};
-pub use producer::{ProducerConfig, ProducerSettings, TransactionConfig};
+pub use consumer::{ConsumerConfig, IsolationLevel, OffsetReset};
+pub(crate) use group::{Assignor, GroupConfig, GroupProtocol};
+pub use producer::{ProducerConfig, TransactionConfig};
 pub use reader::KnownKey;
-pub use share::ShareConsumerSettings;
+pub use share::ShareConsumerConfig;
 
-use crate::message::{Argument, Message, message};
-use crate::node::{Address, Exception};
+use crate::basics::message::{Argument, Message, message};
+use crate::protocol::node::{Address, Exception};
 
 /// Why a client configuration is invalid.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 
 /// How a value is validated, even though it is unused.
 #[derive(Debug, Clone, Copy)]
-pub enum Check {
+pub(crate) enum Check {
     Any,
     Boolean,
     Int(i32, i32),
@@ -18,7 +18,7 @@ pub enum Check {
 }
 
 #[derive(Debug, Clone, Copy)]
-pub struct NoEffect {
+pub(crate) struct NoEffect {
     pub name: &'static str,
     pub default: Option<&'static str>,
     pub check: Check,
@@ -31,7 +31,7 @@ impl NoEffect {
 }
 
 /// Keys that all clients share: security, metrics, buffers.
-pub const ALL_CLIENTS: &[NoEffect] = &[
+pub(crate) const ALL_CLIENTS: &[NoEffect] = &[
     NoEffect::new(
         "client.dns.lookup",
         Some("use_all_dns_ips"),
@@ -123,7 +123,7 @@ pub const ALL_CLIENTS: &[NoEffect] = &[
 ];
 
 /// Keys of producers.
-pub const PRODUCER: &[NoEffect] = &[
+pub(crate) const PRODUCER: &[NoEffect] = &[
     NoEffect::new("enable.metrics.push", Some("true"), Check::Boolean),
     NoEffect::new("key.serializer", None, Check::Serde),
     NoEffect::new("receive.buffer.bytes", Some("32768"), Check::Int(-1, i32::MAX)),
@@ -131,7 +131,7 @@ pub const PRODUCER: &[NoEffect] = &[
 ];
 
 /// Keys of consumers.
-pub const CONSUMER: &[NoEffect] = &[
+pub(crate) const CONSUMER: &[NoEffect] = &[
     NoEffect::new("enable.metrics.push", Some("true"), Check::Boolean),
     NoEffect::new("key.deserializer", None, Check::Serde),
     NoEffect::new("receive.buffer.bytes", Some("65536"), Check::Int(-1, i32::MAX)),
@@ -141,7 +141,7 @@ pub const CONSUMER: &[NoEffect] = &[
 ];
 
 /// Keys of admin clients.
-pub const ADMIN: &[NoEffect] = &[
+pub(crate) const ADMIN: &[NoEffect] = &[
     NoEffect::new("bootstrap.controllers", Some(""), Check::Any),
     NoEffect::new("enable.metrics.push", Some("false"), Check::Boolean),
     NoEffect::new("receive.buffer.bytes", Some("65536"), Check::Int(-1, i32::MAX)),

@@ -3,10 +3,10 @@
 use super::no_effect::Check;
 use super::reader::Reader;
 use super::{CONNECTIONS_MAX_IDLE_MS, ConfigError, ConnectionConfig, KnownKey, no_effect};
-use crate::client::producer::RoundRobinPartitioner;
-use crate::node::Exception;
-use crate::ordered::BTreeMap;
-use crate::record::{Codec, Compression};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::producer::RoundRobinPartitioner;
+use crate::protocol::node::Exception;
+use crate::protocol::record::{Codec, Compression};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ProducerConfig {
@@ -30,26 +30,10 @@ pub struct ProducerConfig {
     /// partitioner.class is Kafka's RoundRobinPartitioner rather than the built-in one.
     pub round_robin: bool,
     pub retries: i32,
+    /// Present if `transactional.id` is set.
+    pub transaction: Option<TransactionConfig>,
     /// Keys that were set but have no effect in this client.
     pub no_effect: Vec<&'static str>,
-}
-
-impl ProducerConfig {
-    /// Reads Kafka's keys for a producer without transactions. Use [`ProducerSettings::parse`] for `transactional.id`.
-    pub fn parse(given: &BTreeMap<String, String>) -> Result<ProducerConfig, ConfigError> {
-        let settings = ProducerSettings::parse(given)?;
-        match settings.transaction {
-            Some(transaction) => {
-                Err(ConfigError::NotServed { key: "transactional.id", value: transaction.transactional_id })
-            }
-            None => Ok(settings.producer),
-        }
-    }
-
-    /// All producer config keys.
-    pub fn known_keys() -> Vec<KnownKey> {
-        ProducerSettings::known_keys()
-    }
 }
 
 /// The settings of a producer that has a `transactional.id`.
@@ -60,25 +44,10 @@ pub struct TransactionConfig {
     pub timeout_ms: i32,
 }
 
-/// All settings of a producer.
-#[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct ProducerSettings {
-    pub producer: ProducerConfig,
-    /// Present if `transactional.id` is set.
-    pub transaction: Option<TransactionConfig>,
-}
-
-impl From<ProducerConfig> for ProducerSettings {
-    fn from(producer: ProducerConfig) -> ProducerSettings {
-        ProducerSettings { producer, transaction: None }
-    }
-}
-
-impl ProducerSettings {
+impl ProducerConfig {
     /// Reads Kafka's keys. `bootstrap.servers` is the only one without a default.
-    pub fn parse(given: &BTreeMap<String, String>) -> Result<ProducerSettings, ConfigError> {
-        read(given).map(|(settings, _)| settings)
+    pub fn parse(given: &BTreeMap<String, String>) -> Result<ProducerConfig, ConfigError> {
+        read(given).map(|(config, _)| config)
     }
 
     /// All producer config keys.
@@ -91,7 +60,7 @@ impl ProducerSettings {
 
 /// Reads the settings, and lists all known keys. Each key is validated as it is read, and the rules that involve
 /// several keys are checked afterwards.
-fn read(given: &BTreeMap<String, String>) -> Result<(ProducerSettings, Vec<KnownKey>), ConfigError> {
+fn read(given: &BTreeMap<String, String>) -> Result<(ProducerConfig, Vec<KnownKey>), ConfigError> {
     let mut keys = Reader::new(given);
     let acks = keys.one_of("acks", "all", &["all", "-1", "0", "1"])?;
     let retries = keys.int("retries", i32::MAX, 0..=i32::MAX)?;
@@ -128,6 +97,7 @@ fn read(given: &BTreeMap<String, String>) -> Result<(ProducerSettings, Vec<Known
         ignore_keys: keys.boolean("partitioner.ignore.keys", false)?,
         round_robin,
         retries,
+        transaction: None,
         no_effect: Vec::new(),
         connection,
     };
@@ -152,9 +122,9 @@ fn read(given: &BTreeMap<String, String>) -> Result<(ProducerSettings, Vec<Known
     super::reject_interceptor_classes("producer", &interceptors)?;
     resolve_delivery_timeout(&mut config, given)?;
 
-    let transaction = transactional_id
+    config.transaction = transactional_id
         .map(|transactional_id| TransactionConfig { transactional_id, timeout_ms: transaction_timeout_ms });
-    Ok((ProducerSettings { producer: config, transaction }, known))
+    Ok((config, known))
 }
 
 /// The delivery timeout must cover `linger.ms` and one request. A shorter timeout is an error if it was set

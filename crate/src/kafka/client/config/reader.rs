@@ -4,8 +4,8 @@ use std::ops::RangeInclusive;
 
 use super::ConfigError;
 use super::no_effect::{Check, NoEffect};
-use crate::ordered::BTreeMap;
-use crate::spelling::nearest_within;
+use crate::basics::ordered::BTreeMap;
+use crate::basics::spelling::nearest_within;
 
 /// A key of a client's configuration.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -24,16 +24,16 @@ pub(super) struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    pub fn new(given: &'a BTreeMap<String, String>) -> Reader<'a> {
+    pub(crate) fn new(given: &'a BTreeMap<String, String>) -> Reader<'a> {
         Reader { given, known: Vec::new() }
     }
 
-    pub fn is_given(&self, name: &str) -> bool {
+    pub(crate) fn is_given(&self, name: &str) -> bool {
         self.given.contains_key(name)
     }
 
     /// Whether the key is given, with a value that is not blank.
-    pub fn has_text(&self, name: &str) -> bool {
+    pub(crate) fn has_text(&self, name: &str) -> bool {
         self.given.get(name).is_some_and(|value| !value.trim().is_empty())
     }
 
@@ -44,34 +44,39 @@ impl<'a> Reader<'a> {
     }
 
     /// Reads a key that has no default. The caller reports a missing value.
-    pub fn required(&mut self, name: &'static str) -> Option<&'a str> {
+    pub(crate) fn required(&mut self, name: &'static str) -> Option<&'a str> {
         self.take(name, None)
     }
 
-    pub fn optional(&mut self, name: &'static str) -> Option<String> {
+    pub(crate) fn optional(&mut self, name: &'static str) -> Option<String> {
         self.take(name, None).map(|value| value.trim().to_owned())
     }
 
-    pub fn non_empty(&mut self, name: &'static str) -> Result<Option<String>, ConfigError> {
+    pub(crate) fn non_empty(&mut self, name: &'static str) -> Result<Option<String>, ConfigError> {
         match self.optional(name) {
             Some(value) if value.is_empty() => Err(ConfigError::invalid(name, "", "String must be non-empty")),
             value => Ok(value),
         }
     }
 
-    pub fn string(&mut self, name: &'static str, default: &str) -> String {
+    pub(crate) fn string(&mut self, name: &'static str, default: &str) -> String {
         self.take(name, Some(default.to_owned()))
             .unwrap_or(default)
             .trim()
             .to_owned()
     }
 
-    pub fn one_of(&mut self, name: &'static str, default: &str, allowed: &[&str]) -> Result<String, ConfigError> {
+    pub(crate) fn one_of(
+        &mut self,
+        name: &'static str,
+        default: &str,
+        allowed: &[&str],
+    ) -> Result<String, ConfigError> {
         let value = self.string(name, default);
         one_of(name, &value, allowed).map(|()| value)
     }
 
-    pub fn one_of_any_case(
+    pub(crate) fn one_of_any_case(
         &mut self,
         name: &'static str,
         default: &str,
@@ -81,14 +86,19 @@ impl<'a> Reader<'a> {
         one_of_any_case(name, &value, allowed).map(|()| value)
     }
 
-    pub fn boolean(&mut self, name: &'static str, default: bool) -> Result<bool, ConfigError> {
+    pub(crate) fn boolean(&mut self, name: &'static str, default: bool) -> Result<bool, ConfigError> {
         match self.take(name, Some(default.to_string())) {
             None => Ok(default),
             Some(value) => boolean(name, value),
         }
     }
 
-    pub fn int(&mut self, name: &'static str, default: i32, range: RangeInclusive<i32>) -> Result<i32, ConfigError> {
+    pub(crate) fn int(
+        &mut self,
+        name: &'static str,
+        default: i32,
+        range: RangeInclusive<i32>,
+    ) -> Result<i32, ConfigError> {
         match self.take(name, Some(default.to_string())) {
             None => Ok(default),
             Some(value) => int(name, value, range),
@@ -96,13 +106,18 @@ impl<'a> Reader<'a> {
     }
 
     /// An integer with a validator other than a range.
-    pub fn checked_int(&mut self, name: &'static str, default: i32, check: Check) -> Result<i32, ConfigError> {
+    pub(crate) fn checked_int(&mut self, name: &'static str, default: i32, check: Check) -> Result<i32, ConfigError> {
         let Some(value) = self.take(name, Some(default.to_string())) else { return Ok(default) };
         check.validate(name, value)?;
         int(name, value, i32::MIN..=i32::MAX)
     }
 
-    pub fn long(&mut self, name: &'static str, default: i64, range: RangeInclusive<i64>) -> Result<i64, ConfigError> {
+    pub(crate) fn long(
+        &mut self,
+        name: &'static str,
+        default: i64,
+        range: RangeInclusive<i64>,
+    ) -> Result<i64, ConfigError> {
         match self.take(name, Some(default.to_string())) {
             None => Ok(default),
             Some(value) => long(name, value, range),
@@ -111,7 +126,10 @@ impl<'a> Reader<'a> {
 
     /// Validates the keys that have no effect and rejects unknown keys. Returns the no-effect keys that were set, and
     /// all known keys.
-    pub fn finish(mut self, without_effect: &[&[NoEffect]]) -> Result<(Vec<&'static str>, Vec<KnownKey>), ConfigError> {
+    pub(crate) fn finish(
+        mut self,
+        without_effect: &[&[NoEffect]],
+    ) -> Result<(Vec<&'static str>, Vec<KnownKey>), ConfigError> {
         let mut given_without_effect = Vec::new();
         for key in without_effect.iter().copied().flatten() {
             self.known

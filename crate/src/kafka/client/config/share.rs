@@ -1,8 +1,8 @@
 //! A share consumer's configuration (Kafka's ShareConsumerConfig).
 
-use super::{ConfigError, ConsumerConfig, ConsumerSettings, GroupConfig, GroupProtocol, KnownKey};
-use crate::node::Exception;
-use crate::ordered::BTreeMap;
+use super::{ConfigError, ConsumerConfig, GroupConfig, GroupProtocol, KnownKey};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::Exception;
 
 const ACKNOWLEDGEMENT_MODE: &str = "share.acknowledgement.mode";
 const ACQUIRE_MODE: &str = "share.acquire.mode";
@@ -27,18 +27,18 @@ const UNUSED: [&str; 3] = ["auto.commit.interval.ms", "exclude.internal.topics",
 /// All settings of a share consumer.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
-pub struct ShareConsumerSettings {
+pub struct ShareConsumerConfig {
+    /// The settings that a share consumer has in common with any consumer. They have a group.
     pub consumer: ConsumerConfig,
-    pub group: GroupConfig,
     /// `share.acknowledgement.mode=explicit`.
     pub is_explicit: bool,
     /// `share.acquire.mode=record_limit` (KIP-1206).
     pub is_record_limit: bool,
 }
 
-impl ShareConsumerSettings {
+impl ShareConsumerConfig {
     /// Reads Kafka's keys. `bootstrap.servers` and `group.id` have no default.
-    pub fn parse(given: &BTreeMap<String, String>) -> Result<ShareConsumerSettings, ConfigError> {
+    pub fn parse(given: &BTreeMap<String, String>) -> Result<ShareConsumerConfig, ConfigError> {
         let unsupported: Vec<&str> = UNSUPPORTED
             .into_iter()
             .filter(|key| given.contains_key(*key))
@@ -58,12 +58,11 @@ impl ShareConsumerSettings {
         }
 
         // A constructor's exception is wrapped again, so that it names the share consumer.
-        let ConsumerSettings { mut consumer, group, .. } =
-            ConsumerSettings::parse(&given).map_err(|error| match error {
-                ConfigError::Thrown(Exception { cause: Some(cause), .. }) => construction_error(*cause),
-                error => error,
-            })?;
-        let Some(group) = group else {
+        let mut consumer = ConsumerConfig::parse(&given).map_err(|error| match error {
+            ConfigError::Thrown(Exception { cause: Some(cause), .. }) => construction_error(*cause),
+            error => error,
+        })?;
+        let Some(group) = consumer.group.take() else {
             let message = "You must provide a valid group.id in the consumer configuration.".to_owned();
             return Err(construction_error(Exception::new("InvalidGroupIdException", message)));
         };
@@ -71,13 +70,14 @@ impl ShareConsumerSettings {
         consumer
             .no_effect
             .extend(UNUSED.into_iter().filter(|key| given.contains_key(*key)));
-        let group = GroupConfig { protocol: GroupProtocol::Share, enable_auto_commit: false, ..group };
-        Ok(ShareConsumerSettings { consumer, group, is_explicit, is_record_limit })
+        consumer.protocol = GroupProtocol::Share;
+        consumer.group = Some(GroupConfig { protocol: GroupProtocol::Share, enable_auto_commit: false, ..group });
+        Ok(ShareConsumerConfig { consumer, is_explicit, is_record_limit })
     }
 
     /// All keys that a share consumer accepts.
     pub fn known_keys() -> Vec<KnownKey> {
-        let mut keys = ConsumerSettings::known_keys();
+        let mut keys = ConsumerConfig::known_keys();
         keys.retain(|key| !UNSUPPORTED.contains(&key.name));
         for key in &mut keys {
             if [ACKNOWLEDGEMENT_MODE, ACQUIRE_MODE].contains(&key.name) {

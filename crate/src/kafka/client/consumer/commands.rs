@@ -5,12 +5,14 @@ use super::offsets::OffsetsCall;
 use super::positions::PositionCall;
 use super::subscription::{EARLIEST_TIMESTAMP, FetchState, LATEST_TIMESTAMP, Position, StartCause};
 use super::{Consumer, PartitionsFor, Poll};
-use crate::client::exceptions::{check_offsets, illegal_argument, illegal_state};
-use crate::client::group_offsets::Offsets;
-use crate::client::metadata::TopicScope;
-use crate::client::outbox::Outbox;
-use crate::client::{group_offsets, topics};
-use crate::node::{CallId, Command, Duration, Exception, Note, Reply, SeekTo, SubscribeTo, TopicPartition};
+use crate::kafka::client::exceptions::{check_offsets, illegal_argument, illegal_state};
+use crate::kafka::client::group_offsets::Offsets;
+use crate::kafka::client::metadata::TopicScope;
+use crate::kafka::client::outbox::Outbox;
+use crate::kafka::client::topics;
+use crate::protocol::node::{
+    CallId, Command, Duration, Exception, Note, OffsetAndMetadata, Reply, SeekTo, SubscribeTo, TopicPartition,
+};
 
 /// The result of starting a call: the reply if the call returns at once, `None` if the reply comes later or the command
 /// has none, or the exception that the call throws.
@@ -60,9 +62,7 @@ impl Consumer {
             Command::CommitAsync { offsets } => {
                 self.commit(CommitKind::Async(call), self.offsets_to_commit(offsets), timeout_ms, outbox)
             }
-            Command::Committed { partitions } => {
-                self.committed(CommittedCall { call, is_extended: false, timeout_ms }, partitions, outbox)
-            }
+            Command::Committed { partitions } => self.committed(CommittedCall { call, timeout_ms }, partitions, outbox),
             Command::BeginningOffsets { partitions } => {
                 self.list_offsets(call, with_timestamp(partitions, EARLIEST_TIMESTAMP), timeout_ms, outbox)
             }
@@ -77,7 +77,42 @@ impl Consumer {
                     .push(PartitionsFor { call, topic, deadline_ms, called_by: outbox.event() });
                 Ok(None)
             }
-            Command::Extended(command) => self.start_extended_call(call, command, timeout_ms, outbox),
+            Command::WithTimeout { timeout, command } => self.start_timed_call(call, *command, millis(timeout), outbox),
+            Command::Wakeup { call: blocked } => self.wake_up(blocked, outbox),
+            Command::SetPaused { partitions, paused } => self.set_paused(&partitions, paused),
+            Command::Paused => Ok(Some(Reply::Assignment(self.subscription.paused()))),
+            Command::Subscription => {
+                let topics = self.group().into_iter().flat_map(Group::topics).cloned().collect();
+                Ok(Some(Reply::Topics(topics)))
+            }
+            Command::Positions => {
+                Ok(Some(Reply::CommittedOffsets(self.subscription.positions().into_iter().collect())))
+            }
+            Command::InvalidOffsets => Ok(Some(Reply::InvalidOffsets(self.invalid_offsets.clone()))),
+            Command::Unread { positions, batches, .. } => self.unread(&positions, &batches, outbox),
+            Command::WatchCommits => {
+                self.with_group(outbox, |group, _| group.watch_commits(call))
+                    .ok_or_else(no_group)?;
+                Ok(None)
+            }
+            Command::WatchSkips => {
+                self.skip_watcher = Some(call);
+                Ok(None)
+            }
+            Command::TopicMetadata { topic } => Ok(self.start_metadata_call(call, topic, timeout_ms, outbox)),
+            Command::SuspendNetwork(suspends) => {
+                self.defers_network = suspends;
+                Ok(None)
+            }
+            Command::CurrentLag { partition } => self.current_lag(partition, timeout_ms, outbox),
+            Command::EnforceRebalance { reason } => self
+                .with_group(outbox, |group, cx| group.enforce_rebalance(&reason, cx))
+                .map(|()| Some(Reply::Done))
+                .ok_or_else(|| illegal_state("Tried to force a rebalance but consumer does not have a group.")),
+            Command::ExpireAutoCommit => {
+                self.with_group(outbox, |group, cx| group.expire_auto_commit(cx));
+                Ok(None)
+            }
             _ => Err(illegal_state("Not a command for a consumer")),
         }
     }
@@ -182,9 +217,12 @@ impl Consumer {
         }
     }
 
-    fn offsets_to_commit(&self, offsets: Option<Vec<(TopicPartition, i64)>>) -> Result<Offsets, Exception> {
+    fn offsets_to_commit(
+        &self,
+        offsets: Option<Vec<(TopicPartition, OffsetAndMetadata)>>,
+    ) -> Result<Offsets, Exception> {
         let Some(offsets) = offsets else { return Ok(self.subscription.positions()) };
-        check_offsets(&offsets).map(|()| group_offsets::without_epochs(&offsets))
+        check_offsets(&offsets).map(|()| offsets.into_iter().collect())
     }
 
     /// Starts a commit. `commitAsync()` returns at once, while `commitSync()` replies when the commit has finished.
@@ -219,10 +257,48 @@ impl Consumer {
         Ok(None)
     }
 
+    fn set_paused(&mut self, partitions: &[TopicPartition], paused: bool) -> Started {
+        for partition in partitions {
+            if !self.subscription.set_paused(partition, paused) {
+                return Err(no_assignment(partition));
+            }
+        }
+        Ok(Some(Reply::Done))
+    }
+
+    /// `currentLag()`. If the end offset is unknown, it requests the offset so that a later call can use it.
+    fn current_lag(&mut self, partition: TopicPartition, timeout_ms: i64, outbox: &Outbox<'_>) -> Started {
+        let assigned = self
+            .subscription
+            .get(&partition)
+            .ok_or_else(|| no_assignment(&partition))?;
+        let end = assigned.end_offset;
+        let position = assigned.state.position();
+        let lag = end
+            .zip(position)
+            .map(|(end, position)| end.saturating_sub(position.offset));
+
+        // No call waits for this lookup. Its response only stores the end offset in the subscription.
+        // The classic consumer tries only once, and so does nothing while it does not know the leader.
+        let can_request = !self.is_single_threaded || self.network.metadata.leader(&partition).is_some();
+        let wanted = vec![(partition, LATEST_TIMESTAMP)];
+        let is_requested = self.offsets_calls.iter().any(|query| query.timestamps == wanted);
+        if end.is_none() && can_request && !is_requested {
+            self.list_offsets(CallId::NONE, wanted, timeout_ms, outbox)?;
+        }
+        Ok(Some(lag.map_or(Reply::Done, Reply::Offset)))
+    }
+
     fn seek(&mut self, partition: &TopicPartition, to: SeekTo, outbox: &mut Outbox<'_>) -> Started {
         let state = match to {
             SeekTo::Offset(..0) => return Err(illegal_argument("seek offset must not be a negative number")),
             SeekTo::Offset(offset) => FetchState::Fetching(Position { offset, offset_epoch: None }),
+            SeekTo::Committed(committed) => {
+                self.network
+                    .metadata
+                    .observe_leader_epoch(partition, committed.leader_epoch);
+                FetchState::unvalidated((&committed).into())
+            }
             SeekTo::Beginning => FetchState::reset_to(EARLIEST_TIMESTAMP),
             SeekTo::End => FetchState::reset_to(LATEST_TIMESTAMP),
         };

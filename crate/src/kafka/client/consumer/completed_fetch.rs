@@ -6,12 +6,14 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 
-use crate::client::config::{ConsumerConfig, IsolationLevel};
-use crate::node::{ConsumerRecord, EventId, Exception, FetchedBatch, TopicPartition};
-use crate::ordered::BTreeSet;
-use crate::record::{Batch, Batches, EndTransactionMarker, NO_PARTITION_LEADER_EPOCH, decompressed_bytes_max};
-use crate::wire::ErrorCode;
-use crate::wire::messages::fetch::AbortedTransaction;
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::client::config::{ConsumerConfig, IsolationLevel};
+use crate::protocol::node::{ConsumerRecord, EventId, Exception, FetchedBatch, TopicPartition};
+use crate::protocol::record::{
+    Batch, Batches, EndTransactionMarker, NO_PARTITION_LEADER_EPOCH, decompressed_bytes_max,
+};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::fetch::AbortedTransaction;
 
 #[derive(Debug, Clone)]
 pub(super) struct CompletedFetch {
@@ -50,7 +52,7 @@ pub(super) struct CompletedFetch {
 }
 
 impl CompletedFetch {
-    pub fn new(
+    pub(crate) fn new(
         partition: TopicPartition,
         error: ErrorCode,
         fetch_offset: i64,
@@ -88,23 +90,23 @@ impl CompletedFetch {
     }
 
     /// Whether all records have been returned or discarded.
-    pub fn is_consumed(&self) -> bool {
+    pub(crate) fn is_consumed(&self) -> bool {
         self.consumed
     }
 
     /// Discards the records that have not been returned.
-    pub fn drain(&mut self) {
+    pub(crate) fn drain(&mut self) {
         self.consumed = true;
     }
 
     /// Whether the data is non-empty but contains no complete batch.
-    pub fn is_truncated(&self) -> bool {
+    pub(crate) fn is_truncated(&self) -> bool {
         self.size > 0 && self.batches.clone().next().is_none()
     }
 
     /// Returns up to `max` records and appends their batches to `batches`. An error that follows some records is
     /// deferred to the next call.
-    pub fn take(
+    pub(crate) fn take(
         &mut self,
         max: usize,
         config: &ConsumerConfig,

@@ -1,10 +1,10 @@
 //! What a partition's error in a Fetch or ShareFetch response means. Kafka's FetchCollector and ShareFetchCollector
 //! treat these errors alike, in `handleInitializeErrors`.
 
-use crate::client::exceptions::{illegal_state, topic_authorization};
-use crate::client::topics;
-use crate::node::{Exception, TopicPartition};
-use crate::wire::ErrorCode;
+use crate::kafka::client::exceptions::{illegal_state, topic_authorization};
+use crate::kafka::client::topics;
+use crate::protocol::node::{Exception, TopicPartition};
+use crate::protocol::wire::ErrorCode;
 
 /// After these errors of a partition, a consumer updates its metadata and fetches again.
 pub(super) const STALE_METADATA_ERRORS: [ErrorCode; 8] = [

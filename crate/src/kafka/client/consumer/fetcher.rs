@@ -12,17 +12,17 @@ use super::fetch_errors::{STALE_METADATA_ERRORS, fetch_exception};
 use super::session::PartitionRequest;
 use super::subscription::{FetchState, LATEST_TIMESTAMP, Position, StartCause};
 use super::{Consumer, Request};
-use crate::client::config::IsolationLevel;
-use crate::client::logger::Logger;
-use crate::client::metadata::{NewLeader, node_address};
-use crate::client::network::{Completion, Outcome, SendOptions};
-use crate::client::outbox::Outbox;
-use crate::client::{drive, topics};
-use crate::disk::Slice;
-use crate::node::{ConsumerRecord, EventId, Exception, FetchedBatch, InvalidOffset, Note, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::ErrorCode;
-use crate::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, PartitionData};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::client::config::IsolationLevel;
+use crate::kafka::client::logger::Logger;
+use crate::kafka::client::metadata::{NewLeader, node_address};
+use crate::kafka::client::network::{Completion, Outcome, SendOptions};
+use crate::kafka::client::outbox::Outbox;
+use crate::kafka::client::{drive, topics};
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{ConsumerRecord, EventId, Exception, FetchedBatch, InvalidOffset, Note, TopicPartition};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::fetch::{FetchPartition, FetchRequest, FetchResponse, PartitionData};
 
 /// The first Fetch version that identifies topics by id only (KIP-516).
 const FETCH_TOPIC_IDS: i16 = 13;
@@ -39,7 +39,7 @@ pub(super) struct Collected {
 }
 
 impl Collected {
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.records.is_empty() && self.advanced.is_empty()
     }
 }

@@ -7,10 +7,10 @@
 mod assignor;
 mod commands;
 mod completed_fetch;
-mod extended;
 mod fetch_errors;
 mod fetcher;
 mod group;
+mod interruptions;
 mod offsets;
 mod positions;
 mod session;
@@ -38,7 +38,7 @@ pub(crate) use self::subscription::StartCause;
 use self::subscription::Subscription;
 use self::topic_metadata::MetadataCall;
 pub(super) use self::validation::Validation;
-use super::config::{ConsumerConfig, ConsumerSettings, GroupConfig, GroupProtocol};
+use super::config::{ConsumerConfig, GroupConfig, GroupProtocol};
 use super::coordinator::{Coordinator, CoordinatorKey};
 use super::drive::Driven;
 use super::exceptions::timeout;
@@ -46,8 +46,8 @@ use super::metadata::{Metadata, TopicPolicy};
 use super::network::{Completion, Network, Request};
 use super::outbox::Outbox;
 use super::plugins::ConsumerPlugins;
-use crate::node::{CallId, Command, EventId, Exception, Input, InvalidOffset, Reply, Rng};
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{CallId, Command, EventId, Exception, Input, InvalidOffset, Reply, Rng};
 
 /// The limit of Kafka's consumer. It is generous because each kind of request waits for its previous response.
 const MAX_IN_FLIGHT: i32 = 100;
@@ -80,8 +80,6 @@ struct GroupParts {
 #[derive(Debug, Clone)]
 pub(super) struct Consumer {
     config: Arc<ConsumerConfig>,
-    /// The duration of `auto.offset.reset=by_duration:…`, if that is set.
-    reset_by_duration_ms: Option<i64>,
     /// Whether it behaves as Kafka's classic consumer, which has no thread of its own for the network.
     is_single_threaded: bool,
     group: Option<GroupParts>,
@@ -173,16 +171,15 @@ impl Driven for Consumer {
 }
 
 impl Consumer {
-    pub fn new(
+    pub(crate) fn new(
         name: &str,
         client_id: String,
-        settings: ConsumerSettings,
+        config: ConsumerConfig,
         plugins: ConsumerPlugins,
         rng: &Rng,
     ) -> Consumer {
-        let is_single_threaded = settings.protocol() == GroupProtocol::Classic;
-        let config = settings.consumer;
-        let group = settings.group.map(|config| GroupParts {
+        let is_single_threaded = config.protocol == GroupProtocol::Classic;
+        let group = config.group.clone().map(|config| GroupParts {
             coordinator: Coordinator::with_own_connection(CoordinatorKey::Group(config.group_id.clone())),
             group: Group::new(&config, rng.fork("member").fork(name)),
             config: Arc::new(config),
@@ -193,7 +190,6 @@ impl Consumer {
         let network = Network::new(client_id, &config.connection, MAX_IN_FLIGHT, metadata, rng.fork("network"));
         Consumer {
             config: Arc::new(config),
-            reset_by_duration_ms: settings.reset_by_duration_ms,
             is_single_threaded,
             group,
             plugins,
@@ -217,18 +213,17 @@ impl Consumer {
     }
 
     /// Applies new settings. The group id, instance id and protocol stay as they are.
-    pub fn configure(&mut self, settings: ConsumerSettings) {
-        self.network.configure(&settings.consumer.connection, MAX_IN_FLIGHT);
-        self.config = Arc::new(settings.consumer);
-        self.reset_by_duration_ms = settings.reset_by_duration_ms;
+    pub(crate) fn configure(&mut self, config: ConsumerConfig) {
+        self.network.configure(&config.connection, MAX_IN_FLIGHT);
+        self.config = Arc::new(config);
 
-        if let (Some(parts), Some(new)) = (&mut self.group, settings.group) {
+        if let (Some(parts), Some(new)) = (&mut self.group, self.config.group.clone()) {
             let GroupConfig { group_id, instance_id, protocol, .. } = (*parts.config).clone();
             parts.config = Arc::new(GroupConfig { group_id, instance_id, protocol, ..new });
         }
     }
 
-    pub fn next_timeout_ms(&self) -> Option<i64> {
+    pub(crate) fn next_timeout_ms(&self) -> Option<i64> {
         if self.closed {
             return None;
         }
@@ -254,7 +249,7 @@ impl Consumer {
 
     /// Whether Kafka's consumer would handle the input in the application's thread. Only its classic implementation
     /// does any work there, and only during a call.
-    pub fn handles_in_call(&self, input: &Input) -> bool {
+    pub(crate) fn handles_in_call(&self, input: &Input) -> bool {
         self.is_single_threaded && (matches!(input, Input::Command(..)) || self.is_in_call())
     }
 

@@ -11,18 +11,18 @@
 
 use super::subscription::{FetchState, LATEST_TIMESTAMP, Position};
 use super::{Consumer, Request};
-use crate::client::admin::found_offset;
-use crate::client::config::IsolationLevel;
-use crate::client::exceptions::{of_consumer_request, timeout, topic_authorization};
-use crate::client::logger::Logger;
-use crate::client::network::{Completion, Network, Outcome, SendOptions};
-use crate::client::outbox::Outbox;
-use crate::client::{drive, topics};
-use crate::node::{CallId, EventId, Exception, ExtendedReply, Note, OffsetAndTimestamp, Reply, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire;
-use crate::wire::ErrorCode;
-use crate::wire::messages::list_offsets::{
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::client::admin::found_offset;
+use crate::kafka::client::config::IsolationLevel;
+use crate::kafka::client::exceptions::{of_consumer_request, timeout, topic_authorization};
+use crate::kafka::client::logger::Logger;
+use crate::kafka::client::network::{Completion, Network, Outcome, SendOptions};
+use crate::kafka::client::outbox::Outbox;
+use crate::kafka::client::{drive, topics};
+use crate::protocol::node::{CallId, EventId, Exception, Note, OffsetAndTimestamp, Reply, TopicPartition};
+use crate::protocol::wire;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::list_offsets::{
     ListOffsetsPartition, ListOffsetsRequest, ListOffsetsResponse, ListOffsetsTopic,
 };
 
@@ -40,8 +40,6 @@ pub(super) struct OffsetsCall {
     /// The results so far. An offset is −1 if no record is at or after the timestamp.
     pub found: BTreeMap<TopicPartition, OffsetAndTimestamp>,
     pub in_flight: BTreeSet<TopicPartition>,
-    /// Whether the reply includes timestamps and leader epochs.
-    pub is_extended: bool,
     /// When the call started.
     pub since_ms: i64,
     pub timeout_ms: i64,
@@ -51,7 +49,7 @@ pub(super) struct OffsetsCall {
 }
 
 impl OffsetsCall {
-    pub fn new(
+    pub(crate) fn new(
         call: CallId,
         timestamps: Vec<(TopicPartition, i64)>,
         timeout_ms: i64,
@@ -63,7 +61,6 @@ impl OffsetsCall {
             timestamps,
             found: BTreeMap::new(),
             in_flight: BTreeSet::new(),
-            is_extended: false,
             since_ms: now_ms,
             timeout_ms,
             not_before_ms: now_ms,
@@ -103,8 +100,9 @@ impl OffsetsCall {
             results.push((partition.clone(), found));
         }
 
-        if self.is_extended {
-            return Some(ExtendedReply::Timestamps(results).into());
+        // Only `offsetsForTimes()` has real timestamps.
+        if self.timestamps.iter().any(|(_, timestamp)| *timestamp >= 0) {
+            return Some(Reply::Timestamps(results));
         }
         let offsets = results
             .into_iter()
@@ -115,7 +113,7 @@ impl OffsetsCall {
 
 /// The purpose of a ListOffsets request.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(in crate::client) enum Lookup {
+pub(in crate::kafka::client) enum Lookup {
     Reset,
     Call(CallId),
 }

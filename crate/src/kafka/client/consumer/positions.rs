@@ -3,11 +3,11 @@
 
 use super::Consumer;
 use super::subscription::{EARLIEST_TIMESTAMP, FetchState, LATEST_TIMESTAMP, StartCause};
-use crate::client::config::OffsetReset;
-use crate::client::exceptions::{illegal_state, timeout};
-use crate::client::outbox::Outbox;
-use crate::client::topics;
-use crate::node::{CallId, EventId, Exception, InvalidOffset, Reply, TopicPartition};
+use crate::kafka::client::config::OffsetReset;
+use crate::kafka::client::exceptions::{illegal_state, timeout};
+use crate::kafka::client::outbox::Outbox;
+use crate::kafka::client::topics;
+use crate::protocol::node::{CallId, EventId, Exception, InvalidOffset, Reply, TopicPartition};
 
 /// A `position()` that has not returned.
 #[derive(Debug, Clone)]
@@ -62,7 +62,7 @@ impl Consumer {
 
     /// The ListOffsets timestamp for `auto.offset.reset`, unless that is `none`.
     pub(super) fn reset_timestamp(&self, outbox: &Outbox<'_>) -> Option<i64> {
-        match (self.reset_by_duration_ms, self.config.auto_offset_reset) {
+        match (self.config.reset_by_duration_ms, self.config.auto_offset_reset) {
             (Some(duration_ms), _) => Some(outbox.at.now.wall_ms.saturating_sub(duration_ms).max(0)),
             (None, OffsetReset::Earliest) => Some(EARLIEST_TIMESTAMP),
             (None, OffsetReset::Latest) => Some(LATEST_TIMESTAMP),

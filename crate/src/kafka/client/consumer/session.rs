@@ -1,10 +1,10 @@
 //! Incremental fetch sessions (KIP-227; org.apache.kafka.clients.FetchSessionHandler). After an initial full fetch,
 //! requests and responses contain only the partitions that changed.
 
-use crate::node::TopicPartition;
-use crate::ordered::BTreeMap;
-use crate::wire::messages::fetch::{FetchPartition, FetchTopic, ForgottenTopic};
-use crate::wire::{ErrorCode, Uuid};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::TopicPartition;
+use crate::protocol::wire::messages::fetch::{FetchPartition, FetchTopic, ForgottenTopic};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 const INVALID_SESSION_ID: i32 = 0;
 const INITIAL_EPOCH: i32 = 0;
@@ -45,7 +45,7 @@ impl FetchSession {
     }
 
     /// Builds the next request for exactly these partitions, in this order.
-    pub fn next(&mut self, requested: Vec<(TopicPartition, PartitionRequest)>) -> NextFetch {
+    pub(crate) fn next(&mut self, requested: Vec<(TopicPartition, PartitionRequest)>) -> NextFetch {
         let by_name = requested.iter().any(|(_, request)| request.topic_id.is_zero());
         self.topic_names.clear();
         for (partition, request) in &requested {
@@ -85,13 +85,13 @@ impl FetchSession {
     }
 
     /// Resolves a partition in a response. `None` if it is not in the session.
-    pub fn partition(&self, topic: &str, topic_id: Uuid, index: i32) -> Option<TopicPartition> {
+    pub(crate) fn partition(&self, topic: &str, topic_id: Uuid, index: i32) -> Option<TopicPartition> {
         let topic = if topic_id.is_zero() { topic } else { self.topic_names.get(&topic_id)? };
         let partition = TopicPartition { topic: topic.to_owned(), partition: index };
         self.partitions.contains_key(&partition).then_some(partition)
     }
 
-    pub fn fetch_offset(&self, partition: &TopicPartition) -> Option<i64> {
+    pub(crate) fn fetch_offset(&self, partition: &TopicPartition) -> Option<i64> {
         self.partitions
             .get(partition)
             .map(|requested| requested.fetch.fetch_offset)
@@ -99,7 +99,12 @@ impl FetchSession {
 
     /// Updates the session from a response. Returns false if the response must be discarded, in which case the next
     /// request is a full fetch. `returned` has the response's partitions, with `None` for any not in the session.
-    pub fn handle_response(&mut self, error: ErrorCode, session_id: i32, returned: &[Option<TopicPartition>]) -> bool {
+    pub(crate) fn handle_response(
+        &mut self,
+        error: ErrorCode,
+        session_id: i32,
+        returned: &[Option<TopicPartition>],
+    ) -> bool {
         if error.is_error() {
             if error == ErrorCode::FETCH_SESSION_ID_NOT_FOUND {
                 self.id = INVALID_SESSION_ID;
@@ -155,7 +160,7 @@ impl FetchSession {
 
     /// Handles a failed request. The broker may or may not have advanced the epoch, so the next request closes the
     /// session and creates a new one.
-    pub fn failed(&mut self) {
+    pub(crate) fn failed(&mut self) {
         self.epoch = INITIAL_EPOCH;
     }
 }

@@ -2,10 +2,10 @@
 
 use super::group::Group;
 use super::{Consumer, StartCause};
-use crate::client::Timer;
-use crate::client::config::{GroupProtocol, IsolationLevel};
-use crate::node::TopicPartition;
-use crate::ordered::BTreeSet;
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::client::Timer;
+use crate::kafka::client::config::{GroupProtocol, IsolationLevel};
+use crate::protocol::node::TopicPartition;
 
 pub(crate) struct ConsumerState {
     /// The topics that are subscribed or assigned.
@@ -40,7 +40,7 @@ pub(crate) struct ConsumerState {
 
 impl ConsumerState {
     /// Whether it has a subscription, or partitions that it has assigned itself.
-    pub fn is_subscribed(&self) -> bool {
+    pub(crate) fn is_subscribed(&self) -> bool {
         !self.topics.is_empty() || self.member_id.is_some()
     }
 }
@@ -52,7 +52,7 @@ pub(crate) struct Start {
 }
 
 impl Consumer {
-    pub fn state(&self) -> ConsumerState {
+    pub(crate) fn state(&self) -> ConsumerState {
         let group = self.group().filter(|group| group.is_subscribed());
         let positions = self.subscription.partitions().into_iter().map(|partition| {
             let position = self

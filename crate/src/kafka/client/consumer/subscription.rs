@@ -1,10 +1,10 @@
 //! The consumer's assigned partitions and their fetch positions (Kafka's SubscriptionState).
 
 use super::validation::Validation;
-use crate::client::group_offsets::Offsets;
-use crate::client::metadata::{Metadata, PartitionMetadata};
-use crate::node::{Address, EventId, OffsetAndMetadata, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::client::group_offsets::Offsets;
+use crate::kafka::client::metadata::{Metadata, PartitionMetadata};
+use crate::protocol::node::{Address, EventId, OffsetAndMetadata, TopicPartition};
 
 /// Special timestamps of ListOffsets.
 pub(super) const LATEST_TIMESTAMP: i64 = -1;
@@ -19,7 +19,7 @@ pub(super) struct Position {
 
 impl Position {
     /// Formats a position like Java's FetchPosition.toString.
-    pub fn describe(self, partition: &TopicPartition, metadata: &Metadata) -> String {
+    pub(crate) fn describe(self, partition: &TopicPartition, metadata: &Metadata) -> String {
         let optional = |number: Option<i32>| match number {
             Some(number) => format!("Optional[{number}]"),
             None => "Optional.empty".to_owned(),
@@ -79,12 +79,12 @@ pub(super) enum FetchState {
 }
 
 impl FetchState {
-    pub fn reset_to(timestamp: i64) -> FetchState {
+    pub(crate) fn reset_to(timestamp: i64) -> FetchState {
         FetchState::AwaitReset { timestamp, not_before_ms: i64::MIN, in_flight: false }
     }
 
     /// The state for a position that the leader may not have. Only one with an epoch can be validated.
-    pub fn unvalidated(position: Position) -> FetchState {
+    pub(crate) fn unvalidated(position: Position) -> FetchState {
         match position.offset_epoch {
             Some(_) => FetchState::AwaitValidation { position, not_before_ms: i64::MIN, in_flight: false },
             None => FetchState::Fetching(position),
@@ -92,7 +92,7 @@ impl FetchState {
     }
 
     /// The position, whether or not it has been validated.
-    pub fn position(self) -> Option<Position> {
+    pub(crate) fn position(self) -> Option<Position> {
         match self {
             FetchState::AwaitValidation { position, .. } | FetchState::Fetching(position) => Some(position),
             FetchState::Initializing | FetchState::NoCommittedOffset | FetchState::AwaitReset { .. } => None,
@@ -156,7 +156,7 @@ pub(super) struct Subscription {
 
 impl Subscription {
     /// Replaces the assignment. Partitions that remain assigned keep their positions.
-    pub fn assign(&mut self, partitions: Vec<TopicPartition>, event: EventId) {
+    pub(crate) fn assign(&mut self, partitions: Vec<TopicPartition>, event: EventId) {
         let mut old = std::mem::take(&mut self.assigned);
         self.order.clear();
 
@@ -184,7 +184,7 @@ impl Subscription {
     }
 
     /// Pauses or resumes a partition. Returns false if it is not assigned.
-    pub fn set_paused(&mut self, partition: &TopicPartition, paused: bool) -> bool {
+    pub(crate) fn set_paused(&mut self, partition: &TopicPartition, paused: bool) -> bool {
         let is_assigned = self.assigned.contains_key(partition);
         if paused && is_assigned {
             self.paused.insert(partition.clone());
@@ -194,63 +194,63 @@ impl Subscription {
         is_assigned
     }
 
-    pub fn is_paused(&self, partition: &TopicPartition) -> bool {
+    pub(crate) fn is_paused(&self, partition: &TopicPartition) -> bool {
         self.paused.contains(partition)
     }
 
-    pub fn paused(&self) -> Vec<TopicPartition> {
+    pub(crate) fn paused(&self) -> Vec<TopicPartition> {
         self.paused.iter().cloned().collect()
     }
 
-    pub fn read_replica(&self, partition: &TopicPartition, now_ms: i64) -> Option<i32> {
+    pub(crate) fn read_replica(&self, partition: &TopicPartition, now_ms: i64) -> Option<i32> {
         self.read_replicas
             .get(partition)
             .filter(|replica| now_ms <= replica.until_ms)
             .map(|replica| replica.node)
     }
 
-    pub fn set_read_replica(&mut self, partition: &TopicPartition, node: i32, until_ms: i64) {
+    pub(crate) fn set_read_replica(&mut self, partition: &TopicPartition, node: i32, until_ms: i64) {
         self.read_replicas
             .insert(partition.clone(), ReadReplica { node, until_ms });
     }
 
     /// Clears the preferred read replica. Returns false if there was none.
-    pub fn clear_read_replica(&mut self, partition: &TopicPartition) -> bool {
+    pub(crate) fn clear_read_replica(&mut self, partition: &TopicPartition) -> bool {
         self.read_replicas.remove(partition).is_some()
     }
 
     /// Stops using `node` as a preferred read replica, after a fetch from it has failed.
-    pub fn clear_read_replicas_on(&mut self, node: i32) {
+    pub(crate) fn clear_read_replicas_on(&mut self, node: i32) {
         self.read_replicas.retain(|_, replica| replica.node != node);
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.assigned.is_empty()
     }
 
-    pub fn topics(&self) -> BTreeSet<String> {
+    pub(crate) fn topics(&self) -> BTreeSet<String> {
         self.assigned
             .keys()
             .map(|partition| partition.topic.clone())
             .collect()
     }
 
-    pub fn in_order(&self) -> &[TopicPartition] {
+    pub(crate) fn in_order(&self) -> &[TopicPartition] {
         &self.order
     }
 
-    pub fn get(&self, partition: &TopicPartition) -> Option<&Assigned> {
+    pub(crate) fn get(&self, partition: &TopicPartition) -> Option<&Assigned> {
         self.assigned.get(partition)
     }
 
     /// The position, if it needs no validation.
-    pub fn position(&self, partition: &TopicPartition) -> Option<Position> {
+    pub(crate) fn position(&self, partition: &TopicPartition) -> Option<Position> {
         let FetchState::Fetching(position) = self.assigned.get(partition)?.state else { return None };
         Some(position)
     }
 
     /// Sets a partition's state. Returns false if the partition is not assigned.
-    pub fn set(&mut self, partition: &TopicPartition, state: FetchState, event: EventId) -> bool {
+    pub(crate) fn set(&mut self, partition: &TopicPartition, state: FetchState, event: EventId) -> bool {
         let Some(assigned) = self.assigned.get_mut(partition) else { return false };
         assigned.state = state;
         assigned.set_by = event;
@@ -261,7 +261,13 @@ impl Subscription {
     }
 
     /// Sets a state from which the partition is read anew. Returns false if the partition is not assigned.
-    pub fn start(&mut self, partition: &TopicPartition, state: FetchState, cause: StartCause, event: EventId) -> bool {
+    pub(crate) fn start(
+        &mut self,
+        partition: &TopicPartition,
+        state: FetchState,
+        cause: StartCause,
+        event: EventId,
+    ) -> bool {
         if let Some(assigned) = self.assigned.get_mut(partition) {
             assigned.start_cause = Some(cause);
             assigned.start_offset = None;
@@ -270,7 +276,7 @@ impl Subscription {
     }
 
     /// Records a partition's end offset. A negative offset means that it is unknown, and is ignored.
-    pub fn set_end_offset(&mut self, partition: &TopicPartition, offset: i64) {
+    pub(crate) fn set_end_offset(&mut self, partition: &TopicPartition, offset: i64) {
         if offset >= 0
             && let Some(assigned) = self.assigned.get_mut(partition)
         {
@@ -278,18 +284,18 @@ impl Subscription {
         }
     }
 
-    pub fn in_state(&self, state: FetchState) -> Vec<TopicPartition> {
+    pub(crate) fn in_state(&self, state: FetchState) -> Vec<TopicPartition> {
         let matching = self.assigned.iter().filter(|(_, assigned)| assigned.state == state);
         matching.map(|(partition, _)| partition.clone()).collect()
     }
 
     /// The assignment, sorted.
-    pub fn partitions(&self) -> Vec<TopicPartition> {
+    pub(crate) fn partitions(&self) -> Vec<TopicPartition> {
         self.assigned.keys().cloned().collect()
     }
 
     /// The assigned partitions that are not in the sorted list `others`.
-    pub fn partitions_except(&self, others: &[TopicPartition]) -> Vec<TopicPartition> {
+    pub(crate) fn partitions_except(&self, others: &[TopicPartition]) -> Vec<TopicPartition> {
         self.assigned
             .keys()
             .filter(|partition| others.binary_search(partition).is_err())
@@ -298,13 +304,13 @@ impl Subscription {
     }
 
     /// The positions of all partitions that have one. A commit without arguments commits these.
-    pub fn positions(&self) -> Offsets {
+    pub(crate) fn positions(&self) -> Offsets {
         let entry = |partition: &TopicPartition| Some((partition.clone(), self.position(partition)?.into()));
         self.assigned.keys().filter_map(entry).collect()
     }
 
     /// The partitions for which a reset request is due, with their target timestamps.
-    pub fn resets_due(&self, now_ms: i64) -> Vec<(TopicPartition, i64)> {
+    pub(crate) fn resets_due(&self, now_ms: i64) -> Vec<(TopicPartition, i64)> {
         let due = |(partition, assigned): (&TopicPartition, &Assigned)| match assigned.state {
             FetchState::AwaitReset { timestamp, not_before_ms, in_flight: false } if not_before_ms <= now_ms => {
                 Some((partition.clone(), timestamp))
@@ -315,7 +321,7 @@ impl Subscription {
     }
 
     /// Makes each position whose partition has a new leader await its validation.
-    pub fn observe_leaders(&mut self, metadata: &Metadata) {
+    pub(crate) fn observe_leaders(&mut self, metadata: &Metadata) {
         for (partition, assigned) in &mut self.assigned {
             let current = metadata.partition(partition).filter(|known| known.leader.is_some());
             if current.is_none() || current == assigned.leader {
@@ -330,7 +336,7 @@ impl Subscription {
         }
     }
 
-    pub fn validations_due(&self, now_ms: i64) -> Vec<Validation> {
+    pub(crate) fn validations_due(&self, now_ms: i64) -> Vec<Validation> {
         let due = |(partition, assigned): (&TopicPartition, &Assigned)| match assigned.state {
             FetchState::AwaitValidation { position, not_before_ms, in_flight: false } if not_before_ms <= now_ms => {
                 Some(Validation { partition: partition.clone(), position, leader_epoch: assigned.leader_epoch() })
@@ -341,14 +347,14 @@ impl Subscription {
     }
 
     /// Whether the partition still has this position and leader, and waits for their validation.
-    pub fn awaits(&self, validation: &Validation) -> bool {
+    pub(crate) fn awaits(&self, validation: &Validation) -> bool {
         let Some(assigned) = self.assigned.get(&validation.partition) else { return false };
         matches!(assigned.state, FetchState::AwaitValidation { position, .. } if position == validation.position)
             && assigned.leader_epoch() == validation.leader_epoch
     }
 
     /// The earliest time at which the retry backoff of a reset or a validation ends.
-    pub fn next_retry_ms(&self, now_ms: i64) -> Option<i64> {
+    pub(crate) fn next_retry_ms(&self, now_ms: i64) -> Option<i64> {
         let backoff_end = |assigned: &Assigned| match assigned.state {
             FetchState::AwaitReset { not_before_ms, in_flight: false, .. }
             | FetchState::AwaitValidation { not_before_ms, in_flight: false, .. } => Some(not_before_ms),
@@ -362,7 +368,7 @@ impl Subscription {
     }
 
     /// Makes a partition the last in the fetch order.
-    pub fn move_to_end(&mut self, partition: &TopicPartition) {
+    pub(crate) fn move_to_end(&mut self, partition: &TopicPartition) {
         if let Some(index) = self.order.iter().position(|other| other == partition) {
             let moved = self.order.remove(index);
             self.order.push(moved);

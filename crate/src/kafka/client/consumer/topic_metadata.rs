@@ -1,13 +1,13 @@
 //! `partitionsFor()` and `listTopics()` (Kafka's TopicMetadataFetcher). Their requests bypass the metadata cache.
 
 use super::Consumer;
-use crate::client::exceptions::{exception, timeout, topic_authorization};
-use crate::client::metadata::describe_response;
-use crate::client::network::{Completion, Request, SendOptions};
-use crate::client::outbox::Outbox;
-use crate::node::{CallId, EventId, Exception, ExtendedReply, Reply};
-use crate::wire::ErrorCode;
-use crate::wire::messages::metadata::{MetadataRequest, MetadataRequestTopic, MetadataResponse};
+use crate::kafka::client::exceptions::{exception, timeout, topic_authorization};
+use crate::kafka::client::metadata::describe_response;
+use crate::kafka::client::network::{Completion, Request, SendOptions};
+use crate::kafka::client::outbox::Outbox;
+use crate::protocol::node::{CallId, EventId, Exception, Reply};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::metadata::{MetadataRequest, MetadataRequestTopic, MetadataResponse};
 
 #[derive(Debug, Clone)]
 pub(super) struct MetadataCall {
@@ -32,7 +32,7 @@ impl Consumer {
         if let Some(topic) = &topic
             && self.network.metadata.partition_count(topic).is_some()
         {
-            return Some(ExtendedReply::Metadata(self.network.metadata.describe()).into());
+            return Some(Reply::Metadata(self.network.metadata.describe()));
         }
 
         let deadline_ms = outbox.now_ms().saturating_add(timeout_ms);
@@ -109,5 +109,5 @@ fn reply_for(done: &Completion) -> Option<Reply> {
         };
         return Some(Reply::Failed(failure));
     }
-    Some(ExtendedReply::Metadata(describe_response(&response)).into())
+    Some(Reply::Metadata(describe_response(&response)))
 }

@@ -6,16 +6,16 @@
 
 use super::subscription::{FetchState, LATEST_TIMESTAMP, Position, StartCause};
 use super::{Consumer, Request};
-use crate::client::exceptions::topic_authorization;
-use crate::client::group_offsets;
-use crate::client::logger::Logger;
-use crate::client::network::{Completion, SendOptions};
-use crate::client::outbox::Outbox;
-use crate::client::topics;
-use crate::node::{EventId, Exception, InvalidOffset, Note, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
-use crate::wire::messages::offset_for_leader_epoch::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::exceptions::topic_authorization;
+use crate::kafka::client::group_offsets;
+use crate::kafka::client::logger::Logger;
+use crate::kafka::client::network::{Completion, SendOptions};
+use crate::kafka::client::outbox::Outbox;
+use crate::kafka::client::topics;
+use crate::protocol::node::{EventId, Exception, InvalidOffset, Note, TopicPartition};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::offset_for_leader_epoch::{
     EpochEndOffset, OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse, OffsetForLeaderPartition,
     OffsetForLeaderTopic,
 };
@@ -24,7 +24,7 @@ const CONSUMER_REPLICA_ID: i32 = -1;
 
 /// A position, and the epoch of the leader that is asked about it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(in crate::client) struct Validation {
+pub(in crate::kafka::client) struct Validation {
     pub(super) partition: TopicPartition,
     pub(super) position: Position,
     pub(super) leader_epoch: Option<i32>,

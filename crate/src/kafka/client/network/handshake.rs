@@ -3,12 +3,12 @@
 use bytes::Bytes;
 
 use super::{Completion, Network, Outcome, Purpose, SendOptions, UnsupportedVersion};
-use crate::client::connections::{State, SupportedVersions};
-use crate::client::outbox::Outbox;
-use crate::network::peers::api_versions_request;
-use crate::node::{ConnId, ConnectToken, EffectKind, EventId};
-use crate::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
-use crate::wire::{self, ApiKey, ErrorCode, Message};
+use crate::kafka::client::connections::{State, SupportedVersions};
+use crate::kafka::client::outbox::Outbox;
+use crate::kafka::network::peers::api_versions_request;
+use crate::protocol::node::{ConnId, ConnectToken, EffectKind, EventId};
+use crate::protocol::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
+use crate::protocol::wire::{self, ApiKey, ErrorCode, Message};
 
 impl Network {
     pub(super) fn opened(&mut self, conn: ConnId, token: ConnectToken, outbox: &mut Outbox<'_>) {

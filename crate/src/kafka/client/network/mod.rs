@@ -20,16 +20,16 @@ mod wakeups;
 use bytes::Bytes;
 
 pub(super) use self::request::{Completion, Outcome, Request, SendOptions, UnsupportedVersion};
-use crate::client::backoff::ExponentialBackoff;
-use crate::client::config::ConnectionConfig;
-use crate::client::connections::{Backoffs, Connection, InFlight, State};
-use crate::client::metadata::{Metadata, Update};
-use crate::client::outbox::Outbox;
-use crate::disk::Slice;
-use crate::node::{Address, ConnId, ConnectToken, EffectKind, EventId, Input, Note, OpenedBy, Rng};
-use crate::ordered::BTreeMap;
-use crate::wire::messages::metadata::MetadataResponse;
-use crate::wire::{self, Message, RequestHeader};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::backoff::ExponentialBackoff;
+use crate::kafka::client::config::ConnectionConfig;
+use crate::kafka::client::connections::{Backoffs, Connection, InFlight, State};
+use crate::kafka::client::metadata::{Metadata, Update};
+use crate::kafka::client::outbox::Outbox;
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{Address, ConnId, ConnectToken, EffectKind, EventId, Input, Note, OpenedBy, Rng};
+use crate::protocol::wire::messages::metadata::MetadataResponse;
+use crate::protocol::wire::{self, Message, RequestHeader};
 
 /// Who handles the response to a request: the network itself (ApiVersions and Metadata), or the client.
 #[derive(Debug, Clone)]
@@ -125,7 +125,7 @@ pub(super) struct Network {
 }
 
 impl Network {
-    pub fn new(
+    pub(crate) fn new(
         client_id: String,
         config: &ConnectionConfig,
         max_in_flight: i32,
@@ -158,15 +158,15 @@ impl Network {
     }
 
     /// Applies new connection configs. The metadata cache keeps its original configs.
-    pub fn configure(&mut self, config: &ConnectionConfig, max_in_flight: i32) {
+    pub(crate) fn configure(&mut self, config: &ConnectionConfig, max_in_flight: i32) {
         self.settings = Settings::of(config, max_in_flight);
     }
 
-    pub fn next_correlation_id(&self) -> i32 {
+    pub(crate) fn next_correlation_id(&self) -> i32 {
         self.next_correlation_id
     }
 
-    pub fn has_in_flight(&self) -> bool {
+    pub(crate) fn has_in_flight(&self) -> bool {
         self.connections.values().any(|c| !c.in_flight.is_empty())
     }
 
@@ -182,7 +182,7 @@ impl Network {
     }
 
     /// Whether the node is disconnected and still in its reconnect backoff.
-    pub fn is_unavailable(&self, node: i32, now_ms: i64) -> bool {
+    pub(crate) fn is_unavailable(&self, node: i32, now_ms: i64) -> bool {
         self.connections
             .get(&node)
             .is_some_and(|c| c.is_disconnected() && !c.can_connect(now_ms))
@@ -190,33 +190,33 @@ impl Network {
 
     /// Whether a request that waits for the node fails. That is so during the reconnect backoff, and at the moment at
     /// which the connection fails, even if the backoff is 0.
-    pub fn fails_unsent_requests(&self, node: i32, now_ms: i64) -> bool {
+    pub(crate) fn fails_unsent_requests(&self, node: i32, now_ms: i64) -> bool {
         self.connections
             .get(&node)
             .is_some_and(|c| c.is_disconnected() && (c.last_attempt_ms == now_ms || !c.can_connect(now_ms)))
     }
 
-    pub fn is_disconnected(&self, node: i32) -> bool {
+    pub(crate) fn is_disconnected(&self, node: i32) -> bool {
         self.connections.get(&node).is_none_or(Connection::is_disconnected)
     }
 
     /// Whether the connection to any node is established.
-    pub fn is_connected(&self) -> bool {
+    pub(crate) fn is_connected(&self) -> bool {
         self.connections
             .values()
             .any(|connection| connection.conn().is_some())
     }
 
-    pub fn has_transactions_v2(&self) -> bool {
+    pub(crate) fn has_transactions_v2(&self) -> bool {
         self.transaction_version.level >= 2
     }
 
-    pub fn add_coordinator(&mut self, node: i32, address: Address) {
+    pub(crate) fn add_coordinator(&mut self, node: i32, address: Address) {
         self.coordinators.insert(node, address);
     }
 
     /// Whether a request can be sent to the node. If not, starts connecting unless the reconnect backoff is pending.
-    pub fn ready(&mut self, node: i32, outbox: &mut Outbox<'_>) -> bool {
+    pub(crate) fn ready(&mut self, node: i32, outbox: &mut Outbox<'_>) -> bool {
         let now_ms = outbox.now_ms();
         if self.is_ready(node, now_ms) {
             return true;
@@ -228,7 +228,7 @@ impl Network {
     }
 
     /// When to check again on a node that is not ready (ClusterConnectionStates.pollDelayMs).
-    pub fn poll_at_ms(&self, node: i32, now_ms: i64) -> Option<i64> {
+    pub(crate) fn poll_at_ms(&self, node: i32, now_ms: i64) -> Option<i64> {
         let connection = self.connections.get(&node)?;
         if connection.conn().is_some() && connection.throttled_until_ms > now_ms {
             return Some(connection.throttled_until_ms);
@@ -273,7 +273,7 @@ impl Network {
     }
 
     /// Sends a request to a node that is [`ready`](Self::ready). `build` makes the body for the negotiated version.
-    pub fn send<M: Message>(
+    pub(crate) fn send<M: Message>(
         &mut self,
         options: SendOptions<'_>,
         request: Request,
@@ -286,7 +286,13 @@ impl Network {
     }
 
     /// Like [`send`](Self::send), but an unsupported version arrives as a completion, like every other failure.
-    pub fn submit(&mut self, options: SendOptions<'_>, request: Request, body: impl Message, outbox: &mut Outbox<'_>) {
+    pub(crate) fn submit(
+        &mut self,
+        options: SendOptions<'_>,
+        request: Request,
+        body: impl Message,
+        outbox: &mut Outbox<'_>,
+    ) {
         self.has_unreported_progress = true;
         if self.send(options, request.clone(), |_| body, outbox).is_err() {
             self.fail_unsupported(options.node, request, outbox);
@@ -294,7 +300,7 @@ impl Network {
     }
 
     /// Completes a request that could not be sent, in the next `poll`.
-    pub fn fail_unsupported(&mut self, node: i32, request: Request, outbox: &Outbox<'_>) {
+    pub(crate) fn fail_unsupported(&mut self, node: i32, request: Request, outbox: &Outbox<'_>) {
         let sent_by = outbox.event();
         self.failed
             .push(Completion { request, node, version: -1, outcome: Outcome::Unsupported, sent_by });
@@ -302,7 +308,7 @@ impl Network {
 
     /// Closes the connection to a node that the client considers unresponsive. Its in-flight requests therefore
     /// complete as `TimedOut`, in the next `poll`.
-    pub fn disconnect(&mut self, node: i32, outbox: &mut Outbox<'_>) {
+    pub(crate) fn disconnect(&mut self, node: i32, outbox: &mut Outbox<'_>) {
         let mut failed = Vec::new();
         self.close_connection(node, Outcome::TimedOut, &mut failed, outbox);
         self.failed.append(&mut failed);
@@ -365,7 +371,7 @@ impl Network {
     }
 
     /// Handles a connection event. Appends completed requests to `done`.
-    pub fn handle(&mut self, input: Input, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
+    pub(crate) fn handle(&mut self, input: Input, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
         match input {
             input if self.is_suspended => self.unread.push(input),
             Input::Opened { conn, by: OpenedBy::Connect(token), .. } => self.opened(conn, token, outbox),
@@ -388,7 +394,7 @@ impl Network {
     }
 
     /// Handles the inputs that arrived during a suspension, if that has ended.
-    pub fn handle_unread(&mut self, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
+    pub(crate) fn handle_unread(&mut self, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) {
         if !self.is_suspended {
             for input in std::mem::take(&mut self.unread) {
                 self.handle(input, done, outbox);
@@ -527,7 +533,7 @@ impl Network {
     }
 
     /// Closes a connection from the client side and fails its in-flight requests with `outcome`.
-    pub fn close_connection(
+    pub(crate) fn close_connection(
         &mut self,
         node: i32,
         outcome: Outcome,
@@ -552,7 +558,7 @@ impl Network {
 
     /// Runs time-driven work: metadata updates, connection and request timeouts, and rebootstrap. Returns true if the
     /// caller should run another iteration. `is_first_poll` is set for the first poll after an input.
-    pub fn poll(&mut self, is_first_poll: bool, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) -> bool {
+    pub(crate) fn poll(&mut self, is_first_poll: bool, done: &mut Vec<Completion>, outbox: &mut Outbox<'_>) -> bool {
         if self.is_suspended {
             return false;
         }
@@ -625,7 +631,7 @@ impl Network {
     }
 
     /// Applies a quota throttle: nothing is sent to the node for `throttle_time_ms` (KIP-219).
-    pub fn throttle(&mut self, node: i32, throttle_time_ms: i32, now_ms: i64) {
+    pub(crate) fn throttle(&mut self, node: i32, throttle_time_ms: i32, now_ms: i64) {
         if let Some(connection) = self.connections.get_mut(&node) {
             let until = now_ms.saturating_add(throttle_time_ms.into());
             if throttle_time_ms > 0 && until > connection.throttled_until_ms {
@@ -635,7 +641,7 @@ impl Network {
     }
 
     /// Closes every connection and drops in-flight requests without completing them.
-    pub fn close(&mut self, outbox: &mut Outbox<'_>) {
+    pub(crate) fn close(&mut self, outbox: &mut Outbox<'_>) {
         for (conn, _) in std::mem::take(&mut self.by_conn) {
             outbox.emit(&[], EffectKind::Close(conn));
         }
@@ -643,7 +649,7 @@ impl Network {
         self.connections.clear();
     }
 
-    pub fn next_timeout_ms(&self) -> Option<i64> {
+    pub(crate) fn next_timeout_ms(&self) -> Option<i64> {
         if self.is_suspended {
             return self.wakeup_ms;
         }

@@ -2,15 +2,15 @@
 
 use bytes::Bytes;
 
-use crate::client::consumer::{GroupRequest, Lookup, Validation};
-use crate::client::coordinator::CoordinatorKey;
-use crate::client::producer::BatchId;
-use crate::node::{CallId, EventId, TopicPartition};
-use crate::wire::{self, ErrorCode, Message};
+use crate::kafka::client::consumer::{GroupRequest, Lookup, Validation};
+use crate::kafka::client::coordinator::CoordinatorKey;
+use crate::kafka::client::producer::BatchId;
+use crate::protocol::node::{CallId, EventId, TopicPartition};
+use crate::protocol::wire::{self, ErrorCode, Message};
 
 /// How a request completed.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(in crate::client) enum Outcome {
+pub(in crate::kafka::client) enum Outcome {
     /// The frame of the response, header included.
     Response(Bytes),
     /// No response is expected, and the send buffer has taken the request.
@@ -22,7 +22,7 @@ pub(in crate::client) enum Outcome {
 }
 
 #[derive(Debug, Clone)]
-pub(in crate::client) struct Completion {
+pub(in crate::kafka::client) struct Completion {
     pub request: Request,
     pub node: i32,
     pub version: i16,
@@ -33,7 +33,7 @@ pub(in crate::client) struct Completion {
 
 impl Completion {
     /// The decoded response, or the error code that stands for its absence.
-    pub fn response<M: Message>(&self) -> Result<M, ErrorCode> {
+    pub(crate) fn response<M: Message>(&self) -> Result<M, ErrorCode> {
         let response = match &self.outcome {
             Outcome::Response(frame) => wire::decode_response(frame, self.version).ok(),
             Outcome::Unsupported => return Err(ErrorCode::UNSUPPORTED_VERSION),
@@ -45,11 +45,11 @@ impl Completion {
 
 /// The node and this client have no version of the API in common.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::client) struct UnsupportedVersion;
+pub(in crate::kafka::client) struct UnsupportedVersion;
 
 /// The context of an in-flight request. One type covers all clients, so that they share one network layer.
 #[derive(Debug, Clone)]
-pub(in crate::client) enum Request {
+pub(in crate::kafka::client) enum Request {
     Produce(Vec<BatchId>),
     InitProducerId,
     /// Fetch or ShareFetch.
@@ -71,7 +71,7 @@ pub(in crate::client) enum Request {
 
 /// The destination, options and causes of a request.
 #[derive(Debug, Clone, Copy)]
-pub(in crate::client) struct SendOptions<'a> {
+pub(in crate::kafka::client) struct SendOptions<'a> {
     pub node: i32,
     /// False for acks=0: the request is complete once it is written.
     pub expects_response: bool,
@@ -86,7 +86,7 @@ pub(in crate::client) struct SendOptions<'a> {
 }
 
 impl SendOptions<'_> {
-    pub fn to(node: i32) -> SendOptions<'static> {
+    pub(crate) fn to(node: i32) -> SendOptions<'static> {
         SendOptions { node, expects_response: true, latest: i16::MAX, min_timeout_ms: 0, earlier: &[], batches: &[] }
     }
 }

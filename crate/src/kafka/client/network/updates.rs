@@ -1,13 +1,13 @@
 //! Schedules Metadata requests, selects their node, and triggers rebootstrap (NetworkClient.DefaultMetadataUpdater).
 
 use super::{Network, Purpose, SendOptions, UnsupportedVersion};
-use crate::client::connections::{Connection, State};
-use crate::client::logger::Logger;
-use crate::client::metadata::Update;
-use crate::client::outbox::Outbox;
-use crate::node::{EventId, Note};
-use crate::wire::ErrorCode;
-use crate::wire::messages::metadata::{MetadataRequest, MetadataResponse};
+use crate::kafka::client::connections::{Connection, State};
+use crate::kafka::client::logger::Logger;
+use crate::kafka::client::metadata::Update;
+use crate::kafka::client::outbox::Outbox;
+use crate::protocol::node::{EventId, Note};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::metadata::{MetadataRequest, MetadataResponse};
 
 /// The node to send to next, and whether any connection at all is ready.
 struct LeastLoaded {
@@ -125,7 +125,7 @@ impl Network {
     }
 
     /// Selects a node for a request that any node can handle.
-    pub fn least_loaded_node(&mut self, now_ms: i64) -> Option<i32> {
+    pub(crate) fn least_loaded_node(&mut self, now_ms: i64) -> Option<i32> {
         self.least_loaded(now_ms).node
     }
 

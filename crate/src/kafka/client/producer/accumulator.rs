@@ -17,12 +17,12 @@ use super::buffer::BufferPool;
 use super::idempotence::Idempotence;
 use super::partitioner::{LastBatch, QueueLength, StickyPartitioner};
 use super::state::BatchFill;
-use crate::client::backoff::ExponentialBackoff;
-use crate::client::config::{ConnectionConfig, ProducerConfig};
-use crate::client::metadata::{Metadata, TopicMetadata};
-use crate::node::{EventId, ProducerRecord, Rng, TopicPartition, earliest};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::record::{Batch, BatchBuilder, Compression, CompressionRatio, NO_SEQUENCE, ProducerIdentity};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::client::backoff::ExponentialBackoff;
+use crate::kafka::client::config::{ConnectionConfig, ProducerConfig};
+use crate::kafka::client::metadata::{Metadata, TopicMetadata};
+use crate::protocol::node::{EventId, ProducerRecord, Rng, TopicPartition, earliest};
+use crate::protocol::record::{Batch, BatchBuilder, Compression, CompressionRatio, NO_SEQUENCE, ProducerIdentity};
 
 #[derive(Debug, Clone, Default)]
 struct TopicQueues {
@@ -133,7 +133,7 @@ pub(super) struct Ready {
 }
 
 impl Accumulator {
-    pub fn new(config: &ProducerConfig, transactional: bool, rng: Rng) -> Accumulator {
+    pub(crate) fn new(config: &ProducerConfig, transactional: bool, rng: Rng) -> Accumulator {
         Accumulator {
             settings: Settings::of(config),
             rng,
@@ -152,15 +152,15 @@ impl Accumulator {
     }
 
     /// Applies new configs, except for buffer.memory.
-    pub fn configure(&mut self, config: &ProducerConfig) {
+    pub(crate) fn configure(&mut self, config: &ProducerConfig) {
         self.settings = Settings::of(config);
     }
 
-    pub fn batch(&self, id: BatchId) -> Option<&ProducerBatch> {
+    pub(crate) fn batch(&self, id: BatchId) -> Option<&ProducerBatch> {
         self.batches.get(&id)
     }
 
-    pub fn batch_mut(&mut self, id: BatchId) -> Option<&mut ProducerBatch> {
+    pub(crate) fn batch_mut(&mut self, id: BatchId) -> Option<&mut ProducerBatch> {
         self.batches.get_mut(&id)
     }
 
@@ -171,7 +171,7 @@ impl Accumulator {
 
     /// Appends a record to the last batch of its partition, or to a new batch. If `explicit_partition` is `None`, the
     /// sticky partitioner chooses one. `memory_granted` is the memory already allocated for a blocked caller.
-    pub fn append(
+    pub(crate) fn append(
         &mut self,
         record: &ProducerRecord,
         explicit_partition: Option<i32>,
@@ -319,7 +319,7 @@ impl Accumulator {
 
     /// Finds the nodes that lead a partition with a sendable batch. `urgent` overrides linger.ms. Also gives each
     /// topic's sticky partitioner the current queue lengths.
-    pub fn ready(&mut self, metadata: &Metadata, urgent: bool, now_ms: i64) -> Ready {
+    pub(crate) fn ready(&mut self, metadata: &Metadata, urgent: bool, now_ms: i64) -> Ready {
         let mut ready = Ready::default();
         let skips_linger = urgent || self.closed || self.flushing;
         for (topic, queues) in &mut self.topics {
@@ -368,7 +368,7 @@ impl Accumulator {
     }
 
     /// Records whether a node with ready batches could be drained, for partitioner.availability.timeout.ms.
-    pub fn update_node_latency(&mut self, node: i32, now_ms: i64, can_drain: bool) {
+    pub(crate) fn update_node_latency(&mut self, node: i32, now_ms: i64, can_drain: bool) {
         if self.settings.availability_timeout_ms > 0 {
             let latency = self
                 .latencies
@@ -383,7 +383,7 @@ impl Accumulator {
 
     /// Drains at most one batch from each partition that the node leads, round-robin, up to `max_size` bytes. Assigns
     /// sequence numbers to batches that have none.
-    pub fn drain(
+    pub(crate) fn drain(
         &mut self,
         metadata: &Metadata,
         node: i32,
@@ -449,17 +449,17 @@ impl Accumulator {
     }
 
     /// How full the oldest unsent batch is. If every batch has been sent, this describes the last one.
-    pub fn batch_fill(&self, now_ms: i64) -> Option<BatchFill> {
+    pub(crate) fn batch_fill(&self, now_ms: i64) -> Option<BatchFill> {
         let unsent = self.batches.values().find(|batch| !batch.is_closed());
         unsent.map(|batch| BatchFill::of(batch, now_ms)).or(self.last_drained)
     }
 
-    pub fn sticky(&self, topic: &str) -> Option<&StickyPartitioner> {
+    pub(crate) fn sticky(&self, topic: &str) -> Option<&StickyPartitioner> {
         Some(&self.topics.get(topic)?.sticky)
     }
 
     /// Re-enqueues a batch for a retry: at the front of its queue, or in sequence order if `in_sequence` is set.
-    pub fn reenqueue(&mut self, id: BatchId, in_sequence: bool, now_ms: i64, event: EventId) {
+    pub(crate) fn reenqueue(&mut self, id: BatchId, in_sequence: bool, now_ms: i64, event: EventId) {
         let Some(batch) = self.batches.get_mut(&id) else { return };
         let backoff_ms = self.settings.backoff.ms(batch.attempts, &mut self.rng);
         batch.reenqueued(now_ms, backoff_ms, event);
@@ -494,7 +494,12 @@ impl Accumulator {
 
     /// Splits a batch that the broker rejected as too large and enqueues the parts. The target size is batch.size, or
     /// half of the batch if it came from an earlier split. Returns the ids of the new batches.
-    pub fn split(&mut self, id: BatchId, mut idempotence: Option<&mut Idempotence>, event: EventId) -> Vec<BatchId> {
+    pub(crate) fn split(
+        &mut self,
+        id: BatchId,
+        mut idempotence: Option<&mut Idempotence>,
+        event: EventId,
+    ) -> Vec<BatchId> {
         let Some(big) = self.batches.get_mut(&id) else { return Vec::new() };
         let target = if big.is_split {
             (big.max_record_size as u64).max(big.size_in_bytes() / 2)
@@ -580,13 +585,13 @@ impl Accumulator {
             batch.close_for_appends();
             if sequence != NO_SEQUENCE {
                 batch.set_producer(ProducerIdentity { base_sequence: sequence, ..producer });
-                sequence = crate::record::add_to_sequence(sequence, batch.waiters.len() as i32);
+                sequence = crate::protocol::record::add_to_sequence(sequence, batch.waiters.len() as i32);
             }
         }
     }
 
     /// Dequeues the batches that have exceeded delivery.timeout.ms.
-    pub fn take_expired(&mut self, now_ms: i64) -> Vec<BatchId> {
+    pub(crate) fn take_expired(&mut self, now_ms: i64) -> Vec<BatchId> {
         let mut expired = Vec::new();
         let queues = self
             .topics
@@ -605,7 +610,7 @@ impl Accumulator {
     }
 
     /// The earliest delivery deadline of a queued batch.
-    pub fn next_expiry_ms(&self) -> Option<i64> {
+    pub(crate) fn next_expiry_ms(&self) -> Option<i64> {
         let queues = self.topics.values().flat_map(|topic| topic.partitions.values());
         let fronts = queues.filter_map(|queue| self.batches.get(queue.front()?));
         fronts
@@ -613,7 +618,7 @@ impl Accumulator {
             .min()
     }
 
-    pub fn has_undrained(&self) -> bool {
+    pub(crate) fn has_undrained(&self) -> bool {
         self.topics
             .values()
             .flat_map(|topic| topic.partitions.values())
@@ -621,7 +626,7 @@ impl Accumulator {
     }
 
     /// Batches whose callbacks have not fired.
-    pub fn incomplete(&self) -> Vec<BatchId> {
+    pub(crate) fn incomplete(&self) -> Vec<BatchId> {
         self.batches
             .values()
             .filter(|batch| !batch.done)
@@ -630,7 +635,7 @@ impl Accumulator {
     }
 
     /// Removes a batch from its queue, if it is queued.
-    pub fn unqueue(&mut self, id: BatchId) {
+    pub(crate) fn unqueue(&mut self, id: BatchId) {
         let partition = self.batches.get(&id).map(|batch| batch.partition.clone());
         if let Some(partition) = partition {
             self.queue(&partition).retain(|other| *other != id);
@@ -638,17 +643,17 @@ impl Accumulator {
     }
 
     /// Drops a batch and releases its buffer memory.
-    pub fn remove(&mut self, id: BatchId) {
+    pub(crate) fn remove(&mut self, id: BatchId) {
         if let Some(batch) = self.batches.remove(&id) {
             self.memory.deallocate(batch.allocated);
         }
     }
 
-    pub fn mute(&mut self, partition: TopicPartition) {
+    pub(crate) fn mute(&mut self, partition: TopicPartition) {
         self.muted.insert(partition);
     }
 
-    pub fn unmute(&mut self, partition: &TopicPartition) {
+    pub(crate) fn unmute(&mut self, partition: &TopicPartition) {
         self.muted.remove(partition);
     }
 }

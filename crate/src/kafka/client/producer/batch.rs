@@ -6,14 +6,14 @@
 
 use bytes::Bytes;
 
-use crate::node::{CallId, EventId, ProducerRecord, TopicPartition};
-use crate::record::{
+use crate::protocol::node::{CallId, EventId, ProducerRecord, TopicPartition};
+use crate::protocol::record::{
     Batch, BatchBuilder, CompressionRatio, NO_SEQUENCE, ProducerIdentity, RECORD_BATCH_OVERHEAD,
     one_record_size_upper_bound,
 };
 
 /// Identifies a batch within one producer.
-pub(in crate::client) type BatchId = u64;
+pub(in crate::kafka::client) type BatchId = u64;
 
 /// The pending callback of one record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -72,7 +72,7 @@ pub(super) struct ProducerBatch {
 }
 
 impl ProducerBatch {
-    pub fn new(
+    pub(crate) fn new(
         id: BatchId,
         partition: TopicPartition,
         write_limit: usize,
@@ -109,7 +109,7 @@ impl ProducerBatch {
     }
 
     /// Appends a record if it fits. The first record always fits.
-    pub fn try_append(&mut self, record: &ProducerRecord, waiter: Waiter, now_ms: i64) -> bool {
+    pub(crate) fn try_append(&mut self, record: &ProducerRecord, waiter: Waiter, now_ms: i64) -> bool {
         let Content::Open(builder) = &mut self.content else { return false };
         let key = record.key.as_deref();
         let value = record.value.as_deref();
@@ -132,45 +132,45 @@ impl ProducerBatch {
         true
     }
 
-    pub fn record_count(&self) -> u32 {
+    pub(crate) fn record_count(&self) -> u32 {
         u32::try_from(self.waiters.len()).unwrap_or(u32::MAX)
     }
 
     /// The size of the batch. It is an estimate while a compressed batch is still open.
-    pub fn size_in_bytes(&self) -> u64 {
+    pub(crate) fn size_in_bytes(&self) -> u64 {
         match &self.content {
             Content::Open(builder) => builder.size_in_bytes() as u64,
             Content::Closed(bytes) => bytes.len() as u64,
         }
     }
 
-    pub fn is_closed(&self) -> bool {
+    pub(crate) fn is_closed(&self) -> bool {
         matches!(self.content, Content::Closed(_))
     }
 
     /// Whether the batch accepts no more records.
-    pub fn is_full(&self) -> bool {
+    pub(crate) fn is_full(&self) -> bool {
         match &self.content {
             Content::Open(builder) => self.closed_for_appends || builder.is_full(self.write_limit),
             Content::Closed(_) => true,
         }
     }
 
-    pub fn close_for_appends(&mut self) {
+    pub(crate) fn close_for_appends(&mut self) {
         self.closed_for_appends = true;
     }
 
-    pub fn has_sequence(&self) -> bool {
+    pub(crate) fn has_sequence(&self) -> bool {
         self.producer.base_sequence != NO_SEQUENCE
     }
 
-    pub fn last_sequence(&self) -> i32 {
+    pub(crate) fn last_sequence(&self) -> i32 {
         let last_index = i32::try_from(self.waiters.len()).unwrap_or(i32::MAX) - 1;
-        crate::record::add_to_sequence(self.producer.base_sequence, last_index)
+        crate::protocol::record::add_to_sequence(self.producer.base_sequence, last_index)
     }
 
     /// Sets the producer id, epoch and base sequence. Rewrites the header if the batch is already closed.
-    pub fn set_producer(&mut self, producer: ProducerIdentity) {
+    pub(crate) fn set_producer(&mut self, producer: ProducerIdentity) {
         self.producer = producer;
         if let Content::Closed(bytes) = &self.content
             && let Ok(mut batch) = Batch::new(bytes.to_vec())
@@ -183,7 +183,7 @@ impl ProducerBatch {
 
     /// Returns the bytes to send. The first call closes and encodes the batch. Every call is for a new attempt, and so
     /// clears `sequence_was_reset`.
-    pub fn close(&mut self) -> Bytes {
+    pub(crate) fn close(&mut self) -> Bytes {
         self.closed_for_appends = true;
         self.sequence_was_reset = false;
         match &mut self.content {
@@ -198,12 +198,12 @@ impl ProducerBatch {
         }
     }
 
-    pub fn has_reached_delivery_timeout(&self, delivery_timeout_ms: i64, now_ms: i64) -> bool {
+    pub(crate) fn has_reached_delivery_timeout(&self, delivery_timeout_ms: i64, now_ms: i64) -> bool {
         delivery_timeout_ms <= now_ms - self.created_ms
     }
 
     /// Counts a failed attempt and starts the retry backoff.
-    pub fn reenqueued(&mut self, now_ms: i64, backoff_ms: i64, event: EventId) {
+    pub(crate) fn reenqueued(&mut self, now_ms: i64, backoff_ms: i64, event: EventId) {
         self.attempts += 1;
         self.retry_backoff_ms = backoff_ms;
         self.last_append_ms = self.last_append_ms.max(now_ms);
@@ -211,23 +211,23 @@ impl ProducerBatch {
         self.moved_by = event;
     }
 
-    pub fn in_retry(&self) -> bool {
+    pub(crate) fn in_retry(&self) -> bool {
         self.attempts > 0
     }
 
-    pub fn last_attempt_ms(&self) -> i64 {
+    pub(crate) fn last_attempt_ms(&self) -> i64 {
         self.last_attempt_ms
     }
 
     /// Tracks leader changes: a retry to a new leader skips the backoff (KIP-951).
-    pub fn update_leader_epoch(&mut self, latest: Option<i32>) {
+    pub(crate) fn update_leader_epoch(&mut self, latest: Option<i32>) {
         if self.leader_epoch < latest {
             self.attempts_when_leader_changed = self.attempts;
             self.leader_epoch = latest;
         }
     }
 
-    pub fn is_backing_off(&self, now_ms: i64) -> bool {
+    pub(crate) fn is_backing_off(&self, now_ms: i64) -> bool {
         let has_untried_leader = self.attempts == self.attempts_when_leader_changed;
         let waited_ms = (now_ms - self.last_attempt_ms).max(0);
         self.in_retry() && !has_untried_leader && waited_ms < self.retry_backoff_ms

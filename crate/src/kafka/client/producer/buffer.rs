@@ -1,7 +1,7 @@
 //! Enforces buffer.memory, the limit on the total size of all batches (Kafka's BufferPool, without its free list).
 
-use crate::client::exceptions::illegal_argument;
-use crate::node::Exception;
+use crate::kafka::client::exceptions::illegal_argument;
+use crate::protocol::node::Exception;
 
 #[derive(Debug, Clone)]
 pub(super) struct BufferPool {
@@ -10,12 +10,12 @@ pub(super) struct BufferPool {
 }
 
 impl BufferPool {
-    pub fn new(total: u64) -> BufferPool {
+    pub(crate) fn new(total: u64) -> BufferPool {
         BufferPool { total, available: total }
     }
 
     /// Allocates `size` bytes. Returns false if they are not available.
-    pub fn allocate(&mut self, size: u64) -> bool {
+    pub(crate) fn allocate(&mut self, size: u64) -> bool {
         let fits = size <= self.available;
         if fits {
             self.available -= size;
@@ -23,12 +23,12 @@ impl BufferPool {
         fits
     }
 
-    pub fn deallocate(&mut self, size: u64) {
+    pub(crate) fn deallocate(&mut self, size: u64) {
         self.available = (self.available + size).min(self.total);
     }
 
     /// The exception for an allocation that is larger than the whole pool.
-    pub fn check_limit(&self, size: u64) -> Option<Exception> {
+    pub(crate) fn check_limit(&self, size: u64) -> Option<Exception> {
         (size > self.total).then(|| {
             illegal_argument(format!(
                 "Attempt to allocate {size} bytes, but there is a hard limit of {} on memory allocations.",
@@ -37,7 +37,7 @@ impl BufferPool {
         })
     }
 
-    pub fn exhausted(&self, size: u64, waited_ms: i64, poolable_size: i32) -> Exception {
+    pub(crate) fn exhausted(&self, size: u64, waited_ms: i64, poolable_size: i32) -> Exception {
         Exception::new(
             "BufferExhaustedException",
             format!(

@@ -13,17 +13,17 @@
 use super::batch::BatchId;
 use super::idempotence::{FailedSequences, ProducerIdAndEpoch, State};
 use super::{Producer, Request};
-use crate::client::logger::Logger;
-use crate::client::metadata::{NewLeader, node_address};
-use crate::client::network::{Completion, Outcome};
-use crate::client::outbox::Outbox;
-use crate::client::{drive, exceptions, topics};
-use crate::node::{EventId, Exception, ExtendedReply, Note, RecordMetadata, Reply, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::wire;
-use crate::wire::ErrorCode;
-use crate::wire::messages::init_producer_id::InitProducerIdResponse;
-use crate::wire::messages::produce::{PartitionProduceResponse, ProduceResponse};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::logger::Logger;
+use crate::kafka::client::metadata::{NewLeader, node_address};
+use crate::kafka::client::network::{Completion, Outcome};
+use crate::kafka::client::outbox::Outbox;
+use crate::kafka::client::{drive, exceptions, topics};
+use crate::protocol::node::{EventId, Exception, Note, RecordMetadata, Reply, TopicPartition};
+use crate::protocol::wire;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::init_producer_id::InitProducerIdResponse;
+use crate::protocol::wire::messages::produce::{PartitionProduceResponse, ProduceResponse};
 
 /// The offset or timestamp that stands for "not known".
 const UNKNOWN: i64 = -1;
@@ -381,8 +381,8 @@ impl Producer {
             let metadata = result.record_metadata(&partition, index, waiter.timestamp);
             self.plugins.on_acknowledgement(&metadata, None, waiter.call, outbox);
             if self.prepared.is_some() && last_call == Some(waiter.call) {
-                let position = ExtendedReply::InBatch { partition: partition.partition, is_last: true };
-                outbox.reply(&[], waiter.call, position.into());
+                let position = Reply::InBatch { partition: partition.partition, is_last: true };
+                outbox.reply(&[], waiter.call, position);
             }
             outbox.reply(&[waiter.sent_by, sent_by], waiter.call, Reply::Acked(metadata));
         }
@@ -450,8 +450,8 @@ impl Producer {
                 .on_acknowledgement(&without_offset(&partition), Some(&exception), waiter.call, outbox);
             if self.prepared.is_some() {
                 let is_last = last_call == Some(waiter.call);
-                let position = ExtendedReply::InBatch { partition: partition.partition, is_last };
-                outbox.reply(&[], waiter.call, position.into());
+                let position = Reply::InBatch { partition: partition.partition, is_last };
+                outbox.reply(&[], waiter.call, position);
             }
             outbox.reply(&[waiter.sent_by, created_by, moved_by], waiter.call, Reply::Failed(exception));
         }

@@ -11,10 +11,10 @@
 
 use super::accumulator::Accumulator;
 use super::batch::{BatchId, ProducerBatch};
-use crate::node::{Exception, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::record::{NO_PRODUCER_EPOCH, NO_PRODUCER_ID, NO_SEQUENCE, ProducerIdentity, add_to_sequence};
-use crate::wire::ErrorCode;
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{Exception, TopicPartition};
+use crate::protocol::record::{NO_PRODUCER_EPOCH, NO_PRODUCER_ID, NO_SEQUENCE, ProducerIdentity, add_to_sequence};
+use crate::protocol::wire::ErrorCode;
 
 /// Identifies a producer session.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -24,7 +24,8 @@ pub(super) struct ProducerIdAndEpoch {
 }
 
 impl ProducerIdAndEpoch {
-    pub const NONE: ProducerIdAndEpoch = ProducerIdAndEpoch { producer_id: NO_PRODUCER_ID, epoch: NO_PRODUCER_EPOCH };
+    pub(crate) const NONE: ProducerIdAndEpoch =
+        ProducerIdAndEpoch { producer_id: NO_PRODUCER_ID, epoch: NO_PRODUCER_EPOCH };
 }
 
 /// What the producer assumes about the sequences of a batch that has failed permanently.
@@ -103,7 +104,7 @@ pub(super) fn is_fatal(exception: &Exception) -> bool {
 }
 
 impl Idempotence {
-    pub fn new() -> Idempotence {
+    pub(crate) fn new() -> Idempotence {
         Idempotence {
             state: State::NeedsId { not_before_ms: i64::MIN },
             id: ProducerIdAndEpoch::NONE,
@@ -115,11 +116,11 @@ impl Idempotence {
     }
 
     /// Starts over with a new id and epoch from the transaction coordinator.
-    pub fn with_id(id: ProducerIdAndEpoch) -> Idempotence {
+    pub(crate) fn with_id(id: ProducerIdAndEpoch) -> Idempotence {
         Idempotence { id, state: State::Ready, ..Idempotence::new() }
     }
 
-    pub fn set_id(&mut self, id: ProducerIdAndEpoch) {
+    pub(crate) fn set_id(&mut self, id: ProducerIdAndEpoch) {
         self.id = id;
         self.state = State::Ready;
     }
@@ -142,7 +143,7 @@ impl Idempotence {
 
     /// Whether the first batch of a queue must not be drained yet
     /// (RecordAccumulator.shouldStopDrainBatchesForPartition).
-    pub fn should_stop_drain(&self, batch: &ProducerBatch) -> bool {
+    pub(crate) fn should_stop_drain(&self, batch: &ProducerBatch) -> bool {
         let partition = &batch.partition;
         if self.state != State::Ready {
             return true;
@@ -162,7 +163,7 @@ impl Idempotence {
     }
 
     /// Assigns the producer id, epoch and base sequence of a batch that is drained for the first time.
-    pub fn assign(&mut self, batch: &ProducerBatch) -> ProducerIdentity {
+    pub(crate) fn assign(&mut self, batch: &ProducerBatch) -> ProducerIdentity {
         let id = self.id;
         if self.is_stale(&batch.partition) && !self.has_in_flight(&batch.partition) {
             // The broker requires the first batch of a new epoch to have sequence 0.
@@ -179,17 +180,17 @@ impl Idempotence {
         ProducerIdentity { producer_id: id.producer_id, producer_epoch: id.epoch, base_sequence }
     }
 
-    pub fn add_in_flight(&mut self, batch: &ProducerBatch) {
+    pub(crate) fn add_in_flight(&mut self, batch: &ProducerBatch) {
         self.entry(&batch.partition).in_flight.insert(key(batch), batch.id);
     }
 
-    pub fn remove_in_flight(&mut self, batch: &ProducerBatch) {
+    pub(crate) fn remove_in_flight(&mut self, batch: &ProducerBatch) {
         if let Some(entry) = self.partitions.get_mut(&batch.partition) {
             entry.in_flight.remove(&key(batch));
         }
     }
 
-    pub fn completed(&mut self, batch: &ProducerBatch, base_offset: i64) {
+    pub(crate) fn completed(&mut self, batch: &ProducerBatch, base_offset: i64) {
         if !batch.has_sequence() {
             return;
         }
@@ -205,7 +206,7 @@ impl Idempotence {
     }
 
     /// Handles a batch that has failed permanently.
-    pub fn failed(&mut self, batch: &ProducerBatch, exception: &Exception, sequences: FailedSequences) {
+    pub(crate) fn failed(&mut self, batch: &ProducerBatch, exception: &Exception, sequences: FailedSequences) {
         if is_fatal(exception) {
             self.state = State::Fatal(exception.clone());
         }
@@ -223,7 +224,7 @@ impl Idempotence {
 
     /// Moves the later sequences down into the gap of a failed batch, since a transaction cannot bump its epoch
     /// (TxnPartitionEntry.adjustSequencesDueToFailedBatch).
-    pub fn close_gap(&mut self, failed: BatchId, accumulator: &mut Accumulator) {
+    pub(crate) fn close_gap(&mut self, failed: BatchId, accumulator: &mut Accumulator) {
         let Some(failed) = accumulator.batch(failed) else { return };
         let gap_start = key(failed);
         let count = failed.record_count();
@@ -245,7 +246,7 @@ impl Idempotence {
     }
 
     /// Records that a batch expired after it had been sent, so the broker may or may not have written it.
-    pub fn mark_unresolved(&mut self, batch: &ProducerBatch) {
+    pub(crate) fn mark_unresolved(&mut self, batch: &ProducerBatch) {
         if !batch.has_sequence() {
             return;
         }
@@ -256,7 +257,7 @@ impl Idempotence {
 
     /// Resolves partitions with nothing left in flight. If the last assigned sequence was acknowledged, sequences
     /// continue. Otherwise there may be a gap, and the epoch must be bumped.
-    pub fn resolve(&mut self) {
+    pub(crate) fn resolve(&mut self) {
         let resolvable: Vec<_> = self
             .unresolved
             .keys()
@@ -275,7 +276,7 @@ impl Idempotence {
 
     /// Bumps the epoch locally (KIP-360), or requests a new producer id if the epoch is exhausted. The in-flight
     /// batches of the affected partitions get new sequences, starting at 0.
-    pub fn bump_if_required(&mut self, accumulator: &mut Accumulator) {
+    pub(crate) fn bump_if_required(&mut self, accumulator: &mut Accumulator) {
         if !std::mem::take(&mut self.bump_required) {
             return;
         }
@@ -312,7 +313,7 @@ impl Idempotence {
     }
 
     /// Whether a rejected batch can be retried (TransactionManager.canRetry). May request an epoch bump.
-    pub fn can_retry(&mut self, batch: &ProducerBatch, error: ErrorCode, log_start_offset: i64) -> bool {
+    pub(crate) fn can_retry(&mut self, batch: &ProducerBatch, error: ErrorCode, log_start_offset: i64) -> bool {
         let partition = &batch.partition;
         match error {
             ErrorCode::UNKNOWN_PRODUCER_ID => {
@@ -342,7 +343,7 @@ impl Idempotence {
     }
 
     /// Like `can_retry`, but never bumps the epoch locally.
-    pub fn can_retry_in_transaction(&self, batch: &ProducerBatch, error: ErrorCode) -> bool {
+    pub(crate) fn can_retry_in_transaction(&self, batch: &ProducerBatch, error: ErrorCode) -> bool {
         let partition = &batch.partition;
         match error {
             // A retry can succeed only with a new sequence, or if an earlier batch may still be written.

@@ -29,23 +29,21 @@ pub(super) use self::batch::BatchId;
 use self::idempotence::Idempotence;
 pub(crate) use self::partitioner::key_hash;
 pub use self::partitioner::{murmur2, partition_for_key};
-pub use self::round_robin::RoundRobinPartitioner;
+pub(crate) use self::round_robin::RoundRobinPartitioner;
 use self::send::{BlockedCall, CallKind};
 pub(crate) use self::stall::{BatchStage, Stall, UnacknowledgedBatch};
 pub(crate) use self::state::ProducerState;
 use self::transaction::Transactions;
-use super::config::{ProducerConfig, ProducerSettings};
+use super::config::ProducerConfig;
 use super::drive::Driven;
 use super::exceptions::illegal_state;
 use super::metadata::{Metadata, TopicPolicy};
 use super::network::{Completion, Network, Request};
 use super::outbox::Outbox;
 use super::plugins::ProducerPlugins;
-use crate::node::{
-    CallId, Command, Duration, EventId, Exception, ExtendedCommand, Reply, Rng, TopicPartition, earliest,
-};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::record::Record;
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{CallId, Command, Duration, EventId, Exception, Reply, Rng, TopicPartition, earliest};
+use crate::protocol::record::Record;
 
 const CLOSED: &str = "Cannot perform operation after producer has been closed";
 
@@ -127,23 +125,14 @@ impl Driven for Producer {
                     outbox.reply(&[], call, Reply::Failed(failure));
                 }
             }
-            Command::Extended(ExtendedCommand::SendOffsets { offsets, group }) => {
-                let max_block_ms = self.config.max_block_ms;
-                let result = self
-                    .usable_transactions()
-                    .and_then(|transactions| transactions.send_offsets(call, offsets, group, max_block_ms, outbox));
-                if let Err(failure) = result {
-                    outbox.reply(&[], call, Reply::Failed(failure));
-                }
-            }
-            Command::Extended(ExtendedCommand::TopicMetadata { topic: Some(topic) }) => {
+            Command::TopicMetadata { topic: Some(topic) } => {
                 self.start_call(call, CallKind::TopicMetadata { topic }, outbox);
             }
-            Command::Extended(ExtendedCommand::PrepareSend { topic, partition, known_version }) => {
+            Command::PrepareSend { topic, partition, known_version } => {
                 self.start_call(call, CallKind::PrepareSend { topic, partition, known_version }, outbox);
             }
-            Command::Extended(ExtendedCommand::Wakeup { call: blocked }) => self.cancel(blocked, outbox),
-            Command::Extended(ExtendedCommand::SuspendNetwork(suspends)) => self.network.is_suspended = suspends,
+            Command::Wakeup { call: blocked } => self.cancel(blocked, outbox),
+            Command::SuspendNetwork(suspends) => self.network.is_suspended = suspends,
             _ => outbox.reply(&[], call, Reply::Failed(illegal_state("Not a command for a producer"))),
         }
     }
@@ -171,8 +160,7 @@ impl Driven for Producer {
 }
 
 impl Producer {
-    pub fn new(client_id: String, settings: ProducerSettings, mut plugins: ProducerPlugins, rng: &Rng) -> Producer {
-        let config = settings.producer;
+    pub(crate) fn new(client_id: String, config: ProducerConfig, mut plugins: ProducerPlugins, rng: &Rng) -> Producer {
         if config.round_robin && plugins.partitioner.is_none() {
             plugins.partitioner = Some(Box::new(RoundRobinPartitioner::default()));
         }
@@ -183,9 +171,9 @@ impl Producer {
         Producer {
             plugins,
             network,
-            accumulator: Accumulator::new(&config, settings.transaction.is_some(), rng.fork("accumulator")),
+            accumulator: Accumulator::new(&config, config.transaction.is_some(), rng.fork("accumulator")),
             idempotence: config.idempotence.then(Idempotence::new),
-            transactions: settings.transaction.map(Transactions::new),
+            transactions: config.transaction.clone().map(Transactions::new),
             in_flight: BTreeMap::new(),
             blocked: VecDeque::new(),
             prepared: None,
@@ -199,7 +187,7 @@ impl Producer {
     }
 
     /// Applies new configs. If they enable idempotence, batches in flight without a sequence complete without one.
-    pub fn configure(&mut self, config: ProducerConfig) {
+    pub(crate) fn configure(&mut self, config: ProducerConfig) {
         self.network.configure(&config.connection, config.max_in_flight);
         self.accumulator.configure(&config);
         if !config.idempotence {
@@ -210,7 +198,7 @@ impl Producer {
         self.config = Arc::new(config);
     }
 
-    pub fn next_timeout_ms(&self) -> Option<i64> {
+    pub(crate) fn next_timeout_ms(&self) -> Option<i64> {
         if self.closed {
             return None;
         }

@@ -1,8 +1,8 @@
 //! The default partitioner: by key hash, or sticky and adaptive for records without a key (KIP-480, KIP-794;
 //! org.apache.kafka.clients.producer.internals.BuiltInPartitioner).
 
-use crate::client::metadata::TopicMetadata;
-use crate::node::Rng;
+use crate::kafka::client::metadata::TopicMetadata;
+use crate::protocol::node::Rng;
 
 /// The state of the newest batch of the sticky partition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -73,7 +73,7 @@ pub(super) struct StickyPartitioner {
 
 impl StickyPartitioner {
     /// Returns the current partition, choosing one if there is none.
-    pub fn peek(&mut self, topic: &TopicMetadata, rng: &mut Rng) -> i32 {
+    pub(crate) fn peek(&mut self, topic: &TopicMetadata, rng: &mut Rng) -> i32 {
         match self.current {
             Some(partition) => partition,
             None => self.switch(topic, rng),
@@ -81,7 +81,7 @@ impl StickyPartitioner {
     }
 
     /// The current partition, and the bytes that were appended since it was chosen.
-    pub fn progress(&self) -> Option<(i32, u64)> {
+    pub(crate) fn progress(&self) -> Option<(i32, u64)> {
         Some((self.current?, self.produced_bytes))
     }
 
@@ -118,7 +118,7 @@ impl StickyPartitioner {
 
     /// Counts bytes appended to the current partition. Switches after `batch_size` bytes unless the partition's last
     /// batch has room, and always after twice as many. Returns true if it switched.
-    pub fn produced(
+    pub(crate) fn produced(
         &mut self,
         bytes: u64,
         batch_size: u64,
@@ -138,7 +138,7 @@ impl StickyPartitioner {
 
     /// Updates the weights from the queue length of each partition with a leader: shorter queues are chosen more often.
     /// The choice is uniform if `queues` is `None` or all `partition_count` queues are equally long.
-    pub fn update_load(&mut self, queues: Option<&[QueueLength]>, partition_count: usize) {
+    pub(crate) fn update_load(&mut self, queues: Option<&[QueueLength]>, partition_count: usize) {
         self.load = queues.and_then(|queues| cumulative_weights(queues, partition_count));
     }
 }
@@ -163,10 +163,10 @@ fn cumulative_weights(queues: &[QueueLength], partition_count: usize) -> Option<
 
 #[cfg(test)]
 mod tests {
-    use crate::ordered::BTreeMap;
+    use crate::basics::ordered::BTreeMap;
 
     use super::*;
-    use crate::client::metadata::PartitionMetadata;
+    use crate::kafka::client::metadata::PartitionMetadata;
 
     fn topic(leaders: &[Option<i32>]) -> TopicMetadata {
         let partition =

@@ -1,21 +1,21 @@
 //! org.apache.kafka.clients.producer.RoundRobinPartitioner, including the Java client's partition order.
 
-use crate::client::java_hash;
-use crate::client::metadata::Metadata;
-use crate::client::plugins::{Partitioner, Partitions};
-use crate::node::ProducerRecord;
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::client::java_hash;
+use crate::kafka::client::metadata::Metadata;
+use crate::kafka::client::plugins::{Partitioner, Partitions};
+use crate::protocol::node::ProducerRecord;
 
 /// Sends each record to the next available partition, regardless of its key.
 #[derive(Debug, Clone, Default)]
-pub struct RoundRobinPartitioner {
+pub(crate) struct RoundRobinPartitioner {
     /// The number of records partitioned, per topic.
     counters: BTreeMap<String, i32>,
 }
 
 impl RoundRobinPartitioner {
     /// The `partitioner.class` value that selects this partitioner.
-    pub const CLASS: &str = "org.apache.kafka.clients.producer.RoundRobinPartitioner";
+    pub(crate) const CLASS: &str = "org.apache.kafka.clients.producer.RoundRobinPartitioner";
 }
 
 impl Partitioner for RoundRobinPartitioner {

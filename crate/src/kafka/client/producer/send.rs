@@ -16,11 +16,11 @@ use super::accumulator::Appended;
 use super::batch::{Waiter, size_upper_bound};
 use super::partitioner::partition_for_key;
 use super::{Producer, completion, round_robin};
-use crate::client::exceptions;
-use crate::client::metadata::TopicMetadata;
-use crate::client::outbox::Outbox;
-use crate::client::plugins::Partitions;
-use crate::node::{CallId, EventId, Exception, ExtendedReply, Note, ProducerRecord, Reply, TopicPartition};
+use crate::kafka::client::exceptions;
+use crate::kafka::client::metadata::TopicMetadata;
+use crate::kafka::client::outbox::Outbox;
+use crate::kafka::client::plugins::Partitions;
+use crate::protocol::node::{CallId, EventId, Exception, Note, ProducerRecord, Reply, TopicPartition};
 
 /// What a blocked caller waits for.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -331,7 +331,7 @@ impl Producer {
     fn reply_with_metadata(&self, blocked: &BlockedCall, known_version: Option<u32>, outbox: &mut Outbox<'_>) {
         let metadata = &self.network.metadata;
         let is_unchanged = known_version == Some(metadata.update_version());
-        let reply = if is_unchanged { Reply::Done } else { ExtendedReply::Metadata(metadata.describe()).into() };
+        let reply = if is_unchanged { Reply::Done } else { Reply::Metadata(metadata.describe()) };
         outbox.reply(&[blocked.called_by, metadata.changed_by], blocked.call, reply);
     }
 

@@ -10,15 +10,15 @@ use super::completion::PartitionResponse;
 use super::idempotence::{FailedSequences, State};
 use super::transaction::Transactions;
 use super::{Producer, Request};
-use crate::client::exceptions;
-use crate::client::network::{SendOptions, UnsupportedVersion};
-use crate::client::outbox::Outbox;
-use crate::disk::Slice;
-use crate::node::{EventId, Exception, Note, earliest};
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
-use crate::wire::messages::init_producer_id::InitProducerIdRequest;
-use crate::wire::messages::produce::{PartitionProduceData, ProduceRequest, TopicProduceData};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::exceptions;
+use crate::kafka::client::network::{SendOptions, UnsupportedVersion};
+use crate::kafka::client::outbox::Outbox;
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{EventId, Exception, Note, earliest};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::init_producer_id::InitProducerIdRequest;
+use crate::protocol::wire::messages::produce::{PartitionProduceData, ProduceRequest, TopicProduceData};
 
 /// The first Produce version that identifies topics by id (KIP-516).
 const PRODUCE_TOPIC_IDS: i16 = 13;

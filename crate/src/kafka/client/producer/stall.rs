@@ -2,7 +2,7 @@
 
 use super::Producer;
 use super::send::Waiting;
-use crate::node::TopicPartition;
+use crate::protocol::node::TopicPartition;
 
 /// A shorter wait is normal, for example while a topic is created.
 const STALL_MS_MIN: i64 = 1_000;
@@ -58,7 +58,7 @@ pub(crate) enum BatchStage {
 }
 
 impl Producer {
-    pub fn stall(&self, now_ms: i64) -> Option<Stall<'_>> {
+    pub(crate) fn stall(&self, now_ms: i64) -> Option<Stall<'_>> {
         let stall = self.stalled_call(now_ms).or_else(|| self.stalled_batch(now_ms))?;
         Some(if self.network.is_suspended { Stall::Callback } else { stall })
     }

@@ -3,8 +3,8 @@
 use super::Producer;
 use super::batch::ProducerBatch;
 use super::idempotence::ProducerIdAndEpoch;
-use crate::client::Timer;
-use crate::client::config::ProducerConfig;
+use crate::kafka::client::Timer;
+use crate::kafka::client::config::ProducerConfig;
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct BatchFill {
@@ -35,16 +35,16 @@ pub(crate) struct ProducerState<'a> {
 
 impl Producer {
     /// The producer id and epoch, once the producer has received them.
-    pub fn id_and_epoch(&self) -> Option<(i64, i16)> {
+    pub(crate) fn id_and_epoch(&self) -> Option<(i64, i16)> {
         let id = self.idempotence.as_ref()?.id;
         (id != ProducerIdAndEpoch::NONE).then_some((id.producer_id, id.epoch))
     }
 
-    pub fn config(&self) -> &ProducerConfig {
+    pub(crate) fn config(&self) -> &ProducerConfig {
         &self.config
     }
 
-    pub fn state(&self, topic: &str, now_ms: i64) -> ProducerState<'_> {
+    pub(crate) fn state(&self, topic: &str, now_ms: i64) -> ProducerState<'_> {
         ProducerState {
             config: &self.config,
             batch: self.accumulator.batch_fill(now_ms),

@@ -18,17 +18,17 @@ use bytes::Bytes;
 
 use super::config::AdminConfig;
 use super::outbox::Outbox;
-use crate::disk::Slice;
-use crate::node::{
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{
     Address, CallId, Command, ConnId, ConnectToken, EffectKind, EventId, Exception, Input, Note, OpenedBy, RawProduce,
     RawResponse, Reply,
 };
-use crate::wire::frame::FrameSplitter;
-use crate::wire::messages::api_versions::ApiVersionsRequest;
-use crate::wire::messages::metadata::{MetadataRequest, MetadataRequestTopic, MetadataResponse};
-use crate::wire::messages::produce::ProduceResponse;
-use crate::wire::schema::Message;
-use crate::wire::{ApiKey, RequestHeader, decode_response, encode_request};
+use crate::protocol::wire::frame::FrameSplitter;
+use crate::protocol::wire::messages::api_versions::ApiVersionsRequest;
+use crate::protocol::wire::messages::metadata::{MetadataRequest, MetadataRequestTopic, MetadataResponse};
+use crate::protocol::wire::messages::produce::ProduceResponse;
+use crate::protocol::wire::schema::Message;
+use crate::protocol::wire::{ApiKey, RequestHeader, decode_response, encode_request};
 
 /// The backoff after a failed connection attempt, or a Metadata response that lacks the topic.
 const RETRY_MS: i64 = 100;
@@ -90,7 +90,7 @@ pub(super) struct Raw {
 }
 
 impl Raw {
-    pub fn new(client_id: String, config: AdminConfig) -> Raw {
+    pub(crate) fn new(client_id: String, config: AdminConfig) -> Raw {
         Raw {
             client_id,
             address: config.connection.bootstrap_servers.into_iter().next(),
@@ -105,7 +105,7 @@ impl Raw {
         }
     }
 
-    pub fn handle(&mut self, input: Input, outbox: &mut Outbox<'_>) {
+    pub(crate) fn handle(&mut self, input: Input, outbox: &mut Outbox<'_>) {
         match input {
             Input::Command(call, command) => self.command(call, command, outbox),
             Input::Opened { conn, by: OpenedBy::Connect(token), .. } if self.state == State::Connecting(token) => {
@@ -127,7 +127,7 @@ impl Raw {
         self.advance(outbox);
     }
 
-    pub fn next_timeout_ms(&self) -> Option<i64> {
+    pub(crate) fn next_timeout_ms(&self) -> Option<i64> {
         let first = self.calls.front()?;
         // In these two cases, the next step is taken when the backoff ends. Otherwise it waits for the network.
         let needs_connection = self.state == State::Down;

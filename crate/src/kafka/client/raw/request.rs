@@ -4,12 +4,12 @@ use std::ops::Range;
 
 use bytes::Bytes;
 
-use crate::checksum::crc32c;
-use crate::disk::Slice;
-use crate::node::{RawField, RawProduce, raw_records};
-use crate::record::{BatchBuilder, ProducerIdentity, RECORD_BATCH_OVERHEAD, record_size};
-use crate::wire::messages::produce::{PartitionProduceData, ProduceRequest, TopicProduceData};
-use crate::wire::{ApiKey, RequestHeader, Uuid, encode_request};
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{RawField, RawProduce, raw_records};
+use crate::protocol::record::{BatchBuilder, ProducerIdentity, RECORD_BATCH_OVERHEAD, record_size};
+use crate::protocol::wire::messages::produce::{PartitionProduceData, ProduceRequest, TopicProduceData};
+use crate::protocol::wire::{ApiKey, RequestHeader, Uuid, encode_request};
+use crc32c::crc32c;
 
 /// The second-to-last version with topic names, which Kafka's clients used before topic ids.
 const DEFAULT_VERSION: i16 = 11;
@@ -176,8 +176,8 @@ fn put(bytes: &mut [u8], position: Range<usize>, value: i64) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::TopicPartition;
-    use crate::record::Batch;
+    use crate::protocol::node::TopicPartition;
+    use crate::protocol::record::Batch;
 
     fn raw(fields: &[(RawField, i64)]) -> RawProduce {
         let partition = TopicPartition { topic: "t".to_owned(), partition: 0 };

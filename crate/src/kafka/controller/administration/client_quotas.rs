@@ -1,12 +1,12 @@
 //! AlterClientQuotas (`ClientQuotaControlManager`, KIP-546). Quotas are validated and stored, but not enforced.
 
-use crate::metadata::{MetadataImage, MetadataRecord, QuotaEntityKey};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::ErrorCode;
-use crate::wire::messages::administration::client_quotas::{
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::metadata::{MetadataImage, MetadataRecord, QuotaEntityKey};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::administration::client_quotas::{
     AlterClientQuotasRequest, AlterClientQuotasResponse, QuotaAlteration, QuotaAlterationResult,
 };
-use crate::wire::messages::metadata_records::{ClientQuotaRecord, QuotaEntityData};
+use crate::protocol::wire::messages::metadata_records::{ClientQuotaRecord, QuotaEntityData};
 
 use super::{ApiError, refused};
 

@@ -11,10 +11,12 @@ mod update_features;
 
 use bytes::Bytes;
 
-use crate::metadata::MetadataRecord;
-use crate::wire::messages::administration::unregister_broker::{UnregisterBrokerRequest, UnregisterBrokerResponse};
-use crate::wire::messages::metadata_records::UnregisterBrokerRecord;
-use crate::wire::{ApiKey, ErrorCode, RequestFrame};
+use crate::kafka::metadata::MetadataRecord;
+use crate::protocol::wire::messages::administration::unregister_broker::{
+    UnregisterBrokerRequest, UnregisterBrokerResponse,
+};
+use crate::protocol::wire::messages::metadata_records::UnregisterBrokerRecord;
+use crate::protocol::wire::{ApiKey, ErrorCode, RequestFrame};
 
 use super::active::Controller;
 use super::elections::BrokerEvent;

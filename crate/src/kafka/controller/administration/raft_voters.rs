@@ -1,11 +1,11 @@
 //! AddRaftVoter and RemoveRaftVoter. The quorum is static (`controller.quorum.voters`, kraft.version 0), so both are
 //! rejected as in Kafka (`KafkaRaftClient.handleAddVoterRequest`, `handleRemoveVoterRequest`).
 
-use crate::controller::Controller;
-use crate::wire::messages::administration::raft_voters::{
+use crate::kafka::controller::Controller;
+use crate::protocol::wire::messages::administration::raft_voters::{
     AddRaftVoterRequest, AddRaftVoterResponse, RemoveRaftVoterRequest, RemoveRaftVoterResponse,
 };
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 use super::{ApiError, refused};
 

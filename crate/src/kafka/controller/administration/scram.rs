@@ -5,14 +5,14 @@ use bytes::Bytes;
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::{Digest, Sha256, Sha512};
 
-use crate::metadata::{MetadataImage, MetadataRecord, MetadataVersion};
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
-use crate::wire::messages::administration::scram::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::metadata::{MetadataImage, MetadataRecord, MetadataVersion};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::administration::scram::{
     AlterUserScramCredentialsRequest, AlterUserScramCredentialsResponse, AlterUserScramCredentialsResult,
     ScramCredentialUpsertion,
 };
-use crate::wire::messages::metadata_records::{RemoveUserScramCredentialRecord, UserScramCredentialRecord};
+use crate::protocol::wire::messages::metadata_records::{RemoveUserScramCredentialRecord, UserScramCredentialRecord};
 
 use super::{ApiError, refused};
 

@@ -3,17 +3,19 @@
 
 use bytes::Bytes;
 
-use crate::wire::messages::administration::raft_voters::{AddRaftVoterResponse, RemoveRaftVoterResponse};
-use crate::wire::messages::administration::unregister_broker::UnregisterBrokerResponse;
-use crate::wire::messages::administration::update_features::UpdateFeaturesResponse;
-use crate::wire::messages::configs::{
+use crate::protocol::wire::messages::administration::raft_voters::{AddRaftVoterResponse, RemoveRaftVoterResponse};
+use crate::protocol::wire::messages::administration::unregister_broker::UnregisterBrokerResponse;
+use crate::protocol::wire::messages::administration::update_features::UpdateFeaturesResponse;
+use crate::protocol::wire::messages::configs::{
     AlterConfigsResourceResponse, IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse,
 };
-use crate::wire::messages::reassignments::{AlterPartitionReassignmentsResponse, ListPartitionReassignmentsResponse};
-use crate::wire::{ApiKey, ErrorCode, RequestFrame};
+use crate::protocol::wire::messages::reassignments::{
+    AlterPartitionReassignmentsResponse, ListPartitionReassignmentsResponse,
+};
+use crate::protocol::wire::{ApiKey, ErrorCode, RequestFrame};
 
-/// Handles the admin APIs for [`crate::controller::not_controller`].
-pub(in crate::controller) fn standby_response(request: &RequestFrame) -> Option<Bytes> {
+/// Handles the admin APIs for [`crate::kafka::controller::not_controller`].
+pub(in crate::kafka::controller) fn standby_response(request: &RequestFrame) -> Option<Bytes> {
     macro_rules! refusal {
         ($response:ident, $error:ident) => {
             request.response(&$response { error_code: ErrorCode::$error.0, error_message: None, ..Default::default() })

@@ -3,19 +3,19 @@
 
 use std::ops::RangeInclusive;
 
-use crate::config::broker_key;
-use crate::controller::active::Controller;
-use crate::controller::configs::MIN_INSYNC_REPLICAS;
-use crate::metadata::{
+use crate::kafka::controller::active::Controller;
+use crate::kafka::controller::configs::MIN_INSYNC_REPLICAS;
+use crate::kafka::metadata::{
     BROKER_RESOURCE, ELIGIBLE_LEADER_REPLICAS_VERSION, KRAFT_VERSION, METADATA_VERSION, MetadataRecord,
     MetadataVersion, SUPPORTED_FEATURES, check_dependencies, served_features,
 };
-use crate::wire::ErrorCode;
-use crate::wire::messages::administration::update_features::{
+use crate::protocol::config::broker_key;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::administration::update_features::{
     FeatureUpdateKey, UpdatableFeatureResult, UpdateFeaturesRequest, UpdateFeaturesResponse,
 };
-use crate::wire::messages::broker_lifecycle::Feature;
-use crate::wire::messages::metadata_records::{ConfigRecord, FeatureLevelRecord};
+use crate::protocol::wire::messages::broker_lifecycle::Feature;
+use crate::protocol::wire::messages::metadata_records::{ConfigRecord, FeatureLevelRecord};
 
 /// The first and last of the upgrade types (`FeatureUpdate.UpgradeType`).
 const UPGRADE: i8 = 1;

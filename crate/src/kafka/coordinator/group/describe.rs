@@ -6,12 +6,12 @@ use super::consumer::{PartitionId, by_topic};
 use super::shard::Group;
 use super::share::ASSIGNOR_NAME;
 use super::{ApiError, Context, GroupShard};
-use crate::metadata::MetadataImage;
-use crate::node::GroupState;
-use crate::wire::ErrorCode;
-use crate::wire::messages::list_groups::{ListGroupsRequest, ListedGroup};
-use crate::wire::messages::share::describe as share;
-use crate::wire::messages::{consumer_group_describe as consumer, describe_groups as classic};
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::node::GroupState;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::list_groups::{ListGroupsRequest, ListedGroup};
+use crate::protocol::wire::messages::share::describe as share;
+use crate::protocol::wire::messages::{consumer_group_describe as consumer, describe_groups as classic};
 
 /// Earlier versions of DescribeGroups report an unknown group as `Dead`, without an error (KIP-1043).
 const GROUP_ID_NOT_FOUND_VERSION: i16 = 6;

@@ -4,22 +4,22 @@
 use bytes::Bytes;
 
 use super::consumer::{PartitionId, by_topic};
-use crate::metadata::MetadataImage;
-use crate::node::TopicPartition;
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::messages::consumer_protocol::{
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::node::TopicPartition;
+use crate::protocol::wire::messages::consumer_protocol::{
     AssignmentTopicPartition, ConsumerProtocolAssignment, ConsumerProtocolSubscription,
 };
-use crate::wire::messages::group_records::ClassicProtocol;
-use crate::wire::messages::join_group::JoinGroupRequest;
-use crate::wire::prefixed::{decode_versioned, encode_versioned, read_prefix};
-use crate::wire::{ErrorCode, Message};
+use crate::protocol::wire::messages::group_records::ClassicProtocol;
+use crate::protocol::wire::messages::join_group::JoinGroupRequest;
+use crate::protocol::wire::prefixed::{decode_versioned, encode_versioned, read_prefix};
+use crate::protocol::wire::{ErrorCode, Message};
 
-pub const CONSUMER_PROTOCOL_TYPE: &str = "consumer";
+pub(crate) const CONSUMER_PROTOCOL_TYPE: &str = "consumer";
 
 /// The protocols of a request. The payloads are copied, so that a member does not keep a connection's read buffer
 /// alive.
-pub fn protocols_of(request: &JoinGroupRequest) -> Vec<ClassicProtocol> {
+pub(crate) fn protocols_of(request: &JoinGroupRequest) -> Vec<ClassicProtocol> {
     let protocols = request.protocols.iter().map(|protocol| ClassicProtocol {
         name: protocol.name.clone(),
         metadata: Bytes::copy_from_slice(&protocol.metadata),
@@ -29,7 +29,7 @@ pub fn protocols_of(request: &JoinGroupRequest) -> Vec<ClassicProtocol> {
 }
 
 /// The names that occur in every list.
-pub fn common_protocols<'a>(lists: impl Iterator<Item = &'a [ClassicProtocol]>) -> BTreeSet<&'a str> {
+pub(crate) fn common_protocols<'a>(lists: impl Iterator<Item = &'a [ClassicProtocol]>) -> BTreeSet<&'a str> {
     // A name's streak is the number of consecutive lists, from the first one on, that contain it. It grows only while
     // it equals the number of lists read so far, so a name that occurs twice in one list counts once.
     let mut streaks = BTreeMap::new();
@@ -50,15 +50,16 @@ pub fn common_protocols<'a>(lists: impl Iterator<Item = &'a [ClassicProtocol]>) 
 
 /// The topics of a subscription. It is read as version 0, because some clients declare a version whose fields they do
 /// not write.
-pub fn subscribed_topics(subscription: &Bytes) -> Option<Vec<String>> {
+pub(crate) fn subscribed_topics(subscription: &Bytes) -> Option<Vec<String>> {
     read_prefix(subscription).ok()?;
     let after_version_prefix = size_of::<i16>();
-    let decoded: ConsumerProtocolSubscription = crate::wire::decode(subscription, after_version_prefix, 0).ok()?;
+    let decoded: ConsumerProtocolSubscription =
+        crate::protocol::wire::decode(subscription, after_version_prefix, 0).ok()?;
     Some(decoded.topics)
 }
 
 /// The partitions of an assignment, or none if the payload cannot be read.
-pub fn assigned_partitions(assignment: &Bytes) -> Vec<TopicPartition> {
+pub(crate) fn assigned_partitions(assignment: &Bytes) -> Vec<TopicPartition> {
     let assignment: ConsumerProtocolAssignment = decode_versioned(assignment).unwrap_or_default();
     let partitions = assignment.assigned_partitions.iter().flat_map(|topic| {
         topic
@@ -70,7 +71,7 @@ pub fn assigned_partitions(assignment: &Bytes) -> Vec<TopicPartition> {
 }
 
 /// The ids of a topic's partitions, or none if the topic does not exist.
-pub fn partition_ids(image: &MetadataImage, topic: &str, partitions: &[i32]) -> Vec<PartitionId> {
+pub(crate) fn partition_ids(image: &MetadataImage, topic: &str, partitions: &[i32]) -> Vec<PartitionId> {
     image
         .topic(topic)
         .map(|topic| partitions.iter().map(|&index| (topic.id, index)).collect())
@@ -78,7 +79,7 @@ pub fn partition_ids(image: &MetadataImage, topic: &str, partitions: &[i32]) -> 
 }
 
 /// Encodes an assignment in the version of the member's subscription.
-pub fn encode_assignment<'a>(
+pub(crate) fn encode_assignment<'a>(
     image: &MetadataImage,
     subscription: &Bytes,
     partitions: impl Iterator<Item = &'a PartitionId>,

@@ -10,15 +10,15 @@ use super::classic::{ClassicGroup, ClassicMember};
 use super::consumer::{Draft, INITIAL_EPOCH, Member, ModernGroup, Protocol};
 use super::embedded::{self, CONSUMER_PROTOCOL_TYPE};
 use super::{Context, GroupSettings, GroupShard};
-use crate::metadata::MetadataImage;
-use crate::node::GroupState;
-use crate::wire::ErrorCode;
-use crate::wire::messages::consumer_protocol::ConsumerProtocolAssignment;
-use crate::wire::prefixed::decode_versioned;
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::node::GroupState;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::consumer_protocol::ConsumerProtocolAssignment;
+use crate::protocol::wire::prefixed::decode_versioned;
 
 /// Converts a classic group to a consumer group. The generation becomes the epoch, and each member's assignment its
 /// target. The error is the message for the client.
-pub fn upgrade(cx: &Context<'_>, classic: &ClassicGroup) -> Result<ModernGroup, String> {
+pub(crate) fn upgrade(cx: &Context<'_>, classic: &ClassicGroup) -> Result<ModernGroup, String> {
     let refusal = |reason| format!("Cannot upgrade classic group {} to consumer group because {reason}.", classic.id);
     if !cx.shared.settings.allows_upgrade {
         return Err(refusal("online upgrade is disabled"));
@@ -78,7 +78,7 @@ fn upgrade_member(
 }
 
 impl ModernGroup {
-    pub fn can_downgrade(&self, settings: &GroupSettings) -> bool {
+    pub(crate) fn can_downgrade(&self, settings: &GroupSettings) -> bool {
         settings.allows_downgrade
             && (1..=settings.classic_size_max).contains(&self.members.len())
             && self.has_only_classic_members()

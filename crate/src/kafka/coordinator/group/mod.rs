@@ -25,11 +25,11 @@ pub(crate) use request::{GroupRequest, GroupResponse, Operation};
 pub(crate) use settings::GroupSettings;
 pub(crate) use shard::{GroupShard, Shared};
 pub(crate) use share::{PartId, StateRequest};
-pub use snapshot::{GroupSnapshot, MemberSnapshot};
+pub(crate) use snapshot::{GroupSnapshot, MemberSnapshot};
 pub(crate) use validation::validate;
 
 use super::ApiError;
-use crate::node::Duration;
+use crate::protocol::node::Duration;
 
 type Context<'a> = super::Context<'a, GroupShard>;
 

@@ -6,19 +6,19 @@
 use bytes::Bytes;
 
 use super::consumer::{Member, Protocol};
-use crate::coordinator::CoordinatorRecord;
-use crate::wire::messages::group_records::{
+use crate::kafka::coordinator::CoordinatorRecord;
+use crate::protocol::wire::messages::group_records::{
     ConsumerGroupCurrentMemberAssignmentValue, ConsumerGroupMemberMetadataKey, ConsumerGroupMemberMetadataValue,
     ConsumerGroupMetadataKey, ConsumerGroupMetadataValue, ConsumerGroupRegularExpressionValue,
     ConsumerGroupTargetAssignmentMemberValue, ConsumerGroupTargetAssignmentMetadataValue, GroupMetadataKey,
     GroupMetadataValue, OffsetCommitKey, OffsetCommitValue, TopicPartition, TopicPartitions,
 };
-use crate::wire::messages::share::records::{
+use crate::protocol::wire::messages::share::records::{
     ShareGroupCurrentMemberAssignmentValue, ShareGroupMemberMetadataValue, ShareGroupMetadataValue,
     ShareGroupStatePartitionMetadataValue,
 };
-use crate::wire::prefixed::{decode_key, decode_versioned, encode_key, encode_versioned, read_prefix};
-use crate::wire::{Message, WireError};
+use crate::protocol::wire::prefixed::{decode_key, decode_versioned, encode_key, encode_versioned, read_prefix};
+use crate::protocol::wire::{Message, WireError};
 
 // The record types, which prefix the keys.
 const LEGACY_OFFSET_COMMIT: i16 = 0;
@@ -46,7 +46,7 @@ const OFFSET_COMMIT_VERSION: i16 = 4;
 const EXPIRING_OFFSET_COMMIT_VERSION: i16 = 1;
 
 /// A timestamp or retention time that is not set.
-pub const NO_TIME: i64 = -1;
+pub(crate) const NO_TIME: i64 = -1;
 
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum GroupRecord {
@@ -154,7 +154,7 @@ fn decode_modern(record_type: i16, key: &Bytes, value: Option<&Bytes>) -> Result
 }
 
 impl ModernRecord {
-    pub fn is_tombstone(&self) -> bool {
+    pub(crate) fn is_tombstone(&self) -> bool {
         use ModernRecord::*;
         matches!(self, GroupEpoch(None) | TargetEpoch(None) | PartitionMetadataTombstone)
             || matches!(self, Member(_, None) | Target(_, None) | Current(_, None) | Regex(_, None))

@@ -1,23 +1,25 @@
 //! The requests that a group shard serves. A request for several groups arrives as one operation per group.
 
 use super::ApiError;
-use crate::wire::messages::consumer_group_heartbeat::{ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse};
-use crate::wire::messages::heartbeat::{HeartbeatRequest, HeartbeatResponse};
-use crate::wire::messages::join_group::{JoinGroupRequest, JoinGroupResponse};
-use crate::wire::messages::leave_group::{LeaveGroupRequest, LeaveGroupResponse};
-use crate::wire::messages::list_groups::{ListGroupsRequest, ListedGroup};
-use crate::wire::messages::offset_commit::{OffsetCommitRequest, OffsetCommitResponse};
-use crate::wire::messages::offset_delete::{OffsetDeleteRequest, OffsetDeleteResponse};
-use crate::wire::messages::offset_fetch::{OffsetFetchRequestGroup, OffsetFetchResponseGroup};
-use crate::wire::messages::share::heartbeat::{ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse};
-use crate::wire::messages::share::offsets::{
+use crate::protocol::wire::messages::consumer_group_heartbeat::{
+    ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse,
+};
+use crate::protocol::wire::messages::heartbeat::{HeartbeatRequest, HeartbeatResponse};
+use crate::protocol::wire::messages::join_group::{JoinGroupRequest, JoinGroupResponse};
+use crate::protocol::wire::messages::leave_group::{LeaveGroupRequest, LeaveGroupResponse};
+use crate::protocol::wire::messages::list_groups::{ListGroupsRequest, ListedGroup};
+use crate::protocol::wire::messages::offset_commit::{OffsetCommitRequest, OffsetCommitResponse};
+use crate::protocol::wire::messages::offset_delete::{OffsetDeleteRequest, OffsetDeleteResponse};
+use crate::protocol::wire::messages::offset_fetch::{OffsetFetchRequestGroup, OffsetFetchResponseGroup};
+use crate::protocol::wire::messages::share::heartbeat::{ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse};
+use crate::protocol::wire::messages::share::offsets::{
     AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponseTopic, DeleteShareGroupOffsetsRequest,
     DeleteShareGroupOffsetsResponseTopic, DescribeShareGroupOffsetsRequestGroup,
     DescribeShareGroupOffsetsResponseTopic,
 };
-use crate::wire::messages::sync_group::{SyncGroupRequest, SyncGroupResponse};
-use crate::wire::messages::txn_offset_commit::{TxnOffsetCommitRequest, TxnOffsetCommitResponse};
-use crate::wire::messages::{consumer_group_describe, describe_groups, share};
+use crate::protocol::wire::messages::sync_group::{SyncGroupRequest, SyncGroupResponse};
+use crate::protocol::wire::messages::txn_offset_commit::{TxnOffsetCommitRequest, TxnOffsetCommitResponse};
+use crate::protocol::wire::messages::{consumer_group_describe, describe_groups, share};
 
 /// An operation and the client that requested it.
 #[derive(Debug, Clone)]

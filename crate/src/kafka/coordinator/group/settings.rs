@@ -1,8 +1,8 @@
 //! The configuration of the group coordinator (Kafka's `GroupCoordinatorConfig`).
 
 use super::consumer::Assignor;
-use crate::config::{ServerConfig, broker_key};
-use crate::node::Duration;
+use crate::protocol::config::{ServerConfig, broker_key};
+use crate::protocol::node::Duration;
 
 /// The broker keys that cannot change while the broker runs, parsed once.
 #[derive(Debug, Clone)]
@@ -25,7 +25,7 @@ pub(crate) struct GroupSettings {
 }
 
 impl GroupSettings {
-    pub fn new(config: &ServerConfig) -> GroupSettings {
+    pub(crate) fn new(config: &ServerConfig) -> GroupSettings {
         let size = |value: i32| usize::try_from(value).unwrap_or(0);
         let policy = config
             .get(broker_key!("group.consumer.migration.policy" as String))

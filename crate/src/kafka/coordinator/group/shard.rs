@@ -13,15 +13,15 @@ use super::offsets::{Commit, OffsetStore};
 use super::record::{GroupRecord, ModernRecord};
 use super::share::{StateCall, StateRequest};
 use super::{Client, Context, GroupRequest, GroupResponse, GroupSettings, Identity, Operation};
-use crate::config::ServerConfig;
-use crate::coordinator::{RecordPosition, RequestToken, Shard};
-use crate::node::{GroupState, Note};
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
-use crate::wire::messages::heartbeat::{HeartbeatRequest, HeartbeatResponse};
-use crate::wire::messages::join_group::JoinGroupRequest;
-use crate::wire::messages::leave_group::{LeaveGroupRequest, LeaveGroupResponse, MemberResponse};
-use crate::wire::messages::sync_group::SyncGroupRequest;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::coordinator::{RecordPosition, RequestToken, Shard};
+use crate::protocol::config::ServerConfig;
+use crate::protocol::node::{GroupState, Note};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::heartbeat::{HeartbeatRequest, HeartbeatResponse};
+use crate::protocol::wire::messages::join_group::JoinGroupRequest;
+use crate::protocol::wire::messages::leave_group::{LeaveGroupRequest, LeaveGroupResponse, MemberResponse};
+use crate::protocol::wire::messages::sync_group::SyncGroupRequest;
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct GroupShard {
@@ -45,7 +45,7 @@ pub(crate) struct Shared {
 }
 
 impl Shared {
-    pub fn new(config: &ServerConfig) -> Shared {
+    pub(crate) fn new(config: &ServerConfig) -> Shared {
         Shared { settings: GroupSettings::new(config), state_requests: VecDeque::new(), next_call_id: 0 }
     }
 }
@@ -87,41 +87,41 @@ pub(crate) enum Deadline {
 
 impl Deadline {
     /// The task of the timer for this deadline of one member.
-    pub fn of(self, group_id: &str, member_id: &str) -> Task {
+    pub(crate) fn of(self, group_id: &str, member_id: &str) -> Task {
         Task::Member { group_id: group_id.to_string(), member_id: member_id.to_string(), deadline: self }
     }
 }
 
 impl Group {
-    pub fn modern(group: Arc<ModernGroup>) -> Group {
+    pub(crate) fn modern(group: Arc<ModernGroup>) -> Group {
         match group.protocol {
             Protocol::Consumer => Group::Consumer(group),
             Protocol::Share => Group::Share(group),
         }
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         match self {
             Group::Classic(group) => group.state == GroupState::Empty,
             Group::Consumer(group) | Group::Share(group) => group.members.is_empty(),
         }
     }
 
-    pub fn state(&self) -> GroupState {
+    pub(crate) fn state(&self) -> GroupState {
         match self {
             Group::Classic(group) => group.state,
             Group::Consumer(group) | Group::Share(group) => group.state(),
         }
     }
 
-    pub fn generation(&self) -> i32 {
+    pub(crate) fn generation(&self) -> i32 {
         match self {
             Group::Classic(group) => group.generation,
             Group::Consumer(group) | Group::Share(group) => group.epoch,
         }
     }
 
-    pub fn type_name(&self) -> &'static str {
+    pub(crate) fn type_name(&self) -> &'static str {
         match self {
             Group::Classic(_) => "classic",
             Group::Consumer(group) | Group::Share(group) => group.protocol.name(),
@@ -129,7 +129,7 @@ impl Group {
     }
 
     /// The records that delete the group, but not its offsets.
-    pub fn tombstones(&self) -> Vec<GroupRecord> {
+    pub(crate) fn tombstones(&self) -> Vec<GroupRecord> {
         match self {
             Group::Classic(group) => vec![GroupRecord::Classic(group.id.clone(), None)],
             Group::Consumer(group) | Group::Share(group) => group.tombstones(),

@@ -4,8 +4,8 @@ use super::GroupShard;
 use super::classic::ClassicGroup;
 use super::consumer::{ModernGroup, with_names};
 use super::shard::Group;
-use crate::metadata::MetadataImage;
-use crate::node::{GroupState, TopicPartition};
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::node::{GroupState, TopicPartition};
 
 /// A group as its coordinator has it, including changes that are not replicated yet.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]
@@ -43,7 +43,7 @@ pub struct MemberSnapshot {
 }
 
 impl GroupShard {
-    pub fn snapshots(&self, image: &MetadataImage) -> Vec<GroupSnapshot> {
+    pub(crate) fn snapshots(&self, image: &MetadataImage) -> Vec<GroupSnapshot> {
         self.groups
             .iter()
             .map(|(id, group)| self.snapshot(image, id, group))

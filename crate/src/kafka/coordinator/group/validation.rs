@@ -2,9 +2,9 @@
 
 use super::consumer::{JOIN_EPOCH, LEAVE_EPOCH, STATIC_LEAVE_EPOCH};
 use super::{ApiError, GroupRequest, GroupSettings, Operation};
-use crate::wire::ErrorCode;
-use crate::wire::messages::consumer_group_heartbeat::ConsumerGroupHeartbeatRequest;
-use crate::wire::messages::share::heartbeat::ShareGroupHeartbeatRequest;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::consumer_group_heartbeat::ConsumerGroupHeartbeatRequest;
+use crate::protocol::wire::messages::share::heartbeat::ShareGroupHeartbeatRequest;
 
 /// The length of a UUID with hyphens.
 const SHARE_MEMBER_ID_LENGTH_MAX: usize = 36;

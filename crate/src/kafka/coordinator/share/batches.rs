@@ -5,7 +5,7 @@
 //!
 //! For example, offsets 0-9 with one delivery and offsets 5-14 with two combine to 0-4 with one and 5-14 with two.
 
-use crate::wire::messages::share::state::StateBatch;
+use crate::protocol::wire::messages::share::state::StateBatch;
 
 /// Combines batches that may be in any order. Like a merge sort, it combines each half and merges the two.
 pub(super) fn combine(batches: &[StateBatch], start_offset: i64) -> Vec<StateBatch> {

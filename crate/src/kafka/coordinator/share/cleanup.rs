@@ -4,9 +4,9 @@
 use super::record::{ShareRecord, ShareValue};
 use super::shard::StoredState;
 use super::{Context, SharePartitionKey, ShareShard};
-use crate::config::{BrokerKey, broker_key};
-use crate::node::Duration;
-use crate::wire::Uuid;
+use crate::protocol::config::{BrokerKey, broker_key};
+use crate::protocol::node::Duration;
+use crate::protocol::wire::Uuid;
 
 const PRUNE_INTERVAL: BrokerKey<Duration> = broker_key!("share.coordinator.state.topic.prune.interval.ms" as Duration);
 const COLD_INTERVAL: BrokerKey<Duration> =

@@ -11,8 +11,8 @@ mod shard;
 pub(crate) use shard::ShareShard;
 
 use super::ApiError;
-use crate::wire::Uuid;
-use crate::wire::messages::share::state::{StateBatch, WritePartition};
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::messages::share::state::{StateBatch, WritePartition};
 
 type Context<'a> = super::Context<'a, ShareShard>;
 
@@ -32,7 +32,7 @@ pub(crate) struct SharePartitionKey {
 
 impl SharePartitionKey {
     /// The text whose hash selects the coordinator, as in FindCoordinator.
-    pub fn coordinator_key(&self) -> String {
+    pub(crate) fn coordinator_key(&self) -> String {
         format!("{}:{}:{}", self.group, self.topic_id, self.partition)
     }
 }
@@ -83,7 +83,7 @@ impl Default for ShareState {
 impl ShareState {
     /// The start offset plus the number of later records that are complete. The lag is the partition's latest offset
     /// minus this number. `None` until the group has a start offset.
-    pub fn completed_offsets(&self) -> Option<i64> {
+    pub(crate) fn completed_offsets(&self) -> Option<i64> {
         if self.start_offset == NO_START_OFFSET || self.delivery_complete_count == NO_COUNT {
             return None;
         }

@@ -3,10 +3,10 @@
 use bytes::Bytes;
 
 use super::SharePartitionKey;
-use crate::coordinator::CoordinatorRecord;
-use crate::wire::WireError;
-use crate::wire::messages::share::records::{ShareSnapshotKey, ShareSnapshotValue, ShareUpdateValue};
-use crate::wire::prefixed::{decode_key, decode_versioned, encode_key, encode_versioned, read_prefix};
+use crate::kafka::coordinator::CoordinatorRecord;
+use crate::protocol::wire::WireError;
+use crate::protocol::wire::messages::share::records::{ShareSnapshotKey, ShareSnapshotValue, ShareUpdateValue};
+use crate::protocol::wire::prefixed::{decode_key, decode_versioned, encode_key, encode_versioned, read_prefix};
 
 const SNAPSHOT: i16 = 0;
 const UPDATE: i16 = 1;

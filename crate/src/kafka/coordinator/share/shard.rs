@@ -10,12 +10,12 @@ use super::batches::{combine, merge};
 use super::cleanup::Task;
 use super::record::{ShareRecord, ShareValue};
 use super::{Context, NO_COUNT, NO_EPOCH, NO_START_OFFSET, SharePartitionKey, ShareState, StateOperation, StateResult};
-use crate::config::broker_key;
-use crate::coordinator::{ApiError, RecordPosition, RequestToken, Shard};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::messages::share::records::{ShareSnapshotValue, ShareUpdateValue};
-use crate::wire::messages::share::state::WritePartition;
-use crate::wire::{ErrorCode, Uuid};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::coordinator::{ApiError, RecordPosition, RequestToken, Shard};
+use crate::protocol::config::broker_key;
+use crate::protocol::wire::messages::share::records::{ShareSnapshotValue, ShareUpdateValue};
+use crate::protocol::wire::messages::share::state::WritePartition;
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 #[derive(Clone, Default)]
 pub(crate) struct ShareShard {
@@ -263,7 +263,7 @@ impl StoredState {
         ShareValue::Snapshot(snapshot)
     }
 
-    pub fn next_snapshot(&self, write_timestamp: i64) -> ShareSnapshotValue {
+    pub(crate) fn next_snapshot(&self, write_timestamp: i64) -> ShareSnapshotValue {
         let snapshot_epoch = self.current.snapshot_epoch.wrapping_add(1);
         ShareSnapshotValue { snapshot_epoch, write_timestamp, ..self.current.clone() }
     }

@@ -8,9 +8,9 @@
 
 use super::metadata::State;
 use super::shard::{Cx, RETRY_BACKOFF, Task, TransactionShard};
-use crate::coordinator::Producer;
-use crate::node::{EventId, Rule, TopicPartition};
-use crate::wire::ErrorCode;
+use crate::kafka::coordinator::Producer;
+use crate::protocol::node::{EventId, Rule, TopicPartition};
+use crate::protocol::wire::ErrorCode;
 
 /// One attempt to complete a prepared transaction. A shard that is loaded again starts a new attempt with a new number,
 /// so that it can ignore late results of the earlier attempt.
@@ -36,7 +36,7 @@ pub(crate) struct Marker {
 
 impl Marker {
     /// The task that reports the result of each partition to the shard.
-    pub fn into_result(self, error_of: impl Fn(&TopicPartition) -> ErrorCode) -> Task {
+    pub(crate) fn into_result(self, error_of: impl Fn(&TopicPartition) -> ErrorCode) -> Task {
         let results = self
             .partitions
             .into_iter()

@@ -9,11 +9,11 @@
 //! id. For example, under transaction.version 2, an EndTxn in epoch 4 leads to epoch 5. Another EndTxn in epoch 4 is
 //! then a retry, and one in epoch 3 is fenced.
 
-use crate::coordinator::Producer;
-use crate::node::TopicPartition;
-use crate::ordered::BTreeSet;
-use crate::record::{NO_PRODUCER_EPOCH, NO_PRODUCER_ID, NO_TIMESTAMP};
-use crate::wire::ErrorCode;
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::coordinator::Producer;
+use crate::protocol::node::TopicPartition;
+use crate::protocol::record::{NO_PRODUCER_EPOCH, NO_PRODUCER_ID, NO_TIMESTAMP};
+use crate::protocol::wire::ErrorCode;
 
 /// The first transaction.version in which every commit and abort increments the producer epoch (KIP-890).
 pub(crate) const EPOCH_BUMP_VERSION: i16 = 2;
@@ -33,7 +33,7 @@ pub(super) enum State {
 }
 
 impl State {
-    pub const ALL: [State; 6] = [
+    pub(crate) const ALL: [State; 6] = [
         State::Empty,
         State::Ongoing,
         State::PrepareCommit,
@@ -42,7 +42,7 @@ impl State {
         State::CompleteAbort,
     ];
 
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             State::Empty => "Empty",
             State::Ongoing => "Ongoing",
@@ -54,7 +54,7 @@ impl State {
     }
 
     /// Whether the outcome is decided and its markers are not all written.
-    pub fn is_prepared(self) -> bool {
+    pub(crate) fn is_prepared(self) -> bool {
         matches!(self, State::PrepareCommit | State::PrepareAbort)
     }
 }
@@ -84,7 +84,7 @@ pub(super) struct TransactionMetadata {
 
 impl TransactionMetadata {
     /// The state after the first InitProducerId.
-    pub fn new(producer_id: i64, timeout_ms: i32, now_ms: i64) -> Self {
+    pub(crate) fn new(producer_id: i64, timeout_ms: i32, now_ms: i64) -> Self {
         TransactionMetadata {
             producer: Producer { id: producer_id, epoch: 0 },
             previous_producer_id: producer_id,
@@ -105,7 +105,7 @@ impl TransactionMetadata {
 
     /// Whether the transition from `previous` is valid (Kafka's `TransactionState.validPreviousStates`). The epoch
     /// never decreases, except that a new id starts at 0.
-    pub fn may_follow(&self, previous: Option<&Self>) -> bool {
+    pub(crate) fn may_follow(&self, previous: Option<&Self>) -> bool {
         let Some(previous) = previous else { return self.state == State::Empty };
         let is_valid = match self.state {
             State::Empty => previous.state != State::Ongoing && !previous.state.is_prepared(),
@@ -131,7 +131,7 @@ impl TransactionMetadata {
 
     /// Checks the identity that a producer claims in InitProducerId (KIP-360). `expected` is its current id and epoch,
     /// or `None` for a new producer instance.
-    pub fn check_init(&self, expected: Option<Producer>) -> Result<(), ErrorCode> {
+    pub(crate) fn check_init(&self, expected: Option<Producer>) -> Result<(), ErrorCode> {
         if expected.is_some_and(|expected| expected.id != self.producer.id && !self.was_rotated_from(expected)) {
             Err(ErrorCode::PRODUCER_FENCED)
         } else if self.state.is_prepared() {
@@ -142,7 +142,7 @@ impl TransactionMetadata {
     }
 
     /// Starts the next epoch while no transaction is open. A retry gets the epoch of its first attempt.
-    pub fn init(
+    pub(crate) fn init(
         &self,
         expected_epoch: Option<i16>,
         timeout_ms: i32,
@@ -168,7 +168,7 @@ impl TransactionMetadata {
     }
 
     /// Checks that the producer may write to the current transaction, or begin one.
-    pub fn check_writer(&self, producer: Producer) -> Result<(), ErrorCode> {
+    pub(crate) fn check_writer(&self, producer: Producer) -> Result<(), ErrorCode> {
         if self.state.is_prepared() && producer == self.next_producer() {
             // The producer starts its next transaction, and must wait until the previous one is complete.
             Err(ErrorCode::CONCURRENT_TRANSACTIONS)
@@ -182,7 +182,12 @@ impl TransactionMetadata {
     }
 
     /// Handles AddPartitionsToTxn. Returns `None` if the open transaction already has all of the partitions.
-    pub fn add_partitions(&self, partitions: &[TopicPartition], client_version: i16, now_ms: i64) -> Option<Self> {
+    pub(crate) fn add_partitions(
+        &self,
+        partitions: &[TopicPartition],
+        client_version: i16,
+        now_ms: i64,
+    ) -> Option<Self> {
         let is_open = self.state == State::Ongoing;
         if is_open && partitions.iter().all(|partition| self.partitions.contains(partition)) {
             return None;
@@ -196,7 +201,7 @@ impl TransactionMetadata {
 
     /// Handles EndTxn, and returns the prepared state. Returns `None` for a retry of a request whose transaction is
     /// already complete.
-    pub fn end(
+    pub(crate) fn end(
         &self,
         producer: Producer,
         commit: bool,
@@ -251,7 +256,12 @@ impl TransactionMetadata {
     }
 
     /// Aborts the open transaction in a new epoch, after a timeout or for a new producer instance.
-    pub fn fence(&self, cluster_version: i16, now_ms: i64, new_id: NewProducerId<'_>) -> Result<Self, ErrorCode> {
+    pub(crate) fn fence(
+        &self,
+        cluster_version: i16,
+        now_ms: i64,
+        new_id: NewProducerId<'_>,
+    ) -> Result<Self, ErrorCode> {
         if cluster_version >= EPOCH_BUMP_VERSION {
             return self.prepare(State::PrepareAbort, cluster_version, now_ms, new_id);
         }
@@ -289,7 +299,7 @@ impl TransactionMetadata {
     }
 
     /// The id and epoch of the next transaction.
-    pub fn next_producer(&self) -> Producer {
+    pub(crate) fn next_producer(&self) -> Producer {
         match self.next_producer_id {
             NO_PRODUCER_ID => self.producer,
             id => Producer { id, epoch: 0 },
@@ -297,7 +307,7 @@ impl TransactionMetadata {
     }
 
     /// The state once every marker is written.
-    pub fn complete(&self, now_ms: i64) -> Self {
+    pub(crate) fn complete(&self, now_ms: i64) -> Self {
         let state = if self.state == State::PrepareCommit { State::CompleteCommit } else { State::CompleteAbort };
         TransactionMetadata {
             producer: self.next_producer(),

@@ -14,10 +14,10 @@ pub(crate) use markers::Marker;
 pub(crate) use metadata::EPOCH_BUMP_VERSION;
 pub(crate) use producer_ids::ProducerIds;
 pub(crate) use shard::{Operation, Shared, TransactionRequest, TransactionResponse, TransactionShard};
-pub use snapshot::TransactionSnapshot;
+pub(crate) use snapshot::TransactionSnapshot;
 pub(crate) use snapshot::is_state_name;
 
-use crate::node::TopicPartition;
+use crate::protocol::node::TopicPartition;
 
 /// Builds one value for each run of partitions of the same topic, as the wire formats list them.
 pub(crate) fn by_topic<'a, T>(

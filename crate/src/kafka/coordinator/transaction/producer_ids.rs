@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::wire::ErrorCode;
+use crate::protocol::wire::ErrorCode;
 
 /// The next block is requested when this much of the current one is used (`PID_PREFETCH_THRESHOLD`).
 const PREFETCH_PERCENT: i64 = 90;
@@ -28,7 +28,7 @@ pub(crate) struct ProducerIds {
 
 impl ProducerIds {
     /// The next id. Until a block has arrived, the client is told to retry.
-    pub fn generate(&mut self) -> Result<i64, ErrorCode> {
+    pub(crate) fn generate(&mut self) -> Result<i64, ErrorCode> {
         if self.block.is_empty()
             && let Some(block) = self.next_block.take()
         {
@@ -46,7 +46,7 @@ impl ProducerIds {
     }
 
     /// Whether the caller must now request a block, and pass the result to [`Self::on_allocated`].
-    pub fn begin_allocation(&mut self) -> bool {
+    pub(crate) fn begin_allocation(&mut self) -> bool {
         let is_needed = self.allocation == Allocation::Needed;
         if is_needed {
             self.allocation = Allocation::Requested;
@@ -55,7 +55,7 @@ impl ProducerIds {
     }
 
     /// Takes the result of an allocation. `block` is `None` if the request failed.
-    pub fn on_allocated(&mut self, block: Option<Range<i64>>) {
+    pub(crate) fn on_allocated(&mut self, block: Option<Range<i64>>) {
         self.allocation = Allocation::Idle;
         self.next_block = block;
     }

@@ -4,12 +4,12 @@ use bytes::Bytes;
 
 use super::by_topic;
 use super::metadata::{State, TransactionMetadata};
-use crate::coordinator::{CoordinatorRecord, Producer};
-use crate::node::TopicPartition;
-use crate::record::{NO_PRODUCER_EPOCH, NO_PRODUCER_ID};
-use crate::wire::WireError;
-use crate::wire::messages::transaction_records::{PartitionsSchema, TransactionLogKey, TransactionLogValue};
-use crate::wire::prefixed::{decode_key, decode_versioned, encode_key, encode_versioned, read_prefix};
+use crate::kafka::coordinator::{CoordinatorRecord, Producer};
+use crate::protocol::node::TopicPartition;
+use crate::protocol::record::{NO_PRODUCER_EPOCH, NO_PRODUCER_ID};
+use crate::protocol::wire::WireError;
+use crate::protocol::wire::messages::transaction_records::{PartitionsSchema, TransactionLogKey, TransactionLogValue};
+use crate::protocol::wire::prefixed::{decode_key, decode_versioned, encode_key, encode_versioned, read_prefix};
 
 const RECORD_TYPE: i16 = 0;
 

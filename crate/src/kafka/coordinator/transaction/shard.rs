@@ -10,11 +10,11 @@ use super::markers::{Completion, Marker};
 use super::metadata::{State, TransactionMetadata};
 use super::record::TransactionRecord;
 use super::{ProducerIds, TransactionSnapshot};
-use crate::config::broker_key;
-use crate::coordinator::{Context, Producer, RecordPosition, RequestToken, Shard};
-use crate::node::{Duration, Note, Rule, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::ErrorCode;
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::coordinator::{Context, Producer, RecordPosition, RequestToken, Shard};
+use crate::protocol::config::broker_key;
+use crate::protocol::node::{Duration, Note, Rule, TopicPartition};
+use crate::protocol::wire::ErrorCode;
 
 /// The wait before a failed marker or a failed final record is written again.
 pub(super) const RETRY_BACKOFF: Duration = Duration::from_ms(100);
@@ -121,7 +121,7 @@ impl Shard for TransactionShard {
 }
 
 impl TransactionShard {
-    pub fn snapshots(&self) -> impl Iterator<Item = TransactionSnapshot> {
+    pub(crate) fn snapshots(&self) -> impl Iterator<Item = TransactionSnapshot> {
         self.transactions
             .iter()
             .map(|(id, metadata)| TransactionSnapshot::new(id, metadata))

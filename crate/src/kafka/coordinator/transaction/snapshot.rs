@@ -1,7 +1,7 @@
 //! A read-only copy of a transactional id's state, for administration requests and views.
 
 use super::metadata::{State, TransactionMetadata};
-use crate::node::TopicPartition;
+use crate::protocol::node::TopicPartition;
 
 /// A transactional id as its coordinator sees it.
 #[derive(Debug, Clone, PartialEq, Eq, serde::Serialize)]

@@ -7,9 +7,9 @@
 use bytes::Bytes;
 
 use super::offset_map::OffsetMap;
-use crate::log::{AbortedTxn, ProducerStates};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::record::{Batch, Record};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::log::{AbortedTxn, ProducerStates};
+use crate::protocol::record::{Batch, Record};
 
 /// The state of transactions at the position that the cleaner has read to (`CleanedTransactionMetadata`). A marker is
 /// the control batch that commits or aborts a transaction.
@@ -22,14 +22,14 @@ pub(super) struct Transactions {
 }
 
 impl Transactions {
-    pub fn set_aborted(&mut self, aborted: Vec<AbortedTxn>) {
+    pub(crate) fn set_aborted(&mut self, aborted: Vec<AbortedTxn>) {
         self.aborted = aborted
             .into_iter()
             .map(|txn| ((txn.producer_id, txn.last_offset), txn))
             .collect();
     }
 
-    pub fn is_aborted(&self, batch: &Batch<Bytes>) -> bool {
+    pub(crate) fn is_aborted(&self, batch: &Batch<Bytes>) -> bool {
         if !batch.is_transactional() {
             return false;
         }
@@ -43,7 +43,7 @@ impl Transactions {
     }
 
     /// The transaction that a marker aborts.
-    pub fn aborted_by(&self, marker: &Batch<Bytes>) -> Option<AbortedTxn> {
+    pub(crate) fn aborted_by(&self, marker: &Batch<Bytes>) -> Option<AbortedTxn> {
         self.aborted
             .get(&(marker.producer_id(), marker.last_offset()))
             .copied()
@@ -51,7 +51,7 @@ impl Transactions {
 
     /// Advances over a batch. Returns true if it is obsolete: aborted data, or the marker of a transaction whose
     /// batches an earlier pass has all removed.
-    pub fn advance_over(&mut self, batch: &Batch<Bytes>) -> bool {
+    pub(crate) fn advance_over(&mut self, batch: &Batch<Bytes>) -> bool {
         if !batch.is_transactional() {
             return false;
         }
@@ -85,7 +85,13 @@ pub(super) struct BatchFilter<'a> {
 
 impl BatchFilter<'_> {
     /// Appends what remains of a batch to `out`. `is_obsolete` is from [`Transactions::advance_over`].
-    pub fn apply(&self, batch: &Batch<Bytes>, is_obsolete: bool, mut records: Vec<Record<'_>>, out: &mut Vec<u8>) {
+    pub(crate) fn apply(
+        &self,
+        batch: &Batch<Bytes>,
+        is_obsolete: bool,
+        mut records: Vec<Record<'_>>,
+        out: &mut Vec<u8>,
+    ) {
         let count = records.len();
         let horizon = batch.delete_horizon_ms();
         let is_past_horizon = horizon.is_some_and(|horizon| horizon <= self.now_ms);

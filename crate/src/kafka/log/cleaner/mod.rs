@@ -27,10 +27,10 @@ use super::file_names::CLEANED_SUFFIX;
 use super::partition_log::Log;
 use super::scan::{Next, Scan};
 use super::segment::{AppendedBytes, BatchSummary, Segment};
-use crate::disk::{Disk, DiskError, FileId};
-use crate::record::{Batch, Batches, Record};
+use crate::protocol::disk::{Disk, DiskError, FileId};
+use crate::protocol::record::{Batch, Batches, Record};
 
-pub use selection::DirtyRange;
+pub(crate) use selection::DirtyRange;
 pub(super) use swap::complete_swaps;
 
 /// Reading this many bytes counts as one record against the budget of a slice.

@@ -29,20 +29,20 @@ pub(super) struct OffsetMap {
 }
 
 impl OffsetMap {
-    pub fn new(bytes_max: u64) -> OffsetMap {
+    pub(crate) fn new(bytes_max: u64) -> OffsetMap {
         // `put` fills at most 90% of the slots, so two is the smallest table that can hold an entry.
         let slots_max = (bytes_max.min(i32::MAX as u64) as usize / size_of::<Slot>()).max(2);
         OffsetMap { slots: vec![FREE; SLOTS_MIN.min(slots_max)], slots_max, len: 0 }
     }
 
-    pub fn get(&self, key: &[u8]) -> Option<i64> {
+    pub(crate) fn get(&self, key: &[u8]) -> Option<i64> {
         let slot = self.slots[self.position(hash(key))];
         if slot.is_free() { None } else { Some(slot.offset) }
     }
 
     /// Stores the key's offset. Returns false if the key is new and the map is full, which it is at 90% of its largest
     /// size (Kafka's default load factor).
-    pub fn put(&mut self, key: &[u8], offset: i64) -> bool {
+    pub(crate) fn put(&mut self, key: &[u8], offset: i64) -> bool {
         let is_half_full = self.len * 2 >= self.slots.len();
         if is_half_full && self.slots.len() < self.slots_max {
             self.grow();

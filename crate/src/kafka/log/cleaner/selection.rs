@@ -5,8 +5,8 @@
 
 use std::ops::Range;
 
-use crate::log::partition_log::Log;
-use crate::log::segment::Segment;
+use crate::kafka::log::partition_log::Log;
+use crate::kafka::log::segment::Segment;
 
 /// The part of a log that is not compacted yet and may be.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -8,15 +8,15 @@
 //!
 //! Such a suffix is called a *stage*. It follows the file's own suffix, as in `00000000000000000042.log.swap`.
 
-use crate::disk::{Disk, DiskError};
-use crate::log::error::LogError;
-use crate::log::file_names::{
+use crate::kafka::log::error::LogError;
+use crate::kafka::log::file_names::{
     CLEANED_SUFFIX, DELETED_SUFFIX, LOG_SUFFIX, NO_STAGE, SEGMENT_SUFFIXES, SNAPSHOT_SUFFIX, SWAP_SUFFIX, is_log_file,
     offset_of, segment_file,
 };
-use crate::log::partition_log::Log;
-use crate::log::scan::{HEADERS_WINDOW_BYTES, Scan};
-use crate::log::segment::Segment;
+use crate::kafka::log::partition_log::Log;
+use crate::kafka::log::scan::{HEADERS_WINDOW_BYTES, Scan};
+use crate::kafka::log::segment::Segment;
+use crate::protocol::disk::{Disk, DiskError};
 
 impl Log {
     /// Runs steps 2 to 4: the copy `cleaned` replaces the segments from its base offset up to `end`.
@@ -69,7 +69,7 @@ fn change_suffix(disk: &mut dyn Disk, directory: &str, base: i64, from: &str, to
 
 /// Completes or rolls back the swaps that a crash interrupted, and removes `.deleted` files. Returns the names that are
 /// left in the directory.
-pub(in crate::log) fn complete_swaps(disk: &mut dyn Disk, directory: &str) -> Result<Vec<String>, LogError> {
+pub(in crate::kafka::log) fn complete_swaps(disk: &mut dyn Disk, directory: &str) -> Result<Vec<String>, LogError> {
     let names = disk.list(directory)?;
     let is_leftover = |name: &String| {
         [CLEANED_SUFFIX, SWAP_SUFFIX, DELETED_SUFFIX]

@@ -23,8 +23,8 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 
-use crate::wire::messages::api_versions::ApiVersionsRequest;
-use crate::wire::{
+use crate::protocol::wire::messages::api_versions::ApiVersionsRequest;
+use crate::protocol::wire::{
     ApiKey, ErrorCode, Message, RequestFrame, RequestHeader, decode_response, encode_request, without_size,
 };
 
@@ -94,7 +94,7 @@ pub(crate) struct ErrorInjector {
 impl ErrorInjector {
     /// Returns the request that the broker must handle. `error` is the error to inject, if any, with the partitions
     /// that it affects. If no partitions are given, the whole request fails.
-    pub fn on_request(
+    pub(crate) fn on_request(
         &mut self,
         mut request: RequestFrame,
         error: Option<(ErrorCode, Partitions)>,
@@ -124,7 +124,7 @@ impl ErrorInjector {
     }
 
     /// Converts the broker's response to the oldest pending substitute into the response for the client.
-    pub fn on_response(&mut self, response: Bytes) -> Option<Bytes> {
+    pub(crate) fn on_response(&mut self, response: Bytes) -> Option<Bytes> {
         let Some((failure, respond)) = self.pending.pop_front() else { return Some(response) };
         respond(&failure, &response)
     }

@@ -15,11 +15,11 @@ use bytes::Bytes;
 
 use super::whole::{error_response, failed_fetch};
 use super::{Failure, Plan};
-use crate::wire::messages::{
+use crate::protocol::wire::messages::{
     add_partitions_to_txn::*, create_topics::*, delete_topics::*, fetch::*, list_offsets::*, metadata::*,
     offset_commit::*, offset_fetch::*, offset_for_leader_epoch::*, produce::*, txn_offset_commit::*,
 };
-use crate::wire::{ApiKey, ErrorCode, Message, Uuid};
+use crate::protocol::wire::{ApiKey, ErrorCode, Message, Uuid};
 
 /// One of the two parts into which a request is split.
 #[derive(Clone, Copy, PartialEq)]

@@ -1,8 +1,8 @@
 //! What an error affects in a real broker: the whole request, or some of its topics or partitions.
 
 use super::share;
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::{ApiKey, ErrorCode, RequestFrame, Uuid};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::wire::{ApiKey, ErrorCode, RequestFrame, Uuid};
 
 /// Partition indexes by topic. A topic is identified as in the request: by `(id, "")` or by `(Uuid::ZERO, name)`. Its
 /// set of partitions may be empty.
@@ -10,28 +10,28 @@ use crate::wire::{ApiKey, ErrorCode, RequestFrame, Uuid};
 pub(crate) struct Partitions(pub BTreeMap<(Uuid, String), BTreeSet<i32>>);
 
 impl Partitions {
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
     /// The partitions of a topic, looked up by its id and then by its name.
-    pub fn of_topic(&self, id: Uuid, name: &str) -> Option<&BTreeSet<i32>> {
+    pub(crate) fn of_topic(&self, id: Uuid, name: &str) -> Option<&BTreeSet<i32>> {
         self.0
             .get(&(id, String::new()))
             .or_else(|| self.0.get(&(Uuid::ZERO, name.to_owned())))
     }
 
-    pub fn contains(&self, id: Uuid, name: &str, index: i32) -> bool {
+    pub(crate) fn contains(&self, id: Uuid, name: &str, index: i32) -> bool {
         self.of_topic(id, name)
             .is_some_and(|indexes| indexes.contains(&index))
     }
 
-    pub fn insert(&mut self, topic: &(Uuid, String), index: i32) {
+    pub(crate) fn insert(&mut self, topic: &(Uuid, String), index: i32) {
         self.0.entry(topic.clone()).or_default().insert(index);
     }
 
     /// Removes a partition, and its topic if no other partition is left.
-    pub fn remove(&mut self, topic: &(Uuid, String), index: i32) {
+    pub(crate) fn remove(&mut self, topic: &(Uuid, String), index: i32) {
         let Some(indexes) = self.0.get_mut(topic) else { return };
         if indexes.remove(&index) && indexes.is_empty() {
             self.0.remove(topic);
@@ -50,7 +50,7 @@ pub(crate) enum Scope {
 
 impl Scope {
     /// The scope of `error` in a response of `api`, according to `KafkaApis` and the response classes of Kafka 4.3.0.
-    pub fn of(api: ApiKey, error: ErrorCode) -> Scope {
+    pub(crate) fn of(api: ApiKey, error: ErrorCode) -> Scope {
         use ErrorCode as E;
         let is_of_topic =
             matches!(error, E::TOPIC_AUTHORIZATION_FAILED | E::UNKNOWN_TOPIC_OR_PARTITION | E::UNKNOWN_TOPIC_ID);
@@ -79,7 +79,7 @@ impl Scope {
 
     /// Narrows the `selected` partitions to those that fail in this scope. An empty result means that the whole request
     /// fails. `None` means that the error cannot be injected, because it would apply to no partition.
-    pub fn failing(self, request: &RequestFrame, selected: Partitions) -> Option<Partitions> {
+    pub(crate) fn failing(self, request: &RequestFrame, selected: Partitions) -> Option<Partitions> {
         let failing = match self {
             Scope::Request => return Some(Partitions::default()),
             Scope::Partitions => selected,

@@ -12,8 +12,8 @@
 use bytes::Bytes;
 
 use super::{FAIL_WHOLE, Failure, Partitions, Plan, Scope, with_body};
-use crate::wire::messages::share::fetch::*;
-use crate::wire::{ApiKey, ErrorCode, RequestFrame};
+use crate::protocol::wire::messages::share::fetch::*;
+use crate::protocol::wire::{ApiKey, ErrorCode, RequestFrame};
 
 /// Whether the client opens a new session after this error.
 pub(super) fn is_session_error(error: ErrorCode) -> bool {

@@ -4,7 +4,7 @@
 
 use bytes::Bytes;
 
-use crate::wire::messages::{
+use crate::protocol::wire::messages::{
     add_offsets_to_txn::*,
     add_partitions_to_txn::*,
     consumer_group_heartbeat::*,
@@ -28,7 +28,7 @@ use crate::wire::messages::{
     sync_group::*,
     txn_offset_commit::*,
 };
-use crate::wire::{ApiKey, ErrorCode, Records, RequestFrame};
+use crate::protocol::wire::{ApiKey, ErrorCode, Records, RequestFrame};
 
 type Responder = fn(&RequestFrame, i16) -> Option<Bytes>;
 

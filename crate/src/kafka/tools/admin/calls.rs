@@ -3,27 +3,29 @@
 use regex_lite::Regex;
 
 use super::{Admin, ConfigChange, PartitionResults, REQUEST_TIMEOUT_MS, check, requests};
-use crate::node::pattern::whole_name_regex;
-use crate::node::{ClusterNode, Exception, PartitionReassignment, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::tools::console::{Step, Stop, rethrow};
-use crate::wire::messages::administration::log_dirs::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::tools::console::{Step, Stop, rethrow};
+use crate::protocol::node::pattern::whole_name_regex;
+use crate::protocol::node::{ClusterNode, Exception, PartitionReassignment, TopicPartition};
+use crate::protocol::wire::messages::administration::log_dirs::{
     DescribeLogDirsRequest, DescribeLogDirsResponse, DescribeLogDirsResult,
 };
-use crate::wire::messages::configs::{
+use crate::protocol::wire::messages::configs::{
     DescribeConfigsResourceResult, DescribeConfigsResponse, IncrementalAlterConfigsResponse,
 };
-use crate::wire::messages::describe_cluster::{DescribeClusterRequest, DescribeClusterResponse};
-use crate::wire::messages::list_groups::{ListGroupsRequest, ListGroupsResponse, ListedGroup};
-use crate::wire::messages::list_offsets::ListOffsetsResponse;
-use crate::wire::messages::metadata::{MetadataResponsePartition, MetadataResponseTopic};
-use crate::wire::messages::reassignments::{ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse};
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::messages::describe_cluster::{DescribeClusterRequest, DescribeClusterResponse};
+use crate::protocol::wire::messages::list_groups::{ListGroupsRequest, ListGroupsResponse, ListedGroup};
+use crate::protocol::wire::messages::list_offsets::ListOffsetsResponse;
+use crate::protocol::wire::messages::metadata::{MetadataResponsePartition, MetadataResponseTopic};
+use crate::protocol::wire::messages::reassignments::{
+    ListPartitionReassignmentsRequest, ListPartitionReassignmentsResponse,
+};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
-pub type Reassignments = BTreeMap<TopicPartition, PartitionReassignment>;
+pub(crate) type Reassignments = BTreeMap<TopicPartition, PartitionReassignment>;
 
 #[derive(Debug, Clone)]
-pub struct Topic {
+pub(crate) struct Topic {
     pub name: String,
     pub id: Uuid,
     pub is_internal: bool,
@@ -45,7 +47,7 @@ impl Topic {
         }
     }
 
-    pub fn topic_partitions(&self) -> impl Iterator<Item = TopicPartition> {
+    pub(crate) fn topic_partitions(&self) -> impl Iterator<Item = TopicPartition> {
         self.partitions
             .iter()
             .map(|entry| TopicPartition { topic: self.name.clone(), partition: entry.partition_index })
@@ -54,25 +56,25 @@ impl Topic {
 
 /// The value of `--topic`: a regular expression in which a comma separates alternatives.
 #[derive(Debug)]
-pub struct TopicFilter(Regex);
+pub(crate) struct TopicFilter(Regex);
 
 impl TopicFilter {
     /// Compiles the pattern. Without one, the filter matches every topic.
-    pub fn new(pattern: Option<&str>) -> Result<TopicFilter, Exception> {
+    pub(crate) fn new(pattern: Option<&str>) -> Result<TopicFilter, Exception> {
         let pattern = pattern.unwrap_or(".*").replace(',', "|").replace(' ', "");
         let pattern = pattern.trim_matches(['"', '\'']);
         let invalid = |_| Exception::new("RuntimeException", format!("{pattern} is an invalid regex."));
         whole_name_regex(pattern).map(TopicFilter).map_err(invalid)
     }
 
-    pub fn matches(&self, topic: &str) -> bool {
+    pub(crate) fn matches(&self, topic: &str) -> bool {
         self.0.is_match(topic)
     }
 }
 
 impl Admin<'_> {
     /// All topics, sorted by name.
-    pub fn list_topics(&mut self) -> Step<Vec<Topic>> {
+    pub(crate) fn list_topics(&mut self) -> Step<Vec<Topic>> {
         self.call("listTopics", |attempt| {
             let topics = attempt.metadata(None)?.topics;
             let by_name: BTreeMap<_, _> = topics
@@ -84,7 +86,7 @@ impl Admin<'_> {
     }
 
     /// Fails if a topic does not exist.
-    pub fn describe_topics(&mut self, names: &[&str]) -> Step<Vec<Topic>> {
+    pub(crate) fn describe_topics(&mut self, names: &[&str]) -> Step<Vec<Topic>> {
         self.call("describeTopics", |attempt| {
             let mut topics = Vec::new();
             for topic in attempt.metadata(Some(names.iter().copied().collect()))?.topics {
@@ -95,12 +97,12 @@ impl Admin<'_> {
         })
     }
 
-    pub fn brokers(&mut self) -> Step<BTreeMap<i32, ClusterNode>> {
+    pub(crate) fn brokers(&mut self) -> Step<BTreeMap<i32, ClusterNode>> {
         self.call("listNodes", |attempt| attempt.brokers())
     }
 
     /// The entries of each resource, by name. A broker's own configuration must be requested from that `broker`.
-    pub fn describe_configs(
+    pub(crate) fn describe_configs(
         &mut self,
         broker: Option<i32>,
         resource_type: i8,
@@ -121,7 +123,7 @@ impl Admin<'_> {
     }
 
     /// A broker's own configuration must be altered on that `broker`.
-    pub fn alter_configs(
+    pub(crate) fn alter_configs(
         &mut self,
         broker: Option<i32>,
         resource_type: i8,
@@ -140,7 +142,7 @@ impl Admin<'_> {
         })
     }
 
-    pub fn describe_cluster(&mut self, include_fenced_brokers: bool) -> Step<DescribeClusterResponse> {
+    pub(crate) fn describe_cluster(&mut self, include_fenced_brokers: bool) -> Step<DescribeClusterResponse> {
         self.call("listNodes", |attempt| {
             let request = DescribeClusterRequest { include_fenced_brokers, ..Default::default() };
             let response: DescribeClusterResponse = attempt.send(None, request)?;
@@ -150,7 +152,7 @@ impl Admin<'_> {
     }
 
     /// A broker's directories with all their logs.
-    pub fn describe_log_dirs(&mut self, broker: i32) -> Step<Vec<DescribeLogDirsResult>> {
+    pub(crate) fn describe_log_dirs(&mut self, broker: i32) -> Step<Vec<DescribeLogDirsResult>> {
         self.call("describeLogDirs", |attempt| {
             let broker = attempt.broker(broker)?;
             let request = DescribeLogDirsRequest { topics: None, ..Default::default() };
@@ -161,7 +163,7 @@ impl Admin<'_> {
     }
 
     /// The ongoing reassignments. There are none if the cluster does not support the request or does not authorize it.
-    pub fn list_reassignments(&mut self) -> Step<Reassignments> {
+    pub(crate) fn list_reassignments(&mut self) -> Step<Reassignments> {
         self.call("listPartitionReassignments", |attempt| {
             let response = attempt.send_if_supported(None, ListPartitionReassignmentsRequest::default())?;
             let response: ListPartitionReassignmentsResponse = response.unwrap_or_default();
@@ -173,7 +175,7 @@ impl Admin<'_> {
     }
 
     /// The groups of every type on all brokers.
-    pub fn list_groups(&mut self) -> Step<Vec<ListedGroup>> {
+    pub(crate) fn list_groups(&mut self) -> Step<Vec<ListedGroup>> {
         let groups = self.call("findAllBrokers", |attempt| {
             let mut groups = BTreeMap::new();
             for broker in attempt.brokers()?.values() {
@@ -193,7 +195,11 @@ impl Admin<'_> {
     }
 
     /// Each partition's offset for a timestamp. It is −1 if no record is as recent as `timestamp`.
-    pub fn list_offsets(&mut self, partitions: &[TopicPartition], timestamp: i64) -> Step<PartitionResults<i64>> {
+    pub(crate) fn list_offsets(
+        &mut self,
+        partitions: &[TopicPartition],
+        timestamp: i64,
+    ) -> Step<PartitionResults<i64>> {
         self.call("listOffsets", |attempt| {
             attempt.on_leaders(partitions, |attempt, leader, partitions| {
                 let request = requests::list_offsets(partitions, timestamp, REQUEST_TIMEOUT_MS);

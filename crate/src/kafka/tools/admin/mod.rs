@@ -19,20 +19,20 @@ mod calls;
 use std::any::Any;
 use std::sync::Arc;
 
-pub use self::calls::{Reassignments, Topic, TopicFilter};
-pub(crate) use crate::client::admin::requests::{self, ConfigChange, EARLIEST, LATEST};
-pub(crate) use crate::client::admin::{Attempt, Attempted, PartitionResults, check, result, retry_if_possible};
+pub(crate) use self::calls::{Reassignments, Topic, TopicFilter};
+pub(crate) use crate::kafka::client::admin::requests::{self, ConfigChange, EARLIEST, LATEST};
+pub(crate) use crate::kafka::client::admin::{Attempt, Attempted, PartitionResults, check, result, retry_if_possible};
 
 use super::console::{Console, Invocation, Step, Stop};
-use crate::client::AdminConfig;
-use crate::client::admin::AdminClient;
-use crate::node::{At, CallId, Duration, Effect, Exception, Input, Instant, Rng};
+use crate::kafka::client::AdminConfig;
+use crate::kafka::client::admin::AdminClient;
+use crate::protocol::node::{At, CallId, Duration, Effect, Exception, Input, Instant, Rng};
 
 /// The `timeout_ms` of requests that have one: the default of `request.timeout.ms`.
-pub const REQUEST_TIMEOUT_MS: i32 = 30_000;
+pub(crate) const REQUEST_TIMEOUT_MS: i32 = 30_000;
 
 /// The function that implements a tool.
-pub type Main = fn(&Invocation, &mut Admin<'_>) -> Step<()>;
+pub(crate) type Main = fn(&Invocation, &mut Admin<'_>) -> Step<()>;
 
 /// The result of a call, with its type erased.
 type Value = Arc<dyn Any + Send + Sync>;
@@ -45,7 +45,7 @@ struct Progress {
 }
 
 /// A tool's access to the cluster and the terminal.
-pub struct Admin<'a> {
+pub(crate) struct Admin<'a> {
     pub console: &'a mut Console,
     /// Replaces `default.api.timeout.ms`.
     pub timeout_ms: Option<u64>,
@@ -59,7 +59,7 @@ pub struct Admin<'a> {
 impl Admin<'_> {
     /// Makes an admin call. `name` is what Kafka's admin client calls it in error messages. This returns the stored
     /// result if the call has ended, and otherwise [`Stop::Pending`].
-    pub fn call<T: Any + Clone + Send + Sync>(
+    pub(crate) fn call<T: Any + Clone + Send + Sync>(
         &mut self,
         name: &str,
         attempt: impl Fn(&mut Attempt<'_>) -> Attempted<T>,
@@ -73,7 +73,7 @@ impl Admin<'_> {
 
     /// The wall clock when the tool first reached this point. It is stored like a call's result, so every later run of
     /// the script gets the same time.
-    pub fn wall_ms(&mut self) -> Step<i64> {
+    pub(crate) fn wall_ms(&mut self) -> Step<i64> {
         let wall_ms = self.console.wall_ms;
         self.call("currentTimeMillis", |_| Ok(wall_ms))
     }
@@ -112,18 +112,18 @@ impl Admin<'_> {
 
 /// A running tool: its function, and the results of its calls so far.
 #[derive(Debug, Clone)]
-pub struct Script {
+pub(crate) struct Script {
     main: Main,
     invocation: Arc<Invocation>,
     progress: Progress,
 }
 
 impl Script {
-    pub fn new(main: Main, invocation: Invocation) -> Script {
+    pub(crate) fn new(main: Main, invocation: Invocation) -> Script {
         Script { main, invocation: Arc::new(invocation), progress: Progress::default() }
     }
 
-    pub fn handle(&mut self, at: At, input: Input, console: &mut Console, out: &mut Vec<Effect>) {
+    pub(crate) fn handle(&mut self, at: At, input: Input, console: &mut Console, out: &mut Vec<Effect>) {
         // The terminal's commands are not for the client.
         let mut input = if matches!(input, Input::Command(..)) { Input::Tick } else { input };
         loop {
@@ -159,11 +159,11 @@ impl Script {
     }
 
     /// The result of the latest call that has ended, if it succeeded.
-    pub fn last_result<T: Any>(&self) -> Option<&T> {
+    pub(crate) fn last_result<T: Any>(&self) -> Option<&T> {
         self.progress.results.last()?.as_ref().ok()?.downcast_ref()
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         self.progress.client.as_ref()?.next_timeout()
     }
 }

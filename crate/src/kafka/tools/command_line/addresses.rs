@@ -1,8 +1,8 @@
 //! Finds the brokers' addresses among a tool's arguments, also if the tool would refuse those arguments.
 
-use crate::tools::client_properties::PAIR_FLAGS;
-use crate::tools::options::PAIRS;
-use crate::tools::{ToolKind, kcat};
+use crate::kafka::tools::client_properties::PAIR_FLAGS;
+use crate::kafka::tools::options::PAIRS;
+use crate::kafka::tools::{ToolKind, kcat};
 
 /// The beginnings of the client settings that have the brokers' addresses. The second is librdkafka's.
 const ADDRESS_SETTINGS: [&str; 2] = ["bootstrap.servers=", "metadata.broker.list="];

@@ -1,7 +1,7 @@
 //! The classes that `kafka-run-class` starts, and their packages in Kafka 4.3.0.
 
 use super::DUMP_LOG;
-use crate::tools::ToolKind;
+use crate::kafka::tools::ToolKind;
 
 fn simple_name(class: &str) -> &str {
     class.rsplit('.').next().unwrap_or(class)
@@ -45,7 +45,7 @@ pub(crate) struct MovedClass<'a> {
 
 impl MovedClass<'_> {
     /// `program` has the words before a tool's arguments: its script, or `kafka-run-class` and a class.
-    pub fn of<'a>(program: impl IntoIterator<Item = &'a str>) -> Option<MovedClass<'a>> {
+    pub(crate) fn of<'a>(program: impl IntoIterator<Item = &'a str>) -> Option<MovedClass<'a>> {
         let written = program.into_iter().nth(1)?;
         script_of(written)?;
         let name = simple_name(written);

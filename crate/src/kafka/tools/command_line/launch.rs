@@ -1,9 +1,9 @@
 //! Finds the program of a command behind `sudo`, `docker exec`, `kafka-run-class` and their like.
 
 use super::classes::script_of;
-use crate::sh::{base_name, is_name};
-use crate::tools::options::Options;
-use crate::tools::{ToolKind, kcat};
+use crate::basics::sh::{base_name, is_name};
+use crate::kafka::tools::options::Options;
+use crate::kafka::tools::{ToolKind, kcat};
 
 pub(crate) const DUMP_LOG: &str = "kafka-dump-log";
 
@@ -78,7 +78,7 @@ pub(crate) enum EnvironmentChange<'a> {
 
 impl EnvironmentChange<'_> {
     /// The changes that the words before a program make, in order.
-    pub fn all_in(words: &[String]) -> Vec<EnvironmentChange<'_>> {
+    pub(crate) fn all_in(words: &[String]) -> Vec<EnvironmentChange<'_>> {
         let mut changes = Vec::new();
         let mut previous = "";
         for word in words {
@@ -122,7 +122,7 @@ pub(crate) struct Launch<'a> {
 impl Launch<'_> {
     /// Skips wrappers, assignments and container commands until it finds the program. The name is empty if there are no
     /// words.
-    pub fn of(all_words: &[String]) -> Launch<'_> {
+    pub(crate) fn of(all_words: &[String]) -> Launch<'_> {
         // The words that have not been skipped. In the end, the first of them names the program.
         let mut remaining = all_words;
         let mut container = None;

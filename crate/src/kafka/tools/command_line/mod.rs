@@ -7,29 +7,18 @@ mod launch;
 pub(crate) use self::addresses::ArgumentRole;
 pub(crate) use self::classes::MovedClass;
 pub(crate) use self::launch::{ContainerInput, DUMP_LOG, EnvironmentChange, Launch};
-#[doc(hidden)]
-pub use crate::compat::command_line::{CommandLine, Program, parse};
-pub(super) use crate::sh::base_name;
+pub(super) use crate::basics::sh::base_name;
 
 use super::ToolKind;
-use crate::message::{Message, message};
-use crate::sh::FILTERS;
+use crate::basics::message::{Message, message};
+use crate::basics::sh::FILTERS;
 
-/// Defines the help text as an English constant and as a translated message. A section has three parts: its English
-/// heading, its translated heading, and its commands.
-macro_rules! help {
-    ($($english:literal, $heading:expr, $commands:literal;)*) => {
-        pub const HELP: &str = concat!($($english, $commands, "\n"),*);
-
-        /// [`HELP`] in every language.
-        pub(crate) fn help() -> Message {
-            Message::joined(vec![$($heading, Message::verbatim(concat!($commands, "\n"))),*], "")
-        }
-    };
-}
-
-help! {
-    "Kafka's tools, each with `--help`", message!("tool-help-tools"), "
+/// The console's help. Each section has a heading, and then its commands.
+pub(crate) fn help() -> Message {
+    let parts = vec![
+        message!("tool-help-tools"),
+        Message::verbatim(
+            "
   `kafka-topics              kafka-console-producer`
   `kafka-configs             kafka-console-consumer`
   `kafka-consumer-groups     kafka-groups`
@@ -40,18 +29,30 @@ help! {
   `kafka-transactions        kafka-metadata-quorum`
   `kafka-features            kafka-cluster`
   `kafka-producer-perf-test  kafka-consumer-perf-test`
-  `kafka-storage             kcat`";
-    "Nodes", message!("tool-help-nodes"), "
+  `kafka-storage             kcat`\n",
+        ),
+        message!("tool-help-nodes"),
+        Message::verbatim(
+            "
   `docker ps  docker exec NAME COMMAND  jps  ps  kill`
   `docker kill|stop|start|restart|pause|unpause NAME`
   `kafka-server-stop --node-id=N`
-  `kafka-server-start server-N.properties`";
-    "Files and text", message!("tool-help-files"), "
+  `kafka-server-start server-N.properties`\n",
+        ),
+        message!("tool-help-files"),
+        Message::verbatim(
+            "
   `ls cd pwd cat vi cp mv rm mkdir touch`
-  `echo printf seq grep head tail wc sort uniq tee`";
-    "Shell syntax", message!("tool-help-syntax"), "
+  `echo printf seq grep head tail wc sort uniq tee`\n",
+        ),
+        message!("tool-help-syntax"),
+        Message::verbatim(
+            "
   `| > >> < <<EOF 2>/dev/null ; && || $(…) $NAME`
-  `export for sleep clear`";
+  `export for sleep clear`\n",
+        ),
+    ];
+    Message::joined(parts, "")
 }
 
 const OTHER_COMMANDS: &str = "kafka-dump-log kafka-run-class kafka-server-start kafka-server-stop docker jps ps kill ls cd pwd vi cp \
@@ -81,7 +82,7 @@ impl DockerVerb {
 }
 
 /// The names of all commands that the console completes.
-pub fn command_names() -> Vec<String> {
+pub(crate) fn command_names() -> Vec<String> {
     let others = OTHER_COMMANDS
         .split(' ')
         .chain(FILTERS.map(|(name, ..)| name))
@@ -91,12 +92,4 @@ pub fn command_names() -> Vec<String> {
         .map(|kind| kind.script())
         .chain(others)
         .collect()
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn the_constant_is_the_english_help() {
-        assert_eq!(super::help().to_string(), super::HELP);
-    }
 }

@@ -1,23 +1,23 @@
 //! The flags of kafka-console-consumer (ConsoleConsumerOptions), some of which the share consumer has too.
 
-use crate::client::ConsumerSettings;
-use crate::node::{Command, Rng, SeekTo, SubscribeTo, TopicPartition};
-use crate::tools::console::{Console, Invocation, Properties, Step, Stop};
-use crate::tools::java::java_hash_map_order;
-use crate::tools::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, PROPERTIES, Usage};
+use crate::kafka::client::ConsumerConfig;
+use crate::kafka::tools::console::{Console, Invocation, Properties, Step, Stop};
+use crate::kafka::tools::java::java_hash_map_order;
+use crate::kafka::tools::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, PROPERTIES, Usage};
+use crate::protocol::node::{Command, Rng, SeekTo, SubscribeTo, TopicPartition};
 
-pub const MAX_MESSAGES: Flag = Flag("max-messages", "N", "Exit after this many records.");
-pub const TIMEOUT_MS: Flag = Flag("timeout-ms", "MS", "Exit after this long without a record.");
-pub const FORMATTER_CONFIG: Flag = Flag("formatter-config", PROPERTIES, "Formatter properties.");
-pub const FORMATTER: Flag =
+pub(crate) const MAX_MESSAGES: Flag = Flag("max-messages", "N", "Exit after this many records.");
+pub(crate) const TIMEOUT_MS: Flag = Flag("timeout-ms", "MS", "Exit after this long without a record.");
+pub(crate) const FORMATTER_CONFIG: Flag = Flag("formatter-config", PROPERTIES, "Formatter properties.");
+pub(crate) const FORMATTER: Flag =
     Flag("formatter", "CLASS", "Such as org.apache.kafka.tools.consumer.OffsetsMessageFormatter.");
-pub const KEY_DESERIALIZER: Flag =
+pub(crate) const KEY_DESERIALIZER: Flag =
     Flag("key-deserializer", "CLASS", "Kafka's String, Short, Integer or Long deserializer.");
-pub const VALUE_DESERIALIZER: Flag = Flag("value-deserializer", "CLASS", "The same for values.");
-pub const COMMAND_PROPERTY: Flag = Flag("command-property", "KEY=VALUE...", "Consumer configuration.");
-pub const SYSTEST_EVENTS: Flag = Flag("enable-systest-events", "", "Print shutdown_complete at the end.");
+pub(crate) const VALUE_DESERIALIZER: Flag = Flag("value-deserializer", "CLASS", "The same for values.");
+pub(crate) const COMMAND_PROPERTY: Flag = Flag("command-property", "KEY=VALUE...", "Consumer configuration.");
+pub(crate) const SYSTEST_EVENTS: Flag = Flag("enable-systest-events", "", "Print shutdown_complete at the end.");
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "console-consumer",
     about: "Print the records of a topic.",
     subcommands: &[],
@@ -60,7 +60,7 @@ const DEPRECATED: [(&str, &str); 4] = [
 ];
 
 /// The calls that choose what to read.
-pub fn subscription(options: &Options) -> Step<Vec<Command>> {
+pub(crate) fn subscription(options: &Options) -> Step<Vec<Command>> {
     let partition = options.number("partition")?;
     let topic = options.value("topic");
     let to = match (topic, options.value("include")) {
@@ -102,7 +102,7 @@ fn offset(options: &Options) -> Step<SeekTo> {
     }
 }
 
-pub fn warn_if_deprecated(invocation: &Invocation, console: &mut Console) -> Step<()> {
+pub(crate) fn warn_if_deprecated(invocation: &Invocation, console: &mut Console) -> Step<()> {
     for (old, new) in DEPRECATED {
         if invocation.uses_deprecated(old, new)? {
             console.println(format!(
@@ -114,9 +114,9 @@ pub fn warn_if_deprecated(invocation: &Invocation, console: &mut Console) -> Ste
 }
 
 /// The client's properties, with `--group` as `group.id`. `old_file_flag` is the former name of `--command-config`.
-pub fn given_config(invocation: &Invocation, old_file_flag: &str) -> Step<Properties> {
+pub(crate) fn given_config(invocation: &Invocation, old_file_flag: &str) -> Step<Properties> {
     let mut config =
-        invocation.client_properties(&ConsumerSettings::known_keys(), &["command-property", "consumer-property"])?;
+        invocation.client_properties(&ConsumerConfig::known_keys(), &["command-property", "consumer-property"])?;
     let Some(flag) = invocation.options.value("group") else { return Ok(config) };
 
     let replaced = config.insert("group.id".into(), flag.into());
@@ -133,7 +133,7 @@ pub fn given_config(invocation: &Invocation, old_file_flag: &str) -> Step<Proper
     Ok(config)
 }
 
-pub fn config(invocation: &Invocation) -> Step<Properties> {
+pub(crate) fn config(invocation: &Invocation) -> Step<Properties> {
     let options = &invocation.options;
     let mut config = given_config(invocation, "consumer.config")?;
 

@@ -4,18 +4,18 @@ use std::ops::RangeInclusive;
 
 use bytes::Bytes;
 
-use crate::node::{ConsumerRecord, Exception};
-use crate::tools::record_types::Coordinator;
-use crate::wire::WireError;
-use crate::wire::prefixed::read_prefix;
+use crate::kafka::tools::record_types::Coordinator;
+use crate::protocol::node::{ConsumerRecord, Exception};
+use crate::protocol::wire::WireError;
+use crate::protocol::wire::prefixed::read_prefix;
 
 /// A coordinator, and the ids of its record types to print. Other records are skipped.
 #[derive(Debug, Clone)]
-pub struct CoordinatorRecords(pub Coordinator, pub RangeInclusive<i16>);
+pub(crate) struct CoordinatorRecords(pub Coordinator, pub RangeInclusive<i16>);
 
 impl CoordinatorRecords {
     /// Appends the record as JSON. As in Kafka 4.3.0, it writes no line terminator.
-    pub fn write(&self, record: &ConsumerRecord, out: &mut Vec<u8>) -> Result<(), Exception> {
+    pub(crate) fn write(&self, record: &ConsumerRecord, out: &mut Vec<u8>) -> Result<(), Exception> {
         let Some(key) = &record.key else { return Ok(()) };
         let json = self.json(key, record.value.as_ref()).map_err(|error| {
             let message = format!("Could not read record at offset {} due to: {error}", record.offset);

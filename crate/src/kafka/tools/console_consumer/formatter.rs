@@ -3,18 +3,18 @@
 use bytes::Bytes;
 
 use super::coordinator_records::CoordinatorRecords;
-use crate::message::{Message, message};
-use crate::node::{ConsumerRecord, Exception, FetchedBatch};
-use crate::record::{Batch, TimestampType};
-use crate::tools::console::{Console, Invocation, Properties, Step, is_true};
-use crate::tools::record_types::{Coordinator, GROUP_METADATA};
+use crate::basics::message::{Message, message};
+use crate::kafka::tools::console::{Console, Invocation, Properties, Step, is_true};
+use crate::kafka::tools::record_types::{Coordinator, GROUP_METADATA};
+use crate::protocol::node::{ConsumerRecord, Exception, FetchedBatch};
+use crate::protocol::record::{Batch, TimestampType};
 
 const PACKAGE: &str = "org.apache.kafka.tools.consumer";
 const SHARE_STATE_FORMATTER: &str = "ShareGroupStateMessageFormatter";
 
 /// A record with what its poll says about it.
 #[derive(Clone, Copy)]
-pub struct Delivery<'a> {
+pub(crate) struct Delivery<'a> {
     pub record: &'a ConsumerRecord,
     pub batches: &'a [FetchedBatch],
     /// How often the record has been delivered. Only a share group counts that.
@@ -22,14 +22,14 @@ pub struct Delivery<'a> {
 }
 
 #[derive(Debug, Clone)]
-pub enum Formatter {
+pub(crate) enum Formatter {
     Default(Box<DefaultFormatter>),
     Coordinator(CoordinatorRecords),
     NoOp,
 }
 
 impl Formatter {
-    pub fn new(invocation: &Invocation, console: &mut Console) -> Step<Formatter> {
+    pub(crate) fn new(invocation: &Invocation, console: &mut Console) -> Step<Formatter> {
         let mut properties = invocation.properties(&["formatter-config"], &["formatter-property", "property"])?;
         for (flag, key) in [("key-deserializer", "key.deserializer"), ("value-deserializer", "value.deserializer")] {
             if let Some(class) = invocation.options.value(flag) {
@@ -65,13 +65,13 @@ impl Formatter {
     }
 
     /// Whether it prints a record whose key and value are text.
-    pub fn reads_text(&self) -> bool {
+    pub(crate) fn reads_text(&self) -> bool {
         let Formatter::Default(formatter) = self else { return false };
         let is_integer = |deserializer| matches!(deserializer, Deserializer::Integer { .. });
         !is_integer(formatter.key) && !is_integer(formatter.value)
     }
 
-    pub fn write(&self, delivery: Delivery<'_>, out: &mut Vec<u8>) -> Result<(), Exception> {
+    pub(crate) fn write(&self, delivery: Delivery<'_>, out: &mut Vec<u8>) -> Result<(), Exception> {
         match self {
             Formatter::Default(formatter) => formatter.write(delivery, out),
             Formatter::Coordinator(records) => records.write(delivery.record, out),
@@ -155,7 +155,7 @@ impl Deserializer {
 }
 
 #[derive(Debug, Clone)]
-pub struct DefaultFormatter {
+pub(crate) struct DefaultFormatter {
     columns: Vec<Column>,
     column_separator: String,
     line_separator: String,
@@ -247,7 +247,7 @@ impl DefaultFormatter {
 }
 
 /// The timestamp type of the batch that contains the record.
-pub fn timestamp_type(record: &ConsumerRecord, batches: &[FetchedBatch]) -> &'static str {
+pub(crate) fn timestamp_type(record: &ConsumerRecord, batches: &[FetchedBatch]) -> &'static str {
     let batches = batches.iter().filter(|fetched| fetched.partition == record.partition);
     let batch = batches
         .filter_map(|fetched| Batch::new(&fetched.bytes).ok())

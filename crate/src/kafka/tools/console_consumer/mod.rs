@@ -9,21 +9,21 @@
 mod arguments;
 mod coordinator_records;
 mod formatter;
-pub mod share;
+pub(crate) mod share;
 
-pub use self::arguments::USAGE;
-pub use self::formatter::timestamp_type;
+pub(crate) use self::arguments::USAGE;
+pub(crate) use self::formatter::timestamp_type;
 
 use self::formatter::{Delivery, Formatter};
 use super::console::{Console, INTERRUPTED, Invocation, Step};
 use super::embedded::EmbeddedClient;
 use super::{RunningConsumer, java};
-use crate::client::ConsumerSettings;
-use crate::node::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::ConsumerConfig;
+use crate::protocol::node::{
     AcknowledgeType, At, CallId, Command, ConsoleInput, ConsoleOutput, ConsumerRecord, Duration, Effect, Exception,
     FetchedBatch, Input, Instant, Reply, SeekTo, TopicPartition,
 };
-use crate::ordered::BTreeMap;
 
 const LOGGER: &str = "tools.consumer.ConsoleConsumer";
 const SHARE_LOGGER: &str = "tools.consumer.ConsoleShareConsumer";
@@ -56,7 +56,7 @@ enum State {
 }
 
 #[derive(Debug, Clone)]
-pub struct ConsoleConsumer {
+pub(crate) struct ConsoleConsumer {
     pub client: EmbeddedClient,
     /// How a share consumer acknowledges each record. It is `None` for an ordinary consumer.
     acknowledge_type: Option<AcknowledgeType>,
@@ -81,12 +81,12 @@ pub struct ConsoleConsumer {
 }
 
 impl ConsoleConsumer {
-    pub fn new(invocation: &Invocation, console: &mut Console) -> Step<ConsoleConsumer> {
+    pub(crate) fn new(invocation: &Invocation, console: &mut Console) -> Step<ConsoleConsumer> {
         let options = &invocation.options;
         let subscription = arguments::subscription(options)?;
         arguments::warn_if_deprecated(invocation, console)?;
         let config = arguments::config(invocation)?;
-        let settings = ConsumerSettings::parse(&config)?;
+        let settings = ConsumerConfig::parse(&config)?;
 
         let mut client = EmbeddedClient::consumer("console-consumer", settings, invocation.environment.seed);
         for command in subscription {
@@ -153,7 +153,7 @@ impl ConsoleConsumer {
         })
     }
 
-    pub fn running(&self) -> RunningConsumer {
+    pub(crate) fn running(&self) -> RunningConsumer {
         RunningConsumer {
             group: self.group.clone(),
             is_endless: self.max_messages.is_none() && self.timeout.is_none(),
@@ -167,7 +167,7 @@ impl ConsoleConsumer {
         format!("Processed a total of {} messages", self.processed)
     }
 
-    pub fn handle(&mut self, at: At, input: Input, console: &mut Console, out: &mut Vec<Effect>) {
+    pub(crate) fn handle(&mut self, at: At, input: Input, console: &mut Console, out: &mut Vec<Effect>) {
         match input {
             Input::Command(_, Command::Console(ConsoleInput::Interrupt)) => self.exit_code = Some(INTERRUPTED),
             Input::Command(_, Command::Console(ConsoleInput::OutputWritten)) => {
@@ -368,7 +368,7 @@ impl ConsoleConsumer {
         self.exit_code.get_or_insert(1);
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         self.client.next_timeout()
     }
 }

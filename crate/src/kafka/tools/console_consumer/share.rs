@@ -5,16 +5,16 @@ use super::arguments::{
     VALUE_DESERIALIZER,
 };
 use super::{ConsoleConsumer, SHARE_LOGGER, UNKNOWN_ERROR};
-use crate::client::{Client, ConfigError, ShareConsumerSettings};
-use crate::node::{AcknowledgeType, Command, SubscribeTo};
-use crate::tools::console::{Console, Invocation, Step, Stop};
-use crate::tools::embedded::EmbeddedClient;
-use crate::tools::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, PROPERTIES, Usage};
+use crate::kafka::client::{Client, ConfigError, ShareConsumerConfig};
+use crate::kafka::tools::console::{Console, Invocation, Step, Stop};
+use crate::kafka::tools::embedded::EmbeddedClient;
+use crate::kafka::tools::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, PROPERTIES, Usage};
+use crate::protocol::node::{AcknowledgeType, Command, SubscribeTo};
 
 /// The tool's name, which is also the default of `group.id` and `client.id`.
 const NAME: &str = "console-share-consumer";
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: NAME,
     about: "Print and acknowledge records as a member of a share group.",
     subcommands: &[],
@@ -42,7 +42,7 @@ pub const USAGE: Usage = Usage {
     unsupported: &[],
 };
 
-pub fn start(invocation: &Invocation, console: &mut Console) -> Step<ConsoleConsumer> {
+pub(crate) fn start(invocation: &Invocation, console: &mut Console) -> Step<ConsoleConsumer> {
     let options = &invocation.options;
     let topic = options.value("topic").ok_or("--topic is a required argument")?;
     let acknowledge_type = match options.given_among(&["reject", "release"])[..] {
@@ -57,7 +57,7 @@ pub fn start(invocation: &Invocation, console: &mut Console) -> Step<ConsoleCons
     let group = config.entry("group.id".into()).or_insert_with(|| NAME.into()).clone();
     config.insert("share.acknowledgement.mode".into(), "explicit".into());
     let settings =
-        ShareConsumerSettings::parse(&invocation.client_config(config, NAME)?).map_err(|error| match error {
+        ShareConsumerConfig::parse(&invocation.client_config(config, NAME)?).map_err(|error| match error {
             ConfigError::Thrown(exception) => {
                 console.log("ERROR", SHARE_LOGGER, UNKNOWN_ERROR);
                 Stop::Throw(exception)

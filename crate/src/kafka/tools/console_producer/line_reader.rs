@@ -2,10 +2,10 @@
 
 use bytes::Bytes;
 
-use crate::message::message;
-use crate::node::{Exception, ProducerRecord};
-use crate::spelling::nearest_within;
-use crate::tools::console::{Console, Properties, Step, is_true};
+use crate::basics::message::message;
+use crate::basics::spelling::nearest_within;
+use crate::kafka::tools::console::{Console, Properties, Step, is_true};
+use crate::protocol::node::{Exception, ProducerRecord};
 
 pub(crate) const READER_PROPERTIES: [&str; 8] = [
     "parse.key",
@@ -19,7 +19,7 @@ pub(crate) const READER_PROPERTIES: [&str; 8] = [
 ];
 
 #[derive(Debug, Clone)]
-pub struct LineReader {
+pub(crate) struct LineReader {
     pub topic: String,
     /// What ends the key. There is none unless `parse.key` is set.
     key_separator: Option<String>,
@@ -56,7 +56,7 @@ impl Separator {
 }
 
 impl LineReader {
-    pub fn new(topic: &str, mut properties: Properties, console: &mut Console) -> Step<LineReader> {
+    pub(crate) fn new(topic: &str, mut properties: Properties, console: &mut Console) -> Step<LineReader> {
         let mut take_switch = |name: &str| properties.remove(name).is_some_and(|value| is_true(&value));
         let parse_key = take_switch("parse.key");
         let parse_headers = take_switch("parse.headers");
@@ -96,7 +96,7 @@ impl LineReader {
 
     /// Parses a line such as `h1:v1,h2:v2<TAB>key<TAB>value`. It has headers and a key only if their parsing is
     /// enabled.
-    pub fn read(&mut self, line: &[u8]) -> Result<ProducerRecord, Exception> {
+    pub(crate) fn read(&mut self, line: &[u8]) -> Result<ProducerRecord, Exception> {
         self.line_number += 1;
         let line = String::from_utf8_lossy(line);
 

@@ -16,14 +16,14 @@ use super::console::{Console, INTERRUPTED, Invocation, Properties, Step};
 use super::embedded::EmbeddedClient;
 use super::java;
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, PROPERTIES, Usage};
-use crate::client::ProducerSettings;
-use crate::node::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::ProducerConfig;
+use crate::protocol::node::{
     At, CallId, Command, ConsoleInput, Duration, Effect, EffectKind, Exception, Input, Instant, Outbox, ProducerRecord,
     Reply, earliest,
 };
-use crate::ordered::BTreeMap;
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "console-producer",
     about: "Send each line of standard input as a record.",
     subcommands: &[],
@@ -86,7 +86,7 @@ struct RecordSizes {
 }
 
 #[derive(Debug, Clone)]
-pub struct ConsoleProducer {
+pub(crate) struct ConsoleProducer {
     pub client: EmbeddedClient,
     reader: LineReader,
     sync: bool,
@@ -106,7 +106,7 @@ pub struct ConsoleProducer {
 }
 
 impl ConsoleProducer {
-    pub fn new(invocation: &Invocation, console: &mut Console) -> Step<ConsoleProducer> {
+    pub(crate) fn new(invocation: &Invocation, console: &mut Console) -> Step<ConsoleProducer> {
         let topic = invocation.options.required("topic")?;
         for (old, new) in DEPRECATED {
             if invocation.uses_deprecated(old, new)? {
@@ -116,7 +116,7 @@ impl ConsoleProducer {
             }
         }
 
-        let settings = ProducerSettings::parse(&config(invocation)?)?;
+        let settings = ProducerConfig::parse(&config(invocation)?)?;
         let properties = invocation.properties(&["reader-config"], &["reader-property", "property"])?;
         let reader = LineReader::new(topic, properties, console)?;
 
@@ -133,11 +133,11 @@ impl ConsoleProducer {
         })
     }
 
-    pub fn reads_input(&self) -> bool {
+    pub(crate) fn reads_input(&self) -> bool {
         self.exit_code.is_none()
     }
 
-    pub fn handle(&mut self, at: At, input: Input, console: &mut Console, out: &mut Vec<Effect>) {
+    pub(crate) fn handle(&mut self, at: At, input: Input, console: &mut Console, out: &mut Vec<Effect>) {
         match input {
             Input::Command(call, Command::Console(input)) => match input {
                 ConsoleInput::Line(line) if self.reads_input() => self.lines.push_back((call, line)),
@@ -238,7 +238,7 @@ impl ConsoleProducer {
         self.exit_code = self.exit_code.max(Some(1));
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         earliest(&[self.client.next_timeout(), self.close_at])
     }
 }
@@ -246,7 +246,7 @@ impl ConsoleProducer {
 fn config(invocation: &Invocation) -> Step<Properties> {
     let options = &invocation.options;
     let mut config =
-        invocation.client_properties(&ProducerSettings::known_keys(), &["command-property", "producer-property"])?;
+        invocation.client_properties(&ProducerConfig::known_keys(), &["command-property", "producer-property"])?;
 
     if options.has("compression-codec") {
         config.insert("compression.type".into(), options.value("compression-codec").unwrap_or("gzip").into());

@@ -1,22 +1,22 @@
 //! Admin calls to group coordinators.
 
-use crate::client::admin::assigned_partitions;
-use crate::client::decode_assignment;
-use crate::node::{ClusterNode, Exception, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::tools::admin::{Admin, Attempt, Attempted, check, requests, result, retry_if_possible};
-use crate::tools::console::Step;
-use crate::wire::ErrorCode;
-use crate::wire::messages::consumer_group_describe::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::admin::assigned_partitions;
+use crate::kafka::client::decode_assignment;
+use crate::kafka::tools::admin::{Admin, Attempt, Attempted, check, requests, result, retry_if_possible};
+use crate::kafka::tools::console::Step;
+use crate::protocol::node::{ClusterNode, Exception, TopicPartition};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::consumer_group_describe::{
     self, ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse,
 };
-use crate::wire::messages::describe_groups::{self, DescribeGroupsRequest, DescribeGroupsResponse};
-use crate::wire::messages::offset_commit::OffsetCommitResponse;
-use crate::wire::messages::offset_fetch::{OffsetFetchRequest, OffsetFetchRequestGroup, OffsetFetchResponse};
+use crate::protocol::wire::messages::describe_groups::{self, DescribeGroupsRequest, DescribeGroupsResponse};
+use crate::protocol::wire::messages::offset_commit::OffsetCommitResponse;
+use crate::protocol::wire::messages::offset_fetch::{OffsetFetchRequest, OffsetFetchRequestGroup, OffsetFetchResponse};
 
 /// A group of either protocol. Epochs and target assignments exist only with KIP-848.
 #[derive(Debug, Clone)]
-pub struct Group {
+pub(crate) struct Group {
     pub coordinator: ClusterNode,
     pub state: String,
     pub assignor: String,
@@ -26,7 +26,7 @@ pub struct Group {
 }
 
 #[derive(Debug, Clone, Default)]
-pub struct Member {
+pub(crate) struct Member {
     pub id: String,
     pub instance_id: String,
     pub client_id: String,
@@ -39,12 +39,12 @@ pub struct Member {
 }
 
 #[derive(Debug, Clone, Copy)]
-pub struct Committed {
+pub(crate) struct Committed {
     pub offset: i64,
     pub leader_epoch: Option<i32>,
 }
 
-pub type Offsets = BTreeMap<TopicPartition, Committed>;
+pub(crate) type Offsets = BTreeMap<TopicPartition, Committed>;
 
 fn consumer_group(coordinator: &ClusterNode, group: consumer_group_describe::DescribedGroup) -> Group {
     let members = group.members.into_iter().map(|member| Member {
@@ -93,7 +93,7 @@ fn classic_group(coordinator: &ClusterNode, group: describe_groups::DescribedGro
 type DescribedGroups = BTreeMap<String, Result<Group, Exception>>;
 
 /// Tries ConsumerGroupDescribe first, then DescribeGroups for the groups that it does not know.
-pub fn describe_groups(admin: &mut Admin<'_>, ids: &[String]) -> Step<DescribedGroups> {
+pub(crate) fn describe_groups(admin: &mut Admin<'_>, ids: &[String]) -> Step<DescribedGroups> {
     admin.call("describeConsumerGroups", |attempt| {
         let mut groups = DescribedGroups::new();
         for (coordinator, mut ids) in attempt.group_coordinators(ids)? {
@@ -164,7 +164,7 @@ fn describe_classic_groups(
     Ok(())
 }
 
-pub fn committed_offsets(admin: &mut Admin<'_>, ids: &[String]) -> Step<BTreeMap<String, Offsets>> {
+pub(crate) fn committed_offsets(admin: &mut Admin<'_>, ids: &[String]) -> Step<BTreeMap<String, Offsets>> {
     admin.call("listConsumerGroupOffsets", |attempt| {
         let mut groups: BTreeMap<String, Offsets> = BTreeMap::new();
         for (coordinator, ids) in attempt.group_coordinators(ids)? {
@@ -192,7 +192,7 @@ pub fn committed_offsets(admin: &mut Admin<'_>, ids: &[String]) -> Step<BTreeMap
     })
 }
 
-pub fn alter_offsets(admin: &mut Admin<'_>, group: &str, offsets: &BTreeMap<TopicPartition, i64>) -> Step<()> {
+pub(crate) fn alter_offsets(admin: &mut Admin<'_>, group: &str, offsets: &BTreeMap<TopicPartition, i64>) -> Step<()> {
     let offsets: Vec<_> = offsets
         .iter()
         .map(|(partition, offset)| (partition.clone(), *offset))

@@ -1,15 +1,15 @@
 //! The CSV that `--export` prints and `--from-file` reads: rows of `[GROUP,]TOPIC,PARTITION,OFFSET` (CsvUtils).
 
 use super::reset::Plan;
-use crate::message::{Message, message};
-use crate::node::TopicPartition;
-use crate::pasted::with_line_feeds;
-use crate::tools::table::join;
+use crate::basics::message::{Message, message};
+use crate::basics::pasted::with_line_feeds;
+use crate::kafka::tools::table::join;
+use crate::protocol::node::TopicPartition;
 
 /// Jackson quotes every longer field, whatever it contains.
 const UNQUOTED_LENGTH_MAX: usize = 24;
 
-pub fn line(fields: &[String]) -> String {
+pub(crate) fn line(fields: &[String]) -> String {
     let quoted = |field: &String| {
         // The characters up to the comma include the space, the quote and the control characters.
         let needs_quotes = field.encode_utf16().count() > UNQUOTED_LENGTH_MAX || field.contains(|c| c <= ',');
@@ -23,7 +23,7 @@ pub fn line(fields: &[String]) -> String {
 ///
 /// Every row must have as many columns as the first. Otherwise the typo `t,1,1,200` would pass as a row of the group
 /// `t`.
-pub fn plan(csv: &str, group: &str, is_only_group: bool) -> Result<Plan, Message> {
+pub(crate) fn plan(csv: &str, group: &str, is_only_group: bool) -> Result<Plan, Message> {
     let mut plan = Plan::new();
     // The line number and the column count of the first row.
     let mut first = None;

@@ -2,23 +2,23 @@
 
 use super::reset::listed_partitions;
 use super::{GroupKind, MISSING, print_error};
-use crate::client::topics::indexes_by_topic;
-use crate::node::{Exception, TopicPartition};
-use crate::ordered::BTreeSet;
-use crate::sorting::SharedSort;
-use crate::tools::admin::{Admin, PartitionResults, check, result, retry_if_possible};
-use crate::tools::console::{Step, catch};
-use crate::tools::java::{self, java_hash_map_order};
-use crate::tools::options::Options;
-use crate::tools::table::{Width, join, row, spaced};
-use crate::wire::messages::delete_groups::{DeleteGroupsRequest, DeleteGroupsResponse};
-use crate::wire::messages::offset_delete::{
+use crate::basics::ordered::BTreeSet;
+use crate::basics::sorting::SharedSort;
+use crate::kafka::client::topics::indexes_by_topic;
+use crate::kafka::tools::admin::{Admin, PartitionResults, check, result, retry_if_possible};
+use crate::kafka::tools::console::{Step, catch};
+use crate::kafka::tools::java::{self, java_hash_map_order};
+use crate::kafka::tools::options::Options;
+use crate::kafka::tools::table::{Width, join, row, spaced};
+use crate::protocol::node::{Exception, TopicPartition};
+use crate::protocol::wire::messages::delete_groups::{DeleteGroupsRequest, DeleteGroupsResponse};
+use crate::protocol::wire::messages::offset_delete::{
     OffsetDeleteRequest, OffsetDeleteRequestPartition, OffsetDeleteRequestTopic, OffsetDeleteResponse,
 };
 
 /// Deletes the groups in `ids`, and prints the result. `refused` has the other selected groups, which the tool itself
 /// has refused to delete, each with its error.
-pub fn delete_groups(
+pub(crate) fn delete_groups(
     kind: GroupKind,
     ids: &[String],
     refused: Vec<(String, Option<Exception>)>,
@@ -67,7 +67,7 @@ pub fn delete_groups(
     Ok(())
 }
 
-pub fn delete_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn delete_offsets(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let group = options.required("group")?;
     let mut partitions = BTreeSet::new();
     let mut results = PartitionResults::new();

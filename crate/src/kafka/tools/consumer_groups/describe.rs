@@ -2,18 +2,18 @@
 
 use super::calls::{self, Group, Member, Offsets};
 use super::{GroupKind, MISSING, as_runtime_exception, print_error, selected_groups};
-use crate::client::topics::indexes_by_topic;
-use crate::node::{ClusterNode, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::sorting::SharedSort;
-use crate::tools::admin::{Admin, LATEST, PartitionResults};
-use crate::tools::console::{Console, Step, rethrow};
-use crate::tools::java;
-use crate::tools::options::Options;
-use crate::tools::table::Width::{AtLeast, Fixed};
-use crate::tools::table::{Column, join, row, table_of_shown_columns};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::basics::sorting::SharedSort;
+use crate::kafka::client::topics::indexes_by_topic;
+use crate::kafka::tools::admin::{Admin, LATEST, PartitionResults};
+use crate::kafka::tools::console::{Console, Step, rethrow};
+use crate::kafka::tools::java;
+use crate::kafka::tools::options::Options;
+use crate::kafka::tools::table::Width::{AtLeast, Fixed};
+use crate::kafka::tools::table::{Column, join, row, table_of_shown_columns};
+use crate::protocol::node::{ClusterNode, TopicPartition};
 
-pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let ids = selected_groups(GroupKind::Consumer, options, admin)?;
     let mut groups = BTreeMap::new();
     for (id, group) in
@@ -76,7 +76,7 @@ fn exists(group: &Group) -> bool {
 }
 
 /// The text of a table cell, which is a dash if there is no value.
-pub fn cell(value: Option<impl ToString>) -> String {
+pub(crate) fn cell(value: Option<impl ToString>) -> String {
     value.map_or_else(|| MISSING.to_owned(), |value| value.to_string())
 }
 
@@ -135,11 +135,11 @@ fn print_offsets(
     }
 }
 
-pub fn coordinator_text(ClusterNode { id, address, .. }: &ClusterNode) -> String {
+pub(crate) fn coordinator_text(ClusterNode { id, address, .. }: &ClusterNode) -> String {
     format!("{}:{}  ({id})", address.host, address.port)
 }
 
-pub fn assignment_text(partitions: &[TopicPartition]) -> Option<String> {
+pub(crate) fn assignment_text(partitions: &[TopicPartition]) -> Option<String> {
     let topics = indexes_by_topic(partitions, |topic, indexes| format!("{topic}:{}", join(indexes, ",")));
     (!topics.is_empty()).then(|| topics.join(";"))
 }

@@ -2,20 +2,20 @@
 
 mod calls;
 mod csv;
-pub mod delete;
-pub mod describe;
-pub mod reset;
+pub(crate) mod delete;
+pub(crate) mod describe;
+pub(crate) mod reset;
 
 use super::admin::Admin;
 use super::console::{Console, Invocation, Step, Stop, catch, rethrow};
 use super::java::{self, java_hash_map_order};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, CSV, Flag, Options, Usage};
 use super::table::{Width, join, row, spaced};
-use crate::node::{Exception, re2};
-use crate::ordered::BTreeSet;
-use crate::wire::messages::list_groups::ListedGroup;
+use crate::basics::ordered::BTreeSet;
+use crate::protocol::node::{Exception, re2};
+use crate::protocol::wire::messages::list_groups::ListedGroup;
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "consumer-groups",
     about: "List, describe or delete consumer groups, or reset their offsets.",
     subcommands: &[],
@@ -61,7 +61,7 @@ const TYPES: [&str; 2] = ["Consumer", "Classic"];
 const MISSING: &str = "-";
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum GroupKind {
+pub(crate) enum GroupKind {
     Consumer,
     Share,
 }
@@ -75,7 +75,7 @@ impl GroupKind {
         }
     }
 
-    pub fn list(self, admin: &mut Admin<'_>) -> Step<Vec<ListedGroup>> {
+    pub(crate) fn list(self, admin: &mut Admin<'_>) -> Step<Vec<ListedGroup>> {
         let mut groups = rethrow(admin.list_groups(), as_runtime_exception)?;
         // A consumer group that only stores offsets has no protocol type.
         groups.retain(|group| {
@@ -85,7 +85,7 @@ impl GroupKind {
     }
 }
 
-pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     admin.timeout_ms = Some(options.number("timeout")?.unwrap_or(30_000));
 
@@ -109,7 +109,7 @@ pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
 }
 
 /// Prints an exception, and succeeds. Kafka's tools exit with 0 after one.
-pub fn report_failure(kind: GroupKind, result: Step<()>, console: &mut Console) -> Step<()> {
+pub(crate) fn report_failure(kind: GroupKind, result: Step<()>, console: &mut Console) -> Step<()> {
     if let Err(exception) = catch(result)? {
         print_error(console, &format!("Executing {} group command failed due to {}", kind.name(), exception.message));
         console.eprintln(java::stack_trace(&exception));
@@ -138,7 +138,7 @@ fn validate(options: &Options) -> Step<&'static str> {
 }
 
 /// Fails on flags that conflict, or that belong to another action.
-pub fn check_flags(action: &str, options: &Options) -> Step<()> {
+pub(crate) fn check_flags(action: &str, options: &Options) -> Step<()> {
     match action {
         "describe" if options.given_among(&["members", "offsets", "state"]).len() > 1 => {
             return Err("Option [describe] takes at most one of these options: [members], [offsets], [state]".into());
@@ -172,18 +172,18 @@ pub fn check_flags(action: &str, options: &Options) -> Step<()> {
     Ok(())
 }
 
-pub fn print_error(console: &mut Console, message: &str) {
+pub(crate) fn print_error(console: &mut Console, message: &str) {
     console.note_error(message);
     console.println(format!("\nError: {message}"));
 }
 
 /// Wraps an admin call's exception as Kafka's tool does when it rethrows it as a `RuntimeException`.
-pub fn as_runtime_exception(exception: Exception) -> Stop {
+pub(crate) fn as_runtime_exception(exception: Exception) -> Stop {
     Stop::Throw(java::wrap("RuntimeException", java::execution_exception(exception)))
 }
 
 /// The groups that `--group` or `--all-groups` selects.
-pub fn selected_groups(kind: GroupKind, options: &Options, admin: &mut Admin<'_>) -> Step<Vec<String>> {
+pub(crate) fn selected_groups(kind: GroupKind, options: &Options, admin: &mut Admin<'_>) -> Step<Vec<String>> {
     if options.has("all-groups") {
         return Ok(kind.list(admin)?.into_iter().map(|group| group.group_id).collect());
     }
@@ -200,7 +200,7 @@ fn canonical(known: &[&'static str], name: &str) -> Option<&'static str> {
 }
 
 /// The states or types that a flag lists, as in `--state stable,empty`. `label` is their name in the error message.
-pub fn name_filter(
+pub(crate) fn name_filter(
     options: &Options,
     flag: &str,
     known: &[&'static str],

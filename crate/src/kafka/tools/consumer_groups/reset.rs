@@ -6,30 +6,30 @@
 
 use super::{GroupKind, as_runtime_exception, print_error, selected_groups};
 use super::{calls, csv};
-use crate::client::config::consumer::duration_ms;
-use crate::client::topics::display;
-use crate::node::{Exception, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::tools::admin::{Admin, EARLIEST, LATEST};
-use crate::tools::console::{Invocation, Step, Stop, rethrow};
-use crate::tools::datetime;
-use crate::tools::java::java_hash_map_order;
-use crate::tools::options::Options;
-use crate::tools::table::{Width, join, row, spaced};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::client::config::consumer::duration_ms;
+use crate::kafka::client::topics::display;
+use crate::kafka::tools::admin::{Admin, EARLIEST, LATEST};
+use crate::kafka::tools::console::{Invocation, Step, Stop, rethrow};
+use crate::kafka::tools::datetime;
+use crate::kafka::tools::java::java_hash_map_order;
+use crate::kafka::tools::options::Options;
+use crate::kafka::tools::table::{Width, join, row, spaced};
+use crate::protocol::node::{Exception, TopicPartition};
 
 /// The flags that say where the offsets are reset to. Kafka calls each a scenario.
-pub const SCENARIOS: [&str; 8] =
+pub(crate) const SCENARIOS: [&str; 8] =
     ["to-offset", "to-datetime", "by-duration", "to-earliest", "to-latest", "to-current", "shift-by", "from-file"];
-pub const BOTH_MODES: &str = "Option [reset-offsets] only accepts one of [execute] and [dry-run]";
+pub(crate) const BOTH_MODES: &str = "Option [reset-offsets] only accepts one of [execute] and [dry-run]";
 
 const NO_LEADER: i32 = -1;
 /// The result of ListOffsets if no record has the timestamp or a later one.
 const NO_OFFSET: i64 = -1;
 
 /// The new offset of each partition.
-pub type Plan = BTreeMap<TopicPartition, i64>;
+pub(crate) type Plan = BTreeMap<TopicPartition, i64>;
 
-pub fn reset(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn reset(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     let scenario = validate(options, admin)?;
     let ids = selected_groups(GroupKind::Consumer, options, admin)?;
@@ -77,14 +77,14 @@ fn names_one_group(options: &Options) -> bool {
     options.values("group").len() == 1
 }
 
-pub fn plan_rows(group: &str, plan: Plan) -> Vec<Vec<String>> {
+pub(crate) fn plan_rows(group: &str, plan: Plan) -> Vec<Vec<String>> {
     let plan = java_hash_map_order(plan, |(partition, _)| partition);
     plan.iter()
         .map(|(partition, offset)| row![group, partition.topic, partition.partition, offset])
         .collect()
 }
 
-pub fn plan_table(rows: &[Vec<String>]) -> String {
+pub(crate) fn plan_table(rows: &[Vec<String>]) -> String {
     let columns = [
         ("GROUP", Width::AtLeast(15)),
         ("TOPIC", Width::AtLeast(15)),
@@ -179,7 +179,7 @@ fn plan_for_group(invocation: &Invocation, scenario: &str, group: &str, admin: &
 }
 
 /// The plan of a scenario that names an end of the log or a time.
-pub fn plan_from_log(
+pub(crate) fn plan_from_log(
     options: &Options,
     scenario: &str,
     partitions: &[TopicPartition],
@@ -212,7 +212,7 @@ fn timestamp(options: &Options, scenario: &str, admin: &mut Admin<'_>) -> Step<i
 }
 
 /// The partitions of `--topic NAME:0,1`, or `None` for `--topic NAME`.
-pub fn listed_partitions(argument: &str) -> Result<Option<Vec<TopicPartition>>, String> {
+pub(crate) fn listed_partitions(argument: &str) -> Result<Option<Vec<TopicPartition>>, String> {
     let Some((topic, list)) = argument.split_once(':') else { return Ok(None) };
     let partitions = list.split(',').map(|index| match index.parse() {
         Ok(partition) => Ok(TopicPartition { topic: topic.to_owned(), partition }),
@@ -222,7 +222,7 @@ pub fn listed_partitions(argument: &str) -> Result<Option<Vec<TopicPartition>>, 
 }
 
 /// Adds the partitions of the `--topic` arguments to `partitions`. Fails unless all exist and have a leader.
-pub fn scope(
+pub(crate) fn scope(
     mut partitions: BTreeSet<TopicPartition>,
     arguments: &[&str],
     admin: &mut Admin<'_>,

@@ -7,7 +7,7 @@ use super::decoders::{control_record, print_contents};
 use super::input::Input;
 use super::options::Options;
 use super::output::{Finding, Output};
-use crate::record::{Batch, NO_SEQUENCE, Record, TimestampType, add_to_sequence, decompressed_bytes_max};
+use crate::protocol::record::{Batch, NO_SEQUENCE, Record, TimestampType, add_to_sequence, decompressed_bytes_max};
 
 /// The line that Kafka's dump-log prints for a batch.
 pub(crate) struct BatchLine<'a> {
@@ -17,7 +17,7 @@ pub(crate) struct BatchLine<'a> {
 }
 
 impl<'a> BatchLine<'a> {
-    pub fn new(batch: &'a Batch<&'a [u8]>, position: u64) -> Self {
+    pub(crate) fn new(batch: &'a Batch<&'a [u8]>, position: u64) -> Self {
         BatchLine { batch, position, is_valid: batch.is_crc_valid() }
     }
 }

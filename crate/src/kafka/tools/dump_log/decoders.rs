@@ -6,17 +6,17 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use bytes::Bytes;
 
 use super::input::field;
-use crate::metadata::MetadataRecord;
-use crate::record::{ControlRecordType, Record};
-use crate::tools::record_types::{Coordinator, GROUP_METADATA, VERSION_BYTES, versioned};
-use crate::wire::json::to_json;
-use crate::wire::messages::consumer_protocol::{ConsumerProtocolAssignment, ConsumerProtocolSubscription};
-use crate::wire::messages::control_records::{
+use crate::kafka::metadata::MetadataRecord;
+use crate::kafka::tools::record_types::{Coordinator, GROUP_METADATA, VERSION_BYTES, versioned};
+use crate::protocol::record::{ControlRecordType, Record};
+use crate::protocol::wire::json::to_json;
+use crate::protocol::wire::messages::consumer_protocol::{ConsumerProtocolAssignment, ConsumerProtocolSubscription};
+use crate::protocol::wire::messages::control_records::{
     KRaftVersionRecord, LeaderChangeMessage, SnapshotFooterRecord, SnapshotHeaderRecord, VotersRecord,
 };
-use crate::wire::messages::group_records::GroupMetadataValue;
-use crate::wire::prefixed::read_prefix;
-use crate::wire::{WireError, decode, record_type};
+use crate::protocol::wire::messages::group_records::GroupMetadataValue;
+use crate::protocol::wire::prefixed::read_prefix;
+use crate::protocol::wire::{WireError, decode, record_type};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Decoder {

@@ -8,8 +8,8 @@ use super::batches::{OptionalLong, for_each_record};
 use super::input::{Input, field};
 use super::options::Options;
 use super::output::{Finding, Output};
-use crate::log::{AbortedTxn, decode_producer_snapshot};
-use crate::record::NO_TIMESTAMP;
+use crate::kafka::log::{AbortedTxn, decode_producer_snapshot};
+use crate::protocol::record::NO_TIMESTAMP;
 
 /// An entry of the offset index is a relative offset and a position in the segment, of four bytes each.
 const OFFSET_ENTRY_BYTES: usize = 8;
@@ -85,7 +85,7 @@ impl Index {
         Ok(self.log.len == 0 && self.file.entry::<N>(0)? == Some([0; N]))
     }
 
-    pub fn dump_offsets(mut self, options: &Options, out: &mut Output<'_, '_>) -> Result<(), Failure> {
+    pub(crate) fn dump_offsets(mut self, options: &Options, out: &mut Output<'_, '_>) -> Result<(), Failure> {
         if self.file.len < OFFSET_ENTRY_BYTES as u64 {
             return out.line(format_args!("{} is empty.", self.file.path));
         }
@@ -121,7 +121,7 @@ impl Index {
         Ok(())
     }
 
-    pub fn dump_timestamps(mut self, options: &Options, out: &mut Output<'_, '_>) -> Result<(), Failure> {
+    pub(crate) fn dump_timestamps(mut self, options: &Options, out: &mut Output<'_, '_>) -> Result<(), Failure> {
         if options.index_sanity_check {
             return self.check_sanity::<TIME_ENTRY_BYTES>(TIME_ENTRY_OFFSET_AT, out);
         }
@@ -215,7 +215,7 @@ pub(super) fn dump_producer_snapshot(mut file: Input, out: &mut Output<'_, '_>) 
     let bytes = file.read(0, u64::MAX)?;
     let Some(producers) = decode_producer_snapshot(bytes) else {
         let stored = u32::from_be_bytes(field(bytes, SNAPSHOT_CRC_AT));
-        return match bytes.get(SNAPSHOT_BODY_AT..).map(crate::checksum::crc32c) {
+        return match bytes.get(SNAPSHOT_BODY_AT..).map(crc32c::crc32c) {
             Some(computed) if computed != stored => out.warn(format_args!(
                 "Snapshot is corrupt (CRC is no longer valid). Stored crc: {stored}. Computed crc: {computed}"
             )),

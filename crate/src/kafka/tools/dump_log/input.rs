@@ -1,8 +1,8 @@
 //! Reads a file front to back through a window of bounded size.
 
 use super::Failure;
-use crate::disk::{Disk, DiskError, Slice};
-use crate::record::{Batch, BatchError, LOG_OVERHEAD, MAGIC_VALUE_V2, MIN_RECORD_OVERHEAD};
+use crate::protocol::disk::{Disk, DiskError, Slice};
+use crate::protocol::record::{Batch, BatchError, LOG_OVERHEAD, MAGIC_VALUE_V2, MIN_RECORD_OVERHEAD};
 
 /// The size of one read. It is small enough to stay in the processor's cache between the read and the checksum.
 const WINDOW_BYTES: u64 = 128 * 1024;
@@ -38,7 +38,7 @@ pub(super) struct Input {
 }
 
 impl Input {
-    pub fn open(files: &mut dyn Files, path: &str) -> Result<Input, Failure> {
+    pub(crate) fn open(files: &mut dyn Files, path: &str) -> Result<Input, Failure> {
         let contents = files.contents(path)?;
         Ok(Input {
             path: path.to_owned(),
@@ -50,7 +50,7 @@ impl Input {
     }
 
     /// Reads `len` bytes, or fewer at the end of the file.
-    pub fn read(&mut self, position: u64, len: u64) -> Result<&[u8], Failure> {
+    pub(crate) fn read(&mut self, position: u64, len: u64) -> Result<&[u8], Failure> {
         let left = self.len.saturating_sub(position);
         let len = len.min(left);
 
@@ -76,12 +76,12 @@ impl Input {
     }
 
     /// An entry of an index; `None` beyond the last whole one.
-    pub fn entry<const N: usize>(&mut self, slot: u64) -> Result<Option<[u8; N]>, Failure> {
+    pub(crate) fn entry<const N: usize>(&mut self, slot: u64) -> Result<Option<[u8; N]>, Failure> {
         Ok(self.read(slot * N as u64, N as u64)?.try_into().ok())
     }
 
     /// The batch at a position; `None` if the file ends before it does (`FileLogInputStream.nextBatch`).
-    pub fn batch(&mut self, position: u64) -> Result<Option<Batch<&[u8]>>, Failure> {
+    pub(crate) fn batch(&mut self, position: u64) -> Result<Option<Batch<&[u8]>>, Failure> {
         let Ok(header) = <[u8; HEADER_BYTES]>::try_from(self.read(position, HEADER_BYTES as u64)?) else {
             return Ok(None);
         };
@@ -97,7 +97,7 @@ impl Input {
         }
 
         match header[MAGIC_POSITION] as i8 {
-            MAGIC_VALUE_V2 if size >= crate::record::RECORD_BATCH_OVERHEAD as u64 => {
+            MAGIC_VALUE_V2 if size >= crate::protocol::record::RECORD_BATCH_OVERHEAD as u64 => {
                 Ok(Batch::new(self.read(position, size)?).ok())
             }
             MAGIC_VALUE_V2 => Err(self.damage(position, BatchError::TooShort { size })),
@@ -110,7 +110,7 @@ impl Input {
     }
 
     /// The error for damaged contents at a position of this file.
-    pub fn damage(&self, position: u64, why: impl std::fmt::Display) -> Failure {
+    pub(crate) fn damage(&self, position: u64, why: impl std::fmt::Display) -> Failure {
         Failure::at(&self.path, position, why)
     }
 }

@@ -15,14 +15,15 @@ use self::indexes::Index;
 use self::input::Input;
 use self::options::Options;
 use self::output::Output;
-use crate::disk::DiskError;
-use crate::message::Message;
+use crate::basics::message::Message;
+use crate::protocol::disk::DiskError;
 
 pub(crate) use batches::BatchLine;
-pub use input::Files;
+pub(crate) use input::Files;
 pub(crate) use options::check_arguments;
-pub use options::flags;
-pub use output::{Sink, Stream};
+pub(crate) use options::flags;
+pub(crate) use output::Sink;
+pub use output::Stream;
 
 /// The extensions of the files that `dump_file` reads.
 const EXTENSIONS: [&str; 6] = ["log", "checkpoint", "index", "timeindex", "txnindex", "snapshot"];

@@ -1,9 +1,9 @@
 //! The flags of `kafka-dump-log.sh`.
 
 use super::decoders::Decoder;
-use crate::message::{Message, message};
-use crate::tools::options::{self, Flag, Usage};
-use crate::tools::record_types::Coordinator;
+use crate::basics::message::{Message, message};
+use crate::kafka::tools::options::{self, Flag, Usage};
+use crate::kafka::tools::record_types::Coordinator;
 
 const STRING_DECODER: &str = "org.apache.kafka.tools.api.StringDecoder";
 
@@ -42,7 +42,7 @@ const DECODERS: [(&str, Decoder); 7] = [
 ];
 
 /// The supported flags, for completion.
-pub fn flags() -> Vec<String> {
+pub(crate) fn flags() -> Vec<String> {
     USAGE.words()
 }
 
@@ -81,7 +81,7 @@ pub(super) struct Options {
 }
 
 impl Options {
-    pub fn of(given: &options::Options) -> Result<Options, Message> {
+    pub(crate) fn of(given: &options::Options) -> Result<Options, Message> {
         for flag in ["key-decoder-class", "value-decoder-class"] {
             if let Some(class) = given.value(flag).filter(|class| *class != STRING_DECODER) {
                 return Err(message!("tool-unsupported-decoder", flag, class, supported = STRING_DECODER));

@@ -6,7 +6,7 @@ use std::fmt::{Arguments, Write};
 use std::ops::ControlFlow;
 
 use super::Failure;
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
 
 const STDOUT_BYTES_MAX: usize = 64 * 1024;
 /// Kafka holds all findings until the end. A compacted segment has one for every gap, so here they are printed early
@@ -22,7 +22,7 @@ pub enum Stream {
 }
 
 /// Receives whole lines. `Break` ends the dump.
-pub type Sink<'a> = dyn FnMut(Stream, &str) -> ControlFlow<()> + 'a;
+pub(crate) type Sink<'a> = dyn FnMut(Stream, &str) -> ControlFlow<()> + 'a;
 
 /// An inconsistency that is listed after the last file, in this order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -57,46 +57,46 @@ pub(super) struct Output<'a, 'b> {
 }
 
 impl<'a, 'b> Output<'a, 'b> {
-    pub fn new(sink: &'a mut Sink<'b>) -> Self {
+    pub(crate) fn new(sink: &'a mut Sink<'b>) -> Self {
         Output { sink, text: String::new(), findings: BTreeMap::new(), has_failed: false }
     }
 
-    pub fn print(&mut self, text: Arguments<'_>) {
+    pub(crate) fn print(&mut self, text: Arguments<'_>) {
         // Writing to a String cannot fail.
         let _ = self.text.write_fmt(text);
     }
 
-    pub fn end_line(&mut self) -> Result<(), Failure> {
+    pub(crate) fn end_line(&mut self) -> Result<(), Failure> {
         self.text.push('\n');
         if self.text.len() < STDOUT_BYTES_MAX { Ok(()) } else { self.flush() }
     }
 
-    pub fn line(&mut self, text: Arguments<'_>) -> Result<(), Failure> {
+    pub(crate) fn line(&mut self, text: Arguments<'_>) -> Result<(), Failure> {
         self.print(text);
         self.end_line()
     }
 
     /// Prints a line on standard error.
-    pub fn warn(&mut self, text: impl std::fmt::Display) -> Result<(), Failure> {
+    pub(crate) fn warn(&mut self, text: impl std::fmt::Display) -> Result<(), Failure> {
         self.flush()?;
         send(self.sink, Stream::Stderr, &format!("{text}\n"))
     }
 
     /// Prints the error in `result`, if there is one, and remembers it for the exit code. The dump then continues.
-    pub fn report(&mut self, result: Result<(), Failure>) -> Result<(), Failure> {
+    pub(crate) fn report(&mut self, result: Result<(), Failure>) -> Result<(), Failure> {
         let Err(Failure::Error(message)) = result else { return result };
         self.has_failed = true;
         self.warn(message)
     }
 
     /// Remembers a line of a finding in the file at `path`.
-    pub fn note(&mut self, finding: Finding, path: &str, line: String) -> Result<(), Failure> {
+    pub(crate) fn note(&mut self, finding: Finding, path: &str, line: String) -> Result<(), Failure> {
         let lines = self.findings.entry((finding, path.to_owned())).or_default();
         lines.push(line);
         if lines.len() < FINDINGS_MAX { Ok(()) } else { self.print_findings() }
     }
 
-    pub fn print_findings(&mut self) -> Result<(), Failure> {
+    pub(crate) fn print_findings(&mut self) -> Result<(), Failure> {
         for ((finding, path), mut lines) in std::mem::take(&mut self.findings) {
             // Kafka's `DumpLogSegments.dumpIndex` collects these in a map that is sorted by descending offset.
             if finding == Finding::IndexMismatch {
@@ -107,7 +107,7 @@ impl<'a, 'b> Output<'a, 'b> {
         Ok(())
     }
 
-    pub fn flush(&mut self) -> Result<(), Failure> {
+    pub(crate) fn flush(&mut self) -> Result<(), Failure> {
         if !self.text.is_empty() {
             send(self.sink, Stream::Stdout, &self.text)?;
             self.text.clear();

@@ -6,11 +6,11 @@ use super::admin::{Admin, check};
 use super::console::{Invocation, Step, Stop, rethrow};
 use super::java;
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, Subcommand, Usage};
-use crate::metadata::METADATA_VERSION;
-use crate::ordered::BTreeSet;
-use crate::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::metadata::METADATA_VERSION;
+use crate::protocol::wire::messages::api_versions::{ApiVersionsRequest, ApiVersionsResponse};
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "features",
     about: "Describe or change the cluster's feature levels.",
     subcommands: &[
@@ -59,7 +59,7 @@ const RELEASES: [(&str, i16); 12] = [
 ];
 const KNOWN_METADATA_LEVELS: std::ops::RangeInclusive<i16> = 7..=31;
 
-pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     let subcommand = options
         .subcommand

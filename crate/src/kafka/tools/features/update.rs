@@ -1,9 +1,9 @@
 //! `kafka-features upgrade`, `downgrade` and `disable`.
 
-use crate::tools::admin::{Admin, check, result};
-use crate::tools::console::{Step, Stop, catch};
-use crate::tools::options::Options;
-use crate::wire::messages::administration::update_features::{
+use crate::kafka::tools::admin::{Admin, check, result};
+use crate::kafka::tools::console::{Step, Stop, catch};
+use crate::kafka::tools::options::Options;
+use crate::protocol::wire::messages::administration::update_features::{
     FeatureUpdateKey, UpdateFeaturesRequest, UpdateFeaturesResponse,
 };
 
@@ -12,7 +12,7 @@ const UPGRADE: i8 = 1;
 const SAFE_DOWNGRADE: i8 = 2;
 const UNSAFE_DOWNGRADE: i8 = 3;
 
-pub fn update(verb: &str, options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn update(verb: &str, options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let updates = updates(verb, options)?;
     let validate_only = options.has("dry-run");
     let results = catch(admin.call("updateFeatures", |attempt| {

@@ -1,13 +1,13 @@
 //! kcat's options, parsed as getopt does.
 
 use super::error;
-use crate::message::message;
-use crate::sh;
-use crate::tools::FileKind;
-use crate::tools::console::{Console, STDIN, Step, Stop, with_advice};
-use crate::tools::options::Usage;
+use crate::basics::message::message;
+use crate::basics::sh;
+use crate::kafka::tools::FileKind;
+use crate::kafka::tools::console::{Console, STDIN, Step, Stop, with_advice};
+use crate::kafka::tools::options::Usage;
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "kcat",
     about: "Produce, consume and list metadata.",
     subcommands: &[],
@@ -15,7 +15,7 @@ pub const USAGE: Usage = Usage {
     unsupported: &[],
 };
 
-pub const HELP: &str = r"
+pub(crate) const HELP: &str = r"
 Usage: kcat -b BROKERS [-X KEY=VALUE]... [-q] MODE
   -P -t TOPIC [-p N] [-K DELIM] [-D DELIM] [-k KEY] [-H NAME=VALUE]... [-z CODEC] [-Z] [-c N] [-l] [FILE]
   -C -t TOPIC [-p N] [-K DELIM] [-D DELIM] [-f FORMAT] [-J] [-o OFFSET] [-Z] [-c N] [-e] [-u]
@@ -26,11 +26,11 @@ OFFSET: beginning, end, stored, N, -N or s@MS
 FORMAT: %t topic, %p partition, %o offset, %T timestamp, %h headers, %k key, %s value, %K and %S their sizes";
 
 /// The letters of the options without a value, and of those with one.
-pub const SWITCHES: &str = "PCLQJZlequVh";
-pub const WITH_VALUE: &str = "GbtpKDHkzcofX";
+pub(crate) const SWITCHES: &str = "PCLQJZlequVh";
+pub(crate) const WITH_VALUE: &str = "GbtpKDHkzcofX";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Mode {
+pub(crate) enum Mode {
     Produce,
     Consume,
     Group,
@@ -39,13 +39,13 @@ pub enum Mode {
 }
 
 #[derive(Debug, Clone, Default)]
-pub struct Arguments {
+pub(crate) struct Arguments {
     options: Vec<(char, String)>,
     pub operands: Vec<String>,
 }
 
 impl Arguments {
-    pub fn parse(args: &[String]) -> Step<Arguments> {
+    pub(crate) fn parse(args: &[String]) -> Step<Arguments> {
         let unknown = |advice| Stop::Error(with_advice("Error: unknown argument", advice));
         let mut parsed = Arguments::default();
         let mut args = args.iter();
@@ -84,22 +84,22 @@ impl Arguments {
         Ok(parsed)
     }
 
-    pub fn values(&self, letter: char) -> impl Iterator<Item = &str> {
+    pub(crate) fn values(&self, letter: char) -> impl Iterator<Item = &str> {
         self.options
             .iter()
             .filter(move |(given, _)| *given == letter)
             .map(|(_, value)| value.as_str())
     }
 
-    pub fn value(&self, letter: char) -> Option<&str> {
+    pub(crate) fn value(&self, letter: char) -> Option<&str> {
         self.values(letter).last()
     }
 
-    pub fn has(&self, letter: char) -> bool {
+    pub(crate) fn has(&self, letter: char) -> bool {
         self.value(letter).is_some()
     }
 
-    pub fn topic(&self) -> Step<&str> {
+    pub(crate) fn topic(&self) -> Step<&str> {
         self.value('t').ok_or_else(|| missing("-t <topic>"))
     }
 
@@ -112,12 +112,12 @@ impl Arguments {
     }
 
     /// The value of -p. As in kcat, −1 means no particular partition.
-    pub fn partition(&self) -> Step<Option<i32>> {
+    pub(crate) fn partition(&self) -> Step<Option<i32>> {
         Ok(self.number('p')?.filter(|partition| *partition != -1))
     }
 
     /// How many records to produce or consume at most.
-    pub fn count(&self) -> Step<u64> {
+    pub(crate) fn count(&self) -> Step<u64> {
         Ok(match self.number('c')? {
             Some(count @ 1..) => count.unsigned_abs().into(),
             _ => u64::MAX,
@@ -125,12 +125,12 @@ impl Arguments {
     }
 
     /// The value with its escape sequences replaced.
-    pub fn bytes(&self, letter: char) -> Option<Vec<u8>> {
+    pub(crate) fn bytes(&self, letter: char) -> Option<Vec<u8>> {
         self.value(letter).map(unescape)
     }
 
     /// The last mode that is given.
-    pub fn mode(&self) -> Option<Mode> {
+    pub(crate) fn mode(&self) -> Option<Mode> {
         self.options.iter().rev().find_map(|(letter, _)| match letter {
             'P' => Some(Mode::Produce),
             'C' => Some(Mode::Consume),
@@ -142,23 +142,23 @@ impl Arguments {
     }
 
     /// Prints a line on stderr, unless -q is given.
-    pub fn inform(&self, console: &mut Console, message: String) {
+    pub(crate) fn inform(&self, console: &mut Console, message: String) {
         if !self.has('q') {
             console.eprintln(format!("% {message}"));
         }
     }
 }
 
-pub fn missing(option: &str) -> Stop {
+pub(crate) fn missing(option: &str) -> Stop {
     Stop::error(format!("Error: {option} missing"))
 }
 
 /// Replaces `\n`, `\r`, `\t`, `\\` and `\xNN`.
-pub fn unescape(text: &str) -> Vec<u8> {
+pub(crate) fn unescape(text: &str) -> Vec<u8> {
     sh::Escapes::Kcat.bytes(text).unwrap_or_default()
 }
 
-pub fn flags() -> Vec<String> {
+pub(crate) fn flags() -> Vec<String> {
     SWITCHES
         .chars()
         .chain(WITH_VALUE.chars())
@@ -167,7 +167,7 @@ pub fn flags() -> Vec<String> {
 }
 
 /// The files that a producer reads. They include standard input, which selects the mode if none is given.
-pub fn files(args: &[String]) -> Vec<(FileKind, String)> {
+pub(crate) fn files(args: &[String]) -> Vec<(FileKind, String)> {
     let mut files = Vec::new();
     if let Ok(arguments) = Arguments::parse(args)
         && matches!(arguments.mode(), None | Some(Mode::Produce))
@@ -179,12 +179,12 @@ pub fn files(args: &[String]) -> Vec<(FileKind, String)> {
 }
 
 /// Whether kcat reads lines from a terminal with these arguments.
-pub fn reads_input(args: &[String]) -> bool {
+pub(crate) fn reads_input(args: &[String]) -> bool {
     Arguments::parse(args).is_ok_and(|given| given.mode() == Some(Mode::Produce) && given.operands.is_empty())
 }
 
 /// If kcat consumes with these arguments, whether it goes on until it is interrupted.
-pub fn is_endless_consumer(args: &[String], has_input: bool) -> Option<bool> {
+pub(crate) fn is_endless_consumer(args: &[String], has_input: bool) -> Option<bool> {
     let given = Arguments::parse(args).ok()?;
     let consumes = given
         .mode()

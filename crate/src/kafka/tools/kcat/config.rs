@@ -2,9 +2,9 @@
 
 use super::arguments::{Arguments, missing};
 use super::error;
-use crate::message::message;
-use crate::tools::Environment;
-use crate::tools::console::{Properties, Step, Stop, with_advice};
+use crate::basics::message::message;
+use crate::kafka::tools::Environment;
+use crate::kafka::tools::console::{Properties, Step, Stop, with_advice};
 
 /// Properties that keep their name. The producer reads `partitioner` itself.
 const SAME: &str = "acks allow.auto.create.topics auto.commit.interval.ms auto.offset.reset batch.size \
@@ -26,7 +26,7 @@ const RENAMED: [(&str, &str); 9] = [
     ("request.required.acks", "acks"),
 ];
 
-pub fn properties(arguments: &Arguments, environment: &Environment) -> Step<Properties> {
+pub(crate) fn properties(arguments: &Arguments, environment: &Environment) -> Step<Properties> {
     let mut config = Properties::new();
     for (letter, key) in [('b', "bootstrap.servers"), ('z', "compression.type"), ('G', "group.id")] {
         if let Some(value) = arguments.value(letter) {
@@ -76,10 +76,10 @@ pub fn properties(arguments: &Arguments, environment: &Environment) -> Step<Prop
     Ok(config)
 }
 
-pub fn set_default(config: &mut Properties, key: &str, value: &str) {
+pub(crate) fn set_default(config: &mut Properties, key: &str, value: &str) {
     config.entry(key.into()).or_insert_with(|| value.into());
 }
 
-pub fn invalid(key: &str, value: &str) -> Stop {
+pub(crate) fn invalid(key: &str, value: &str) -> Stop {
     error(format!("Invalid value \"{value}\" for configuration property \"{key}\""))
 }

@@ -16,19 +16,19 @@ use std::ops::RangeInclusive;
 use super::arguments::{Arguments, Mode};
 use super::config::set_default;
 use super::{error, format, metadata};
-use crate::client::ConsumerSettings;
-use crate::message::message;
-use crate::node::{
+use crate::basics::message::message;
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::client::ConsumerConfig;
+use crate::kafka::tools::admin::Script;
+use crate::kafka::tools::console::{Console, Properties, Step, Stop};
+use crate::kafka::tools::embedded::EmbeddedClient;
+use crate::kafka::tools::{Environment, RunningConsumer};
+use crate::protocol::node::{
     At, CallId, Command, ConnId, ConsoleInput, ConsumerRecord, Duration, Effect, EffectKind, FetchedBatch, Input,
     Instant, Outbox, RebalanceEvent, Reply, SeekTo, SubscribeTo, TopicPartition,
 };
-use crate::ordered::BTreeSet;
-use crate::tools::admin::Script;
-use crate::tools::console::{Console, Properties, Step, Stop};
-use crate::tools::embedded::EmbeddedClient;
-use crate::tools::{Environment, RunningConsumer};
-use crate::wire::ErrorCode;
-use crate::wire::messages::metadata::{MetadataResponse, MetadataResponsePartition};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::metadata::{MetadataResponse, MetadataResponsePartition};
 
 const POLL_TIMEOUT: Duration = Duration::from_ms(500);
 const CLOSE_TIMEOUT: Duration = Duration::from_ms(30_000);
@@ -80,7 +80,7 @@ struct AssignedPartition {
 }
 
 #[derive(Debug, Clone)]
-pub struct Consumer {
+pub(crate) struct Consumer {
     arguments: Arguments,
     /// The script that fetches `metadata`, before the client starts. It is `None` once it has the metadata.
     lookup: Option<Box<Script>>,
@@ -109,7 +109,7 @@ pub struct Consumer {
 
 impl Consumer {
     /// `arguments` are the parsed `args`, and `config` is the configuration that they give.
-    pub fn new(
+    pub(crate) fn new(
         arguments: Arguments,
         args: &[String],
         mut config: Properties,
@@ -142,7 +142,7 @@ impl Consumer {
 
         // An invalid format is an error even if there are no records.
         format::text(&arguments, &blank_record())?;
-        let settings = ConsumerSettings::parse(&config).map_err(error)?;
+        let settings = ConsumerConfig::parse(&config).map_err(error)?;
         let records_left = arguments.count()?;
         let mut client = EmbeddedClient::consumer("kcat", settings, environment.seed);
         client.received_max = records_left;
@@ -167,7 +167,7 @@ impl Consumer {
     }
 
     /// Handles one input. `connections` are the open ones, which are closed when the lookup ends.
-    pub fn handle(
+    pub(crate) fn handle(
         &mut self,
         at: At,
         input: Input,
@@ -313,8 +313,11 @@ impl Consumer {
                 self.on_records(&records, &batches, console)?;
             }
             (Some(Command::EndOffsets { .. }), Reply::Offsets(ends)) => self.on_end_offsets(ends),
-            // The other calls that return offsets are `BeginningOffsets` and `OffsetsForTimes`.
             (_, Reply::Offsets(starts)) => self.on_start_offsets(starts),
+            (_, Reply::Timestamps(found)) => {
+                let starts = found.into_iter().map(|(partition, found)| (partition, found.offset));
+                self.on_start_offsets(starts.filter(|(_, offset)| *offset >= 0).collect());
+            }
             (Some(Command::Position { partition }), Reply::Offset(offset)) => {
                 self.report_end(&partition, offset, console)
             }
@@ -476,7 +479,7 @@ impl Consumer {
             .inform(console, format!("Reached end of topic {topic} [{partition}] at offset {offset}{suffix}"));
     }
 
-    pub fn running(&self) -> RunningConsumer {
+    pub(crate) fn running(&self) -> RunningConsumer {
         let records_left = self.arguments.has('c').then_some(self.records_left);
         RunningConsumer {
             group: self.group.clone(),
@@ -487,7 +490,7 @@ impl Consumer {
         }
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         self.lookup
             .as_deref()
             .map_or_else(|| self.client.next_timeout(), Script::next_timeout)

@@ -2,11 +2,11 @@
 
 use super::arguments::{Arguments, unescape};
 use super::error;
-use crate::node::{ConsumerRecord, FetchedBatch};
-use crate::tools::console::Step;
-use crate::tools::console_consumer::timestamp_type;
+use crate::kafka::tools::console::Step;
+use crate::kafka::tools::console_consumer::timestamp_type;
+use crate::protocol::node::{ConsumerRecord, FetchedBatch};
 
-pub fn text(arguments: &Arguments, record: &ConsumerRecord) -> Step<Vec<u8>> {
+pub(crate) fn text(arguments: &Arguments, record: &ConsumerRecord) -> Step<Vec<u8>> {
     let shown = |bytes: Option<&[u8]>| match bytes.unwrap_or_default() {
         [] if arguments.has('Z') => b"NULL".to_vec(),
         bytes => bytes.to_vec(),
@@ -64,7 +64,7 @@ fn headers(record: &ConsumerRecord) -> Vec<u8> {
     out
 }
 
-pub fn json(arguments: &Arguments, record: &ConsumerRecord, batches: &[FetchedBatch], broker: i32) -> Vec<u8> {
+pub(crate) fn json(arguments: &Arguments, record: &ConsumerRecord, batches: &[FetchedBatch], broker: i32) -> Vec<u8> {
     let ConsumerRecord { partition, offset, timestamp, .. } = record;
     let kind = if timestamp_type(record, batches) == "CreateTime" { "create" } else { "logappend" };
     let mut json = format!(
@@ -85,7 +85,7 @@ pub fn json(arguments: &Arguments, record: &ConsumerRecord, batches: &[FetchedBa
     [format!(r#"{json},"key":{key},"payload":{value}}}"#).into_bytes(), delimiter(arguments)].concat()
 }
 
-pub fn json_string(bytes: Option<&[u8]>) -> String {
+pub(crate) fn json_string(bytes: Option<&[u8]>) -> String {
     let Some(bytes) = bytes else { return "null".to_owned() };
     let mut json = String::from('"');
     for c in String::from_utf8_lossy(bytes).chars() {
@@ -99,6 +99,6 @@ pub fn json_string(bytes: Option<&[u8]>) -> String {
 }
 
 /// What ends a record.
-pub fn delimiter(arguments: &Arguments) -> Vec<u8> {
+pub(crate) fn delimiter(arguments: &Arguments) -> Vec<u8> {
     arguments.bytes('D').unwrap_or_else(|| vec![b'\n'])
 }

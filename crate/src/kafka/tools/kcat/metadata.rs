@@ -3,21 +3,26 @@
 use super::arguments::{Arguments, missing};
 use super::error;
 use super::format::json_string;
-use crate::client::AdminConfig;
-use crate::node::TopicPartition;
-use crate::tools::admin::{Admin, Main, PartitionResults, Script};
-use crate::tools::console::{Invocation, Properties, Step, rethrow};
-use crate::tools::options::Options;
-use crate::tools::table::join;
-use crate::tools::{Environment, get_offsets};
-use crate::wire::ErrorCode;
-use crate::wire::messages::metadata::{MetadataResponse, MetadataResponsePartition, MetadataResponseTopic};
+use crate::kafka::client::AdminConfig;
+use crate::kafka::tools::admin::{Admin, Main, PartitionResults, Script};
+use crate::kafka::tools::console::{Invocation, Properties, Step, rethrow};
+use crate::kafka::tools::options::Options;
+use crate::kafka::tools::table::join;
+use crate::kafka::tools::{Environment, get_offsets};
+use crate::protocol::node::TopicPartition;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::metadata::{MetadataResponse, MetadataResponsePartition, MetadataResponseTopic};
 
 const TIMEOUT_MS: u64 = 5000;
 
 /// Creates an admin script with this configuration. A script expects the flags of a Kafka tool, so the configuration is
 /// passed as an invented properties file named `-X`, with the flags of kafka-get-offsets.
-pub fn script(main: Main, args: &[String], mut config: Properties, mut environment: Environment) -> Step<Box<Script>> {
+pub(crate) fn script(
+    main: Main,
+    args: &[String],
+    mut config: Properties,
+    mut environment: Environment,
+) -> Step<Box<Script>> {
     // A script never creates a topic, so this setting is not needed.
     if config
         .get("allow.auto.create.topics")
@@ -42,21 +47,21 @@ fn request(admin: &mut Admin<'_>, topic: Option<&str>) -> Step<MetadataResponse>
 }
 
 /// Leaves the metadata of all topics as the script's last result.
-pub fn fetch(_: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn fetch(_: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     request(admin, None).map(drop)
 }
 
 /// librdkafka's text for an error code.
-pub fn error_text(code: ErrorCode) -> String {
+pub(crate) fn error_text(code: ErrorCode) -> String {
     match code {
         ErrorCode::UNKNOWN_TOPIC_OR_PARTITION => "Broker: Unknown topic or partition".to_owned(),
         ErrorCode::LEADER_NOT_AVAILABLE => "Broker: Leader not available".to_owned(),
-        _ => format!("Broker: {}", crate::client::exceptions::exception(code).message),
+        _ => format!("Broker: {}", crate::kafka::client::exceptions::exception(code).message),
     }
 }
 
 /// Runs -L, which lists the brokers and the topics.
-pub fn list(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn list(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let arguments = Arguments::parse(&invocation.args)?;
     let query = arguments.value('t');
     let metadata = request(admin, query)?;
@@ -164,7 +169,7 @@ fn comma(index: usize) -> &'static str {
 }
 
 /// Runs -Q, which prints the offset for each `-t TOPIC:PARTITION:TIMESTAMP`.
-pub fn query(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn query(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let arguments = Arguments::parse(&invocation.args)?;
     if !arguments.has('t') {
         return Err(missing("-t <topic>:<partition>:<offset_or_timestamp>"));

@@ -9,9 +9,9 @@ mod producer;
 
 use std::fmt::Display;
 
-pub use self::arguments::{SWITCHES, USAGE, WITH_VALUE, files, flags, is_endless_consumer, reads_input};
-pub use self::consumer::Consumer;
-pub use self::producer::Producer;
+pub(crate) use self::arguments::{SWITCHES, USAGE, WITH_VALUE, files, flags, is_endless_consumer, reads_input};
+pub(crate) use self::consumer::Consumer;
+pub(crate) use self::producer::Producer;
 
 use self::arguments::{Arguments, HELP, Mode};
 use super::Environment;

@@ -8,14 +8,14 @@ use bytes::Bytes;
 use super::arguments::Arguments;
 use super::config::{invalid, set_default};
 use super::{error, format};
-use crate::client::ProducerSettings;
-use crate::node::{At, CallId, Command, ConsoleInput, Effect, Input, Instant, ProducerRecord, Reply};
-use crate::tools::Environment;
-use crate::tools::console::{Console, Properties, STDIN, Step};
-use crate::tools::embedded::EmbeddedClient;
+use crate::kafka::client::ProducerConfig;
+use crate::kafka::tools::Environment;
+use crate::kafka::tools::console::{Console, Properties, STDIN, Step};
+use crate::kafka::tools::embedded::EmbeddedClient;
+use crate::protocol::node::{At, CallId, Command, ConsoleInput, Effect, Input, Instant, ProducerRecord, Reply};
 
 #[derive(Debug, Clone)]
-pub struct Producer {
+pub(crate) struct Producer {
     pub client: EmbeddedClient,
     /// The topic, partition, key and headers from the options.
     template: ProducerRecord,
@@ -42,7 +42,7 @@ pub struct Producer {
 }
 
 impl Producer {
-    pub fn new(arguments: &Arguments, mut config: Properties, environment: &Environment) -> Step<Producer> {
+    pub(crate) fn new(arguments: &Arguments, mut config: Properties, environment: &Environment) -> Step<Producer> {
         let copy = |text: &str| Bytes::copy_from_slice(text.as_bytes());
         let header = |text: &str| match text.split_once('=') {
             Some((name, value)) => (name.to_owned(), Some(copy(value))),
@@ -76,7 +76,7 @@ impl Producer {
         };
         set_default(&mut config, "partitioner.ignore.keys", ignores_keys);
         set_default(&mut config, "enable.idempotence", "false");
-        let settings = ProducerSettings::parse(&config).map_err(error)?;
+        let settings = ProducerConfig::parse(&config).map_err(error)?;
 
         Ok(Producer {
             client: EmbeddedClient::producer("kcat", settings, environment.seed),
@@ -95,11 +95,11 @@ impl Producer {
         })
     }
 
-    pub fn reads_input(&self) -> bool {
+    pub(crate) fn reads_input(&self) -> bool {
         !self.has_input_ended && self.records_left > 0
     }
 
-    pub fn handle(&mut self, at: At, input: Input, console: &mut Console, out: &mut Vec<Effect>) {
+    pub(crate) fn handle(&mut self, at: At, input: Input, console: &mut Console, out: &mut Vec<Effect>) {
         match input {
             Input::Command(_, Command::Console(ConsoleInput::Line(line))) if self.reads_input() => {
                 self.input = [&self.input[..], &line, b"\n"].concat().into();
@@ -207,7 +207,7 @@ impl Producer {
         self.exit_code = 1;
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         self.client.next_timeout()
     }
 }

@@ -4,17 +4,17 @@
 //! the whole test, or with `--show-detailed-stats` one line for each reporting interval, which is called a *window*.
 
 use super::{DEFAULT_REPORTING_INTERVAL_MS, MEGABYTE, SIMULATED_RECORDS_MAX, decimal, print_hints, rate};
-use crate::client::ConsumerSettings;
-use crate::message::message;
-use crate::node::{
+use crate::basics::message::message;
+use crate::kafka::client::ConsumerConfig;
+use crate::kafka::tools::console::{Console, Invocation, Properties, Step, Stop};
+use crate::kafka::tools::embedded::EmbeddedClient;
+use crate::kafka::tools::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, PROPERTIES, Usage};
+use crate::kafka::tools::{datetime, java};
+use crate::protocol::node::{
     At, CallId, Command, ConsumerRecord, Duration, Effect, Input, Instant, Now, RebalanceEvent, Reply, Rng, SubscribeTo,
 };
-use crate::tools::console::{Console, Invocation, Properties, Step, Stop};
-use crate::tools::embedded::EmbeddedClient;
-use crate::tools::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, PROPERTIES, Usage};
-use crate::tools::{datetime, java};
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "consumer-perf-test",
     about: "Measure a consumer's throughput.",
     subcommands: &[],
@@ -59,7 +59,7 @@ struct Counts {
 }
 
 #[derive(Debug, Clone)]
-pub struct ConsumerPerfTest {
+pub(crate) struct ConsumerPerfTest {
     pub client: EmbeddedClient,
     records_wanted: u64,
     timeout: Duration,
@@ -80,7 +80,7 @@ pub struct ConsumerPerfTest {
 }
 
 impl ConsumerPerfTest {
-    pub fn new(invocation: &Invocation, now: Instant, console: &mut Console) -> Step<ConsumerPerfTest> {
+    pub(crate) fn new(invocation: &Invocation, now: Instant, console: &mut Console) -> Step<ConsumerPerfTest> {
         let Invocation { options, environment, .. } = invocation;
         options.require("bootstrap-server")?;
 
@@ -101,7 +101,7 @@ impl ConsumerPerfTest {
         let timeout = Duration::from_ms(options.number("timeout")?.unwrap_or(DEFAULT_TIMEOUT_MS));
         let date_format = date_format(options)?;
 
-        let settings = ConsumerSettings::parse(&config(invocation)?)?;
+        let settings = ConsumerConfig::parse(&config(invocation)?)?;
         for (old, new) in DEPRECATED.into_iter().filter(|(old, _)| options.has(old)) {
             console.println(format!("Warning: --{old} is deprecated. Use --{new} instead."));
         }
@@ -146,7 +146,7 @@ impl ConsumerPerfTest {
         })
     }
 
-    pub fn handle(&mut self, at: At, input: Input, console: &mut Console, out: &mut Vec<Effect>) {
+    pub(crate) fn handle(&mut self, at: At, input: Input, console: &mut Console, out: &mut Vec<Effect>) {
         if !matches!(input, Input::Command(..)) {
             self.client.handle(at, input, out);
         }
@@ -262,7 +262,7 @@ impl ConsumerPerfTest {
         )
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         self.client.next_timeout()
     }
 }
@@ -286,7 +286,7 @@ fn one_of(options: &Options, flags: [&'static str; 2]) -> Step<&'static str> {
 
 fn config(invocation: &Invocation) -> Step<Properties> {
     let options = &invocation.options;
-    let mut config = invocation.client_properties(&ConsumerSettings::known_keys(), &["command-property"])?;
+    let mut config = invocation.client_properties(&ConsumerConfig::known_keys(), &["command-property"])?;
     let group = format!("perf-consumer-{}", Rng::new(invocation.environment.seed).fork("group").below(100_000));
     for (key, value) in [
         ("group.id", options.value("group").unwrap_or(&group)),

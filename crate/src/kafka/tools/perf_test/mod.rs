@@ -1,12 +1,12 @@
 //! kafka-producer-perf-test and kafka-consumer-perf-test.
 
-pub mod consumer;
+pub(crate) mod consumer;
 mod payload;
-pub mod producer;
+pub(crate) mod producer;
 mod statistics;
 
 use super::console::{Console, Invocation};
-use crate::message::message;
+use crate::basics::message::message;
 
 /// The page keeps every event of a run, so a simulated test is small.
 const SIMULATED_RECORDS_MAX: u64 = 2000;

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use crate::tools::console::{Console, Invocation, Step, Stop};
+use crate::kafka::tools::console::{Console, Invocation, Step, Stop};
 
 const FLAGS: [&str; 3] = ["record-size", "payload-file", "payload-monotonic"];
 
@@ -17,14 +17,14 @@ enum Source {
 }
 
 #[derive(Debug, Clone)]
-pub struct Payloads {
+pub(crate) struct Payloads {
     source: Source,
     /// The state of `new SplittableRandom(0)`.
     seed: u64,
 }
 
 impl Payloads {
-    pub fn new(invocation: &Invocation, console: &mut Console) -> Step<Payloads> {
+    pub(crate) fn new(invocation: &Invocation, console: &mut Console) -> Step<Payloads> {
         let options = &invocation.options;
         let source = match options.given_among(&FLAGS)[..] {
             [] => {
@@ -44,7 +44,7 @@ impl Payloads {
     }
 
     /// Shortens the values to `bytes_max`. Returns the length that the longest one had before it was shortened.
-    pub fn truncate(&mut self, bytes_max: usize) -> usize {
+    pub(crate) fn truncate(&mut self, bytes_max: usize) -> usize {
         match &mut self.source {
             Source::Letters(size) => std::mem::replace(size, bytes_max.min(*size)),
             Source::File(entries) => {
@@ -59,7 +59,7 @@ impl Payloads {
         }
     }
 
-    pub fn next(&mut self, index: u64) -> Bytes {
+    pub(crate) fn next(&mut self, index: u64) -> Bytes {
         let seed = &mut self.seed;
         match &self.source {
             Source::Letters(size) => (0..*size)

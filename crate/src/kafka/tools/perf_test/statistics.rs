@@ -1,12 +1,12 @@
 //! The throughput and latencies that kafka-producer-perf-test reports (ProducerPerformance.Stats).
 
 use super::{MEGABYTE, decimal, rate};
-use crate::node::Instant;
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::Instant;
 
 /// The acknowledged records since `start`.
 #[derive(Debug, Clone, Default)]
-pub struct Statistics {
+pub(crate) struct Statistics {
     pub start: Instant,
     pub records: u64,
     bytes: u64,
@@ -16,11 +16,11 @@ pub struct Statistics {
 }
 
 impl Statistics {
-    pub fn new(start: Instant) -> Statistics {
+    pub(crate) fn new(start: Instant) -> Statistics {
         Statistics { start, ..Statistics::default() }
     }
 
-    pub fn record(&mut self, latency_ms: u64, bytes: u64) {
+    pub(crate) fn record(&mut self, latency_ms: u64, bytes: u64) {
         self.records += 1;
         self.bytes += bytes;
         self.latency_sum_ms += latency_ms;
@@ -28,12 +28,12 @@ impl Statistics {
     }
 
     /// The line for one reporting interval.
-    pub fn progress(&self, now: Instant) -> String {
+    pub(crate) fn progress(&self, now: Instant) -> String {
         format!("{} records sent, {}.", self.records, self.averages(now, 1, 1))
     }
 
     /// The final line. `label` is inserted after the count, as in "500 steady state records sent".
-    pub fn summary(&self, label: &str, now: Instant) -> String {
+    pub(crate) fn summary(&self, label: &str, now: Instant) -> String {
         let mut line = format!("{}{label} records sent, {}", self.records, self.averages(now, 6, 2));
         for (per_mille, name) in [(500, "50"), (950, "95"), (990, "99"), (999, "99.9")] {
             line += &format!(", {} ms {name}th", self.percentile(per_mille));

@@ -2,16 +2,16 @@
 
 use super::plan::{self, Assignment, duplicates};
 use super::{TOPICS_FLAG, command_failed, current_assignment, log_dirs};
-use crate::controller::{ReplicaPlacer, UsableBroker};
-use crate::node::{Exception, Rng};
-use crate::ordered::BTreeSet;
-use crate::tools::admin::Admin;
-use crate::tools::console::{Invocation, Step};
-use crate::tools::java;
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::controller::{ReplicaPlacer, UsableBroker};
+use crate::kafka::tools::admin::Admin;
+use crate::kafka::tools::console::{Invocation, Step};
+use crate::kafka::tools::java;
+use crate::protocol::node::{Exception, Rng};
 
-pub const PROPOSED_HEADING: &str = "Proposed partition reassignment configuration";
+pub(crate) const PROPOSED_HEADING: &str = "Proposed partition reassignment configuration";
 
-pub fn generate(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn generate(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     let mut ids = Vec::new();
     for id in options.required("broker-list")?.trim_end_matches(',').split(',') {

@@ -2,14 +2,14 @@
 
 use super::plan::{ANY_LOG_DIR, Assignment};
 use super::{command_failed, fail, plural};
-use crate::client::topics::display;
-use crate::node::TopicPartition;
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::tools::admin::{Admin, Attempt, Attempted, result, retry_if_possible};
-use crate::tools::console::{Step, catch};
-use crate::tools::table::join;
-use crate::wire::ErrorCode;
-use crate::wire::messages::administration::log_dirs::{
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::client::topics::display;
+use crate::kafka::tools::admin::{Admin, Attempt, Attempted, result, retry_if_possible};
+use crate::kafka::tools::console::{Step, catch};
+use crate::kafka::tools::table::join;
+use crate::protocol::node::TopicPartition;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::administration::log_dirs::{
     AlterReplicaLogDir, AlterReplicaLogDirTopic, AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse,
 };
 
@@ -17,7 +17,7 @@ const DEFAULT_TIMEOUT_MS: u64 = 10_000;
 
 /// A replica, and the log directory of its broker in which it is to be.
 #[derive(Debug)]
-pub struct Move {
+pub(crate) struct Move {
     broker: i32,
     partition: TopicPartition,
     log_dir: String,
@@ -35,7 +35,7 @@ fn replica_name(topic: &str, partition: i32, broker: i32) -> String {
 }
 
 /// The replicas for which a plan names a directory. They are sorted by broker, and then by partition, as the plan is.
-pub fn moves(plan: &[Assignment]) -> Vec<Move> {
+pub(crate) fn moves(plan: &[Assignment]) -> Vec<Move> {
     let mut moves: Vec<Move> = Vec::new();
     for Assignment { partition, replicas, log_dirs } in plan {
         for (&broker, log_dir) in replicas.iter().zip(log_dirs) {
@@ -49,7 +49,7 @@ pub fn moves(plan: &[Assignment]) -> Vec<Move> {
     moves
 }
 
-pub fn brokers(moves: &[Move]) -> BTreeSet<i32> {
+pub(crate) fn brokers(moves: &[Move]) -> BTreeSet<i32> {
     let mut brokers = BTreeSet::new();
     brokers.extend(moves.iter().map(|planned| planned.broker));
     brokers
@@ -57,14 +57,14 @@ pub fn brokers(moves: &[Move]) -> BTreeSet<i32> {
 
 /// Log directories by replica name.
 #[derive(Debug, Default)]
-pub struct Locations {
+pub(crate) struct Locations {
     current: BTreeMap<String, String>,
     /// The target directories of the replicas that are being moved.
     future: BTreeMap<String, String>,
 }
 
 impl Locations {
-    pub fn describe(brokers: &BTreeSet<i32>, admin: &mut Admin<'_>) -> Step<Locations> {
+    pub(crate) fn describe(brokers: &BTreeSet<i32>, admin: &mut Admin<'_>) -> Step<Locations> {
         let mut locations = Locations::default();
         for &broker in brokers {
             for directory in &admin.describe_log_dirs(broker)? {
@@ -80,7 +80,7 @@ impl Locations {
     }
 
     /// The line of `--verify`.
-    pub fn status(&self, planned: &Move) -> String {
+    pub(crate) fn status(&self, planned: &Move) -> String {
         let Move { broker, partition, log_dir } = planned;
         let replica = planned.replica();
         let partition = display(partition);
@@ -109,12 +109,12 @@ impl Locations {
     }
 
     /// Whether the replica exists and is not being moved.
-    pub fn exists_and_is_not_moving(&self, planned: &Move) -> bool {
+    pub(crate) fn exists_and_is_not_moving(&self, planned: &Move) -> bool {
         self.current.contains_key(&planned.replica()) && !self.future.contains_key(&planned.replica())
     }
 
     /// The moves that cancel those of `moves` that are in progress.
-    pub fn reversals(&self, moves: &[Move]) -> Vec<Move> {
+    pub(crate) fn reversals(&self, moves: &[Move]) -> Vec<Move> {
         let mut reversals = Vec::new();
         for planned in moves {
             let replica = planned.replica();
@@ -130,7 +130,7 @@ impl Locations {
 
 /// Sets the `log_dirs` of these assignments to where the replicas are now. A replica whose broker is down keeps its
 /// entry.
-pub fn set_current_log_dirs(current: &mut [Assignment], admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn set_current_log_dirs(current: &mut [Assignment], admin: &mut Admin<'_>) -> Step<()> {
     let running = admin.brokers()?;
     let mut brokers = BTreeSet::new();
     let replicas = current.iter().flat_map(|entry| &entry.replicas);
@@ -150,7 +150,7 @@ pub fn set_current_log_dirs(current: &mut [Assignment], admin: &mut Admin<'_>) -
 
 /// Starts the moves, one broker at a time. A broker rejects a move until it has the replica, so the request is retried
 /// until the timeout.
-pub fn start(moves: &[Move], timeout_ms: Option<u64>, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn start(moves: &[Move], timeout_ms: Option<u64>, admin: &mut Admin<'_>) -> Step<()> {
     admin.timeout_ms = timeout_ms.or(Some(DEFAULT_TIMEOUT_MS));
 
     let mut pending = moves;

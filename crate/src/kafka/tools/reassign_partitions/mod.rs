@@ -9,7 +9,7 @@ mod log_dirs;
 mod plan;
 mod throttles;
 
-pub use self::generate::PROPOSED_HEADING;
+pub(crate) use self::generate::PROPOSED_HEADING;
 
 use self::log_dirs::Locations;
 use self::plan::Assignment;
@@ -18,12 +18,14 @@ use super::console::{Invocation, Step, Stop, rethrow};
 use super::java;
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, JSON, Options, Usage};
 use super::table::join;
-use crate::client::topics::display;
-use crate::node::Exception;
-use crate::ordered::BTreeSet;
-use crate::wire::messages::reassignments::{AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse};
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::client::topics::display;
+use crate::protocol::node::Exception;
+use crate::protocol::wire::messages::reassignments::{
+    AlterPartitionReassignmentsRequest, AlterPartitionReassignmentsResponse,
+};
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "reassign-partitions",
     about: "Move replicas, or change the replication factor.",
     subcommands: &[],
@@ -81,7 +83,7 @@ static ACTIONS: [Action; 5] = [
     Action { flag: "list", required: &[], optional: &[], run: list },
 ];
 
-pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let outcome = (action(&invocation.options)?.run)(invocation, admin);
     rethrow(outcome, |exception| {
         // Kafka's tool throws exceptions with these prefixes itself. Any other comes from the admin client through a

@@ -3,17 +3,17 @@
 use serde_json::Value;
 
 use super::command_failed;
-use crate::client::topics::display;
-use crate::node::{Exception, TopicPartition};
-use crate::ordered::BTreeSet;
-use crate::tools::partitions_json::{self, quoted};
-use crate::tools::table::join;
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::client::topics::display;
+use crate::kafka::tools::partitions_json::{self, quoted};
+use crate::kafka::tools::table::join;
+use crate::protocol::node::{Exception, TopicPartition};
 
 /// The word in place of a log directory that lets the broker choose.
-pub const ANY_LOG_DIR: &str = "any";
+pub(crate) const ANY_LOG_DIR: &str = "any";
 
 #[derive(Debug)]
-pub struct Assignment {
+pub(crate) struct Assignment {
     pub partition: TopicPartition,
     pub replicas: Vec<i32>,
     /// The log directory of each replica.
@@ -21,16 +21,16 @@ pub struct Assignment {
 }
 
 impl Assignment {
-    pub fn new(partition: TopicPartition, replicas: Vec<i32>) -> Assignment {
+    pub(crate) fn new(partition: TopicPartition, replicas: Vec<i32>) -> Assignment {
         Assignment { partition, log_dirs: vec![ANY_LOG_DIR.to_owned(); replicas.len()], replicas }
     }
 }
 
-pub fn find<'a>(plan: &'a [Assignment], partition: &TopicPartition) -> Option<&'a Assignment> {
+pub(crate) fn find<'a>(plan: &'a [Assignment], partition: &TopicPartition) -> Option<&'a Assignment> {
     plan.get(plan.binary_search_by(|entry| entry.partition.cmp(partition)).ok()?)
 }
 
-pub fn topics(plan: &[Assignment]) -> BTreeSet<String> {
+pub(crate) fn topics(plan: &[Assignment]) -> BTreeSet<String> {
     let mut topics = BTreeSet::new();
     topics.extend(plan.iter().map(|entry| entry.partition.topic.clone()));
     topics
@@ -50,7 +50,7 @@ fn list<'a>(json: &'a Value, field: &str) -> Result<&'a [Value], Exception> {
 }
 
 /// Reads `{"topics": [{"topic": "t"}]}`.
-pub fn parse_topics(text: &str) -> Result<Vec<String>, Exception> {
+pub(crate) fn parse_topics(text: &str) -> Result<Vec<String>, Exception> {
     let json = partitions_json::document(text).map_err(invalid)?;
     list(&json, "topics")?
         .iter()
@@ -58,7 +58,7 @@ pub fn parse_topics(text: &str) -> Result<Vec<String>, Exception> {
         .collect()
 }
 
-pub fn parse(text: &str) -> Result<Vec<Assignment>, Exception> {
+pub(crate) fn parse(text: &str) -> Result<Vec<Assignment>, Exception> {
     let json = partitions_json::document(text).map_err(invalid)?;
     let mut plan: Vec<Assignment> = Vec::new();
     for entry in list(&json, "partitions")? {
@@ -102,7 +102,7 @@ fn parse_assignment(entry: &Value) -> Result<Assignment, Exception> {
 }
 
 /// The items that occur more than once.
-pub fn duplicates(items: Vec<String>) -> Vec<String> {
+pub(crate) fn duplicates(items: Vec<String>) -> Vec<String> {
     let mut seen = BTreeSet::new();
     let mut repeated = Vec::new();
     for item in items {
@@ -114,7 +114,7 @@ pub fn duplicates(items: Vec<String>) -> Vec<String> {
     repeated
 }
 
-pub fn check_executable(plan: &[Assignment]) -> Result<(), Exception> {
+pub(crate) fn check_executable(plan: &[Assignment]) -> Result<(), Exception> {
     if plan.is_empty() {
         return Err(command_failed("Partition reassignment list cannot be empty".to_owned()));
     }
@@ -144,7 +144,7 @@ pub fn check_executable(plan: &[Assignment]) -> Result<(), Exception> {
     Ok(())
 }
 
-pub fn to_json(plan: &[Assignment]) -> String {
+pub(crate) fn to_json(plan: &[Assignment]) -> String {
     let entries = plan.iter().map(|Assignment { partition, replicas, log_dirs }| {
         format!(
             r#"{{"topic":{},"partition":{},"replicas":[{}],"log_dirs":[{}]}}"#,

@@ -3,12 +3,12 @@
 use super::log_dirs::{self, Move};
 use super::plan::{self, Assignment};
 use super::plural;
-use crate::metadata::{BROKER_RESOURCE, TOPIC_RESOURCE};
-use crate::ordered::BTreeSet;
-use crate::tools::admin::{Admin, ConfigChange, Reassignments};
-use crate::tools::console::Step;
-use crate::tools::java::java_hash_map_order;
-use crate::tools::table::join;
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::metadata::{BROKER_RESOURCE, TOPIC_RESOURCE};
+use crate::kafka::tools::admin::{Admin, ConfigChange, Reassignments};
+use crate::kafka::tools::console::Step;
+use crate::kafka::tools::java::java_hash_map_order;
+use crate::kafka::tools::table::join;
 
 const LEADER_RATE: &str = "leader.replication.throttled.rate";
 const FOLLOWER_RATE: &str = "follower.replication.throttled.rate";
@@ -47,7 +47,7 @@ fn transfers<'a>(plan: &'a [Assignment], current: &[Assignment], active: &'a Rea
 }
 
 /// Throttles the plan together with the active reassignments. `current` has the plan's partitions, in its order.
-pub fn set_between_brokers(
+pub(crate) fn set_between_brokers(
     rate: i64,
     plan: &[Assignment],
     current: &[Assignment],
@@ -86,7 +86,7 @@ pub fn set_between_brokers(
     Ok(())
 }
 
-pub fn set_between_log_dirs(rate: i64, moves: &[Move], admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn set_between_log_dirs(rate: i64, moves: &[Move], admin: &mut Admin<'_>) -> Step<()> {
     alter_brokers(&log_dirs::brokers(moves), &[(LOG_DIR_RATE, Some(&rate.to_string()))], admin)?;
     admin
         .console
@@ -94,7 +94,7 @@ pub fn set_between_log_dirs(rate: i64, moves: &[Move], admin: &mut Admin<'_>) ->
     Ok(())
 }
 
-pub fn clear(plan: &[Assignment], admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn clear(plan: &[Assignment], admin: &mut Admin<'_>) -> Step<()> {
     let mut brokers = BTreeSet::new();
     brokers.extend(admin.brokers()?.keys());
     brokers.extend(plan.iter().flat_map(|target| &target.replicas));

@@ -1,34 +1,34 @@
 //! Admin calls about share groups.
 
-use crate::client::admin::share::{self, ShareOffset};
-use crate::client::topics::{by_topic, display_all};
-use crate::node::{ClusterNode, TopicPartition};
-use crate::tools::admin::{Admin, check};
-use crate::tools::console::Step;
-use crate::tools::consumer_groups::reset::Plan;
-use crate::wire::messages::share::describe::DescribedGroup;
-use crate::wire::messages::share::offsets::{
+use crate::kafka::client::admin::share::{self, ShareOffset};
+use crate::kafka::client::topics::{by_topic, display_all};
+use crate::kafka::tools::admin::{Admin, check};
+use crate::kafka::tools::console::Step;
+use crate::kafka::tools::consumer_groups::reset::Plan;
+use crate::protocol::node::{ClusterNode, TopicPartition};
+use crate::protocol::wire::messages::share::describe::DescribedGroup;
+use crate::protocol::wire::messages::share::offsets::{
     AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsRequestPartition, AlterShareGroupOffsetsRequestTopic,
     AlterShareGroupOffsetsResponse, DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsRequestTopic,
     DeleteShareGroupOffsetsResponse, DeleteShareGroupOffsetsResponseTopic,
 };
 
 /// Describes a group, and returns it with its coordinator.
-pub fn describe_group(admin: &mut Admin<'_>, group: &str) -> Step<(ClusterNode, DescribedGroup)> {
+pub(crate) fn describe_group(admin: &mut Admin<'_>, group: &str) -> Step<(ClusterNode, DescribedGroup)> {
     admin.call("describeShareGroups", |attempt| {
         let coordinator = attempt.group_coordinator(group)?;
         share::describe(attempt, &coordinator, group).map(|described| (coordinator, described))
     })
 }
 
-pub fn list_offsets(admin: &mut Admin<'_>, group: &str) -> Step<Vec<ShareOffset>> {
+pub(crate) fn list_offsets(admin: &mut Admin<'_>, group: &str) -> Step<Vec<ShareOffset>> {
     admin.call("describeShareGroupOffsets", |attempt| {
         let coordinator = attempt.group_coordinator(group)?;
         share::list_offsets(attempt, &coordinator, group)
     })
 }
 
-pub fn alter_offsets(admin: &mut Admin<'_>, group: &str, plan: &Plan) -> Step<()> {
+pub(crate) fn alter_offsets(admin: &mut Admin<'_>, group: &str, plan: &Plan) -> Step<()> {
     let entries = plan.iter().map(|(partition, &start_offset)| {
         let partition_index = partition.partition;
         (partition, AlterShareGroupOffsetsRequestPartition { partition_index, start_offset, ..Default::default() })
@@ -59,7 +59,7 @@ pub fn alter_offsets(admin: &mut Admin<'_>, group: &str, plan: &Plan) -> Step<()
     })
 }
 
-pub fn delete_offsets(
+pub(crate) fn delete_offsets(
     admin: &mut Admin<'_>,
     group: &str,
     topics: &[&str],

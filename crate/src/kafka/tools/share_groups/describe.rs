@@ -1,21 +1,21 @@
 //! `kafka-share-groups --describe`.
 
 use super::calls;
-use crate::client::admin::assigned_partitions;
-use crate::client::admin::share::ShareOffset;
-use crate::node::ClusterNode;
-use crate::ordered::BTreeSet;
-use crate::tools::admin::Admin;
-use crate::tools::console::{Step, rethrow};
-use crate::tools::consumer_groups::describe::{assignment_text, cell, coordinator_text};
-use crate::tools::consumer_groups::{GroupKind, as_runtime_exception, selected_groups};
-use crate::tools::java;
-use crate::tools::options::Options;
-use crate::tools::table::Width::{AtLeast, Fixed};
-use crate::tools::table::{Column, row, table_of_shown_columns};
-use crate::wire::messages::share::describe::DescribedGroup;
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::client::admin::assigned_partitions;
+use crate::kafka::client::admin::share::ShareOffset;
+use crate::kafka::tools::admin::Admin;
+use crate::kafka::tools::console::{Step, rethrow};
+use crate::kafka::tools::consumer_groups::describe::{assignment_text, cell, coordinator_text};
+use crate::kafka::tools::consumer_groups::{GroupKind, as_runtime_exception, selected_groups};
+use crate::kafka::tools::java;
+use crate::kafka::tools::options::Options;
+use crate::kafka::tools::table::Width::{AtLeast, Fixed};
+use crate::kafka::tools::table::{Column, row, table_of_shown_columns};
+use crate::protocol::node::ClusterNode;
+use crate::protocol::wire::messages::share::describe::DescribedGroup;
 
-pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let mut groups = Vec::new();
     for id in BTreeSet::from_iter(selected_groups(GroupKind::Share, options, admin)?) {
         groups

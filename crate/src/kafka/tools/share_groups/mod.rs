@@ -9,9 +9,9 @@ use super::console::{Invocation, Step};
 use super::consumer_groups::{self, GroupKind, delete, name_filter, reset, selected_groups};
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, Usage};
 use super::table::{Width, row, spaced};
-use crate::node::Exception;
+use crate::protocol::node::Exception;
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "share-groups",
     about: "List, describe or delete share groups, or reset their offsets.",
     subcommands: &[],
@@ -45,7 +45,7 @@ const ACTIONS: [&str; 5] = ["list", "describe", "delete", "reset-offsets", "dele
 const SCENARIOS: [&str; 3] = ["to-datetime", "to-earliest", "to-latest"];
 const STATES: [&str; 3] = ["Dead", "Empty", "Stable"];
 
-pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     admin.timeout_ms = Some(options.number("timeout")?.unwrap_or(30_000));
 

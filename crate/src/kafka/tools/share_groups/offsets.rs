@@ -1,15 +1,15 @@
 //! `kafka-share-groups --reset-offsets` and `--delete-offsets`.
 
 use super::calls;
-use crate::ordered::BTreeSet;
-use crate::tools::admin::{Admin, result};
-use crate::tools::console::{Step, Stop, catch};
-use crate::tools::consumer_groups::{print_error, reset};
-use crate::tools::options::Options;
-use crate::tools::table::{Width, row, spaced};
-use crate::wire::messages::share::offsets::DeleteShareGroupOffsetsResponseTopic;
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::tools::admin::{Admin, result};
+use crate::kafka::tools::console::{Step, Stop, catch};
+use crate::kafka::tools::consumer_groups::{print_error, reset};
+use crate::kafka::tools::options::Options;
+use crate::kafka::tools::table::{Width, row, spaced};
+use crate::protocol::wire::messages::share::offsets::DeleteShareGroupOffsetsResponseTopic;
 
-pub fn reset(options: &Options, scenario: &str, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn reset(options: &Options, scenario: &str, admin: &mut Admin<'_>) -> Step<()> {
     let id = options.required("group")?;
     match catch(calls::describe_group(admin, id))? {
         Ok((_, group)) if !group.members.is_empty() => {
@@ -32,7 +32,7 @@ pub fn reset(options: &Options, scenario: &str, admin: &mut Admin<'_>) -> Step<(
     Ok(())
 }
 
-pub fn delete(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn delete(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let topics = Vec::from_iter(BTreeSet::from_iter(options.values("topic")));
     let results = catch(calls::delete_offsets(admin, options.required("group")?, &topics))?;
     if let Err(exception) = &results {

@@ -1,25 +1,25 @@
 //! `kafka-topics --describe`.
 
-use crate::client::exceptions::illegal_argument;
-use crate::config::ConfigSource;
-use crate::metadata::TOPIC_RESOURCE;
-use crate::node::{ClusterNode, PartitionReassignment, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::sorting::SharedSort;
-use crate::tools::admin::{Admin, Reassignments, Topic, check, requests};
-use crate::tools::console::{Console, Step};
-use crate::tools::java::{java_hash_map_order, presized_java_hash_map_order};
-use crate::tools::options::Options;
-use crate::tools::table::join;
-use crate::wire::Uuid;
-use crate::wire::messages::configs::DescribeConfigsResourceResult;
-use crate::wire::messages::describe_topic_partitions::DescribeTopicPartitionsResponsePartition as Partition;
-use crate::wire::messages::describe_topic_partitions::{
+use crate::basics::ordered::BTreeMap;
+use crate::basics::sorting::SharedSort;
+use crate::kafka::client::exceptions::illegal_argument;
+use crate::kafka::metadata::TOPIC_RESOURCE;
+use crate::kafka::tools::admin::{Admin, Reassignments, Topic, check, requests};
+use crate::kafka::tools::console::{Console, Step};
+use crate::kafka::tools::java::{java_hash_map_order, presized_java_hash_map_order};
+use crate::kafka::tools::options::Options;
+use crate::kafka::tools::table::join;
+use crate::protocol::config::ConfigSource;
+use crate::protocol::node::{ClusterNode, PartitionReassignment, TopicPartition};
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::messages::configs::DescribeConfigsResourceResult;
+use crate::protocol::wire::messages::describe_topic_partitions::DescribeTopicPartitionsResponsePartition as Partition;
+use crate::protocol::wire::messages::describe_topic_partitions::{
     DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse,
 };
 
 /// The flags that select partitions. If several are given, a partition is shown if any of them selects it.
-pub const FILTERS: [&str; 4] =
+pub(crate) const FILTERS: [&str; 4] =
     ["under-replicated-partitions", "unavailable-partitions", "under-min-isr-partitions", "at-min-isr-partitions"];
 
 /// Kafka prints a topic's configuration in HashMap order, in which the keys of one bucket keep their order of
@@ -31,7 +31,7 @@ const FIRST_IN_BUCKET: [&str; 5] =
 /// The default of `--partition-size-limit-per-response`.
 const PARTITIONS_PER_RESPONSE: i32 = 2000;
 
-pub fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn describe(options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let topic_id = options.number::<Uuid>("topic-id")?.filter(|id| !id.is_zero());
     let topics = match topic_id {
         Some(id) => topics_with_id(id, options, admin)?,

@@ -7,17 +7,17 @@ use super::console::{Invocation, Step, Stop, catch, rethrow};
 use super::java;
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, Usage};
 use super::table::join;
-use crate::client::exceptions::illegal_argument;
-use crate::node::{Exception, NewTopic};
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
-use crate::wire::messages::create_partitions::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::exceptions::illegal_argument;
+use crate::protocol::node::{Exception, NewTopic};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::create_partitions::{
     CreatePartitionsAssignment, CreatePartitionsRequest, CreatePartitionsResponse, CreatePartitionsTopic,
 };
-use crate::wire::messages::create_topics::CreateTopicsResponse;
-use crate::wire::messages::delete_topics::DeleteTopicsResponse;
+use crate::protocol::wire::messages::create_topics::CreateTopicsResponse;
+use crate::protocol::wire::messages::delete_topics::DeleteTopicsResponse;
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "topics",
     about: "Create, list, describe, alter or delete topics.",
     subcommands: &[],
@@ -51,7 +51,7 @@ pub const USAGE: Usage = Usage {
 
 const ACTIONS: [&str; 5] = ["alter", "create", "describe", "list", "delete"];
 
-pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     if options.has("delete-config") {
         admin.console.eprintln(

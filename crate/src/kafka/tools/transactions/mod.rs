@@ -7,14 +7,16 @@ use super::console::{Invocation, Step, Stop, rethrow};
 use super::java::java_hash_map_order;
 use super::options::{BOOTSTRAP_SERVER, COMMAND_CONFIG, Flag, Options, Subcommand, Usage};
 use super::table::{join, row, tabbed};
-use crate::client::topics::{display, flatten};
-use crate::node::{Exception, TopicPartition};
-use crate::wire::ErrorCode;
-use crate::wire::messages::describe_transactions::{self, DescribeTransactionsRequest, DescribeTransactionsResponse};
-use crate::wire::messages::init_producer_id::{InitProducerIdRequest, InitProducerIdResponse};
-use crate::wire::messages::list_transactions::{self, ListTransactionsRequest, ListTransactionsResponse};
+use crate::kafka::client::topics::{display, flatten};
+use crate::protocol::node::{Exception, TopicPartition};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::describe_transactions::{
+    self, DescribeTransactionsRequest, DescribeTransactionsResponse,
+};
+use crate::protocol::wire::messages::init_producer_id::{InitProducerIdRequest, InitProducerIdResponse};
+use crate::protocol::wire::messages::list_transactions::{self, ListTransactionsRequest, ListTransactionsResponse};
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "transactions",
     about: "Inspect transactions and producers, or abort a transaction.",
     subcommands: &[
@@ -65,7 +67,7 @@ pub const USAGE: Usage = Usage {
     unsupported: &["producer-id", "producer-epoch", "coordinator-epoch"],
 };
 
-pub fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn main(invocation: &Invocation, admin: &mut Admin<'_>) -> Step<()> {
     let options = &invocation.options;
     match options.subcommand {
         Some("list") => list(options, admin),

@@ -5,17 +5,17 @@
 //! the transaction. `find-hanging` collects the old open transactions, and leaves out those that a coordinator knows.
 
 use super::{describe_transaction, failed_to, list_transactions, partitions};
-use crate::client::topics::{display, indexes_by_topic};
-use crate::node::{ClusterNode, TopicPartition};
-use crate::tools::admin::{Admin, Attempt, Attempted, result};
-use crate::tools::console::{Step, Stop, rethrow};
-use crate::tools::options::Options;
-use crate::tools::table::{row, tabbed};
-use crate::wire::messages::administration::describe_producers::{
+use crate::kafka::client::topics::{display, indexes_by_topic};
+use crate::kafka::tools::admin::{Admin, Attempt, Attempted, result};
+use crate::kafka::tools::console::{Step, Stop, rethrow};
+use crate::kafka::tools::options::Options;
+use crate::kafka::tools::table::{row, tabbed};
+use crate::protocol::node::{ClusterNode, TopicPartition};
+use crate::protocol::wire::messages::administration::describe_producers::{
     DescribeProducersRequest, DescribeProducersResponse, ProducerState, TopicRequest,
 };
-use crate::wire::messages::list_transactions::ListTransactionsRequest;
-use crate::wire::messages::write_txn_markers::{
+use crate::protocol::wire::messages::list_transactions::ListTransactionsRequest;
+use crate::protocol::wire::messages::write_txn_markers::{
     WritableTxnMarker, WritableTxnMarkerTopic, WriteTxnMarkersRequest, WriteTxnMarkersResponse,
 };
 
@@ -35,7 +35,7 @@ fn has_open_transaction(state: &ProducerState) -> bool {
     state.current_txn_start_offset >= 0
 }
 
-pub fn run(subcommand: &str, options: &Options, admin: &mut Admin<'_>) -> Step<()> {
+pub(crate) fn run(subcommand: &str, options: &Options, admin: &mut Admin<'_>) -> Step<()> {
     let broker = options.number("broker-id")?;
     if subcommand == "find-hanging" {
         return find_hanging(options, broker, admin);

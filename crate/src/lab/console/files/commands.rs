@@ -5,17 +5,17 @@
 use std::sync::Arc;
 
 use super::{Files, KAFKA_HOME, OpenMode, is_below};
-use crate::console::ClusterAccess;
-use crate::console::commands::Call;
-use crate::console::container::{LOG_DIRS, is_log_root, is_partition, matches_pattern};
-use crate::console::logs::list_entry;
-use crate::console::outcome::{CommandResult, Outcome};
-use crate::message::message;
-use crate::sh::file_name;
+use crate::basics::message::message;
+use crate::basics::sh::file_name;
+use crate::lab::console::ClusterAccess;
+use crate::lab::console::commands::Call;
+use crate::lab::console::container::{LOG_DIRS, is_log_root, is_partition, matches_pattern};
+use crate::lab::console::logs::list_entry;
+use crate::lab::console::outcome::{CommandResult, Outcome};
 
 impl Files {
     /// What `ls` prints for a path. Returns `None` if the path is on a node's disk, or does not exist.
-    pub fn ls_text_files(&self, cluster: &dyn ClusterAccess, path: &str, is_long: bool) -> Option<String> {
+    pub(crate) fn ls_text_files(&self, cluster: &dyn ClusterAccess, path: &str, is_long: bool) -> Option<String> {
         let absolute = self.absolute(path);
         // The log directory is among the known paths, but its entries are on a node's disk.
         if absolute == LOG_DIRS[0] {
@@ -48,7 +48,7 @@ impl Files {
 
     /// Runs `cd`. A missing partition directory is an error. Any other unknown directory is taken to be the tutorial's
     /// Kafka installation, and leads to [`KAFKA_HOME`].
-    pub fn change_directory(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> Outcome {
+    pub(crate) fn change_directory(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> Outcome {
         // `/d` is an option of `cd` on Windows.
         let path = call.operands().into_iter().rfind(|word| *word != "/d").unwrap_or("~");
         let absolute = self.absolute(path);
@@ -69,7 +69,7 @@ impl Files {
     }
 
     /// Runs `cp` and `mv`.
-    pub fn copy(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> CommandResult {
+    pub(crate) fn copy(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> CommandResult {
         let [from, to] = call.operands()[..] else {
             return Err(message!("sh-usage", usage = format!("{} FILE FILE", call.name)).into());
         };
@@ -97,7 +97,7 @@ impl Files {
     }
 
     /// Runs `rm`. It removes the console's text files, and refuses to touch a node's disk.
-    pub fn remove(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> CommandResult {
+    pub(crate) fn remove(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> CommandResult {
         let has_option = |option| {
             call.args
                 .iter()
@@ -127,7 +127,7 @@ impl Files {
     }
 
     /// `mkdir` and `touch`.
-    pub fn create(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> CommandResult {
+    pub(crate) fn create(&mut self, cluster: &dyn ClusterAccess, call: &Call<'_>) -> CommandResult {
         let mut outcome = Outcome::default();
         for path in call.operands() {
             if call.name == "mkdir" {

@@ -15,12 +15,12 @@ use super::container::LOG_DIRS;
 use super::logs::NodeFiles;
 use super::outcome::{CommandResult, Outcome};
 use super::{Check, ClusterAccess};
-use crate::experiment::simulated_address;
-use crate::message::{Message, message};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::sh::{check_length, file_name, quote};
-use crate::spelling::is_typo;
-use crate::tools::command_line::command_names;
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::basics::sh::{check_length, file_name, quote};
+use crate::basics::spelling::is_typo;
+use crate::kafka::tools::command_line::command_names;
+use crate::simulator::experiment::simulated_address;
 
 /// The first working directory, and the home directory.
 pub(super) const KAFKA_HOME: &str = "/opt/kafka";
@@ -106,7 +106,7 @@ pub(super) struct Files {
 }
 
 impl Files {
-    pub fn extend(&mut self, files: &BTreeMap<String, String>) {
+    pub(crate) fn extend(&mut self, files: &BTreeMap<String, String>) {
         for (path, text) in files {
             let path = self.absolute(path);
             Arc::make_mut(&mut self.texts).insert(path, text.as_str().into());
@@ -114,14 +114,14 @@ impl Files {
     }
 
     /// Whether a file of this name has been written, in any directory.
-    pub fn has_name(&self, name: &str) -> bool {
+    pub(crate) fn has_name(&self, name: &str) -> bool {
         self.texts.keys().any(|path| file_name(path) == name)
     }
 
     /// The message that reports a missing file as a limitation of the console: the tutorial assumes a file that no
     /// command has written. Returns `None` if the name is that of a file in another directory, or a misspelling of one,
     /// because that is a real mistake.
-    pub fn missing_file_limit(&self, path: &str) -> Option<Message> {
+    pub(crate) fn missing_file_limit(&self, path: &str) -> Option<Message> {
         // Digits are ignored, because `server-2.properties` is no typo for `server-1.properties`.
         let without_digits = |path: &str| file_name(path).replace(|c: char| c.is_ascii_digit(), "");
         let is_misspelt = self
@@ -131,16 +131,16 @@ impl Files {
         (!is_misspelt && !self.has_name(file_name(path))).then(|| message!("console-never-written", path))
     }
 
-    pub fn on_nodes<'a>(&'a self, cluster: &'a dyn ClusterAccess) -> NodeFiles<'a> {
+    pub(crate) fn on_nodes<'a>(&'a self, cluster: &'a dyn ClusterAccess) -> NodeFiles<'a> {
         NodeFiles { files: self, cluster }
     }
 
-    pub fn directory(&self) -> &str {
+    pub(crate) fn directory(&self) -> &str {
         self.directory.as_deref().unwrap_or(KAFKA_HOME)
     }
 
     /// Makes a path absolute, and resolves its `.` and `..`. A Windows drive such as `C:` stands for the root.
-    pub fn absolute(&self, path: &str) -> String {
+    pub(crate) fn absolute(&self, path: &str) -> String {
         let after_drive = path.get(1..).and_then(|rest| rest.strip_prefix(':'));
         let (start, rest) = if let Some(rest) = path.strip_prefix('~') {
             (KAFKA_HOME, rest)
@@ -169,7 +169,7 @@ impl Files {
     ///
     /// Tutorials assume another working directory than the console has. So if the path does not exist, but exactly one
     /// file can be the same on the author's machine, that file is read, and `outcome` gets a hint that says so.
-    pub fn text_of(&self, cluster: &dyn ClusterAccess, path: &str, outcome: &mut Outcome) -> Option<String> {
+    pub(crate) fn text_of(&self, cluster: &dyn ClusterAccess, path: &str, outcome: &mut Outcome) -> Option<String> {
         let absolute = self.absolute(path);
         if let Some(text) = self.texts.get(&absolute) {
             return Some(text.to_string());
@@ -199,7 +199,7 @@ impl Files {
     ///
     /// A path that is not a text file of the console is looked up on the disk of `node`, or else of any broker.
     /// Fails if a file is missing, or belongs to a segment and so is binary.
-    pub fn read(
+    pub(crate) fn read(
         &self,
         cluster: &dyn ClusterAccess,
         node: Option<i32>,
@@ -231,7 +231,7 @@ impl Files {
     }
 
     /// Opens a file for writing, and creates it if it is missing. Returns its absolute path, and an outcome with hints.
-    pub fn open(&mut self, cluster: &dyn ClusterAccess, path: &str, mode: OpenMode) -> Check<(String, Outcome)> {
+    pub(crate) fn open(&mut self, cluster: &dyn ClusterAccess, path: &str, mode: OpenMode) -> Check<(String, Outcome)> {
         let mut outcome = Outcome::default();
         let text = match mode {
             OpenMode::Append => self.text_of(cluster, path, &mut outcome).unwrap_or_default(),
@@ -251,7 +251,7 @@ impl Files {
     }
 
     /// Appends to the file at an absolute path, which [`Files::open`] has returned.
-    pub fn append(&mut self, path: &str, text: &str) -> Check {
+    pub(crate) fn append(&mut self, path: &str, text: &str) -> Check {
         if text.is_empty() {
             return Ok(());
         }
@@ -286,7 +286,7 @@ impl Files {
     }
 
     /// Whether bash could find a file for a pattern. A bracket expression is taken to match any character.
-    pub fn may_match(&self, pattern: &str) -> bool {
+    pub(crate) fn may_match(&self, pattern: &str) -> bool {
         // With `./` before it, a leading `~` or `C:` is an ordinary part of a name.
         let path = if pattern.starts_with('/') { pattern.to_owned() } else { format!("./{pattern}") };
         let absolute = self.absolute(&path);
@@ -305,7 +305,7 @@ impl Files {
     }
 
     /// The names in a directory that is not on a node's disk. The name of a subdirectory ends in `/`.
-    pub fn list_directory(&self, path: &str) -> BTreeSet<String> {
+    pub(crate) fn list_directory(&self, path: &str) -> BTreeSet<String> {
         let directory = self.absolute(path).trim_end_matches('/').to_owned() + "/";
 
         let mut names = BTreeSet::new();

@@ -7,12 +7,12 @@
 //! A method that returns `Option<()>` does so only to return early with `?`.
 
 use super::{Exchange, FrameObserver, RealClient, batches, for_each_record, kept_prefix};
-use crate::experiment::ClientKind;
-use crate::node::{ConnId, ConsumerRecord, Note, Observation, Outbox, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::record::Record;
-use crate::wire::messages::fetch::{FetchRequest, FetchResponse, PartitionData};
-use crate::wire::messages::share::fetch::{self as share, ShareFetchResponse};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{ConnId, ConsumerRecord, Note, Observation, Outbox, TopicPartition};
+use crate::protocol::record::Record;
+use crate::protocol::wire::messages::fetch::{FetchRequest, FetchResponse, PartitionData};
+use crate::protocol::wire::messages::share::fetch::{self as share, ShareFetchResponse};
+use crate::simulator::script::ClientKind;
 
 /// How many of the newest records of each partition in a response are kept for the views. The others are only counted.
 const NEWEST_RECORDS: i64 = 32;

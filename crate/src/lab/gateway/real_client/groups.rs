@@ -4,16 +4,16 @@
 //! response. A method that returns `Option<()>` does so only to return early with `?`.
 
 use super::{Exchange, FrameObserver, TopicNames};
-use crate::client::decode_assignment;
-use crate::node::{Note, Observation, Outbox, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::wire::messages::consumer_group_heartbeat::{Assignment, ConsumerGroupHeartbeatResponse};
-use crate::wire::messages::end_txn::EndTxnRequest;
-use crate::wire::messages::offset_commit::{OffsetCommitRequest, OffsetCommitResponse};
-use crate::wire::messages::share::heartbeat::ShareGroupHeartbeatResponse;
-use crate::wire::messages::sync_group::SyncGroupResponse;
-use crate::wire::messages::txn_offset_commit::TxnOffsetCommitRequest;
-use crate::wire::{ApiKey, RequestFrame};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::decode_assignment;
+use crate::protocol::node::{Note, Observation, Outbox, TopicPartition};
+use crate::protocol::wire::messages::consumer_group_heartbeat::{Assignment, ConsumerGroupHeartbeatResponse};
+use crate::protocol::wire::messages::end_txn::EndTxnRequest;
+use crate::protocol::wire::messages::offset_commit::{OffsetCommitRequest, OffsetCommitResponse};
+use crate::protocol::wire::messages::share::heartbeat::ShareGroupHeartbeatResponse;
+use crate::protocol::wire::messages::sync_group::SyncGroupResponse;
+use crate::protocol::wire::messages::txn_offset_commit::TxnOffsetCommitRequest;
+use crate::protocol::wire::{ApiKey, RequestFrame};
 
 impl FrameObserver {
     /// The group and the offsets of an OffsetCommit request.

@@ -4,15 +4,15 @@
 //! attributed by the ids in it. Those ids can be absent or can change, so a client is also recognized by a connection
 //! that it has used before.
 
-use crate::client::POLL_TIMEOUT_REASON;
-use crate::experiment::ClientKind;
-use crate::gateway::process::ClosedBy;
-use crate::node::{ConnId, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::messages::offset_commit::OffsetCommitRequest;
-use crate::wire::schema::Kind;
-use crate::wire::tree::{self, Label, Leaf};
-use crate::wire::{ApiKey, ErrorCode, RequestFrame, messages};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::client::POLL_TIMEOUT_REASON;
+use crate::lab::gateway::process::ClosedBy;
+use crate::protocol::node::{ConnId, TopicPartition};
+use crate::protocol::wire::messages::offset_commit::OffsetCommitRequest;
+use crate::protocol::wire::schema::Kind;
+use crate::protocol::wire::tree::{self, Label, Leaf};
+use crate::protocol::wire::{ApiKey, ErrorCode, RequestFrame, messages};
+use crate::simulator::script::ClientKind;
 
 /// The most clients of each kind. A further client is merged with an earlier one, if possible one that has
 /// disconnected.
@@ -57,7 +57,7 @@ pub(crate) struct RealClient {
 }
 
 impl RealClient {
-    pub fn new(name: String, kind: ClientKind) -> RealClient {
+    pub(crate) fn new(name: String, kind: ClientKind) -> RealClient {
         RealClient {
             name,
             kind,
@@ -82,7 +82,7 @@ impl RealClient {
     /// Whether the client closed in an orderly way without LeaveGroup. The expiry of its session is then normal.
     ///
     /// A killed process closes its connections too, but does not end its fetch session first.
-    pub fn has_closed_without_leaving(&self) -> bool {
+    pub(crate) fn has_closed_without_leaving(&self) -> bool {
         self.stays_in_group && self.has_exited && !self.has_fetch_session
     }
 
@@ -149,7 +149,12 @@ impl Clients {
     }
 
     /// Finds or adds a producer. One that gets a new producer id is recognized by its connection.
-    pub fn producer(&mut self, conn: ConnId, transactional_id: Option<String>, producer_id: Option<i64>) -> usize {
+    pub(crate) fn producer(
+        &mut self,
+        conn: ConnId,
+        transactional_id: Option<String>,
+        producer_id: Option<i64>,
+    ) -> usize {
         let index = self.find_or_add(conn, ClientKind::Producer, &|known| {
             if known.transactional_id != transactional_id {
                 return false;
@@ -166,7 +171,7 @@ impl Clients {
 
     /// Finds or adds the consumer that is not a member of a group. Several such consumers are shown as one, because
     /// their frames do not tell them apart.
-    pub fn standalone_consumer(&mut self, conn: ConnId) -> usize {
+    pub(crate) fn standalone_consumer(&mut self, conn: ConnId) -> usize {
         self.find_or_add(conn, ClientKind::Consumer, &|known| known.member_id.is_none())
     }
 
@@ -217,7 +222,7 @@ impl Clients {
     }
 
     /// The client that sends a request of a group or a transaction. Other requests have `None`.
-    pub fn sender_of(&mut self, conn: ConnId, request: &RequestFrame) -> Option<usize> {
+    pub(crate) fn sender_of(&mut self, conn: ConnId, request: &RequestFrame) -> Option<usize> {
         // Other requests are not decoded, because they can list thousands of topics.
         if !Self::names_sender(request.api_key()) {
             return None;
@@ -257,7 +262,7 @@ impl Clients {
         }
     }
 
-    pub fn disconnect(&mut self, conn: ConnId, closed_by: ClosedBy) {
+    pub(crate) fn disconnect(&mut self, conn: ConnId, closed_by: ClosedBy) {
         for client in &mut self.all {
             if client.connections.contains(&conn) {
                 client.connections.retain(|other| *other != conn);

@@ -23,15 +23,15 @@ use self::identity::Clients;
 pub(crate) use self::identity::{RealClient, shown_client_id};
 use self::sends::Sends;
 use super::process::ClosedBy;
+use crate::basics::ordered::BTreeMap;
 use crate::codecs::Refused;
-use crate::intercept::PendingRequests;
-use crate::metadata::MetadataImage;
-use crate::node::{ConnId, Note, Observation, Outbox, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::record::{Batch, Batches, Record, RecordError};
-use crate::wire::frame::without_prefix;
-use crate::wire::messages::fetch::FetchRequest;
-use crate::wire::{ApiKey, ErrorCode, Message, Records, RequestFrame, Uuid, decode_response, tree};
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::node::{ConnId, Note, Observation, Outbox, TopicPartition};
+use crate::protocol::record::{Batch, Batches, Record, RecordError};
+use crate::protocol::wire::frame::without_prefix;
+use crate::protocol::wire::messages::fetch::FetchRequest;
+use crate::protocol::wire::{ApiKey, ErrorCode, Message, Records, RequestFrame, Uuid, decode_response, tree};
+use crate::simulator::intercept::PendingRequests;
 
 /// How much of a key or value is kept, which is more than a view shows.
 const KEPT_BYTES_MAX: usize = 168;
@@ -80,7 +80,7 @@ pub(crate) struct TopicNames {
 
 impl TopicNames {
     /// The names that the metadata image has gained since the last [`TopicNames::merge`]. `None` unless it is newer.
-    pub fn missing(&self, image: &MetadataImage) -> Option<TopicNames> {
+    pub(crate) fn missing(&self, image: &MetadataImage) -> Option<TopicNames> {
         if image.end_offset <= self.metadata_end {
             return None;
         }
@@ -91,7 +91,7 @@ impl TopicNames {
         Some(TopicNames { by_id: names.collect(), metadata_end: image.end_offset })
     }
 
-    pub fn merge(&mut self, newer: TopicNames) {
+    pub(crate) fn merge(&mut self, newer: TopicNames) {
         self.by_id.extend(newer.by_id);
         self.metadata_end = newer.metadata_end;
     }
@@ -127,20 +127,20 @@ impl FrameObserver {
         }
     }
 
-    pub fn client_id(&self) -> &str {
+    pub(crate) fn client_id(&self) -> &str {
         &self.clients.client_id
     }
 
     /// The clients with this `client.id`. A client appears once it produces, fetches, or joins a group.
-    pub fn clients(&self) -> &[RealClient] {
+    pub(crate) fn clients(&self) -> &[RealClient] {
         &self.clients.all
     }
 
-    pub fn exceeded_limit(&self) -> Option<ObserverLimit> {
+    pub(crate) fn exceeded_limit(&self) -> Option<ObserverLimit> {
         if self.clients.has_merged { Some(ObserverLimit::Clients) } else { self.sends.exceeded_limit() }
     }
 
-    pub fn is_connected(&self) -> bool {
+    pub(crate) fn is_connected(&self) -> bool {
         !self.connections.is_empty()
     }
 

@@ -19,12 +19,12 @@ use bytes::Bytes;
 
 use super::retries::{Attempt, Content, Origin, Retries, SentRecord, Sequence, Unacknowledged};
 use super::{Exchange, FrameObserver, ObserverLimit, batches, for_each_record, kept_prefix};
-use crate::node::{CallId, ConnId, Instant, Note, Observation, ObservedRecord, Outbox, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::record::{Batch, Record};
-use crate::wire::messages::init_producer_id::InitProducerIdResponse;
-use crate::wire::messages::produce::{ProduceRequest, ProduceResponse};
-use crate::wire::{ApiKey, ErrorCode, RequestFrame};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{CallId, ConnId, Instant, Note, Observation, ObservedRecord, Outbox, TopicPartition};
+use crate::protocol::record::{Batch, Record};
+use crate::protocol::wire::messages::init_producer_id::InitProducerIdResponse;
+use crate::protocol::wire::messages::produce::{ProduceRequest, ProduceResponse};
+use crate::protocol::wire::{ApiKey, ErrorCode, RequestFrame};
 
 /// How many acknowledged batches are kept, because a producer may retry a batch whose response came too late. This
 /// covers five requests in flight to a dozen partitions.
@@ -180,7 +180,7 @@ impl Sends {
         }
     }
 
-    pub fn next_expiry(&self) -> Option<Instant> {
+    pub(crate) fn next_expiry(&self) -> Option<Instant> {
         self.retries.next_expiry
     }
 
@@ -374,7 +374,7 @@ impl Sends {
         }
     }
 
-    pub fn expire(&mut self, out: &mut Outbox<'_>) {
+    pub(crate) fn expire(&mut self, out: &mut Outbox<'_>) {
         for failed in self.retries.expire(out.at().now.mono) {
             self.fail(&failed, out);
         }

@@ -5,11 +5,12 @@
 //! the file only mentions it in a comment.
 
 use super::{Export, free_name};
-use crate::console::{Arguments, ConsoleEvent, ConsoleEventKind};
-use crate::experiment::{Acknowledgement, Client, ClientCommand, ClientKind, Control, Target};
-use crate::node::Duration;
-use crate::ordered::BTreeMap;
-use crate::tools::ToolKind;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::tools::ToolKind;
+use crate::lab::console::{Arguments, ConsoleEvent, ConsoleEventKind};
+use crate::protocol::node::Duration;
+use crate::simulator::experiment::{Acknowledgement, ClientCommand, Control, Target};
+use crate::simulator::script::{Client, ClientKind};
 
 /// The options of console producers and consumers that a client of the file carries out, or that change only output.
 const CLIENT_OPTIONS: &str = "bootstrap-server topic group from-beginning isolation-level timeout-ms release reject \

@@ -3,10 +3,11 @@
 //! A fault in a file has a start and a duration, so each command that begins an outage is paired with the command that
 //! ends it. For example, `Kill` at 2 s and `Start` at 5 s become one fault at 2 s with a restart after 3 s.
 
-use crate::experiment::{
-    ADMIN, Experiment, Fault, FaultKind, NodeCommand, NodeSelector, Party, Restart, StopMode, Until, When,
+use crate::protocol::node::Duration;
+use crate::simulator::experiment::{
+    ADMIN, Experiment, Fault, FaultKind, NodeCommand, NodeSelector, Restart, StopMode, Until, When,
 };
-use crate::node::Duration;
+use crate::simulator::script::Party;
 
 /// The length of a pause or an isolation that the reader did not end, which is longer than any run.
 const UNENDED: Duration = Duration::from_ms(86_400_000);
@@ -35,7 +36,7 @@ pub(super) struct NodeFaults {
 impl NodeFaults {
     /// Begins or ends an outage. `delay` is how long the node takes to exit or to boot. The error describes a command
     /// that would end an outage which the reader did not begin.
-    pub fn add(&mut self, at: Duration, node: i32, command: NodeCommand, delay: Duration) -> Result<(), String> {
+    pub(crate) fn add(&mut self, at: Duration, node: i32, command: NodeCommand, delay: Duration) -> Result<(), String> {
         use NodeCommand::{CutPower, Isolate, Kill, Pause, Reconnect, Resume, ShutDown, Start};
         let unpaired = || format!("{} node {node}", command.name());
         let new = Outage { node, command, from: at, lasts: None, dying: Duration::ZERO, boot: Duration::ZERO };
@@ -66,7 +67,7 @@ impl NodeFaults {
         Ok(())
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.outages.is_empty()
     }
 
@@ -82,7 +83,7 @@ impl NodeFaults {
     }
 
     /// The outages as faults. An isolation cuts the links to all other nodes and clients of the experiment.
-    pub fn finish(self, experiment: &Experiment) -> Vec<Fault> {
+    pub(crate) fn finish(self, experiment: &Experiment) -> Vec<Fault> {
         let mut faults = Vec::new();
         for Outage { node, command, from, lasts, dying, boot } in self.outages {
             let mut add = |what| faults.push(Fault { begins: When::At(from), what });

@@ -2,10 +2,11 @@
 //! separate client with `start_at` and `stop_at`.
 
 use super::{Export, free_name};
-use crate::experiment::{Client, ClientCommand};
 use crate::java::Source;
-use crate::node::Duration;
-use crate::script::program::JavaProgram;
+use crate::protocol::node::Duration;
+use crate::simulator::experiment::ClientCommand;
+use crate::simulator::script::Client;
+use crate::simulator::script::program::JavaProgram;
 
 /// One start of a program.
 pub(super) struct JavaStart {

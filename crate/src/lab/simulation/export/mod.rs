@@ -24,16 +24,17 @@ use self::java::JavaStart;
 use self::script::{ON_ERROR, Script};
 use super::Lab;
 use super::added_clients::consumer_source;
-use crate::experiment::writer::{duration, word};
-use crate::experiment::{
-    Client, ClientCommand, ClientKind, Control, Expected, Experiment, Fact, FactKind, Focus, INTERNAL_TOPIC_KEYS,
-    NodeCommand, Opening, Presentation, Source, Stream, Target, Text, Topic,
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{ConfigResource, Duration};
+use crate::simulator::experiment::writer::{duration, word};
+use crate::simulator::experiment::{
+    ClientCommand, Control, Expected, Experiment, Fact, FactKind, Focus, INTERNAL_TOPIC_KEYS, NodeCommand, Opening,
+    Presentation, Source, Stream, Target, Text,
 };
-use crate::node::{ConfigResource, Duration};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::script::Field;
-use crate::script::expression::{Expr, Function, Ids};
-use crate::script::program::Program;
+use crate::simulator::script::Field;
+use crate::simulator::script::expression::{Expr, Function, Ids};
+use crate::simulator::script::program::Program;
+use crate::simulator::script::{Client, ClientKind, Topic};
 
 /// How long the run continues after the end, so that the last records are acknowledged and processed.
 const SETTLING_TIME: Duration = Duration::from_ms(1_000);
@@ -114,7 +115,7 @@ fn count_facts(experiment: &Experiment) -> Vec<Fact> {
 
 impl<'a> Export<'a> {
     /// Starts an export of the run in `lab`. `experiment` is the one with which that run started.
-    pub fn new(experiment: Experiment, lab: &'a Lab) -> Export<'a> {
+    pub(crate) fn new(experiment: Experiment, lab: &'a Lab) -> Export<'a> {
         let admin = |name| {
             let name = free_name(name, |name| lab.experiment().client(name).is_some());
             Script::new(Client { name, kind: ClientKind::Admin, config: BTreeMap::new() })
@@ -137,13 +138,13 @@ impl<'a> Export<'a> {
     }
 
     /// Notes something that the file cannot express.
-    pub fn omit(&mut self, at: Duration, what: &str) {
+    pub(crate) fn omit(&mut self, at: Duration, what: &str) {
         let what: String = what.chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
         self.comments.push(format!("#   {}: {what}\n", duration(at)));
     }
 
     /// Adds the next control, after what the console has done until then.
-    pub fn add(&mut self, at: Duration, control: &Control) {
+    pub(crate) fn add(&mut self, at: Duration, control: &Control) {
         self.add_console_events(at);
         self.add_control(at, control);
     }
@@ -479,7 +480,7 @@ impl<'a> Export<'a> {
     }
 
     /// The file for a run that lasts at least until `end`.
-    pub fn finish(mut self, end: Duration, presentation: &Presentation) -> String {
+    pub(crate) fn finish(mut self, end: Duration, presentation: &Presentation) -> String {
         self.add_console_events(end);
         self.add_producer_scripts();
         self.add_java(end + SETTLING_TIME);

@@ -17,12 +17,13 @@
 //! then adds its own statements or changes the activity.
 
 use super::Moment;
-use crate::experiment::writer::{duration, quoted, word};
-use crate::experiment::{Acknowledgement, Client, ClientCommand, ClientKind, Stream, TransactionControl};
-use crate::lab::added_clients::consumer_program;
-use crate::node::Duration;
-use crate::ordered::BTreeMap;
-use crate::script::program::{INTERVAL_MIN, Program, StatementKind, TransactionCall};
+use crate::basics::ordered::BTreeMap;
+use crate::lab::simulation::added_clients::consumer_program;
+use crate::protocol::node::Duration;
+use crate::simulator::experiment::writer::{duration, quoted, word};
+use crate::simulator::experiment::{Acknowledgement, ClientCommand, Stream, TransactionControl};
+use crate::simulator::script::program::{INTERVAL_MIN, Program, StatementKind, TransactionCall};
+use crate::simulator::script::{Client, ClientKind};
 
 /// The line that follows each exported call. In the run, an error in one of the reader's calls never ends the client,
 /// so the exported program must catch it too.
@@ -151,7 +152,7 @@ pub(super) struct Script {
 }
 
 impl Script {
-    pub fn new(client: Client) -> Script {
+    pub(crate) fn new(client: Client) -> Script {
         Script {
             client,
             lines: Vec::new(),
@@ -170,7 +171,7 @@ impl Script {
     ///
     /// That is possible if the program ends with an endless loop, or if it `has_ended` and is not a consumer's. Returns
     /// `None` for any other program, and for one that has a `crash` statement.
-    pub fn continuing(client: Client, program: Option<&Program>, has_ended: bool) -> Option<Script> {
+    pub(crate) fn continuing(client: Client, program: Option<&Program>, has_ended: bool) -> Option<Script> {
         let Some(program) = program else { return Some(Script::new(client)) };
         let is_consumer = client.kind.is_consumer();
         let mut script = Script::new(client);
@@ -215,36 +216,36 @@ impl Script {
         self.lines.extend_from_slice(&self.setup);
     }
 
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.lines.len()
     }
 
-    pub fn push(&mut self, statements: &str) {
+    pub(crate) fn push(&mut self, statements: &str) {
         self.lines.extend(statements.lines().map(str::to_owned));
     }
 
-    pub fn push_front(&mut self, statement: String) {
+    pub(crate) fn push_front(&mut self, statement: String) {
         self.lines.insert(0, statement);
     }
 
     /// Whether it is a producer whose program ends.
-    pub fn is_finite_producer(&self) -> bool {
+    pub(crate) fn is_finite_producer(&self) -> bool {
         self.client.kind == ClientKind::Producer && self.activity.is_none()
     }
 
     /// Whether it is a consumer in its loop, which notices an action only between two polls.
-    pub fn is_polling(&self) -> bool {
+    pub(crate) fn is_polling(&self) -> bool {
         self.client.kind.is_consumer() && self.activity.is_some() && self.status == Status::Open
     }
 
     /// Runs statements at an instant.
-    pub fn run(&mut self, now: &Moment, statements: &str) {
+    pub(crate) fn run(&mut self, now: &Moment, statements: &str) {
         self.continue_until(now);
         self.push(statements);
     }
 
     /// Starts an added consumer's program at an instant.
-    pub fn start(&mut self, now: &Moment, topics: &[String], source: &str) -> Result<(), String> {
+    pub(crate) fn start(&mut self, now: &Moment, topics: &[String], source: &str) -> Result<(), String> {
         let Client { name, kind, .. } = &self.client;
         let program = consumer_program(name, *kind, topics, source).map_err(|_| format!("add {name}"))?;
         self.continue_until(now);
@@ -312,7 +313,14 @@ impl Script {
         self.overrides.get(key).or_else(|| self.client.config.get(key))
     }
 
-    pub fn send(&mut self, now: &Moment, topic: &str, key: Option<&str>, value: Option<&str>, partition: Option<i32>) {
+    pub(crate) fn send(
+        &mut self,
+        now: &Moment,
+        topic: &str,
+        key: Option<&str>,
+        value: Option<&str>,
+        partition: Option<i32>,
+    ) {
         let [key, value] = [key, value].map(|text| text.map_or_else(|| "null".to_owned(), quoted));
         let partition = partition.map_or_else(String::new, |partition| format!(", partition {partition}"));
         self.run(now, &format!("send({topic}, {key}, {value}{partition})\n  on throw: print \"{{class}}\""));
@@ -320,26 +328,26 @@ impl Script {
 
     /// Replaces the client's activity with a stream, or stops it if `stream` is `None`. The old program's setup is no
     /// longer repeated after a restart.
-    pub fn set_stream(&mut self, now: &Moment, stream: Option<Stream>, prefix: String) {
+    pub(crate) fn set_stream(&mut self, now: &Moment, stream: Option<Stream>, prefix: String) {
         self.continue_until(now);
         self.setup.clear();
         self.activity = stream.map(|stream| Activity::Stream { stream, prefix, began: now.at, parts: 0 });
     }
 
     /// Writes a producer's activity, if it has one, as a loop that ends at `end`.
-    pub fn stream_until(&mut self, end: &Moment) {
+    pub(crate) fn stream_until(&mut self, end: &Moment) {
         if self.client.kind == ClientKind::Producer && self.activity.is_some() {
             self.continue_until(end);
         }
     }
 
-    pub fn set_processing_time(&mut self, now: &Moment, time: Duration) {
+    pub(crate) fn set_processing_time(&mut self, now: &Moment, time: Duration) {
         self.continue_until(now);
         self.processing_time = Some(time);
     }
 
     /// Replaces the last statement of an added share consumer's loop.
-    pub fn set_acknowledgement(&mut self, now: &Moment, acknowledgement: Acknowledgement) {
+    pub(crate) fn set_acknowledgement(&mut self, now: &Moment, acknowledgement: Acknowledgement) {
         self.continue_until(now);
         if let Some(Activity::Loop { body, .. }) = &mut self.activity
             && let Some(last) = body.last_mut()
@@ -348,7 +356,7 @@ impl Script {
         }
     }
 
-    pub fn transact(&mut self, now: &Moment, command: TransactionControl) {
+    pub(crate) fn transact(&mut self, now: &Moment, command: TransactionControl) {
         if !self.has_initialized_transactions {
             self.has_initialized_transactions = true;
             self.run(now, &format!("init_transactions\n{ON_ERROR}"));
@@ -357,7 +365,7 @@ impl Script {
         self.is_in_transaction = command == TransactionControl::Begin;
     }
 
-    pub fn command(&mut self, now: &Moment, command: ClientCommand) {
+    pub(crate) fn command(&mut self, now: &Moment, command: ClientCommand) {
         self.continue_until(now);
         match (command, self.status) {
             (ClientCommand::Restart, _) => self.restart(now),
@@ -399,7 +407,7 @@ impl Script {
 
     /// Changes a setting. A real client reads its settings only when it starts, so the script restarts the client,
     /// unless that would end a transaction.
-    pub fn configure(&mut self, now: &Moment, key: &str, value: &str) {
+    pub(crate) fn configure(&mut self, now: &Moment, key: &str, value: &str) {
         self.continue_until(now);
         self.overrides.insert(key.to_owned(), value.to_owned());
         if self.status == Status::Open && !self.is_in_transaction {
@@ -409,7 +417,7 @@ impl Script {
     }
 
     /// Ends the program, and returns the client with its lines. The activity, if there is one, repeats for ever.
-    pub fn finish(mut self) -> (Client, Vec<String>) {
+    pub(crate) fn finish(mut self) -> (Client, Vec<String>) {
         let has_loop = self.write_activity(|interval| format!("repeat forever{interval}:"));
         let is_finite_producer = self.client.kind == ClientKind::Producer && !has_loop;
         match self.status {

@@ -14,17 +14,18 @@ use bytes::Bytes;
 use serde::Deserialize;
 
 pub(super) use self::relay::Relay;
-pub use self::relay::{RealEffect, RealInput};
+pub(crate) use self::relay::{RealEffect, RealInput};
 use super::checks::NODES_MAX;
 use super::scenario::Scenario;
 use super::{FIXED_NODE_KEYS, Lab};
-use crate::disk::{Disk, DiskError, MemoryDisk};
-use crate::experiment::{
-    CONTROL_TOKEN, Experiment, FaultKind, InvalidConfig, Party, Role, RunMode, ServerNode, StopMode, simulated_address,
+use crate::basics::message::{Message, message};
+use crate::protocol::disk::{Disk, DiskError, MemoryDisk};
+use crate::protocol::node::{CallId, Command, ConsoleOutput, Instant, Reply};
+use crate::simulator::experiment::{
+    BadConfig, CONTROL_TOKEN, Experiment, FaultKind, Role, RunMode, ServerNode, StopMode, simulated_address,
 };
-use crate::message::{Message, message};
-use crate::node::{CallId, Command, ConsoleOutput, Instant, Reply};
-use crate::sim::{Change, Fault, FrameAction, ProcessId, Stepped};
+use crate::simulator::script::Party;
+use crate::simulator::sim::{Change, Fault, FrameAction, ProcessId, Stepped};
 
 /// A file of a node's log directory that has changed since the host last listed it.
 #[derive(Deserialize)]
@@ -40,7 +41,7 @@ pub struct ChangedFile {
 }
 
 /// The host's function that lists the changed files. Its bounds let [`Lab`] keep the same auto traits.
-pub type ReadChangedFiles = Arc<dyn Fn() -> Vec<ChangedFile> + Send + Sync + RefUnwindSafe>;
+pub(crate) type ReadChangedFiles = Arc<dyn Fn() -> Vec<ChangedFile> + Send + Sync + RefUnwindSafe>;
 
 impl ChangedFile {
     fn copy_to(&self, disk: &mut MemoryDisk) -> Result<(), DiskError> {
@@ -120,7 +121,7 @@ pub(super) struct RealNodes {
 impl RealNodes {
     /// Collects the effects for the host, and updates the copies of the nodes' files. Call this after each event,
     /// before the console gets it.
-    pub fn follow(&mut self, scenario: &mut Scenario, stepped: &Stepped) {
+    pub(crate) fn follow(&mut self, scenario: &mut Scenario, stepped: &Stepped) {
         for (node, process) in scenario.cluster.servers().clone() {
             let effect = process_effect(scenario, node, process, stepped.change);
             let Some(relay) = scenario.cluster.relay_mut(node) else { continue };
@@ -164,8 +165,8 @@ fn process_effect(scenario: &Scenario, node: i32, process: ProcessId, change: Op
             let signal = match fault {
                 Fault::Kill(_) => "SIGKILL",
                 // `Die` only pauses the process at first. A `Kill` follows later.
-                Fault::Stop(_) | Fault::Die { .. } => "SIGSTOP",
-                Fault::Continue(_) => "SIGCONT",
+                Fault::Pause(_) | Fault::Die { .. } => "SIGSTOP",
+                Fault::Resume(_) => "SIGCONT",
                 _ => return None,
             };
             Some(RealEffect::Signal { signal })
@@ -181,7 +182,7 @@ impl Lab {
         seed: Option<u64>,
         epoch_ms: i64,
         read_changed_files: ReadChangedFiles,
-    ) -> Result<Lab, InvalidConfig> {
+    ) -> Result<Lab, BadConfig> {
         let mut lab = Lab::starting_at(experiment, seed, epoch_ms)?;
         lab.scenario.cluster.use_relays();
         lab.real = Some(RealNodes { read_changed_files, effects: Vec::new() });

@@ -7,14 +7,14 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::status::Status;
-use crate::disk::{MemoryDisk, Slice};
-use crate::node::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::server::Server;
+use crate::protocol::disk::{MemoryDisk, Slice};
+use crate::protocol::node::{
     Address, At, Command, ConnId, Duration, Effect, EffectKind, ExitReason, Input, Instant, ListenerId, Node, Note,
     OpenedBy, Outbox,
 };
-use crate::ordered::BTreeMap;
-use crate::server::Server;
-use crate::wire::frame::FrameSplitter;
+use crate::protocol::wire::frame::FrameSplitter;
 
 /// The id of the connection on which the relay polls its broker's status. It is far above the world's connection ids,
 /// which count from 0.
@@ -25,7 +25,7 @@ const STATUS_INTERVAL: Duration = Duration::from_ms(200);
 #[derive(Clone, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(tag = "kind", rename_all = "camelCase")]
-pub enum RealEffect {
+pub(crate) enum RealEffect {
     Start {
         #[cfg_attr(target_arch = "wasm32", tsify(type = "Record<string, string>"))]
         properties: BTreeMap<String, String>,
@@ -69,7 +69,7 @@ pub enum RealInput {
 }
 
 #[derive(Clone)]
-pub(in crate::lab) struct Relay {
+pub(in crate::lab::simulation) struct Relay {
     /// A server that never starts. The console reads its settings, and on its disk a copy of the node's files.
     pub server: Server<MemoryDisk>,
     pub status: Status,
@@ -83,7 +83,7 @@ pub(in crate::lab) struct Relay {
 }
 
 impl Relay {
-    pub fn new(server: Server<MemoryDisk>) -> Relay {
+    pub(crate) fn new(server: Server<MemoryDisk>) -> Relay {
         Relay {
             server,
             status: Status::default(),
@@ -95,7 +95,7 @@ impl Relay {
     }
 
     /// The name and the address of each listener. A broker's listener comes first.
-    pub fn listeners(&self) -> impl Iterator<Item = (&String, &Address)> {
+    pub(crate) fn listeners(&self) -> impl Iterator<Item = (&String, &Address)> {
         let config = self.server.config();
         config
             .listeners

@@ -3,14 +3,14 @@
 
 use bytes::Bytes;
 
-use crate::lab::TopicSummary;
-use crate::wire::frame::without_prefix;
-use crate::wire::messages::list_groups::{ListGroupsRequest, ListGroupsResponse, ListedGroup};
-use crate::wire::messages::metadata::{MetadataRequest, MetadataResponse};
-use crate::wire::{Message, RequestHeader, decode_response, encode_request};
+use crate::lab::simulation::TopicSummary;
+use crate::protocol::wire::frame::without_prefix;
+use crate::protocol::wire::messages::list_groups::{ListGroupsRequest, ListGroupsResponse, ListedGroup};
+use crate::protocol::wire::messages::metadata::{MetadataRequest, MetadataResponse};
+use crate::protocol::wire::{Message, RequestHeader, decode_response, encode_request};
 
 #[derive(Clone, Default)]
-pub(in crate::lab) struct Status {
+pub(in crate::lab::simulation) struct Status {
     pub topics: Vec<TopicSummary>,
     /// The groups that the broker coordinates and that have members.
     pub active_groups: Vec<ListedGroup>,
@@ -38,14 +38,14 @@ fn response<M: Message>(frame: &Bytes) -> Option<M> {
 }
 
 impl Status {
-    pub fn requests() -> impl Iterator<Item = Bytes> {
+    pub(crate) fn requests() -> impl Iterator<Item = Bytes> {
         let all_topics = MetadataRequest { topics: None, ..Default::default() };
         request(&all_topics)
             .into_iter()
             .chain(request(&ListGroupsRequest::default()))
     }
 
-    pub fn update(&mut self, frame: &Bytes) {
+    pub(crate) fn update(&mut self, frame: &Bytes) {
         if let Some(ListGroupsResponse { mut groups, .. }) = response(frame) {
             groups.retain(|group| !["Empty", "Dead"].contains(&group.group_state.as_str()));
             self.active_groups = groups;

@@ -15,16 +15,17 @@ use tokio::sync::mpsc;
 use super::layout::Properties;
 use super::leaders::LeaderCommand;
 use super::network::Network;
-use crate::commands::cluster_command::{ClusterCommand, CommandParser};
-use crate::experiment::{Party, Role};
-use crate::intercept::LoggedRequest;
 use crate::native::logging;
 use crate::native::nodes::topology::Roles;
 use crate::native::nodes::{NodeProcess, ProcessEvent};
 use crate::native::os::{self, Signal};
 use crate::native::proxy::{BrokerPort, Directions, Interception, Listening, route_arguments};
-use crate::node::TopicPartition;
-use crate::sim::Verb;
+use crate::presentation::commands::cluster_command::{ClusterCommand, CommandParser};
+use crate::protocol::node::TopicPartition;
+use crate::simulator::experiment::Role;
+use crate::simulator::intercept::LoggedRequest;
+use crate::simulator::script::Party;
+use crate::simulator::sim::Verb;
 
 const HELP: &str = "kill N, shutdown N, restart N, pause N, resume N, cut N M (block traffic between two nodes), \
                     heal N M, leader TOPIC PARTITION, move-leader TOPIC PARTITION N, inject KIND [KEY=VALUE…], \
@@ -33,14 +34,14 @@ const HELP: &str = "kill N, shutdown N, restart N, pause N, resume N, cut N M (b
 /// A command's response. It is `None` for a slow command, which responds after a later [`Event`].
 type Handled = Result<Option<String>, String>;
 
-pub enum Event {
+pub(crate) enum Event {
     /// A node became ready or exited.
     Process(i32, ProcessEvent),
     /// A command that ran in the background is done.
     Response(String),
 }
 
-pub struct Nodes {
+pub(crate) struct Nodes {
     nodes: BTreeMap<i32, Node>,
     events: mpsc::UnboundedSender<Event>,
     pub network: Network,
@@ -105,7 +106,7 @@ impl Nodes {
     }
 
     /// Starts every node and waits until all serve.
-    pub async fn start_all(&mut self, events: &mut mpsc::UnboundedReceiver<Event>) -> Result<(), String> {
+    pub(crate) async fn start_all(&mut self, events: &mut mpsc::UnboundedReceiver<Event>) -> Result<(), String> {
         for (id, node) in &mut self.nodes {
             node.start(*id, &self.events)
                 .map_err(|error| format!("cannot start node {id}: {error}"))?;
@@ -124,18 +125,18 @@ impl Nodes {
     }
 
     /// `bootstrap.servers`: every broker that serves.
-    pub fn bootstrap(&self) -> String {
+    pub(crate) fn bootstrap(&self) -> String {
         self.brokers()
             .filter_map(|node| node.serves_at.as_deref())
             .collect::<Vec<_>>()
             .join(",")
     }
 
-    pub fn any_runs(&self) -> bool {
+    pub(crate) fn any_runs(&self) -> bool {
         self.nodes.values().any(Node::runs)
     }
 
-    pub fn any_broker_runs(&self) -> bool {
+    pub(crate) fn any_broker_runs(&self) -> bool {
         self.brokers().any(Node::runs)
     }
 
@@ -144,7 +145,7 @@ impl Nodes {
     }
 
     /// Whether a majority of the controllers is running.
-    pub fn has_quorum(&self) -> bool {
+    pub(crate) fn has_quorum(&self) -> bool {
         let voters = self
             .nodes
             .values()
@@ -153,16 +154,16 @@ impl Nodes {
         running.count() > voters.count() / 2
     }
 
-    pub fn signal_all(&self, signal: Signal) {
+    pub(crate) fn signal_all(&self, signal: Signal) {
         self.nodes.values().for_each(|node| node.process.signal(signal));
     }
 
-    pub fn signal_brokers(&self, signal: Signal) {
+    pub(crate) fn signal_brokers(&self, signal: Signal) {
         self.brokers().for_each(|node| node.process.signal(signal));
     }
 
     /// Runs one command, and returns its response if it is already done.
-    pub fn handle_command(&mut self, line: &str) -> Option<String> {
+    pub(crate) fn handle_command(&mut self, line: &str) -> Option<String> {
         if line.trim().is_empty() {
             return None;
         }
@@ -294,7 +295,7 @@ impl Nodes {
     }
 
     /// Applies an event, and returns the responses of the commands that it completes.
-    pub fn on_event(&mut self, event: Event) -> Vec<String> {
+    pub(crate) fn on_event(&mut self, event: Event) -> Vec<String> {
         match event {
             Event::Process(id, change) => self.on_process_event(id, change),
             Event::Response(response) => vec![response],

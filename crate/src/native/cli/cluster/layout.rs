@@ -5,18 +5,18 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use super::Outcome;
-use crate::broker::ServerConfig;
-use crate::config::properties;
-use crate::experiment::Role;
-use crate::gateway::ClientAddresses;
+use crate::lab::gateway::ClientAddresses;
 use crate::native::cli::BIND_ADVICE;
 use crate::native::nodes::topology::{MANAGED_KEYS, Roles, keys, listeners, with_role};
 use crate::native::nodes::{ClientAccess, Ports};
 use crate::native::server_settings::{Sources, UnknownKey};
 use crate::native::user_file;
+use crate::protocol::config::ServerConfig;
+use crate::protocol::config::properties;
+use crate::simulator::experiment::Role;
 
 /// Reserves a port for every listener of every node.
-pub fn ports(roles: &Roles, clients: ClientAddresses, access: ClientAccess) -> Result<Ports, Outcome> {
+pub(crate) fn ports(roles: &Roles, clients: ClientAddresses, access: ClientAccess) -> Result<Ports, Outcome> {
     let listeners = listeners(roles);
     // The listeners take consecutive ports, and the last of them must not exceed 65535.
     let highest_first = (usize::from(u16::MAX) + 1).saturating_sub(listeners.len());
@@ -41,7 +41,7 @@ pub fn ports(roles: &Roles, clients: ClientAddresses, access: ClientAccess) -> R
 }
 
 /// A node's `server.properties` file, and the configuration in it.
-pub struct Properties {
+pub(crate) struct Properties {
     pub file: PathBuf,
     pub config: ServerConfig,
     pub(super) unknown_keys: Vec<UnknownKey>,
@@ -50,7 +50,7 @@ pub struct Properties {
 }
 
 /// Writes every node's file, after checking its settings as the node itself will. `set` has the `--set` arguments.
-pub fn write(
+pub(crate) fn write(
     roles: &Roles,
     ports: &Ports,
     set: &[String],

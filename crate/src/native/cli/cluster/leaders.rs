@@ -9,9 +9,9 @@ use crate::native::nodes::leadership::{self, Brokers, PartitionView};
 use crate::native::nodes::wait::TIMEOUT;
 use crate::native::shell::Routes;
 use crate::native::{probe, runtime};
-use crate::node::TopicPartition;
+use crate::protocol::node::TopicPartition;
 
-pub struct LeaderCommand {
+pub(crate) struct LeaderCommand {
     pub partition: TopicPartition,
     /// The broker that `move-leader` makes the leader. `None` for `leader`, which only reports the current one.
     pub move_to: Option<i32>,
@@ -19,7 +19,7 @@ pub struct LeaderCommand {
 
 impl LeaderCommand {
     /// Blocks until it is done, and returns the response. `addresses` are those of the brokers that are not paused.
-    pub fn execute(self, addresses: BTreeMap<i32, String>, routes: Routes) -> Result<String, String> {
+    pub(crate) fn execute(self, addresses: BTreeMap<i32, String>, routes: Routes) -> Result<String, String> {
         let brokers = BrokerProcesses { addresses, routes, runtime: runtime().map_err(|error| error.to_string())? };
         let leader = match self.move_to {
             Some(broker) => leadership::move_leader(&brokers, &self.partition, broker).map(|()| broker)?,

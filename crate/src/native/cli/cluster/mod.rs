@@ -15,13 +15,13 @@ use tokio::sync::mpsc;
 use self::commands::{Event, Nodes};
 use self::network::Network;
 use super::{Outcome, memory_limit, print, topics};
-use crate::commands::topic_option::DEFAULT_REPLICAS;
-use crate::disk::DiskError;
-use crate::gateway::AddressOptions;
+use crate::lab::gateway::AddressOptions;
 use crate::native::nodes::{ClientAccess, TemporaryDirectory, check_data_directory, topology};
 use crate::native::os::{Signal, StopSignals};
 use crate::native::{file_disk, logging, text};
-use crate::node::NewTopic;
+use crate::presentation::commands::topic_option::DEFAULT_REPLICAS;
+use crate::protocol::disk::DiskError;
+use crate::protocol::node::NewTopic;
 
 /// When the cluster stops, nodes that have not exited within this time are killed.
 const SHUTDOWN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(30);
@@ -30,7 +30,7 @@ const SHUTDOWN_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(30)
 const REPLICAS: i16 = 3;
 
 #[derive(Debug, clap::Args)]
-pub struct Arguments {
+pub(crate) struct Arguments {
     /// The number of brokers. Their ids start at 1.
     #[arg(value_name = "N", value_parser = clap::value_parser!(u16).range(1..=99))]
     brokers: u16,
@@ -78,7 +78,7 @@ pub struct Arguments {
     log: logging::Options,
 }
 
-pub fn execute(arguments: Arguments) -> Result<(), Outcome> {
+pub(crate) fn execute(arguments: Arguments) -> Result<(), Outcome> {
     arguments.log.install();
     let runtime = super::runtime().map_err(|error| Outcome::failed("cannot start the runtime", error))?;
     let outcome = tokio::task::LocalSet::new().block_on(&runtime, start_and_run(arguments));

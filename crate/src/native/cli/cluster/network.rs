@@ -1,13 +1,14 @@
 //! A cluster's ports, and the proxies that `--links` and `--intercept` add.
 
 use super::Outcome;
-use crate::experiment::{Party, Role};
 use crate::native::nodes::Ports;
 use crate::native::nodes::topology::{Roles, with_role};
 use crate::native::proxy::{ClientProxy, Proxies};
 use crate::native::shell::Routes;
+use crate::simulator::experiment::Role;
+use crate::simulator::script::Party;
 
-pub struct Network {
+pub(crate) struct Network {
     /// The proxies between nodes, with `--links`.
     pub links: Option<Proxies>,
     /// The proxy between clients and brokers, with `--intercept`.
@@ -16,7 +17,7 @@ pub struct Network {
 }
 
 impl Network {
-    pub async fn start(roles: &Roles, ports: Ports, links: bool, intercept: bool) -> Result<Network, Outcome> {
+    pub(crate) async fn start(roles: &Roles, ports: Ports, links: bool, intercept: bool) -> Result<Network, Outcome> {
         let mut network = Network { links: None, clients: None, ports };
 
         if links {
@@ -35,7 +36,7 @@ impl Network {
 
     /// The addresses that `node` connects to in place of the other nodes' addresses. A node connects through the
     /// proxies of `--links`, and never through the proxy of `--intercept`.
-    pub fn routes(&self, node: i32) -> Routes {
+    pub(crate) fn routes(&self, node: i32) -> Routes {
         let mut routes = self
             .links
             .as_ref()

@@ -13,7 +13,7 @@ use std::iter::once;
 
 /// The size up to which a `*` line in a dump, which stands for repeats of the previous row, is expanded. This is
 /// Kafka's default request limit.
-const BYTES_MAX: usize = crate::wire::frame::FRAME_BYTES_MAX as usize;
+const BYTES_MAX: usize = crate::protocol::wire::frame::FRAME_BYTES_MAX as usize;
 
 /// Parses hexadecimal digits, grouped in any way, or a byte list or string literal. Errors count bytes from 0.
 pub(super) fn parse_plain(text: &str) -> Result<Vec<u8>, String> {

@@ -7,9 +7,9 @@
 use bytes::Bytes;
 
 use super::{hex, packet};
-use crate::wire::frame::FrameSplitter;
-use crate::wire::tree::{self, Tree};
-use crate::wire::{ApiKey, WireError};
+use crate::protocol::wire::frame::FrameSplitter;
+use crate::protocol::wire::tree::{self, Tree};
+use crate::protocol::wire::{ApiKey, WireError};
 
 /// Every frame has at least a correlation id.
 const FRAME_BYTES_MIN: usize = 4;

@@ -5,12 +5,12 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 use super::{Outcome, print_output};
-use crate::commands::new_lesson::NewLesson;
-use crate::message::Language;
+use crate::basics::message::Language;
 use crate::native::{experiment, user_file};
+use crate::presentation::commands::new_lesson::NewLesson;
 
 #[derive(Debug, clap::Args)]
-pub struct Arguments {
+pub(crate) struct Arguments {
     name: String,
     #[arg(long)]
     from: Option<String>,
@@ -18,7 +18,7 @@ pub struct Arguments {
     lang: Language,
 }
 
-pub fn execute(Arguments { name, from, lang }: Arguments) -> Result<(), Outcome> {
+pub(crate) fn execute(Arguments { name, from, lang }: Arguments) -> Result<(), Outcome> {
     let lesson = NewLesson {
         name: &name,
         from: from.as_deref(),
@@ -29,7 +29,6 @@ pub fn execute(Arguments { name, from, lang }: Arguments) -> Result<(), Outcome>
         },
         schema: include_str!("experiment.schema.json"),
         catalog: experiment::built_in(),
-        program: "steplog",
     };
     print_output(lesson.write(&create))
 }

@@ -1,5 +1,5 @@
 //! Linux, macOS and the BSDs.
 
-pub mod files;
-pub mod processes;
-pub mod signals;
+pub(crate) mod files;
+pub(crate) mod processes;
+pub(crate) mod signals;

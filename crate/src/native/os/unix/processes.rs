@@ -12,10 +12,10 @@ use crate::native::os::Signal;
 
 /// Sends signals to a child. Drop it once the child was waited for, because the id may then be reused.
 #[derive(Debug)]
-pub struct Signaller(Option<Pid>);
+pub(crate) struct Signaller(Option<Pid>);
 
 impl Signaller {
-    pub fn send(&self, signal: Signal) -> io::Result<()> {
+    pub(crate) fn send(&self, signal: Signal) -> io::Result<()> {
         let signal = match signal {
             Signal::Interrupt => UnixSignal::INT,
             Signal::Terminate => UnixSignal::TERM,
@@ -28,33 +28,33 @@ impl Signaller {
 }
 
 /// Starts another steplog process, without standard input.
-pub fn spawn(command: &mut Command) -> io::Result<(Child, Signaller)> {
+pub(crate) fn spawn(command: &mut Command) -> io::Result<(Child, Signaller)> {
     let child = command.stdin(Stdio::null()).spawn()?;
     let pid = child.id().and_then(|id| Pid::from_raw(id.try_into().ok()?));
     Ok((child, Signaller(pid)))
 }
 
 /// Keeps the terminal's Ctrl-C from reaching the child.
-pub fn ignore_console_interrupts(command: &mut Command) {
+pub(crate) fn ignore_console_interrupts(command: &mut Command) {
     command.process_group(0);
 }
 
 /// Runs a command line in the system's shell.
-pub fn shell_command(line: &str) -> Command {
+pub(crate) fn shell_command(line: &str) -> Command {
     let mut command = Command::new("sh");
     command.args(["-c", line]);
     command
 }
 
 /// The process id of the npm package's command, if that has started this process to run its command line.
-pub fn launcher() -> Option<u32> {
+pub(crate) fn launcher() -> Option<u32> {
     // Descendants inherit the variable, so it counts only if it names the parent.
     let launcher: u32 = std::env::var("STEPLOG_LAUNCHER_PID").ok()?.parse().ok()?;
     (launcher == std::os::unix::process::parent_id()).then_some(launcher)
 }
 
 /// Makes this process exit when `parent` does. False if that has already exited, or is not the parent.
-pub fn exit_with_parent(parent: u32) -> io::Result<bool> {
+pub(crate) fn exit_with_parent(parent: u32) -> io::Result<bool> {
     let Some(parent) = parent.try_into().ok().and_then(Pid::from_raw) else { return Ok(false) };
     watch_parent(parent)?;
     Ok(getppid() == Some(parent))
@@ -86,7 +86,7 @@ fn watch_parent(parent: Pid) -> io::Result<()> {
 
 /// Sends SIGTERM to the process that has locked a file, if it runs this executable as this user. False if none has.
 #[cfg(target_os = "linux")]
-pub fn terminate_lock_holder(lock: &Path) -> io::Result<bool> {
+pub(crate) fn terminate_lock_holder(lock: &Path) -> io::Result<bool> {
     use std::os::unix::fs::MetadataExt;
 
     use rustix::process::{FlockType, PidfdFlags, fcntl_getlk, geteuid, pidfd_open, pidfd_send_signal};

@@ -13,7 +13,7 @@ const SIGHUP: StopSignal = StopSignal { name: "SIGHUP", number: SignalKind::hang
 /// POSIX leaves the number open, but it is the same on Linux and the BSDs.
 const SIGXFSZ: i32 = 25;
 
-pub struct StopSignals {
+pub(crate) struct StopSignals {
     interrupt: Signal,
     terminate: Signal,
     hangup: Option<Signal>,
@@ -29,7 +29,7 @@ pub struct StopSignals {
 
 impl StopSignals {
     /// Replaces the default action, which ends the process at once.
-    pub fn install() -> io::Result<StopSignals> {
+    pub(crate) fn install() -> io::Result<StopSignals> {
         let forwarded = |kind| if launcher().is_some() { signal(kind).map(Some) } else { Ok(None) };
         Ok(StopSignals {
             forwarded_interrupt: forwarded(SignalKind::user_defined1())?,
@@ -43,7 +43,7 @@ impl StopSignals {
     }
 
     /// Waits for a signal. SIGHUP counts only as the first one: a closing terminal may send it twice.
-    pub async fn next(&mut self) -> StopSignal {
+    pub(crate) async fn next(&mut self) -> StopSignal {
         let signal = loop {
             let signals_seen = self.direct_count.max(self.forwarded_count);
             let (signal, count) = tokio::select! {
@@ -69,7 +69,7 @@ async fn receive(signal: &mut Option<Signal>) -> Option<()> {
 }
 
 /// Handles SIGXFSZ, so that a write past the file-size limit fails like one to a full disk.
-pub fn survive_file_size_limit() -> io::Result<()> {
+pub(crate) fn survive_file_size_limit() -> io::Result<()> {
     signal(SignalKind::from_raw(SIGXFSZ)).map(drop)
 }
 

@@ -5,12 +5,12 @@
 use bytes::Bytes;
 
 use super::{Call, Check, violation};
-use crate::disk::MemoryDisk;
-use crate::log::LOG_SUFFIX;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::log::LOG_SUFFIX;
 use crate::native::simulation::scenario::{EXPIRING_TOPIC, TABLE_READER, TABLE_TOPIC, TABLE_WRITER};
-use crate::node::{Command, Invariant, Reply, TopicPartition, TransactionCommand};
-use crate::ordered::BTreeMap;
-use crate::record::Batches;
+use crate::protocol::disk::MemoryDisk;
+use crate::protocol::node::{Command, Invariant, Reply, TopicPartition, TransactionCommand};
+use crate::protocol::record::Batches;
 
 #[derive(Clone)]
 struct Write {
@@ -33,7 +33,7 @@ pub(super) struct Table {
 }
 
 impl Table {
-    pub fn on_call(&mut self, call: Call<'_>) {
+    pub(crate) fn on_call(&mut self, call: Call<'_>) {
         if call.client.name == TABLE_READER
             && let Some(Reply::Polled { records, .. }) = call.reply
         {
@@ -82,11 +82,11 @@ impl Table {
         }
     }
 
-    pub fn check_reader(&self) -> Check {
+    pub(crate) fn check_reader(&self) -> Check {
         self.check(TABLE_READER, &self.read)
     }
 
-    pub fn check_replica(&self, node_id: i32, disk: &MemoryDisk, log_dirs: &[String]) -> Check {
+    pub(crate) fn check_replica(&self, node_id: i32, disk: &MemoryDisk, log_dirs: &[String]) -> Check {
         let files = log_dirs
             .iter()
             .flat_map(|dir| disk.lengths_in(&format!("{dir}/{TABLE_TOPIC}-0"), LOG_SUFFIX));
@@ -132,11 +132,11 @@ pub(super) struct Expiry {
 }
 
 impl Expiry {
-    pub fn new(retention_ms: i64) -> Expiry {
+    pub(crate) fn new(retention_ms: i64) -> Expiry {
         Expiry { retention_ms, retained: BTreeMap::new(), log_start_offset: 0 }
     }
 
-    pub fn on_call(&mut self, call: Call<'_>) {
+    pub(crate) fn on_call(&mut self, call: Call<'_>) {
         if let Some(Reply::Acked(record)) = call.reply
             && record.partition.topic == EXPIRING_TOPIC
             && record.offset >= self.log_start_offset
@@ -146,7 +146,7 @@ impl Expiry {
     }
 
     /// Checks that every record below a replica's new log start offset had expired.
-    pub fn on_log_start(&mut self, log_start: i64, now_ms: i64) -> Check {
+    pub(crate) fn on_log_start(&mut self, log_start: i64, now_ms: i64) -> Check {
         self.log_start_offset = self.log_start_offset.max(log_start);
         while let Some(record) = self.retained.first_entry().filter(|record| *record.key() < log_start) {
             let (offset, timestamp) = record.remove_entry();

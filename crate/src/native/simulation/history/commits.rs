@@ -5,8 +5,8 @@
 //! but not 9.
 
 use super::{Call, Check, Scope, violation};
-use crate::node::{Command, Invariant, Reply, TopicPartition, TransactionCommand};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Command, Invariant, Reply, TopicPartition, TransactionCommand};
 
 /// A commit that a coordinator has appended to its log.
 struct Append {
@@ -39,15 +39,15 @@ pub(super) struct Commits {
 }
 
 impl Commits {
-    pub fn on_append(&mut self, event: u64, group: &str, partition: &TopicPartition, offset: i64) {
+    pub(crate) fn on_append(&mut self, event: u64, group: &str, partition: &TopicPartition, offset: i64) {
         self.appends(group, partition).all.push(Append { event, offset });
     }
 
-    pub fn on_expiry(&mut self, group: &str, partition: &TopicPartition) {
+    pub(crate) fn on_expiry(&mut self, group: &str, partition: &TopicPartition) {
         self.appends(group, partition).acknowledged = None;
     }
 
-    pub fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
+    pub(crate) fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
         let Call { client, started, .. } = call;
         match (call.command, call.reply) {
             (Command::CommitSync { .. } | Command::CommitAsync { .. }, Some(Reply::Offsets(offsets))) => {
@@ -55,7 +55,10 @@ impl Commits {
                 self.acknowledge(&Commit { started, group, offsets: offsets.clone() }, scope)?;
             }
             (Command::Transaction(TransactionCommand::SendOffsets { offsets, group }), Some(Reply::Done)) => {
-                let commit = Commit { started, group: group.group_id.clone(), offsets: offsets.clone() };
+                let offsets = offsets
+                    .iter()
+                    .map(|(partition, committed)| (partition.clone(), committed.offset));
+                let commit = Commit { started, group: group.group_id.clone(), offsets: offsets.collect() };
                 self.transactional
                     .entry(client.name.clone())
                     .or_default()
@@ -76,7 +79,7 @@ impl Commits {
     }
 
     /// Checks the offsets of the group's current coordinator.
-    pub fn check_stored(&self, group: &str, stored: &[(TopicPartition, i64)], scope: Scope<'_>) -> Check {
+    pub(crate) fn check_stored(&self, group: &str, stored: &[(TopicPartition, i64)], scope: Scope<'_>) -> Check {
         for (partition, appends) in self.groups.get(group).into_iter().flatten() {
             let Some(acknowledged) = appends.acknowledged else { continue };
             if !scope(partition) {

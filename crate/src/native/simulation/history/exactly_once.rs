@@ -2,9 +2,9 @@
 //! record names its input record, as `partition@offset`.
 
 use super::{Call, Check, violation};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
 use crate::native::simulation::scenario::{OUTPUT_TOPIC, TOPIC};
-use crate::node::{ConsumerRecord, Invariant, Reply, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{ConsumerRecord, Invariant, Reply, TopicPartition};
 
 #[derive(Default)]
 pub(super) struct ExactlyOnce {
@@ -15,7 +15,7 @@ pub(super) struct ExactlyOnce {
 }
 
 impl ExactlyOnce {
-    pub fn on_call(&mut self, call: Call<'_>) -> Check {
+    pub(crate) fn on_call(&mut self, call: Call<'_>) -> Check {
         let Some(Reply::Polled { records, .. }) = call.reply else { return Ok(()) };
         for ConsumerRecord { partition, offset, value, .. } in records {
             let position = (partition.partition, *offset);
@@ -33,7 +33,7 @@ impl ExactlyOnce {
         Ok(())
     }
 
-    pub fn audit(&self) -> Check {
+    pub(crate) fn audit(&self) -> Check {
         for &(partition, offset) in &self.inputs {
             if !self.outputs.contains_key(&format!("{partition}@{offset}")) {
                 let partition = TopicPartition { topic: TOPIC.to_owned(), partition };

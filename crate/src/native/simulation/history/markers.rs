@@ -1,11 +1,11 @@
 //! Finds the records of aborted transactions in a broker's segment files, from the batches and markers alone.
 
-use crate::disk::MemoryDisk;
-use crate::log::LOG_SUFFIX;
-use crate::node::TopicPartition;
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::record::{Batches, ControlRecordType};
-use crate::server::Server;
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::log::LOG_SUFFIX;
+use crate::kafka::server::Server;
+use crate::protocol::disk::MemoryDisk;
+use crate::protocol::node::TopicPartition;
+use crate::protocol::record::{Batches, ControlRecordType};
 
 /// The offsets that an ABORT marker hides from read_committed consumers, if the server leads the partition.
 pub(super) fn aborted_offsets(server: &Server<MemoryDisk>, partition: &TopicPartition) -> Option<BTreeSet<i64>> {

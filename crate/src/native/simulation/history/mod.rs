@@ -21,16 +21,16 @@ mod tests;
 mod transactions;
 
 use super::scenario::{AUDITOR, EXPIRING_TOPIC, OUTPUT_TOPIC};
-use crate::config::broker_key;
-use crate::coordinator::partition_for;
-use crate::disk::MemoryDisk;
-use crate::lab::Lab;
-use crate::node::{
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::coordinator::partition_for;
+use crate::kafka::server::Server;
+use crate::lab::simulation::Lab;
+use crate::protocol::config::broker_key;
+use crate::protocol::disk::MemoryDisk;
+use crate::protocol::node::{
     CallId, Command, Duration, EffectKind, GroupState, Input, Instant, Invariant, Note, Reply, TopicPartition,
 };
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::server::Server;
-use crate::sim::{EPOCH_MS, Event, EventKind, Invariants, ProcessId, Replayable};
+use crate::simulator::sim::{EPOCH_MS, Event, EventKind, Invariants, ProcessId, Replayable};
 
 /// A guarantee to clients that does not hold.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -134,7 +134,7 @@ pub(super) struct History {
 }
 
 impl History {
-    pub fn new(lab: &Lab) -> History {
+    pub(crate) fn new(lab: &Lab) -> History {
         let experiment = lab.experiment();
         let has_auditor = experiment.clients.iter().any(|client| client.name == AUDITOR);
         let has_pipeline = has_auditor && experiment.topics.iter().any(|topic| topic.name == OUTPUT_TOPIC);
@@ -149,7 +149,7 @@ impl History {
     }
 
     /// Takes the next event, which `logs` has already observed.
-    pub fn observe(&mut self, event: &Event, lab: &Lab, logs: &Invariants) -> Vec<Violation> {
+    pub(crate) fn observe(&mut self, event: &Event, lab: &Lab, logs: &Invariants) -> Vec<Violation> {
         match &event.what {
             EventKind::Booted { process } => self.start_client(*process, lab),
             EventKind::Handled { process, input, .. } if self.clients.contains_key(process) => {
@@ -167,7 +167,7 @@ impl History {
     }
 
     /// The checks after every program has ended.
-    pub fn finish(&self, lab: &Lab, logs: &Invariants) -> Vec<Violation> {
+    pub(crate) fn finish(&self, lab: &Lab, logs: &Invariants) -> Vec<Violation> {
         let mut found = Vec::new();
         for process in lab.servers().values() {
             found.extend(self.check_groups(*process, lab, logs).err());

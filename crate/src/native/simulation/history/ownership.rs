@@ -4,8 +4,8 @@
 //! generation. When the member next reads its group metadata, it *claims* those partitions for that generation.
 
 use super::{Call, Check, Client, Scope, violation};
-use crate::node::{Command, GroupMetadata, Invariant, RebalanceEvent, Reply, TopicPartition};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Command, GroupMetadata, Invariant, RebalanceEvent, Reply, TopicPartition};
 
 /// A member's partitions, each with the last generation for which the member has claimed it, if any.
 type OwnedPartitions = BTreeMap<TopicPartition, Option<i32>>;
@@ -19,7 +19,7 @@ pub(super) struct Ownership {
 }
 
 impl Ownership {
-    pub fn on_start(&mut self, client: &Client) {
+    pub(crate) fn on_start(&mut self, client: &Client) {
         self.forget_partitions(client);
     }
 
@@ -28,11 +28,11 @@ impl Ownership {
     }
 
     /// An empty group may be replaced by one whose generations start again, for example with the other protocol.
-    pub fn on_empty(&mut self, group: &str) {
+    pub(crate) fn on_empty(&mut self, group: &str) {
         self.owners.retain(|(known, ..), _| known != group);
     }
 
-    pub fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
+    pub(crate) fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
         let name = &call.client.name;
         match (call.command, call.reply) {
             // Without a listener, the client's partitions are unknown.

@@ -2,8 +2,8 @@
 //! partition again.
 
 use super::{Call, Check, Client, Scope, violation};
-use crate::node::{Command, Invariant, RebalanceEvent, Reply, TopicPartition};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Command, Invariant, RebalanceEvent, Reply, TopicPartition};
 
 #[derive(Default)]
 struct Consumer {
@@ -18,11 +18,11 @@ pub(super) struct Polls {
 }
 
 impl Polls {
-    pub fn on_start(&mut self, client: &Client) {
+    pub(crate) fn on_start(&mut self, client: &Client) {
         self.consumers.insert(client.name.clone(), Consumer::default());
     }
 
-    pub fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
+    pub(crate) fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
         let name = &call.client.name;
         let Some(Consumer { last_offsets, has_hidden_rebalances }) = self.consumers.get_mut(name) else {
             return Ok(());

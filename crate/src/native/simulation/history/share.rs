@@ -11,13 +11,13 @@
 //!   *processed*: accepted or rejected, whether or not that reached a leader.
 
 use super::{Call, Check, Client, Scope, violation};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
 use crate::native::simulation::scenario::{OUTPUT_TOPIC, SHARE_GROUP, TOPIC};
-use crate::node::{
+use crate::protocol::node::{
     AcknowledgeType, Command, Instant, Invariant, RecordState, Reply, ShareTransition, TopicPartition, TransitionCause,
     earliest,
 };
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::sim::ProcessId;
+use crate::simulator::sim::ProcessId;
 
 type RecordId = (TopicPartition, i64);
 
@@ -57,16 +57,16 @@ pub(super) struct ShareGroup {
 }
 
 impl ShareGroup {
-    pub fn on_start(&mut self, client: &Client) {
+    pub(crate) fn on_start(&mut self, client: &Client) {
         self.members.remove(&client.name);
     }
 
-    pub fn on_load(&mut self, process: ProcessId, partition: &TopicPartition, epoch: i32) {
+    pub(crate) fn on_load(&mut self, process: ProcessId, partition: &TopicPartition, epoch: i32) {
         self.leaders
             .insert((process, partition.clone()), Leader { epoch, locks: BTreeMap::new() });
     }
 
-    pub fn on_transition(&mut self, process: ProcessId, now: Instant, change: &ShareTransition) -> Check {
+    pub(crate) fn on_transition(&mut self, process: ProcessId, now: Instant, change: &ShareTransition) -> Check {
         let Some(leader) = self.leaders.get_mut(&(process, change.partition.clone())) else { return Ok(()) };
         for offset in change.first_offset..=change.last_offset {
             leader.update_lock(offset, now, change)?;
@@ -94,7 +94,7 @@ impl ShareGroup {
     }
 
     /// Takes a call of one of the group's members.
-    pub fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
+    pub(crate) fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
         let member = self.members.entry(call.client.name.clone()).or_default();
         match (call.command, call.reply) {
             (Command::Acknowledge { partition, offset, kind }, Some(Reply::Done)) => {
@@ -223,12 +223,12 @@ pub(super) struct ShareGroups {
 }
 
 impl ShareGroups {
-    pub fn group(&mut self, id: &str) -> &mut ShareGroup {
+    pub(crate) fn group(&mut self, id: &str) -> &mut ShareGroup {
         self.groups.entry(id.to_owned()).or_default()
     }
 
     /// Takes a call of any client. The polls of ordinary consumers show which records are committed.
-    pub fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
+    pub(crate) fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
         if let Some(Reply::Polled { records, .. }) = call.reply {
             // Transactions write the output topic, so only a read_committed consumer shows what is committed there.
             let is_committed = |topic: &str| topic == TOPIC || (topic == OUTPUT_TOPIC && call.client.is_read_committed);
@@ -244,7 +244,7 @@ impl ShareGroups {
     }
 
     /// The checks after every program has ended.
-    pub fn audit(&self, delivery_limit: i32) -> Check {
+    pub(crate) fn audit(&self, delivery_limit: i32) -> Check {
         self.groups
             .get(SHARE_GROUP)
             .map_or(Ok(()), |group| group.audit(&self.committed, delivery_limit))

@@ -8,9 +8,9 @@ mod share;
 
 use super::*;
 use crate::native::simulation::scenario::TOPIC;
-use crate::node::RebalanceEvent::{self, Assigned, Revoked};
-use crate::node::TransactionCommand::{self, Abort, Begin, Commit};
-use crate::node::{ConsumerRecord, Exception, GroupMetadata, ProducerRecord, RecordMetadata, SeekTo};
+use crate::protocol::node::RebalanceEvent::{self, Assigned, Revoked};
+use crate::protocol::node::TransactionCommand::{self, Abort, Begin, Commit};
+use crate::protocol::node::{ConsumerRecord, Exception, GroupMetadata, ProducerRecord, RecordMetadata, SeekTo};
 
 const POLL: Command = Command::Poll { timeout: Duration::ZERO };
 
@@ -188,7 +188,7 @@ fn only_a_later_commit_replaces_an_acknowledged_one() {
 
 #[test]
 fn transactional_offsets_are_acknowledged_by_the_commit() {
-    let offsets = vec![(partition(TOPIC), 4)];
+    let offsets = vec![(partition(TOPIC), 4.into())];
     let group = GroupMetadata::new("g".into());
     let send_offsets = TransactionCommand::SendOffsets { offsets, group };
     let sent = || {

@@ -9,8 +9,10 @@
 use bytes::Bytes;
 
 use super::{AUDITOR, AbortedOffsets, Call, Check, Client, Scope, violation};
-use crate::node::{Command, ConsumerRecord, Invariant, ProducerRecord, Reply, TopicPartition, TransactionCommand};
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{
+    Command, ConsumerRecord, Invariant, ProducerRecord, Reply, TopicPartition, TransactionCommand,
+};
 
 type Position = (TopicPartition, i64);
 
@@ -71,7 +73,7 @@ pub(super) struct Transactions {
 }
 
 impl Transactions {
-    pub fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
+    pub(crate) fn on_call(&mut self, call: Call<'_>, scope: Scope<'_>) -> Check {
         let client = call.client;
         match (call.command, call.reply) {
             (Command::Transaction(command), None) => self.transition(client, command, Phase::Started)?,
@@ -100,12 +102,12 @@ impl Transactions {
     }
 
     /// The partitions to which transactions have written.
-    pub fn partitions(&self) -> BTreeSet<&TopicPartition> {
+    pub(crate) fn partitions(&self) -> BTreeSet<&TopicPartition> {
         self.by_position.keys().map(|(partition, _)| partition).collect()
     }
 
     /// Checks that all of a transaction can be read if it was committed, or if anyone read a part of it.
-    pub fn audit(&self, aborted: &AbortedOffsets<'_>, scope: Scope<'_>) -> Check {
+    pub(crate) fn audit(&self, aborted: &AbortedOffsets<'_>, scope: Scope<'_>) -> Check {
         let is_missing = |partition: &TopicPartition, offset: i64| {
             let is_aborted = aborted
                 .get(partition)

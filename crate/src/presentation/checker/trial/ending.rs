@@ -9,20 +9,20 @@
 
 use super::faults::Recovery;
 use super::{Gap, Problem, Status, Trial};
-use crate::checker::backlog::is_same_work;
-use crate::checker::requirements::{Unmet, first_unmet};
-use crate::experiment::exercise::Requirement;
-use crate::history::state::groups;
-use crate::message::{Message, message};
-use crate::node::{Duration, GroupState, Instant};
-use crate::runner::{Ending, Lifecycle};
-use crate::sim::Replayable;
+use crate::basics::message::{Message, message};
+use crate::presentation::checker::backlog::is_same_work;
+use crate::presentation::checker::requirements::{Unmet, first_unmet};
+use crate::presentation::history::state::groups;
+use crate::protocol::node::{Duration, GroupState, Instant};
+use crate::simulator::experiment::exercise::Requirement;
+use crate::simulator::runner::{Ending, Lifecycle};
+use crate::simulator::sim::Replayable;
 
 /// The program is quiet once it has done nothing for this long.
 const QUIET_AFTER: Duration = Duration::from_ms(2_000);
 /// How long a run may continue after its last fault. It is longer than Kafka's default session timeout, and than its
 /// default transaction timeout plus the interval at which that is checked.
-pub(in crate::checker) const DURATION_MAX: Duration = Duration::from_ms(120_000);
+pub(in crate::presentation::checker) const DURATION_MAX: Duration = Duration::from_ms(120_000);
 /// How many events a run may have. A backlog or a long fault raises the limit by twice this number.
 const EVENTS_MAX: u64 = 100_000;
 
@@ -105,7 +105,7 @@ impl Trial {
     }
 
     /// What this run, which has passed, leaves untried.
-    pub fn gap(&self) -> Option<Gap> {
+    pub(crate) fn gap(&self) -> Option<Gap> {
         if self.points.is_empty() && self.trace.has_unrecorded_steps {
             return Some(Gap::TooManySteps);
         }

@@ -8,15 +8,15 @@
 //! A *control* is a command to the simulator, such as to kill a broker. To *plan* one is to schedule it for an instant.
 
 use super::{BeforeFault, RESTART_AFTER, Trial};
-use crate::checker::frame_faults::CONNECTION_CLOSES_AFTER;
-use crate::checker::points::{LEAD, Point, Variation};
-use crate::checker::step::{Step, StepKind};
-use crate::experiment::exercise::{ExerciseFault, LONG_FAULT};
-use crate::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
-use crate::history::state::{groups, servers};
-use crate::node::{Duration, GroupState, Instant};
-use crate::sim::Replayable;
-use crate::wire::Uuid;
+use crate::presentation::checker::frame_faults::CONNECTION_CLOSES_AFTER;
+use crate::presentation::checker::points::{LEAD, Point, Variation};
+use crate::presentation::checker::step::{Step, StepKind};
+use crate::presentation::history::state::{groups, servers};
+use crate::protocol::node::{Duration, GroupState, Instant};
+use crate::protocol::wire::Uuid;
+use crate::simulator::experiment::exercise::{ExerciseFault, LONG_FAULT};
+use crate::simulator::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
+use crate::simulator::sim::Replayable;
 
 /// How long a leader runs without its followers before it crashes. They stay in the ISR.
 const FOLLOWERS_LAG_FOR: Duration = Duration::from_ms(300);
@@ -156,7 +156,7 @@ impl Trial {
     }
 
     /// Whether the cluster allows the point's fault. A failover needs a follower to elect.
-    pub fn can_inject(&self, point: &Point) -> bool {
+    pub(crate) fn can_inject(&self, point: &Point) -> bool {
         if point.fault != ExerciseFault::Failover {
             return true;
         }

@@ -23,17 +23,17 @@ use super::points::{LEAD, Point};
 use super::requirements::Unmet;
 use super::step::Step;
 use super::trace::ProgramTrace;
-use crate::client::ConsumerState;
-use crate::experiment::exercise::Exercise;
-use crate::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
-use crate::history::run::Intervention;
+use crate::basics::message::Message;
+use crate::basics::ordered::BTreeMap;
 use crate::java::Race;
-use crate::lab::{Action, Lab};
-use crate::message::Message;
-use crate::node::{Duration, Instant};
-use crate::ordered::BTreeMap;
-use crate::runner::Lifecycle;
-use crate::sim::{Event, Fault, Replayable};
+use crate::kafka::client::ConsumerState;
+use crate::lab::simulation::{Action, Lab};
+use crate::presentation::history::run::Intervention;
+use crate::protocol::node::{Duration, Instant};
+use crate::simulator::experiment::exercise::Exercise;
+use crate::simulator::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
+use crate::simulator::runner::Lifecycle;
+use crate::simulator::sim::{Event, Fault, Replayable};
 
 /// The simulated time between two reviews.
 const REVIEW_EVERY: Duration = Duration::from_ms(500);
@@ -141,7 +141,7 @@ pub(super) struct Trial {
 impl Trial {
     /// Starts a run without faults. `lab` is at t = 0. `timing` changes the schedule of threads or of automatic commits
     /// for the whole run.
-    pub fn new(lab: Lab, exercise: Arc<Exercise>, timing: Option<JavaFault>) -> Trial {
+    pub(crate) fn new(lab: Lab, exercise: Arc<Exercise>, timing: Option<JavaFault>) -> Trial {
         let mut trial = Trial {
             awaits_exit: lab
                 .experiment()
@@ -174,7 +174,7 @@ impl Trial {
         trial
     }
 
-    pub fn name_of(&self, client: usize) -> &String {
+    pub(crate) fn name_of(&self, client: usize) -> &String {
         &self.lab.experiment().clients[client].name
     }
 
@@ -186,12 +186,12 @@ impl Trial {
             .position(|client| client.name == name)
     }
 
-    pub fn now(&self) -> Instant {
+    pub(crate) fn now(&self) -> Instant {
         self.reached.max(self.lab.now())
     }
 
     /// Whether the exercise's starter code calls the supplied `handle`, and the program under test does not.
-    pub fn ignores_handle(&self) -> bool {
+    pub(crate) fn ignores_handle(&self) -> bool {
         let program = self.lab.experiment().program_of(&self.exercise.client);
         // `kept` names a program's results. For Java those are only the records of `handle`, so the list is empty
         // unless the starter may call it. The list stays when the reader's program replaces the starter.
@@ -200,27 +200,27 @@ impl Trial {
         expects_handle && !self.trace.owners().any(calls_handle)
     }
 
-    pub fn instances(&self) -> impl Iterator<Item = Lifecycle<'_>> {
+    pub(crate) fn instances(&self) -> impl Iterator<Item = Lifecycle<'_>> {
         self.trace.owners().map(|owner| self.lab.programs().lifecycle(owner))
     }
 
     /// The clients that the instances of the program have created.
-    pub fn clients(&self) -> impl Iterator<Item = usize> {
+    pub(crate) fn clients(&self) -> impl Iterator<Item = usize> {
         self.trace
             .owners()
             .flat_map(|owner| self.lab.programs().clients_of(owner))
     }
 
-    pub fn consumers(&self) -> impl Iterator<Item = ConsumerState> {
+    pub(crate) fn consumers(&self) -> impl Iterator<Item = ConsumerState> {
         self.clients().filter_map(|client| self.lab.consumer_state(client))
     }
 
-    pub fn has_exited(&self) -> bool {
+    pub(crate) fn has_exited(&self) -> bool {
         self.instances().all(|instance| instance.ending.is_some())
     }
 
     /// A copy of this run that continues with these faults.
-    pub fn with_faults(&self, points: Vec<Point>, exercise: Arc<Exercise>, awaits_exit: bool) -> Trial {
+    pub(crate) fn with_faults(&self, points: Vec<Point>, exercise: Arc<Exercise>, awaits_exit: bool) -> Trial {
         Trial { points, exercise, awaits_exit, ..self.clone() }
     }
 
@@ -229,7 +229,7 @@ impl Trial {
     ///
     /// The copy has no requirements, because it only lists the program's steps. The returned exercise has the
     /// requirements for the runs with faults, which include the backlog's records.
-    pub fn with_backlog(&self) -> Option<(Trial, Exercise)> {
+    pub(crate) fn with_backlog(&self) -> Option<(Trial, Exercise)> {
         if self.has_exited() {
             return None;
         }
@@ -273,7 +273,7 @@ impl Trial {
     ///
     /// With a backlog, only an unmet requirement proves a mistake. The backlog is generated, so a correct program may
     /// be unable to read its records, or to finish them within the limits.
-    pub fn reported(&self, problem: Problem) -> Problem {
+    pub(crate) fn reported(&self, problem: Problem) -> Problem {
         match (&self.backlog, problem) {
             (None, problem) | (_, problem @ Problem::Unmet(Unmet::Requirement { .. })) => problem,
             (Some(backlog), _) => Problem::Incomplete(Gap::UnfinishedBacklog(backlog.first_value.clone())),
@@ -289,7 +289,7 @@ impl Trial {
     }
 
     /// Executes one event, or else does what is due before the next.
-    pub fn advance(&mut self) -> Status {
+    pub(crate) fn advance(&mut self) -> Status {
         // Run until the next fault begins, the next control is due or the next review, whichever is first. A control
         // precedes the events of its instant, so the run stops one microsecond before it.
         let point_at = self.points.get(self.begun_points).map(Point::begins);

@@ -6,12 +6,12 @@ mod text;
 use std::sync::Arc;
 
 pub(crate) use self::text::explain;
-use crate::experiment::Variant;
-use crate::history::run::WarmUp;
-use crate::history::unplayable::{RunError, Unplayable};
-use crate::message::{Message, message};
-use crate::view::narration::{Narrator, StepView};
-use crate::view::scene::{Scene, SceneOptions};
+use crate::basics::message::{Message, message};
+use crate::presentation::history::error::RunError;
+use crate::presentation::history::run::WarmUp;
+use crate::presentation::view::narration::{Narrator, StepView};
+use crate::presentation::view::scene::{Scene, SceneOptions};
+use crate::simulator::experiment::Variant;
 
 /// A lesson played to its end, as `steplog explain` prints it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,8 +29,8 @@ pub struct Explanation {
 }
 
 impl Explanation {
-    pub fn of(variant: &Variant, options: &SceneOptions) -> Result<Explanation, Unplayable> {
-        Ok(Explanation::with_seed(variant, None, options)?)
+    pub fn of(variant: &Variant, options: &SceneOptions) -> Result<Explanation, RunError> {
+        Explanation::with_seed(variant, None, options)
     }
 
     /// Plays the lesson. If a `seed` is given, it replaces the experiment's seed.

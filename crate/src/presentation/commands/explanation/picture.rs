@@ -4,16 +4,16 @@
 
 use unicode_width::UnicodeWidthStr;
 
-use crate::experiment::CellText;
-use crate::history::state::{GroupView, RowView};
-use crate::history::status::{RecordMark, Status};
-use crate::message::Language;
-use crate::node::{RecordState, TopicPartition};
-use crate::view::scene::shares::ShareView;
-use crate::view::scene::{
+use crate::basics::message::Language;
+use crate::presentation::history::state::{GroupView, RowView};
+use crate::presentation::history::status::{RecordMark, Status};
+use crate::presentation::view::scene::shares::ShareView;
+use crate::presentation::view::scene::{
     ClientView, Column, ListItem, NetworkFault, PartitionView, Reading, ReadingValue, RecordList, RecordView,
     ReplicaView, Scene,
 };
+use crate::protocol::node::{RecordState, TopicPartition};
+use crate::simulator::experiment::CellText;
 
 /// How many of the latest printed lines are shown.
 const OUTPUT_LINES: usize = 8;

@@ -2,10 +2,10 @@
 
 use super::Explanation;
 use super::picture::picture;
-use crate::commands::output::{ExitStatus, Output, escape_controls};
-use crate::experiment::Variant;
-use crate::message::{Argument, Language, Message, message};
-use crate::view::scene::SceneOptions;
+use crate::basics::message::{Argument, Language, Message, message};
+use crate::presentation::commands::output::{ExitStatus, Output, escape_controls};
+use crate::presentation::view::scene::SceneOptions;
+use crate::simulator::experiment::Variant;
 
 /// The columns of a log and the items of a list, about as many as the page shows.
 const COLUMNS: usize = 12;

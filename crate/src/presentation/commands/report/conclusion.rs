@@ -1,12 +1,12 @@
 //! The end of `steplog run`'s report on a lesson: the values of its counters, and the text of its last narration step.
 
-use crate::commands::explanation::Explanation;
-use crate::experiment::Variant;
-use crate::script::Measures;
-use crate::view::scene::{Reading, ReadingValue, SceneOptions};
+use crate::presentation::commands::explanation::Explanation;
+use crate::presentation::view::scene::{Reading, ReadingValue, SceneOptions};
+use crate::simulator::experiment::Variant;
+use crate::simulator::script::Measures;
 
 #[derive(Debug, Default)]
-pub struct Conclusion {
+pub(crate) struct Conclusion {
     /// Each counter as `label: value`.
     pub counters: Vec<String>,
     pub last_step: Option<String>,
@@ -15,7 +15,7 @@ pub struct Conclusion {
 impl Conclusion {
     /// The conclusion of a simulated run. It plays the lesson a second time, as the page does, because the narration
     /// needs the run's events, which `steplog run` does not keep.
-    pub fn simulated(variant: &Variant, seed: Option<u64>) -> Conclusion {
+    pub(crate) fn simulated(variant: &Variant, seed: Option<u64>) -> Conclusion {
         let presentation = &variant.presentation;
         if presentation.steps.is_empty() && presentation.counters.is_empty() {
             return Conclusion::default();
@@ -38,7 +38,7 @@ impl Conclusion {
 
     /// The conclusion of a run in real time, which has only the counters that its clients can measure. Narration and
     /// the other counters read the state of the nodes.
-    pub fn measured(variant: &Variant, measures: &Measures) -> Conclusion {
+    pub(crate) fn measured(variant: &Variant, measures: &Measures) -> Conclusion {
         let counters = variant.presentation.counters.iter();
         let counters =
             counters.filter_map(|counter| Some(format!("{}: {}", counter.label.en, counter.is.value(measures)?)));

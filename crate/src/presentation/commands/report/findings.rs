@@ -5,21 +5,23 @@
 //! value. An *unjudged* fact has no expected value for the chosen knobs. A fault *begins* when it is injected, and
 //! `Measures::fault_at` has the time of each that has begun, by the fault's index.
 
-use crate::experiment::{ClientKind, Experiment, Fault, FaultKind, Report, RunVerdict, Variant, When};
-use crate::message::{Message, message};
-use crate::node::{AdminCommand, Duration};
-use crate::runner::Unfinished;
-use crate::script::Measures;
-use crate::script::expression::{Expr, Ids, Value};
-use crate::script::program::{Program, StatementKind};
-use crate::spelling::excerpt;
+use crate::basics::message::{Message, message};
+use crate::basics::spelling::excerpt;
+use crate::protocol::node::Duration;
+use crate::simulator::experiment::{Experiment, Fault, FaultKind, Report, RunVerdict, Variant, When};
+use crate::simulator::runner::Unfinished;
+use crate::simulator::script::ClientKind;
+use crate::simulator::script::Measures;
+use crate::simulator::script::expression::{Expr, Ids, Value};
+use crate::simulator::script::program::AdminCall;
+use crate::simulator::script::program::{Program, StatementKind};
 
 /// After a timeout, the report suggests a time limit that is this many times as long.
 const SUGGESTED_LIMIT_FACTOR: u64 = 6;
 
 /// Why a run stopped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Ending {
+pub(crate) enum Ending {
     /// The programs finished, or one of them failed.
     Ended,
     /// `--until` stopped it.
@@ -29,7 +31,7 @@ pub enum Ending {
 }
 
 /// A finished run with everything that its report needs.
-pub struct Run<'a> {
+pub(crate) struct Run<'a> {
     pub variant: &'a Variant,
     pub report: Report,
     pub measures: &'a Measures,
@@ -42,7 +44,7 @@ pub struct Run<'a> {
 }
 
 impl<'a> Run<'a> {
-    pub fn new(
+    pub(crate) fn new(
         variant: &'a Variant,
         report: Report,
         measures: &'a Measures,
@@ -186,9 +188,7 @@ fn starts_at_latest(experiment: &Experiment, client: &str) -> Option<Message> {
         .iter()
         .flat_map(|program| &program.steps)
         .any(|step| match &step.what {
-            StatementKind::Admin(AdminCommand::AlterConfigs { changes, .. }) => {
-                changes.iter().any(|(key, _)| key == KEY)
-            }
+            StatementKind::Admin(AdminCall::AlterConfigs { changes, .. }) => changes.iter().any(|(key, _)| key == KEY),
             _ => false,
         });
     (!is_set).then(|| message!("report-starts-at-latest", client = client.name, group))

@@ -4,9 +4,9 @@ use serde::Serialize;
 
 use super::findings::Run;
 use super::trace_hash;
-use crate::experiment::{Expected, Judged, RunVerdict};
-use crate::ordered::BTreeMap;
-use crate::script::expression::Value;
+use crate::basics::ordered::BTreeMap;
+use crate::simulator::experiment::{Expected, Judged, RunVerdict};
+use crate::simulator::script::expression::Value;
 
 #[derive(Serialize)]
 struct JsonReport<'a> {
@@ -31,7 +31,7 @@ struct JsonFact<'a> {
     expected: JsonValue<'a>,
     holds: Option<bool>,
     book: Option<JsonValue<'a>>,
-    /// The expected value as text. This key and `value_text` remain because release 0.2.0 of the npm package has them.
+    /// The expected value as text.
     expected_text: String,
     /// The value as text, which is present only for a list or a text.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -11,14 +11,14 @@ use self::conclusion::Conclusion;
 use self::findings::{Ending, Run};
 use self::text::Length;
 use super::output::{ExitStatus, Output, escape_controls};
-use crate::experiment::{Experiment, Report, RunMode, Variant};
-use crate::history::unplayable::RunError;
-use crate::lab::Lab;
-use crate::message::{Argument, Language, Message, message};
-use crate::node::Duration;
-use crate::runner::Unfinished;
-use crate::script::Measures;
-use crate::sim::NoTrace;
+use crate::basics::message::{Argument, Language, Message, message};
+use crate::lab::simulation::Lab;
+use crate::presentation::history::error::RunError;
+use crate::protocol::node::Duration;
+use crate::simulator::experiment::{Experiment, Report, RunMode, Variant};
+use crate::simulator::runner::Unfinished;
+use crate::simulator::script::Measures;
+use crate::simulator::sim::NoTrace;
 
 /// The options of `steplog run` that apply in every run mode.
 #[derive(Debug, Clone, Copy)]
@@ -37,7 +37,7 @@ pub(crate) struct RunOptions {
 
 impl RunOptions {
     /// The cluster time at which the run stops.
-    pub fn limit(&self) -> Duration {
+    pub(crate) fn limit(&self) -> Duration {
         self.until.unwrap_or(self.time_limit)
     }
 
@@ -74,8 +74,8 @@ pub(crate) fn unsupported(experiment: &Experiment, mode: RunMode, language: Lang
 
 /// The cluster at t = 0, without a trace. `seed` replaces the experiment's own.
 pub(crate) fn warmed_up(experiment: &Experiment, seed: Option<u64>) -> Result<Lab, RunError> {
-    let mut lab = Lab::create(Arc::new(experiment.clone()), seed).map_err(RunError::Config)?;
-    while lab.step_warm_up(&mut NoTrace).map_err(RunError::WarmUp)? {}
+    let mut lab = Lab::new(Arc::new(experiment.clone()), seed).map_err(RunError::Config)?;
+    lab.warm_up(&mut NoTrace).map_err(RunError::WarmUp)?;
     Ok(lab)
 }
 

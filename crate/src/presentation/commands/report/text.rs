@@ -9,14 +9,14 @@
 
 use super::findings::{Ending, Run, seconds};
 use super::{Conclusion, trace_hash};
-use crate::commands::file_text::file_text;
-use crate::commands::output::escape_controls;
-use crate::commands::table;
-use crate::experiment::{Expected, Experiment, Fact, FactKind, Judged, RunMode, RunVerdict};
-use crate::message::{Language, message};
-use crate::ordered::BTreeMap;
-use crate::script::Measures;
-use crate::script::expression::{Expr, Value};
+use crate::basics::message::{Language, message};
+use crate::basics::ordered::BTreeMap;
+use crate::presentation::commands::file_text::file_text;
+use crate::presentation::commands::output::escape_controls;
+use crate::presentation::commands::table;
+use crate::simulator::experiment::{Expected, Experiment, Fact, FactKind, Judged, RunMode, RunVerdict};
+use crate::simulator::script::Measures;
+use crate::simulator::script::expression::{Expr, Value};
 
 /// A longer value continues in the next line of its cell.
 const CELL_WIDTH: u16 = 48;
@@ -28,13 +28,13 @@ const CHARACTERS_MAX: usize = 200;
 
 /// Whether long values, lines and lists are shortened.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Length {
+pub(crate) enum Length {
     Bounded,
     Full,
 }
 
 /// The whole report: a heading, the table of facts, the sections with details, and a summary.
-pub fn text(run: &Run<'_>, conclusion: &Conclusion, length: Length) -> String {
+pub(crate) fn text(run: &Run<'_>, conclusion: &Conclusion, length: Length) -> String {
     let mut text = heading(run);
     if !run.report.facts.is_empty() {
         text += &format!("\n{}", facts(run, length));
@@ -132,7 +132,7 @@ fn fetched_batches(experiment: &Experiment, measures: &Measures) -> Vec<String> 
 }
 
 /// Joins the lines, each with a line break. With a bounded length, a note replaces the middle of a long list.
-pub fn lines(mut lines: Vec<String>, length: Length, language: Language) -> String {
+pub(crate) fn lines(mut lines: Vec<String>, length: Length, language: Language) -> String {
     // The note takes a line itself, so a list that is only one line too long is not shortened.
     if length == Length::Bounded && lines.len() > LINES_MAX + 1 {
         const LAST_LINES: usize = 2;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use crate::node::Instant;
+use crate::protocol::node::Instant;
 
 const BLOCK_BATCHES: usize = 128;
 
@@ -38,7 +38,7 @@ impl AppendTimes {
     }
 
     /// When the batch that contains `offset` was appended.
-    pub fn get(&self, offset: i64) -> Option<Instant> {
+    pub(crate) fn get(&self, offset: i64) -> Option<Instant> {
         let block = &self.0[self.block_of(offset)?];
         let next_batch = block.partition_point(|(base_offset, _)| *base_offset <= offset);
         let (_, appended_at) = block[next_batch - 1];

@@ -14,11 +14,11 @@ use super::meter::TopicMeters;
 use super::offset_set::OffsetSet;
 use super::partitions::is_user_topic;
 use super::{ClientHistory, History, kept_prefix};
-use crate::history::recording::Processing;
-use crate::lab::Lab;
-use crate::node::{ConsumerRecord, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::runner::ProcessedRecord;
+use crate::basics::ordered::BTreeMap;
+use crate::lab::simulation::Lab;
+use crate::presentation::history::recording::Processing;
+use crate::protocol::node::{ConsumerRecord, TopicPartition};
+use crate::simulator::runner::ProcessedRecord;
 
 /// How many of a client's newest received records a summarized history keeps; likewise of the processed ones.
 const RECENT_RECORDS: usize = 64;
@@ -109,7 +109,7 @@ fn insert_offset(offsets: &mut OffsetsByPartition, record: &ProcessedRecord) -> 
 }
 
 impl Received {
-    pub fn new(record: &ConsumerRecord) -> Received {
+    pub(crate) fn new(record: &ConsumerRecord) -> Received {
         Received {
             partition: record.partition.clone(),
             offset: record.offset,
@@ -124,7 +124,7 @@ impl Received {
 
 impl ClientRecords {
     /// The highest offset in this range that the client has received.
-    pub fn last_received(&self, partition: &TopicPartition, among: &Range<i64>) -> Option<i64> {
+    pub(crate) fn last_received(&self, partition: &TopicPartition, among: &Range<i64>) -> Option<i64> {
         self.received_offsets
             .values()
             .filter_map(|offsets| offsets.get(partition)?.last(among.clone()))
@@ -216,7 +216,7 @@ impl ClientRecords {
 
 impl History {
     /// Whether a client or a member of its group has processed an offset.
-    pub fn is_processed(&self, client: usize, group: Option<&str>, record: &Received) -> bool {
+    pub(crate) fn is_processed(&self, client: usize, group: Option<&str>, record: &Received) -> bool {
         let has_record = |processed: &OffsetsByPartition| {
             processed
                 .get(&record.partition)

@@ -7,15 +7,15 @@
 use super::client_records::{ClientRecords, Missed};
 use super::sends::{ProducerBatch, SendOptions};
 use super::{History, PartitionHistory, Send, SendState, Sender};
-use crate::history::recording::Recording;
-use crate::lab::Lab;
-use crate::node::{
-    CallId, Command, ConsumerRecord, EffectKind, ExtendedCommand, Input, Instant, Note, RawResponse, RebalanceEvent,
-    Reply, TopicPartition, TransactionCommand,
+use crate::basics::ordered::BTreeMap;
+use crate::lab::simulation::Lab;
+use crate::presentation::history::recording::Recording;
+use crate::protocol::node::{
+    CallId, Command, ConsumerRecord, EffectKind, Input, Instant, Note, RawResponse, RebalanceEvent, Reply,
+    TopicPartition, TransactionCommand,
 };
-use crate::ordered::BTreeMap;
-use crate::sim::{Event, EventKind, WriteId};
-use crate::wire::ErrorCode;
+use crate::protocol::wire::ErrorCode;
+use crate::simulator::sim::{Event, EventKind, WriteId};
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ClientHistory {
@@ -75,7 +75,7 @@ impl ClientHistory {
         }
     }
 
-    pub fn is_closing(&self) -> bool {
+    pub(crate) fn is_closing(&self) -> bool {
         self.closing.is_some()
     }
 
@@ -182,7 +182,7 @@ impl History {
             Command::Close { .. } => client.closing = Some(call),
             Command::Assign { partitions } => client.assigned = partitions.clone(),
             Command::Subscribe { .. } | Command::Unsubscribe => client.assigned.clear(),
-            Command::Extended(ExtendedCommand::Unread { returned, .. }) => {
+            Command::Unread { returned, .. } => {
                 self.consumed -= client.records.take_back(*returned) as u64;
             }
             Command::Transaction(TransactionCommand::Begin) => {

@@ -1,7 +1,7 @@
 //! Counts records, in all and in each of the last seconds.
 
-use crate::node::Instant;
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::Instant;
 
 const SECOND_US: u64 = 1_000_000;
 
@@ -42,7 +42,7 @@ impl Meter {
     }
 
     /// Records per second. `now` is not before the last record.
-    pub fn rate(&self, now: Instant) -> f64 {
+    pub(crate) fn rate(&self, now: Instant) -> f64 {
         let first = (now.0 / SECOND_US).saturating_sub(SECONDS - 1);
         let records: u64 = (first..self.last_second + 1)
             .map(|second| self.recent[slot(second)])

@@ -38,11 +38,11 @@ use super::fault::Appearance;
 use super::recording::{JavaNote, Recording};
 use super::state::{self, GroupView, OffsetView, client_of, latest_leader, node_of};
 use super::status::Status;
-use crate::lab::Lab;
-use crate::node::{EffectKind, Input, Note, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::runner::ProgramNote;
-use crate::sim::{Event, EventKind, Fault, FrameAction, LostWhy, ProcessId, WriteId};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::lab::simulation::Lab;
+use crate::protocol::node::{EffectKind, Input, Note, TopicPartition};
+use crate::simulator::runner::ProgramNote;
+use crate::simulator::sim::{Event, EventKind, Fault, FrameAction, LostWhy, ProcessId, WriteId};
 
 /// A live run is summarized once it has sent, appended and received more records than this in all.
 const DETAILED_RECORDS_MAX: u64 = 2_000;
@@ -100,12 +100,12 @@ pub(crate) struct History {
 
 impl History {
     /// The history before the warm-up, which has `first_event` events.
-    pub fn new(first_event: u64) -> History {
+    pub(crate) fn new(first_event: u64) -> History {
         History { first_event, ..History::default() }
     }
 
     /// The groups of [`state::groups`], with the progress of share groups, which a group coordinator does not have.
-    pub fn groups(&self, lab: &Lab) -> Vec<GroupView> {
+    pub(crate) fn groups(&self, lab: &Lab) -> Vec<GroupView> {
         let mut groups = state::groups(lab);
         for share in &self.shares.partitions {
             let partition = share.partition.clone();
@@ -126,13 +126,13 @@ impl History {
     }
 
     /// Whether the network between two processes is cut, in either direction.
-    pub fn is_cut(&self, one: ProcessId, other: ProcessId) -> bool {
+    pub(crate) fn is_cut(&self, one: ProcessId, other: ProcessId) -> bool {
         let is_isolated = self.isolated.contains(&one) || self.isolated.contains(&other);
         one != other && (is_isolated || self.cut_links.contains(&(one.min(other), one.max(other))))
     }
 
     /// Adds the next event. `lab` is at or after it.
-    pub fn add(&mut self, event: &Event, lab: &Lab, recording: &Recording) {
+    pub(crate) fn add(&mut self, event: &Event, lab: &Lab, recording: &Recording) {
         self.events = event.id.ordinal + 1;
         let client = event.process().and_then(|process| client_of(lab, process));
         if let Some(client) = client {
@@ -170,7 +170,7 @@ impl History {
     }
 
     /// Replaces the older records with counts, if there are many. `lab` is at the last event.
-    pub fn summarize(&mut self, lab: &Lab) {
+    pub(crate) fn summarize(&mut self, lab: &Lab) {
         self.is_summarized |= self.sends.count() as u64 + self.produced + self.consumed > DETAILED_RECORDS_MAX;
         if self.is_summarized {
             self.summarize_sends();
@@ -202,7 +202,7 @@ impl History {
                 }
             }
             Fault::CutLink { between, .. } => self.cut_links.push(ordered(between)),
-            Fault::MendLink { between, .. } => self.cut_links.retain(|link| *link != ordered(between)),
+            Fault::HealLink { between, .. } => self.cut_links.retain(|link| *link != ordered(between)),
             Fault::Isolate(process) => self.isolated.push(process),
             Fault::Reconnect(process) => self.isolated.retain(|isolated| *isolated != process),
             Fault::Frame { write, action: FrameAction::Hold(_) } => _ = self.frame_faults.insert(write),

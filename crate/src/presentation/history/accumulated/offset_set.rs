@@ -21,7 +21,7 @@ fn locate(offset: i64) -> (i64, usize, u64) {
 
 impl OffsetSet {
     /// Adds an offset, and returns whether it is new.
-    pub fn insert(&mut self, offset: i64) -> bool {
+    pub(crate) fn insert(&mut self, offset: i64) -> bool {
         let (first, word, bit) = locate(offset);
         let index = match self.0.binary_search_by_key(&first, |(first, _)| *first) {
             Ok(index) => index,
@@ -37,31 +37,31 @@ impl OffsetSet {
         is_new
     }
 
-    pub fn remove(&mut self, offset: i64) {
+    pub(crate) fn remove(&mut self, offset: i64) {
         let (first, word, bit) = locate(offset);
         if let Ok(index) = self.0.binary_search_by_key(&first, |(first, _)| *first) {
             Arc::make_mut(&mut self.0[index].1)[word] &= !bit;
         }
     }
 
-    pub fn contains(&self, offset: i64) -> bool {
+    pub(crate) fn contains(&self, offset: i64) -> bool {
         let (first, word, bit) = locate(offset);
         self.0
             .binary_search_by_key(&first, |(first, _)| *first)
             .is_ok_and(|index| self.0[index].1[word] & bit != 0)
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
     /// How many of its offsets are in `range`.
-    pub fn count(&self, range: Range<i64>) -> usize {
+    pub(crate) fn count(&self, range: Range<i64>) -> usize {
         self.words(range).map(|(_, word)| word.count_ones() as usize).sum()
     }
 
     /// Its highest offset in `range`.
-    pub fn last(&self, range: Range<i64>) -> Option<i64> {
+    pub(crate) fn last(&self, range: Range<i64>) -> Option<i64> {
         // The logarithm of a word is the index of its highest set bit.
         self.words(range)
             .filter_map(|(first, word)| Some(first + i64::from(word.checked_ilog2()?)))

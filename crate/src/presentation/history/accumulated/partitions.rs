@@ -10,13 +10,13 @@ use super::meter::Meter;
 use super::offset_set::OffsetSet;
 use super::sends::Sends;
 use super::{Append, History, Rejection, ReplicaHistory, Send, SendState, frame_read};
-use crate::history::recording::Recording;
-use crate::history::status::RecordMark;
-use crate::node::{Effect, EffectKind, Note, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::record::MARKER_BYTES;
-use crate::sim::Event;
-use crate::wire::ApiKey;
+use crate::basics::ordered::BTreeMap;
+use crate::presentation::history::recording::Recording;
+use crate::presentation::history::status::RecordMark;
+use crate::protocol::node::{Effect, EffectKind, Note, TopicPartition};
+use crate::protocol::record::MARKER_BYTES;
+use crate::protocol::wire::ApiKey;
+use crate::simulator::sim::Event;
 
 /// How many offsets at the end of each log a summarized history shows one by one.
 pub(crate) const TAIL_OFFSETS: i64 = 32;
@@ -58,7 +58,7 @@ pub(crate) struct Leadership {
 
 impl Leadership {
     /// The leadership that a [`Note::PartitionChanged`] reports. Any other note has none.
-    pub fn of(note: &Note) -> Option<Self> {
+    pub(crate) fn of(note: &Note) -> Option<Self> {
         match note {
             Note::PartitionChanged {
                 leader,
@@ -105,7 +105,7 @@ impl PartitionHistory {
     }
 
     /// The send that the leader of this epoch wrote at this offset.
-    pub fn send_at(&self, leader_epoch: i32, offset: i64) -> Option<usize> {
+    pub(crate) fn send_at(&self, leader_epoch: i32, offset: i64) -> Option<usize> {
         let ((_, base_offset), batch_sends) = self
             .appends
             .range((leader_epoch, 0)..=(leader_epoch, offset.max(0)))
@@ -114,7 +114,7 @@ impl PartitionHistory {
     }
 
     /// The mark of a record whose send is only counted, because a summarized history no longer keeps it.
-    pub fn older_mark(&self, leader_epoch: i32, offset: i64) -> Option<RecordMark> {
+    pub(crate) fn older_mark(&self, leader_epoch: i32, offset: i64) -> Option<RecordMark> {
         let is_duplicate = self.epochs.get(&leader_epoch)?.duplicates.contains(offset);
         is_duplicate.then_some(RecordMark::Duplicate)
     }
@@ -158,7 +158,7 @@ impl PartitionHistory {
 
 impl History {
     /// The send that a replica has or has had at an offset, unless it is only counted.
-    pub fn send_in_replica(&self, partition: &TopicPartition, node: i32, offset: i64) -> Option<&Send> {
+    pub(crate) fn send_in_replica(&self, partition: &TopicPartition, node: i32, offset: i64) -> Option<&Send> {
         let partition = self.partitions.get(partition)?;
         let leader_epoch = partition.replicas.get(&node)?.epoch_at(offset)?;
         self.sends.get(partition.send_at(leader_epoch, offset)?)

@@ -3,14 +3,14 @@
 use serde::Serialize;
 
 use super::frame_read;
-use crate::history::recording::Recording;
-use crate::history::story::sent_bytes;
-use crate::node::Note;
-use crate::record::Batch;
-use crate::sim::{Cause, Event};
-use crate::wire::frame::without_prefix;
-use crate::wire::messages::produce::ProduceRequest;
-use crate::wire::{ErrorCode, RequestFrame};
+use crate::presentation::history::recording::Recording;
+use crate::presentation::history::story::sent_bytes;
+use crate::protocol::node::Note;
+use crate::protocol::record::Batch;
+use crate::protocol::wire::frame::without_prefix;
+use crate::protocol::wire::messages::produce::ProduceRequest;
+use crate::protocol::wire::{ErrorCode, RequestFrame};
+use crate::simulator::sim::{Cause, Event};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]

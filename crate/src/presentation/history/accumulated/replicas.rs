@@ -36,7 +36,7 @@ struct EpochStart {
 impl ReplicaHistory {
     /// The ranges of offsets below `end` that the log has received from the leader of this epoch, even if it has since
     /// deleted them. Ranges that the replica skipped count for every epoch.
-    pub fn ranges_of(&self, leader_epoch: i32, end: i64) -> impl Iterator<Item = Range<i64>> {
+    pub(crate) fn ranges_of(&self, leader_epoch: i32, end: i64) -> impl Iterator<Item = Range<i64>> {
         // Each epoch ends where the next one begins.
         let epoch_ends = self.epochs.iter().skip(1).map(|next| next.offset).chain([end]);
         self.epochs
@@ -47,12 +47,12 @@ impl ReplicaHistory {
     }
 
     /// The leader epoch of an offset, unless the replica skipped that offset.
-    pub fn epoch_at(&self, offset: i64) -> Option<i32> {
+    pub(crate) fn epoch_at(&self, offset: i64) -> Option<i32> {
         self.epochs.iter().rfind(|start| start.offset <= offset)?.epoch
     }
 
     /// Whether both logs have the same leaders' records below `end`.
-    pub fn agrees_with(&self, other: &ReplicaHistory, end: i64) -> bool {
+    pub(crate) fn agrees_with(&self, other: &ReplicaHistory, end: i64) -> bool {
         let is_below = |start: &&EpochStart| start.offset < end;
         self.epochs
             .iter()

@@ -12,15 +12,15 @@ use bytes::Bytes;
 
 use super::partitions::is_user_topic;
 use super::{History, TAIL_OFFSETS, kept_prefix};
-use crate::history::story::sent_bytes;
-use crate::node::{ObservedRecord, ProducerRecord, TopicPartition};
-use crate::numbered;
-use crate::ordered::BTreeMap;
-use crate::record::one_record_size_upper_bound;
-use crate::sim::{Cause, Event, ProcessId, WriteId};
-use crate::wire::RequestFrame;
-use crate::wire::frame::without_prefix;
-use crate::wire::messages::produce::ProduceRequest;
+use crate::basics::numbered;
+use crate::basics::ordered::BTreeMap;
+use crate::presentation::history::story::sent_bytes;
+use crate::protocol::node::{ObservedRecord, ProducerRecord, TopicPartition};
+use crate::protocol::record::one_record_size_upper_bound;
+use crate::protocol::wire::RequestFrame;
+use crate::protocol::wire::frame::without_prefix;
+use crate::protocol::wire::messages::produce::ProduceRequest;
+use crate::simulator::sim::{Cause, Event, ProcessId, WriteId};
 
 /// How many of the newest sends a summarized history keeps, besides the pending ones and those at the end of each log.
 const RECENT_SENDS: usize = 128;
@@ -152,17 +152,17 @@ impl Send {
 
 impl Sends {
     /// The sends that are kept one by one. That is all of them, unless the history is summarized.
-    pub fn recent(&self) -> &[Arc<Send>] {
+    pub(crate) fn recent(&self) -> &[Arc<Send>] {
         &self.recent
     }
 
     /// The number of sent records. A real client's record counts once, however many attempts it took.
-    pub fn count(&self) -> usize {
+    pub(crate) fn count(&self) -> usize {
         self.count - self.extra_attempts
     }
 
     /// How many were acknowledged, and how many failed.
-    pub fn results(&self) -> (usize, usize) {
+    pub(crate) fn results(&self) -> (usize, usize) {
         let in_state = |state| {
             self.recent
                 .iter()
@@ -172,16 +172,16 @@ impl Sends {
         (self.older_acknowledged + in_state(SendState::Acknowledged), self.older_failed + in_state(SendState::Failed))
     }
 
-    pub fn pending(&self) -> usize {
+    pub(crate) fn pending(&self) -> usize {
         self.recent.iter().filter(|send| send.is_pending()).count()
     }
 
     /// The index of a send in [`Sends::recent`].
-    pub fn index_of(&self, id: usize) -> Option<usize> {
+    pub(crate) fn index_of(&self, id: usize) -> Option<usize> {
         numbered::index_of(&self.recent, id, |send| send.id)
     }
 
-    pub fn get(&self, id: usize) -> Option<&Send> {
+    pub(crate) fn get(&self, id: usize) -> Option<&Send> {
         Some(&self.recent[self.index_of(id)?])
     }
 
@@ -328,7 +328,7 @@ impl Sends {
     }
 
     /// The sends in a Produce request.
-    pub fn ids_in(&self, request: WriteId) -> Vec<usize> {
+    pub(crate) fn ids_in(&self, request: WriteId) -> Vec<usize> {
         self.batches_in(request)
             .iter()
             .flat_map(|batch| &batch.sends)
@@ -348,7 +348,7 @@ impl Sends {
 
 impl History {
     /// The send that a leader of this epoch wrote at this offset.
-    pub fn send_at(&self, partition: &TopicPartition, leader_epoch: i32, offset: i64) -> Option<usize> {
+    pub(crate) fn send_at(&self, partition: &TopicPartition, leader_epoch: i32, offset: i64) -> Option<usize> {
         self.partitions.get(partition)?.send_at(leader_epoch, offset)
     }
 

@@ -5,12 +5,12 @@
 
 use std::ops::Range;
 
-use crate::disk::Slice;
-use crate::node::{EffectKind, GroupState, Instant, Note, RecordState, ShareTransition, TopicPartition};
-use crate::sim::{Event, ProcessId};
-use crate::wire::frame::without_prefix;
-use crate::wire::messages::share::heartbeat::ShareGroupHeartbeatRequest;
-use crate::wire::{ApiKey, RequestFrame};
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{EffectKind, GroupState, Instant, Note, RecordState, ShareTransition, TopicPartition};
+use crate::protocol::wire::frame::without_prefix;
+use crate::protocol::wire::messages::share::heartbeat::ShareGroupHeartbeatRequest;
+use crate::protocol::wire::{ApiKey, RequestFrame};
+use crate::simulator::sim::{Event, ProcessId};
 
 /// How many ranges below a start offset a summarized history keeps. The ranges above it need no limit here, because the
 /// leader limits how many records are in flight.
@@ -63,7 +63,7 @@ impl DeliveryState {
 
 impl SharePartitionHistory {
     /// Every offset whose state is known, including the undelivered ones below `high_watermark`.
-    pub fn states(&self, high_watermark: i64) -> Vec<(Range<i64>, DeliveryState)> {
+    pub(crate) fn states(&self, high_watermark: i64) -> Vec<(Range<i64>, DeliveryState)> {
         let mut states = Vec::new();
         let mut unlisted_from = self.start_offset;
         for (offsets, state) in &self.ranges {
@@ -77,12 +77,12 @@ impl SharePartitionHistory {
     }
 
     /// Whether the group has acknowledged or archived any record.
-    pub fn has_finished_records(&self) -> bool {
+    pub(crate) fn has_finished_records(&self) -> bool {
         self.ranges.iter().any(|(_, state)| state.is_finished())
     }
 
     /// The offsets from the start offset on that are neither acknowledged nor archived (KIP-1226).
-    pub fn lag(&self, high_watermark: i64) -> i64 {
+    pub(crate) fn lag(&self, high_watermark: i64) -> i64 {
         let unfinished = self
             .states(high_watermark)
             .into_iter()
@@ -147,11 +147,11 @@ impl SharePartitionHistory {
 }
 
 impl Shares {
-    pub fn partition(&self, group: &str, partition: &TopicPartition) -> Option<&SharePartitionHistory> {
+    pub(crate) fn partition(&self, group: &str, partition: &TopicPartition) -> Option<&SharePartitionHistory> {
         self.partitions.get(self.index_of(group, partition)?)
     }
 
-    pub fn process_of(&self, member_id: &str) -> Option<ProcessId> {
+    pub(crate) fn process_of(&self, member_id: &str) -> Option<ProcessId> {
         Some(self.members.iter().find(|member| member.id == member_id)?.process)
     }
 

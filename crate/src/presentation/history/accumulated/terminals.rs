@@ -8,9 +8,9 @@ use std::sync::Arc;
 
 use super::sends::{ProducerBatch, SendOptions, Sends};
 use super::{History, SendState, Sender};
-use crate::node::{CallId, EffectKind, Input, Note, Observation, ProducerRecord};
-use crate::ordered::BTreeMap;
-use crate::sim::{Event, EventKind, ProcessId, WriteId};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{CallId, EffectKind, Input, Note, Observation, ProducerRecord};
+use crate::simulator::sim::{Event, EventKind, ProcessId, WriteId};
 
 /// The pending sends of the tool that runs in a terminal.
 #[derive(Debug, Clone, Default)]

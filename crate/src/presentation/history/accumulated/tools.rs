@@ -5,10 +5,10 @@
 
 use super::sends::SendOptions;
 use super::{ClientHistory, History, SendState, Sender};
-use crate::experiment::ClientKind;
-use crate::node::{Input, Instant, Note, ProducerRecord, ToolNote};
-use crate::sim::{Event, EventKind, ProcessId};
-use crate::wire::ErrorCode;
+use crate::protocol::node::{Input, Instant, Note, ProducerRecord, ToolNote};
+use crate::protocol::wire::ErrorCode;
+use crate::simulator::script::ClientKind;
+use crate::simulator::sim::{Event, EventKind, ProcessId};
 
 /// How many consumers of a terminal are kept before its latest. A loop over groups would otherwise fill the scene.
 const EARLIER_CONSUMERS_MAX: usize = 3;
@@ -30,7 +30,7 @@ pub(crate) struct ToolClient {
 }
 
 impl ToolClient {
-    pub fn sender(&self) -> Sender {
+    pub(crate) fn sender(&self) -> Sender {
         if self.is_replaced {
             return Sender::EarlierConsumer(self.number);
         }

@@ -3,12 +3,12 @@
 use std::ops::Range;
 
 use super::Observer;
-use crate::experiment::ClientKind;
-use crate::history::accumulated::{ClientHistory, Missed, Processed, Received};
-use crate::history::state::{GroupView, MemberView};
-use crate::history::status::Status;
-use crate::node::TopicPartition;
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::presentation::history::accumulated::{ClientHistory, Missed, Processed, Received};
+use crate::presentation::history::state::{GroupView, MemberView};
+use crate::presentation::history::status::Status;
+use crate::protocol::node::TopicPartition;
+use crate::simulator::script::ClientKind;
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Consumed<'a> {
@@ -19,7 +19,7 @@ pub(crate) enum Consumed<'a> {
 }
 
 impl Consumed<'_> {
-    pub fn partition(&self) -> &TopicPartition {
+    pub(crate) fn partition(&self) -> &TopicPartition {
         match self {
             Consumed::Processed(processed) => &processed.record.partition,
             Consumed::Skipped(record) => &record.partition,
@@ -28,12 +28,12 @@ impl Consumed<'_> {
 }
 
 impl<'a> Observer<'a> {
-    pub fn group_of(&self, client: usize) -> Option<&GroupView> {
+    pub(crate) fn group_of(&self, client: usize) -> Option<&GroupView> {
         self.group(self.config(client).get("group.id")?)
     }
 
     /// The group member that a consumer is. A consumer that has crashed is a member until its session times out.
-    pub fn member(&self, client: usize) -> Option<&MemberView> {
+    pub(crate) fn member(&self, client: usize) -> Option<&MemberView> {
         let history = self.history.clients.get(client)?;
         let instance_id = self.config(client).remove("group.instance.id");
         let mut members = self.group_of(client).into_iter().flat_map(|group| &group.members);
@@ -54,7 +54,7 @@ impl<'a> Observer<'a> {
 
     /// The partitions that a consumer has assigned itself, or that its coordinator has assigned to it and it has not
     /// revoked.
-    pub fn assignment(&self, client: usize) -> Vec<TopicPartition> {
+    pub(crate) fn assignment(&self, client: usize) -> Vec<TopicPartition> {
         let Some(history) = self.history.clients.get(client) else { return Vec::new() };
         let Some(member) = self.member(client) else { return history.assigned.clone() };
         member
@@ -66,7 +66,7 @@ impl<'a> Observer<'a> {
     }
 
     /// A consumer's position in each partition of its assignment. A consumer that has crashed has none.
-    pub fn positions(&self, client: usize) -> Vec<(TopicPartition, i64)> {
+    pub(crate) fn positions(&self, client: usize) -> Vec<(TopicPartition, i64)> {
         let declared = self.snapshot.lab.experiment().clients.get(client);
         let is_consumer = declared.is_some_and(|declared| declared.kind == ClientKind::Consumer);
         if !is_consumer || self.client_status(client) == Status::Crashed {
@@ -79,7 +79,7 @@ impl<'a> Observer<'a> {
     }
 
     /// The deleted offsets that a client's position has passed, and that no member of its group has received.
-    pub fn missed(&self, client: usize) -> &[Missed] {
+    pub(crate) fn missed(&self, client: usize) -> &[Missed] {
         let clients = 0..self.history.clients.len();
         let by_client = self
             .missed
@@ -125,7 +125,7 @@ impl<'a> Observer<'a> {
     }
 
     /// What any of these clients has missed, as disjoint ascending ranges.
-    pub fn missed_offsets(&self, clients: &[usize]) -> BTreeMap<TopicPartition, Vec<Range<i64>>> {
+    pub(crate) fn missed_offsets(&self, clients: &[usize]) -> BTreeMap<TopicPartition, Vec<Range<i64>>> {
         let mut missed: Vec<_> = clients.iter().flat_map(|client| self.missed(*client)).collect();
         missed.sort_by_key(|missed| missed.offsets.start);
 
@@ -143,7 +143,7 @@ impl<'a> Observer<'a> {
 
     /// The records that a client has processed, in order, with skipped records where they would have been. Records that
     /// are only counted are left out. Returns `None` for a program without `handle`.
-    pub fn consumed(&self, client: usize) -> Option<Vec<Consumed<'a>>> {
+    pub(crate) fn consumed(&self, client: usize) -> Option<Vec<Consumed<'a>>> {
         let history = self.history.clients.get(client)?;
         if !self.snapshot.lab.programs().handles_records(client) {
             return None;

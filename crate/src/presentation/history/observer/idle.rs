@@ -6,14 +6,14 @@
 use serde::Serialize;
 
 use super::Observer;
-use crate::client::{ConsumerState, StartCause, topics};
-use crate::history::accumulated::Sender;
-use crate::history::state::{self, GroupView};
-use crate::message::{Message, ids, message};
-use crate::node::pattern::whole_name_regex;
-use crate::node::{GroupState, TopicPartition, re2};
-use crate::ordered::BTreeSet;
-use crate::tools::Tool;
+use crate::basics::message::{Message, ids, message};
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::client::{ConsumerState, StartCause, topics};
+use crate::kafka::tools::Tool;
+use crate::presentation::history::accumulated::Sender;
+use crate::presentation::history::state::{self, GroupView};
+use crate::protocol::node::pattern::whole_name_regex;
+use crate::protocol::node::{GroupState, TopicPartition, re2};
 
 pub(crate) struct Idle {
     pub why: Message,
@@ -64,7 +64,7 @@ enum ReachedEnd {
 }
 
 impl Subscription {
-    pub fn of(ConsumerState { topics, pattern, positions, .. }: &ConsumerState) -> Subscription {
+    pub(crate) fn of(ConsumerState { topics, pattern, positions, .. }: &ConsumerState) -> Subscription {
         let assigned = |topic: &String| {
             let partitions = positions.iter().map(|(partition, _)| partition);
             partitions
@@ -85,7 +85,7 @@ impl Observer<'_> {
     ///
     /// A consumer that has already received records is expected to reach the end of the log. For such a consumer, only
     /// two reasons are returned: that it has no partition, and that an open transaction blocks it.
-    pub fn why_idle(&self, sender: Sender) -> Option<Idle> {
+    pub(crate) fn why_idle(&self, sender: Sender) -> Option<Idle> {
         if !self.has_received(sender) {
             return self.why_without_records(sender);
         }
@@ -102,7 +102,7 @@ impl Observer<'_> {
     }
 
     /// Why no record is available to a running consumer now, whether or not it has received some before.
-    pub fn why_without_records(&self, sender: Sender) -> Option<Idle> {
+    pub(crate) fn why_without_records(&self, sender: Sender) -> Option<Idle> {
         let client = self.running(sender)?;
         let consumer = client.any_consumer_state()?;
         if !consumer.is_subscribed() || consumer.is_leaving {
@@ -130,7 +130,7 @@ impl Observer<'_> {
     }
 
     /// A topic that matches the consumer's pattern, and that was not in the metadata which it has matched.
-    pub fn undiscovered_topic(&self, consumer: &ConsumerState) -> Option<String> {
+    pub(crate) fn undiscovered_topic(&self, consumer: &ConsumerState) -> Option<String> {
         if !consumer.has_matched_pattern {
             return None;
         }

@@ -24,13 +24,13 @@ use super::accumulated::{ClientHistory, History, Missed, Sender};
 use super::run::{CurrentReason, Snapshot};
 use super::state::GroupView;
 use super::status::Status;
-use crate::client::Client;
-use crate::message::{Message, ids, message};
-use crate::node::{FetchedBatch, Instant, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::runner::Ending;
-use crate::sim::ProcessState;
-use crate::tools::Tool;
+use crate::basics::message::{Message, ids, message};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::Client;
+use crate::kafka::tools::Tool;
+use crate::protocol::node::{FetchedBatch, Instant, TopicPartition};
+use crate::simulator::runner::Ending;
+use crate::simulator::sim::ProcessState;
 
 /// Answers questions about a snapshot. It reads the logs and groups on first use, and caches them.
 pub(crate) struct Observer<'a> {
@@ -57,7 +57,7 @@ pub(crate) fn current_reason(snapshot: Snapshot<'_>, sender: Sender, now: Instan
 }
 
 impl<'a> Observer<'a> {
-    pub fn new(snapshot: Snapshot<'a>) -> Observer<'a> {
+    pub(crate) fn new(snapshot: Snapshot<'a>) -> Observer<'a> {
         Observer {
             snapshot,
             history: snapshot.history,
@@ -69,18 +69,18 @@ impl<'a> Observer<'a> {
         }
     }
 
-    pub fn logs(&self) -> &Logs<'a> {
+    pub(crate) fn logs(&self) -> &Logs<'a> {
         self.logs
             .get_or_init(|| Logs::read(self.snapshot.lab, self.history, self.opened.as_ref()))
     }
 
     /// The logs, unless the history is summarized and only their ends are read.
-    pub fn whole_logs(&self) -> Option<&Logs<'a>> {
+    pub(crate) fn whole_logs(&self) -> Option<&Logs<'a>> {
         (!self.history.is_summarized).then(|| self.logs())
     }
 
     /// The batches of every partition's leader, unless only the logs' ends are read.
-    pub fn leader_batches(&self) -> Option<&[FetchedBatch]> {
+    pub(crate) fn leader_batches(&self) -> Option<&[FetchedBatch]> {
         let logs = self.whole_logs()?;
         Some(self.batches.get_or_init(|| {
             let all = logs.partitions.iter().flat_map(|(partition, log)| {
@@ -91,16 +91,16 @@ impl<'a> Observer<'a> {
         }))
     }
 
-    pub fn groups(&self) -> &[GroupView] {
+    pub(crate) fn groups(&self) -> &[GroupView] {
         self.groups.get_or_init(|| self.history.groups(self.snapshot.lab))
     }
 
-    pub fn group(&self, id: &str) -> Option<&GroupView> {
+    pub(crate) fn group(&self, id: &str) -> Option<&GroupView> {
         self.groups().iter().find(|group| group.id == id)
     }
 
     /// A client's current settings.
-    pub fn config(&self, client: usize) -> BTreeMap<String, String> {
+    pub(crate) fn config(&self, client: usize) -> BTreeMap<String, String> {
         let lab = self.snapshot.lab;
         lab.experiment()
             .clients
@@ -109,7 +109,7 @@ impl<'a> Observer<'a> {
             .unwrap_or_default()
     }
 
-    pub fn history_of(&self, sender: Sender) -> Option<&'a ClientHistory> {
+    pub(crate) fn history_of(&self, sender: Sender) -> Option<&'a ClientHistory> {
         match sender {
             Sender::Client(client) => self.history.clients.get(client),
             _ => self.history.undeclared.get(&sender),
@@ -117,7 +117,7 @@ impl<'a> Observer<'a> {
     }
 
     /// The state machine of a client, if that client is running.
-    pub fn running(&self, sender: Sender) -> Option<&'a Client> {
+    pub(crate) fn running(&self, sender: Sender) -> Option<&'a Client> {
         let lab = self.snapshot.lab;
         if let Sender::Client(client) = sender {
             if self.client_status(client) != Status::Running {
@@ -129,7 +129,7 @@ impl<'a> Observer<'a> {
         self.running_tool(sender)?.client()
     }
 
-    pub fn running_tool(&self, sender: Sender) -> Option<&'a Tool> {
+    pub(crate) fn running_tool(&self, sender: Sender) -> Option<&'a Tool> {
         let tool = self
             .history
             .tools
@@ -146,7 +146,7 @@ impl<'a> Observer<'a> {
     }
 
     /// The reason that a client had before it ended or began to close. One that a fault has crashed keeps none.
-    pub fn why_before_end(&self, sender: Sender) -> Option<Message> {
+    pub(crate) fn why_before_end(&self, sender: Sender) -> Option<Message> {
         let why = self.snapshot.last_reason(sender)?;
         let is_leaving = |client: &Client| client.consumer_state().is_some_and(|consumer| consumer.is_leaving);
         let has_ended = self.running(sender).is_none_or(is_leaving);
@@ -167,14 +167,14 @@ impl<'a> Observer<'a> {
         self.client_status(client) == Status::Crashed && !matches!(ending, Some(Ending::Exited { code: Some(_), .. }))
     }
 
-    pub fn node_status(&self, node: i32) -> Option<Status> {
+    pub(crate) fn node_status(&self, node: i32) -> Option<Status> {
         let world = self.snapshot.lab.world();
         let process = *self.snapshot.lab.servers().get(&node)?;
         let last_run = world.runs(process).last();
         Some(match world.state(process) {
             ProcessState::Running if last_run.is_some_and(|last_run| last_run.serving_at.is_some()) => Status::Running,
             ProcessState::Running | ProcessState::Booting => Status::Starting,
-            ProcessState::Stopped => Status::Paused,
+            ProcessState::Paused => Status::Paused,
             // The process exited with an error.
             ProcessState::Down if last_run.is_some_and(|last_run| last_run.exit_code.is_some_and(|code| code != 0)) => {
                 Status::Crashed
@@ -189,7 +189,7 @@ impl<'a> Observer<'a> {
     }
 
     /// How a node last went down, if it has served again since.
-    pub fn recovered_from(&self, node: i32) -> Option<Status> {
+    pub(crate) fn recovered_from(&self, node: i32) -> Option<Status> {
         let process = self.snapshot.lab.servers().get(&node)?;
         let has_restarted = self.snapshot.lab.world().runs(*process).len() > 1;
         let serves = matches!(self.node_status(node)?, Status::Running | Status::Paused);
@@ -199,7 +199,7 @@ impl<'a> Observer<'a> {
         self.history.went_down.get(process).copied()
     }
 
-    pub fn client_status(&self, client: usize) -> Status {
+    pub(crate) fn client_status(&self, client: usize) -> Status {
         let lab = self.snapshot.lab;
         let process = lab.clients().get(client);
         let has_run = process.is_some_and(|process| !lab.world().runs(*process).is_empty());
@@ -228,14 +228,14 @@ impl<'a> Observer<'a> {
     }
 
     /// The leader of the metadata quorum, unless it is down.
-    pub fn active_controller(&self) -> Option<i32> {
+    pub(crate) fn active_controller(&self) -> Option<i32> {
         let (_epoch, leader) = self.history.quorum;
         leader.filter(|node| self.is_up(*node))
     }
 
-    pub fn is_up(&self, node: i32) -> bool {
+    pub(crate) fn is_up(&self, node: i32) -> bool {
         let lab = self.snapshot.lab;
         let state = lab.servers().get(&node).map(|process| lab.world().state(*process));
-        matches!(state, Some(ProcessState::Running | ProcessState::Stopped))
+        matches!(state, Some(ProcessState::Running | ProcessState::Paused))
     }
 }

@@ -2,15 +2,15 @@
 
 use super::Observer;
 use super::logs::Metadata;
-use crate::config::broker_key;
-use crate::coordinator::partition_for;
-use crate::experiment::Role;
-use crate::history::accumulated::Sender;
-use crate::history::state::servers;
-use crate::history::status::Status;
-use crate::message::{Message, message};
-use crate::node::TopicPartition;
-use crate::sim::ProcessId;
+use crate::basics::message::{Message, message};
+use crate::kafka::coordinator::partition_for;
+use crate::presentation::history::accumulated::Sender;
+use crate::presentation::history::state::servers;
+use crate::presentation::history::status::Status;
+use crate::protocol::config::broker_key;
+use crate::protocol::node::TopicPartition;
+use crate::simulator::experiment::Role;
+use crate::simulator::sim::ProcessId;
 
 /// Why a broker does not respond to a process.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -22,7 +22,7 @@ pub(super) enum Outage {
 }
 
 impl Outage {
-    pub fn message(self) -> Message {
+    pub(crate) fn message(self) -> Message {
         match self {
             Outage::Down => message!("outage-down"),
             Outage::Starting => message!("outage-starting"),
@@ -76,7 +76,7 @@ impl Observer<'_> {
     }
 
     /// Why a client can neither read nor write a partition.
-    pub fn why_unavailable(&self, sender: Sender, partition: &TopicPartition) -> Option<Message> {
+    pub(crate) fn why_unavailable(&self, sender: Sender, partition: &TopicPartition) -> Option<Message> {
         let Metadata { leadership, replicas, .. } = self.metadata(partition)?;
         if let Some(node) = leadership.leader {
             return Some(message!("outage-leader", node, state = self.client_outage(node, sender)?.message()));

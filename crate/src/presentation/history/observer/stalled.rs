@@ -2,15 +2,15 @@
 
 use super::Observer;
 use super::logs::Metadata;
-use crate::client::{BatchStage, Stall, UnacknowledgedBatch, topics};
-use crate::history::accumulated::Sender;
-use crate::history::state::latest_leader;
-use crate::message::{Message, message};
-use crate::node::{Instant, TopicPartition};
+use crate::basics::message::{Message, message};
+use crate::kafka::client::{BatchStage, Stall, UnacknowledgedBatch, topics};
+use crate::presentation::history::accumulated::Sender;
+use crate::presentation::history::state::latest_leader;
+use crate::protocol::node::{Instant, TopicPartition};
 
 impl Observer<'_> {
     /// Why the sends of a running producer make no progress, if they make none.
-    pub fn why_stalled(&self, sender: Sender, now: Instant) -> Option<Message> {
+    pub(crate) fn why_stalled(&self, sender: Sender, now: Instant) -> Option<Message> {
         let blocked = |why: Message, limit_ms: i64| message!("stall-blocked", why, ms = limit_ms);
         let exists = |topic: &str, partition| {
             self.metadata(&TopicPartition { topic: topic.to_owned(), partition })

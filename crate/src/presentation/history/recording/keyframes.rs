@@ -3,8 +3,8 @@
 use std::cell::RefCell;
 use std::collections::VecDeque;
 
-use crate::lab::Lab;
-use crate::sim::Replayable;
+use crate::lab::simulation::Lab;
+use crate::simulator::sim::Replayable;
 
 /// Events between two temporary keyframes.
 const TEMPORARY_EVERY: u64 = 256;
@@ -20,7 +20,7 @@ pub(super) struct State {
 }
 
 impl State {
-    pub fn ordinal(&self) -> u64 {
+    pub(crate) fn ordinal(&self) -> u64 {
         self.lab.next_ordinal()
     }
 }
@@ -36,24 +36,24 @@ pub(super) struct Keyframes {
 }
 
 impl Keyframes {
-    pub fn new(lab: Lab) -> Keyframes {
+    pub(crate) fn new(lab: Lab) -> Keyframes {
         Keyframes { permanent: VecDeque::from([State { lab, actions: 0 }]), temporary: RefCell::default() }
     }
 
-    pub fn first(&self) -> &State {
+    pub(crate) fn first(&self) -> &State {
         &self.permanent[0]
     }
 
-    pub fn last_ordinal(&self) -> u64 {
+    pub(crate) fn last_ordinal(&self) -> u64 {
         self.permanent.back().map_or(0, State::ordinal)
     }
 
-    pub fn push(&mut self, state: State) {
+    pub(crate) fn push(&mut self, state: State) {
         self.permanent.push_back(state);
     }
 
     /// Keeps a temporary copy of `lab` if one is due.
-    pub fn add_temporary_if_due(&self, lab: &Lab, actions: usize) {
+    pub(crate) fn add_temporary_if_due(&self, lab: &Lab, actions: usize) {
         let is_due = lab.next_ordinal().is_multiple_of(TEMPORARY_EVERY);
         if is_due && lab.programs().clone_bytes() <= TEMPORARY_PROGRAM_BYTES_MAX {
             let mut temporary = self.temporary.borrow_mut();
@@ -64,7 +64,7 @@ impl Keyframes {
 
     /// The state from which to replay: the latest one that has at most `ordinal` events and `actions` actions. The
     /// candidates are the keyframes and the caller's `current` state.
-    pub fn nearest(&self, ordinal: u64, actions: usize, current: Option<State>) -> State {
+    pub(crate) fn nearest(&self, ordinal: u64, actions: usize, current: Option<State>) -> State {
         let is_before = |state: &State| state.ordinal() <= ordinal && state.actions <= actions;
         let index = self
             .permanent
@@ -81,7 +81,7 @@ impl Keyframes {
     }
 
     /// Keeps the keyframes whose number of events passes the test.
-    pub fn retain(&mut self, is_kept: impl Fn(u64) -> bool) {
+    pub(crate) fn retain(&mut self, is_kept: impl Fn(u64) -> bool) {
         self.permanent.retain(|state| is_kept(state.ordinal()));
         self.temporary.get_mut().retain(|state| is_kept(state.ordinal()));
     }

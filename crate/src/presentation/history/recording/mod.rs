@@ -22,10 +22,10 @@ use std::cell::OnceCell;
 use std::collections::VecDeque;
 
 use self::keyframes::{Keyframes, State};
-use crate::lab::{Action, Lab};
-use crate::node::{EventId, Instant};
-use crate::runner::{ProcessedRecord, ProgramNote};
-use crate::sim::{Event, Events, NoTrace, ReplayDiverged, Replayable, Trace};
+use crate::lab::simulation::{Action, Lab};
+use crate::protocol::node::{EventId, Instant};
+use crate::simulator::runner::{ProcessedRecord, ProgramNote};
+use crate::simulator::sim::{Event, Events, NoTrace, ReplayDiverged, Replayable, Trace};
 
 /// A replay compares its state hash with the first run's every so many events.
 const CHECK_EVERY: u64 = 32;
@@ -124,7 +124,7 @@ fn last_notes(lab: &Lab) -> impl Iterator<Item = JavaNote> {
 
 impl Recording {
     /// Starts a recording at `lab`. `events` are the events that led to it.
-    pub fn new(lab: Lab, events: Vec<Event>) -> Recording {
+    pub(crate) fn new(lab: Lab, events: Vec<Event>) -> Recording {
         Recording {
             events: events.into(),
             processing: Vec::new(),
@@ -141,42 +141,42 @@ impl Recording {
         }
     }
 
-    pub fn position(&self) -> Position {
+    pub(crate) fn position(&self) -> Position {
         self.position
     }
 
     /// The state after the last computed event and the last action.
-    pub fn frontier(&self) -> &Lab {
+    pub(crate) fn frontier(&self) -> &Lab {
         &self.frontier
     }
 
     /// The frontier, and [`Recording::reached`]. After a change to the frontier, no other position can be read.
-    pub fn frontier_mut(&mut self) -> (&mut Lab, Instant) {
+    pub(crate) fn frontier_mut(&mut self) -> (&mut Lab, Instant) {
         (&mut self.frontier, self.reached)
     }
 
     /// How many events have been computed, including discarded ones.
-    pub fn computed(&self) -> u64 {
+    pub(crate) fn computed(&self) -> u64 {
         self.frontier.next_ordinal()
     }
 
     /// The latest instant that is known to have no uncomputed event before it.
-    pub fn reached(&self) -> Instant {
+    pub(crate) fn reached(&self) -> Instant {
         self.reached
     }
 
     /// The earliest position that can be reached.
-    pub fn earliest(&self) -> Position {
+    pub(crate) fn earliest(&self) -> Position {
         let State { lab, actions } = self.keyframes.first();
         Position { ordinal: lab.next_ordinal(), actions: *actions, at: lab.now() }
     }
 
-    pub fn is_at_frontier(&self) -> bool {
+    pub(crate) fn is_at_frontier(&self) -> bool {
         self.position.ordinal == self.computed() && self.position.actions == self.actions.len()
     }
 
     /// The state at the position.
-    pub fn state(&self) -> &Lab {
+    pub(crate) fn state(&self) -> &Lab {
         if self.is_at_frontier() {
             return &self.frontier;
         }
@@ -186,17 +186,17 @@ impl Recording {
     }
 
     /// The ordinal of the oldest stored event.
-    pub fn first_stored(&self) -> u64 {
+    pub(crate) fn first_stored(&self) -> u64 {
         self.computed() - self.events.len() as u64
     }
 
-    pub fn event(&self, ordinal: u64) -> Option<&Event> {
+    pub(crate) fn event(&self, ordinal: u64) -> Option<&Event> {
         self.events
             .get(usize::try_from(ordinal.checked_sub(self.first_stored())?).ok()?)
     }
 
     /// What the programs have processed during this event.
-    pub fn processing(&self, ordinal: u64) -> &[Processing] {
+    pub(crate) fn processing(&self, ordinal: u64) -> &[Processing] {
         let start = self
             .processing
             .partition_point(|processing| processing.event < ordinal);
@@ -205,20 +205,20 @@ impl Recording {
     }
 
     /// What the Java programs have noted during this event.
-    pub fn java_notes(&self, ordinal: u64) -> &[JavaNote] {
+    pub(crate) fn java_notes(&self, ordinal: u64) -> &[JavaNote] {
         let start = self.java_notes.partition_point(|note| note.event < ordinal);
         let rest = &self.java_notes[start..];
         &rest[..rest.partition_point(|note| note.event == ordinal)]
     }
 
     /// Whether, before this event, the reader has taken direct control of the cluster.
-    pub fn has_direct_control(&self, ordinal: u64) -> bool {
+    pub(crate) fn has_direct_control(&self, ordinal: u64) -> bool {
         let mut earlier = self.actions.iter().take_while(|taken| taken.ordinal <= ordinal);
         earlier.any(|taken| matches!(taken.action, Action::Control(_)))
     }
 
     /// Computes the next event, unless the programs have ended.
-    pub fn compute(&mut self) -> bool {
+    pub(crate) fn compute(&mut self) -> bool {
         let has_advanced = self.frontier.step(&mut self.events);
         if has_advanced {
             self.finish_event();
@@ -228,7 +228,7 @@ impl Recording {
 
     /// Computes the next event, unless it is after `limit`. At the instant `limit` itself, at most `events_max` events
     /// are computed; `usize::MAX` allows all. Returns whether there was an event.
-    pub fn compute_until(&mut self, limit: Instant, events_max: usize) -> bool {
+    pub(crate) fn compute_until(&mut self, limit: Instant, events_max: usize) -> bool {
         let events_at_limit = self.events.iter().rev().take_while(|event| event.at == limit);
         let has_enough_at_limit = events_max < usize::MAX && events_at_limit.count() >= events_max;
         // Once `limit` has had all its events, only the time before it may be simulated.
@@ -245,7 +245,7 @@ impl Recording {
     }
 
     /// See [`Lab::limit_history`].
-    pub fn limit_history(&mut self, bytes: usize) {
+    pub(crate) fn limit_history(&mut self, bytes: usize) {
         self.frontier.limit_history(bytes);
     }
 
@@ -289,7 +289,7 @@ impl Recording {
 
     /// Stores the frontier as a keyframe, if it has exactly `ordinal` events and has neither idled nor taken an action
     /// since the last of them. Returns whether there is now a keyframe at `ordinal`.
-    pub fn add_keyframe(&mut self, ordinal: u64) -> bool {
+    pub(crate) fn add_keyframe(&mut self, ordinal: u64) -> bool {
         let is_untouched = self.idle_until.is_none() && self.actions.last().is_none_or(|taken| taken.ordinal < ordinal);
         if ordinal == self.computed() && is_untouched && self.keyframes.last_ordinal() < ordinal {
             self.keyframes
@@ -299,21 +299,21 @@ impl Recording {
     }
 
     /// Moves to just after the last computed event and the last action at or before `at`.
-    pub fn seek(&mut self, at: Instant) -> Result<(), ReplayDiverged> {
+    pub(crate) fn seek(&mut self, at: Instant) -> Result<(), ReplayDiverged> {
         let at = at.max(self.earliest().at);
         let ordinal = self.first_stored() + self.events.partition_point(|event| event.at <= at) as u64;
         self.go_to(self.position_at(ordinal, at))
     }
 
     /// Moves to where `ordinal` events have happened, or as close as possible.
-    pub fn seek_ordinal(&mut self, ordinal: u64) -> Result<(), ReplayDiverged> {
+    pub(crate) fn seek_ordinal(&mut self, ordinal: u64) -> Result<(), ReplayDiverged> {
         let ordinal = ordinal.clamp(self.earliest().ordinal, self.computed());
         let last_event = ordinal.checked_sub(1).and_then(|last| self.event(last));
         self.go_to(self.position_at(ordinal, last_event.map_or(self.earliest().at, |event| event.at)))
     }
 
     /// Moves to just before an action. Returns false if that is before the earliest position.
-    pub fn seek_before_action(&mut self, index: usize) -> Result<bool, ReplayDiverged> {
+    pub(crate) fn seek_before_action(&mut self, index: usize) -> Result<bool, ReplayDiverged> {
         if index < self.earliest().actions {
             return Ok(false);
         }
@@ -386,7 +386,7 @@ impl Recording {
     }
 
     /// Makes the position the frontier.
-    pub fn discard_future(&mut self) {
+    pub(crate) fn discard_future(&mut self) {
         let Position { ordinal, actions, at } = self.position;
         self.reached = self.reached.min(at);
         // If nothing has happened after the position, the frontier can stay as it is.
@@ -411,7 +411,7 @@ impl Recording {
     }
 
     /// Acts at the position, which must be the frontier.
-    pub fn act(&mut self, action: Action) {
+    pub(crate) fn act(&mut self, action: Action) {
         let Position { ordinal, at, .. } = self.position;
         // The order of the simulator's queue must not depend on how far the first run had looked ahead. So every run
         // first idles up to the action's instant.
@@ -427,7 +427,7 @@ impl Recording {
 
     /// Makes the keyframe at `ordinal` the earliest position. The events from `first_event` on stay, as causes of later
     /// ones.
-    pub fn discard_before(&mut self, ordinal: u64, first_event: u64) {
+    pub(crate) fn discard_before(&mut self, ordinal: u64, first_event: u64) {
         self.keyframes.retain(|keyframe_ordinal| keyframe_ordinal >= ordinal);
         self.events
             .drain(..first_event.saturating_sub(self.first_stored()) as usize);
@@ -459,7 +459,7 @@ impl Events for Recording {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::experiment::reader::read_default;
+    use crate::simulator::experiment::reader::read_default;
 
     const EXPERIMENT: &str = r#"
         title = { en = "t", zh = "t" }

@@ -5,12 +5,12 @@
 //! names the frames of this particular run, and which [`Run::act`] can take.
 
 use super::Run;
-use crate::experiment::java::schedule_generation;
-use crate::experiment::{CONTROL_TOKEN, Control};
-use crate::history::action::{Entry, FrameFaultKind, TimePosition, UserAction};
-use crate::lab::{Action, Setting};
-use crate::node::{CallId, Command, Input};
-use crate::sim::{Event, EventKind, Fault, FrameAction, ReplayDiverged, WriteId};
+use crate::lab::simulation::{Action, Setting};
+use crate::presentation::history::action::{Entry, FrameFaultKind, TimePosition, UserAction};
+use crate::protocol::node::{CallId, Command, Input};
+use crate::simulator::experiment::java::schedule_generation;
+use crate::simulator::experiment::{CONTROL_TOKEN, Control};
+use crate::simulator::sim::{Event, EventKind, Fault, FrameAction, ReplayDiverged, WriteId};
 
 /// An action whose frame, if it has one, is resolved to a write of this particular run.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -81,7 +81,7 @@ impl Taken {
 
 impl Run {
     /// Acts at the position. Later events and actions are discarded.
-    pub fn act(&mut self, intervention: Intervention) {
+    pub(crate) fn act(&mut self, intervention: Intervention) {
         let ordinal = self.ordinal();
         let us = self.at();
         let position = TimePosition { us, events: self.events_at(us, ordinal) };
@@ -105,26 +105,26 @@ impl Run {
     }
 
     /// The actions taken, oldest first.
-    pub fn entries(&self) -> Vec<Entry> {
+    pub(crate) fn entries(&self) -> Vec<Entry> {
         self.taken.iter().filter_map(|taken| taken.entry.clone()).collect()
     }
 
     /// The event in which the last action takes effect, once that has been computed.
-    pub fn action_event(&self) -> Option<u64> {
+    pub(crate) fn action_event(&self) -> Option<u64> {
         self.taken.last()?.event
     }
 
     /// Whether the last action's event is still to be computed.
-    pub fn awaits_action(&self) -> bool {
+    pub(crate) fn awaits_action(&self) -> bool {
         !self.has_ended() && self.taken.last().is_some_and(|taken| taken.event.is_none())
     }
 
-    pub fn is_in_flight(&self, write: WriteId) -> bool {
+    pub(crate) fn is_in_flight(&self, write: WriteId) -> bool {
         self.lab().world().is_in_flight(write)
     }
 
     /// Moves to just after a frame was sent, unless it is in flight at the position. False if no fault can affect it.
-    pub fn seek_in_flight(&mut self, write: WriteId) -> Result<bool, ReplayDiverged> {
+    pub(crate) fn seek_in_flight(&mut self, write: WriteId) -> Result<bool, ReplayDiverged> {
         if !self.is_in_flight(write) {
             self.seek_event(write.ordinal)?;
         }
@@ -132,7 +132,7 @@ impl Run {
     }
 
     /// Whether enough has been computed for [`Run::locate`].
-    pub fn has_reached(&self, placement: &Placement) -> bool {
+    pub(crate) fn has_reached(&self, placement: &Placement) -> bool {
         if self.is_computed() {
             return true;
         }
@@ -160,7 +160,7 @@ impl Run {
     }
 
     /// Moves to where an action is to be taken. `None` if it has no counterpart in this run, or is refused.
-    pub fn locate(&mut self, placement: &Placement) -> Option<Intervention> {
+    pub(crate) fn locate(&mut self, placement: &Placement) -> Option<Intervention> {
         // Acting before this ordinal would discard the previous action.
         let earliest = self.taken.last().map_or(0, |taken| taken.ordinal);
         let intervention = match placement {
@@ -183,7 +183,7 @@ impl Run {
         };
 
         let is_possible = match &intervention {
-            Intervention::Reconfigure(setting) => self.lab().check(setting).is_ok(),
+            Intervention::Reconfigure(setting) => self.lab().check_setting(setting).is_ok(),
             Intervention::FrameFault(write, _) => self.is_in_flight(*write),
             Intervention::Control(control) => self.lab().check_control(control).is_ok(),
         };

@@ -11,10 +11,10 @@
 //! Sizes are estimated from the events and the disks, so that every build discards and stops at the same event.
 
 use super::Run;
-use crate::history::accumulated::History;
-use crate::history::story::{StoryBuilder, StoryCheckpoint};
-use crate::message::{Message, message};
-use crate::sim::Event;
+use crate::basics::message::{Message, message};
+use crate::presentation::history::accumulated::History;
+use crate::presentation::history::story::{StoryBuilder, StoryCheckpoint};
+use crate::simulator::sim::Event;
 
 /// The fewest events between two keyframes. They replay in well under a millisecond.
 const KEYFRAME_EVERY: u64 = 256;
@@ -78,7 +78,7 @@ pub(super) struct Checkpoint {
 
 impl Checkpoint {
     /// The checkpoint before the warm-up.
-    pub fn first(history: &History, builder: &mut StoryBuilder) -> Checkpoint {
+    pub(crate) fn first(history: &History, builder: &mut StoryBuilder) -> Checkpoint {
         Checkpoint { history: history.clone(), story: Some(builder.checkpoint()), bytes: 0 }
     }
 

@@ -3,29 +3,29 @@
 use bytes::Bytes;
 
 use super::Run;
-use crate::history::recording::Processing;
-use crate::history::story::{FrameRow, ShareRecords};
-use crate::node::TopicPartition;
+use crate::presentation::history::recording::Processing;
+use crate::presentation::history::story::{FrameRow, ShareRecords};
+use crate::protocol::node::TopicPartition;
 
 /// The most offsets whose sends are looked up for one frame. A real client's request can name a range of any size.
 const OFFSETS_MAX: usize = 10_000;
 
 impl Run {
     /// The bytes of a frame, with the size prefix.
-    pub fn frame_bytes(&self, frame: &FrameRow) -> Option<Bytes> {
+    pub(crate) fn frame_bytes(&self, frame: &FrameRow) -> Option<Bytes> {
         frame.sent_bytes(&self.recording)
     }
 
-    pub fn payload(&self, frame: &FrameRow) -> Option<Bytes> {
+    pub(crate) fn payload(&self, frame: &FrameRow) -> Option<Bytes> {
         frame.payload(&self.recording)
     }
 
-    pub fn share_records(&self, frame: &FrameRow) -> Option<ShareRecords> {
+    pub(crate) fn share_records(&self, frame: &FrameRow) -> Option<ShareRecords> {
         ShareRecords::of(frame, &self.recording)
     }
 
     /// The ids of the records' sends, as far as the history has them.
-    pub fn sends_of(&self, records: &ShareRecords) -> Vec<usize> {
+    pub(crate) fn sends_of(&self, records: &ShareRecords) -> Vec<usize> {
         let snapshot = self.frontier_snapshot();
         let ranges = records.ranges.iter().filter_map(|(id, partition, offsets)| {
             let topic = snapshot.lab.metadata()?.topic_by_id(*id)?.name.clone();
@@ -44,7 +44,7 @@ impl Run {
     }
 
     /// The records that programs processed during an event.
-    pub fn processing(&self, ordinal: u64) -> &[Processing] {
+    pub(crate) fn processing(&self, ordinal: u64) -> &[Processing] {
         self.recording.processing(ordinal)
     }
 }

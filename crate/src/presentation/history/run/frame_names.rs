@@ -13,11 +13,11 @@
 //! A *lane* is a process in the sequence diagram, and a *write* is the effect that sent a frame in this particular run.
 
 use super::Run;
-use crate::history::story::{FrameKind, FrameRow, Story};
-use crate::ordered::BTreeMap;
-use crate::sim::{Events, WriteId};
-use crate::wire::messages::fetch::FetchRequest;
-use crate::wire::{ApiKey, RequestFrame, Uuid};
+use crate::basics::ordered::BTreeMap;
+use crate::presentation::history::story::{FrameKind, FrameRow, Story};
+use crate::protocol::wire::messages::fetch::FetchRequest;
+use crate::protocol::wire::{ApiKey, RequestFrame, Uuid};
+use crate::simulator::sim::{Events, WriteId};
 
 /// Java's instructions take virtual time, so its frames move slightly when a release changes the class library. The
 /// same margin covers the jitter of a validation's round trip.
@@ -216,7 +216,7 @@ impl Run {
         }
     }
 
-    pub fn frame_name(&self, write: WriteId) -> Option<String> {
+    pub(crate) fn frame_name(&self, write: WriteId) -> Option<String> {
         if self.is_live() {
             return timed_name(self.story(), self.story().frame_of(write)?);
         }
@@ -228,7 +228,7 @@ impl Run {
     }
 
     /// Finds a frame by its timed name, or else by its counted name.
-    pub fn frame_named(&self, name: &str) -> Option<WriteId> {
+    pub(crate) fn frame_named(&self, name: &str) -> Option<WriteId> {
         if let Some(write) = timed_write(self.story(), name) {
             return Some(write);
         }

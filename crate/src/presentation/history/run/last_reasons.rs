@@ -6,11 +6,11 @@
 use std::collections::VecDeque;
 
 use super::{Run, Snapshot};
-use crate::history::accumulated::{History, Sender};
-use crate::history::state::client_of;
-use crate::message::Message;
-use crate::node::{Instant, Note};
-use crate::sim::Event;
+use crate::basics::message::Message;
+use crate::presentation::history::accumulated::{History, Sender};
+use crate::presentation::history::state::client_of;
+use crate::protocol::node::{Instant, Note};
+use crate::simulator::sim::Event;
 
 /// The most changes that are kept.
 const CHANGES_MAX: usize = 512;
@@ -60,7 +60,7 @@ pub(super) struct LastReasons {
 }
 
 impl LastReasons {
-    pub fn add(&mut self, change: Change) {
+    pub(crate) fn add(&mut self, change: Change) {
         if self.changes.len() == CHANGES_MAX {
             self.changes.pop_front();
         }
@@ -68,7 +68,7 @@ impl LastReasons {
     }
 
     /// Keeps the changes of the first `ordinal` events.
-    pub fn truncate(&mut self, ordinal: u64) {
+    pub(crate) fn truncate(&mut self, ordinal: u64) {
         self.changes.retain(|change| change.event < ordinal);
     }
 
@@ -81,7 +81,7 @@ impl LastReasons {
 
 impl Run {
     /// From now on, keeps the reasons that `read` finds.
-    pub fn keep_reasons(&mut self, read: ReadReason) {
+    pub(crate) fn keep_reasons(&mut self, read: ReadReason) {
         self.last_reasons.read = Some(read);
     }
 

@@ -33,15 +33,15 @@ use self::last_reasons::LastReasons;
 use self::samples::Samples;
 use super::accumulated::History;
 use super::action::TimePosition;
+use super::error::RunError;
 use super::recording::Recording;
 use super::story::{Story, StoryBuilder, Stride, since};
-use super::unplayable::RunError;
-use crate::experiment::Experiment;
-use crate::lab::{Lab, RUN_MAX, WARM_UP_MAX};
-use crate::message::{Message, message};
-use crate::node::Instant;
-use crate::ordered::BTreeMap;
-use crate::sim::{Event, ReplayDiverged, Replayable};
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::lab::simulation::{Lab, RUN_MAX, WARM_UP_MAX};
+use crate::protocol::node::Instant;
+use crate::simulator::experiment::Experiment;
+use crate::simulator::sim::{Event, ReplayDiverged, Replayable};
 
 /// One year. It keeps arithmetic on instants from overflowing.
 const HORIZON_US_MAX: i64 = 365 * 24 * 3_600_000_000;
@@ -56,22 +56,22 @@ pub(crate) struct WarmUp {
 
 impl WarmUp {
     /// Creates the experiment's lab. `seed` replaces the experiment's own.
-    pub fn new(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<WarmUp, RunError> {
-        Ok(WarmUp::of(Lab::create(experiment, seed).map_err(RunError::Config)?))
+    pub(crate) fn new(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<WarmUp, RunError> {
+        Ok(WarmUp::of(Lab::new(experiment, seed).map_err(RunError::Config)?))
     }
 
     /// Starts from a lab that has had no event yet.
-    pub fn of(lab: Lab) -> WarmUp {
+    pub(crate) fn of(lab: Lab) -> WarmUp {
         WarmUp { lab, events: Vec::new(), reached: Instant::ZERO }
     }
 
-    pub fn with_console_files(mut self, files: &BTreeMap<String, String>) -> WarmUp {
+    pub(crate) fn with_console_files(mut self, files: &BTreeMap<String, String>) -> WarmUp {
         self.lab.set_console_files(files);
         self
     }
 
     /// Simulates up to t = 0.
-    pub fn finish(mut self) -> Result<Run, RunError> {
+    pub(crate) fn finish(mut self) -> Result<Run, RunError> {
         loop {
             if let Some(run) = self.advance()? {
                 return Ok(run);
@@ -81,19 +81,19 @@ impl WarmUp {
 
     /// Simulates up to `limit`, for a host that runs in real time. Returns whether the warm-up has completed, failed or
     /// timed out, in which case [`WarmUp::advance`] gives the result.
-    pub fn advance_until(&mut self, limit: Instant) -> bool {
+    pub(crate) fn advance_until(&mut self, limit: Instant) -> bool {
         let is_over = |lab: &Lab| lab.begun().is_some() || !lab.programs().measures().failures.is_empty();
         while !is_over(&self.lab) && self.lab.step_until(limit, &mut self.events) {}
         self.reached = limit;
         is_over(&self.lab) || limit > Instant::ZERO + WARM_UP_MAX
     }
 
-    pub fn frontier_mut(&mut self) -> (&mut Lab, Instant) {
+    pub(crate) fn frontier_mut(&mut self) -> (&mut Lab, Instant) {
         (&mut self.lab, self.reached)
     }
 
     /// Simulates one event. At t = 0 it returns the run, and must not be called again.
-    pub fn advance(&mut self) -> Result<Option<Run>, RunError> {
+    pub(crate) fn advance(&mut self) -> Result<Option<Run>, RunError> {
         if self.lab.step_warm_up(&mut self.events).map_err(RunError::WarmUp)? {
             return Ok(None);
         }
@@ -154,7 +154,7 @@ pub(crate) struct Run {
 
 impl Run {
     /// Adds one event to the story, and simulates it first if it is new. False at the end or the horizon.
-    pub fn advance(&mut self) -> bool {
+    pub(crate) fn advance(&mut self) -> bool {
         let ordinal = self.story().next_ordinal();
         let is_new = self.is_story_current();
         if is_new && !self.compute() {
@@ -203,29 +203,29 @@ impl Run {
     }
 
     /// Makes the run live, and sets how far [`Run::advance`] computes it.
-    pub fn set_horizon(&mut self, horizon: TimePosition) {
+    pub(crate) fn set_horizon(&mut self, horizon: TimePosition) {
         let horizon = Some(TimePosition { us: horizon.us.clamp(0, HORIZON_US_MAX), ..horizon });
         // A run that had reached its horizon has not reached a different one.
         self.is_computed &= self.horizon == horizon;
         self.horizon = horizon;
     }
 
-    pub fn is_live(&self) -> bool {
+    pub(crate) fn is_live(&self) -> bool {
         self.horizon.is_some()
     }
 
     /// Whether the story covers every simulated event. It does not right after the warm-up or an action.
-    pub fn is_story_current(&self) -> bool {
+    pub(crate) fn is_story_current(&self) -> bool {
         self.story().next_ordinal() >= self.recording.computed()
     }
 
     /// Whether [`Run::advance`] has reached the end, the horizon or a limit.
-    pub fn is_computed(&self) -> bool {
+    pub(crate) fn is_computed(&self) -> bool {
         self.is_computed
     }
 
     /// Whether the run has reached its end. A live run never does.
-    pub fn has_ended(&self) -> bool {
+    pub(crate) fn has_ended(&self) -> bool {
         self.is_computed && !self.is_live()
     }
 
@@ -251,73 +251,73 @@ impl Run {
     }
 
     /// Why a live run has stopped before its horizon.
-    pub fn limit(&self) -> Option<&Message> {
+    pub(crate) fn limit(&self) -> Option<&Message> {
         self.limit.as_ref()
     }
 
-    pub fn story(&self) -> &Story {
+    pub(crate) fn story(&self) -> &Story {
         &self.builder.story
     }
 
     /// The state at the position.
-    pub fn lab(&self) -> &Lab {
+    pub(crate) fn lab(&self) -> &Lab {
         self.recording.state()
     }
 
     /// The state after the last simulated event.
-    pub fn frontier(&self) -> &Lab {
+    pub(crate) fn frontier(&self) -> &Lab {
         self.recording.frontier()
     }
 
-    pub fn frontier_mut(&mut self) -> (&mut Lab, Instant) {
+    pub(crate) fn frontier_mut(&mut self) -> (&mut Lab, Instant) {
         self.recording.frontier_mut()
     }
 
-    pub fn snapshot(&self) -> Snapshot<'_> {
+    pub(crate) fn snapshot(&self) -> Snapshot<'_> {
         Snapshot::new(self, self.lab(), self.position_history())
     }
 
     /// The snapshot after the last simulated event. The story must be current.
-    pub fn frontier_snapshot(&self) -> Snapshot<'_> {
+    pub(crate) fn frontier_snapshot(&self) -> Snapshot<'_> {
         Snapshot::new(self, self.frontier(), &self.history)
     }
 
     /// An event, unless it has not been computed yet or has been discarded.
-    pub fn event(&self, ordinal: u64) -> Option<&Event> {
+    pub(crate) fn event(&self, ordinal: u64) -> Option<&Event> {
         self.recording.event(ordinal)
     }
 
     /// The position in microseconds since t = 0.
-    pub fn at(&self) -> i64 {
+    pub(crate) fn at(&self) -> i64 {
         since(self.begun, self.recording.position().at)
     }
 
     /// The earliest instant that a seek can reach.
-    pub fn start(&self) -> i64 {
+    pub(crate) fn start(&self) -> i64 {
         since(self.begun, self.recording.earliest().at)
     }
 
     /// The latest instant that a seek can reach.
-    pub fn end(&self) -> i64 {
+    pub(crate) fn end(&self) -> i64 {
         if self.is_live() { since(self.begun, self.recording.reached()) } else { self.story().end }
     }
 
     /// When an event happens; 0 if there is none.
-    pub fn at_event(&self, ordinal: u64) -> i64 {
+    pub(crate) fn at_event(&self, ordinal: u64) -> i64 {
         self.event(ordinal).map_or(0, |event| since(self.begun, event.at))
     }
 
     /// How many events have happened.
-    pub fn ordinal(&self) -> u64 {
+    pub(crate) fn ordinal(&self) -> u64 {
         self.recording.position().ordinal
     }
 
     /// The ordinal of the event that has just happened.
-    pub fn last_event(&self) -> u64 {
+    pub(crate) fn last_event(&self) -> u64 {
         self.ordinal().saturating_sub(1)
     }
 
-    pub fn at_end(&self) -> bool {
+    pub(crate) fn at_end(&self) -> bool {
         self.has_ended() && self.ordinal() >= self.story().next_ordinal()
     }
 
@@ -326,31 +326,31 @@ impl Run {
     }
 
     /// Moves to just after the last event at or before `at`.
-    pub fn seek(&mut self, at: i64) -> Result<(), ReplayDiverged> {
+    pub(crate) fn seek(&mut self, at: i64) -> Result<(), ReplayDiverged> {
         self.seek_unclamped(at.min(self.end()))
     }
 
     /// Moves as [`Run::seek`] does, but the clock may pass the last event.
-    pub fn seek_unclamped(&mut self, at: i64) -> Result<(), ReplayDiverged> {
+    pub(crate) fn seek_unclamped(&mut self, at: i64) -> Result<(), ReplayDiverged> {
         let result = self.recording.seek(self.instant(at));
         self.move_history();
         result
     }
 
     /// Moves to where `ordinal` events have happened.
-    pub fn seek_ordinal(&mut self, ordinal: u64) -> Result<(), ReplayDiverged> {
+    pub(crate) fn seek_ordinal(&mut self, ordinal: u64) -> Result<(), ReplayDiverged> {
         let result = self.recording.seek_ordinal(ordinal.min(self.story().next_ordinal()));
         self.move_history();
         result
     }
 
     /// Moves to just after this event.
-    pub fn seek_event(&mut self, event: u64) -> Result<(), ReplayDiverged> {
+    pub(crate) fn seek_event(&mut self, event: u64) -> Result<(), ReplayDiverged> {
         self.seek_ordinal(event.saturating_add(1))
     }
 
     /// Moves to where this stride stops. It stays if there is no such position.
-    pub fn seek_stop(&mut self, stride: Stride) -> Result<(), ReplayDiverged> {
+    pub(crate) fn seek_stop(&mut self, stride: Stride) -> Result<(), ReplayDiverged> {
         match self.story().next_stop(self.ordinal(), stride) {
             Some(ordinal) => self.seek_ordinal(ordinal),
             None => Ok(()),
@@ -358,13 +358,13 @@ impl Run {
     }
 
     /// How many actions are at or before the position.
-    pub fn actions_taken(&self) -> usize {
+    pub(crate) fn actions_taken(&self) -> usize {
         self.recording.position().actions
     }
 
     /// Moves to just before an action, and discards it and everything after it. False, without any change, if that
     /// position can no longer be reached.
-    pub fn remove_action(&mut self, index: usize) -> Result<bool, ReplayDiverged> {
+    pub(crate) fn remove_action(&mut self, index: usize) -> Result<bool, ReplayDiverged> {
         if !self.recording.seek_before_action(index)? {
             return Ok(false);
         }

@@ -3,11 +3,11 @@
 use std::collections::VecDeque;
 
 use super::Run;
-use crate::history::accumulated::History;
-use crate::history::state::GroupView;
-use crate::lab::Lab;
-use crate::node::Note;
-use crate::sim::{Event, Replayable};
+use crate::lab::simulation::Lab;
+use crate::presentation::history::accumulated::History;
+use crate::presentation::history::state::GroupView;
+use crate::protocol::node::Note;
+use crate::simulator::sim::{Event, Replayable};
 
 const SAMPLE_EVERY_US: i64 = 500_000;
 
@@ -53,7 +53,7 @@ fn lags(lab: &Lab, history: &History) -> Vec<(String, i64)> {
 
 impl Samples {
     /// Takes a sample if one is due. Call this after each new event, before it is added to `history`.
-    pub fn update(&mut self, lab: &Lab, history: &History) {
+    pub(crate) fn update(&mut self, lab: &Lab, history: &History) {
         let us = lab.elapsed().0 as i64 / SAMPLE_EVERY_US * SAMPLE_EVERY_US;
         if self.regular.back().is_some_and(|last| last.us == us) {
             return;
@@ -71,7 +71,7 @@ impl Samples {
 
     /// Records the lags that exceed all earlier ones, which may come between two samples. Call this after each new
     /// event.
-    pub fn update_peaks(&mut self, event: &Event, lab: &Lab, history: &History) {
+    pub(crate) fn update_peaks(&mut self, event: &Event, lab: &Lab, history: &History) {
         // A lag is measured from the high watermark, so a peak is looked for only when a high watermark moves.
         if !event.notes().any(|note| matches!(note, Note::HighWatermark { .. })) {
             return;
@@ -86,7 +86,7 @@ impl Samples {
     }
 
     /// Keeps the samples of the first `ordinal` events.
-    pub fn truncate(&mut self, ordinal: u64) {
+    pub(crate) fn truncate(&mut self, ordinal: u64) {
         self.regular
             .truncate(self.regular.partition_point(|sample| sample.event < ordinal));
         self.peaks.retain(|peak| peak.event < ordinal);

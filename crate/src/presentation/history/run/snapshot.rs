@@ -3,11 +3,11 @@
 use bytes::Bytes;
 
 use super::Run;
-use crate::history::accumulated::{History, Sender};
-use crate::history::story::{FrameRow, Story};
-use crate::lab::Lab;
-use crate::message::Message;
-use crate::sim::Event;
+use crate::basics::message::Message;
+use crate::lab::simulation::Lab;
+use crate::presentation::history::accumulated::{History, Sender};
+use crate::presentation::history::story::{FrameRow, Story};
+use crate::simulator::sim::Event;
 
 #[derive(Clone, Copy)]
 pub(crate) struct Snapshot<'a> {
@@ -26,12 +26,12 @@ impl<'a> Snapshot<'a> {
         Snapshot { lab, story: run.story(), ordinal: lab.world().next_ordinal(), history, run }
     }
 
-    pub fn is_live(&self) -> bool {
+    pub(crate) fn is_live(&self) -> bool {
         self.run.is_live()
     }
 
     /// The bytes of a frame, with the size prefix.
-    pub fn frame_bytes(&self, frame: &FrameRow) -> Option<Bytes> {
+    pub(crate) fn frame_bytes(&self, frame: &FrameRow) -> Option<Bytes> {
         self.run.frame_bytes(frame)
     }
 
@@ -50,7 +50,7 @@ impl<'a> Snapshot<'a> {
     }
 
     /// An event that has happened, unless a live run has discarded it.
-    pub fn event(&self, ordinal: u64) -> Option<&'a Event> {
+    pub(crate) fn event(&self, ordinal: u64) -> Option<&'a Event> {
         if ordinal < self.ordinal { self.run.event(ordinal) } else { None }
     }
 }

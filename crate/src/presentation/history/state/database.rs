@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 
-use crate::lab::Lab;
-use crate::runner::DatabaseWrite;
+use crate::lab::simulation::Lab;
+use crate::simulator::runner::DatabaseWrite;
 
 /// One row of a table, or one uncommitted write to it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

@@ -3,12 +3,12 @@
 use serde::Serialize;
 
 use super::{CoordinatorView, coordinator, latest_leader, servers};
-use crate::config::broker_key;
-use crate::coordinator::group::{GroupSnapshot, MemberSnapshot};
-use crate::lab::Lab;
-use crate::node::{GroupState, TopicPartition};
-use crate::ordered::BTreeSet;
-use crate::sorting::SharedSort;
+use crate::basics::ordered::BTreeSet;
+use crate::basics::sorting::SharedSort;
+use crate::kafka::coordinator::group::{GroupSnapshot, MemberSnapshot};
+use crate::lab::simulation::Lab;
+use crate::protocol::config::broker_key;
+use crate::protocol::node::{GroupState, TopicPartition};
 
 /// A group's state at its coordinator, including changes that are not replicated yet.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

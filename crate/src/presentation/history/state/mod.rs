@@ -11,17 +11,17 @@ pub(crate) use groups::groups;
 pub use groups::{GroupView, MemberView, OffsetView};
 pub(crate) use segments::{batches_from, segments};
 pub(super) use transactions::marker_at;
-pub use transactions::{MarkerView, TransactionView};
-pub(crate) use transactions::{marker, transactions};
+pub(crate) use transactions::transactions;
+pub(crate) use transactions::{MarkerView, TransactionView};
 
 use serde::Serialize;
 
-use crate::broker::{PartitionEnds, Server};
-use crate::config::BrokerKey;
-use crate::coordinator::partition_for;
-use crate::disk::MemoryDisk;
-use crate::lab::Lab;
-use crate::sim::{ProcessId, ProcessState};
+use crate::kafka::coordinator::partition_for;
+use crate::kafka::server::{PartitionEnds, Server};
+use crate::lab::simulation::Lab;
+use crate::protocol::config::BrokerKey;
+use crate::protocol::disk::MemoryDisk;
+use crate::simulator::sim::{ProcessId, ProcessState};
 
 /// The broker that coordinates a group or a transactional id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]

@@ -2,10 +2,10 @@
 
 use bytes::Bytes;
 
-use crate::broker::Server;
-use crate::disk::MemoryDisk;
-use crate::log::{LOG_SUFFIX, log_directory_name, offset_of};
-use crate::record::{Batch, Batches};
+use crate::kafka::log::{LOG_SUFFIX, log_directory_name, offset_of};
+use crate::kafka::server::Server;
+use crate::protocol::disk::MemoryDisk;
+use crate::protocol::record::{Batch, Batches};
 
 /// The default of `index.interval.bytes`. With a smaller one, a read only starts earlier than it could.
 const INDEX_INTERVAL_BYTES: u64 = 4_096;

@@ -4,11 +4,11 @@ use bytes::Bytes;
 use serde::Serialize;
 
 use super::{CoordinatorView, batches_from, coordinator, segments, servers};
-use crate::config::broker_key;
-use crate::lab::Lab;
-use crate::node::TopicPartition;
-use crate::record::{Batch, EndTransactionMarker};
-use crate::sorting::SharedSort;
+use crate::basics::sorting::SharedSort;
+use crate::lab::simulation::Lab;
+use crate::protocol::config::broker_key;
+use crate::protocol::node::TopicPartition;
+use crate::protocol::record::{Batch, EndTransactionMarker};
 
 /// A transactional id's state at its coordinator.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -31,7 +31,7 @@ pub struct TransactionView {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
-pub struct MarkerView {
+pub(crate) struct MarkerView {
     pub offset: i64,
     pub committed: bool,
     pub producer_id: i64,
@@ -61,7 +61,7 @@ pub(crate) fn transactions(lab: &Lab) -> Vec<TransactionView> {
 }
 
 /// The marker that the leader of this epoch wrote at an offset, from any replica that has it.
-pub(in crate::history) fn marker_at(
+pub(in crate::presentation::history) fn marker_at(
     lab: &Lab,
     partition: &TopicPartition,
     offset: i64,

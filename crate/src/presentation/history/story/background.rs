@@ -5,14 +5,16 @@
 
 use super::frames::payload;
 use super::{ShareRecords, StoryBuilder};
-use crate::node::Note;
-use crate::sim::{Events, Frame, Outcome};
-use crate::wire::messages::consumer_group_heartbeat::{ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse};
-use crate::wire::messages::fetch::FetchResponse;
-use crate::wire::messages::heartbeat::HeartbeatResponse;
-use crate::wire::messages::share::fetch::ShareFetchResponse;
-use crate::wire::messages::share::heartbeat::{ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse};
-use crate::wire::{self, ApiKey, Message, RequestFrame};
+use crate::protocol::node::Note;
+use crate::protocol::wire::messages::consumer_group_heartbeat::{
+    ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse,
+};
+use crate::protocol::wire::messages::fetch::FetchResponse;
+use crate::protocol::wire::messages::heartbeat::HeartbeatResponse;
+use crate::protocol::wire::messages::share::fetch::ShareFetchResponse;
+use crate::protocol::wire::messages::share::heartbeat::{ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse};
+use crate::protocol::wire::{self, ApiKey, Message, RequestFrame};
+use crate::simulator::sim::{Events, Frame, Outcome};
 
 impl StoryBuilder {
     /// Whether an exchange is background traffic. That holds for APIs outside the experiment's focus, unless a console

@@ -11,13 +11,13 @@ use super::frames::FrameState;
 use super::records::RecordIndex;
 use super::topology::PartitionState;
 use super::{LineChange, Stop, Story, since};
-use crate::experiment::Experiment;
-use crate::history::recording::{JavaNote, Processing};
-use crate::lab::Lab;
-use crate::node::{Instant, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::runner::ProgramNote;
-use crate::sim::{Event, EventKind, Events, Frames, Invariants, ProcessId};
+use crate::basics::ordered::BTreeMap;
+use crate::lab::simulation::Lab;
+use crate::presentation::history::recording::{JavaNote, Processing};
+use crate::protocol::node::{Instant, TopicPartition};
+use crate::simulator::experiment::Experiment;
+use crate::simulator::runner::ProgramNote;
+use crate::simulator::sim::{Event, EventKind, Events, Frames, Invariants, ProcessId};
 
 /// The most violations of invariants that a story lists.
 const VIOLATIONS_MAX: usize = 1_000;
@@ -95,9 +95,9 @@ impl StoryBuilder {
 
         self.frames.absorb(event);
         self.invariants.observe(event);
-        let room = VIOLATIONS_MAX - self.story.broken.len();
+        let room = VIOLATIONS_MAX - self.story.violations.len();
         for violation in self.invariants.take_violations().into_iter().take(room) {
-            self.story.broken.push(violation);
+            self.story.violations.push(violation);
             self.story.violation_times.push(at);
         }
 
@@ -111,7 +111,7 @@ impl StoryBuilder {
         self.mark_processed(processing);
         self.observe_frames(event, events);
         // With real clients, thousands of frames can be in flight, which is too many to extend after every event.
-        // `Session::simulate` extends them once instead, before the story is read.
+        // `Session::work` extends them once instead, before the story is read.
         if !lab.is_hosted() {
             self.extend_frames_in_flight();
         }
@@ -123,7 +123,7 @@ impl StoryBuilder {
     }
 
     /// Adds what the Java programs did during the last event.
-    pub(in crate::history) fn observe_java(&mut self, notes: &[JavaNote], lab: &Lab) {
+    pub(in crate::presentation::history) fn observe_java(&mut self, notes: &[JavaNote], lab: &Lab) {
         for JavaNote { event, owner, note } in notes.iter().cloned() {
             match note {
                 ProgramNote::Operation { .. } => {}

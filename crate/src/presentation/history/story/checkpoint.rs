@@ -21,7 +21,7 @@ pub(crate) struct StoryCheckpoint {
 
 impl StoryBuilder {
     /// Drops completed calls, frames and batches, so that the builder's size does not depend on the run's length.
-    pub(in crate::history) fn prune(&mut self) {
+    pub(in crate::presentation::history) fn prune(&mut self) {
         let first_recent = self.story.events.end.saturating_sub(RECENT_EVENTS);
         self.frames.prune(first_recent);
         self.rows.prune(&self.frames);
@@ -49,7 +49,7 @@ impl StoryBuilder {
     }
 
     /// Takes the builder back to `checkpoint`, which must be of this story, and not before its first event.
-    pub(in crate::history) fn restore(&mut self, checkpoint: &StoryCheckpoint) {
+    pub(in crate::presentation::history) fn restore(&mut self, checkpoint: &StoryCheckpoint) {
         // The result has the outline of the checkpoint's story, and the rows of the later story.
         let later_story = std::mem::replace(self, checkpoint.builder.clone()).story;
         let outline = std::mem::take(&mut self.story);
@@ -89,15 +89,13 @@ impl Story {
         let ordinal = self.events.end;
         self.frames.truncate(counts.frames - self.discarded.frames);
         self.marks.truncate(counts.marks - self.discarded.marks);
-        self.mark_rows.truncate(counts.marks - self.discarded.marks);
         self.records.truncate(counts.records - self.discarded.records);
-        self.strings.truncate(counts.strings - self.discarded.strings);
 
         self.writes.retain(|(_, frame)| *frame < counts.frames);
         self.decisions.retain(|decision| decision.event < ordinal);
         self.stops.retain(|stop| stop.event < ordinal);
-        self.broken.retain(|violation| violation.event.ordinal < ordinal);
-        self.violation_times.truncate(self.broken.len());
+        self.violations.retain(|violation| violation.event.ordinal < ordinal);
+        self.violation_times.truncate(self.violations.len());
 
         self.lines.retain(|_, lines| {
             lines.retain(|change| change.event < ordinal);
@@ -131,14 +129,12 @@ impl Story {
     }
 
     /// Discards the rows that the story had at a checkpoint, except for lanes, partitions, outages and violations.
-    pub(in crate::history) fn discard_before(&mut self, checkpoint: &StoryCheckpoint) {
+    pub(in crate::presentation::history) fn discard_before(&mut self, checkpoint: &StoryCheckpoint) {
         let counts = checkpoint.counts;
         let ordinal = checkpoint.builder.story.events.end;
         self.frames.drain(..counts.frames - self.discarded.frames);
         self.marks.drain(..counts.marks - self.discarded.marks);
-        self.mark_rows.drain(..counts.marks - self.discarded.marks);
         self.records.drain(..counts.records - self.discarded.records);
-        self.strings.drain(..counts.strings - self.discarded.strings);
 
         self.writes.retain(|(_, frame)| *frame >= counts.frames);
         self.decisions.retain(|decision| decision.event >= ordinal);

@@ -4,13 +4,13 @@
 //! default. The [`Labeler`] decides which commands, notes and replies get a mark, and returns a [`Label`] for each.
 
 use super::{MarkEvent, RecordSpan, ShareDelivery, StoryBuilder};
-use crate::history::recording::Processing;
-use crate::lab::Lab;
-use crate::node::{
-    AcknowledgeType, CallId, Command, EffectKind, Note, RecordState, RemovalReason, Reply, SeekTo, ShareTransition,
-    SubscribeTo, TopicPartition, TransactionCommand, TransitionCause,
+use crate::basics::ordered::BTreeMap;
+use crate::lab::simulation::Lab;
+use crate::presentation::history::recording::Processing;
+use crate::protocol::node::{
+    AcknowledgeType, CallId, Command, EffectKind, Note, OffsetAndMetadata, RecordState, RemovalReason, Reply, SeekTo,
+    ShareTransition, SubscribeTo, TopicPartition, TransactionCommand, TransitionCause,
 };
-use crate::ordered::BTreeMap;
 
 /// A mark before it has an event and a lane.
 pub(super) struct Label {
@@ -190,7 +190,10 @@ fn java_call(command: &Command) -> Option<String> {
             )
         }
         Command::OffsetsForTimes { .. } => "offsetsForTimes()".into(),
-        Command::Seek { partition, to: SeekTo::Offset(offset) } => {
+        Command::Seek {
+            partition,
+            to: SeekTo::Offset(offset) | SeekTo::Committed(OffsetAndMetadata { offset, .. }),
+        } => {
             format!("seek({}, {offset})", partition_name(partition))
         }
         Command::Seek { to: SeekTo::Beginning, .. } => "seekToBeginning()".into(),

@@ -10,11 +10,11 @@
 use bytes::Bytes;
 
 use super::{StoryBuilder, since};
-use crate::disk::Slice;
-use crate::node::{CloseReason, ConnId, EffectKind, Input, OpenedBy};
-use crate::ordered::BTreeMap;
-use crate::sim::{Cause, Event, EventKind, Events, Frame, Frames, Outcome, ProcessId, peer_of};
-use crate::wire::frame::without_prefix;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::disk::Slice;
+use crate::protocol::node::{CloseReason, ConnId, EffectKind, Input, OpenedBy};
+use crate::protocol::wire::frame::without_prefix;
+use crate::simulator::sim::{Cause, Event, EventKind, Events, Frame, Frames, Outcome, ProcessId, peer_of};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]

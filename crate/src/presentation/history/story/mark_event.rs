@@ -3,13 +3,13 @@
 
 use serde::Serialize;
 
-use crate::history::fault::{FaultEvent, NamedError};
-use crate::history::kinds::MarkKind;
-use crate::node::{GroupState, RebalanceEvent};
+use crate::presentation::history::fault::{FaultEvent, NamedError};
+use crate::protocol::node::{GroupState, RebalanceEvent};
+use crate::simulator::script::MarkKind;
 
 /// An event on a lane.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct MarkRow {
+pub struct MarkRow {
     pub event: u64,
     pub at: i64,
     pub lane: usize,
@@ -27,7 +27,7 @@ pub(crate) struct MarkRow {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(tag = "type", rename_all = "kebab-case", rename_all_fields = "camelCase")]
-pub(crate) enum MarkEvent {
+pub enum MarkEvent {
     Fault {
         fault: FaultEvent,
         #[serde(skip)]
@@ -49,9 +49,6 @@ pub(crate) enum MarkEvent {
         record_id: usize,
         exception: &'static str,
         message: String,
-        /// The id of the string `exception: message` among the story's strings.
-        #[serde(skip)]
-        text_id: usize,
     },
     WaitingForMetadata {
         record_id: Option<usize>,
@@ -286,7 +283,7 @@ impl MarkEvent {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct ShareDelivery {
+pub struct ShareDelivery {
     pub member: String,
     pub range: RecordSpan,
     pub delivery_count: i16,
@@ -294,7 +291,7 @@ pub(crate) struct ShareDelivery {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-pub(crate) struct RecordSpan {
+pub struct RecordSpan {
     pub partition: String,
     pub first: i64,
     pub last: i64,

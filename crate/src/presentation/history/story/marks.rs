@@ -6,13 +6,13 @@
 
 use super::coordination::Label;
 use super::{MarkEvent, MarkRow, StoryBuilder};
-use crate::history::fault::{Appearance, FaultEvent, NamedError, lane_process};
-use crate::history::kinds::MarkKind;
-use crate::history::state::MarkerView;
-use crate::lab::Lab;
-use crate::node::{CallId, Command, Effect, EffectKind, ExtendedCommand, Input, Note, Reply, TopicPartition};
-use crate::sim::{Event, EventKind, Fault, WriteId};
-use crate::wire::ApiKey;
+use crate::lab::simulation::Lab;
+use crate::presentation::history::fault::{Appearance, FaultEvent, NamedError, lane_process};
+use crate::presentation::history::state::MarkerView;
+use crate::protocol::node::{CallId, Command, Effect, EffectKind, Input, Note, Reply, TopicPartition};
+use crate::protocol::wire::ApiKey;
+use crate::simulator::script::MarkKind;
+use crate::simulator::sim::{Event, EventKind, Fault, WriteId};
 
 impl StoryBuilder {
     pub(super) fn observe_marks(&mut self, event: &Event, lab: &Lab) {
@@ -117,8 +117,7 @@ impl StoryBuilder {
 
     fn push_mark(&mut self, lane: usize, what: MarkEvent, partition: Option<usize>, background: bool) {
         let mark = MarkRow { event: self.story.events.end - 1, at: self.story.end, lane, what, partition, background };
-        self.story.add_released_mark(&mark);
-        self.story.mark_rows.push(mark);
+        self.story.marks.push(mark);
     }
 
     fn mark_fault(&mut self, lane: usize, fault: &Fault, real_sender: Option<usize>) {
@@ -142,14 +141,14 @@ impl StoryBuilder {
             Command::Configure { set, .. } => {
                 self.mark(lane, Label::shown(MarkEvent::Configured { setting: set.clone() }))
             }
-            Command::Extended(ExtendedCommand::Unread { returned, .. }) => self.shorten_last_poll(lane, *returned),
+            Command::Unread { returned, .. } => self.shorten_last_poll(lane, *returned),
             _ => {}
         }
     }
 
     /// Corrects the mark of a lane's last poll, of whose records only the first `returned` have reached the program.
     fn shorten_last_poll(&mut self, lane: usize, returned: usize) {
-        for mark in self.story.mark_rows.iter_mut().rev().filter(|mark| mark.lane == lane) {
+        for mark in self.story.marks.iter_mut().rev().filter(|mark| mark.lane == lane) {
             if let MarkEvent::Polled { records, .. } = &mut mark.what {
                 *records = returned;
                 mark.background |= returned == 0;
@@ -167,9 +166,8 @@ impl StoryBuilder {
             }
             Reply::Failed(exception) | Reply::Threw(exception) => {
                 let Some(record_id) = record_id else { return };
-                let text_id = self.exception_text(exception);
                 let message = exception.message.clone();
-                let what = MarkEvent::Failed { record_id, exception: exception.class, message, text_id };
+                let what = MarkEvent::Failed { record_id, exception: exception.class, message };
                 self.mark(lane, Label::shown(what));
             }
             Reply::Polled { .. } | Reply::Acquired { .. } => {

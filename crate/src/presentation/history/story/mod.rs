@@ -11,7 +11,7 @@
 //! [`StoryBuilder`] adds them one event at a time. Each row has the ordinal of the event that makes it true, so the
 //! rows at a position are found by comparing ordinals.
 //!
-//! A live run discards its oldest rows. Frames, records and strings keep their ids, which are then no longer indices.
+//! A live run discards its oldest rows. Frames and records keep their ids, which are then no longer indices.
 
 mod background;
 mod builder;
@@ -20,10 +20,8 @@ mod coordination;
 mod frames;
 mod mark_event;
 mod marks;
-pub(crate) mod numbers;
 mod outages;
 mod records;
-mod released;
 mod share_records;
 mod steps;
 mod topology;
@@ -33,20 +31,19 @@ pub(crate) use checkpoint::StoryCheckpoint;
 pub(crate) use coordination::real_member;
 pub(crate) use frames::{DELIVERED, IN_FLIGHT, sent_bytes};
 pub use frames::{FrameKind, FrameRow, FrameSource};
-pub(crate) use mark_event::{MarkEvent, MarkRow, RecordSpan, ShareDelivery};
-pub use records::{Landing, RecordStory};
-pub use released::Mark;
+pub use mark_event::{MarkEvent, MarkRow, RecordSpan, ShareDelivery};
+pub use records::RecordStory;
 pub(crate) use share_records::ShareRecords;
 pub use steps::{ShownTraffic, StepKind};
-pub(crate) use steps::{StepDirection, Stride};
+pub use steps::{StepDirection, Stride};
 
 use std::collections::BinaryHeap;
 use std::ops::Range;
 
+use crate::basics::ordered::BTreeMap;
 use crate::java::Location;
-use crate::node::Instant;
-use crate::ordered::BTreeMap;
-use crate::sim::{Cause, InvariantViolation, ProcessId, WriteId};
+use crate::protocol::node::Instant;
+use crate::simulator::sim::{Cause, InvariantViolation, ProcessId, WriteId};
 
 /// One participant of the diagram.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -113,20 +110,15 @@ pub(crate) struct Stop {
 pub struct Story {
     pub lanes: Vec<Lane>,
     pub partitions: Vec<ShownPartition>,
-    /// The frames, in the order in which they became known. `Viewer` and `Story::tell` sort them by the instant of
-    /// sending.
+    /// The frames, in the order in which they became known.
     pub frames: Vec<FrameRow>,
-    /// The same marks as `mark_rows`, in the form that the released API exposes.
-    pub marks: Vec<Mark>,
     /// The records, in the order of their sends.
     pub records: Vec<RecordStory>,
     pub outages: Vec<Outage>,
     /// The decisions about replicated partitions, including those of the warm-up.
     pub decisions: Vec<Decision>,
     /// The invariant violations.
-    pub broken: Vec<InvariantViolation>,
-    /// The texts that marks refer to: exceptions, settings, names and calls.
-    pub strings: Vec<String>,
+    pub violations: Vec<InvariantViolation>,
     /// The line changes of each program, by the index of its client in the experiment.
     pub lines: BTreeMap<usize, Vec<LineChange>>,
     /// The events in which each call of a program began and returned, by the index of its client.
@@ -142,10 +134,10 @@ pub struct Story {
     /// The frame id of each write, sorted by write.
     pub(crate) writes: Vec<(Cause, usize)>,
     /// The marks, in the order of their events.
-    pub(crate) mark_rows: Vec<MarkRow>,
+    pub marks: Vec<MarkRow>,
     /// Parallel to `lanes`: when each was added, or 0.
     lanes_added: Vec<i64>,
-    /// Parallel to `broken`: the instant of each violation.
+    /// Parallel to `violations`: the instant of each violation.
     violation_times: Vec<i64>,
     /// How many of the oldest rows a live run has discarded.
     discarded: RowCounts,
@@ -157,11 +149,10 @@ struct RowCounts {
     frames: usize,
     marks: usize,
     records: usize,
-    strings: usize,
 }
 
 /// Microseconds from `begun` to `at`; negative in the warm-up.
-pub fn since(begun: Instant, at: Instant) -> i64 {
+pub(crate) fn since(begun: Instant, at: Instant) -> i64 {
     at.0 as i64 - begun.0 as i64
 }
 
@@ -199,9 +190,8 @@ impl Story {
     fn counts(&self) -> RowCounts {
         RowCounts {
             frames: self.discarded.frames + self.frames.len(),
-            marks: self.discarded.marks + self.mark_rows.len(),
+            marks: self.discarded.marks + self.marks.len(),
             records: self.discarded.records + self.records.len(),
-            strings: self.discarded.strings + self.strings.len(),
         }
     }
 
@@ -226,25 +216,13 @@ impl Story {
         self.records.get_mut(id.checked_sub(self.discarded.records)?)
     }
 
-    pub(crate) fn string(&self, id: i64) -> Option<&str> {
-        self.strings
-            .get(usize::try_from(id).ok()?.checked_sub(self.discarded.strings)?)
-            .map(String::as_str)
-    }
-
-    /// Adds a text, and returns its id.
-    fn add_string(&mut self, text: String) -> usize {
-        self.strings.push(text);
-        self.counts().strings - 1
-    }
-
     pub(crate) fn lane_added(&self, lane: usize) -> i64 {
         self.lanes_added.get(lane).copied().unwrap_or(0)
     }
 
     /// Each violated invariant with its instant.
     pub(crate) fn violations(&self) -> impl Iterator<Item = (i64, &InvariantViolation)> {
-        self.violation_times.iter().copied().zip(&self.broken)
+        self.violation_times.iter().copied().zip(&self.violations)
     }
 
     /// Sorts frame ids by the instant of sending.
@@ -256,9 +234,9 @@ impl Story {
     }
 
     /// The distinct instants at which something is drawn, ascending.
-    pub(crate) fn beats_of(&self, traffic: ShownTraffic) -> Vec<i64> {
+    pub fn beats(&self, traffic: ShownTraffic) -> Vec<i64> {
         let mut marks = self
-            .mark_rows
+            .marks
             .iter()
             .filter(|mark| traffic.includes(mark.background))
             .peekable();
@@ -302,7 +280,7 @@ impl Story {
             extend(frame.from, frame.sent, frame.end, frame.background);
             extend(frame.to, frame.sent, frame.end, frame.background);
         }
-        for mark in &self.mark_rows {
+        for mark in &self.marks {
             extend(mark.lane, mark.at, mark.at, mark.background);
         }
         spans

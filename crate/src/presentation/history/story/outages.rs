@@ -1,9 +1,9 @@
 //! When each process is paused or down.
 
 use super::{Outage, StoryBuilder};
-use crate::history::fault::Appearance;
-use crate::node::Note;
-use crate::sim::{Event, EventKind, Fault};
+use crate::presentation::history::fault::Appearance;
+use crate::protocol::node::Note;
+use crate::simulator::sim::{Event, EventKind, Fault};
 
 impl StoryBuilder {
     pub(super) fn observe_outages(&mut self, event: &Event) {
@@ -23,7 +23,7 @@ impl StoryBuilder {
 
         match (&event.what, last) {
             (EventKind::Fault(Fault::Die { .. }), _) => outages.push(new),
-            (EventKind::Fault(Fault::Stop(_)), _) => {
+            (EventKind::Fault(Fault::Pause(_)), _) => {
                 self.paused.push(outages.len());
                 outages.push(new);
             }
@@ -39,7 +39,7 @@ impl StoryBuilder {
                     _ => outages.push(new),
                 }
             }
-            (EventKind::Fault(Fault::Continue(_)), Some(last)) => {
+            (EventKind::Fault(Fault::Resume(_)), Some(last)) => {
                 self.paused.retain(|outage| *outage != last);
                 outages[last] = Outage { dead: at, start: Some(at), serving: Some(at), ..outages[last] };
             }

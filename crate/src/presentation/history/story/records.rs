@@ -11,16 +11,16 @@
 //! the simulation, including those that are not rows of the story. An event is given by its *ordinal*, which is its
 //! number in the run.
 
+use std::sync::Arc;
+
 use super::{Story, StoryBuilder};
-use crate::history::state::{MarkerView, marker_at};
-use crate::lab::Lab;
-use crate::node::{
-    CallId, Command, ConnId, Effect, EffectKind, EventId, Exception, Input, Note, Reply, TopicPartition,
-};
-use crate::ordered::BTreeMap;
-use crate::record::MARKER_BYTES;
-use crate::sim::{Event, EventKind, Events, Frames, Header, ProcessId};
-use crate::wire::ErrorCode;
+use crate::basics::ordered::BTreeMap;
+use crate::lab::simulation::Lab;
+use crate::presentation::history::state::{MarkerView, marker_at};
+use crate::protocol::node::{CallId, Command, ConnId, Effect, EffectKind, EventId, Input, Note, Reply, TopicPartition};
+use crate::protocol::record::MARKER_BYTES;
+use crate::protocol::wire::ErrorCode;
+use crate::simulator::sim::{Event, EventKind, Events, Frames, Header, ProcessId};
 
 /// Where a leader appended the record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -44,8 +44,8 @@ pub struct RecordStory {
     pub sent: u64,
     /// The event of a successful callback, and its offset (−1 with acks=0).
     pub ok: Option<(u64, i64)>,
-    /// The event of a failed callback, and its exception as an index into the story's strings.
-    pub failed: Option<(u64, usize)>,
+    /// The event of a failed callback, and its exception as `class: message`.
+    pub failed: Option<(u64, Arc<str>)>,
     /// Where leaders appended it. There may be several if its batch was retried.
     pub landings: Vec<Landing>,
     /// The event in which the last frame that carried it was lost.
@@ -89,8 +89,6 @@ pub(super) struct RecordIndex {
     batches: BTreeMap<(usize, u64), Batch>,
     /// The batches in each Produce request, by index into the world's frames.
     carried: BTreeMap<usize, Vec<Batch>>,
-    /// The string id of each exception text.
-    exceptions: BTreeMap<String, usize>,
     /// Whether a coordinator has reported any transaction.
     has_transactions: bool,
 }
@@ -106,7 +104,7 @@ impl RecordIndex {
     }
 
     /// Drops what later events cannot refer to: the calls that are complete and began before the event `first_recent`,
-    /// and what the story has discarded. It also clears the cache of exception texts.
+    /// and what the story has discarded.
     pub(super) fn prune(&mut self, story: &Story, frames: &Frames, first_recent: u64) {
         // The event in which each lane's last call began.
         let mut last_calls = BTreeMap::new();
@@ -131,7 +129,6 @@ impl RecordIndex {
         };
         self.batches.retain(|_, batch| batch.records.iter().any(is_open));
         self.carried.retain(|frame, _| frames.get(*frame).is_some());
-        self.exceptions.clear();
     }
 
     fn batches_in(&self, frame: usize) -> impl Iterator<Item = &Batch> {
@@ -238,23 +235,11 @@ impl StoryBuilder {
                 record.ok = Some((ordinal, metadata.offset));
             }
             Reply::Failed(exception) | Reply::Threw(exception) => {
-                let text_id = self.exception_text(exception);
                 let Some(record) = self.story.record_mut(record_id) else { return };
-                record.failed = Some((ordinal, text_id));
+                record.failed = Some((ordinal, exception.to_string().into()));
             }
             _ => {}
         }
-    }
-
-    /// The id of an exception's text. The records of a batch share one.
-    pub(super) fn exception_text(&mut self, exception: &Exception) -> usize {
-        let text = format!("{}: {}", exception.class, exception.message);
-        let id = self
-            .records
-            .exceptions
-            .entry(text.clone())
-            .or_insert_with(|| self.story.add_string(text));
-        *id
     }
 
     /// Follows a producer's batch from its creation to its request. A console tool has no callbacks that the story can
@@ -318,18 +303,16 @@ impl StoryBuilder {
     /// Gives the records of a console tool's batch their result, which `note` reports.
     fn complete_tool_batch(&mut self, ordinal: u64, lane: usize, batch_id: u64, note: &Note) {
         let Some(batch) = self.records.batches.remove(&(lane, batch_id)) else { return };
-        // The batch's base offset, or the id of its exception's text. The remaining note is `BatchExpired`.
-        let result = match note {
+        // The batch's base offset, or its exception's text. The remaining note is `BatchExpired`.
+        let result: Result<i64, Arc<str>> = match note {
             Note::BatchCompleted { base_offset, .. } => Ok(*base_offset),
-            Note::BatchFailed { error_code, .. } => {
-                Err(self.story.add_string(ErrorCode(*error_code).name().to_owned()))
-            }
-            _ => Err(self.story.add_string("TimeoutException".to_owned())),
+            Note::BatchFailed { error_code, .. } => Err(ErrorCode(*error_code).name().into()),
+            _ => Err("TimeoutException".into()),
         };
 
         for (index, id) in (0..).zip(batch.records) {
             let Some(record) = self.story.record_mut(id) else { continue };
-            match result {
+            match result.clone() {
                 // With acks=0 the base offset is unknown, and so is each record's offset.
                 Ok(base_offset) => record.ok = Some((ordinal, if base_offset < 0 { -1 } else { base_offset + index })),
                 Err(text) => record.failed = Some((ordinal, text)),

@@ -5,9 +5,9 @@ use std::ops::RangeInclusive;
 use bytes::Bytes;
 
 use super::{FrameKind, FrameRow};
-use crate::sim::Events;
-use crate::wire::messages::share::fetch::{ShareAcknowledgeRequest, ShareFetchRequest, ShareFetchResponse};
-use crate::wire::{ApiKey, RequestFrame, Uuid, decode_response};
+use crate::protocol::wire::messages::share::fetch::{ShareAcknowledgeRequest, ShareFetchRequest, ShareFetchResponse};
+use crate::protocol::wire::{ApiKey, RequestFrame, Uuid, decode_response};
+use crate::simulator::sim::Events;
 
 /// The names of the acknowledge types, by code.
 const TYPE_NAMES: [&str; 5] = ["GAP", "ACCEPT", "RELEASE", "REJECT", "RENEW"];
@@ -15,14 +15,14 @@ const TYPE_NAMES: [&str; 5] = ["GAP", "ACCEPT", "RELEASE", "REJECT", "RENEW"];
 #[derive(Default)]
 pub(crate) struct ShareRecords {
     /// Each range of offsets, after its topic id and partition.
-    pub(in crate::history) ranges: Vec<(Uuid, i32, RangeInclusive<i64>)>,
+    pub(in crate::presentation::history) ranges: Vec<(Uuid, i32, RangeInclusive<i64>)>,
     /// The distinct acknowledge types of a request.
     types: Vec<&'static str>,
 }
 
 impl ShareRecords {
     /// The records that a frame acquires or acknowledges, if there are any.
-    pub fn of(frame: &FrameRow, events: &dyn Events) -> Option<ShareRecords> {
+    pub(crate) fn of(frame: &FrameRow, events: &dyn Events) -> Option<ShareRecords> {
         let payload = || frame.payload(events);
         match (ApiKey(frame.api_key), frame.kind) {
             (ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE, FrameKind::Request) => Self::acknowledged(payload()?),
@@ -31,7 +31,7 @@ impl ShareRecords {
         }
     }
 
-    pub fn acknowledged(request: Bytes) -> Option<ShareRecords> {
+    pub(crate) fn acknowledged(request: Bytes) -> Option<ShareRecords> {
         let request = RequestFrame::new(request).ok()?;
         let topics = match request.api_key() {
             ApiKey::SHARE_FETCH => request.read::<ShareFetchRequest>()?.topics,
@@ -80,7 +80,7 @@ impl ShareRecords {
     }
 
     /// A request's acknowledge types, such as `ACCEPT` or `ACCEPT/RELEASE`. A response has none.
-    pub fn acknowledgement(&self) -> Option<String> {
+    pub(crate) fn acknowledgement(&self) -> Option<String> {
         (!self.types.is_empty()).then(|| self.types.join("/"))
     }
 }

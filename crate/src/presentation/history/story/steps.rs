@@ -1,7 +1,7 @@
 //! The positions at which stepping stops.
 
 use super::Story;
-use crate::node::earliest;
+use crate::protocol::node::earliest;
 
 /// How far one step goes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Deserialize)]
@@ -35,14 +35,14 @@ impl ShownTraffic {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum StepDirection {
+pub enum StepDirection {
     Forward,
     Back,
 }
 
 /// One press of a step button.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Stride {
+pub struct Stride {
     pub kind: StepKind,
     pub direction: StepDirection,
     pub traffic: ShownTraffic,
@@ -69,7 +69,7 @@ impl Story {
     fn for_each_stop(&self, kind: StepKind, traffic: ShownTraffic, ordinal: u64, visit: &mut dyn FnMut(u64)) {
         let frames = self.frames.iter().filter(|frame| traffic.includes(frame.background));
         let frames = frames.flat_map(|frame| std::iter::once(frame.event).chain(frame.ended));
-        let marks = self.mark_rows.iter().filter(|mark| !mark.background);
+        let marks = self.marks.iter().filter(|mark| !mark.background);
 
         match kind {
             StepKind::Event if traffic == ShownTraffic::Foreground => {

@@ -4,11 +4,11 @@
 //! experiment's *focus* lists the nodes and topics to show. A *decision* is a change of a partition's leader or ISR.
 
 use super::{Decision, Lane, ShownPartition, StoryBuilder};
-use crate::experiment::ADMIN;
-use crate::history::state::{client_of, node_of};
-use crate::lab::Lab;
-use crate::node::{Note, TopicPartition};
-use crate::sim::{Event, ProcessId};
+use crate::lab::simulation::Lab;
+use crate::presentation::history::state::{client_of, node_of};
+use crate::protocol::node::{Note, TopicPartition};
+use crate::simulator::experiment::ADMIN;
+use crate::simulator::sim::{Event, ProcessId};
 
 #[derive(Clone)]
 pub(super) struct PartitionState {

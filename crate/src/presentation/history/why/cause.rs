@@ -2,13 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::node::TopicPartition;
+use crate::protocol::node::TopicPartition;
 
-/// A record of a scene. The fields that it shares with [`RecordView`](crate::view::scene::RecordView) mean the same.
+/// A record of a scene. The fields that it shares with [`RecordView`](crate::presentation::view::scene::RecordView) mean the same.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(default)]
-#[non_exhaustive]
 pub struct WhyQuery {
     pub record: Option<usize>,
     pub partition: Option<TopicPartition>,
@@ -21,7 +20,7 @@ pub struct WhyQuery {
     pub group: Option<String>,
 }
 
-/// The values of [`RecordMark`](crate::history::status::RecordMark) that have a cause.
+/// The values of [`RecordMark`](crate::presentation::history::status::RecordMark) that have a cause.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]

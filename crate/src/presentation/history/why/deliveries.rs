@@ -9,13 +9,13 @@
 
 use super::past::Past;
 use super::{Finding, Link, LinkEvent, WhyQuery, WhyReason};
-use crate::client::ConsumerSettings;
-use crate::history::observer::consumption::Consumed;
-use crate::history::state::client_of;
-use crate::node::{Command, EffectKind, Input, Note, Observation, RemovalReason, Reply, TopicPartition};
-use crate::record::payload::value_text;
-use crate::runner::ProcessedRecord;
-use crate::sim::{Event, EventKind, Fault, ProcessId};
+use crate::kafka::client::ConsumerConfig;
+use crate::presentation::history::observer::consumption::Consumed;
+use crate::presentation::history::state::client_of;
+use crate::protocol::node::{Command, EffectKind, Input, Note, Observation, RemovalReason, Reply, TopicPartition};
+use crate::protocol::record::payload::value_text;
+use crate::simulator::runner::ProcessedRecord;
+use crate::simulator::sim::{Event, EventKind, Fault, ProcessId};
 
 /// An event in which a client polled or processed the record.
 #[derive(Clone, Copy)]
@@ -172,7 +172,7 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
     /// A client's current setting, given or by default.
     fn setting(&self, client: usize, key: &str) -> Option<String> {
         let default = || {
-            ConsumerSettings::known_keys()
+            ConsumerConfig::known_keys()
                 .into_iter()
                 .find(|known| known.name == key)?
                 .default

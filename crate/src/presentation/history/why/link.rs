@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 
-use crate::history::fault::{FaultEvent, NamedError};
-use crate::history::kinds::WhyKind;
+use crate::presentation::history::fault::{FaultEvent, NamedError};
+use crate::presentation::history::kinds::WhyKind;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Link {
@@ -22,7 +22,7 @@ pub(crate) struct Link {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(tag = "type", rename_all = "kebab-case", rename_all_fields = "camelCase")]
-pub(crate) enum LinkEvent {
+pub enum LinkEvent {
     Fault {
         fault: FaultEvent,
         #[serde(skip)]
@@ -49,9 +49,6 @@ pub(crate) enum LinkEvent {
         record_id: usize,
         /// The exception's class and message, as one text.
         exception: String,
-        /// The id of that text among the story's strings.
-        #[serde(skip)]
-        text_id: usize,
     },
     /// A batch with this many records expired in the producer, at the age of `ms`.
     Timeout {

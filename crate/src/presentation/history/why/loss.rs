@@ -12,14 +12,14 @@
 
 use super::past::{Past, cuts};
 use super::{Finding, Link, LinkEvent, WhyReason};
-use crate::config::topic_key;
-use crate::history::accumulated::{Append, Leadership, Send};
-use crate::history::observer::logs::{PartitionLog, ReplicaLog};
-use crate::history::state::{node_of, servers};
-use crate::node::{Note, Rule, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::sim::{Event, EventKind, Fault, ProcessId};
-use crate::wire::ApiKey;
+use crate::basics::ordered::BTreeMap;
+use crate::presentation::history::accumulated::{Append, Leadership, Send};
+use crate::presentation::history::observer::logs::{PartitionLog, ReplicaLog};
+use crate::presentation::history::state::{node_of, servers};
+use crate::protocol::config::topic_key;
+use crate::protocol::node::{Note, Rule, TopicPartition};
+use crate::protocol::wire::ApiKey;
+use crate::simulator::sim::{Event, EventKind, Fault, ProcessId};
 
 /// A replica's copy of the record.
 #[derive(Clone, Copy)]

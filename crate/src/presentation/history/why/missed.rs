@@ -2,8 +2,8 @@
 
 use super::past::Past;
 use super::{Finding, Link, LinkEvent, WhyQuery, WhyReason};
-use crate::node::{DeletionReason, Note, TopicPartition};
-use crate::sim::Event;
+use crate::protocol::node::{DeletionReason, Note, TopicPartition};
+use crate::simulator::sim::Event;
 
 /// Explains a record that a client has missed.
 pub(super) fn explain(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {

@@ -23,7 +23,8 @@ mod shares;
 mod walk;
 
 pub use cause::{Anomaly, WhyQuery, WhyReason};
-pub(crate) use link::{Link, LinkEvent};
+pub(crate) use link::Link;
+pub use link::LinkEvent;
 pub(crate) use shares::{covers, transitions};
 
 use self::past::Past;
@@ -31,8 +32,8 @@ use super::accumulated::Send;
 use super::observer::logs::Presence;
 use super::run::Run;
 use super::status::RecordMark;
-use crate::node::Note;
-use crate::sorting::SharedSort;
+use crate::basics::sorting::SharedSort;
+use crate::protocol::node::Note;
 
 /// What is known about the state of a record.
 #[derive(Default)]

@@ -2,13 +2,13 @@
 //! one step of an explanation. A link is drawn in a *lane*, the column of one process in the sequence diagram.
 
 use super::{Link, LinkEvent};
-use crate::history::fault::{Appearance, FaultEvent, lane_process};
-use crate::history::observer::Observer;
-use crate::history::run::Run;
-use crate::history::story::Story;
-use crate::lab::Lab;
-use crate::node::EventId;
-use crate::sim::{Event, EventKind, Events, Fault, ProcessId};
+use crate::lab::simulation::Lab;
+use crate::presentation::history::fault::{Appearance, FaultEvent, lane_process};
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::run::Run;
+use crate::presentation::history::story::Story;
+use crate::protocol::node::EventId;
+use crate::simulator::sim::{Event, EventKind, Events, Fault, ProcessId};
 
 pub(super) struct Past<'a> {
     pub run: &'a Run,
@@ -22,37 +22,37 @@ impl Events for Past<'_> {
 }
 
 impl<'a> Past<'a> {
-    pub fn new(run: &'a Run) -> Past<'a> {
+    pub(crate) fn new(run: &'a Run) -> Past<'a> {
         Past { run, observer: Observer::new(run.snapshot()) }
     }
 
-    pub fn lab(&self) -> &'a Lab {
+    pub(crate) fn lab(&self) -> &'a Lab {
         self.observer.snapshot.lab
     }
 
-    pub fn story(&self) -> &'a Story {
+    pub(crate) fn story(&self) -> &'a Story {
         self.observer.snapshot.story
     }
 
-    pub fn event(&self, ordinal: u64) -> Option<&'a Event> {
+    pub(crate) fn event(&self, ordinal: u64) -> Option<&'a Event> {
         self.observer.snapshot.event(ordinal)
     }
 
     /// The events from the run's oldest history on. A live run has discarded the earlier ones.
-    pub fn events(&self) -> impl DoubleEndedIterator<Item = &'a Event> {
+    pub(crate) fn events(&self) -> impl DoubleEndedIterator<Item = &'a Event> {
         (self.run.oldest_history().events..self.run.ordinal()).filter_map(|ordinal| self.event(ordinal))
     }
 
     /// Microseconds since t = 0.
-    pub fn at(&self, event: &Event) -> i64 {
+    pub(crate) fn at(&self, event: &Event) -> i64 {
         self.run.at_event(event.id.ordinal)
     }
 
-    pub fn lane(&self, process: ProcessId) -> Option<usize> {
+    pub(crate) fn lane(&self, process: ProcessId) -> Option<usize> {
         self.story().lanes.iter().position(|lane| lane.process == process)
     }
 
-    pub fn client_name(&self, client: usize) -> &'a str {
+    pub(crate) fn client_name(&self, client: usize) -> &'a str {
         self.lab()
             .experiment()
             .clients
@@ -61,18 +61,18 @@ impl<'a> Past<'a> {
     }
 
     /// A link in the lane of the event's own process.
-    pub fn link(&self, event: &Event, what: LinkEvent) -> Link {
+    pub(crate) fn link(&self, event: &Event, what: LinkEvent) -> Link {
         let lane = event.process().and_then(|process| self.lane(process));
         Link { event: event.id.ordinal, at: self.at(event), lane, what, frame: None }
     }
 
     /// A link in the lane of the process that the event is about.
-    pub fn link_of(&self, process: ProcessId, event: &Event, what: LinkEvent) -> Link {
+    pub(crate) fn link_of(&self, process: ProcessId, event: &Event, what: LinkEvent) -> Link {
         Link { lane: self.lane(process), ..self.link(event, what) }
     }
 
     /// The link of an event that begins a fault. A frame's fault is in the lane of the frame's receiver.
-    pub fn fault(&self, event: &Event) -> Option<Link> {
+    pub(crate) fn fault(&self, event: &Event) -> Option<Link> {
         let EventKind::Fault(fault) = &event.what else { return None };
         let kind = Appearance::of(fault).why?;
         let link =
@@ -89,7 +89,7 @@ impl<'a> Past<'a> {
 
     /// The faults of processes and of the network that were in effect at some time from event `from` to event `to`,
     /// oldest first. Faults of single frames are left out.
-    pub fn outages(&self, from: u64, to: u64) -> Vec<(Fault, &'a Event)> {
+    pub(crate) fn outages(&self, from: u64, to: u64) -> Vec<(Fault, &'a Event)> {
         let mut outages: Vec<(Fault, &Event)> = Vec::new();
         for event in self.events().take_while(|event| event.id.ordinal <= to) {
             match event.what {
@@ -108,9 +108,9 @@ impl<'a> Past<'a> {
 /// Whether the action `end` repairs `fault`, as a restart repairs a kill.
 fn ends(end: &Fault, fault: &Fault) -> bool {
     match (*end, *fault) {
-        (Fault::MendLink { between, .. }, Fault::CutLink { .. }) => cuts(fault, between.0, between.1),
+        (Fault::HealLink { between, .. }, Fault::CutLink { .. }) => cuts(fault, between.0, between.1),
         (Fault::Reconnect(reconnected), Fault::Isolate(isolated)) => reconnected == isolated,
-        (Fault::Continue(resumed), Fault::Stop(paused)) => resumed == paused,
+        (Fault::Resume(resumed), Fault::Pause(paused)) => resumed == paused,
         (Fault::Start { process, .. }, _) => fault.process() == Some(process),
         _ => false,
     }

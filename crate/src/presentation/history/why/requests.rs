@@ -5,12 +5,12 @@
 
 use super::past::{Past, cuts};
 use super::{Finding, Link, LinkEvent, WhyReason};
-use crate::history::accumulated::{Append, Send, SendState, Sender};
-use crate::history::fault::NamedError;
-use crate::history::story::{FrameRow, Story};
-use crate::node::{EffectKind, Note};
-use crate::sim::{Event, EventKind, Fault, FrameAction, ProcessId, WriteId};
-use crate::wire::ErrorCode;
+use crate::presentation::history::accumulated::{Append, Send, SendState, Sender};
+use crate::presentation::history::fault::NamedError;
+use crate::presentation::history::story::{FrameRow, Story};
+use crate::protocol::node::{EffectKind, Note};
+use crate::protocol::wire::ErrorCode;
+use crate::simulator::sim::{Event, EventKind, Fault, FrameAction, ProcessId, WriteId};
 
 /// A Produce request with the record.
 struct Attempt<'a> {

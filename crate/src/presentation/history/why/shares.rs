@@ -7,8 +7,8 @@
 use super::deliveries::first_stop_of;
 use super::past::Past;
 use super::{Finding, Link, LinkEvent, WhyQuery, WhyReason};
-use crate::node::{AcknowledgeType, Note, RecordState, ShareTransition, TopicPartition, TransitionCause};
-use crate::sim::Event;
+use crate::protocol::node::{AcknowledgeType, Note, RecordState, ShareTransition, TopicPartition, TransitionCause};
+use crate::simulator::sim::Event;
 
 /// The changes of record states in share groups that an event reports.
 pub(crate) fn transitions(event: &Event) -> impl Iterator<Item = &ShareTransition> {

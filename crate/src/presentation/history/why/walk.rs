@@ -6,10 +6,10 @@
 
 use super::past::Past;
 use super::{Link, LinkEvent};
-use crate::history::story::{FrameRow, RecordStory, Story};
-use crate::node::{EffectKind, EventId, Input, Note, Reply};
-use crate::ordered::BTreeSet;
-use crate::sim::{Event, EventKind, Events, LostWhy, causes};
+use crate::basics::ordered::BTreeSet;
+use crate::presentation::history::story::{FrameRow, RecordStory, Story};
+use crate::protocol::node::{EffectKind, EventId, Input, Note, Reply};
+use crate::simulator::sim::{Event, EventKind, Events, LostWhy, causes};
 
 /// The most consecutive causes without a link that are followed on one path.
 const UNRELATED_CAUSES_MAX: u32 = 8;
@@ -62,7 +62,7 @@ fn of_send(past: &Past<'_>, record_id: usize) -> Vec<Link> {
         start_events.extend(record.lost);
     }
     start_events.extend(record.landings.iter().rev().map(|landing| landing.event));
-    start_events.extend(record.failed.map(|(event, _)| event));
+    start_events.extend(record.failed.as_ref().map(|(event, _)| *event));
     start_events.extend(record.ok.map(|(event, _)| event));
 
     let mut walk = Walk { past, story, record, record_id, visited: BTreeSet::new(), links: Vec::new() };
@@ -168,11 +168,11 @@ impl Walk<'_, '_> {
         {
             self.link(event, lane, LinkEvent::Ok { record_id, offset: (offset >= 0).then_some(offset) }, None);
         }
-        if let Some((failed_in, text_id)) = self.record.failed
-            && failed_in == event.id.ordinal
+        if let Some((failed_in, exception)) = &self.record.failed
+            && *failed_in == event.id.ordinal
         {
-            let exception = self.story.string(text_id as i64).unwrap_or_default().to_owned();
-            self.link(event, lane, LinkEvent::Failed { record_id, exception, text_id }, None);
+            let exception = exception.to_string();
+            self.link(event, lane, LinkEvent::Failed { record_id, exception }, None);
         }
     }
 

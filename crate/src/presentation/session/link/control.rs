@@ -35,11 +35,11 @@ use std::fmt::Display;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 
-use crate::experiment::{
+use crate::basics::ordered::BTreeMap;
+use crate::java::Source;
+use crate::simulator::experiment::{
     Acknowledgement, ClientCommand, Control, JavaFault, NodeCommand, Signal, Target, TransactionControl,
 };
-use crate::java::Source;
-use crate::ordered::BTreeMap;
 
 /// The text of bytes that are null. It is not valid base64.
 const NULL_BYTES: &str = ".";

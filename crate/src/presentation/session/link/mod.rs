@@ -24,9 +24,9 @@ pub(crate) use version_1::Translation;
 
 use std::fmt;
 
-use crate::experiment::Experiment;
-use crate::history::action::{Entry, FrameFaultKind, Target, TimePosition, UserAction};
-use crate::lab::Setting;
+use crate::lab::simulation::Setting;
+use crate::presentation::history::action::{Entry, FrameFaultKind, Target, TimePosition, UserAction};
+use crate::simulator::experiment::Experiment;
 
 /// The most actions of a link that apply from the start, such as settings. Each is costly to check.
 pub(crate) const ACTIONS_MAX: usize = 100;

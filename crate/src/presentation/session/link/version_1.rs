@@ -14,10 +14,10 @@
 //! first action, and only if the link has the table's seed, because the table lists a run without any action.
 
 use super::client_setting;
-use crate::experiment::Experiment;
-use crate::history::action::{Entry, FrameFaultKind, JOURNAL_MAX, TimePosition};
-use crate::history::run::{Intervention, Placement, Run, WarmUp};
-use crate::sim::{TraceHash, WriteId};
+use crate::presentation::history::action::{Entry, FrameFaultKind, JOURNAL_MAX, TimePosition};
+use crate::presentation::history::run::{Intervention, Placement, Run, WarmUp};
+use crate::simulator::experiment::Experiment;
+use crate::simulator::sim::{TraceHash, WriteId};
 
 /// The release's run of an experiment, without any action of a reader.
 struct Table {
@@ -158,7 +158,7 @@ pub(crate) struct Translation {
 impl Translation {
     /// Starts to translate a link with this `hash` and `seed`. No action applies unless the hash is the table's, or
     /// that of the experiment as it is today.
-    pub fn new(table: &str, hash: &str, actions: &[String], experiment: &Experiment, seed: u64) -> Translation {
+    pub(crate) fn new(table: &str, hash: &str, actions: &[String], experiment: &Experiment, seed: u64) -> Translation {
         let table = Table::parse(table).filter(|table| table.hash == hash);
         let verification = table.and_then(|table| {
             let warm_up = WarmUp::new(experiment.clone().into(), Some(table.seed)).ok()?;
@@ -184,7 +184,7 @@ impl Translation {
     /// Computes one event of the verifying run, and returns `None` while there is more to compute.
     ///
     /// At the end, it returns the placements of the actions that apply, and must not be called again.
-    pub fn advance(&mut self) -> Option<Vec<Placement>> {
+    pub(crate) fn advance(&mut self) -> Option<Vec<Placement>> {
         let Some(verification) = &mut self.verification else { return Some(std::mem::take(&mut self.placements)) };
 
         let verdict = verification.advance();

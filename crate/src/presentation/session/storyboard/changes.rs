@@ -5,11 +5,11 @@
 
 use super::StepEvents;
 use super::messages::Arrival;
-use crate::experiment::Detail;
-use crate::history::kinds::MarkKind;
-use crate::history::story::MarkRow;
-use crate::node::Note;
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::presentation::history::story::MarkRow;
+use crate::protocol::node::Note;
+use crate::simulator::experiment::Detail;
+use crate::simulator::script::MarkKind;
 
 /// How much a change matters to the reader, from least to most.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

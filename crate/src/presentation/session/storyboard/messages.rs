@@ -18,17 +18,17 @@ use serde::Serialize;
 
 use super::StepEvents;
 use super::changes::Importance;
-use crate::experiment::Detail;
-use crate::history::accumulated::Send;
-use crate::history::kinds::MarkKind;
-use crate::history::story::{DELIVERED, FrameKind, FrameRow, MarkRow, ShareRecords};
-use crate::node::{EffectKind, Note, Reply};
-use crate::record::payload::{display_text, value_text};
-use crate::sim::{EventKind, WriteId};
-use crate::sorting::SharedSort;
-use crate::view::scene::RecordView;
-use crate::wire::messages::end_txn::EndTxnRequest;
-use crate::wire::{ApiKey, ErrorCode, RequestFrame, tree};
+use crate::basics::sorting::SharedSort;
+use crate::presentation::history::accumulated::Send;
+use crate::presentation::history::story::{DELIVERED, FrameKind, FrameRow, MarkRow, ShareRecords};
+use crate::presentation::view::scene::RecordView;
+use crate::protocol::node::{EffectKind, Note, Reply};
+use crate::protocol::record::payload::{display_text, value_text};
+use crate::protocol::wire::messages::end_txn::EndTxnRequest;
+use crate::protocol::wire::{ApiKey, ErrorCode, RequestFrame, tree};
+use crate::simulator::experiment::Detail;
+use crate::simulator::script::MarkKind;
+use crate::simulator::sim::{EventKind, WriteId};
 
 /// The most records that a message lists. Further records are only counted, in `more_records`.
 const RECORDS_MAX: usize = 3;
@@ -121,7 +121,7 @@ pub(super) struct Round {
 
 impl Round {
     /// Whether the round adds nothing to `earlier`: it has the same kind, and no new route.
-    pub fn repeats(&self, earlier: &Round) -> bool {
+    pub(crate) fn repeats(&self, earlier: &Round) -> bool {
         let has_route = |message: &ShotMessage| earlier.messages.iter().any(|other| other.has_route_of(message));
         self.kind == earlier.kind && self.messages.iter().all(has_route)
     }

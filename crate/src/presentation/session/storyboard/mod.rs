@@ -27,13 +27,13 @@ use self::changes::Importance;
 use self::messages::{Round, ShotMessage};
 use self::selection::Repeats;
 use self::waits::{Wait, WaitKind};
-use crate::experiment::{Presentation, Role};
-use crate::history::run::Run;
-use crate::history::state::node_of;
-use crate::history::story::{Decision, MarkRow, Story};
-use crate::sim::ReplayDiverged;
-use crate::view::narration::StepView;
-use crate::view::scene::{Scene, SceneOptions};
+use crate::presentation::history::run::Run;
+use crate::presentation::history::state::node_of;
+use crate::presentation::history::story::{Decision, MarkRow, Story};
+use crate::presentation::view::narration::StepView;
+use crate::presentation::view::scene::{Scene, SceneOptions};
+use crate::simulator::experiment::{Presentation, Role};
+use crate::simulator::sim::ReplayDiverged;
 
 /// The most cells of a log, and the most items of a list, that a shot can be drawn with.
 const COLUMNS_MAX: usize = 24;
@@ -107,8 +107,8 @@ impl StepEvents<'_> {
 
     /// The marks of these events that the scene can show: their process has a card, and their topic, if any, is drawn.
     fn marks(&self, ordinals: Range<u64>) -> impl DoubleEndedIterator<Item = &MarkRow> {
-        let index = |ordinal| self.story.mark_rows.partition_point(|mark| mark.event < ordinal);
-        let marks = &self.story.mark_rows[index(ordinals.start)..index(ordinals.end)];
+        let index = |ordinal| self.story.marks.partition_point(|mark| mark.event < ordinal);
+        let marks = &self.story.marks[index(ordinals.start)..index(ordinals.end)];
         marks.iter().filter(|mark| {
             let is_topic_drawn = self
                 .story

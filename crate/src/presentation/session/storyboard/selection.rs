@@ -8,8 +8,8 @@
 
 use super::changes::{Change, ChangeKind, Importance, is_fault};
 use super::waits::Wait;
-use crate::history::kinds::MarkKind;
-use crate::sorting::SharedSort;
+use crate::basics::sorting::SharedSort;
+use crate::simulator::script::MarkKind;
 
 /// The most scenes of a step, besides its own last one. More do not fit into five seconds.
 const CUTS_MAX: usize = 8;

@@ -1,7 +1,7 @@
 //! The layouts of the files that consist of entries of a fixed size.
 
 use super::{File, FileKind, IndexEntry, TimeIndexEntry, js_safe};
-use crate::view::inspect::signed;
+use crate::presentation::view::inspect::signed;
 
 /// Consecutive big-endian integer fields, each with its name and its length in bytes.
 pub(super) type Integers = &'static [(&'static str, usize)];
@@ -12,7 +12,7 @@ pub(super) struct Layout {
 }
 
 impl Layout {
-    pub fn of(kind: FileKind) -> Option<Layout> {
+    pub(crate) fn of(kind: FileKind) -> Option<Layout> {
         let (header, entry): (Integers, Integers) = match kind {
             FileKind::Index => (&[], &[("relative_offset", 4), ("position", 4)]),
             FileKind::TimeIndex => (&[], &[("timestamp", 8), ("relative_offset", 4)]),
@@ -45,7 +45,7 @@ impl Layout {
     }
 
     /// The whole entries before the first that is all zeros, which is where an index's preallocated space begins.
-    pub fn entries<'a>(&self, file: &'a File) -> impl Iterator<Item = &'a [u8]> + use<'a> {
+    pub(crate) fn entries<'a>(&self, file: &'a File) -> impl Iterator<Item = &'a [u8]> + use<'a> {
         let entries = file
             .bytes
             .get(size_of(self.header)..)
@@ -55,7 +55,7 @@ impl Layout {
     }
 
     /// An entry's field.
-    pub fn value(&self, entry: &[u8], name: &str) -> Option<i64> {
+    pub(crate) fn value(&self, entry: &[u8], name: &str) -> Option<i64> {
         let index = self.entry.iter().position(|(field, _)| *field == name)?;
         let (before, from) = self.entry.split_at(index);
         let (_, length) = from.first()?;
@@ -64,7 +64,7 @@ impl Layout {
 
     /// The offset that an entry refers to. The two indexes store it relative to the segment's base offset, and the
     /// other files as `last_offset`.
-    pub fn offset(&self, file: &File, entry: &[u8]) -> Option<i64> {
+    pub(crate) fn offset(&self, file: &File, entry: &[u8]) -> Option<i64> {
         let relative = self
             .value(entry, "relative_offset")
             .map(|relative| file.info.base_offset + relative);

@@ -4,7 +4,7 @@ use serde::Serialize;
 
 use super::segment::visit_records;
 use super::{Directory, File, js_safe};
-use crate::record::Batch;
+use crate::protocol::record::Batch;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]

@@ -8,10 +8,11 @@ mod part;
 pub(crate) mod replica;
 mod segment;
 
-pub use lookup::{Found, IndexEntry, Lookup, TimeIndexEntry};
-pub use part::{FilePart, LogLink};
-pub use replica::ReplicaDirectory;
-pub use segment::{BatchInfo, Damage, DamageKind, RecordInfo, SegmentPage};
+#[cfg(target_arch = "wasm32")]
+pub(crate) use self::{lookup::Lookup, part::FilePart, segment::SegmentPage};
+pub(crate) use lookup::{IndexEntry, TimeIndexEntry};
+pub(crate) use replica::ReplicaDirectory;
+pub use segment::DamageKind;
 
 use bytes::Bytes;
 use serde::Serialize;

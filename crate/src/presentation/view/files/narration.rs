@@ -2,12 +2,12 @@
 
 use super::segment::visit_records;
 use super::{Directory, File, replica};
-use crate::experiment::FilesFocus;
-use crate::history::observer::Observer;
-use crate::log::log_directory_name;
-use crate::message::{Message, message};
-use crate::node::TopicPartition;
-use crate::script::expression::{Argument, FileObservation, Value};
+use crate::basics::message::{Message, message};
+use crate::kafka::log::log_directory_name;
+use crate::presentation::history::observer::Observer;
+use crate::protocol::node::TopicPartition;
+use crate::simulator::experiment::FilesFocus;
+use crate::simulator::script::expression::{Argument, FileObservation, Value};
 
 /// The files of the leader, or of this broker.
 pub(crate) fn directory(observer: &Observer<'_>, partition: &TopicPartition, broker: Option<i32>) -> Option<Directory> {

@@ -13,7 +13,7 @@ use serde::Serialize;
 
 use super::entries::{Integers, Layout, size_of};
 use super::{Directory, File, FileKind, js_safe};
-use crate::view::inspect::{Field, add_batch, add_batch_header, signed};
+use crate::presentation::view::inspect::{Field, add_batch, add_batch_header, signed};
 
 const PAGE_ENTRIES: usize = 16;
 const PAGE_BYTES: usize = 1024;

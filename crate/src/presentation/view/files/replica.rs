@@ -4,14 +4,14 @@ use bytes::Bytes;
 use serde::Serialize;
 
 use super::{Directory, File, FileInfo, FileKind, js_safe};
-use crate::broker::Server;
-use crate::config::topic_key;
-use crate::disk::{Disk, FileId, MemoryDisk};
-use crate::history::run::Snapshot;
-use crate::history::state::{node_of, servers};
-use crate::lab::Lab;
-use crate::log::parse_log_directory_name;
-use crate::node::TopicPartition;
+use crate::kafka::log::parse_log_directory_name;
+use crate::kafka::server::Server;
+use crate::lab::simulation::Lab;
+use crate::presentation::history::run::Snapshot;
+use crate::presentation::history::state::{node_of, servers};
+use crate::protocol::config::topic_key;
+use crate::protocol::disk::{Disk, FileId, MemoryDisk};
+use crate::protocol::node::TopicPartition;
 
 /// An index is read in blocks of this size. It is a multiple of the entry sizes of both indexes, 8 and 12 bytes.
 const INDEX_BLOCK_BYTES: u64 = 24 * 64;

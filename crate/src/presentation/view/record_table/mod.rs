@@ -14,15 +14,15 @@ use serde::{Deserialize, Serialize};
 
 use self::pattern::Pattern;
 use super::scene::{RecordView, batch_view};
-use crate::history::accumulated::PartitionHistory;
-use crate::history::observer::Observer;
-use crate::history::observer::logs::{PartitionLog, ReplicaLog, visit_records};
-use crate::history::run::Snapshot;
-use crate::history::story::since;
-use crate::node::{Instant, TopicPartition};
-use crate::record::Record;
-use crate::record::payload::{Payload, display_text, value_text};
-use crate::sorting::SharedSort;
+use crate::basics::sorting::SharedSort;
+use crate::presentation::history::accumulated::PartitionHistory;
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::observer::logs::{PartitionLog, ReplicaLog, visit_records};
+use crate::presentation::history::run::Snapshot;
+use crate::presentation::history::story::since;
+use crate::protocol::node::{Instant, TopicPartition};
+use crate::protocol::record::Record;
+use crate::protocol::record::payload::{Payload, display_text, value_text};
 
 /// How much of a key or a header a row has.
 const ROW_BYTES_MAX: usize = 200;
@@ -36,7 +36,7 @@ const ROW_HEADERS_MAX: usize = 100;
 #[derive(Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub struct RecordQuery {
+pub(crate) struct RecordQuery {
     /// The topics to read. An empty list means all.
     topics: Vec<String>,
     /// The text to search for in keys, values and headers.
@@ -47,7 +47,7 @@ pub struct RecordQuery {
 
 #[derive(Default, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-pub struct RecordTable {
+pub(crate) struct RecordTable {
     /// The rows, with the last record that was appended first.
     rows: Vec<RecordRow>,
     /// How many records match, including those beyond the rows.
@@ -59,7 +59,7 @@ pub struct RecordTable {
 #[derive(Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub struct RecordRow {
+pub(crate) struct RecordRow {
     partition: TopicPartition,
     offset: i64,
     /// When the leader appended it.

@@ -1,7 +1,7 @@
 //! What a search looks for in a record's bytes. A text matches in three ways: as text in any ASCII case, as a whole
 //! big-endian number (`42`), and as bytes in hex (`0xff01`).
 
-use crate::record::Record;
+use crate::protocol::record::Record;
 
 /// The bit in which an ASCII letter differs from the same letter in the other case.
 const CASE_BIT: u8 = 0x20;
@@ -26,7 +26,7 @@ fn from_hex(text: &str) -> Option<Vec<u8>> {
 
 impl Pattern {
     /// The pattern of a text. An empty text has none, because every record matches it.
-    pub fn new(text: &str, is_whole_word: bool) -> Option<Pattern> {
+    pub(crate) fn new(text: &str, is_whole_word: bool) -> Option<Pattern> {
         if text.is_empty() {
             return None;
         }
@@ -44,7 +44,7 @@ impl Pattern {
         })
     }
 
-    pub fn matches(&self, record: &Record<'_>) -> bool {
+    pub(crate) fn matches(&self, record: &Record<'_>) -> bool {
         let is_in = |bytes: Option<&[u8]>| bytes.is_some_and(|bytes| self.is_in(bytes));
         is_in(record.key)
             || is_in(record.value)

@@ -7,11 +7,12 @@ use super::network::network;
 use super::record_lists::{self, ListLimits};
 use super::types::{ClientView, RecordList, SceneOptions};
 use super::{TopicFilter, gauges, key_paths};
-use crate::experiment::{ClientKind, Detail, Presentation};
-use crate::history::accumulated::{ClientHistory, OlderRecords, Send, SendState, Sender, acks};
-use crate::history::observer::Observer;
-use crate::history::state;
-use crate::history::status::Status;
+use crate::presentation::history::accumulated::{ClientHistory, OlderRecords, Send, SendState, Sender, acks};
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::state;
+use crate::presentation::history::status::Status;
+use crate::simulator::experiment::{Detail, Presentation};
+use crate::simulator::script::ClientKind;
 
 /// Builds the parts of a card that simulated clients, real clients and console tools have in common.
 pub(super) struct Card<'a, 'b> {
@@ -37,7 +38,7 @@ impl Card<'_, '_> {
     }
 
     /// A card with the lists and counts from the client's history. The caller fills in the other fields.
-    pub fn records(&self, name: &str, kind: ClientKind) -> ClientView {
+    pub(crate) fn records(&self, name: &str, kind: ClientKind) -> ClientView {
         let Card { observer, sender, history, is_drawn, .. } = *self;
         let send_list = |states: &[SendState], older_count| {
             let is_listed =

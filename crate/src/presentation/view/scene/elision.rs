@@ -9,8 +9,8 @@
 
 use std::ops::Range;
 
-use crate::history::status::RecordMark;
-use crate::ordered::BTreeSet;
+use crate::basics::ordered::BTreeSet;
+use crate::presentation::history::status::RecordMark;
 
 /// Room for the newest record, a marked one, and a gap before each.
 const WIDTH_MIN: usize = 4;
@@ -33,7 +33,7 @@ pub(super) struct Interest {
 
 impl Interest {
     /// Adds the runs of one sequence of ascending positions.
-    pub fn add_marks(&mut self, marks: impl Iterator<Item = (i64, Option<RecordMark>)>) {
+    pub(crate) fn add_marks(&mut self, marks: impl Iterator<Item = (i64, Option<RecordMark>)>) {
         for (position, mark) in marks.filter_map(|(position, mark)| Some((position, mark?))) {
             match self.runs.last_mut() {
                 Some((run, run_mark)) if run.end == position && *run_mark == mark => run.end += 1,

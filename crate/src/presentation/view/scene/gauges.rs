@@ -4,20 +4,20 @@
 use serde::Serialize;
 
 use super::clients::is_blocked;
-use crate::client::Timer;
-use crate::config::topic_key;
-use crate::experiment::{Detail, Presentation};
-use crate::history::accumulated::{Send, Sender};
-use crate::history::observer::Observer;
-use crate::history::state::{node_of, servers};
-use crate::history::status::Status;
-use crate::history::story::{FrameKind, FrameRow, since};
-use crate::node::{Instant, TopicPartition};
-use crate::record::Compression;
-use crate::sim::ProcessId;
-use crate::wire::frame::without_prefix;
-use crate::wire::messages::fetch::{FetchRequest, FetchResponse};
-use crate::wire::{ApiKey, Records, RequestFrame, decode_response};
+use crate::kafka::client::Timer;
+use crate::presentation::history::accumulated::{Send, Sender};
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::state::{node_of, servers};
+use crate::presentation::history::status::Status;
+use crate::presentation::history::story::{FrameKind, FrameRow, since};
+use crate::protocol::config::topic_key;
+use crate::protocol::node::{Instant, TopicPartition};
+use crate::protocol::record::Compression;
+use crate::protocol::wire::frame::without_prefix;
+use crate::protocol::wire::messages::fetch::{FetchRequest, FetchResponse};
+use crate::protocol::wire::{ApiKey, Records, RequestFrame, decode_response};
+use crate::simulator::experiment::{Detail, Presentation};
+use crate::simulator::sim::ProcessId;
 
 /// A client's distance from its limits. The first of the levels that reaches its limit decides what the client does.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

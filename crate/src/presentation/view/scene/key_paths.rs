@@ -2,12 +2,12 @@
 
 use serde::Serialize;
 
-use crate::client::{key_hash, partition_for_key};
-use crate::history::accumulated::{KEPT_BYTES_MAX, Send, Sender};
-use crate::history::observer::Observer;
-use crate::node::TopicPartition;
-use crate::record::payload::display_text;
-use crate::script::program::plugins::To;
+use crate::kafka::client::{key_hash, partition_for_key};
+use crate::presentation::history::accumulated::{KEPT_BYTES_MAX, Send, Sender};
+use crate::presentation::history::observer::Observer;
+use crate::protocol::node::TopicPartition;
+use crate::protocol::record::payload::display_text;
+use crate::simulator::script::program::plugins::To;
 
 /// How many keys fit on a card. The first keys that were sent are shown, so that the lines never change places.
 const KEYS_MAX: usize = 4;

@@ -27,15 +27,16 @@ pub(super) use self::partitions::batch_view;
 use self::tools::DrawnTool;
 pub(crate) use self::types::*;
 use super::format::{format_value, with_labels};
-use crate::config::broker_key;
-use crate::experiment::{ClientKind, Detail, Presentation, Role, Text};
-use crate::history::accumulated::Sender;
-use crate::history::observer::Observer;
-use crate::history::run::Snapshot;
-use crate::history::state::{self, GroupView, client_of, node_of};
-use crate::history::status::Status;
-use crate::node::Duration;
-use crate::script::expression::{Expr, Value};
+use crate::presentation::history::accumulated::Sender;
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::run::Snapshot;
+use crate::presentation::history::state::{self, GroupView, client_of, node_of};
+use crate::presentation::history::status::Status;
+use crate::protocol::config::broker_key;
+use crate::protocol::node::Duration;
+use crate::simulator::experiment::{Detail, Presentation, Role, Text};
+use crate::simulator::script::ClientKind;
+use crate::simulator::script::expression::{Expr, Value};
 
 pub(super) const OUTPUT_LINES_MAX: usize = 200;
 
@@ -52,7 +53,7 @@ const ENDED_CLIENTS_MAX: usize = 3;
 type TopicFilter<'a> = &'a dyn Fn(&str) -> bool;
 
 impl Snapshot<'_> {
-    pub fn scene(&self, presentation: &Presentation, options: &SceneOptions) -> Scene {
+    pub(crate) fn scene(&self, presentation: &Presentation, options: &SceneOptions) -> Scene {
         let mut observer = Observer::new(*self);
         let partition_names = partitions::names(self);
         // In a long run, the observer reads only the end of each log. A gap that the reader has opened is read too.
@@ -140,11 +141,11 @@ impl Snapshot<'_> {
             .collect()
     }
 
-    pub fn outcome(&self, presentation: &Presentation) -> Outcome {
+    pub(crate) fn outcome(&self, presentation: &Presentation) -> Outcome {
         Observer::new(*self).outcome(presentation)
     }
 
-    pub fn evaluate(&self, expression: &Expr) -> Option<Value> {
+    pub(crate) fn evaluate(&self, expression: &Expr) -> Option<Value> {
         expression.evaluate(&Observer::new(*self))
     }
 }

@@ -5,11 +5,11 @@
 //! can reach beyond the scene's position, so each event is compared with `ordinal`, the number of events so far.
 
 use super::types::{NetworkFault, NetworkView};
-use crate::history::observer::Observer;
-use crate::history::story::{FrameKind, FrameRow};
-use crate::ordered::BTreeMap;
-use crate::sim::WriteId;
-use crate::wire::ApiKey;
+use crate::basics::ordered::BTreeMap;
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::story::{FrameKind, FrameRow};
+use crate::protocol::wire::ApiKey;
+use crate::simulator::sim::WriteId;
 
 /// The fault of the latest frame in this lane that is still reported.
 ///

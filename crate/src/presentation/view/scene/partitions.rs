@@ -29,18 +29,18 @@ use super::types::{
     BatchView, Column, PartitionView, PositionView, ReassignmentView, RecordView, ReplicaView, SceneOptions,
 };
 use super::{TopicFilter, shares};
-use crate::experiment::{Detail, Presentation};
-use crate::history::accumulated::PartitionHistory;
-use crate::history::observer::Observer;
-use crate::history::observer::logs::{Decoded, Entry, Metadata, PartitionLog, ReplicaLog, decode};
-use crate::history::run::Snapshot;
-use crate::history::state::servers;
-use crate::history::status::RecordMark;
-use crate::node::TopicPartition;
-use crate::ordered::BTreeMap;
-use crate::record::payload::{display_text, value_text};
-use crate::record::{Batch, add_to_sequence};
-use crate::view::files::narration::{directory, flushed_offset};
+use crate::basics::ordered::BTreeMap;
+use crate::presentation::history::accumulated::PartitionHistory;
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::observer::logs::{Decoded, Entry, Metadata, PartitionLog, ReplicaLog, decode};
+use crate::presentation::history::run::Snapshot;
+use crate::presentation::history::state::servers;
+use crate::presentation::history::status::RecordMark;
+use crate::presentation::view::files::narration::{directory, flushed_offset};
+use crate::protocol::node::TopicPartition;
+use crate::protocol::record::payload::{display_text, value_text};
+use crate::protocol::record::{Batch, add_to_sequence};
+use crate::simulator::experiment::{Detail, Presentation};
 
 /// The decoded records of each batch that has a cell, by leader epoch and base offset. Replicas share them.
 type DecodedBatches = BTreeMap<(i32, i64), Vec<Decoded>>;
@@ -86,7 +86,7 @@ struct Partition<'a> {
 
 impl Partitions<'_, '_> {
     /// The partitions of the drawn topics.
-    pub fn all(&self, names: &[TopicPartition], is_drawn: TopicFilter<'_>) -> Vec<PartitionView> {
+    pub(crate) fn all(&self, names: &[TopicPartition], is_drawn: TopicFilter<'_>) -> Vec<PartitionView> {
         let mut positions = if self.presentation.shows(Detail::Positions) { self.positions() } else { BTreeMap::new() };
         let missed_by_partition = self.observer.missed_offsets(self.clients);
 
@@ -407,7 +407,7 @@ fn cell(name: &TopicPartition, entry: &Entry, log: &ReplicaLog, decoded: &mut De
 }
 
 /// Describes a batch for one of its records, whose entry is `entry`.
-pub(in crate::view) fn batch_view(batch: &Batch<Bytes>, entry: &Entry) -> BatchView {
+pub(in crate::presentation::view) fn batch_view(batch: &Batch<Bytes>, entry: &Entry) -> BatchView {
     BatchView {
         base_offset: batch.base_offset(),
         count: batch.record_count(),

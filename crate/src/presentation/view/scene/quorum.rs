@@ -2,9 +2,9 @@
 
 use serde::Serialize;
 
-use crate::history::state::servers;
-use crate::lab::Lab;
-use crate::raft::{Quorum, VoterRole};
+use crate::kafka::raft::{Quorum, VoterRole};
+use crate::lab::simulation::Lab;
+use crate::presentation::history::state::servers;
 
 /// How many offsets of the metadata log are drawn.
 const TAIL_OFFSETS: i64 = 6;

@@ -6,12 +6,12 @@ use super::TopicFilter;
 use super::clients::{Card, acks_text};
 use super::network::network;
 use super::types::{ClientView, CommittedView, RealClientView, SceneOptions};
-use crate::experiment::ClientKind;
-use crate::gateway::real_client::RealClient;
-use crate::history::accumulated::{ClientHistory, Sender};
-use crate::history::observer::Observer;
-use crate::history::status::Status;
-use crate::history::story::Lane;
+use crate::lab::gateway::real_client::RealClient;
+use crate::presentation::history::accumulated::{ClientHistory, Sender};
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::status::Status;
+use crate::presentation::history::story::Lane;
+use crate::simulator::script::ClientKind;
 
 /// How many disconnected clients get a card. They are the newest ones.
 const DISCONNECTED_MAX: usize = 8;

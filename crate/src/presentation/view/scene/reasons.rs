@@ -7,16 +7,16 @@ use serde::Serialize;
 
 use super::TopicFilter;
 use super::gauges::{self, Gauge, Level, elapsed, level};
-use crate::broker::replica::CleanupWait;
-use crate::client::{ConsumerState, Stall, Timer, topics};
-use crate::experiment::Detail;
-use crate::history::accumulated::{Send, Sender};
-use crate::history::observer::Observer;
-use crate::history::state::{latest_leader, servers};
-use crate::history::status::Status;
-use crate::message::{Message, message};
-use crate::node::{GroupState, Instant, TopicPartition};
-use crate::tools::Tool;
+use crate::basics::message::{Message, message};
+use crate::kafka::broker::replica::CleanupWait;
+use crate::kafka::client::{ConsumerState, Stall, Timer, topics};
+use crate::kafka::tools::Tool;
+use crate::presentation::history::accumulated::{Send, Sender};
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::state::{latest_leader, servers};
+use crate::presentation::history::status::Status;
+use crate::protocol::node::{GroupState, Instant, TopicPartition};
+use crate::simulator::experiment::Detail;
 
 /// A metadata refresh that is due sooner than this gets no reason, because the wait is about to end.
 const REFRESH_MS_MIN: i64 = 1_000;

@@ -11,15 +11,15 @@ use std::ops::Range;
 
 use super::elision::{Interest, elide, narrower, shared_mark};
 use super::types::{ListItem, RecordList, RecordView, ThreadView};
-use crate::history::accumulated::{Processed, Received, Send, SendState, Sender};
-use crate::history::observer::Observer;
-use crate::history::observer::consumption::Consumed;
-use crate::history::observer::logs::Presence;
-use crate::history::status::RecordMark;
-use crate::node::{ConsumerRecord, TopicPartition};
-use crate::record::payload::{display_text, value_text};
-use crate::runner::Thread;
-use crate::sorting::SharedSort;
+use crate::basics::sorting::SharedSort;
+use crate::presentation::history::accumulated::{Processed, Received, Send, SendState, Sender};
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::observer::consumption::Consumed;
+use crate::presentation::history::observer::logs::Presence;
+use crate::presentation::history::status::RecordMark;
+use crate::protocol::node::{ConsumerRecord, TopicPartition};
+use crate::protocol::record::payload::{display_text, value_text};
+use crate::simulator::runner::Thread;
 
 /// How many worker threads fit on a card, each on one line.
 const THREADS_MAX: usize = 4;

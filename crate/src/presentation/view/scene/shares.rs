@@ -2,11 +2,11 @@
 
 use serde::Serialize;
 
-use crate::history::observer::Observer;
-use crate::history::state::servers;
-use crate::history::story::{real_member, since};
-use crate::lab::Lab;
-use crate::node::{RecordState, TopicPartition};
+use crate::lab::simulation::Lab;
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::state::servers;
+use crate::presentation::history::story::{real_member, since};
+use crate::protocol::node::{RecordState, TopicPartition};
 
 /// A share group's progress in one partition.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]

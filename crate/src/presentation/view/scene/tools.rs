@@ -4,12 +4,12 @@ use super::TopicFilter;
 use super::clients::{Card, acks_text};
 use super::network::network;
 use super::types::{ClientView, SceneOptions};
-use crate::client::Client;
-use crate::client::ConsumerState;
-use crate::history::accumulated::ToolClient;
-use crate::history::observer::Observer;
-use crate::history::status::Status;
-use crate::history::story::since;
+use crate::kafka::client::Client;
+use crate::kafka::client::ConsumerState;
+use crate::presentation::history::accumulated::ToolClient;
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::status::Status;
+use crate::presentation::history::story::since;
 
 pub(super) struct DrawnTool<'a> {
     pub name: String,
@@ -47,7 +47,7 @@ fn card_name(tool: &ToolClient, terminal: &str) -> String {
 }
 
 impl DrawnTool<'_> {
-    pub fn card(
+    pub(crate) fn card(
         &self,
         observer: &Observer<'_>,
         is_drawn: TopicFilter<'_>,

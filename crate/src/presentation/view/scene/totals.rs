@@ -4,10 +4,10 @@
 //! both.
 
 use super::types::Totals;
-use crate::history::accumulated::{ClientHistory, OlderRecords, Sender};
-use crate::history::observer::Observer;
-use crate::history::observer::consumption::Consumed;
-use crate::history::state::GroupView;
+use crate::presentation::history::accumulated::{ClientHistory, OlderRecords, Sender};
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::observer::consumption::Consumed;
+use crate::presentation::history::state::GroupView;
 
 /// What programs have done with their recent records.
 #[derive(Default)]
@@ -20,7 +20,7 @@ struct Processing {
 
 impl Observer<'_> {
     /// The totals at this position. The counts of consumption cover only the `declared` clients and the real ones.
-    pub(in crate::view) fn totals(&self, declared: &[usize]) -> Totals {
+    pub(in crate::presentation::view) fn totals(&self, declared: &[usize]) -> Totals {
         let sends = &self.history.sends;
         let (acknowledged, failed) = sends.results();
         let logs = self.logs().totals(self.snapshot.lab);

@@ -10,11 +10,12 @@ use super::key_paths::KeyPath;
 use super::quorum::VoterView;
 use super::reasons::Reason;
 use super::shares::ShareView;
-use crate::experiment::{ClientKind, Text};
-use crate::history::accumulated::Rejection;
-use crate::history::state::{GroupView, RowView, TransactionView};
-use crate::history::status::{RecordMark, Status};
-use crate::node::TopicPartition;
+use crate::presentation::history::accumulated::Rejection;
+use crate::presentation::history::state::{GroupView, RowView, TransactionView};
+use crate::presentation::history::status::{RecordMark, Status};
+use crate::protocol::node::TopicPartition;
+use crate::simulator::experiment::Text;
+use crate::simulator::script::ClientKind;
 
 /// How much a scene shows.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]

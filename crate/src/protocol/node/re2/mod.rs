@@ -13,7 +13,7 @@ mod tests;
 use regex_lite::Regex;
 
 use self::sets::CharacterSet;
-use crate::ordered::BTreeSet;
+use crate::basics::ordered::BTreeSet;
 
 /// The error is RE2/J's description of the mistake, which Kafka quotes in its response.
 type Parsed<T> = Result<T, &'static str>;

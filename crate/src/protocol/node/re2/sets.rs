@@ -1,6 +1,6 @@
 //! Sets of characters, and the named classes of RE2/J.
 
-use crate::sorting::SharedSort;
+use crate::basics::sorting::SharedSort;
 
 // In these tables, each two characters are the first and the last of a range: `09AZ` means `[0-9A-Z]`.
 const WORD: &str = "09AZ__az";
@@ -53,19 +53,19 @@ const OTHER_UNICODE_CLASSES: &str = "Cf Co Cs Lm Lo Lt M Mc Me Mn Nl No Pf Pi So
 pub(super) struct CharacterSet(Vec<(u32, u32)>);
 
 impl CharacterSet {
-    pub fn range(first: u32, last: u32) -> CharacterSet {
+    pub(crate) fn range(first: u32, last: u32) -> CharacterSet {
         CharacterSet(vec![(first, last)])
     }
 
     /// Reads a set in which each two ASCII characters are the first and the last of a range, such as `09AZ`.
-    pub fn of_pairs(pairs: &str) -> CharacterSet {
+    pub(crate) fn of_pairs(pairs: &str) -> CharacterSet {
         let (pairs, _) = pairs.as_bytes().as_chunks();
         let ranges = pairs.iter().map(|&[first, last]| (first.into(), last.into()));
         CharacterSet(ranges.collect())
     }
 
     /// The class `\d`, `\s` or `\w`.
-    pub fn perl(letter: u8) -> Option<CharacterSet> {
+    pub(crate) fn perl(letter: u8) -> Option<CharacterSet> {
         match letter {
             b'd' => Some(Self::of_pairs("09")),
             b's' => Some(Self::of_pairs("\t\n\x0c\r  ")),
@@ -74,14 +74,14 @@ impl CharacterSet {
         }
     }
 
-    pub fn posix(name: &str) -> Option<CharacterSet> {
+    pub(crate) fn posix(name: &str) -> Option<CharacterSet> {
         POSIX_CLASSES
             .iter()
             .find(|(known, _)| *known == name)
             .map(|(_, pairs)| Self::of_pairs(pairs))
     }
 
-    pub fn unicode(name: &str) -> Option<CharacterSet> {
+    pub(crate) fn unicode(name: &str) -> Option<CharacterSet> {
         match name {
             "" => None,
             "Any" => Some(CharacterSet::default().negated()),
@@ -96,7 +96,7 @@ impl CharacterSet {
         }
     }
 
-    pub fn add(&mut self, other: CharacterSet) {
+    pub(crate) fn add(&mut self, other: CharacterSet) {
         self.0.extend(other.0);
     }
 
@@ -106,7 +106,7 @@ impl CharacterSet {
             .any(|&(first, last)| (first..=last).contains(&code_point))
     }
 
-    pub fn with_both_cases(mut self) -> CharacterSet {
+    pub(crate) fn with_both_cases(mut self) -> CharacterSet {
         for lower in u32::from('a')..=u32::from('z') {
             let upper = lower - u32::from(b'a' - b'A');
             if self.contains(lower) || self.contains(upper) {
@@ -116,7 +116,7 @@ impl CharacterSet {
         self
     }
 
-    pub fn negated(mut self) -> CharacterSet {
+    pub(crate) fn negated(mut self) -> CharacterSet {
         self.0.shared_sort();
 
         let mut gaps = Vec::new();
@@ -135,7 +135,7 @@ impl CharacterSet {
     }
 
     /// The set in the syntax of regex-lite.
-    pub fn to_pattern(&self) -> String {
+    pub(crate) fn to_pattern(&self) -> String {
         let mut ranges = String::new();
         for &(first, last) in &self.0 {
             // regex-lite rejects surrogates, and no text has any, so a bound that is one moves to just outside them.

@@ -1,6 +1,6 @@
 //! AddOffsetsToTxn (key 25).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Adds a group's `__consumer_offsets` partition to a transaction.

@@ -1,6 +1,6 @@
 //! AddPartitionsToTxn (key 24).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Adds partitions to a transaction. Clients use versions up to 3, brokers the later ones (KIP-890).

@@ -1,7 +1,7 @@
 //! AlterPartition (key 56).
 
-use crate::wire::Uuid;
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Sent by a leader to change the ISR, or to report that it has recovered from an unclean election.

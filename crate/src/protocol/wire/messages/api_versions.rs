@@ -1,6 +1,6 @@
 //! ApiVersions (key 18).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Requests the APIs and versions that the broker supports.

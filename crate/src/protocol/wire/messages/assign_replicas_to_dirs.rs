@@ -1,7 +1,7 @@
 //! AssignReplicasToDirs (key 73).
 
-use crate::wire::Uuid;
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Sent by a broker to correct the controller's record of its replicas' log directories (KIP-858).

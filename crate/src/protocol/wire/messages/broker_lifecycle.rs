@@ -1,7 +1,7 @@
 //! Broker-to-controller APIs: BrokerRegistration (62), BrokerHeartbeat (63) and AllocateProducerIds (67).
 
-use crate::wire::Uuid;
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Registers a broker with the controller.

@@ -1,7 +1,7 @@
 //! Reading and changing the configuration of topics, brokers and the like: DescribeConfigs (key 32), AlterConfigs
 //! (33), IncrementalAlterConfigs (44), ListConfigResources (74).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Requests the effective configuration of resources (KIP-133).

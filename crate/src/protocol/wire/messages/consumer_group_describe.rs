@@ -1,7 +1,7 @@
 //! ConsumerGroupDescribe (key 69).
 
-use crate::wire::Uuid;
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Describes consumer groups (KIP-848).

@@ -1,7 +1,7 @@
 //! ConsumerGroupHeartbeat (key 68).
 
-use crate::wire::Uuid;
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Joins, stays in or leaves a consumer group (KIP-848). A null field is unchanged.

@@ -1,7 +1,7 @@
 //! The values of the control records that the KRaft quorum writes. The record key holds the type.
 
-use crate::wire::Uuid;
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// The first record of a leader's epoch in the metadata log.

@@ -1,8 +1,8 @@
 //! ControllerRegistration (key 70).
 
-use crate::wire::Uuid;
-use crate::wire::messages::broker_lifecycle::{Feature, Listener};
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::messages::broker_lifecycle::{Feature, Listener};
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Registers a controller's listeners and supported features with the active controller (KIP-919).

@@ -1,6 +1,6 @@
 //! CreatePartitions (key 37).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Increases the partition count of topics, or only validates the change.

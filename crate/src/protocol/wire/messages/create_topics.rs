@@ -1,7 +1,7 @@
 //! CreateTopics (key 19).
 
-use crate::wire::Uuid;
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Creates topics, or only validates the request.

@@ -1,6 +1,6 @@
 //! DeleteGroups (key 42).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Deletes empty groups and their offsets.

@@ -1,6 +1,6 @@
 //! DeleteRecords (key 21).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Advances the log start offset of partitions (KIP-107).

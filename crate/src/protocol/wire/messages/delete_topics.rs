@@ -1,7 +1,7 @@
 //! DeleteTopics (key 20).
 
-use crate::wire::Uuid;
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Deletes topics, by name up to version 5, by name or id from version 6 (KIP-516).

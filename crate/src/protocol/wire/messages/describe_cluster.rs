@@ -1,6 +1,6 @@
 //! DescribeCluster (key 60).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Lists the cluster's brokers or controllers (KIP-700, KIP-919).

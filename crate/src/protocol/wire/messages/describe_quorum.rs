@@ -1,7 +1,7 @@
 //! DescribeQuorum (key 55).
 
-use crate::wire::Uuid;
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Requests the state of the metadata quorum (KIP-595).

@@ -1,7 +1,7 @@
 //! DescribeTopicPartitions (key 75).
 
-use crate::wire::Uuid;
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Describes the partitions of topics, with pagination (KIP-966).

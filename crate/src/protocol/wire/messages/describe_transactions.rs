@@ -1,6 +1,6 @@
 //! DescribeTransactions (key 65).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Describes transactional ids.

@@ -1,6 +1,6 @@
 //! ElectLeaders (key 43).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Elects preferred (0) or unclean (1) leaders (KIP-460). Null selects all partitions.

@@ -1,6 +1,6 @@
 //! EndTxn (key 26).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Commits or aborts a transaction.

@@ -1,7 +1,7 @@
 //! Fetch (key 1).
 
-use crate::wire::schema::message;
-use crate::wire::{Records, Uuid};
+use crate::protocol::wire::schema::message;
+use crate::protocol::wire::{Records, Uuid};
 
 message! {
     /// Reads batches from the given offsets. Used by consumers, followers and observers of the metadata log.

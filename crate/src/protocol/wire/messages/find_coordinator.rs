@@ -1,6 +1,6 @@
 //! FindCoordinator (key 10).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Finds the coordinators of groups, transactional ids or share partitions.

@@ -2,8 +2,8 @@
 
 use bytes::Bytes;
 
-use crate::wire::Uuid;
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// The key of [`OffsetCommitValue`]. Record type 1.

@@ -1,6 +1,6 @@
 //! Heartbeat (key 12).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Keeps a classic member's session alive.

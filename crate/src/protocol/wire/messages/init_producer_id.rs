@@ -1,6 +1,6 @@
 //! InitProducerId (key 22).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Requests a producer id, for idempotence or (with a transactional id) for transactions.

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Joins a classic group, or rejoins it in a rebalance.

@@ -1,6 +1,6 @@
 //! LeaveGroup (key 13).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Removes members from a group.

@@ -1,6 +1,6 @@
 //! ListGroups (key 16).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Lists the groups that one broker coordinates.

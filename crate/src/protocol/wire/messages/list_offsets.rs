@@ -1,6 +1,6 @@
 //! ListOffsets (key 2).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Looks up offsets by timestamp. Negative timestamps select special offsets, such as earliest and latest.

@@ -1,6 +1,6 @@
 //! ListTransactions (key 66).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Lists the transactional ids that one broker coordinates.

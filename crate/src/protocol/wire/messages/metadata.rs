@@ -1,7 +1,7 @@
 //! Metadata (key 3).
 
-use crate::wire::Uuid;
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Requests the brokers and partition leaders. Null topics (in version 0, an empty list) select all topics.

@@ -1,10 +1,10 @@
-//! The records of `__cluster_metadata`. [`crate::wire::encode_record`] prefixes each with its type and version.
+//! The records of `__cluster_metadata`. [`crate::protocol::wire::encode_record`] prefixes each with its type and version.
 
 use bytes::Bytes;
 
-use crate::wire::Uuid;
-use crate::wire::messages::broker_lifecycle::{Feature, Listener};
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::messages::broker_lifecycle::{Feature, Listener};
+use crate::protocol::wire::schema::message;
 
 message! {
     /// A broker has registered.

@@ -1,7 +1,7 @@
 //! OffsetCommit (key 8).
 
-use crate::wire::Uuid;
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Stores a group's offsets.

@@ -1,6 +1,6 @@
 //! OffsetDelete (key 47).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Deletes committed offsets of topics that the group does not subscribe to.

@@ -1,7 +1,7 @@
 //! OffsetFetch (key 9).
 
-use crate::wire::Uuid;
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Reads committed offsets: of one group up to version 7, of several from version 8.

@@ -1,6 +1,6 @@
 //! OffsetForLeaderEpoch (key 23).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Requests the end offset of a leader epoch, to detect log divergence (KIP-101, KIP-320).

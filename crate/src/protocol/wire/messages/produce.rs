@@ -1,7 +1,7 @@
 //! Produce (key 0).
 
-use crate::wire::schema::message;
-use crate::wire::{Records, Uuid};
+use crate::protocol::wire::schema::message;
+use crate::protocol::wire::{Records, Uuid};
 
 message! {
     /// Appends batches to partitions. Topics are identified by name up to version 12, and by id from 13 (KIP-516).

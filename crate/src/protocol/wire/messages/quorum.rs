@@ -4,8 +4,8 @@
 //! Unlike in Kafka's schemas, the leader endpoints are marked ignorable. Kafka omits them explicitly in versions that
 //! lack the field.
 
-use crate::wire::schema::message;
-use crate::wire::{Records, Uuid};
+use crate::protocol::wire::schema::message;
+use crate::protocol::wire::{Records, Uuid};
 
 use super::fetch::SnapshotId;
 

@@ -1,6 +1,6 @@
 //! AlterPartitionReassignments (key 45) and ListPartitionReassignments (key 46).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Reassigns the replicas of partitions (KIP-455).

@@ -1,6 +1,6 @@
 //! The records of `__transaction_state`. A key is prefixed with its record type, a value with its version.
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// The key of [`TransactionLogValue`]. Record type 0.

@@ -1,6 +1,6 @@
 //! TxnOffsetCommit (key 28).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Stores a group's offsets as part of a transaction.

@@ -1,6 +1,6 @@
 //! WriteTxnMarkers (key 27).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Tells a partition leader to append commit or abort markers.

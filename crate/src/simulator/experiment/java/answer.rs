@@ -5,8 +5,8 @@
 
 use super::customary::{DATABASE, HANDLE, NAMES, jvm_stand_ins};
 use super::library::with_library;
-use crate::experiment::Experiment;
 use crate::java::{Outline, Source, erase_members, redirect_references};
+use crate::simulator::experiment::Experiment;
 
 impl Experiment {
     /// Returns `text` without the stand-ins that the reader has left unchanged.

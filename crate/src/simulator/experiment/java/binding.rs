@@ -9,12 +9,12 @@
 use serde::{Deserialize, Serialize};
 
 use super::compiler::executable;
-use crate::experiment::{ADMIN, Experiment, Lesson};
+use crate::basics::message::{Message, message};
 use crate::java::Source;
-use crate::message::{Message, message};
-use crate::node::Duration;
-use crate::script::QueryKind;
-use crate::script::program::{HANDLED, JavaProgram, Program};
+use crate::protocol::node::Duration;
+use crate::simulator::experiment::{ADMIN, Experiment, Lesson};
+use crate::simulator::script::QueryKind;
+use crate::simulator::script::program::{HANDLED, JavaProgram, Program};
 
 /// How long a consumer runs if nothing else stops it, since a poll loop does not end by itself. It is longer than a
 /// group takes by default to remove a crashed member.

@@ -19,14 +19,14 @@ use super::customary::{Analysis, Customs, ReadableTopics, Runtime, client_kind, 
 use super::demos::{Demo, demos};
 use super::library::with_library;
 use super::settings::{ListedSetting, listed_settings};
-use crate::experiment::ClientKind;
+use crate::basics::message::{Message, message};
+#[cfg(not(target_arch = "wasm32"))]
+use crate::basics::ordered::BTreeMap;
+use crate::basics::ordered::BTreeSet;
 use crate::java::{
     Bytecode, CompileError, Completion, Generation, Library, Outline, Reference, ReferenceKind, Source, offer_repair,
 };
-use crate::message::{Message, message};
-#[cfg(not(target_arch = "wasm32"))]
-use crate::ordered::BTreeMap;
-use crate::ordered::BTreeSet;
+use crate::simulator::script::ClientKind;
 
 /// The most compilations in the cache. It is more than a chapter has listings.
 const CACHED_MAX: usize = 48;
@@ -145,7 +145,7 @@ impl Compilation {
     ///
     /// A program with several clients has the first of their [`KINDS`], but may be declared with a later one. Any
     /// consumer is accepted as a producer.
-    pub fn can_be_drawn_as(&self, declared: ClientKind) -> bool {
+    pub(crate) fn can_be_drawn_as(&self, declared: ClientKind) -> bool {
         match declared {
             ClientKind::Producer => self.kind == declared || self.kind.is_consumer(),
             ClientKind::ShareConsumer => self.creates_share_consumer,
@@ -154,7 +154,7 @@ impl Compilation {
     }
 
     /// The same program for a shared cluster, on which a supplied consumer reads only these topics.
-    pub fn confined_to(&self, topics: BTreeSet<String>) -> Compiled {
+    pub(crate) fn confined_to(&self, topics: BTreeSet<String>) -> Compiled {
         let Input { files, config, .. } = &*self.input;
         let input =
             Arc::new(Input { files: files.clone(), config: config.clone(), topics: ReadableTopics::Only(topics) });
@@ -162,12 +162,12 @@ impl Compilation {
     }
 
     /// Whether the program uses the supplied settings, as `props` or through a supplied client.
-    pub fn takes_config(&self) -> bool {
+    pub(crate) fn takes_config(&self) -> bool {
         self.customs.takes_config
     }
 
     /// The program's bytecode, which the first call generates.
-    pub fn code(&self) -> Result<Arc<Bytecode>, Vec<CompileError>> {
+    pub(crate) fn code(&self) -> Result<Arc<Bytecode>, Vec<CompileError>> {
         self.code.get_or_init(|| finish(self.generate()?)).clone()
     }
 

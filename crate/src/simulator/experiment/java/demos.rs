@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 
+use crate::basics::message::{Message, message};
 use crate::java::{ItemKind, Outline, Usage};
-use crate::message::{Message, message};
 
 const DEMOS_MAX: usize = 4;
 const STATEMENTS: &str = include_str!("Demo.java");

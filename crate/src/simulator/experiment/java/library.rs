@@ -3,8 +3,8 @@
 use std::cell::{OnceCell, RefCell};
 use std::vec::IntoIter;
 
+use crate::basics::message::{Message, message};
 use crate::java::{Library, LibraryBuilder};
-use crate::message::{Message, message};
 
 /// A builder, with the name and text of each file that it has yet to parse.
 type Preparation = (LibraryBuilder, IntoIter<(String, String)>);

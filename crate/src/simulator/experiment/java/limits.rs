@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 
+use crate::basics::message::{Id, ids};
 use crate::java::CompileError;
-use crate::message::{Id, ids};
 
 /// The errors about what the interpreter lacks.
 const UNSUPPORTED: &[Id] = ids![

@@ -19,9 +19,9 @@ use super::library::with_library;
 use super::limits::{ErrorCause, FailedListing, cause_of};
 use super::settings::ListedSetting;
 use super::supply::{Supplied, SuppliedName, supply};
-use crate::experiment::ClientKind;
+use crate::basics::message::{Message, message};
 use crate::java::{CompileError, OtherListings, Outline, Source, is_only_classes};
-use crate::message::{Message, message};
+use crate::simulator::script::ClientKind;
 
 #[derive(Debug, Default, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]

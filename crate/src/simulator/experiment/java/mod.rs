@@ -37,12 +37,13 @@ pub(crate) use self::scheduled::{generate_scheduled, schedule_generation};
 #[cfg(target_arch = "wasm32")]
 pub use self::setup::DividedSetup;
 pub(crate) use self::supply::first_line;
-use super::{Client, Experiment};
+use super::Experiment;
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
 use crate::java::{CompileError, Source};
-use crate::message::{Message, message};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::script::QueryKind;
-use crate::script::program::{JavaListing, JavaProgram, Program, Surroundings};
+use crate::simulator::script::Client;
+use crate::simulator::script::QueryKind;
+use crate::simulator::script::program::{JavaListing, JavaProgram, Program, Surroundings};
 
 type Config = BTreeMap<String, String>;
 

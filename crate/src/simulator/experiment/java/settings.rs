@@ -9,13 +9,13 @@ use serde::Serialize;
 
 use super::Config;
 use super::customary::client_kind;
-use crate::client::ConfigError;
-use crate::client::config::KnownKey;
-use crate::experiment::ClientKind;
+use crate::basics::message::{Message, message};
+use crate::basics::spelling::nearest_within;
 use crate::java::{Reference, Source, last_argument};
-use crate::message::{Message, message};
-use crate::node::Address;
-use crate::spelling::nearest_within;
+use crate::kafka::client::ConfigError;
+use crate::kafka::client::config::KnownKey;
+use crate::protocol::node::Address;
+use crate::simulator::script::ClientKind;
 
 /// The most settings that are shown for one listing.
 const SHOWN_MAX: usize = 40;
@@ -37,7 +37,7 @@ pub(super) struct ClientKeys {
 }
 
 impl ClientKeys {
-    pub fn new() -> ClientKeys {
+    pub(crate) fn new() -> ClientKeys {
         let kinds = [ClientKind::Producer, ClientKind::Consumer, ClientKind::Admin];
         ClientKeys { by_kind: kinds.map(|kind| (kind, kind.known_keys())) }
     }
@@ -46,7 +46,7 @@ impl ClientKeys {
         self.by_kind.iter().map(|(kind, _)| *kind)
     }
 
-    pub fn find(&self, kind: ClientKind, key: &str) -> Option<&KnownKey> {
+    pub(crate) fn find(&self, kind: ClientKind, key: &str) -> Option<&KnownKey> {
         let (_, keys) = self.by_kind.iter().find(|(known_kind, _)| *known_kind == kind)?;
         keys.iter().find(|known| known.name == key)
     }
@@ -55,12 +55,12 @@ impl ClientKeys {
         self.by_kind.iter().flat_map(|(_, keys)| keys)
     }
 
-    pub fn is_known(&self, key: &str) -> bool {
+    pub(crate) fn is_known(&self, key: &str) -> bool {
         self.all().any(|known| known.name == key)
     }
 
     /// A key's default, from the first kind of client that knows the key: the producer, the consumer, the admin client.
-    pub fn default_of(&self, key: &str) -> Option<String> {
+    pub(crate) fn default_of(&self, key: &str) -> Option<String> {
         self.all().find(|known| known.name == key)?.default.clone()
     }
 

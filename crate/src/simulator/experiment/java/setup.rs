@@ -18,9 +18,9 @@ use serde::Serialize;
 use super::customary::{Analysis, client_kind};
 use super::library::with_library;
 use super::listing::JavaCheck;
-use crate::experiment::ClientKind;
+use crate::basics::ordered::BTreeSet;
 use crate::java::{Item, ItemKind, Outline, Part, PartKind, Reference, ReferenceKind, Source};
-use crate::ordered::BTreeSet;
+use crate::simulator::script::ClientKind;
 
 const DATABASE_CLASS: &str = "steplog.app.Database";
 const DATABASE_WRITES: &str = "insert insertIfAbsent compareAndSet add put delete begin commit rollback";

@@ -14,11 +14,12 @@ use super::section::{Section, without_positions};
 use super::settings::Settings;
 use super::source::At;
 use super::{java, references};
-use crate::experiment::{ADMIN, Client, ClientKind, Experiment, ServerNode, Text, Topic};
-use crate::message::message;
-use crate::script::Names;
-use crate::script::expression::Expr;
-use crate::script::program::{self, Program};
+use crate::basics::message::message;
+use crate::simulator::experiment::{ADMIN, Experiment, ServerNode, Text};
+use crate::simulator::script::Names;
+use crate::simulator::script::expression::Expr;
+use crate::simulator::script::program::{self, Program};
+use crate::simulator::script::{Client, ClientKind, Topic};
 
 const KINDS: [(&str, ClientKind); 5] = [
     (ClientKind::Producer.name(), ClientKind::Producer),
@@ -53,7 +54,7 @@ struct Script<'a> {
 
 impl<'a> Clients<'a> {
     /// The names that a script can use, including those that any of the scripts declares.
-    pub fn declared_names<'n>(&self, topics: &'n [Topic], nodes: &[ServerNode], fault_count: usize) -> Names<'n>
+    pub(crate) fn declared_names<'n>(&self, topics: &'n [Topic], nodes: &[ServerNode], fault_count: usize) -> Names<'n>
     where
         'a: 'n,
     {

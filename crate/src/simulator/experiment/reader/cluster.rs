@@ -11,13 +11,14 @@ use super::scenario::Reader;
 use super::section::{Config, Section, without_positions};
 use super::settings::Settings;
 use super::source::{At, Read};
-use crate::controller::check_topic_name;
-use crate::experiment::{Cluster, Role, ServerNode, Topic};
-use crate::message::{Message, message};
-use crate::metadata::SUPPORTED_FEATURES;
-use crate::node::Rule;
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::raft::METADATA_TOPIC;
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::controller::check_topic_name;
+use crate::kafka::metadata::SUPPORTED_FEATURES;
+use crate::kafka::raft::METADATA_TOPIC;
+use crate::protocol::node::Rule;
+use crate::simulator::experiment::{Cluster, Role, ServerNode};
+use crate::simulator::script::Topic;
 
 pub(super) const ROLES: [(&str, Role); 2] = [("broker", Role::Broker), ("controller", Role::Controller)];
 

@@ -2,10 +2,10 @@
 
 use super::section::Section;
 use super::source::Read;
-use crate::experiment::ConsoleSetup;
-use crate::message::message;
-use crate::script::syntax::is_bare;
-use crate::spelling::excerpt;
+use crate::basics::message::message;
+use crate::basics::spelling::excerpt;
+use crate::simulator::experiment::ConsoleSetup;
+use crate::simulator::script::syntax::is_bare;
 
 /// The number of commands that fit in the empty console on a phone.
 const COMMANDS_MAX: usize = 8;

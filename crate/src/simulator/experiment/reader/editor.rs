@@ -4,11 +4,11 @@ use std::ops::Range;
 
 use serde::Serialize;
 
-use super::{Catalog, ReadError, check_lesson};
-use crate::message::{Argument, Message};
-use crate::ordered::BTreeMap;
-use crate::script::syntax::{is_bare, split_string};
-use crate::script::{expression, program};
+use super::{Catalog, FileError, check_lesson};
+use crate::basics::message::{Argument, Message};
+use crate::basics::ordered::BTreeMap;
+use crate::simulator::script::syntax::{is_bare, split_string};
+use crate::simulator::script::{expression, program};
 
 /// An error or a warning in an experiment file. Offsets count UTF-16 code units, as JavaScript's strings do.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -105,12 +105,12 @@ pub(crate) fn diagnose(text: &str, catalog: Option<Catalog<'_>>) -> Vec<Diagnost
     let checked = check_lesson(no_name, FILE, text, catalog, &[]);
     let is_warning = checked.is_ok();
     let errors = match checked {
-        Ok(lesson) => lesson.translated_warnings(),
+        Ok(lesson) => lesson.warnings,
         Err(errors) => errors,
     };
 
     let utf16_offset = |byte: usize| text[..byte].encode_utf16().count() as u32;
-    let diagnostic = |error: ReadError| {
+    let diagnostic = |error: FileError| {
         // An error in another file has no range here, so its message names the position.
         let (range, message) =
             if error.file == FILE { (span(text, &error), error.message) } else { (0..0, error.to_message()) };
@@ -126,7 +126,7 @@ pub(crate) fn diagnose(text: &str, catalog: Option<Catalog<'_>>) -> Vec<Diagnost
 }
 
 /// The bytes of the token that an error points at. It is empty at the end of a line.
-pub(crate) fn span(text: &str, error: &ReadError) -> Range<usize> {
+pub(crate) fn span(text: &str, error: &FileError) -> Range<usize> {
     // Positions do not count a byte order mark.
     let mut from_line = text.strip_prefix('\u{feff}').unwrap_or(text);
     for _ in 1..error.line {

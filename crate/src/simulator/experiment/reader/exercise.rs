@@ -10,11 +10,11 @@
 use super::scenario::untranslated;
 use super::section::{Section, translations, trimmed};
 use super::source::{At, Read, Source};
-use crate::experiment::exercise::{Condition, Exercise, ExerciseFault, ITEM, Items, Requirement};
-use crate::experiment::{Experiment, Knob};
+use crate::basics::message::{Message, message};
 use crate::java::CompileError;
-use crate::message::{Message, message};
-use crate::script::syntax::ParseError;
+use crate::simulator::experiment::exercise::{Condition, Exercise, ExerciseFault, ITEM, Items, Requirement};
+use crate::simulator::experiment::{Experiment, Knob};
+use crate::simulator::script::syntax::ParseError;
 
 type ReadCondition = fn(&mut Section<'_>, &Experiment) -> Read<Condition>;
 

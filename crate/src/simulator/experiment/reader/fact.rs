@@ -11,12 +11,12 @@ use super::presentation::type_of;
 use super::scenario::{Reader, untranslated};
 use super::section::{Node, ONLY_KEY, Section, int_of, literal};
 use super::source::{At, Read};
-use crate::experiment::{Book, Expected, Fact, FactKind, Source as Recorded};
-use crate::message::{Argument, Message, message};
-use crate::node::Duration;
-use crate::script::Names;
-use crate::script::expression::{self, Expr, Type, Value};
-use crate::script::syntax::duration;
+use crate::basics::message::{Argument, Message, message};
+use crate::protocol::node::Duration;
+use crate::simulator::experiment::{Book, Expected, Fact, FactKind, Source as Recorded};
+use crate::simulator::script::Names;
+use crate::simulator::script::expression::{self, Expr, Type, Value};
+use crate::simulator::script::syntax::duration;
 
 const KINDS: [(&str, FactKind); 2] = [("structural", FactKind::Structural), ("timing", FactKind::Timing)];
 

@@ -18,18 +18,19 @@ use super::cluster::ROLES;
 use super::scenario::Reader;
 use super::section::Section;
 use super::source::{At, Read, Source};
-use crate::broker::config::list;
-use crate::experiment::{
-    Direction, Fault, FaultKind, FaultTransition, FrameFault, NodeSelector, Party, Restart, Role, ServerNode, StopMode,
-    Until, When,
+use crate::basics::message::message;
+use crate::protocol::config::list;
+use crate::protocol::node::Duration;
+use crate::protocol::wire::api;
+use crate::simulator::experiment::{
+    Direction, Fault, FaultKind, FaultTransition, FrameFault, NodeSelector, Restart, Role, ServerNode, StopMode, Until,
+    When,
 };
-use crate::message::message;
-use crate::node::Duration;
-use crate::script::Names;
-use crate::script::expression::{self, Expr};
-use crate::script::program::Program;
-use crate::sim::{FrameAction, Verb};
-use crate::wire::api;
+use crate::simulator::script::Names;
+use crate::simulator::script::Party;
+use crate::simulator::script::expression::{self, Expr};
+use crate::simulator::script::program::Program;
+use crate::simulator::sim::{FrameAction, Verb};
 
 /// Reads the keys that say how a node stops.
 type ReadStopMode = fn(&mut Section<'_>) -> Read<StopMode>;
@@ -167,7 +168,7 @@ impl<'a> Reader<'a> {
         let text = section.text("node")?;
         let expr =
             expression::parse_node(text.value, names).map_err(|error| self.source.error_in_string(text, &error))?;
-        Ok(NodeSelector::Told(expr))
+        Ok(NodeSelector::Expression(expr))
     }
 
     fn node(&self, section: &mut Section<'a>, names: &Names<'_>) -> Read<i32> {
@@ -181,7 +182,7 @@ impl<'a> Reader<'a> {
         let log_dir = section.int::<u32>("log_dir", None)?;
         let may_affect = |node: &&ServerNode| match selector {
             NodeSelector::Node(id) => node.id == *id,
-            NodeSelector::Told(_) => node.roles.contains(&Role::Broker),
+            NodeSelector::Expression(_) => node.roles.contains(&Role::Broker),
         };
         for node in nodes.iter().filter(may_affect) {
             let log_dirs = node.config.get("log.dirs").or(node.config.get("log.dir"));

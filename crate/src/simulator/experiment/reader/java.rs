@@ -13,15 +13,15 @@ use std::sync::Arc;
 
 use super::section::Section;
 use super::source::{At, Source};
-use crate::experiment::Client;
-use crate::experiment::java::{Compilation, executable};
+use crate::basics::message::message;
+use crate::basics::ordered::BTreeMap;
 use crate::java::{self, CompileError};
-use crate::message::message;
-use crate::node::Duration;
-use crate::ordered::BTreeMap;
-use crate::script::program::{HANDLED, JavaProgram, Program};
-use crate::script::syntax::{ParseError, is_result_name};
-use crate::script::{Names, QueryKind};
+use crate::protocol::node::Duration;
+use crate::simulator::experiment::java::{Compilation, executable};
+use crate::simulator::script::Client;
+use crate::simulator::script::program::{HANDLED, JavaProgram, Program};
+use crate::simulator::script::syntax::{ParseError, is_result_name};
+use crate::simulator::script::{Names, QueryKind};
 
 /// The keys that only a client with a Java program can have.
 const DEPENDENT_KEYS: [&str; 13] = [

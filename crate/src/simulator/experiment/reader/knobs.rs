@@ -10,11 +10,11 @@ use toml::de::{DeTable, DeValue};
 
 use super::section::{Node, Section, must_be, quoted, scalar_text, translations, trimmed};
 use super::source::{At, Read, Source};
-use crate::experiment::lesson::check_choice;
-use crate::experiment::{Knob, KnobValue, UnknownChoice, Variant};
-use crate::message::{Argument, message};
-use crate::ordered::BTreeMap;
-use crate::script::syntax::is_bare;
+use crate::basics::message::{Argument, message};
+use crate::basics::ordered::BTreeMap;
+use crate::simulator::experiment::lesson::check_choice;
+use crate::simulator::experiment::{Knob, KnobValue, UnknownChoice, Variant};
+use crate::simulator::script::syntax::is_bare;
 
 /// The number of knobs that fit beside the views on one screen.
 const KNOBS_MAX: usize = 3;
@@ -59,7 +59,7 @@ struct Twins {
 pub(super) type Condition = BTreeMap<String, Vec<String>>;
 
 impl Knobs {
-    pub fn read(root: &mut Section<'_>) -> Read<Knobs> {
+    pub(crate) fn read(root: &mut Section<'_>) -> Read<Knobs> {
         let mut knobs = Knobs::default();
         for mut section in root.sections("knob", "[[knob]]") {
             if knobs.all.len() == KNOBS_MAX {
@@ -138,12 +138,12 @@ impl Knobs {
     }
 
     /// Checks that a knob has this name and this value.
-    pub fn check(&self, name: &str, value: &str) -> Result<(), UnknownChoice> {
+    pub(crate) fn check(&self, name: &str, value: &str) -> Result<(), UnknownChoice> {
         check_choice(&self.all, name, value)
     }
 
     /// The knob that the file names at `byte`.
-    pub fn named(&self, source: Source<'_>, name: &str, byte: usize) -> Read<&Knob> {
+    pub(crate) fn named(&self, source: Source<'_>, name: &str, byte: usize) -> Read<&Knob> {
         if let Some(knob) = self.all.iter().find(|knob| knob.name == name) {
             return Ok(knob);
         }
@@ -157,7 +157,7 @@ impl Knobs {
         Err(source.error_at(byte, message))
     }
 
-    pub fn defaults(&self) -> Choices {
+    pub(crate) fn defaults(&self) -> Choices {
         self.all
             .iter()
             .map(|knob| (knob.name.clone(), knob.default.clone()))
@@ -165,7 +165,7 @@ impl Knobs {
     }
 
     /// All combinations of values, in the order of the file. The last knob changes fastest.
-    pub fn combinations(&self) -> Vec<Choices> {
+    pub(crate) fn combinations(&self) -> Vec<Choices> {
         let mut combinations = vec![Choices::new()];
         for knob in &self.all {
             let mut longer = Vec::new();
@@ -181,24 +181,24 @@ impl Knobs {
         combinations
     }
 
-    pub fn selects_twins(&self, knob: &str) -> bool {
+    pub(crate) fn selects_twins(&self, knob: &str) -> bool {
         self.twins.as_ref().is_some_and(|twins| twins.knob == knob)
     }
 
-    pub fn names_twin(&self, name: &str) -> bool {
+    pub(crate) fn names_twin(&self, name: &str) -> bool {
         self.twins
             .as_ref()
             .is_some_and(|twins| twins.by_value.values().any(|twin| twin.value == name))
     }
 
     /// The twin whose scenario these choices run.
-    pub fn twin(&self, choices: &Choices) -> Option<At<&str>> {
+    pub(crate) fn twin(&self, choices: &Choices) -> Option<At<&str>> {
         let twins = self.twins.as_ref()?;
         twins.by_value.get(choices.get(&twins.knob)?).map(At::as_deref)
     }
 
     /// Reads the value of `key` as a condition, such as `{ acks = ["0", "1"], commit = "before" }`.
-    pub fn condition(&self, source: Source<'_>, key: &str, node: &Node<'_>) -> Read<Condition> {
+    pub(crate) fn condition(&self, source: Source<'_>, key: &str, node: &Node<'_>) -> Read<Condition> {
         let DeValue::Table(table) = node.get_ref() else {
             let message = message!("file-invalid-knob-condition", key);
             return Err(source.error_at(node.span().start, message));
@@ -219,13 +219,13 @@ impl Knobs {
 
     /// Whether a fact is judged, which is to compare it with its expected value. For that, each knob that `condition`
     /// names must have one of the listed values in `choices`, and every other knob must have its default.
-    pub fn judges(&self, condition: &Condition, choices: &Choices) -> bool {
+    pub(crate) fn judges(&self, condition: &Condition, choices: &Choices) -> bool {
         let mut unnamed = self.all.iter().filter(|knob| !condition.contains_key(&knob.name));
         matches(condition, choices) && unnamed.all(|knob| choices.get(&knob.name) == Some(&knob.default))
     }
 
     /// Refuses a knob that changes nothing. Declaring a knob does not by itself set the Kafka setting of that name.
-    pub fn check_effects(&self, source: Source<'_>, variants: &[Variant]) -> Read<()> {
+    pub(crate) fn check_effects(&self, source: Source<'_>, variants: &[Variant]) -> Read<()> {
         for (Knob { name, .. }, byte) in self.all.iter().zip(&self.bytes) {
             // A knob has an effect if two variants differ although all the other knobs have the same values.
             let shows_effect = |a: &Variant, b: &Variant| {

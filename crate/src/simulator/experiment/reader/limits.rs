@@ -1,9 +1,10 @@
 //! Limits on the size of an experiment, so that a typo gets an error instead of exhausting memory.
 
-use crate::experiment::{Experiment, Topic};
-use crate::message::message;
-use crate::script::program::{Action, Datum, Program, StatementKind, Step};
-use crate::script::syntax::ParseError;
+use crate::basics::message::message;
+use crate::simulator::experiment::Experiment;
+use crate::simulator::script::Topic;
+use crate::simulator::script::program::{Action, Datum, Program, StatementKind, Step};
+use crate::simulator::script::syntax::ParseError;
 
 pub(crate) const NODES_MAX: usize = 50;
 pub(super) const CLIENTS_MAX: usize = 500;

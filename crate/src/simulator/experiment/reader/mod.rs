@@ -44,7 +44,6 @@ use toml::de::DeTable;
 
 pub(crate) use self::cluster::check_new_topic_name;
 pub use self::error::FileError;
-pub(crate) use self::error::ReadError;
 use self::knobs::{Choices, Knobs, describe};
 pub(crate) use self::limits::{NODES_MAX, PARTITIONS_MAX};
 use self::scenario::Reader;
@@ -53,10 +52,10 @@ use self::section::Section;
 use self::source::{At, Read, Source};
 pub(crate) use self::summary::Summary;
 use super::{Experiment, Lesson, Presentation, Variant};
-use crate::message::{Argument, Language, Message, message};
-use crate::pasted::Pasted;
-use crate::script::Names;
-use crate::sorting::SharedSort;
+use crate::basics::message::{Argument, Message, message};
+use crate::basics::pasted::Pasted;
+use crate::basics::sorting::SharedSort;
+use crate::simulator::script::Names;
 
 /// The top-level keys that describe the lesson: its presentation, `knob` and `twin`. All others describe the scenario,
 /// which a twin replaces.
@@ -74,11 +73,11 @@ pub(crate) struct Catalog<'a> {
 
 impl<'a> Catalog<'a> {
     /// What errors call a built-in experiment's file.
-    pub fn file_of(name: &str) -> String {
+    pub(crate) fn file_of(name: &str) -> String {
         format!("book/experiments/{name}/experiment.toml")
     }
 
-    pub fn text_of(self, name: &str) -> Result<&'a str, Message> {
+    pub(crate) fn text_of(self, name: &str) -> Result<&'a str, Message> {
         match self.experiments.iter().find(|(known, _)| known == name) {
             Some((_, text)) => Ok(text),
             None => {
@@ -88,14 +87,14 @@ impl<'a> Catalog<'a> {
         }
     }
 
-    pub fn lessons(self) -> Read<Vec<Lesson>> {
+    pub(crate) fn lessons(self) -> Read<Vec<Lesson>> {
         self.experiments
             .iter()
             .map(|(name, text)| self.compile(name, text))
             .collect()
     }
 
-    pub fn lesson(self, name: &str) -> Result<Lesson, Message> {
+    pub(crate) fn lesson(self, name: &str) -> Result<Lesson, Message> {
         self.compile(name, self.text_of(name)?)
             .map_err(|error| error.to_message())
     }
@@ -121,7 +120,7 @@ pub(crate) fn check_lesson(
     text: &str,
     catalog: Option<Catalog<'_>>,
     listed: &[String],
-) -> Result<Lesson, Vec<ReadError>> {
+) -> Result<Lesson, Vec<FileError>> {
     read_with(name, file, text, catalog, listed, |document| document.lesson()).map_err(|mut errors| {
         errors.shared_sort_by_key(|error| (error.file != file, error.line, error.column));
         errors
@@ -151,7 +150,7 @@ fn read_with<T>(
     catalog: Option<Catalog<'_>>,
     listed: &[String],
     read: impl FnOnce(&Document<'_>) -> Option<T>,
-) -> Result<T, Vec<ReadError>> {
+) -> Result<T, Vec<FileError>> {
     let text = normalize(text);
     let errors = RefCell::default();
     let warnings = RefCell::default();
@@ -176,7 +175,7 @@ pub(crate) fn normalize(text: &str) -> Cow<'_, str> {
 }
 
 /// Adds a hint if the error's line has a pasted character that is hard to see, and may have caused the error.
-pub(crate) fn with_pasted_hint(mut error: ReadError, text: &str) -> ReadError {
+pub(crate) fn with_pasted_hint(mut error: FileError, text: &str) -> FileError {
     let line = text
         .lines()
         .nth(error.line.saturating_sub(1) as usize)
@@ -282,11 +281,10 @@ impl<'a> Document<'a> {
             full_size: self.source.recover(self.full_size(&full_sizes))?,
             knobs: self.knobs.all.clone(),
             variants,
-            chinese_warnings: warnings
-                .iter()
-                .map(|warning| warning.message.text(Language::Chinese))
+            warnings: warnings
+                .into_iter()
+                .map(|warning| FileError { message: warning.message.to_stored(), ..warning })
                 .collect(),
-            warnings: warnings.into_iter().map(FileError::from).collect(),
         })
     }
 
@@ -312,7 +310,7 @@ impl<'a> Document<'a> {
 
     /// Reports each distinct error of the variants once. If only some variants have an error, its message names the
     /// knob values of the first of them.
-    fn report_once(&self, combinations: &[Choices], errors_by_variant: &[Vec<ReadError>]) {
+    fn report_once(&self, combinations: &[Choices], errors_by_variant: &[Vec<FileError>]) {
         let mut seen = Vec::new();
         for (choices, errors) in combinations.iter().zip(errors_by_variant) {
             for error in errors {

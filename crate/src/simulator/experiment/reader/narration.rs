@@ -1,9 +1,9 @@
 //! Splits the text of a step into literal text and `{expression}`s, and checks that its markup is balanced.
 
-use crate::experiment::{Fragment, Knob};
-use crate::message::{Message, message};
-use crate::script::syntax::{ParseError, outside_strings};
-use crate::script::{Names, expression};
+use crate::basics::message::{Message, message};
+use crate::simulator::experiment::{Fragment, Knob};
+use crate::simulator::script::syntax::{ParseError, outside_strings};
+use crate::simulator::script::{Names, expression};
 
 pub(super) fn parse(text: &str, names: &Names<'_>, knobs: &[Knob]) -> Result<Vec<Fragment>, ParseError> {
     let text = text.trim_end();

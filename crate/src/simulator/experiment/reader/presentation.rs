@@ -14,14 +14,14 @@ use super::scenario::untranslated;
 use super::section::{Node, Section, literal, must_be, quoted};
 use super::source::{At, Read, Source};
 use super::{console, exercise, fault, narration};
-use crate::experiment::{
+use crate::basics::message::{Message, message};
+use crate::simulator::experiment::{
     Anchor, Bar, CellText, Challenge, Choice, Counter, Detail, Experiment, FilesFocus, FrameFocus, Knob, Narration,
     NarrationStep, Prediction, Presentation, Tab,
 };
-use crate::message::{Message, message};
-use crate::script::Names;
-use crate::script::expression::{self, Expr, Type, Value};
-use crate::script::syntax::Cursor;
+use crate::simulator::script::Names;
+use crate::simulator::script::expression::{self, Expr, Type, Value};
+use crate::simulator::script::syntax::Cursor;
 
 /// The number of counters that fit in one row on a phone.
 const COUNTERS_MAX: usize = 4;

@@ -1,12 +1,14 @@
 //! Checks what a program says about other parts of the file: the producer it uses, the ids it names, and the settings
 //! that it needs or restarts with.
 
-use crate::experiment::{ClientKind, Experiment};
-use crate::message::{Message, message};
-use crate::node::{AdminCommand, ConfigResource};
-use crate::ordered::BTreeMap;
-use crate::script::program::{ConsumerCall, On, Program, Query, StatementKind};
-use crate::script::syntax::ParseError;
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::ConfigResource;
+use crate::simulator::experiment::Experiment;
+use crate::simulator::script::ClientKind;
+use crate::simulator::script::program::AdminCall;
+use crate::simulator::script::program::{ConsumerCall, On, Program, Query, StatementKind};
+use crate::simulator::script::syntax::ParseError;
 
 pub(super) fn check(experiment: &Experiment, program: &Program) -> Vec<ParseError> {
     let mut errors = Vec::new();
@@ -14,7 +16,7 @@ pub(super) fn check(experiment: &Experiment, program: &Program) -> Vec<ParseErro
         let problem = match &step.what {
             StatementKind::Use { client } => check_producer(experiment, client),
             StatementKind::Query { query: Query::Group(id), .. }
-            | StatementKind::Admin(AdminCommand::AlterConfigs { resource: ConfigResource::Group(id), .. }) => {
+            | StatementKind::Admin(AdminCall::AlterConfigs { resource: ConfigResource::Group(id), .. }) => {
                 check_id(experiment, "group.id", id)
             }
             StatementKind::Query { query: Query::Transaction(id) | Query::TransactionLog(id), .. } => {

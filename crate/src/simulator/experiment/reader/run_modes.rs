@@ -5,8 +5,8 @@
 
 use super::scenario::Reader;
 use super::section::Section;
-use crate::experiment::{Cluster, LeftOut, RunMode, Text};
-use crate::message::{Language, message};
+use crate::basics::message::{Language, message};
+use crate::simulator::experiment::{Cluster, LeftOut, RunMode, Text};
 
 const RUN_MODES: [(&str, RunMode); 4] = [
     (RunMode::Page.name(), RunMode::Page),

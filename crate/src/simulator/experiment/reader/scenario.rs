@@ -14,16 +14,16 @@ use super::references;
 use super::section::Section;
 use super::settings::Settings;
 use super::source::{At, Read, Source};
-use crate::experiment::{
-    ADMIN, Ask, Client, ClientKind, Experiment, Fact, Fault, Focus, Links, Opening, Presentation, ServerNode, Text,
-    Topic, Variant,
+use crate::basics::message::message;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::wire::api;
+use crate::simulator::experiment::{
+    ADMIN, Ask, Experiment, Fact, Fault, Focus, Links, Opening, Presentation, ServerNode, Text, Variant,
 };
-use crate::message::message;
-use crate::ordered::BTreeMap;
-use crate::script::Names;
-use crate::script::program::Program;
-use crate::sim::LinkSpec;
-use crate::wire::api;
+use crate::simulator::script::Names;
+use crate::simulator::script::program::Program;
+use crate::simulator::script::{Client, ClientKind, Topic};
+use crate::simulator::sim::LinkSpec;
 
 pub(crate) const DEFAULT_SEED: u64 = 1;
 
@@ -58,7 +58,7 @@ impl<'a> Reader<'a> {
     /// Reads the scenario. If errors are reported, the result is incomplete.
     ///
     /// `present` reads the presentation, whose expressions use the scenario's names.
-    pub fn variant(
+    pub(crate) fn variant(
         self,
         name: &str,
         mut root: Section<'a>,

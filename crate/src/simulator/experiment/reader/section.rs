@@ -15,16 +15,17 @@
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
-use super::ReadError;
+use super::FileError;
 use super::source::{At, Read, Source};
-use crate::experiment::{Party, Text};
-use crate::message::{Argument, Message, message};
-use crate::node::Duration;
-use crate::ordered::BTreeMap;
-use crate::script::expression::Value;
-use crate::script::syntax;
-use crate::sim::Verb;
-use crate::spelling::{excerpt, nearest};
+use crate::basics::message::{Argument, Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::basics::spelling::{excerpt, nearest};
+use crate::protocol::node::Duration;
+use crate::simulator::experiment::Text;
+use crate::simulator::script::Party;
+use crate::simulator::script::expression::Value;
+use crate::simulator::script::syntax;
+use crate::simulator::sim::Verb;
 
 /// The key with which a table in a list exists only for some values of a knob, which is a choice of the reader.
 pub(super) const ONLY_KEY: &str = "only";
@@ -58,16 +59,16 @@ pub(super) struct Section<'a> {
 }
 
 impl<'a> Section<'a> {
-    pub fn new(source: Source<'a>, name: Message, table: &'a DeTable<'a>, byte: usize) -> Section<'a> {
+    pub(crate) fn new(source: Source<'a>, name: Message, table: &'a DeTable<'a>, byte: usize) -> Section<'a> {
         Section { source, name, table, byte, known: Vec::new(), misspelt: Vec::new(), is_element: false }
     }
 
-    pub fn root(source: Source<'a>, table: &'a DeTable<'a>) -> Section<'a> {
+    pub(crate) fn root(source: Source<'a>, table: &'a DeTable<'a>) -> Section<'a> {
         Section::new(source, message!("file-an-experiment"), table, 0)
     }
 
     /// A value that must be a table.
-    pub fn of(source: Source<'a>, name: Message, node: &'a Node<'a>) -> Read<Section<'a>> {
+    pub(crate) fn of(source: Source<'a>, name: Message, node: &'a Node<'a>) -> Read<Section<'a>> {
         match node.get_ref() {
             DeValue::Table(table) => Ok(Section::new(source, name, table, node.span().start)),
             _ => Err(source.error_at(node.span().start, must_be(&name, &message!("file-a-table")))),
@@ -75,17 +76,17 @@ impl<'a> Section<'a> {
     }
 
     /// A table in a list.
-    pub fn element(source: Source<'a>, name: Message, node: &'a Node<'a>) -> Read<Section<'a>> {
+    pub(crate) fn element(source: Source<'a>, name: Message, node: &'a Node<'a>) -> Read<Section<'a>> {
         Ok(Section { is_element: true, ..Section::of(source, name, node)? })
     }
 
     /// Accepts keys that are read elsewhere.
-    pub fn allow(&mut self, keys: &[&'static str]) {
+    pub(crate) fn allow(&mut self, keys: &[&'static str]) {
         self.known.extend(keys);
     }
 
     /// Reports every key that was not read.
-    pub fn finish(self) {
+    pub(crate) fn finish(self) {
         let element_keys: &[&str] = if self.is_element { &[ONLY_KEY] } else { &[] };
         let valid = || self.known.iter().chain(element_keys).copied();
 
@@ -105,7 +106,7 @@ impl<'a> Section<'a> {
     }
 
     /// Reads `key` with `read`. An error is reported, and reading continues.
-    pub fn checked<T>(
+    pub(crate) fn checked<T>(
         &mut self,
         key: &'static str,
         read: impl FnOnce(&mut Self, &'static str) -> Read<T>,
@@ -115,26 +116,30 @@ impl<'a> Section<'a> {
     }
 
     /// Like [`Section::checked`], for a key that may be absent.
-    pub fn given<T>(&mut self, key: &'static str, read: impl FnOnce(&mut Self, &'static str) -> Read<T>) -> Option<T> {
+    pub(crate) fn given<T>(
+        &mut self,
+        key: &'static str,
+        read: impl FnOnce(&mut Self, &'static str) -> Read<T>,
+    ) -> Option<T> {
         let result = self.optional(key, read);
         self.source.recover(result).flatten()
     }
 
     /// The position of a key's value, or of this table if it lacks the key.
-    pub fn byte_of(&self, key: &str) -> usize {
+    pub(crate) fn byte_of(&self, key: &str) -> usize {
         self.table.get(key).map_or(self.byte, |value| value.span().start)
     }
 
-    pub fn error(&self, message: Message) -> ReadError {
+    pub(crate) fn error(&self, message: Message) -> FileError {
         self.source.error_at(self.byte, message)
     }
 
-    pub fn has(&self, key: &str) -> bool {
+    pub(crate) fn has(&self, key: &str) -> bool {
         self.table.contains_key(key)
     }
 
     /// The value of `key`, if the table has it. Asking for a key makes it valid.
-    pub fn value(&mut self, key: &'static str) -> Option<&'a Node<'a>> {
+    pub(crate) fn value(&mut self, key: &'static str) -> Option<&'a Node<'a>> {
         if !self.known.contains(&key) {
             self.known.push(key);
         }
@@ -142,7 +147,7 @@ impl<'a> Section<'a> {
     }
 
     /// Reads `key` with `read`, if the table has it.
-    pub fn optional<T>(
+    pub(crate) fn optional<T>(
         &mut self,
         key: &'static str,
         read: impl FnOnce(&mut Self, &'static str) -> Read<T>,
@@ -154,7 +159,7 @@ impl<'a> Section<'a> {
     }
 
     /// The value of a required key. `what` describes the value, for the error if the key is missing.
-    pub fn required(&mut self, key: &'static str, what: &Message) -> Read<&'a Node<'a>> {
+    pub(crate) fn required(&mut self, key: &'static str, what: &Message) -> Read<&'a Node<'a>> {
         if let Some(value) = self.value(key) {
             return Ok(value);
         }
@@ -177,11 +182,11 @@ impl<'a> Section<'a> {
     }
 
     /// The error that the value of `key` must be `what`.
-    fn type_error(&self, key: &str, value: &Node<'a>, what: &Message) -> ReadError {
+    fn type_error(&self, key: &str, value: &Node<'a>, what: &Message) -> FileError {
         self.source.error_at(value.span().start, must_be(&quoted(key), what))
     }
 
-    pub fn text(&mut self, key: &'static str) -> Read<At<&'a str>> {
+    pub(crate) fn text(&mut self, key: &'static str) -> Read<At<&'a str>> {
         let value = self.required(key, &message!("file-a-string"))?;
         let text = value
             .get_ref()
@@ -190,11 +195,11 @@ impl<'a> Section<'a> {
         Ok(At { value: text, byte: value.span().start })
     }
 
-    pub fn is_text(&self, key: &str) -> bool {
+    pub(crate) fn is_text(&self, key: &str) -> bool {
         matches!(self.table.get(key).map(Spanned::get_ref), Some(DeValue::String(_)))
     }
 
-    pub fn boolean(&mut self, key: &'static str, default: bool) -> Read<bool> {
+    pub(crate) fn boolean(&mut self, key: &'static str, default: bool) -> Read<bool> {
         let Some(value) = self.value(key) else { return Ok(default) };
         value
             .get_ref()
@@ -203,14 +208,14 @@ impl<'a> Section<'a> {
     }
 
     /// A node by its id or a client by its name.
-    pub fn party(&mut self, key: &'static str) -> Read<At<Party>> {
+    pub(crate) fn party(&mut self, key: &'static str) -> Read<At<Party>> {
         let what = &message!("file-a-party");
         let value = self.required(key, what)?;
         party_of(value).ok_or_else(|| self.type_error(key, value, what))
     }
 
     /// A list of node ids and client names, and its position.
-    pub fn parties(&mut self, key: &'static str) -> Read<(Vec<At<Party>>, usize)> {
+    pub(crate) fn parties(&mut self, key: &'static str) -> Read<(Vec<At<Party>>, usize)> {
         let what = &message!("file-a-party-list");
         let value = self.required(key, what)?;
         let parties = value
@@ -222,7 +227,7 @@ impl<'a> Section<'a> {
     }
 
     /// A list of lists of node ids, such as `[[1, 2], [2, 3]]`.
-    pub fn int_lists(&mut self, key: &'static str) -> Read<At<Vec<Vec<i32>>>> {
+    pub(crate) fn int_lists(&mut self, key: &'static str) -> Read<At<Vec<Vec<i32>>>> {
         let what = &message!("file-a-list-of-node-lists");
         let value = self.required(key, what)?;
         let lists = value
@@ -234,12 +239,12 @@ impl<'a> Section<'a> {
     }
 
     /// Reads one of `words`, and returns the value that it stands for.
-    pub fn word<T: Copy>(&mut self, key: &'static str, words: &[(&str, T)]) -> Read<T> {
+    pub(crate) fn word<T: Copy>(&mut self, key: &'static str, words: &[(&str, T)]) -> Read<T> {
         let At { value, byte } = self.text(key)?;
         one_of(self.source, value, byte, words)
     }
 
-    pub fn words<T: Copy>(&mut self, key: &'static str, words: &[(&str, T)]) -> Read<Vec<T>> {
+    pub(crate) fn words<T: Copy>(&mut self, key: &'static str, words: &[(&str, T)]) -> Read<Vec<T>> {
         let texts = self.texts(key)?;
         texts
             .into_iter()
@@ -248,12 +253,12 @@ impl<'a> Section<'a> {
     }
 
     /// Reads one of `faults`, under any of its names.
-    pub fn fault<T: Copy>(&mut self, key: &'static str, faults: &[(&str, T)]) -> Read<T> {
+    pub(crate) fn fault<T: Copy>(&mut self, key: &'static str, faults: &[(&str, T)]) -> Read<T> {
         let text = self.text(key)?;
         one_of_faults(self.source, text, faults)
     }
 
-    pub fn faults<T: Copy>(&mut self, key: &'static str, faults: &[(&str, T)]) -> Read<Vec<T>> {
+    pub(crate) fn faults<T: Copy>(&mut self, key: &'static str, faults: &[(&str, T)]) -> Read<Vec<T>> {
         let texts = self.texts(key)?;
         texts
             .into_iter()
@@ -262,19 +267,23 @@ impl<'a> Section<'a> {
     }
 
     /// An optional list whose items must be among `valid`.
-    pub fn names<'n>(&mut self, key: &'static str, valid: impl Iterator<Item = &'n str>) -> Read<Option<Vec<String>>> {
+    pub(crate) fn names<'n>(
+        &mut self,
+        key: &'static str,
+        valid: impl Iterator<Item = &'n str>,
+    ) -> Read<Option<Vec<String>>> {
         let valid: Vec<(&str, &str)> = valid.map(|name| (name, name)).collect();
         self.optional(key, |section, key| Ok(section.words(key, &valid)?.into_iter().map(str::to_string).collect()))
     }
 
     /// A required array. `what` describes it in an error.
-    pub fn list(&mut self, key: &'static str, what: &Message) -> Read<At<&'a [Node<'a>]>> {
+    pub(crate) fn list(&mut self, key: &'static str, what: &Message) -> Read<At<&'a [Node<'a>]>> {
         let value = self.required(key, what)?;
         let DeValue::Array(array) = value.get_ref() else { return Err(self.type_error(key, value, what)) };
         Ok(At { value: array, byte: value.span().start })
     }
 
-    pub fn texts(&mut self, key: &'static str) -> Read<Vec<At<&'a str>>> {
+    pub(crate) fn texts(&mut self, key: &'static str) -> Read<Vec<At<&'a str>>> {
         let what = &message!("file-a-string-list");
         let array = self.list(key, what)?.value;
         let text = |item: &'a Node<'a>| match item.get_ref() {
@@ -285,12 +294,12 @@ impl<'a> Section<'a> {
     }
 
     /// A list of strings, or a single string.
-    pub fn text_or_texts(&mut self, key: &'static str) -> Read<Vec<At<&'a str>>> {
+    pub(crate) fn text_or_texts(&mut self, key: &'static str) -> Read<Vec<At<&'a str>>> {
         if self.is_text(key) { Ok(vec![self.text(key)?]) } else { self.texts(key) }
     }
 
     /// Like [`Section::text_or_texts`], without the positions.
-    pub fn one_or_more_texts(&mut self, key: &'static str) -> Read<Vec<String>> {
+    pub(crate) fn one_or_more_texts(&mut self, key: &'static str) -> Read<Vec<String>> {
         Ok(self
             .text_or_texts(key)?
             .into_iter()
@@ -298,7 +307,7 @@ impl<'a> Section<'a> {
             .collect())
     }
 
-    pub fn ints(&mut self, key: &'static str) -> Read<Vec<At<i64>>> {
+    pub(crate) fn ints(&mut self, key: &'static str) -> Read<Vec<At<i64>>> {
         let what = &message!("file-an-integer-list");
         let array = self.list(key, what)?.value;
         let int = |item| match int_of(item) {
@@ -309,7 +318,7 @@ impl<'a> Section<'a> {
     }
 
     /// An integer. Without a `default`, the key is required.
-    pub fn int<T: TryFrom<i64>>(&mut self, key: &'static str, default: Option<T>) -> Read<At<T>> {
+    pub(crate) fn int<T: TryFrom<i64>>(&mut self, key: &'static str, default: Option<T>) -> Read<At<T>> {
         let is_absent = self.value(key).is_none();
         if is_absent && let Some(value) = default {
             return Ok(At { value, byte: self.byte });
@@ -323,7 +332,7 @@ impl<'a> Section<'a> {
     }
 
     /// A duration such as `"20 ms"` or `"6.5 s"`. Without a `default`, the key is required.
-    pub fn duration(&mut self, key: &'static str, default: Option<Duration>) -> Read<At<Duration>> {
+    pub(crate) fn duration(&mut self, key: &'static str, default: Option<Duration>) -> Read<At<Duration>> {
         let is_absent = self.value(key).is_none();
         if is_absent && let Some(value) = default {
             return Ok(At { value, byte: self.byte });
@@ -336,7 +345,7 @@ impl<'a> Section<'a> {
     }
 
     /// A list of durations, or a single duration.
-    pub fn one_or_more_durations(&mut self, key: &'static str) -> Read<Vec<Duration>> {
+    pub(crate) fn one_or_more_durations(&mut self, key: &'static str) -> Read<Vec<Duration>> {
         if self.is_text(key) {
             return Ok(vec![self.duration(key, None)?.value]);
         }
@@ -349,7 +358,7 @@ impl<'a> Section<'a> {
     }
 
     /// A number of milliseconds or a duration; zero if absent.
-    pub fn milliseconds(&mut self, key: &'static str) -> Read<At<Duration>> {
+    pub(crate) fn milliseconds(&mut self, key: &'static str) -> Read<At<Duration>> {
         const MICROSECONDS_PER_MS: u64 = 1000;
 
         if self.is_text(key) {
@@ -360,12 +369,12 @@ impl<'a> Section<'a> {
     }
 
     /// The table under `key`, to be read key by key. `name` is what errors call it.
-    pub fn section(&mut self, key: &'static str, name: &str) -> Read<Section<'a>> {
+    pub(crate) fn section(&mut self, key: &'static str, name: &str) -> Read<Section<'a>> {
         let byte = self.required(key, &message!("file-a-table"))?.span().start;
         Ok(Section::new(self.source, name.to_message(), self.table(key)?, byte))
     }
 
-    pub fn table(&mut self, key: &'static str) -> Read<&'a DeTable<'a>> {
+    pub(crate) fn table(&mut self, key: &'static str) -> Read<&'a DeTable<'a>> {
         let value = self.required(key, &message!("file-a-table"))?;
         value
             .get_ref()
@@ -374,7 +383,7 @@ impl<'a> Section<'a> {
     }
 
     /// Every `[[key]]`; there may be none.
-    pub fn sections(&mut self, key: &'static str, name: &str) -> Vec<Section<'a>> {
+    pub(crate) fn sections(&mut self, key: &'static str, name: &str) -> Vec<Section<'a>> {
         let Some(value) = self.value(key) else { return Vec::new() };
         let DeValue::Array(array) = value.get_ref() else {
             self.source
@@ -395,17 +404,17 @@ impl<'a> Section<'a> {
     }
 
     /// A string, or `{ en = …, zh = … }`.
-    pub fn localized(&mut self, key: &'static str) -> Read<Text> {
+    pub(crate) fn localized(&mut self, key: &'static str) -> Read<Text> {
         self.translations(key).map(trimmed)
     }
 
     /// Like [`Section::localized`], but the English and the Chinese text keep their positions and their whitespace.
-    pub fn translations(&mut self, key: &'static str) -> Read<[At<&'a str>; 2]> {
+    pub(crate) fn translations(&mut self, key: &'static str) -> Read<[At<&'a str>; 2]> {
         translations(self.source, quoted(key), self.required(key, &message!("file-a-localized-string"))?)
     }
 
     /// Kafka settings. `linger.ms = 0`, which TOML reads as nested tables, is the same as `"linger.ms" = 0`.
-    pub fn config(&mut self, key: &'static str) -> Config {
+    pub(crate) fn config(&mut self, key: &'static str) -> Config {
         let mut config = Config::new();
         if let Some(table) = self.given(key, Section::table) {
             self.add_settings("", table, &mut config);

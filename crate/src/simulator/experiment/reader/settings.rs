@@ -6,13 +6,15 @@
 
 use super::section::{Config, without_positions};
 use super::source::{At, Source};
-use crate::config::is_small_segment;
-use crate::config::{BrokerConfigs, ServerConfig, TOPIC_KEYS, check_topic_configs};
-use crate::experiment::config::misplaced_group_key;
-use crate::experiment::{Client, ClientConfig, Experiment, InvalidConfig, Role, ServerNode};
-use crate::message::{Argument, Localized, Message, message};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::{client, config};
+use crate::basics::message::{Argument, Message, message};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::client;
+use crate::protocol::config;
+use crate::protocol::config::is_small_segment;
+use crate::protocol::config::{BrokerConfigs, ServerConfig, TOPIC_KEYS, check_topic_configs};
+use crate::simulator::experiment::config::misplaced_group_key;
+use crate::simulator::experiment::{BadConfig, ClientConfig, Experiment, Role, ServerNode};
+use crate::simulator::script::Client;
 
 /// The settings of each node, topic and client, with their positions in the file. Each list has the same order as the
 /// corresponding list of the experiment.
@@ -31,7 +33,7 @@ struct SettingError {
 
 impl Settings {
     /// Validates every setting with the parser of the process that uses it.
-    pub fn check(&self, source: Source<'_>, experiment: &Experiment) {
+    pub(crate) fn check(&self, source: Source<'_>, experiment: &Experiment) {
         let mut checker = Checker { source, reported: BTreeSet::new() };
 
         // Topics are checked against the configuration of a controller, and so only if there is a valid one.
@@ -126,8 +128,8 @@ fn remove_first_of(keys: &[String], config: &mut Config) -> Option<At<String>> {
 fn check_node(experiment: &Experiment, node: &ServerNode) -> Result<ServerConfig, SettingError> {
     experiment
         .simulated_server_config(node)
-        .map_err(|Localized { error, message }| SettingError {
-            message: InvalidConfig::of_node(node, message).to_message(),
+        .map_err(|error| SettingError {
+            message: BadConfig::of_node(node, error.to_message()).to_message(),
             keys: server_keys(error),
         })
 }
@@ -144,7 +146,7 @@ fn check_topic(config: &BTreeMap<String, String>, broker: BrokerConfigs<'_>) -> 
 
 fn check_client(experiment: &Experiment, client: &Client) -> Result<(), SettingError> {
     let Err(error) = ClientConfig::read(experiment, client, &experiment.simulated_bootstrap()) else { return Ok(()) };
-    let message = InvalidConfig::of_client(client, &error).to_message();
+    let message = BadConfig::of_client(client, &error).to_message();
     let keys = match misplaced_group_key(client) {
         Some((key, _)) => vec![key.to_string()],
         None => client_keys(error),
@@ -158,7 +160,7 @@ fn server_keys(error: config::ConfigError) -> Vec<String> {
         config::ConfigError::Missing { key } => vec![key.to_string()],
         config::ConfigError::Invalid { key, .. } | config::ConfigError::Unknown { key, .. } => vec![key],
         config::ConfigError::Conflict(text) => possible_keys(&text),
-        // Only dynamic quorums cause it, and the released variant has no field for a key.
+        // Only a dynamic quorum is not supported.
         config::ConfigError::NotYet(_) => vec!["controller.quorum.bootstrap.servers".to_string()],
     }
 }

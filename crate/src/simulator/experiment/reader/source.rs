@@ -2,14 +2,14 @@
 
 use std::cell::RefCell;
 
-use super::ReadError;
-use crate::message::Message;
-use crate::script::syntax::ParseError;
+use super::FileError;
+use crate::basics::message::Message;
+use crate::simulator::script::syntax::ParseError;
 
 /// The most errors, and the most warnings, that are recorded. Nobody reads more.
 const ERRORS_MAX: usize = 50;
 
-pub(super) type Read<T> = Result<T, ReadError>;
+pub(super) type Read<T> = Result<T, FileError>;
 
 /// A value with its position in the file.
 #[derive(Debug, Clone, Copy)]
@@ -19,7 +19,7 @@ pub(super) struct At<T> {
 }
 
 impl At<String> {
-    pub fn as_deref(&self) -> At<&str> {
+    pub(crate) fn as_deref(&self) -> At<&str> {
         At { value: &self.value, byte: self.byte }
     }
 }
@@ -31,33 +31,33 @@ pub(super) struct Source<'a> {
     pub text: &'a str,
     /// The clients whose programs are Java listings outside the file.
     pub listed: &'a [String],
-    pub errors: &'a RefCell<Vec<ReadError>>,
+    pub errors: &'a RefCell<Vec<FileError>>,
     /// Mistakes that do not keep the file from running.
-    pub warnings: &'a RefCell<Vec<ReadError>>,
+    pub warnings: &'a RefCell<Vec<FileError>>,
 }
 
 impl Source<'_> {
-    pub fn is_full(&self) -> bool {
+    pub(crate) fn is_full(&self) -> bool {
         self.errors.borrow().len() >= ERRORS_MAX
     }
 
-    pub fn error_at(&self, byte: usize, message: Message) -> ReadError {
+    pub(crate) fn error_at(&self, byte: usize, message: Message) -> FileError {
         // Finding the line scans the file, which is wasted on an error that will be dropped.
         let (line, column) = line_and_column(self.text, if self.is_full() { 0 } else { byte });
-        ReadError { file: self.file.to_string(), line, column, message }
+        FileError { file: self.file.to_string(), line, column, message }
     }
 
-    pub fn report(&self, error: ReadError) {
+    pub(crate) fn report(&self, error: FileError) {
         if !self.is_full() && !self.errors.borrow().contains(&error) {
             self.errors.borrow_mut().push(error);
         }
     }
 
-    pub fn report_at(&self, byte: usize, message: Message) {
+    pub(crate) fn report_at(&self, byte: usize, message: Message) {
         self.report(self.error_at(byte, message));
     }
 
-    pub fn warn(&self, warning: ReadError) {
+    pub(crate) fn warn(&self, warning: FileError) {
         let mut warnings = self.warnings.borrow_mut();
         if warnings.len() < ERRORS_MAX && !warnings.contains(&warning) {
             warnings.push(warning);
@@ -65,12 +65,12 @@ impl Source<'_> {
     }
 
     /// Reports an error, so that reading can continue.
-    pub fn recover<T>(&self, result: Read<T>) -> Option<T> {
+    pub(crate) fn recover<T>(&self, result: Read<T>) -> Option<T> {
         result.map_err(|error| self.report(error)).ok()
     }
 
     /// Converts an error inside a TOML string, such as a program, to an error at the same position in the file.
-    pub fn error_in_string(&self, string: At<&str>, error: &ParseError) -> ReadError {
+    pub(crate) fn error_in_string(&self, string: At<&str>, error: &ParseError) -> FileError {
         let lines_before = string
             .value
             .split_inclusive('\n')

@@ -7,7 +7,7 @@ use super::scenario::title_and_about;
 use super::section::Section;
 use super::source::Read;
 use super::{Catalog, Document, read_with, switch};
-use crate::experiment::{Knob, Text};
+use crate::simulator::experiment::{Knob, Text};
 
 #[derive(Serialize, Deserialize)]
 pub(crate) struct Summary {
@@ -20,13 +20,13 @@ pub(crate) struct Summary {
 }
 
 impl Summary {
-    pub fn is_narrated(&self) -> bool {
+    pub(crate) fn is_narrated(&self) -> bool {
         !self.narration.is_empty()
     }
 }
 
 impl Catalog<'_> {
-    pub fn summaries(self) -> Read<Vec<Summary>> {
+    pub(crate) fn summaries(self) -> Read<Vec<Summary>> {
         let read = |(name, text): &(String, String)| {
             let summarize = |document: &Document<'_>| document.source.recover(summary(document));
             read_with(name, &Catalog::file_of(name), text, None, &[], summarize)

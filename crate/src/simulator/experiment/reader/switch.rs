@@ -10,7 +10,7 @@ use toml::de::{DeArray, DeTable, DeValue};
 use super::knobs::{Choices, ELSE_KEY, Knobs, SWITCH_KEY, check_value, matches};
 use super::section::{Node, ONLY_KEY};
 use super::source::{Read, Source};
-use crate::message::message;
+use crate::basics::message::message;
 
 /// The deepest nesting that is resolved. The TOML parser allows thousands of levels, which would overflow the stack.
 const DEPTH_MAX: u32 = 32;

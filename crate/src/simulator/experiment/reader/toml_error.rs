@@ -1,8 +1,8 @@
 //! Translates the errors of the `toml` crate, which has only English texts. An error that is not listed stays English.
 
 use super::source::Source;
-use crate::message::{Message, message};
-use crate::pasted::Pasted;
+use crate::basics::message::{Message, message};
+use crate::basics::pasted::Pasted;
 
 const INVALID_KEY: &str = "invalid unquoted key, expected letters, numbers, `-`, `_`";
 
@@ -103,7 +103,7 @@ fn translate_parts(text: &str) -> Option<Message> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::message::Language;
+    use crate::basics::message::Language;
 
     #[test]
     fn the_parsers_errors_keep_their_english_and_have_a_translation() {

@@ -1,8 +1,10 @@
 //! Writes expressions, names, strings and durations as text that the script parsers can read back.
 
-use crate::node::Duration;
-use crate::script::expression::{AnswerField, BatchField, Expr, FUNCTIONS, Ids, Operator, SendState, Texts, Value};
-use crate::script::syntax::is_name;
+use crate::protocol::node::Duration;
+use crate::simulator::script::expression::{
+    AnswerField, BatchField, Expr, FUNCTIONS, Ids, Operator, SendState, Texts, Value,
+};
+use crate::simulator::script::syntax::is_name;
 
 /// Writes a string literal. A text with special characters goes in backticks, with escapes, so that a `{` in it does
 /// not begin a placeholder.

@@ -10,14 +10,15 @@ use std::fmt::{Display, Write};
 pub(crate) use self::expression::{duration, expression as expression_text, quoted, word};
 use self::expression::{expression, literal};
 use super::{
-    ADMIN, Client, ConsoleSetup, Direction, Expected, Experiment, Fact, Fault, FaultKind, FrameFault, NodeSelector,
-    Party, Presentation, Source, Text, Topic, Until, When,
+    ADMIN, ConsoleSetup, Direction, Expected, Experiment, Fact, Fault, FaultKind, FrameFault, NodeSelector,
+    Presentation, Source, Text, Until, When,
 };
-use crate::node::{Duration, Rule};
-use crate::ordered::BTreeMap;
-use crate::script::program::{HANDLED, JavaProgram, Program, ProgramSource};
-use crate::sim::FrameAction;
-use crate::wire::ApiKey;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Duration, Rule};
+use crate::protocol::wire::ApiKey;
+use crate::simulator::script::program::{HANDLED, JavaProgram, Program, ProgramSource};
+use crate::simulator::script::{Client, Party, Topic};
+use crate::simulator::sim::FrameAction;
 
 #[derive(Clone, Copy, PartialEq)]
 enum StringKind {
@@ -306,7 +307,7 @@ impl Writer {
 
         match what.node() {
             Some(NodeSelector::Node(id)) => self.value("node", id),
-            Some(NodeSelector::Told(expr)) => self.text("node", &expression(expr)),
+            Some(NodeSelector::Expression(expr)) => self.text("node", &expression(expr)),
             None => {}
         }
         if let Some((key, value)) = parameter {

@@ -12,13 +12,10 @@ use bytes::Bytes;
 use serde::Serialize;
 
 use super::first_rebalance::FirstRebalance;
-use crate::message::{Message, message};
-use crate::node::ExtendedAdminCommand::{AlterConfigs, CreatePartitions, CreateTopic};
-use crate::node::{
-    AdminCommand, CallId, Command, Exception, ExtendedCommand, ExtendedReply, Instant, Reply, TransactionCommand,
-};
-use crate::ordered::BTreeMap;
-use crate::record::payload::display_text;
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{AdminCommand, CallId, Command, Exception, Instant, Reply, TransactionCommand};
+use crate::protocol::record::payload::display_text;
 
 /// How many of the values or names of one sentence are quoted.
 const EXAMPLES_MAX: usize = 3;
@@ -99,12 +96,12 @@ pub(super) enum Pending {
 
 impl Pending {
     /// What to remember of `command` until its result arrives. `None` for a call that is not reported.
-    pub fn of(command: &Command) -> Option<Pending> {
+    pub(crate) fn of(command: &Command) -> Option<Pending> {
         let other = |method, topic: Option<&String>| Pending::Other { method, topic: topic.cloned() };
         Some(match command {
             Command::Send(record) => Pending::Send { topic: record.topic.clone(), value: record.value.clone() },
-            Command::Extended(ExtendedCommand::PrepareSend { topic, .. }) => Pending::Prepare { topic: topic.clone() },
-            Command::Extended(ExtendedCommand::WithTimeout { command, .. }) => Pending::of(command)?,
+            Command::PrepareSend { topic, .. } => Pending::Prepare { topic: topic.clone() },
+            Command::WithTimeout { command, .. } => Pending::of(command)?,
             Command::Transaction(TransactionCommand::Begin) => Pending::BeginTransaction,
             Command::Transaction(TransactionCommand::Init) => other("initTransactions", None),
             Command::Transaction(TransactionCommand::Commit) => {
@@ -114,13 +111,13 @@ impl Pending {
                 Pending::EndTransaction { method: "abortTransaction", sends: Outcome::Aborted }
             }
             Command::Admin(admin) => match admin {
-                AdminCommand::Extended(
-                    CreateTopic { validate_only: true, .. }
-                    | CreatePartitions { validate_only: true, .. }
-                    | AlterConfigs { validate_only: true, .. },
-                ) => other("validateOnly", None),
-                AdminCommand::Extended(CreateTopic { topic, .. }) => other(admin.name(), Some(&topic.name)),
-                AdminCommand::Extended(CreatePartitions { topic, .. }) => other(admin.name(), Some(topic)),
+                AdminCommand::CreateTopics { validate_only: true, .. }
+                | AdminCommand::CreatePartitions { validate_only: true, .. }
+                | AdminCommand::AlterConfigs { validate_only: true, .. } => other("validateOnly", None),
+                AdminCommand::CreateTopics { topics, .. } => {
+                    other(admin.name(), topics.first().map(|topic| &topic.name))
+                }
+                AdminCommand::CreatePartitions { topic, .. } => other(admin.name(), Some(topic)),
                 AdminCommand::DeleteTopics { topics } => other(admin.name(), topics.first()),
                 _ => other(admin.name(), None),
             },
@@ -167,9 +164,9 @@ impl Activity {
                 return;
             }
             // These replies to a send come before its result.
-            Reply::Returned | Reply::Extended(ExtendedReply::InBatch { .. }) => return,
+            Reply::Returned | Reply::InBatch { .. } => return,
             Reply::Failed(exception) | Reply::Threw(exception) => Some(exception),
-            Reply::Extended(ExtendedReply::PartitionErrors(errors)) => errors.first().map(|(_, exception)| exception),
+            Reply::PartitionErrors(errors) => errors.first().map(|(_, exception)| exception),
             _ => None,
         };
 
@@ -244,7 +241,7 @@ impl Activity {
     }
 
     /// The sentences that say what a program has done, once it has ended.
-    pub fn summary(&self) -> Vec<Message> {
+    pub(crate) fn summary(&self) -> Vec<Message> {
         let mut lines = self.finished.sentences();
         lines.extend(self.open_transactions.values().flat_map(Tallies::sentences));
 
@@ -262,7 +259,7 @@ impl Activity {
     }
 
     /// What has gone wrong, whatever the program has printed.
-    pub fn problems(&self) -> Vec<Message> {
+    pub(crate) fn problems(&self) -> Vec<Message> {
         let mut lines = self.unsent.sentences();
         if !lines.is_empty() {
             lines.push(message!("activity-unsent-advice"));
@@ -279,12 +276,12 @@ impl Activity {
     }
 
     /// Whether the program's result would differ with Kafka's default `group.initial.rebalance.delay.ms`.
-    pub fn relies_on_early_assignment(&self) -> bool {
+    pub(crate) fn relies_on_early_assignment(&self) -> bool {
         self.first_rebalances.values().any(|rebalance| rebalance.is_relied_on)
     }
 
     /// The sentences that say where the simulator differs from a real cluster for this program.
-    pub fn notices(&self) -> Vec<Message> {
+    pub(crate) fn notices(&self) -> Vec<Message> {
         let mut lines = Vec::new();
         if self.has_ignored_security {
             lines.push(message!("activity-security-ignored"));

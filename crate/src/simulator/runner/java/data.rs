@@ -2,12 +2,12 @@
 
 use bytes::Bytes;
 
-use crate::experiment::ClientKind;
 use crate::java::Data;
-use crate::node::{
+use crate::protocol::node::{
     AcknowledgeType, CallId, ConfigResource, Duration, Exception, GroupMetadata, NewTopic, OffsetAndMetadata,
     ProducerRecord, TopicPartition,
 };
+use crate::simulator::script::ClientKind;
 
 /// A [`Data::List`] of the given values, each converted with [`ToData`].
 macro_rules! list {
@@ -19,11 +19,11 @@ pub(super) use list;
 pub(super) struct Arguments(std::vec::IntoIter<Data>);
 
 impl Arguments {
-    pub fn new(items: Vec<Data>) -> Arguments {
+    pub(crate) fn new(items: Vec<Data>) -> Arguments {
         Arguments(items.into_iter())
     }
 
-    pub fn take<T: FromData>(&mut self) -> Option<T> {
+    pub(crate) fn take<T: FromData>(&mut self) -> Option<T> {
         T::from_data(self.0.next()?)
     }
 }

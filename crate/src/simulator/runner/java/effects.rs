@@ -6,16 +6,16 @@
 use super::Activity;
 use super::data::{Arguments, ToData};
 use super::operation::{Effect, Operation};
-use crate::experiment::exercise::LONG_FAULT;
 use crate::java::Data;
-use crate::node::{ConsumerRecord, Duration, Instant, TopicPartition};
-use crate::runner::context::Context;
-use crate::runner::workers::Task;
-use crate::script::program::Insert;
+use crate::protocol::node::{ConsumerRecord, Duration, Instant, TopicPartition};
+use crate::simulator::experiment::exercise::LONG_FAULT;
+use crate::simulator::runner::context::Context;
+use crate::simulator::runner::workers::Task;
+use crate::simulator::script::program::Insert;
 
 const DEFAULT_PROCESSING_TIME: Duration = Duration::from_ms(1);
 
-/// The state of [`crate::experiment::JavaFault::Throw`].
+/// The state of [`crate::simulator::experiment::JavaFault::Throw`].
 #[derive(Debug, Clone, Default)]
 pub(super) enum FailingCall {
     #[default]
@@ -71,7 +71,7 @@ pub(super) struct Effects<'a, 'b> {
 
 impl Effects<'_, '_> {
     /// Runs a native method. Returns `None` if it is not one of this file's, or the arguments do not fit it.
-    pub fn call(&mut self, method: &str, arguments: &mut Arguments) -> Option<Data> {
+    pub(crate) fn call(&mut self, method: &str, arguments: &mut Arguments) -> Option<Data> {
         match method {
             "startHandling" => return self.start_handling(arguments),
             "readRows" => {

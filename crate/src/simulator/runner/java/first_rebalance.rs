@@ -7,9 +7,9 @@
 //! The runner therefore follows each consumer's calls, estimates when they would happen on Kafka, and sets
 //! [`FirstRebalance::is_relied_on`] if the program needs its partitions before Kafka would have assigned them.
 
-use crate::experiment::{Experiment, KAFKA_INITIAL_REBALANCE_DELAY as DELAY};
-use crate::node::{Command, Duration, Instant, Reply, SeekTo};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Command, Duration, Instant, Reply, SeekTo};
+use crate::simulator::experiment::{Experiment, KAFKA_INITIAL_REBALANCE_DELAY as DELAY};
 
 /// What one consumer has done around its first rebalance.
 #[derive(Debug, Clone, Default)]
@@ -35,7 +35,7 @@ pub(super) struct FirstRebalance {
 
 impl FirstRebalance {
     /// Starts watching a consumer. Returns `None` if its first rebalance takes as long on this cluster as on Kafka.
-    pub fn of(config: &BTreeMap<String, String>, experiment: &Experiment) -> Option<FirstRebalance> {
+    pub(crate) fn of(config: &BTreeMap<String, String>, experiment: &Experiment) -> Option<FirstRebalance> {
         let is_classic = config
             .get("group.protocol")
             .is_none_or(|protocol| protocol.eq_ignore_ascii_case("classic"));
@@ -43,7 +43,7 @@ impl FirstRebalance {
     }
 
     /// Follows a command to the consumer. `is_counted` says whether a poll at this line runs a given number of times.
-    pub fn called(&mut self, command: &Command, is_counted: bool, now: Instant) {
+    pub(crate) fn called(&mut self, command: &Command, is_counted: bool, now: Instant) {
         match command {
             Command::Subscribe { .. } => self.is_subscribed = true,
             Command::Unsubscribe | Command::Close { .. } => self.stopped(now),
@@ -63,7 +63,7 @@ impl FirstRebalance {
         }
     }
 
-    pub fn replied(&mut self, reply: &Reply, now: Instant) {
+    pub(crate) fn replied(&mut self, reply: &Reply, now: Instant) {
         match reply {
             Reply::Polled { records, .. } => {
                 let deadline = self.poll_deadline.take().unwrap_or(now);
@@ -80,7 +80,7 @@ impl FirstRebalance {
     }
 
     /// Records that the program got Ctrl-C. From now on, stopping is not its own choice.
-    pub fn interrupted(&mut self) {
+    pub(crate) fn interrupted(&mut self) {
         self.is_subscribed = false;
     }
 
@@ -89,7 +89,7 @@ impl FirstRebalance {
     /// A consumer that has received records here relies on the shorter delay if, on Kafka, it would have stopped before
     /// its partitions were assigned. That can happen in two ways: it gives up at an empty poll, or its fixed number of
     /// polls ends too early.
-    pub fn stopped(&mut self, now: Instant) {
+    pub(crate) fn stopped(&mut self, now: Instant) {
         if self.is_subscribed
             && let Some(last_records_at) = self.last_records_at
         {
@@ -106,7 +106,7 @@ impl FirstRebalance {
     /// Whether a seek follows something that would happen later on Kafka too: an assignment for which the program has
     /// waited, or a record that it wants to read again. A rewind after the first poll is neither.
     fn is_reason_to_seek_known(&self, to: &SeekTo) -> bool {
-        let is_first_rewind = self.polls == 1 && !matches!(to, SeekTo::Offset(_));
+        let is_first_rewind = self.polls == 1 && matches!(to, SeekTo::Beginning | SeekTo::End);
         let follows_records = self.last_records_at.is_some() && !is_first_rewind;
         self.has_seen_no_assignment || follows_records
     }

@@ -9,14 +9,14 @@ use super::kafka::{Clients, KafkaCalls};
 use super::measured::MeasuredCalls;
 use super::operation::{ClientCall, Operation};
 use super::output::Output;
-use crate::experiment::ClientKind;
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::BTreeMap;
 use crate::java::{Caller, Data, Exit, Host, Location, Stream};
-use crate::message::{Message, message};
-use crate::node::{CallId, Command, ExtendedCommand};
-use crate::ordered::BTreeMap;
-use crate::runner::context::Context;
-use crate::script::program::JavaProgram;
-use crate::script::suffix::Suffix;
+use crate::protocol::node::{CallId, Command};
+use crate::simulator::runner::context::Context;
+use crate::simulator::script::ClientKind;
+use crate::simulator::script::program::JavaProgram;
+use crate::simulator::script::suffix::Suffix;
 
 /// The index of the program's own file among its sources.
 const OWN_SOURCE: usize = 0;
@@ -204,7 +204,7 @@ impl Clients for ProgramClients<'_, '_> {
             rebalance.called(&command, self.is_counted_poll, self.cx.now);
         }
 
-        if let Command::Extended(ExtendedCommand::Unread { returned, .. }) = command {
+        if let Command::Unread { returned, .. } = command {
             self.activity.take_back(client, returned);
         }
 

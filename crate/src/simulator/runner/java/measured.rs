@@ -1,10 +1,10 @@
 //! Records the sends and polls of a Java program in the run's measures, on which the experiment's facts are checked.
 
-use crate::node::{CallId, Command, Reply};
-use crate::ordered::BTreeMap;
-use crate::runner::context::Context;
-use crate::script::identity::identifying_value;
-use crate::script::{Acked, Thrown};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{CallId, Command, Reply};
+use crate::simulator::runner::context::Context;
+use crate::simulator::script::identity::identifying_value;
+use crate::simulator::script::{Acked, Thrown};
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct MeasuredCalls {
@@ -14,7 +14,7 @@ pub(super) struct MeasuredCalls {
 
 impl MeasuredCalls {
     /// Gives the command to a client of the program. If it is a send, it is also recorded.
-    pub fn order(&mut self, client: usize, command: Command, cx: &mut Context<'_>) -> CallId {
+    pub(crate) fn order(&mut self, client: usize, command: Command, cx: &mut Context<'_>) -> CallId {
         let Command::Send(record) = &command else { return cx.order_to(client, command) };
         let interceptor_prefix = "";
         let value = identifying_value(interceptor_prefix, record.key.as_deref(), record.value.as_deref());
@@ -25,7 +25,7 @@ impl MeasuredCalls {
     }
 
     /// Records the records that a poll has returned, or the progress of a send.
-    pub fn reply(&mut self, call: CallId, reply: &Reply, cx: &mut Context<'_>) {
+    pub(crate) fn reply(&mut self, call: CallId, reply: &Reply, cx: &mut Context<'_>) {
         let result = match reply {
             Reply::Polled { records, .. } | Reply::Acquired { records, .. } => {
                 cx.recorder.add_polled(records, cx.suffix);

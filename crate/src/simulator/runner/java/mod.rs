@@ -37,13 +37,13 @@ use self::output::Output;
 use super::context::Context;
 use super::program::{Ending, Inspection, Lifecycle, Outline, Position, Program};
 use super::recorder::ProgramNote;
-use crate::experiment::exercise::FAILURES_MAX;
-use crate::experiment::java::{Compilation, executable, schedule_generation};
-use crate::experiment::{Experiment, JavaFault};
+use crate::basics::message::{Message, message};
 use crate::java::{Clock, CompileError, Exit, Host, Location, Machine, Race, Stream, ThreadState};
-use crate::message::{Message, message};
-use crate::node::{CallId, Command, Duration, ExtendedCommand, ExtendedReply, Instant, LogEvent, Reply, Rng, earliest};
-use crate::script::program::JavaProgram;
+use crate::protocol::node::{CallId, Command, Duration, Instant, LogEvent, Reply, Rng, earliest};
+use crate::simulator::experiment::exercise::FAILURES_MAX;
+use crate::simulator::experiment::java::{Compilation, executable, schedule_generation};
+use crate::simulator::experiment::{Experiment, JavaFault};
+use crate::simulator::script::program::JavaProgram;
 
 /// How long the shutdown hooks may take: twice the timeout of a consumer's `close()`.
 pub(crate) const HOOKS_MAX: Duration = Duration::from_ms(60_000);
@@ -419,14 +419,14 @@ impl Program for Java {
     }
 
     fn reply(&mut self, client: usize, call: CallId, reply: &Reply, cx: &mut Context<'_>) {
-        if let Reply::Extended(ExtendedReply::Log(event)) = reply {
+        if let Reply::Log(event) = reply {
             self.log(client, event, cx);
             return;
         }
         let State::Running(jvm) = &mut self.state else { return };
 
         if self.expires_auto_commit && matches!(reply, Reply::Polled { records, .. } if !records.is_empty()) {
-            cx.order_to(client, Command::Extended(ExtendedCommand::ExpireAutoCommit));
+            cx.order_to(client, Command::ExpireAutoCommit);
         }
 
         self.activity.replied(client, call, reply, cx.now);

@@ -2,12 +2,11 @@
 
 use bytes::Bytes;
 
-use crate::node::{
-    CallId, Command, ConsumerRecord, ExtendedCommand, Instant, OffsetAndMetadata, Reply, TopicPartition,
-    TransactionCommand,
+use crate::protocol::node::{
+    CallId, Command, ConsumerRecord, Instant, OffsetAndMetadata, Reply, TopicPartition, TransactionCommand,
 };
-use crate::runner::ProgramNote;
-use crate::runner::context::Context;
+use crate::simulator::runner::ProgramNote;
+use crate::simulator::runner::context::Context;
 
 /// One thing that a Java program has done, or a result that it has got.
 #[derive(Debug, Clone)]
@@ -77,20 +76,20 @@ impl ClientCall {
             |(partition, position): &(TopicPartition, OffsetAndMetadata)| (partition.clone(), position.offset);
         Some(match command {
             Command::Poll { .. } => ClientCall::Poll,
-            Command::Extended(ExtendedCommand::Unread { positions, .. }) => {
-                ClientCall::Unread(positions.iter().map(without_metadata).collect())
-            }
-            Command::Seek { .. } | Command::Extended(ExtendedCommand::Seek { .. }) => ClientCall::Seek,
+            Command::Unread { positions, .. } => ClientCall::Unread(positions.iter().map(without_metadata).collect()),
+            Command::Seek { .. } => ClientCall::Seek,
             Command::Send(record) => ClientCall::Send(record.value.clone()),
-            Command::CommitSync { offsets } | Command::CommitAsync { offsets } => {
-                ClientCall::CommitOffsets(offsets.clone())
-            }
+            Command::CommitSync { offsets } | Command::CommitAsync { offsets } => ClientCall::CommitOffsets(
+                offsets
+                    .as_ref()
+                    .map(|offsets| offsets.iter().map(without_metadata).collect()),
+            ),
             Command::Transaction(TransactionCommand::Commit) => ClientCall::EndTransaction { commits: true },
             Command::Transaction(TransactionCommand::Abort) => ClientCall::EndTransaction { commits: false },
-            Command::Extended(
-                ExtendedCommand::Commit { offsets, .. } | ExtendedCommand::SendOffsets { offsets, .. },
-            ) => ClientCall::CommitOffsets(Some(offsets.iter().map(without_metadata).collect())),
-            Command::Extended(ExtendedCommand::WithTimeout { command, .. }) => ClientCall::of(command)?,
+            Command::Transaction(TransactionCommand::SendOffsets { offsets, .. }) => {
+                ClientCall::CommitOffsets(Some(offsets.iter().map(without_metadata).collect()))
+            }
+            Command::WithTimeout { command, .. } => ClientCall::of(command)?,
             _ => return None,
         })
     }

@@ -4,8 +4,8 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use super::kafka::ClientLogLine;
+use crate::basics::scrollback::Scrollback;
 use crate::java::Stream;
-use crate::scrollback::Scrollback;
 
 /// How many lines are shown, which is more than the frames of a StackOverflowError. Older ones go to the scrollback.
 const LINES_MAX: usize = 2_000;
@@ -51,12 +51,12 @@ impl Output {
         log.push(Arc::new(line));
     }
 
-    pub fn log(&self) -> &[Arc<ClientLogLine>] {
+    pub(crate) fn log(&self) -> &[Arc<ClientLogLine>] {
         &self.log
     }
 
     /// The lines of both streams, in order. Those that have no line break yet come last.
-    pub fn lines(&self) -> impl DoubleEndedIterator<Item = (Stream, &str)> {
+    pub(crate) fn lines(&self) -> impl DoubleEndedIterator<Item = (Stream, &str)> {
         let open = [Stream::Out, Stream::Error]
             .into_iter()
             .zip(&self.open)

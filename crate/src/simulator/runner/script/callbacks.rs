@@ -6,11 +6,11 @@
 use super::cursor::Location;
 use super::scope::Words;
 use super::{Source, tables};
-use crate::node::{CallId, Command, Exception, RebalanceEvent, Reply, SeekTo, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::runner::context::Context;
-use crate::script::program::{Action, On, SendRecord, StatementKind};
-use crate::script::{Acked, Thrown};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{CallId, Command, Exception, RebalanceEvent, Reply, SeekTo, TopicPartition};
+use crate::simulator::runner::context::Context;
+use crate::simulator::script::program::{Action, On, SendRecord, StatementKind};
+use crate::simulator::script::{Acked, Thrown};
 
 /// The calls whose callbacks have not run.
 #[derive(Debug, Clone, Default)]
@@ -44,43 +44,43 @@ struct Listener {
 }
 
 impl Callbacks {
-    pub fn add_send(&mut self, sent: InFlight) {
+    pub(crate) fn add_send(&mut self, sent: InFlight) {
         self.sends.insert(sent.call, sent);
         self.last_send = Some(sent);
         self.last_send_error = None;
     }
 
-    pub fn last_send(&self) -> Option<InFlight> {
+    pub(crate) fn last_send(&self) -> Option<InFlight> {
         self.last_send
     }
 
-    pub fn last_send_error(&self) -> Option<&Thrown> {
+    pub(crate) fn last_send_error(&self) -> Option<&Thrown> {
         self.last_send_error.as_ref()
     }
 
-    pub fn is_in_flight(&self, sent: InFlight) -> bool {
+    pub(crate) fn is_in_flight(&self, sent: InFlight) -> bool {
         self.sends.contains_key(&sent.call)
     }
 
-    pub fn sends_in_flight(&self) -> usize {
+    pub(crate) fn sends_in_flight(&self) -> usize {
         self.sends.len()
     }
 
-    pub fn add_async_commit(&mut self, call: CallId, at: Location) {
+    pub(crate) fn add_async_commit(&mut self, call: CallId, at: Location) {
         self.async_commits.insert(call, InFlight { call, at, send_id: None });
     }
 
-    pub fn set_listener(&mut self, subscribed_at: Location) {
+    pub(crate) fn set_listener(&mut self, subscribed_at: Location) {
         self.subscribed_at = subscribed_at;
     }
 
     /// Forgets all pending callbacks, but keeps the location of the rebalance listener.
-    pub fn clear(&mut self) {
+    pub(crate) fn clear(&mut self) {
         *self = Callbacks { subscribed_at: self.subscribed_at, ..Callbacks::default() };
     }
 
     /// Runs the callback that was waiting for this reply, if any.
-    pub fn reply(&mut self, call: CallId, reply: &Reply, source: &Source, cx: &mut Context<'_>) {
+    pub(crate) fn reply(&mut self, call: CallId, reply: &Reply, source: &Source, cx: &mut Context<'_>) {
         self.complete_send(call, reply, source, cx);
         self.complete_async_commit(call, reply, source, cx);
         if let Some((_, listener)) = self.paused_listener.take_if(|(commit, _)| *commit == call) {
@@ -141,7 +141,7 @@ impl Callbacks {
         }
     }
 
-    pub fn start_listener(
+    pub(crate) fn start_listener(
         &mut self,
         event: RebalanceEvent,
         partitions: &[TopicPartition],

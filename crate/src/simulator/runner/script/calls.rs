@@ -4,7 +4,7 @@
 //! call that has no reply yet, and runs again from the top when that reply arrives. Its whole state is therefore a list
 //! of replies, which a keyframe can clone.
 
-use crate::node::{AdminCommand, Command, Exception, Reply, TopicPartition};
+use crate::protocol::node::{AdminCommand, Command, Exception, OffsetSource, Reply, TopicPartition};
 
 /// The replies to a statement's calls so far.
 pub(super) struct Calls<'a>(std::slice::Iter<'a, Reply>);
@@ -19,7 +19,7 @@ pub(super) enum Interrupt {
 }
 
 impl Interrupt {
-    pub fn unexpected_reply() -> Interrupt {
+    pub(crate) fn unexpected_reply() -> Interrupt {
         Interrupt::Throw(Exception::new(
             "IllegalStateException",
             "The client returned an unexpected reply.".to_string(),
@@ -32,20 +32,20 @@ impl Interrupt {
 macro_rules! call {
     ($calls:expr, $command:expr => $variant:ident) => {
         match $calls.call($command)? {
-            $crate::node::Reply::$variant(value) => value,
-            _ => return Err($crate::runner::script::calls::Interrupt::unexpected_reply()),
+            $crate::protocol::node::Reply::$variant(value) => value,
+            _ => return Err($crate::simulator::runner::script::calls::Interrupt::unexpected_reply()),
         }
     };
 }
 pub(super) use call;
 
 impl<'a> Calls<'a> {
-    pub fn new(replies: &'a [Reply]) -> Calls<'a> {
+    pub(crate) fn new(replies: &'a [Reply]) -> Calls<'a> {
         Calls(replies.iter())
     }
 
     /// Returns the stored reply to this call. Without one, it interrupts the statement so that the call is made.
-    pub fn call(&mut self, command: Command) -> Result<&'a Reply, Interrupt> {
+    pub(crate) fn call(&mut self, command: Command) -> Result<&'a Reply, Interrupt> {
         match self.0.next() {
             None => Err(Interrupt::Call(Box::new(command))),
             Some(Reply::Failed(exception) | Reply::Threw(exception)) => Err(Interrupt::Throw(exception.clone())),
@@ -54,8 +54,8 @@ impl<'a> Calls<'a> {
     }
 
     /// Sends ListOffsets to the partition's leader, from an admin client.
-    pub fn list_offset(&mut self, partition: &TopicPartition, timestamp: i64) -> Result<i64, Interrupt> {
-        let command = AdminCommand::ListOffset { partition: partition.clone(), timestamp, of: None };
-        Ok(*call!(self, Command::Admin(command) => Offset))
+    pub(crate) fn list_offset(&mut self, partition: &TopicPartition, timestamp: i64) -> Result<i64, Interrupt> {
+        let command = AdminCommand::list_offset(partition.clone(), timestamp, OffsetSource::Leader);
+        Ok(call!(self, Command::Admin(command) => ListedOffset).offset)
     }
 }

@@ -12,14 +12,16 @@
 //!
 //! [`ClusterQuery`] sends the requests, and handles timeouts. [`Progress`] decides what follows each response.
 
-use crate::checksum::crc32c_append;
-use crate::node::{AdminCommand, CallId, Command, Duration, Exception, Instant, ReplicaRead, Reply, TopicPartition};
-use crate::record::Batches;
-use crate::runner::context::Context;
-use crate::script::expression::Value;
-use crate::script::program::QUERY_INTERVAL;
-use crate::script::question::{Field, QueryKind, QueryResult, Question};
-use crate::sorting::SharedSort;
+use crate::basics::sorting::SharedSort;
+use crate::protocol::node::{
+    AdminCommand, CallId, Command, Duration, Exception, Instant, OffsetSource, ReplicaRead, Reply, TopicPartition,
+};
+use crate::protocol::record::Batches;
+use crate::simulator::runner::context::Context;
+use crate::simulator::script::expression::Value;
+use crate::simulator::script::program::QUERY_INTERVAL;
+use crate::simulator::script::question::{Field, QueryKind, QueryResult, Question};
+use crc32c::crc32c_append;
 
 /// A node may be down or paused. After this long, the request is retried, or the replica counts as unavailable.
 const REQUEST_TIMEOUT: Duration = Duration::from_ms(1_000);
@@ -91,30 +93,32 @@ enum Next {
 
 impl ClusterQuery {
     /// Sends the first request of the first question. Returns `None` if there are no questions.
-    pub fn start(questions: Vec<Question>, cx: &mut Context<'_>) -> Option<ClusterQuery> {
+    pub(crate) fn start(questions: Vec<Question>, cx: &mut Context<'_>) -> Option<ClusterQuery> {
         let command = first_command(questions.first()?, cx);
         let call = Some(cx.order(Command::Admin(command.clone())));
         let until = cx.now + REQUEST_TIMEOUT;
         Some(ClusterQuery { questions, current: 0, progress: Progress::default(), command, call, until })
     }
 
-    pub fn question(&self) -> &Question {
+    pub(crate) fn question(&self) -> &Question {
         &self.questions[self.current]
     }
 
-    pub fn waits_for(&self, call: CallId) -> bool {
+    pub(crate) fn waits_for(&self, call: CallId) -> bool {
         self.call == Some(call)
     }
 
-    pub fn next_timeout(&self) -> Instant {
+    pub(crate) fn next_timeout(&self) -> Instant {
         self.until
     }
 
     /// Handles the end of the backoff, or a request timeout, by sending the request again. A replica that times out
     /// counts as unavailable instead. Returns the result of the current question if that completes it.
-    pub fn on_timeout(&mut self, cx: &mut Context<'_>) -> Option<Result<QueryResult, Exception>> {
-        let is_for_replica =
-            matches!(self.command, AdminCommand::ListOffset { of: Some(_), .. } | AdminCommand::FetchReplica { .. });
+    pub(crate) fn on_timeout(&mut self, cx: &mut Context<'_>) -> Option<Result<QueryResult, Exception>> {
+        let is_for_replica = matches!(
+            self.command,
+            AdminCommand::ListOffset { from: OffsetSource::Replica(_), .. } | AdminCommand::FetchReplica { .. }
+        );
         let has_timed_out = self.call.is_some();
         if has_timed_out && is_for_replica {
             return self.on_reply(&Reply::Failed(Exception::new("TimeoutException", String::new())), cx);
@@ -125,7 +129,7 @@ impl ClusterQuery {
     }
 
     /// Returns the result of the current question, or sends its next request.
-    pub fn on_reply(&mut self, reply: &Reply, cx: &mut Context<'_>) -> Option<Result<QueryResult, Exception>> {
+    pub(crate) fn on_reply(&mut self, reply: &Reply, cx: &mut Context<'_>) -> Option<Result<QueryResult, Exception>> {
         let question = &self.questions[self.current];
         let partition = question.of.as_ref().map(|partition| cx.suffix.partition(partition));
         match self.progress.on_reply(question.asks, partition, reply) {
@@ -139,7 +143,7 @@ impl ClusterQuery {
     }
 
     /// Sends the first request of the next question. Returns false after the last question.
-    pub fn start_next_question(&mut self, cx: &mut Context<'_>) -> bool {
+    pub(crate) fn start_next_question(&mut self, cx: &mut Context<'_>) -> bool {
         let Some(question) = self.questions.get(self.current + 1) else { return false };
         let command = first_command(question, cx);
         self.current += 1;
@@ -148,7 +152,7 @@ impl ClusterQuery {
     }
 
     /// Starts again with the first question after [`QUERY_INTERVAL`].
-    pub fn back_off(self, cx: &Context<'_>) -> ClusterQuery {
+    pub(crate) fn back_off(self, cx: &Context<'_>) -> ClusterQuery {
         let command = first_command(&self.questions[0], cx);
         let until = cx.now + QUERY_INTERVAL;
         ClusterQuery { current: 0, progress: Progress::default(), command, call: None, until, ..self }
@@ -165,7 +169,7 @@ fn first_command(question: &Question, cx: &Context<'_>) -> AdminCommand {
     let partition = question.of.as_ref().map(|partition| cx.suffix.partition(partition));
     match (question.asks, partition) {
         (QueryKind::Describe | QueryKind::Logs, Some(partition)) => AdminCommand::DescribePartition { partition },
-        (QueryKind::Offsets, Some(partition)) => AdminCommand::ListOffset { partition, timestamp: EARLIEST, of: None },
+        (QueryKind::Offsets, Some(partition)) => AdminCommand::list_offset(partition, EARLIEST, OffsetSource::Leader),
         _ => AdminCommand::DescribeQuorum,
     }
 }
@@ -208,8 +212,8 @@ impl Progress {
                 ];
                 Next::Done
             }
-            (QueryKind::Offsets, Reply::Offset(offset)) => self.add_partition_offset(partition, *offset),
-            (QueryKind::Logs, Reply::Offset(offset)) => self.add_replica_offset(partition, *offset),
+            (QueryKind::Offsets, Reply::ListedOffset(found)) => self.add_partition_offset(partition, found.offset),
+            (QueryKind::Logs, Reply::ListedOffset(found)) => self.add_replica_offset(partition, found.offset),
             (_, Reply::Replica(read)) => self.add_fetched(partition, read),
             // Once the replicas are being read, a failure only means that the current one is unavailable.
             (QueryKind::Logs, Reply::Failed(_)) if !self.logs.is_empty() => {
@@ -230,7 +234,7 @@ impl Progress {
         self.result.push((field, Value::Int(offset)));
         match partition {
             Some(partition) if is_earliest => {
-                Next::Request(AdminCommand::ListOffset { partition, timestamp: LATEST, of: None })
+                Next::Request(AdminCommand::list_offset(partition, LATEST, OffsetSource::Leader))
             }
             _ => Next::Done,
         }
@@ -242,7 +246,7 @@ impl Progress {
             && let Some(node) = self.replicas.get(self.logs.len())
         {
             self.logs.push(UNAVAILABLE);
-            return Next::Request(AdminCommand::ListOffset { partition, timestamp: EARLIEST, of: Some(*node) });
+            return Next::Request(AdminCommand::list_offset(partition, EARLIEST, OffsetSource::Replica(*node)));
         }
 
         let column = |field: fn(&ReplicaLog) -> i64| Value::List(self.logs.iter().map(field).collect());
@@ -271,7 +275,7 @@ impl Progress {
         let is_start_known = log.log_start >= 0;
         if !is_start_known {
             log.log_start = offset;
-            return Next::Request(AdminCommand::ListOffset { partition, timestamp: LATEST, of: Some(node) });
+            return Next::Request(AdminCommand::list_offset(partition, LATEST, OffsetSource::Replica(node)));
         }
 
         log.log_end = offset;

@@ -5,13 +5,13 @@ use bytes::Bytes;
 use super::Source;
 use super::callbacks::InFlight;
 use super::scope::Scope;
-use crate::node::{CallId, Command, ProducerRecord, RawField, RawProduce, SeekTo, TopicPartition};
-use crate::runner::context::Context;
-use crate::runner::limits::ITEM_BYTES;
-use crate::script::identity::identifying_value;
-use crate::script::program::plugins::prefix_of;
-use crate::script::program::{Datum, Number, RawSend, SendRecord, StartAt};
-use crate::script::suffix::Suffix;
+use crate::protocol::node::{CallId, Command, ProducerRecord, RawField, RawProduce, SeekTo, TopicPartition};
+use crate::simulator::runner::context::Context;
+use crate::simulator::runner::limits::ITEM_BYTES;
+use crate::simulator::script::identity::identifying_value;
+use crate::simulator::script::program::plugins::prefix_of;
+use crate::simulator::script::program::{Datum, Number, RawSend, SendRecord, StartAt};
+use crate::simulator::script::suffix::Suffix;
 
 /// Executes a `send` statement: records it in the measures, and gives it to the producer.
 pub(super) fn send(send: &SendRecord, source: &Source, scope: &Scope, cx: &mut Context<'_>) -> InFlight {

@@ -1,8 +1,8 @@
 //! Implements the script statements `print config` and `construct`, which only validates a client's config.
 
-use crate::client::{AdminConfig, ConfigError, ConsumerSettings, ProducerSettings, ShareConsumerSettings};
-use crate::experiment::{Client, ClientKind};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::{AdminConfig, ConfigError, ConsumerConfig, ProducerConfig, ShareConsumerConfig};
+use crate::simulator::script::{Client, ClientKind};
 
 /// The configured or default value of a key.
 pub(super) fn setting(client: &Client, key: &str) -> Option<String> {
@@ -21,9 +21,9 @@ pub(super) fn construct(kind: ClientKind, config: &BTreeMap<String, Option<Strin
         .with_overrides(config)
         .config;
     match kind {
-        ClientKind::Producer => ProducerSettings::parse(&given).err(),
-        ClientKind::Consumer => ConsumerSettings::parse(&given).err(),
-        ClientKind::ShareConsumer => ShareConsumerSettings::parse(&given).err(),
+        ClientKind::Producer => ProducerConfig::parse(&given).err(),
+        ClientKind::Consumer => ConsumerConfig::parse(&given).err(),
+        ClientKind::ShareConsumer => ShareConsumerConfig::parse(&given).err(),
         ClientKind::Admin | ClientKind::Raw => AdminConfig::parse(&given).err(),
     }
 }

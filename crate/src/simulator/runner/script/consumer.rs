@@ -4,10 +4,10 @@ use super::Source;
 use super::callbacks::handles;
 use super::calls::{Calls, Interrupt, call};
 use super::scope::Scope;
-use crate::node::{Command, SeekTo, SubscribeTo, TopicPartition, TransactionCommand};
-use crate::ordered::BTreeMap;
-use crate::runner::context::Context;
-use crate::script::program::{ConsumerCall, Offsets, On, POLL_UNTIL_TIMEOUT, PollGoal, TransactionCall};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{Command, OffsetAndMetadata, SeekTo, SubscribeTo, TopicPartition, TransactionCommand};
+use crate::simulator::runner::context::Context;
+use crate::simulator::script::program::{ConsumerCall, Offsets, On, POLL_UNTIL_TIMEOUT, PollGoal, TransactionCall};
 
 /// Makes the calls of a consumer statement. It is run again after each reply, as [`super::calls`] describes.
 pub(super) fn consumer_calls(
@@ -40,10 +40,11 @@ pub(super) fn consumer_calls(
         ConsumerCall::SeekToTimestamp { partition, timestamp } => {
             let partition = cx.suffix.partition(partition);
             let timestamps = vec![(partition.clone(), *timestamp)];
-            let found = call!(calls, Command::OffsetsForTimes { timestamps } => Offsets);
+            let found = call!(calls, Command::OffsetsForTimes { timestamps } => Timestamps);
             let to = found
                 .first()
-                .map_or(SeekTo::End, |(_, offset)| SeekTo::Offset(*offset));
+                .filter(|(_, found)| found.offset >= 0)
+                .map_or(SeekTo::End, |(_, found)| SeekTo::Offset(found.offset));
             Command::Seek { partition, to }
         }
         ConsumerCall::Acknowledge(kind) => {
@@ -91,9 +92,9 @@ pub(super) fn transaction_calls(
 }
 
 /// The offset to commit for each partition, which is the offset after the last of the selected records.
-fn offsets_to_commit(offsets: &Offsets, scope: &Scope, cx: &Context<'_>) -> Vec<(TopicPartition, i64)> {
+fn offsets_to_commit(offsets: &Offsets, scope: &Scope, cx: &Context<'_>) -> Vec<(TopicPartition, OffsetAndMetadata)> {
     let records = match offsets {
-        Offsets::Explicit(partition, offset) => return vec![(cx.suffix.partition(partition), *offset)],
+        Offsets::Explicit(partition, offset) => return vec![(cx.suffix.partition(partition), (*offset).into())],
         Offsets::Polled => scope.records(),
         Offsets::Record => scope.current_record().map_or(&[][..], std::slice::from_ref),
     };
@@ -103,7 +104,7 @@ fn offsets_to_commit(offsets: &Offsets, scope: &Scope, cx: &Context<'_>) -> Vec<
         next.insert(&record.partition, record.offset.saturating_add(1));
     }
     next.iter()
-        .map(|(partition, offset)| (cx.suffix.partition(partition), *offset))
+        .map(|(partition, offset)| (cx.suffix.partition(partition), (*offset).into()))
         .collect()
 }
 
@@ -124,10 +125,10 @@ fn is_caught_up(calls: &mut Calls<'_>) -> Result<bool, Interrupt> {
 
 fn seek_to_committed(calls: &mut Calls<'_>) -> Result<(), Interrupt> {
     let partitions = call!(calls, Command::Assignment => Assignment);
-    let committed = call!(calls, Command::Committed { partitions: partitions.clone() } => Offsets);
+    let committed = call!(calls, Command::Committed { partitions: partitions.clone() } => CommittedOffsets);
     for partition in partitions {
         let offset = committed.iter().find(|(committed, _)| committed == partition);
-        let to = offset.map_or(SeekTo::Beginning, |(_, offset)| SeekTo::Offset(*offset));
+        let to = offset.map_or(SeekTo::Beginning, |(_, committed)| SeekTo::Offset(committed.offset));
         calls.call(Command::Seek { partition: partition.clone(), to })?;
     }
     Ok(())

@@ -4,7 +4,7 @@
 //! `End` step that has the index of its head.
 
 use super::Source;
-use crate::script::program::{StatementKind, Step};
+use crate::simulator::script::program::{StatementKind, Step};
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Cursor {
@@ -35,47 +35,47 @@ pub(super) struct Location {
 
 impl Cursor {
     /// The statement that is being executed, which is the one before `next_step`.
-    pub fn location(&self) -> Location {
+    pub(crate) fn location(&self) -> Location {
         Location { step: self.next_step.saturating_sub(1), iteration: self.iteration().unwrap_or(0) }
     }
 
-    pub fn statement<'a>(&self, source: &'a Source) -> Option<&'a StatementKind> {
+    pub(crate) fn statement<'a>(&self, source: &'a Source) -> Option<&'a StatementKind> {
         Some(&source.steps.get(self.next_step.checked_sub(1)?)?.what)
     }
 
     /// The iteration of the innermost loop.
-    pub fn iteration(&self) -> Option<u64> {
+    pub(crate) fn iteration(&self) -> Option<u64> {
         self.iterations.last().copied()
     }
 
     /// The index of the current record of `for each record`.
-    pub fn record_index(&self) -> Option<usize> {
+    pub(crate) fn record_index(&self) -> Option<usize> {
         usize::try_from(*self.iterations.get(self.for_each_level?)?).ok()
     }
 
     /// The index of the first step of the outermost `repeat forever` that the cursor is in.
-    pub fn endless_head(&self) -> Option<usize> {
+    pub(crate) fn endless_head(&self) -> Option<usize> {
         self.endless_loop.map(|endless| endless.head)
     }
 
     /// Makes the next step the current one. `None` at the end of the script.
-    pub fn advance<'a>(&mut self, source: &'a Source) -> Option<&'a Step> {
+    pub(crate) fn advance<'a>(&mut self, source: &'a Source) -> Option<&'a Step> {
         let step = source.steps.get(self.next_step)?;
         self.next_step += 1;
         Some(step)
     }
 
-    pub fn repeat_statement(&mut self) {
+    pub(crate) fn repeat_statement(&mut self) {
         self.next_step = self.location().step;
     }
 
     /// Moves the cursor back to the last step, if an edit has made the script too short for its position.
-    pub fn keep_within(&mut self, source: &Source) {
+    pub(crate) fn keep_within(&mut self, source: &Source) {
         self.next_step = self.next_step.min(source.steps.len().saturating_sub(1));
     }
 
     /// Continues at `target`, leaving the loops that do not contain it.
-    pub fn jump(&mut self, source: &Source, target: usize) {
+    pub(crate) fn jump(&mut self, source: &Source, target: usize) {
         self.leave_loops_outside(source, target);
         self.next_step = target;
     }
@@ -89,7 +89,7 @@ impl Cursor {
     }
 
     /// Enters the block whose head is the current statement. A loop begins its first iteration.
-    pub fn enter_block(&mut self, head: &StatementKind) {
+    pub(crate) fn enter_block(&mut self, head: &StatementKind) {
         if !head.is_loop() {
             return;
         }
@@ -105,7 +105,7 @@ impl Cursor {
     }
 
     /// Continues after the block whose head is the current statement.
-    pub fn skip_block(&mut self, head: &StatementKind) {
+    pub(crate) fn skip_block(&mut self, head: &StatementKind) {
         if let Some(end) = head.block_end() {
             self.next_step = end + 1;
         }
@@ -113,12 +113,12 @@ impl Cursor {
 
     /// Skips the remaining `else` blocks of an `if` statement. `head` is the first step of the branch that has just
     /// ended.
-    pub fn skip_other_branches(&mut self, source: &Source, head: usize) {
+    pub(crate) fn skip_other_branches(&mut self, source: &Source, head: usize) {
         self.next_step = source.statement_end(head) + 1;
     }
 
     /// Starts the next iteration of the innermost loop, whose head has this index.
-    pub fn repeat_loop(&mut self, head: usize) {
+    pub(crate) fn repeat_loop(&mut self, head: usize) {
         if let Some(iteration) = self.iterations.last_mut() {
             *iteration += 1;
         }
@@ -126,7 +126,7 @@ impl Cursor {
     }
 
     /// Leaves the loop whose `End` is the current statement.
-    pub fn leave_loop(&mut self, source: &Source) {
+    pub(crate) fn leave_loop(&mut self, source: &Source) {
         self.leave_loops_outside(source, self.next_step);
     }
 }

@@ -7,12 +7,14 @@
 //! A partition is *finished* when either of two things shows that: a poll has returned the rest of the batch that
 //! reaches the end offset, or the consumer's position has reached that offset.
 
-use crate::message::{Message, message};
-use crate::node::{CallId, Command, ConsumerRecord, Duration, FetchedBatch, Instant, Reply, SeekTo, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::record::Batch;
-use crate::runner::context::Context;
-use crate::script::Drained;
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{
+    CallId, Command, ConsumerRecord, Duration, FetchedBatch, Instant, Reply, SeekTo, TopicPartition,
+};
+use crate::protocol::record::Batch;
+use crate::simulator::runner::context::Context;
+use crate::simulator::script::Drained;
 
 const POLL_TIMEOUT: Duration = Duration::from_ms(500);
 
@@ -58,18 +60,18 @@ enum Phase {
 }
 
 impl Drain {
-    pub fn start(name: &str, cx: &mut Context<'_>) -> Drain {
+    pub(crate) fn start(name: &str, cx: &mut Context<'_>) -> Drain {
         let topic = cx.suffix.topic(name);
         let call = cx.order(Command::PartitionsFor { topic: topic.clone() });
         Drain { name: name.to_string(), topic, call, ..Drain::default() }
     }
 
-    pub fn waits_for(&self, call: CallId) -> bool {
+    pub(crate) fn waits_for(&self, call: CallId) -> bool {
         self.call == call
     }
 
     /// Makes the next call, unless the drain is complete. Fails if it has made no progress for too long.
-    pub fn advance(&mut self, reply: &Reply, cx: &mut Context<'_>) -> Result<(), Message> {
+    pub(crate) fn advance(&mut self, reply: &Reply, cx: &mut Context<'_>) -> Result<(), Message> {
         // Each arm enters the next phase, and gives that phase's command.
         let command = match (self.phase, reply) {
             (Phase::Partitions, Reply::Partitions(count)) => {
@@ -125,12 +127,12 @@ impl Drain {
         self.enter_position()
     }
 
-    pub fn is_complete(&self) -> bool {
+    pub(crate) fn is_complete(&self) -> bool {
         matches!(self.phase, Phase::Poll | Phase::Position) && self.unfinished.is_empty()
     }
 
     /// Adds what the drain has read to the measures, and returns the records.
-    pub fn finish(self, cx: &mut Context<'_>) -> Vec<ConsumerRecord> {
+    pub(crate) fn finish(self, cx: &mut Context<'_>) -> Vec<ConsumerRecord> {
         cx.recorder.add_drained(self.measured);
         self.records
     }

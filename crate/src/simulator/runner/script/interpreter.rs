@@ -22,16 +22,16 @@ use super::consumer::{consumer_calls, transaction_calls};
 use super::drain::Drain;
 use super::scope::Words;
 use super::{Script, Source, State, commands, config, query, tables};
-use crate::client::ConfigError;
-use crate::experiment::ClientKind;
-use crate::message::{Argument, Message};
-use crate::node::{CallId, Command, Duration, Exception, RawResponse, Reply, TopicPartition};
-use crate::runner::context::{Context, exception_message};
-use crate::runner::process::CLOSE;
-use crate::runner::program::Program;
-use crate::runner::workers::{Task, WorkerPool};
-use crate::script::QueryResult;
-use crate::script::program::{ConsumerCall, On, QUERY_INTERVAL, StatementKind, WorkersCall};
+use crate::basics::message::{Argument, Message};
+use crate::kafka::client::ConfigError;
+use crate::protocol::node::{CallId, Command, Duration, Exception, RawResponse, Reply, TopicPartition};
+use crate::simulator::runner::context::{Context, exception_message};
+use crate::simulator::runner::process::CLOSE;
+use crate::simulator::runner::program::Program;
+use crate::simulator::runner::workers::{Task, WorkerPool};
+use crate::simulator::script::ClientKind;
+use crate::simulator::script::QueryResult;
+use crate::simulator::script::program::{ConsumerCall, On, QUERY_INTERVAL, StatementKind, WorkersCall};
 
 pub(super) struct Interpreter<'s, 'a> {
     script: &'s mut Script,
@@ -40,12 +40,12 @@ pub(super) struct Interpreter<'s, 'a> {
 }
 
 impl<'s, 'a> Interpreter<'s, 'a> {
-    pub fn new(script: &'s mut Script, cx: &'s mut Context<'a>) -> Self {
+    pub(crate) fn new(script: &'s mut Script, cx: &'s mut Context<'a>) -> Self {
         Interpreter { source: script.source(cx.experiment), script, cx }
     }
 
     /// Starts the next statement. After the last one, the script waits for its worker threads, and then exits.
-    pub fn run_line(&mut self) -> State {
+    pub(crate) fn run_line(&mut self) -> State {
         if let Some(step) = self.script.scope.cursor.advance(self.source) {
             self.cx.enter_line(step.line);
             self.start(&step.what)
@@ -156,7 +156,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
                 ClusterQuery::start(vec![question.clone()], cx).map_or(State::Ready, State::Querying)
             }
             StatementKind::Admin(command) => {
-                State::Calling(cx.order(cx.suffix.command(Command::Admin(command.clone()))))
+                State::Calling(cx.order(cx.suffix.command(Command::Admin(command.clone().into()))))
             }
             StatementKind::Assign { topic, partition, from } => {
                 let partition = TopicPartition { topic: cx.suffix.topic(topic), partition: *partition };
@@ -176,7 +176,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
     }
 
     /// Continues the current statement if it was waiting for this reply.
-    pub fn on_reply(&mut self, state: State, call: CallId, reply: &Reply) -> State {
+    pub(crate) fn on_reply(&mut self, state: State, call: CallId, reply: &Reply) -> State {
         match state {
             State::Sending { sent, awaited }
                 if sent.call == call && matches!(reply, Reply::Returned | Reply::Threw(_)) =>
@@ -229,7 +229,7 @@ impl<'s, 'a> Interpreter<'s, 'a> {
     }
 
     /// Continues the current statement when its timeout has come. `Waiting` needs no step, because it is ready by then.
-    pub fn on_timeout(&mut self, state: State) -> State {
+    pub(crate) fn on_timeout(&mut self, state: State) -> State {
         match state {
             State::Querying(mut query) => {
                 let result = query.on_timeout(self.cx);

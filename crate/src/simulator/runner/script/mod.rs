@@ -24,9 +24,9 @@ use super::process::Overrides;
 use super::program::{Outline, Position, Program};
 use super::recorder::ProgramNote;
 use super::stream::US_PER_SECOND;
-use crate::experiment::{Experiment, Stream};
-use crate::node::{CallId, Duration, Instant, Reply, SeekTo, TopicPartition};
-use crate::script::program::{Program as Source, StatementKind};
+use crate::protocol::node::{CallId, Duration, Instant, Reply, SeekTo, TopicPartition};
+use crate::simulator::experiment::{Experiment, Stream};
+use crate::simulator::script::program::{Program as Source, StatementKind};
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Script {
@@ -89,7 +89,7 @@ enum State {
 
 impl Script {
     /// A script before its first line. `index` is its index in the experiment's programs.
-    pub fn new(index: usize) -> Script {
+    pub(crate) fn new(index: usize) -> Script {
         Script { index, ..Script::default() }
     }
 

@@ -7,17 +7,17 @@ use bytes::Bytes;
 
 use super::calls::{Calls, Interrupt, call};
 use super::cluster_query::{EARLIEST, LATEST};
-use crate::coordinator::partition_for;
-use crate::node::Command::{self, Admin};
-use crate::node::{AdminCommand, MemberDescription, TopicPartition};
-use crate::record::{Batch, Batches, EndTransactionMarker};
-use crate::script::expression::Value;
-use crate::script::program::Query;
-use crate::script::suffix::{Suffix, TRANSACTION_STATE_TOPIC};
-use crate::script::{Field, QueryResult};
-use crate::sorting::SharedSort;
-use crate::wire::messages::transaction_records::{TransactionLogKey, TransactionLogValue};
-use crate::wire::prefixed::{decode_key, decode_versioned};
+use crate::basics::sorting::SharedSort;
+use crate::kafka::coordinator::partition_for;
+use crate::protocol::node::Command::{self, Admin};
+use crate::protocol::node::{AdminCommand, MemberDescription, OffsetSource, TopicPartition};
+use crate::protocol::record::{Batch, Batches, EndTransactionMarker};
+use crate::protocol::wire::messages::transaction_records::{TransactionLogKey, TransactionLogValue};
+use crate::protocol::wire::prefixed::{decode_key, decode_versioned};
+use crate::simulator::script::expression::Value;
+use crate::simulator::script::program::Query;
+use crate::simulator::script::suffix::{Suffix, TRANSACTION_STATE_TOPIC};
+use crate::simulator::script::{Field, QueryResult};
 
 pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
     Ok(match query {
@@ -68,8 +68,8 @@ struct Committed<'a> {
 fn describe_group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
     let description = call!(calls, Admin(AdminCommand::DescribeGroup { group: group.clone() }) => Group);
     // A share group's description has its offsets already. Any other group needs one more request.
-    let offsets =
-        description.offsets::<Interrupt>(&group, |request| Ok(call!(calls, Admin(request) => Offsets).clone()))?;
+    let offsets = description
+        .offsets::<Interrupt>(&group, |request| Ok(call!(calls, Admin(request) => CommittedOffsets).clone()))?;
 
     let mut committed: Vec<_> = offsets
         .iter()
@@ -110,7 +110,9 @@ fn describe_group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Resu
 /// Describes the commit and abort markers in a partition's log.
 fn describe_markers(partition: TopicPartition, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
     let (batches, high_watermark) = read_log(&partition, calls)?;
-    let last_stable_offset = *call!(calls, Admin(AdminCommand::LastStableOffset { partition }) => Offset);
+    let list =
+        AdminCommand::ListOffset { partition, timestamp: LATEST, read_committed: true, from: OffsetSource::Leader };
+    let last_stable_offset = call!(calls, Admin(list) => ListedOffset).offset;
 
     let markers: Vec<_> = batches
         .iter()

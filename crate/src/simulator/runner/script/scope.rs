@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use super::Source;
 use super::cursor::Cursor;
-use crate::node::{ConsumerRecord, Duration, Reply};
-use crate::runner::context::Context;
-use crate::script::expression::Expr;
-use crate::script::program::{StatementKind, Template};
+use crate::protocol::node::{ConsumerRecord, Duration, Reply};
+use crate::simulator::runner::context::Context;
+use crate::simulator::script::expression::Expr;
+use crate::simulator::script::program::{StatementKind, Template};
 
 /// The values of a template's placeholders, by name.
 pub(super) type Words = Vec<(&'static str, String)>;
@@ -25,21 +25,21 @@ pub(super) struct Scope {
 }
 
 impl Scope {
-    pub fn fill(&self, template: &Template) -> String {
+    pub(crate) fn fill(&self, template: &Template) -> String {
         template.fill_with(self.cursor.location().iteration, &self.caught, self.current_delivery())
     }
 
-    pub fn holds(&self, condition: &Expr, cx: &Context<'_>) -> bool {
+    pub(crate) fn holds(&self, condition: &Expr, cx: &Context<'_>) -> bool {
         cx.recorder.holds(condition, self.current_delivery())
     }
 
     /// Whether the current statement is a `wait until` whose condition holds.
-    pub fn is_wait_over(&self, source: &Source, cx: &Context<'_>) -> bool {
+    pub(crate) fn is_wait_over(&self, source: &Source, cx: &Context<'_>) -> bool {
         matches!(self.cursor.statement(source), Some(StatementKind::WaitUntil(condition)) if self.holds(condition, cx))
     }
 
     /// Runs the head of a block, which enters the block or skips it.
-    pub fn enter_block(&mut self, head: &StatementKind, cx: &Context<'_>) {
+    pub(crate) fn enter_block(&mut self, head: &StatementKind, cx: &Context<'_>) {
         let enters = match head {
             StatementKind::ForEachRecord { .. } => !self.records.is_empty(),
             // Its condition ends the loop, so it is entered while that is false.
@@ -53,7 +53,7 @@ impl Scope {
     }
 
     /// Runs the end of the block that starts at `head`, and returns the pause before the next statement.
-    pub fn end_block(&mut self, source: &Source, head: usize, cx: &Context<'_>) -> Duration {
+    pub(crate) fn end_block(&mut self, source: &Source, head: usize, cx: &Context<'_>) -> Duration {
         let head_statement = source.steps.get(head).map(|step| &step.what);
         if let Some(StatementKind::If { .. } | StatementKind::Else { .. }) = head_statement {
             self.cursor.skip_other_branches(source, head);
@@ -78,42 +78,42 @@ impl Scope {
     }
 
     /// Continues in the innermost `catch`. Returns false if there is none.
-    pub fn catch(&mut self, source: &Source, exception: Words) -> bool {
+    pub(crate) fn catch(&mut self, source: &Source, exception: Words) -> bool {
         let Some(body) = source.catch_body(self.cursor.location().step) else { return false };
         self.cursor.jump(source, body);
         self.caught = exception;
         true
     }
 
-    pub fn records(&self) -> &[ConsumerRecord] {
+    pub(crate) fn records(&self) -> &[ConsumerRecord] {
         &self.records
     }
 
     /// A record and its delivery count, which is 0 unless a share consumer has polled it.
-    pub fn delivery(&self, index: usize) -> Option<(&ConsumerRecord, i16)> {
+    pub(crate) fn delivery(&self, index: usize) -> Option<(&ConsumerRecord, i16)> {
         Some((self.records.get(index)?, self.delivery_counts.get(index).copied().unwrap_or(0)))
     }
 
-    pub fn current_delivery(&self) -> Option<(&ConsumerRecord, i16)> {
+    pub(crate) fn current_delivery(&self) -> Option<(&ConsumerRecord, i16)> {
         self.delivery(self.cursor.record_index()?)
     }
 
-    pub fn current_record(&self) -> Option<&ConsumerRecord> {
+    pub(crate) fn current_record(&self) -> Option<&ConsumerRecord> {
         self.current_delivery().map(|(record, _)| record)
     }
 
-    pub fn clear_records(&mut self) {
+    pub(crate) fn clear_records(&mut self) {
         self.records = Arc::default();
         self.delivery_counts.clear();
     }
 
-    pub fn set_records(&mut self, records: Vec<ConsumerRecord>, cx: &mut Context<'_>) {
+    pub(crate) fn set_records(&mut self, records: Vec<ConsumerRecord>, cx: &mut Context<'_>) {
         self.clear_records();
         self.append_records(records, cx);
     }
 
     /// If the reply is a poll's, measures its records and appends them.
-    pub fn add_polled(&mut self, reply: &Reply, cx: &mut Context<'_>) {
+    pub(crate) fn add_polled(&mut self, reply: &Reply, cx: &mut Context<'_>) {
         let (Reply::Polled { records, .. } | Reply::Acquired { records, .. }) = reply else { return };
         if let Reply::Acquired { delivery_counts, .. } = reply {
             self.delivery_counts.extend(delivery_counts);

@@ -2,10 +2,10 @@
 
 use super::Source;
 use super::scope::Scope;
-use crate::message::Message;
-use crate::node::{ConsumerRecord, TopicPartition};
-use crate::runner::context::Context;
-use crate::script::program::{DatabaseCall, Insert, Row};
+use crate::basics::message::Message;
+use crate::protocol::node::{ConsumerRecord, TopicPartition};
+use crate::simulator::runner::context::Context;
+use crate::simulator::script::program::{DatabaseCall, Insert, Row};
 
 pub(super) fn insert(row: &Row, source: &Source, scope: &Scope, cx: &mut Context<'_>) {
     cx.database()

@@ -4,9 +4,9 @@
 //! `None` spreads to the whole expression. The exceptions are the fields of a record that can be null.
 
 use super::{Argument, Expr, Ids, Observation, Operator, RecordField, Texts, Value, function};
-use crate::node::{ConsumerRecord, Duration, FetchedBatch};
-use crate::script::measures::{Measures, Sent, batch_fields, codecs};
-use crate::script::question::Field;
+use crate::protocol::node::{ConsumerRecord, Duration, FetchedBatch};
+use crate::simulator::script::measures::{Measures, Sent, batch_fields, codecs};
+use crate::simulator::script::question::Field;
 
 /// What an expression is evaluated against: the [`Measures`] for a fact, or the simulator for narration.
 pub(crate) trait Context {
@@ -229,8 +229,8 @@ pub(super) fn matches_pattern(text: &str, pattern: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::script::Names;
-    use crate::script::expression::parse_fact;
+    use crate::simulator::script::Names;
+    use crate::simulator::script::expression::parse_fact;
 
     #[test]
     fn a_placeholder_in_a_pattern_matches_only_a_number() {
@@ -243,7 +243,7 @@ mod tests {
 
     #[test]
     fn send_outcomes_can_be_counted_by_partition_and_read_as_text() {
-        use crate::script::{Acked, Outcome, Sent, Thrown};
+        use crate::simulator::script::{Acked, Outcome, Sent, Thrown};
         let sent = |result| Sent {
             client: "P".into(),
             topic: "t".into(),

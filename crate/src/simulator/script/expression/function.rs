@@ -7,10 +7,10 @@ use serde::{Deserialize, Serialize};
 
 use super::evaluate::{matches_pattern, whole_ms};
 use super::{Context, Expr, Type, Value};
-use crate::node::Duration;
-use crate::ordered::BTreeSet;
-use crate::script::measures::{Acked, Measures, Sent};
-use crate::sorting::SharedSort;
+use crate::basics::ordered::BTreeSet;
+use crate::basics::sorting::SharedSort;
+use crate::protocol::node::Duration;
+use crate::simulator::script::measures::{Acked, Measures, Sent};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Function {

@@ -3,8 +3,8 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Expr, Type};
-use crate::node::{RecordState, TopicPartition};
-use crate::script::{Field, Party};
+use crate::protocol::node::{RecordState, TopicPartition};
+use crate::simulator::script::{Field, Party};
 
 /// A function that only the simulator can evaluate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -148,8 +148,8 @@ pub enum Argument {
     Name(String),
     /// A node id, an offset, a timestamp or a list of send ids.
     Value(Expr),
-    /// The number of a [`crate::history::kinds::MarkKind`].
-    MarkKind(u8),
+    /// The number of a [`crate::presentation::history::kinds::MarkKind`].
+    MarkKind(crate::simulator::script::MarkKind),
     ApiKey(i16),
 }
 
@@ -282,73 +282,3 @@ const SIGNATURES: &[Signature] = {
         ("responses", O::Responses, &[Api, ClientOrNode], Number),
     ]
 };
-
-/// The name and number of each [`crate::history::kinds::MarkKind`], which this module cannot import.
-pub(super) const MARK_KINDS: &[(&str, u8)] = &[
-    ("send-called", 0),
-    ("ok", 1),
-    ("failed", 2),
-    ("waiting-for-metadata", 3),
-    ("batch-expired", 4),
-    ("batch-retried", 5),
-    ("rebootstrapped", 6),
-    ("disconnected", 7),
-    ("connection-failed", 8),
-    ("polled", 9),
-    ("flushed", 10),
-    ("closed", 11),
-    ("configured", 12),
-    ("appended", 20),
-    ("duplicate-batch", 21),
-    ("refused", 22),
-    ("high-watermark", 23),
-    ("log-loaded", 24),
-    ("topic-created", 25),
-    ("became-leader", 26),
-    ("serving", 27),
-    ("connection-refused", 28),
-    ("producer-id-assigned", 29),
-    ("truncated", 30),
-    ("dying", 40),
-    ("killed", 41),
-    ("started", 42),
-    ("continued", 43),
-    ("shutting-down", 44),
-    ("power-cut", 45),
-    ("disk-lost", 46),
-    ("link-cut", 47),
-    ("link-mended", 48),
-    ("log-dir-failed", 49),
-    ("held", 50),
-    ("cut-before", 51),
-    ("cut-after", 52),
-    ("sent-again", 53),
-    ("commit-marker", 54),
-    ("abort-marker", 55),
-    ("group-state", 60),
-    ("member-joined", 61),
-    ("member-left", 62),
-    ("session-timed-out", 63),
-    ("rebalance-timed-out", 64),
-    ("member-replaced", 65),
-    ("group-full", 66),
-    ("member-assigned", 67),
-    ("offset-committed", 68),
-    ("offset-pending", 69),
-    ("offset-deleted", 70),
-    ("transaction-state", 71),
-    ("transaction-timed-out", 72),
-    ("coordinator-failed", 73),
-    ("called", 74),
-    ("call-failed", 75),
-    ("processed", 76),
-    ("acquired", 77),
-    ("accepted", 78),
-    ("released", 79),
-    ("rejected", 80),
-    ("lock-renewed", 81),
-    ("lock-expired", 82),
-    ("share-session-closed", 83),
-    ("archived", 84),
-    ("start-offset", 85),
-];

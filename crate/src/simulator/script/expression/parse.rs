@@ -12,12 +12,12 @@ use super::observation::signatures;
 use super::record::RECORD_FIELDS;
 use super::types::{Subject, Type};
 use super::{BatchField, Expr, Function, Ids, Observation, Operator, SendState, Texts, TotalObservation, Value};
-use crate::message::{Message, message};
-use crate::script::Names;
-use crate::script::question::{Field, QueryKind, Question};
-use crate::script::syntax::{Cursor, ParseError, is_identifier, is_word};
-use crate::sorting::SharedSort;
-use crate::spelling::excerpt;
+use crate::basics::message::{Message, message};
+use crate::basics::sorting::SharedSort;
+use crate::basics::spelling::excerpt;
+use crate::simulator::script::Names;
+use crate::simulator::script::question::{Field, QueryKind, Question};
+use crate::simulator::script::syntax::{Cursor, ParseError, is_identifier, is_word};
 
 mod measure;
 mod observation;
@@ -87,7 +87,7 @@ const LOOSEST: usize = 0;
 const COMPARISON: usize = 2;
 
 /// Whether a name is a built-in measure, which a counter cannot use.
-pub fn is_measured(name: &str) -> bool {
+pub(crate) fn is_measured(name: &str) -> bool {
     measure_names().any(|measure| measure == name)
 }
 
@@ -118,12 +118,12 @@ pub(crate) fn vocabulary() -> Vec<String> {
 }
 
 /// Parses the expression of a fact.
-pub(crate) fn parse_fact(text: &str, names: &Names<'_>) -> Result<Typed, ParseError> {
+pub fn parse_fact(text: &str, names: &Names<'_>) -> Result<Typed, ParseError> {
     Parser::new(Cursor::new(1, text), names, Scope::Measures).until_end()
 }
 
 /// Parses an expression of a lesson's narration, counters or bars, which may also read the simulator directly.
-pub(crate) fn parse_narration(text: &str, names: &Names<'_>) -> Result<Typed, ParseError> {
+pub fn parse_narration(text: &str, names: &Names<'_>) -> Result<Typed, ParseError> {
     Parser::new(Cursor::new(1, text), names, Scope::Narration).until_end()
 }
 
@@ -133,12 +133,12 @@ pub(crate) fn parse_challenge(text: &str, names: &Names<'_>) -> Result<Typed, Pa
 }
 
 /// Parses an expression that evaluates to a node id.
-pub(crate) fn parse_node(text: &str, names: &Names<'_>) -> Result<Expr, ParseError> {
+pub fn parse_node(text: &str, names: &Names<'_>) -> Result<Expr, ParseError> {
     Parser::new(Cursor::new(1, text), names, Scope::Measures).until_end_as(Type::Number, Subject::Node)
 }
 
 /// Parses an expression that is true or false.
-pub(crate) fn parse_condition(text: &str, names: &Names<'_>) -> Result<Expr, ParseError> {
+pub fn parse_condition(text: &str, names: &Names<'_>) -> Result<Expr, ParseError> {
     parse_condition_in(&mut Cursor::new(1, text), names, Scope::Measures)
 }
 

@@ -4,19 +4,19 @@
 
 use super::record::RECORD_FIELDS;
 use super::{Expr, RecordField, Value};
-use crate::message::message;
-use crate::script::syntax::{Cursor, ParseError, is_bare, is_word};
-use crate::spelling::excerpt;
+use crate::basics::message::message;
+use crate::basics::spelling::excerpt;
+use crate::simulator::script::syntax::{Cursor, ParseError, is_bare, is_word};
 
 /// The placeholders of an exception.
-pub const EXCEPTION: [&str; 3] = ["class", "message", "cause"];
+pub(crate) const EXCEPTION: [&str; 3] = ["class", "message", "cause"];
 
 /// Recognizes a placeholder at the start of `text`. Returns its word, and the text after its `}`.
 ///
 /// `{key}-x` gives `("key", Some("-x"))`. An unclosed `{key` at the end of the text gives `("key", None)`.
 ///
 /// Any other brace, as in `{"id": 1}` or `{}`, is literal.
-pub fn placeholder(text: &str) -> Option<(&str, Option<&str>)> {
+pub(crate) fn placeholder(text: &str) -> Option<(&str, Option<&str>)> {
     let inside = text.strip_prefix('{')?;
 
     // A header's name can have any character except braces, as in `{header(x.y)}`.
@@ -35,14 +35,14 @@ pub fn placeholder(text: &str) -> Option<(&str, Option<&str>)> {
 }
 
 /// Splits `{word}rest` into `word` and `rest`. The word must have no braces.
-pub fn braced(text: &str) -> Option<(&str, &str)> {
+pub(crate) fn braced(text: &str) -> Option<(&str, &str)> {
     let inside = text.strip_prefix('{')?;
     let (word, rest) = inside.split_at(inside.find(['{', '}'])?);
     Some((word, rest.strip_prefix('}')?))
 }
 
 /// The header's name in a placeholder: `retry` for both `header(retry)` and `header("retry")`.
-pub fn header_name(word: &str) -> Option<&str> {
+pub(crate) fn header_name(word: &str) -> Option<&str> {
     let name = word
         .strip_prefix("header(")?
         .strip_suffix(')')?
@@ -51,7 +51,7 @@ pub fn header_name(word: &str) -> Option<&str> {
 }
 
 /// The field that a placeholder stands for.
-pub fn record_field(word: &str) -> Option<RecordField> {
+pub(crate) fn record_field(word: &str) -> Option<RecordField> {
     if let Some(name) = header_name(word) {
         return Some(RecordField::Header(name.to_owned()));
     }
@@ -60,7 +60,7 @@ pub fn record_field(word: &str) -> Option<RecordField> {
 }
 
 /// Whether this placeholder exists in some block: a record's field, a field of an exception, or the loop index.
-pub fn is_known(word: &str) -> bool {
+pub(crate) fn is_known(word: &str) -> bool {
     let is_loop_index = word.split('%').next().map(str::trim_end) == Some("i");
     record_field(word).is_some() || EXCEPTION.contains(&word) || is_loop_index
 }

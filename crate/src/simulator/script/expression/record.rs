@@ -4,9 +4,9 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
 use super::{Type, Value};
-use crate::message::{Message, message};
-use crate::node::ConsumerRecord;
-use crate::script::ClientKind;
+use crate::basics::message::{Message, message};
+use crate::protocol::node::ConsumerRecord;
+use crate::simulator::script::ClientKind;
 
 /// A field of the current record of `for each record`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]

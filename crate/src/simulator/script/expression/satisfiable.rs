@@ -8,10 +8,10 @@ use std::ops::RangeInclusive;
 use super::{
     Argument, Expr, Function, GroupObservation, Ids, Observation, Operator, RecordField, TransactionObservation, Value,
 };
-use crate::message::{Message, message};
-use crate::script::Field;
-use crate::script::program::{Program, StatementKind};
-use crate::spelling::excerpt;
+use crate::basics::message::{Message, message};
+use crate::basics::spelling::excerpt;
+use crate::simulator::script::Field;
+use crate::simulator::script::program::{Program, StatementKind};
 
 const ANY: RangeInclusive<i64> = i64::MIN..=i64::MAX;
 const NOT_NEGATIVE: RangeInclusive<i64> = 0..=i64::MAX;

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::message::{Argument, Message, message};
+use crate::basics::message::{Argument, Message, message};
 
 /// The type of an expression.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -4,7 +4,7 @@
 //! index. An `else` or a `catch` is a block of its own, right after the `End` of the block before it.
 
 use super::{ConsumerCall, PollGoal, Program, StatementKind};
-use crate::script::expression::{Expr, Value};
+use crate::simulator::script::expression::{Expr, Value};
 
 /// The condition of `repeat forever`, which is stored as a `repeat until`. It is a number, so it is never true, and
 /// differs from any condition that a script can have.

@@ -6,8 +6,8 @@
 
 pub(crate) use self::source::string as string_literal;
 use super::Program;
-use crate::ordered::BTreeMap;
-use crate::script::{Client, ClientKind, Topic};
+use crate::basics::ordered::BTreeMap;
+use crate::simulator::script::{Client, ClientKind, Topic};
 
 mod admin;
 mod condition;
@@ -78,7 +78,7 @@ pub(crate) struct Surroundings<'a> {
 
 impl Surroundings<'_> {
     /// A client's script in Java. `None` for an unknown client, a raw client, or a client without a script.
-    pub fn java(&self, client: &str) -> Option<JavaListing> {
+    pub(crate) fn java(&self, client: &str) -> Option<JavaListing> {
         // The first pass finds out which signals and counters the programs share.
         let first_pass = self
             .clients

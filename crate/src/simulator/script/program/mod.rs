@@ -17,36 +17,33 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::client::{ConsumerInterceptor, ConsumerPlugins, Partitioner, ProducerInterceptor, ProducerPlugins};
-use crate::node::{AdminCommand, Duration, RawField};
-use crate::ordered::BTreeMap;
-use crate::script::ClientKind;
-use crate::script::expression::Expr;
-use crate::script::question::{QueryKind, Question};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::{ConsumerInterceptor, ConsumerPlugins, Partitioner, ProducerInterceptor, ProducerPlugins};
+use crate::protocol::node::{Duration, RawField};
+use crate::simulator::script::ClientKind;
+use crate::simulator::script::expression::Expr;
+use crate::simulator::script::question::{QueryKind, Question};
 
 mod blocks;
 mod java;
 mod parse;
-pub mod plugins;
+pub(crate) mod plugins;
 mod source;
 mod statement;
 mod template;
 
-pub use java::{JavaLine, JavaListing};
+pub use java::JavaListing;
 pub(crate) use java::{Surroundings, string_literal};
-pub use parse::Announced;
+pub(crate) use parse::Announced;
 pub(crate) use parse::{HANDLED, STATEMENTS, parse_all};
 use plugins::{Interceptor, PartitionerRules};
-pub use source::JavaProgram;
+pub(crate) use source::JavaProgram;
 pub(crate) use source::ProgramSource;
-pub use statement::{ConsumerCall, DatabaseCall, Offsets, PollGoal, Query, TransactionCall, WorkersCall};
+pub(crate) use statement::{
+    AdminCall, ConsumerCall, DatabaseCall, Offsets, PollGoal, Query, TransactionCall, WorkersCall,
+};
 pub(crate) use statement::{INTERVAL_MIN, POLL_UNTIL_TIMEOUT, QUERY_INTERVAL};
-pub use template::Template;
-
-#[doc(hidden)]
-pub use self::StatementKind as What;
-#[doc(hidden)]
-pub use crate::compat::script::parse_program as parse;
+pub(crate) use template::Template;
 
 /// A client's program: its lines as the reader sees them, and what they do.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -198,7 +195,7 @@ pub enum StatementKind {
         kept: u32,
     },
     /// An admin client's call. Its topics are named as in the file, without the suffix that a run can add to names.
-    Admin(AdminCommand),
+    Admin(AdminCall),
     RepeatUntil {
         condition: Expr,
         every: Duration,

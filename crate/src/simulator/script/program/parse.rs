@@ -12,12 +12,12 @@
 //! A `place` is a byte offset in the line, which is saved for a later error to point at.
 
 use super::{ConsumerCall, On, Program, SendRecord, StatementKind, Step};
-use crate::message::{Message, message};
-use crate::node::Duration;
-use crate::pasted::half_width;
-use crate::script::syntax::{Cursor, ParseError, is_identifier, is_name, is_word, outside_strings};
-use crate::script::{ClientKind, Names};
-use crate::spelling::{excerpt, nearest};
+use crate::basics::message::{Message, message};
+use crate::basics::pasted::half_width;
+use crate::basics::spelling::{excerpt, nearest};
+use crate::protocol::node::Duration;
+use crate::simulator::script::syntax::{Cursor, ParseError, is_identifier, is_name, is_word, outside_strings};
+use crate::simulator::script::{ClientKind, Names};
 
 mod admin;
 mod announced;
@@ -33,7 +33,7 @@ mod share;
 mod template;
 mod workers;
 
-pub use announced::Announced;
+pub(crate) use announced::Announced;
 pub(crate) use consumer::HANDLED;
 use plugins::Plugin;
 
@@ -423,7 +423,7 @@ impl Parser<'_> {
 
 impl Program {
     /// Parses the program of `client`, and returns its first error.
-    pub(crate) fn parse(client: &str, kind: ClientKind, text: &str, names: &Names<'_>) -> Result<Program, ParseError> {
+    pub fn parse(client: &str, kind: ClientKind, text: &str, names: &Names<'_>) -> Result<Program, ParseError> {
         let Parsed { program, errors, .. } = parse_all(client, kind, text, names);
         match errors.into_iter().next() {
             Some(error) => Err(error),

@@ -3,8 +3,10 @@
 use serde::{Deserialize, Serialize};
 
 use super::Template;
-use crate::client::{Console, ConsumerInterceptor, Partitioner, Partitions, ProducerInterceptor, partition_for_key};
-use crate::node::{ConsumerRecord, Exception, ProducerRecord, RecordMetadata};
+use crate::kafka::client::{
+    Console, ConsumerInterceptor, Partitioner, Partitions, ProducerInterceptor, partition_for_key,
+};
+use crate::protocol::node::{ConsumerRecord, Exception, ProducerRecord, RecordMetadata};
 
 /// Rules of a partitioner, in order.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -160,7 +162,7 @@ impl Interceptor {
 }
 
 /// The combined prefix that the interceptors add to every value. Each puts its prefix before those of the earlier ones.
-pub fn prefix_of(interceptors: &[Interceptor]) -> String {
+pub(crate) fn prefix_of(interceptors: &[Interceptor]) -> String {
     interceptors.iter().rev().map(Interceptor::prefix).collect()
 }
 

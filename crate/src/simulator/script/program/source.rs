@@ -6,9 +6,9 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Program, StatementKind, Step};
+use crate::basics::ordered::BTreeMap;
 use crate::java::Source;
-use crate::node::Duration;
-use crate::ordered::BTreeMap;
+use crate::protocol::node::Duration;
 
 #[derive(Clone, Copy)]
 pub(crate) enum ProgramSource<'a> {
@@ -17,11 +17,11 @@ pub(crate) enum ProgramSource<'a> {
 }
 
 impl<'a> ProgramSource<'a> {
-    pub fn script(self) -> Option<&'a Program> {
+    pub(crate) fn script(self) -> Option<&'a Program> {
         if let ProgramSource::Script(script) = self { Some(script) } else { None }
     }
 
-    pub fn java(self) -> Option<&'a JavaProgram> {
+    pub(crate) fn java(self) -> Option<&'a JavaProgram> {
         if let ProgramSource::Java(java) = self { Some(java) } else { None }
     }
 }

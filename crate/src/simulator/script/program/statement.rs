@@ -1,12 +1,12 @@
-//! The arguments of consumer, worker, transaction, database and query statements. Topics, groups and transactional ids
+//! The arguments of consumer, admin, worker, transaction, database and query statements. Topics, groups and transactional ids
 //! are named as in the experiment file, without the run's suffix.
 
 use serde::{Deserialize, Serialize};
 
 use super::Template;
-use crate::node::{AcknowledgeType, Duration, TopicPartition};
-use crate::script::QueryKind;
-use crate::script::expression::Expr;
+use crate::protocol::node::{AcknowledgeType, AdminCommand, ConfigResource, Duration, NewTopic, TopicPartition};
+use crate::simulator::script::QueryKind;
+use crate::simulator::script::expression::Expr;
 
 /// The timeout of each `poll()` in `poll until`.
 pub(crate) const POLL_UNTIL_TIMEOUT: Duration = Duration::from_ms(250);
@@ -33,6 +33,53 @@ pub enum ConsumerCall {
     SeekToCommitted,
     /// A share consumer acknowledges the current record.
     Acknowledge(AcknowledgeType),
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum AdminCall {
+    CreateTopics {
+        topics: Vec<NewTopic>,
+    },
+    DeleteTopics {
+        topics: Vec<String>,
+    },
+    CreatePartitions {
+        topic: String,
+        total: i32,
+    },
+    /// A change without a value deletes its key.
+    AlterConfigs {
+        resource: ConfigResource,
+        changes: Vec<(String, Option<String>)>,
+    },
+    ElectLeaders {
+        partition: TopicPartition,
+        unclean: bool,
+    },
+    DeleteRecords {
+        partition: TopicPartition,
+        offset: i64,
+    },
+    Reassign {
+        partition: TopicPartition,
+        replicas: Vec<i32>,
+    },
+}
+
+impl From<AdminCall> for AdminCommand {
+    fn from(call: AdminCall) -> AdminCommand {
+        match call {
+            AdminCall::CreateTopics { topics } => AdminCommand::create_topics(topics),
+            AdminCall::DeleteTopics { topics } => AdminCommand::DeleteTopics { topics },
+            AdminCall::CreatePartitions { topic, total } => AdminCommand::create_partitions(topic, total),
+            AdminCall::AlterConfigs { resource, changes } => AdminCommand::alter_configs(resource, changes),
+            AdminCall::ElectLeaders { partition, unclean } => AdminCommand::ElectLeaders { partition, unclean },
+            AdminCall::DeleteRecords { partition, offset } => AdminCommand::DeleteRecords { partition, offset },
+            AdminCall::Reassign { partition, replicas } => {
+                AdminCommand::Reassign { partition, replicas: Some(replicas) }
+            }
+        }
+    }
 }
 
 /// When `poll until` stops.

@@ -2,8 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::node::ConsumerRecord;
-use crate::script::expression::placeholder::record_field;
+use crate::protocol::node::ConsumerRecord;
+use crate::simulator::script::expression::placeholder::record_field;
 
 /// A string with placeholders.
 ///

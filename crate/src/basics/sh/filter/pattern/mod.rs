@@ -9,8 +9,8 @@ mod syntax;
 use std::ops::Range;
 
 pub(super) use self::syntax::Syntax;
-use crate::message::{Message, message};
-use crate::sh::unsupported;
+use crate::basics::message::{Message, message};
+use crate::basics::sh::unsupported;
 
 /// One state of the automaton. Distances are relative, so that a repetition can copy the states of its operand.
 #[derive(Debug, Clone)]
@@ -95,7 +95,7 @@ fn may_match_nothing(states: &[State]) -> bool {
 
 impl Pattern {
     /// Fails if grep would refuse the pattern, or if the console lacks a part of it.
-    pub fn new(text: &str, rules: Rules) -> Result<Pattern, Message> {
+    pub(crate) fn new(text: &str, rules: Rules) -> Result<Pattern, Message> {
         let mut states = syntax::compile(text, rules)?;
         if rules.needs_whole_words {
             // GNU's search for a whole word finds only some of the empty matches.
@@ -109,7 +109,7 @@ impl Pattern {
     }
 
     /// The longest of the matches that begin first, at the byte `from` or later.
-    pub fn find(&self, line: &str, from: usize) -> Option<Range<usize>> {
+    pub(crate) fn find(&self, line: &str, from: usize) -> Option<Range<usize>> {
         let mut best: Option<Range<usize>> = None;
         // Each thread is a state and the start of its match. The earliest start comes first, and so wins a state.
         let mut threads = Vec::new();
@@ -153,7 +153,7 @@ impl Pattern {
     }
 
     /// The matches that `-o` prints. They do not overlap, and none is empty.
-    pub fn all_in<'a>(&self, line: &'a str) -> Vec<&'a str> {
+    pub(crate) fn all_in<'a>(&self, line: &'a str) -> Vec<&'a str> {
         let mut matches = Vec::new();
         let mut from = 0;
         while let Some(found) = self.find(line, from) {

@@ -3,8 +3,8 @@
 //! Unlike in Perl and Java, `\d` is the letter d, a backslash in brackets is itself, and `a+?` is `(a+)?`.
 
 use super::{Rules, Set, State, is_letter, is_letter_or_digit, is_word};
-use crate::message::{Message, message};
-use crate::sh::unsupported;
+use crate::basics::message::{Message, message};
+use crate::basics::sh::unsupported;
 
 /// The limit for the size of an automaton. Each repetition, as in `a{500}`, is a copy of its operand.
 const STATES_MAX: usize = 2_000;
@@ -14,7 +14,7 @@ const DEPTH_MAX: usize = 20;
 const SWAPPED: &str = "+?(){|";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Syntax {
+pub(crate) enum Syntax {
     Basic,
     Extended,
     /// `grep -F`, in which no character is special.

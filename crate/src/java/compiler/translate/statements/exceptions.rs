@@ -8,13 +8,13 @@
 //! exceptions of a block are those from the index that was next when the block began.
 
 use super::{CompiledStatement, Statements};
+use crate::basics::message::message;
 use crate::java::bytecode::{Op, Value};
 use crate::java::compiler::Checked;
 use crate::java::compiler::emitter::{Code, Step, code};
 use crate::java::compiler::symbols::{Symbols, Type};
 use crate::java::compiler::translate::Translator;
 use crate::java::syntax::tree::*;
-use crate::message::message;
 
 impl<'a> Statements<'_, '_, 'a> {
     pub(super) fn throw(&mut self, exception: &'a Expression) -> Checked<CompiledStatement> {
@@ -189,7 +189,7 @@ fn thrown_by_close(symbols: &Symbols<'_>, resource: &Type) -> Vec<Type> {
 }
 
 /// Wraps `body` so that it holds the monitor of `lock`, and releases the monitor however it ends.
-pub fn synchronized(cx: &mut Translator<'_, '_>, lock: Code, body: Code) -> Checked<Code> {
+pub(crate) fn synchronized(cx: &mut Translator<'_, '_>, lock: Code, body: Code) -> Checked<Code> {
     let lock_slot = cx.frame.new_slot();
     let result_slot = cx.frame.new_slot();
     let leave = code![Op::Load(lock_slot), cx.call_runtime("exit")?, Op::Pop];

@@ -15,6 +15,7 @@
 //! a later analysis guesses how often a call such as `poll` or `send` runs.
 
 use super::{CompiledStatement, Statements, Target};
+use crate::basics::message::message;
 use crate::java::bytecode::{Op, Operator, Value};
 use crate::java::compiler::Checked;
 use crate::java::compiler::data_flow::Holder;
@@ -24,7 +25,6 @@ use crate::java::compiler::symbols::{ClassId, Type};
 use crate::java::compiler::translate::Translator;
 use crate::java::compiler::translate::expressions::Typed;
 use crate::java::syntax::tree::*;
-use crate::message::message;
 
 /// The syntax of a `while`, `do` or `for` loop.
 pub(super) struct ConditionalLoop<'a> {

@@ -10,12 +10,13 @@ mod exceptions;
 mod loops;
 mod switches;
 
-pub use self::exceptions::synchronized;
+pub(crate) use self::exceptions::synchronized;
 
 use self::loops::ConditionalLoop;
 use super::Translator;
 use super::classes::declare_class;
 use super::expressions::{Bindings, Typed};
+use crate::basics::message::message;
 use crate::java::bytecode::{Op, Value};
 use crate::java::compiler::Checked;
 use crate::java::compiler::data_flow::Holder;
@@ -23,11 +24,10 @@ use crate::java::compiler::emitter::{Code, Label, Step, code};
 use crate::java::compiler::resolver::Local;
 use crate::java::compiler::symbols::Type;
 use crate::java::syntax::tree::{StatementKind as Kind, *};
-use crate::message::message;
 
 /// Compiles the statements of one function, initializer or `switch` expression. A `break` or `continue` cannot leave
 /// any of these (JLS 14.15).
-pub struct Statements<'t, 'c, 'a> {
+pub(crate) struct Statements<'t, 'c, 'a> {
     cx: &'t mut Translator<'c, 'a>,
     owner: Owner<'t>,
     /// The enclosing statements, the innermost last.
@@ -95,7 +95,7 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
     }
 
     /// Compiles the body of a function. A `void` function returns at its end.
-    pub fn function_body(
+    pub(crate) fn function_body(
         cx: &mut Translator<'c, 'a>,
         result: &Type,
         statements: &'a [Statement],
@@ -109,7 +109,7 @@ impl<'t, 'c, 'a> Statements<'t, 'c, 'a> {
         }
     }
 
-    pub fn initializer(cx: &mut Translator<'c, 'a>, body: &'a Statement) -> Checked<Code> {
+    pub(crate) fn initializer(cx: &mut Translator<'c, 'a>, body: &'a Statement) -> Checked<Code> {
         Ok(Statements::new(cx, Owner::Initializer).statement(body)?.code)
     }
 

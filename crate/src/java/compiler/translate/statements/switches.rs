@@ -7,6 +7,7 @@
 //! returns whether anything jumps to it.
 
 use super::{CompiledStatement, Owner, Statements, Target};
+use crate::basics::message::message;
 use crate::java::bytecode::{Native, Op, Operator, Primitive, Value};
 use crate::java::compiler::Checked;
 use crate::java::compiler::emitter::{Code, Label, Step, code};
@@ -16,7 +17,6 @@ use crate::java::compiler::translate::expressions::Typed;
 use crate::java::compiler::translate::variables::VariableAccess;
 use crate::java::compiler::typing;
 use crate::java::syntax::tree::*;
-use crate::message::message;
 
 /// The code of a `switch`'s cases.
 struct CompiledCases {
@@ -55,7 +55,7 @@ impl<'a> Statements<'_, '_, 'a> {
     /// stub:      convert the value, jump to end
     /// end:
     /// ```
-    pub fn switch_expression(
+    pub(crate) fn switch_expression(
         cx: &mut Translator<'_, 'a>,
         at: Position,
         switch: &'a Switch,

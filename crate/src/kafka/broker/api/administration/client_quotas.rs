@@ -2,11 +2,11 @@
 //!
 //! An entity has one or more components, each with a type and a name, such as `user=alice, client-id=app`.
 
-use crate::broker::metadata_cache::MetadataCache;
-use crate::metadata::QuotaEntityKey;
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
-use crate::wire::messages::administration::client_quotas::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::metadata::QuotaEntityKey;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::administration::client_quotas::{
     DescribeClientQuotasRequest, DescribeClientQuotasResponse, QuotaEntity, QuotaEntry, QuotaFilterComponent,
     QuotaValue,
 };

@@ -3,20 +3,20 @@
 //! A key can be set in several layers, such as the topic, the broker and the cluster-wide default. Its synonyms are its
 //! values in those layers, in order of precedence.
 
-use crate::broker::api::INVALID_REQUEST_TEXT;
-use crate::broker::api::alter_configs::ROOT_LOGGER;
-use crate::broker::metadata_cache::MetadataCache;
-use crate::config::{
+use crate::kafka::broker::api::INVALID_REQUEST_TEXT;
+use crate::kafka::broker::api::alter_configs::ROOT_LOGGER;
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::controller::check_topic_name;
+use crate::kafka::metadata::{
+    BROKER_LOGGER_RESOURCE, BROKER_RESOURCE, CLIENT_METRICS_RESOURCE, GROUP_RESOURCE, MetadataImage, TOPIC_RESOURCE,
+};
+use crate::kafka::network::connections::RequestId;
+use crate::protocol::config::{
     BROKER_KEYS, BrokerConfigs, CLIENT_METRICS_KEYS, ConfigSource, GROUP_KEYS, Key, QUOTA_KEYS, ServerConfig, Synonym,
     TOPIC_KEYS, broker_name_of, described_value, group_value,
 };
-use crate::controller::check_topic_name;
-use crate::metadata::{
-    BROKER_LOGGER_RESOURCE, BROKER_RESOURCE, CLIENT_METRICS_RESOURCE, GROUP_RESOURCE, MetadataImage, TOPIC_RESOURCE,
-};
-use crate::network::connections::RequestId;
-use crate::wire::ErrorCode;
-use crate::wire::messages::configs::{
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::configs::{
     ConfigResource, DescribeConfigsRequest, DescribeConfigsResource, DescribeConfigsResourceResult,
     DescribeConfigsResponse, DescribeConfigsResult, DescribeConfigsSynonym, ListConfigResourcesRequest,
     ListConfigResourcesResponse,
@@ -50,7 +50,7 @@ pub(crate) struct Configured<'a> {
 }
 
 impl Configured<'_> {
-    pub fn describe_configs(&self, body: &DescribeConfigsRequest) -> DescribeConfigsResponse {
+    pub(crate) fn describe_configs(&self, body: &DescribeConfigsRequest) -> DescribeConfigsResponse {
         // An unknown resource type fails the whole request.
         let is_known =
             |resource: &DescribeConfigsResource| RESOURCE_TYPES.iter().any(|known| known.id == resource.resource_type);

@@ -1,10 +1,10 @@
 //! DescribeProducers (KIP-664; `ReplicaManager.activeProducerState`).
 
-use crate::broker::metadata_cache::MetadataCache;
-use crate::broker::replica::ReplicaManager;
-use crate::controller::check_topic_name;
-use crate::wire::ErrorCode;
-use crate::wire::messages::administration::describe_producers::{
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::broker::replica::ReplicaManager;
+use crate::kafka::controller::check_topic_name;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::administration::describe_producers::{
     DescribeProducersRequest, DescribeProducersResponse, PartitionResponse, ProducerState, TopicResponse,
 };
 

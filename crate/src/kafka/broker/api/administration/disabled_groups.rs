@@ -1,8 +1,8 @@
 //! StreamsGroupHeartbeat: always fails with UNSUPPORTED_VERSION, as in a Kafka that has streams groups disabled. The
 //! API is served at all because some clients would wait silently if it were absent.
 
-use crate::wire::ErrorCode;
-use crate::wire::messages::administration::streams_group_heartbeat::{
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::administration::streams_group_heartbeat::{
     StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse,
 };
 

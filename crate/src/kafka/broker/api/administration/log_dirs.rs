@@ -1,13 +1,13 @@
 //! DescribeLogDirs and AlterReplicaLogDirs (`ReplicaManager.describeLogDirs`, `alterReplicaLogDirs`).
 
-use crate::broker::log_manager::LogDir;
-use crate::broker::metadata_cache::MetadataCache;
-use crate::broker::replica::{Partition, ReplicaManager};
-use crate::log::Log;
-use crate::network::Context;
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::ErrorCode;
-use crate::wire::messages::administration::log_dirs::{
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::broker::log_manager::LogDir;
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::broker::replica::{Partition, ReplicaManager};
+use crate::kafka::log::Log;
+use crate::kafka::network::Context;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::administration::log_dirs::{
     AlterReplicaLogDirPartitionResult, AlterReplicaLogDirTopicResult, AlterReplicaLogDirsRequest,
     AlterReplicaLogDirsResponse, DescribeLogDirsPartition, DescribeLogDirsRequest, DescribeLogDirsResponse,
     DescribeLogDirsResult, DescribeLogDirsTopic,

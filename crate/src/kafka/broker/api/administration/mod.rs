@@ -1,5 +1,5 @@
 //! Handlers of the APIs that tools call and no experiment does. Requests that change the
-//! metadata are forwarded to [`crate::controller::administration`].
+//! metadata are forwarded to [`crate::kafka::controller::administration`].
 
 pub(super) mod client_quotas;
 pub(super) mod describe_configs;
@@ -10,9 +10,9 @@ pub(super) mod security;
 
 use bytes::Bytes;
 
-use crate::config::ServerConfig;
-use crate::metadata::MetadataImage;
-use crate::wire::{ApiKey, RequestFrame};
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::config::ServerConfig;
+use crate::protocol::wire::{ApiKey, RequestFrame};
 
 use self::describe_configs::Configured;
 use super::alter_configs::DEFAULT_LOG_LEVEL;

@@ -3,31 +3,31 @@
 
 use bytes::Bytes;
 
-use crate::broker::metadata_cache::MetadataCache;
-use crate::checksum::crc32c;
-use crate::network::connections::RequestId;
-use crate::node::Rng;
-use crate::ordered::BTreeSet;
-use crate::wire::messages::administration::acls::{
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::network::connections::RequestId;
+use crate::protocol::node::Rng;
+use crate::protocol::wire::messages::administration::acls::{
     AclCreationResult, CreateAclsRequest, CreateAclsResponse, DeleteAclsFilterResult, DeleteAclsRequest,
     DeleteAclsResponse, DescribeAclsRequest, DescribeAclsResponse,
 };
-use crate::wire::messages::administration::delegation_tokens::{
+use crate::protocol::wire::messages::administration::delegation_tokens::{
     CreateDelegationTokenRequest, CreateDelegationTokenResponse, DescribeDelegationTokenRequest,
     DescribeDelegationTokenResponse, ExpireDelegationTokenRequest, ExpireDelegationTokenResponse,
     RenewDelegationTokenRequest, RenewDelegationTokenResponse,
 };
-use crate::wire::messages::administration::sasl::{
+use crate::protocol::wire::messages::administration::sasl::{
     SaslAuthenticateRequest, SaslAuthenticateResponse, SaslHandshakeRequest, SaslHandshakeResponse,
 };
-use crate::wire::messages::administration::scram::{
+use crate::protocol::wire::messages::administration::scram::{
     CredentialInfo, DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse,
     DescribeUserScramCredentialsResult,
 };
-use crate::wire::messages::administration::telemetry::{
+use crate::protocol::wire::messages::administration::telemetry::{
     GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse, PushTelemetryRequest, PushTelemetryResponse,
 };
-use crate::wire::{ApiKey, ErrorCode, RequestFrame, Uuid};
+use crate::protocol::wire::{ApiKey, ErrorCode, RequestFrame, Uuid};
+use crc32c::crc32c;
 
 /// The principal of every connection without authentication.
 const ANONYMOUS: &str = "ANONYMOUS";

@@ -9,13 +9,13 @@
 
 mod read;
 
-use crate::broker::metadata_cache::MetadataCache;
-use crate::broker::replica::{ReplicaManager, Wait};
-use crate::network::Context;
-use crate::network::connections::{Connections, RequestId};
-use crate::node::{Duration, EventId};
-use crate::wire::ErrorCode;
-use crate::wire::messages::fetch::{
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::broker::replica::{ReplicaManager, Wait};
+use crate::kafka::network::Context;
+use crate::kafka::network::connections::{Connections, RequestId};
+use crate::protocol::node::{Duration, EventId};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::fetch::{
     FetchRequest, FetchResponse, FetchableTopicResponse, LeaderIdAndEpoch, NodeEndpoint,
 };
 
@@ -56,7 +56,7 @@ pub(crate) struct FetchHandler<'a> {
 }
 
 impl FetchHandler<'_> {
-    pub fn handle(&mut self, cx: &mut Context<'_>, request: RequestId, mut body: FetchRequest) {
+    pub(crate) fn handle(&mut self, cx: &mut Context<'_>, request: RequestId, mut body: FetchRequest) {
         let is_follower = Reader { request, body: &body, pass: Pass::OnArrival }.is_follower();
         let owner = if is_follower { SessionOwner::Follower } else { SessionOwner::Consumer };
         let begun = self
@@ -162,7 +162,7 @@ impl FetchHandler<'_> {
     }
 
     /// Completes a delayed fetch if it can, after one of its partitions changed. Otherwise returns it.
-    pub fn try_complete(&mut self, cx: &mut Context<'_>, fetch: DelayedFetch) -> Option<DelayedFetch> {
+    pub(crate) fn try_complete(&mut self, cx: &mut Context<'_>, fetch: DelayedFetch) -> Option<DelayedFetch> {
         if !self.can_complete(cx, &fetch) {
             return Some(fetch);
         }
@@ -227,7 +227,7 @@ impl FetchHandler<'_> {
     }
 
     /// Reads again and responds with whatever data is available.
-    pub fn complete(&mut self, cx: &mut Context<'_>, fetch: DelayedFetch) {
+    pub(crate) fn complete(&mut self, cx: &mut Context<'_>, fetch: DelayedFetch) {
         let mut cx = cx.because([fetch.request.cause]);
         let read = self.read_all(&mut cx, fetch.reader(), &fetch.requested);
         self.send_response(&mut cx, fetch.reader(), fetch.context, &fetch.requested, read);

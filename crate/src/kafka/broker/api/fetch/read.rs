@@ -3,14 +3,16 @@
 //! The *reader* is the consumer or follower that sent the request. For each partition it gets records, an error, or a
 //! *redirect*: a result without records that tells it to use another replica, or to truncate its log first.
 
-use crate::broker::api::fetch_sessions::RequestedPartition;
-use crate::broker::replica::{FollowerFetch, Isolation, Partition, PartitionKey, ReadParams};
-use crate::log::OffsetMetadata;
-use crate::network::Context;
-use crate::network::connections::RequestId;
-use crate::node::Instant;
-use crate::wire::messages::fetch::{AbortedTransaction, EpochEndOffset, FetchPartition, FetchRequest, PartitionData};
-use crate::wire::{ErrorCode, Records, Uuid};
+use crate::kafka::broker::api::fetch_sessions::RequestedPartition;
+use crate::kafka::broker::replica::{FollowerFetch, Isolation, Partition, PartitionKey, ReadParams};
+use crate::kafka::log::OffsetMetadata;
+use crate::kafka::network::Context;
+use crate::kafka::network::connections::RequestId;
+use crate::protocol::node::Instant;
+use crate::protocol::wire::messages::fetch::{
+    AbortedTransaction, EpochEndOffset, FetchPartition, FetchRequest, PartitionData,
+};
+use crate::protocol::wire::{ErrorCode, Records, Uuid};
 
 use super::{FIRST_BY_ID, FetchHandler};
 
@@ -42,11 +44,11 @@ impl Reader<'_> {
         if body.replica_state.replica_id >= 0 { body.replica_state.replica_id } else { body.replica_id }
     }
 
-    pub fn is_follower(&self) -> bool {
+    pub(crate) fn is_follower(&self) -> bool {
         self.replica_id() >= 0
     }
 
-    pub fn isolation(&self) -> Isolation {
+    pub(crate) fn isolation(&self) -> Isolation {
         let is_consumer = !self.is_follower();
         if is_consumer { Isolation::of_consumer(self.body.isolation_level) } else { Isolation::LogEnd }
     }
@@ -78,7 +80,7 @@ pub(super) struct ReadAll {
 }
 
 impl ReadAll {
-    pub fn has_only_errors(&self) -> bool {
+    pub(crate) fn has_only_errors(&self) -> bool {
         self.data.iter().all(|(_, data)| data.error_code != ErrorCode::NONE.0)
     }
 }

@@ -13,11 +13,11 @@ mod tests;
 
 use std::sync::Arc;
 
-use crate::metadata::MetadataImage;
-use crate::node::{Duration, Instant, Rng};
-use crate::ordered::BTreeMap;
-use crate::wire::messages::fetch::{FetchPartition, FetchRequest, PartitionData};
-use crate::wire::{ErrorCode, Uuid};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::node::{Duration, Instant, Rng};
+use crate::protocol::wire::messages::fetch::{FetchPartition, FetchRequest, PartitionData};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 use super::fetch::FIRST_BY_ID;
 
@@ -218,12 +218,12 @@ pub(crate) struct FetchSessions {
 
 impl FetchSessions {
     /// Creates a cache with `max.incremental.fetch.session.cache.slots` slots.
-    pub fn new(slots: usize, rng: Rng) -> FetchSessions {
+    pub(crate) fn new(slots: usize, rng: Rng) -> FetchSessions {
         FetchSessions { sessions: BTreeMap::new(), slots_per_shard: slots / SHARDS as usize, shard: SHARDS - 1, rng }
     }
 
     /// Applies a request to its session. Returns the fetch context and the partitions to read.
-    pub fn begin(
+    pub(crate) fn begin(
         &mut self,
         version: i16,
         body: &mut FetchRequest,
@@ -284,7 +284,7 @@ impl FetchSessions {
 
     /// Creates or updates the session, and removes from `read` the partitions that the response omits. Returns the
     /// session id and top-level error. Each entry of `read` has its index in `requested`.
-    pub fn finish(
+    pub(crate) fn finish(
         &mut self,
         context: FetchContext,
         requested: &[RequestedPartition],

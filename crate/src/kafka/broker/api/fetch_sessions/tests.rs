@@ -2,7 +2,7 @@
 
 use super::SessionOwner::{Consumer, Follower};
 use super::*;
-use crate::wire::messages::fetch::FetchTopic;
+use crate::protocol::wire::messages::fetch::FetchTopic;
 
 const HOUR: Duration = Duration(3_600_000_000);
 /// A version of Fetch that identifies topics by name.
@@ -84,8 +84,11 @@ fn a_session_without_partitions_is_closed() {
     let mut sessions = full_cache(&[0]);
     let id = *sessions.sessions.keys().next().expect("a session");
     let mut body = request(id, 1, &[]);
-    let forgotten =
-        crate::wire::messages::fetch::ForgottenTopic { topic: "t".into(), partitions: vec![0], ..Default::default() };
+    let forgotten = crate::protocol::wire::messages::fetch::ForgottenTopic {
+        topic: "t".into(),
+        partitions: vec![0],
+        ..Default::default()
+    };
     body.forgotten_topics_data.push(forgotten);
     let (context, requested) = sessions
         .begin(VERSION, &mut body, &MetadataImage::default(), Consumer, Instant(0))

@@ -1,16 +1,16 @@
 //! ListGroups, DescribeGroups, ConsumerGroupDescribe and DeleteGroups.
 
 use super::{GroupApi, GroupCall};
-use crate::broker::coordinators::{Call, Part, error_code};
-use crate::coordinator::group::{GroupResponse, GroupShard, Operation};
-use crate::ordered::BTreeSet;
-use crate::wire::ErrorCode;
-use crate::wire::messages::consumer_group_describe::{
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::broker::coordinators::{Call, Part, error_code};
+use crate::kafka::coordinator::group::{GroupResponse, GroupShard, Operation};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::consumer_group_describe::{
     ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse, DescribedGroup as DescribedConsumerGroup,
 };
-use crate::wire::messages::delete_groups::{DeletableGroupResult, DeleteGroupsRequest, DeleteGroupsResponse};
-use crate::wire::messages::describe_groups::{DescribeGroupsRequest, DescribeGroupsResponse, DescribedGroup};
-use crate::wire::messages::list_groups::{ListGroupsRequest, ListGroupsResponse};
+use crate::protocol::wire::messages::delete_groups::{DeletableGroupResult, DeleteGroupsRequest, DeleteGroupsResponse};
+use crate::protocol::wire::messages::describe_groups::{DescribeGroupsRequest, DescribeGroupsResponse, DescribedGroup};
+use crate::protocol::wire::messages::list_groups::{ListGroupsRequest, ListGroupsResponse};
 
 /// The operations on a group that are allowed without an authorizer, as bits by `AclOperation` code: READ, DELETE,
 /// DESCRIBE, DESCRIBE_CONFIGS and ALTER_CONFIGS.
@@ -23,7 +23,7 @@ fn each_group(api: &GroupApi<'_>, ids: &[String], operation: fn(String) -> Opera
 }
 
 /// Lists the groups of `shards`, the partitions that this broker coordinates.
-pub fn list_groups(api: &GroupApi<'_>, shards: Vec<i32>, body: &ListGroupsRequest) -> GroupCall {
+pub(crate) fn list_groups(api: &GroupApi<'_>, shards: Vec<i32>, body: &ListGroupsRequest) -> GroupCall {
     let parts = shards
         .into_iter()
         .map(|shard| api.part(shard, Operation::List(body.clone())));
@@ -41,7 +41,7 @@ pub fn list_groups(api: &GroupApi<'_>, shards: Vec<i32>, body: &ListGroupsReques
     })
 }
 
-pub fn describe_groups(api: &GroupApi<'_>, body: DescribeGroupsRequest) -> GroupCall {
+pub(crate) fn describe_groups(api: &GroupApi<'_>, body: DescribeGroupsRequest) -> GroupCall {
     Call::many(each_group(api, &body.groups, |group_id| Operation::Describe { group_id }), move |results, _| {
         let groups = results
             .into_iter()
@@ -57,7 +57,7 @@ pub fn describe_groups(api: &GroupApi<'_>, body: DescribeGroupsRequest) -> Group
     })
 }
 
-pub fn consumer_group_describe(api: &GroupApi<'_>, body: ConsumerGroupDescribeRequest) -> GroupCall {
+pub(crate) fn consumer_group_describe(api: &GroupApi<'_>, body: ConsumerGroupDescribeRequest) -> GroupCall {
     let enabled = api.check_consumer_protocol();
     let parts = each_group(api, &body.group_ids, |group_id| Operation::DescribeConsumerGroup { group_id });
     // If the consumer protocol is disabled, that error replaces every operation.
@@ -82,7 +82,7 @@ pub fn consumer_group_describe(api: &GroupApi<'_>, body: ConsumerGroupDescribeRe
     })
 }
 
-pub fn delete_groups(api: &GroupApi<'_>, body: DeleteGroupsRequest) -> GroupCall {
+pub(crate) fn delete_groups(api: &GroupApi<'_>, body: DeleteGroupsRequest) -> GroupCall {
     let mut seen = BTreeSet::new();
     let ids: Vec<String> = body
         .groups_names

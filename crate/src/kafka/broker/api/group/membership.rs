@@ -1,19 +1,21 @@
 //! JoinGroup, SyncGroup, Heartbeat, LeaveGroup and ConsumerGroupHeartbeat.
 
 use super::{GroupApi, GroupCall};
-use crate::broker::coordinators::{Call, error_code};
-use crate::coordinator::group::{GroupResponse, Operation, validate};
-use crate::wire::ErrorCode;
-use crate::wire::messages::consumer_group_heartbeat::{ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse};
-use crate::wire::messages::heartbeat::{HeartbeatRequest, HeartbeatResponse};
-use crate::wire::messages::join_group::{JoinGroupRequest, JoinGroupResponse};
-use crate::wire::messages::leave_group::{LeaveGroupRequest, LeaveGroupResponse, MemberIdentity};
-use crate::wire::messages::sync_group::{SyncGroupRequest, SyncGroupResponse};
+use crate::kafka::broker::coordinators::{Call, error_code};
+use crate::kafka::coordinator::group::{GroupResponse, Operation, validate};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::consumer_group_heartbeat::{
+    ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse,
+};
+use crate::protocol::wire::messages::heartbeat::{HeartbeatRequest, HeartbeatResponse};
+use crate::protocol::wire::messages::join_group::{JoinGroupRequest, JoinGroupResponse};
+use crate::protocol::wire::messages::leave_group::{LeaveGroupRequest, LeaveGroupResponse, MemberIdentity};
+use crate::protocol::wire::messages::sync_group::{SyncGroupRequest, SyncGroupResponse};
 
 const FIRST_JOIN_WITH_NULL_PROTOCOL: i16 = 7;
 const FIRST_BATCHED_LEAVE: i16 = 3;
 
-pub fn join_group(api: &GroupApi<'_>, mut body: JoinGroupRequest) -> GroupCall {
+pub(crate) fn join_group(api: &GroupApi<'_>, mut body: JoinGroupRequest) -> GroupCall {
     let version = api.version;
     if version == 0 {
         // Version 0 has no rebalance timeout.
@@ -40,7 +42,7 @@ pub fn join_group(api: &GroupApi<'_>, mut body: JoinGroupRequest) -> GroupCall {
     })
 }
 
-pub fn sync_group(api: &GroupApi<'_>, body: SyncGroupRequest) -> GroupCall {
+pub(crate) fn sync_group(api: &GroupApi<'_>, body: SyncGroupRequest) -> GroupCall {
     const FIRST_WITH_PROTOCOL: i16 = 5;
     let failed = |error_code| SyncGroupResponse { error_code, ..Default::default() };
     if api.version >= FIRST_WITH_PROTOCOL && (body.protocol_type.is_none() || body.protocol_name.is_none()) {
@@ -53,7 +55,7 @@ pub fn sync_group(api: &GroupApi<'_>, body: SyncGroupRequest) -> GroupCall {
     })
 }
 
-pub fn heartbeat(api: &GroupApi<'_>, body: HeartbeatRequest) -> GroupCall {
+pub(crate) fn heartbeat(api: &GroupApi<'_>, body: HeartbeatRequest) -> GroupCall {
     Call::one(api.part(api.shard_of(&body.group_id), Operation::Heartbeat(body)), |result| match result {
         Ok(GroupResponse::Heartbeat(response)) => response,
         // The coordinator restarts all session timers when it has loaded, so the heartbeat can simply succeed.
@@ -62,7 +64,7 @@ pub fn heartbeat(api: &GroupApi<'_>, body: HeartbeatRequest) -> GroupCall {
     })
 }
 
-pub fn leave_group(api: &GroupApi<'_>, mut body: LeaveGroupRequest) -> GroupCall {
+pub(crate) fn leave_group(api: &GroupApi<'_>, mut body: LeaveGroupRequest) -> GroupCall {
     let is_batched = api.version >= FIRST_BATCHED_LEAVE;
     if !is_batched {
         body.members = vec![MemberIdentity { member_id: std::mem::take(&mut body.member_id), ..Default::default() }];
@@ -82,7 +84,7 @@ pub fn leave_group(api: &GroupApi<'_>, mut body: LeaveGroupRequest) -> GroupCall
     })
 }
 
-pub fn consumer_group_heartbeat(api: &GroupApi<'_>, body: ConsumerGroupHeartbeatRequest) -> GroupCall {
+pub(crate) fn consumer_group_heartbeat(api: &GroupApi<'_>, body: ConsumerGroupHeartbeatRequest) -> GroupCall {
     let failed =
         |error_code, error_message| ConsumerGroupHeartbeatResponse { error_code, error_message, ..Default::default() };
 

@@ -16,11 +16,11 @@ pub(super) use share::{
     share_group_heartbeat,
 };
 
-use crate::broker::coordinators::{Call, InternalTopic, Part};
-use crate::config::{ServerConfig, broker_key};
-use crate::coordinator::group::{GroupRequest, GroupSettings, GroupShard, Operation, validate};
-use crate::metadata::MetadataImage;
-use crate::wire::ErrorCode;
+use crate::kafka::broker::coordinators::{Call, InternalTopic, Part};
+use crate::kafka::coordinator::group::{GroupRequest, GroupSettings, GroupShard, Operation, validate};
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::config::{ServerConfig, broker_key};
+use crate::protocol::wire::ErrorCode;
 
 type GroupCall = Call<GroupShard>;
 

@@ -2,20 +2,20 @@
 //! response; the shard handles the others.
 
 use super::{GroupApi, GroupCall};
-use crate::broker::coordinators::{Call, Part, error_code};
-use crate::coordinator::group::{GroupResponse, GroupShard, Operation};
-use crate::metadata::TopicImage;
-use crate::ordered::BTreeMap;
-use crate::wire::messages::offset_commit::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::broker::coordinators::{Call, Part, error_code};
+use crate::kafka::coordinator::group::{GroupResponse, GroupShard, Operation};
+use crate::kafka::metadata::TopicImage;
+use crate::protocol::wire::messages::offset_commit::{
     OffsetCommitRequest, OffsetCommitResponse, OffsetCommitResponsePartition, OffsetCommitResponseTopic,
 };
-use crate::wire::messages::offset_delete::{
+use crate::protocol::wire::messages::offset_delete::{
     OffsetDeleteRequest, OffsetDeleteResponse, OffsetDeleteResponsePartition, OffsetDeleteResponseTopic,
 };
-use crate::wire::messages::txn_offset_commit::{
+use crate::protocol::wire::messages::txn_offset_commit::{
     TxnOffsetCommitRequest, TxnOffsetCommitResponse, TxnOffsetCommitResponsePartition, TxnOffsetCommitResponseTopic,
 };
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 const FIRST_COMMIT_WITH_TOPIC_IDS: i16 = 10;
 /// Older clients treat COORDINATOR_LOAD_IN_PROGRESS as fatal (KAFKA-7296).
@@ -90,7 +90,7 @@ impl Partitions {
     }
 }
 
-pub fn offset_commit(api: &GroupApi<'_>, mut body: OffsetCommitRequest) -> GroupCall {
+pub(crate) fn offset_commit(api: &GroupApi<'_>, mut body: OffsetCommitRequest) -> GroupCall {
     let by_id = api.version >= FIRST_COMMIT_WITH_TOPIC_IDS;
     let mut partitions = Partitions { by_id, ..Default::default() };
     body.topics.retain_mut(|topic| {
@@ -133,7 +133,7 @@ pub fn offset_commit(api: &GroupApi<'_>, mut body: OffsetCommitRequest) -> Group
     })
 }
 
-pub fn txn_offset_commit(api: &GroupApi<'_>, mut body: TxnOffsetCommitRequest) -> GroupCall {
+pub(crate) fn txn_offset_commit(api: &GroupApi<'_>, mut body: TxnOffsetCommitRequest) -> GroupCall {
     let mut partitions = Partitions::default();
     body.topics.retain_mut(|topic| {
         let image = api.image.topic(&topic.name);
@@ -176,7 +176,7 @@ pub fn txn_offset_commit(api: &GroupApi<'_>, mut body: TxnOffsetCommitRequest) -
     })
 }
 
-pub fn offset_delete(api: &GroupApi<'_>, mut body: OffsetDeleteRequest) -> GroupCall {
+pub(crate) fn offset_delete(api: &GroupApi<'_>, mut body: OffsetDeleteRequest) -> GroupCall {
     let mut partitions = Partitions::default();
     body.topics.retain_mut(|topic| {
         let image = api.image.topic(&topic.name);

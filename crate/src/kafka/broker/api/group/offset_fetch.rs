@@ -1,15 +1,15 @@
 //! OffsetFetch: returns committed offsets. A request from before version 8 is handled as a batch of one group.
 
 use super::{GroupApi, GroupCall};
-use crate::broker::coordinators::{Call, error_code};
-use crate::coordinator::group::{GroupResponse, Operation};
-use crate::metadata::MetadataImage;
-use crate::wire::messages::offset_fetch::{
+use crate::kafka::broker::coordinators::{Call, error_code};
+use crate::kafka::coordinator::group::{GroupResponse, Operation};
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::wire::messages::offset_fetch::{
     OffsetFetchRequest, OffsetFetchRequestGroup, OffsetFetchRequestTopics, OffsetFetchResponse,
     OffsetFetchResponseGroup, OffsetFetchResponsePartition, OffsetFetchResponsePartitions, OffsetFetchResponseTopic,
     OffsetFetchResponseTopics,
 };
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 /// The first version whose response has an error code for the whole group. Before it, each partition has the error.
 const FIRST_VERSION_WITH_GROUP_ERROR: i16 = 2;
@@ -24,7 +24,7 @@ struct RequestedGroup {
     unknown_topics: Vec<OffsetFetchResponseTopics>,
 }
 
-pub fn offset_fetch(api: &GroupApi<'_>, body: OffsetFetchRequest) -> GroupCall {
+pub(crate) fn offset_fetch(api: &GroupApi<'_>, body: OffsetFetchRequest) -> GroupCall {
     let version = api.version;
     let require_stable = body.require_stable;
     let by_id = version >= FIRST_VERSION_WITH_TOPIC_IDS;

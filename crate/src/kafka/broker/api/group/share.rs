@@ -2,12 +2,14 @@
 
 use super::administration::ALL_GROUP_OPERATIONS;
 use super::{GroupApi, GroupCall};
-use crate::broker::coordinators::{Call, Part, error_code};
-use crate::coordinator::group::{GroupResponse, GroupShard, Operation, validate};
-use crate::wire::ErrorCode;
-use crate::wire::messages::share::describe::{DescribedGroup, ShareGroupDescribeRequest, ShareGroupDescribeResponse};
-use crate::wire::messages::share::heartbeat::{ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse};
-use crate::wire::messages::share::offsets::{
+use crate::kafka::broker::coordinators::{Call, Part, error_code};
+use crate::kafka::coordinator::group::{GroupResponse, GroupShard, Operation, validate};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::share::describe::{
+    DescribedGroup, ShareGroupDescribeRequest, ShareGroupDescribeResponse,
+};
+use crate::protocol::wire::messages::share::heartbeat::{ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse};
+use crate::protocol::wire::messages::share::offsets::{
     AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse, DeleteShareGroupOffsetsRequest,
     DeleteShareGroupOffsetsResponse, DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse,
     DescribeShareGroupOffsetsResponseGroup,
@@ -37,7 +39,7 @@ fn describe_failure(result: Result<GroupResponse, ErrorCode>) -> (i16, Option<St
     }
 }
 
-pub fn share_group_heartbeat(api: &GroupApi<'_>, body: ShareGroupHeartbeatRequest) -> GroupCall {
+pub(crate) fn share_group_heartbeat(api: &GroupApi<'_>, body: ShareGroupHeartbeatRequest) -> GroupCall {
     let failed =
         |error_code, error_message| ShareGroupHeartbeatResponse { error_code, error_message, ..Default::default() };
 
@@ -56,7 +58,7 @@ pub fn share_group_heartbeat(api: &GroupApi<'_>, body: ShareGroupHeartbeatReques
     })
 }
 
-pub fn share_group_describe(api: &GroupApi<'_>, body: ShareGroupDescribeRequest) -> GroupCall {
+pub(crate) fn share_group_describe(api: &GroupApi<'_>, body: ShareGroupDescribeRequest) -> GroupCall {
     let describe = |id: &String| part(api, api.shard_of(id), Operation::DescribeShareGroup { group_id: id.clone() });
     Call::many(body.group_ids.iter().map(describe).collect(), move |results, _| {
         let groups = results
@@ -76,7 +78,7 @@ pub fn share_group_describe(api: &GroupApi<'_>, body: ShareGroupDescribeRequest)
     })
 }
 
-pub fn describe_share_group_offsets(api: &GroupApi<'_>, body: DescribeShareGroupOffsetsRequest) -> GroupCall {
+pub(crate) fn describe_share_group_offsets(api: &GroupApi<'_>, body: DescribeShareGroupOffsetsRequest) -> GroupCall {
     let ids: Vec<String> = body.groups.iter().map(|group| group.group_id.clone()).collect();
     let parts = body
         .groups
@@ -95,7 +97,7 @@ pub fn describe_share_group_offsets(api: &GroupApi<'_>, body: DescribeShareGroup
     })
 }
 
-pub fn alter_share_group_offsets(api: &GroupApi<'_>, body: AlterShareGroupOffsetsRequest) -> GroupCall {
+pub(crate) fn alter_share_group_offsets(api: &GroupApi<'_>, body: AlterShareGroupOffsetsRequest) -> GroupCall {
     Call::one(part(api, api.shard_of(&body.group_id), Operation::AlterShareOffsets(body)), |result| {
         let mut response = AlterShareGroupOffsetsResponse::default();
         match result {
@@ -106,7 +108,7 @@ pub fn alter_share_group_offsets(api: &GroupApi<'_>, body: AlterShareGroupOffset
     })
 }
 
-pub fn delete_share_group_offsets(api: &GroupApi<'_>, body: DeleteShareGroupOffsetsRequest) -> GroupCall {
+pub(crate) fn delete_share_group_offsets(api: &GroupApi<'_>, body: DeleteShareGroupOffsetsRequest) -> GroupCall {
     Call::one(part(api, api.shard_of(&body.group_id), Operation::DeleteShareOffsets(body)), |result| {
         let mut response = DeleteShareGroupOffsetsResponse::default();
         match result {

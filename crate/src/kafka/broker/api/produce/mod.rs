@@ -10,14 +10,14 @@
 mod request;
 mod verification;
 
-use crate::broker::metadata_cache::MetadataCache;
-use crate::broker::replica::{AppendOrigin, PartitionKey, ReplicaManager, Wait};
-use crate::network::Context;
-use crate::network::connections::{Connections, RequestId};
-use crate::node::{EventId, Instant, Note, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
-use crate::wire::messages::produce::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::broker::metadata_cache::MetadataCache;
+use crate::kafka::broker::replica::{AppendOrigin, PartitionKey, ReplicaManager, Wait};
+use crate::kafka::network::Context;
+use crate::kafka::network::connections::{Connections, RequestId};
+use crate::protocol::node::{EventId, Instant, Note, TopicPartition};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::produce::{
     LeaderIdAndEpoch, NodeEndpoint, PartitionProduceResponse, ProduceRequest, ProduceResponse, TopicProduceResponse,
 };
 
@@ -74,7 +74,7 @@ pub(crate) struct ProduceHandler<'a> {
 }
 
 impl ProduceHandler<'_> {
-    pub fn handle(&mut self, cx: &mut Context<'_>, request: RequestId, client_id: &str, body: &ProduceRequest) {
+    pub(crate) fn handle(&mut self, cx: &mut Context<'_>, request: RequestId, client_id: &str, body: &ProduceRequest) {
         let produce = PendingProduce::new(&self.metadata.image, request, client_id, body);
         match &body.transactional_id {
             Some(transactional_id) => self.verify_and_append(cx, transactional_id, produce),
@@ -265,7 +265,7 @@ impl ProduceHandler<'_> {
     }
 
     /// Responds if all partitions are done. Returns the operation if it must keep waiting.
-    pub fn try_complete(&mut self, cx: &mut Context<'_>, mut produce: DelayedProduce) -> Option<DelayedProduce> {
+    pub(crate) fn try_complete(&mut self, cx: &mut Context<'_>, mut produce: DelayedProduce) -> Option<DelayedProduce> {
         let waiting_before = produce.waiting.len();
         self.remove_finished(&mut produce);
         if !produce.waiting.is_empty() {
@@ -284,7 +284,7 @@ impl ProduceHandler<'_> {
 
     /// Responds with REQUEST_TIMED_OUT for the partitions that still wait. They keep their offsets, because their
     /// batches were appended.
-    pub fn expire(&mut self, cx: &mut Context<'_>, mut produce: DelayedProduce) {
+    pub(crate) fn expire(&mut self, cx: &mut Context<'_>, mut produce: DelayedProduce) {
         self.remove_finished(&mut produce);
         for partition in std::mem::take(&mut produce.waiting).into_values() {
             set_error(&mut produce.response, partition, ErrorCode::REQUEST_TIMED_OUT);

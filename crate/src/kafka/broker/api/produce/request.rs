@@ -2,14 +2,14 @@
 
 use bytes::Bytes;
 
-use crate::broker::replica::{AppendFailure, VerificationGuard};
-use crate::metadata::MetadataImage;
-use crate::network::connections::RequestId;
-use crate::node::Duration;
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::record::{Batch, BatchError, Batches, Codec, CompressionType};
-use crate::wire::messages::produce::{BatchIndexAndErrorMessage, ProduceRequest, TopicProduceData};
-use crate::wire::{ErrorCode, Records, Uuid};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::broker::replica::{AppendFailure, VerificationGuard};
+use crate::kafka::metadata::MetadataImage;
+use crate::kafka::network::connections::RequestId;
+use crate::protocol::node::Duration;
+use crate::protocol::record::{Batch, BatchError, Batches, Codec, CompressionType};
+use crate::protocol::wire::messages::produce::{BatchIndexAndErrorMessage, ProduceRequest, TopicProduceData};
+use crate::protocol::wire::{ErrorCode, Records, Uuid};
 
 /// The first version that identifies topics by id (KIP-516).
 const FIRST_BY_ID: i16 = 13;
@@ -61,7 +61,7 @@ pub(super) struct PartitionBatch {
 }
 
 impl PartitionBatch {
-    pub fn transactional_batch(&self) -> Option<&Batch<Bytes>> {
+    pub(crate) fn transactional_batch(&self) -> Option<&Batch<Bytes>> {
         self.batch
             .as_ref()
             .ok()
@@ -70,7 +70,12 @@ impl PartitionBatch {
 }
 
 impl PendingProduce {
-    pub fn new(image: &MetadataImage, request: RequestId, client_id: &str, body: &ProduceRequest) -> PendingProduce {
+    pub(crate) fn new(
+        image: &MetadataImage,
+        request: RequestId,
+        client_id: &str,
+        body: &ProduceRequest,
+    ) -> PendingProduce {
         let mut produce = PendingProduce {
             request,
             acks: body.acks,
@@ -100,7 +105,7 @@ impl PendingProduce {
     }
 
     /// The producer id and epoch of each transactional batch.
-    pub fn transactional_producers(&self) -> impl Iterator<Item = (i64, i16)> {
+    pub(crate) fn transactional_producers(&self) -> impl Iterator<Item = (i64, i16)> {
         let batches = self
             .topics
             .iter()
@@ -174,15 +179,15 @@ pub(super) struct Rejection {
 }
 
 impl Rejection {
-    pub fn of(error: ErrorCode) -> Rejection {
+    pub(crate) fn of(error: ErrorCode) -> Rejection {
         Rejection { error, message: None, record_errors: Vec::new(), log_start_offset: -1 }
     }
 
-    pub fn with_message(error: ErrorCode, message: impl Into<String>) -> Rejection {
+    pub(crate) fn with_message(error: ErrorCode, message: impl Into<String>) -> Rejection {
         Rejection { message: Some(message.into()), ..Rejection::of(error) }
     }
 
-    pub fn of_append(error: &AppendFailure, log_start_offset: i64) -> Rejection {
+    pub(crate) fn of_append(error: &AppendFailure, log_start_offset: i64) -> Rejection {
         match error {
             AppendFailure::Unavailable(_) => Rejection::of(error.error_code()),
             AppendFailure::NoRoom(reason) => Rejection::with_message(error.error_code(), reason),

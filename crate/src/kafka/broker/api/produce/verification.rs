@@ -6,11 +6,11 @@
 
 use std::collections::VecDeque;
 
-use crate::config::broker_key;
-use crate::network::Context;
-use crate::node::{Duration, EventId, Instant, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::network::Context;
+use crate::protocol::config::broker_key;
+use crate::protocol::node::{Duration, EventId, Instant, TopicPartition};
+use crate::protocol::wire::ErrorCode;
 
 use super::ProduceHandler;
 use super::request::{PendingProduce, Rejection};
@@ -52,11 +52,11 @@ pub(crate) struct Verifications {
 }
 
 impl Verifications {
-    pub fn next_request(&mut self) -> Option<VerificationRequest> {
+    pub(crate) fn next_request(&mut self) -> Option<VerificationRequest> {
         self.unsent.pop_front()
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         self.retries.front().map(|(due, _)| *due)
     }
 }
@@ -126,7 +126,12 @@ impl ProduceHandler<'_> {
     }
 
     /// Resumes a Produce with the coordinator's error code for each partition.
-    pub fn complete_verification(&mut self, cx: &mut Context<'_>, id: u64, results: &[(TopicPartition, ErrorCode)]) {
+    pub(crate) fn complete_verification(
+        &mut self,
+        cx: &mut Context<'_>,
+        id: u64,
+        results: &[(TopicPartition, ErrorCode)],
+    ) {
         let Some(mut unverified) = self.verifications.in_flight.remove(&id) else { return };
 
         let is_concurrent = results
@@ -174,7 +179,7 @@ impl ProduceHandler<'_> {
         retries.then(|| now + config.get(broker_key!("add.partitions.to.txn.retry.backoff.ms" as Duration)))
     }
 
-    pub fn retry_verifications(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn retry_verifications(&mut self, cx: &mut Context<'_>) {
         while let Some((_, unverified)) = self.verifications.retries.pop_front_if(|(due, _)| *due <= cx.now()) {
             self.verify(&mut cx.because([unverified.produce.request.cause]), unverified);
         }

@@ -2,14 +2,14 @@
 //! `__consumer_offsets` partition of a group. A partition leader can also just verify that partitions were added.
 
 use super::{TransactionApi, TransactionCall};
-use crate::broker::coordinators::{Call, InternalTopic, error_code};
-use crate::coordinator::Producer;
-use crate::coordinator::transaction::{EPOCH_BUMP_VERSION, Operation, TransactionResponse};
-use crate::node::TopicPartition;
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
-use crate::wire::messages::add_offsets_to_txn::{AddOffsetsToTxnRequest, AddOffsetsToTxnResponse};
-use crate::wire::messages::add_partitions_to_txn::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::broker::coordinators::{Call, InternalTopic, error_code};
+use crate::kafka::coordinator::Producer;
+use crate::kafka::coordinator::transaction::{EPOCH_BUMP_VERSION, Operation, TransactionResponse};
+use crate::protocol::node::TopicPartition;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::add_offsets_to_txn::{AddOffsetsToTxnRequest, AddOffsetsToTxnResponse};
+use crate::protocol::wire::messages::add_partitions_to_txn::{
     AddPartitionsToTxnPartitionResult, AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, AddPartitionsToTxnResult,
     AddPartitionsToTxnTopicResult, AddPartitionsToTxnTransaction,
 };
@@ -18,7 +18,7 @@ const FIRST_WITH_PRODUCER_FENCED: i16 = 2;
 /// The first version that partition leaders send, for several producers at once.
 const FIRST_FROM_BROKER: i16 = 4;
 
-pub fn add_partitions_to_txn(api: &TransactionApi<'_>, body: AddPartitionsToTxnRequest) -> TransactionCall {
+pub(crate) fn add_partitions_to_txn(api: &TransactionApi<'_>, body: AddPartitionsToTxnRequest) -> TransactionCall {
     let is_from_broker = api.version >= FIRST_FROM_BROKER;
     let mut parts = Vec::new();
     let mut requested = Vec::new();
@@ -73,7 +73,7 @@ pub fn add_partitions_to_txn(api: &TransactionApi<'_>, body: AddPartitionsToTxnR
     })
 }
 
-pub fn add_offsets_to_txn(api: &TransactionApi<'_>, body: AddOffsetsToTxnRequest) -> TransactionCall {
+pub(crate) fn add_offsets_to_txn(api: &TransactionApi<'_>, body: AddOffsetsToTxnRequest) -> TransactionCall {
     let topic = InternalTopic::ConsumerOffsets;
     let partition = topic.partition_for(&body.group_id, api.image, api.config);
     let operation = Operation::AddPartitions {

@@ -1,21 +1,21 @@
 //! DescribeTransactions and ListTransactions.
 
 use super::{TransactionApi, TransactionCall};
-use crate::broker::coordinators::{Call, error_code};
-use crate::coordinator::Runtime;
-use crate::coordinator::transaction::{
+use crate::kafka::broker::coordinators::{Call, error_code};
+use crate::kafka::coordinator::Runtime;
+use crate::kafka::coordinator::transaction::{
     Operation, TransactionResponse, TransactionShard, TransactionSnapshot, by_topic, is_state_name,
 };
-use crate::node::re2;
-use crate::wire::ErrorCode;
-use crate::wire::messages::describe_transactions::{
+use crate::protocol::node::re2;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::describe_transactions::{
     DescribeTransactionsRequest, DescribeTransactionsResponse, TopicData, TransactionState,
 };
-use crate::wire::messages::list_transactions::{
+use crate::protocol::wire::messages::list_transactions::{
     ListTransactionsRequest, ListTransactionsResponse, TransactionState as ListedTransaction,
 };
 
-pub fn describe_transactions(api: &TransactionApi<'_>, body: DescribeTransactionsRequest) -> TransactionCall {
+pub(crate) fn describe_transactions(api: &TransactionApi<'_>, body: DescribeTransactionsRequest) -> TransactionCall {
     let parts = body
         .transactional_ids
         .iter()
@@ -49,7 +49,7 @@ pub fn describe_transactions(api: &TransactionApi<'_>, body: DescribeTransaction
     })
 }
 
-pub fn list_transactions(
+pub(crate) fn list_transactions(
     runtime: &Runtime<TransactionShard>,
     now_ms: i64,
     body: &ListTransactionsRequest,

@@ -1,15 +1,15 @@
 //! EndTxn: commits or aborts a transaction. From version 5 on, the response has the producer's next id and epoch.
 
 use super::{TransactionApi, TransactionCall};
-use crate::broker::coordinators::{Call, error_code};
-use crate::coordinator::Producer;
-use crate::coordinator::transaction::{EPOCH_BUMP_VERSION, Operation, TransactionResponse};
-use crate::wire::messages::end_txn::{EndTxnRequest, EndTxnResponse};
+use crate::kafka::broker::coordinators::{Call, error_code};
+use crate::kafka::coordinator::Producer;
+use crate::kafka::coordinator::transaction::{EPOCH_BUMP_VERSION, Operation, TransactionResponse};
+use crate::protocol::wire::messages::end_txn::{EndTxnRequest, EndTxnResponse};
 
 const FIRST_WITH_PRODUCER_FENCED: i16 = 2;
 const FIRST_WITH_EPOCH_BUMP: i16 = 5;
 
-pub fn end_txn(api: &TransactionApi<'_>, body: EndTxnRequest) -> TransactionCall {
+pub(crate) fn end_txn(api: &TransactionApi<'_>, body: EndTxnRequest) -> TransactionCall {
     let operation = Operation::End {
         producer: Producer { id: body.producer_id, epoch: body.producer_epoch },
         commit: body.committed,

@@ -1,18 +1,18 @@
 //! InitProducerId. Any broker serves an idempotent producer; a transactional one needs its coordinator.
 
 use super::{TransactionApi, TransactionCall};
-use crate::broker::coordinators::{Call, error_code};
-use crate::config::broker_key;
-use crate::coordinator::Producer;
-use crate::coordinator::transaction::{Operation, ProducerIds, TransactionResponse};
-use crate::node::{Note, Outbox};
-use crate::record::{NO_PRODUCER_EPOCH, NO_PRODUCER_ID};
-use crate::wire::ErrorCode;
-use crate::wire::messages::init_producer_id::{InitProducerIdRequest, InitProducerIdResponse};
+use crate::kafka::broker::coordinators::{Call, error_code};
+use crate::kafka::coordinator::Producer;
+use crate::kafka::coordinator::transaction::{Operation, ProducerIds, TransactionResponse};
+use crate::protocol::config::broker_key;
+use crate::protocol::node::{Note, Outbox};
+use crate::protocol::record::{NO_PRODUCER_EPOCH, NO_PRODUCER_ID};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::init_producer_id::{InitProducerIdRequest, InitProducerIdResponse};
 
 const FIRST_WITH_PRODUCER_FENCED: i16 = 4;
 
-pub fn init_producer_id(
+pub(crate) fn init_producer_id(
     api: &TransactionApi<'_>,
     producer_ids: &mut ProducerIds,
     out: &mut Outbox<'_>,

@@ -6,16 +6,16 @@ mod administration;
 mod end_txn;
 mod init_producer_id;
 
-pub(in crate::broker) use add_partitions::{add_offsets_to_txn, add_partitions_to_txn};
+pub(in crate::kafka::broker) use add_partitions::{add_offsets_to_txn, add_partitions_to_txn};
 pub(super) use administration::{describe_transactions, list_transactions};
 pub(super) use end_txn::end_txn;
 pub(super) use init_producer_id::init_producer_id;
 
-use crate::broker::coordinators::{Call, InternalTopic, Part};
-use crate::config::ServerConfig;
-use crate::coordinator::transaction::{Operation, TransactionRequest, TransactionShard};
-use crate::metadata::MetadataImage;
-use crate::wire::ErrorCode;
+use crate::kafka::broker::coordinators::{Call, InternalTopic, Part};
+use crate::kafka::coordinator::transaction::{Operation, TransactionRequest, TransactionShard};
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::config::ServerConfig;
+use crate::protocol::wire::ErrorCode;
 
 type TransactionCall = Call<TransactionShard>;
 

@@ -9,10 +9,10 @@ mod sticky_general;
 #[cfg(test)]
 mod tests;
 
-use crate::client::config::Assignor;
-use crate::node::TopicPartition;
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::sorting::SharedSort;
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::basics::sorting::SharedSort;
+use crate::kafka::client::config::Assignor;
+use crate::protocol::node::TopicPartition;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Member {

@@ -4,8 +4,8 @@
 //! partitions that have a replica in their rack. A member is identified by its index in `members`.
 
 use super::{Member, Owners, Partitions, Racks, is_rack_aware, static_members_first};
-use crate::node::TopicPartition;
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::TopicPartition;
 
 /// The assignment of one topic in progress.
 struct Topic<'a> {

@@ -10,10 +10,10 @@
 use std::collections::VecDeque;
 
 use super::{Member, Owners, Partitions, Racks, is_rack_aware, sticky_general};
-use crate::client::java_hash;
-use crate::node::TopicPartition;
-use crate::ordered::BTreeMap;
-use crate::sorting::SharedSort;
+use crate::basics::ordered::BTreeMap;
+use crate::basics::sorting::SharedSort;
+use crate::kafka::client::java_hash;
+use crate::protocol::node::TopicPartition;
 
 /// The bucket mask of a new java.util.HashMap.
 const INITIAL_MASK: u32 = 15;

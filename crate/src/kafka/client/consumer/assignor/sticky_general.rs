@@ -6,9 +6,9 @@
 use std::cmp::Reverse;
 
 use super::{Member, Owners, Partitions};
-use crate::node::TopicPartition;
-use crate::ordered::BTreeMap;
-use crate::sorting::SharedSort;
+use crate::basics::ordered::BTreeMap;
+use crate::basics::sorting::SharedSort;
+use crate::protocol::node::TopicPartition;
 
 struct Balancer<'a, 'm> {
     members: &'m [Member],

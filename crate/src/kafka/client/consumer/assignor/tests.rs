@@ -6,8 +6,8 @@
 use serde_json::Value;
 
 use super::*;
-use crate::client::topics::display;
-use crate::node::Rng;
+use crate::kafka::client::topics::display;
+use crate::protocol::node::Rng;
 
 const ALL: [Assignor; 4] = [Assignor::Range, Assignor::RoundRobin, Assignor::Sticky, Assignor::CooperativeSticky];
 const TOPICS: [&str; 3] = ["a", "b", "c"];

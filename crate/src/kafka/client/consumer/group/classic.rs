@@ -22,19 +22,19 @@ use super::metadata_snapshot::MetadataSnapshot;
 use super::protocol::{self, LastAssignment};
 use super::subscribed::Subscribed;
 use super::{Context, GroupRequest};
-use crate::client::config::Assignor;
-use crate::client::consumer::assignor::{self, Member, Partitions};
-use crate::client::exceptions::{check, exception, exception_with, illegal_state};
-use crate::client::logger::Logger;
-use crate::client::network::{Completion, SendOptions};
-use crate::client::topics;
-use crate::node::{Exception, GroupMetadata, RebalanceEvent, TopicPartition};
-use crate::ordered::BTreeSet;
-use crate::wire::messages::heartbeat::{HeartbeatRequest, HeartbeatResponse};
-use crate::wire::messages::join_group::{JoinGroupRequest, JoinGroupRequestProtocol, JoinGroupResponse};
-use crate::wire::messages::leave_group::{LeaveGroupRequest, MemberIdentity};
-use crate::wire::messages::sync_group::{SyncGroupRequest, SyncGroupRequestAssignment, SyncGroupResponse};
-use crate::wire::{ErrorCode, WireError};
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::client::config::Assignor;
+use crate::kafka::client::consumer::assignor::{self, Member, Partitions};
+use crate::kafka::client::exceptions::{check, exception, exception_with, illegal_state};
+use crate::kafka::client::logger::Logger;
+use crate::kafka::client::network::{Completion, SendOptions};
+use crate::kafka::client::topics;
+use crate::protocol::node::{Exception, GroupMetadata, RebalanceEvent, TopicPartition};
+use crate::protocol::wire::messages::heartbeat::{HeartbeatRequest, HeartbeatResponse};
+use crate::protocol::wire::messages::join_group::{JoinGroupRequest, JoinGroupRequestProtocol, JoinGroupResponse};
+use crate::protocol::wire::messages::leave_group::{LeaveGroupRequest, MemberIdentity};
+use crate::protocol::wire::messages::sync_group::{SyncGroupRequest, SyncGroupRequestAssignment, SyncGroupResponse};
+use crate::protocol::wire::{ErrorCode, WireError};
 
 const PROTOCOL_TYPE: &str = "consumer";
 const JOIN_GROUP: &str = "JOIN_GROUP";
@@ -230,7 +230,7 @@ impl Membership for ClassicMember {
 }
 
 impl ClassicMember {
-    pub fn new(group_metadata: GroupMetadata) -> ClassicMember {
+    pub(crate) fn new(group_metadata: GroupMetadata) -> ClassicMember {
         ClassicMember {
             state: State::Unjoined,
             phase: Phase::Idle,

@@ -6,14 +6,14 @@
 
 use super::membership::Membership;
 use super::{Context, GroupRequest};
-use crate::client::config::GroupProtocol;
-use crate::client::exceptions::{of_consumer_request, timeout};
-use crate::client::group_offsets::{self, LAST_VERSION_BY_NAME, Offsets};
-use crate::client::network::{Completion, SendOptions};
-use crate::client::outbox::Outbox;
-use crate::node::{CallId, EventId, Exception, ExtendedReply, GroupMetadata, Reply};
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::config::GroupProtocol;
+use crate::kafka::client::exceptions::{of_consumer_request, timeout};
+use crate::kafka::client::group_offsets::{self, LAST_VERSION_BY_NAME, Offsets};
+use crate::kafka::client::network::{Completion, SendOptions};
+use crate::kafka::client::outbox::Outbox;
+use crate::protocol::node::{CallId, EventId, Exception, GroupMetadata, Reply};
+use crate::protocol::wire::ErrorCode;
 
 /// The errors that a commit throws as they are, although they are not retriable.
 const EXPECTED_ERRORS: [ErrorCode; 4] = [
@@ -24,7 +24,7 @@ const EXPECTED_ERRORS: [ErrorCode; 4] = [
 ];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(in crate::client::consumer) enum CommitKind {
+pub(in crate::kafka::client::consumer) enum CommitKind {
     Sync(CallId),
     Async(CallId),
     /// The auto-commit after every `auto.commit.interval.ms`.
@@ -70,7 +70,14 @@ pub(super) struct Commits {
 }
 
 impl Commits {
-    pub fn add(&mut self, kind: CommitKind, offsets: Offsets, timeout_ms: i64, deadline_ms: i64, outbox: &Outbox<'_>) {
+    pub(crate) fn add(
+        &mut self,
+        kind: CommitKind,
+        offsets: Offsets,
+        timeout_ms: i64,
+        deadline_ms: i64,
+        outbox: &Outbox<'_>,
+    ) {
         let called_by = outbox.event();
         let commit = Commit {
             kind,
@@ -86,22 +93,22 @@ impl Commits {
     }
 
     /// Forgets the commits of one kind, and returns whether there were any. A request that was sent still takes effect.
-    pub fn cancel(&mut self, kind: CommitKind) -> bool {
+    pub(crate) fn cancel(&mut self, kind: CommitKind) -> bool {
         let was_pending = self.has(kind);
         self.pending.retain(|_, commit| commit.kind != kind);
         was_pending
     }
 
-    pub fn has(&self, kind: CommitKind) -> bool {
+    pub(crate) fn has(&self, kind: CommitKind) -> bool {
         self.pending.values().any(|commit| commit.kind == kind)
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.pending.is_empty()
     }
 
     /// Commits all positions, if `enable.auto.commit` is set.
-    pub fn auto_commit(&mut self, kind: CommitKind, deadline_ms: i64, cx: &Context<'_, '_>) {
+    pub(crate) fn auto_commit(&mut self, kind: CommitKind, deadline_ms: i64, cx: &Context<'_, '_>) {
         let offsets = cx.subscription.positions();
         if cx.config.enable_auto_commit && !offsets.is_empty() {
             // The exception of an auto-commit reaches nobody, so it needs no timeout to name.
@@ -112,7 +119,7 @@ impl Commits {
 
     /// Like `auto_commit`. The classic consumer does this with `commitAsync()`, which calls the interceptors even
     /// without offsets.
-    pub fn auto_commit_in_poll(&mut self, kind: CommitKind, deadline_ms: i64, cx: &mut Context<'_, '_>) {
+    pub(crate) fn auto_commit_in_poll(&mut self, kind: CommitKind, deadline_ms: i64, cx: &mut Context<'_, '_>) {
         self.auto_commit(kind, deadline_ms, cx);
 
         let is_empty = cx.config.enable_auto_commit && !self.has(kind);
@@ -120,17 +127,16 @@ impl Commits {
             && cx.config.protocol == GroupProtocol::Classic
             && let Some(watcher) = self.watcher
         {
-            cx.outbox
-                .reply(&[], watcher, ExtendedReply::Offsets(Vec::new()).into());
+            cx.outbox.reply(&[], watcher, Reply::CommittedOffsets(Vec::new()));
         }
     }
 
-    pub fn restart_interval(&mut self, cx: &Context<'_, '_>) {
+    pub(crate) fn restart_interval(&mut self, cx: &Context<'_, '_>) {
         self.next_periodic_ms = cx.after(cx.config.auto_commit_interval_ms);
     }
 
     /// Starts the periodic auto-commit if its interval has elapsed, and returns whether it had.
-    pub fn auto_commit_if_due(&mut self, cx: &mut Context<'_, '_>) -> bool {
+    pub(crate) fn auto_commit_if_due(&mut self, cx: &mut Context<'_, '_>) -> bool {
         let due = cx.config.enable_auto_commit && !self.has(CommitKind::Periodic) && cx.reached(self.next_periodic_ms);
         if due {
             self.restart_interval(cx);
@@ -139,7 +145,7 @@ impl Commits {
         due
     }
 
-    pub fn run_callbacks(&mut self, outbox: &mut Outbox<'_>) {
+    pub(crate) fn run_callbacks(&mut self, outbox: &mut Outbox<'_>) {
         for Callback { call, reply, cause } in self.callbacks.drain(..) {
             outbox.reply(&[cause], call, reply);
         }
@@ -147,7 +153,7 @@ impl Commits {
 
     /// Sends the pending commits in order, and finishes those that are empty or have timed out. A commit that cannot be
     /// sent yet blocks the later ones. `member` is absent for a consumer with a manual assignment.
-    pub fn send(&mut self, member: Option<&dyn Membership>, cx: &mut Context<'_, '_>) {
+    pub(crate) fn send(&mut self, member: Option<&dyn Membership>, cx: &mut Context<'_, '_>) {
         let mut is_blocked = false;
         for id in self.pending.keys().copied().collect::<Vec<_>>() {
             let is_oldest = self.pending.keys().next() == Some(&id);
@@ -181,7 +187,13 @@ impl Commits {
         }
     }
 
-    pub fn on_response(&mut self, id: u64, done: &Completion, member: &mut dyn Membership, cx: &mut Context<'_, '_>) {
+    pub(crate) fn on_response(
+        &mut self,
+        id: u64,
+        done: &Completion,
+        member: &mut dyn Membership,
+        cx: &mut Context<'_, '_>,
+    ) {
         let Err(error) = group_offsets::commit_result(done) else { return self.finish(id, Ok(()), cx.outbox) };
         cx.coordinator.on_error(done.node, error);
 
@@ -206,7 +218,7 @@ impl Commits {
     }
 
     /// Fails each `commitAsync()` that has waited for a lookup of the coordinator, or for the connection to it.
-    pub fn fail_unsent_async(&mut self, cause: &Exception, outbox: &mut Outbox<'_>) {
+    pub(crate) fn fail_unsent_async(&mut self, cause: &Exception, outbox: &mut Outbox<'_>) {
         let is_unsent_async = |commit: &Commit| {
             matches!(commit.kind, CommitKind::Async(_))
                 && commit.sent_generation.is_none()
@@ -218,7 +230,7 @@ impl Commits {
         }
     }
 
-    pub fn fail_all(&mut self, failure: &Exception, outbox: &mut Outbox<'_>) {
+    pub(crate) fn fail_all(&mut self, failure: &Exception, outbox: &mut Outbox<'_>) {
         for id in self.pending.keys().copied().collect::<Vec<_>>() {
             self.finish(id, Err(failure.clone()), outbox);
         }
@@ -252,7 +264,7 @@ impl Commits {
         }
 
         let offsets = commit.offsets.clone().into_iter().collect();
-        outbox.reply(&[commit.called_by], watcher, ExtendedReply::Offsets(offsets).into());
+        outbox.reply(&[commit.called_by], watcher, Reply::CommittedOffsets(offsets));
     }
 }
 

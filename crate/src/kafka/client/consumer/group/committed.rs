@@ -3,27 +3,25 @@
 //! Requests set `requireStable`, so they are retried while a transaction has offsets pending (KIP-447).
 
 use super::{Context, GroupRequest};
-use crate::client::config::GroupProtocol;
-use crate::client::consumer::subscription::{FetchState, Position, StartCause};
-use crate::client::exceptions::timeout;
-use crate::client::group_offsets::{self, LAST_VERSION_BY_NAME, Offsets};
-use crate::client::logger::Logger;
-use crate::client::network::{Completion, SendOptions};
-use crate::client::outbox::Outbox;
-use crate::client::topics;
-use crate::node::{CallId, EventId, Exception, ExtendedReply, Note, Reply, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::client::config::GroupProtocol;
+use crate::kafka::client::consumer::subscription::{FetchState, Position, StartCause};
+use crate::kafka::client::exceptions::timeout;
+use crate::kafka::client::group_offsets::{self, LAST_VERSION_BY_NAME, Offsets};
+use crate::kafka::client::logger::Logger;
+use crate::kafka::client::network::{Completion, SendOptions};
+use crate::kafka::client::outbox::Outbox;
+use crate::kafka::client::topics;
+use crate::protocol::node::{CallId, EventId, Exception, Note, Reply, TopicPartition};
+use crate::protocol::wire::ErrorCode;
 
 /// The errors that are thrown as they are, although they are not retriable.
 const EXPECTED_ERRORS: [ErrorCode; 2] = [ErrorCode::TOPIC_AUTHORIZATION_FAILED, ErrorCode::UNSUPPORTED_VERSION];
 
 /// A `committed()` that has not returned.
 #[derive(Debug, Clone, Copy)]
-pub(in crate::client::consumer) struct CommittedCall {
+pub(in crate::kafka::client::consumer) struct CommittedCall {
     pub call: CallId,
-    /// Whether the reply includes leader epochs and metadata.
-    pub is_extended: bool,
     pub timeout_ms: i64,
 }
 
@@ -45,7 +43,7 @@ pub(super) struct OffsetFetches {
 }
 
 impl OffsetFetches {
-    pub fn add(&mut self, call: Option<CommittedCall>, partitions: Vec<TopicPartition>, cx: &Context<'_, '_>) {
+    pub(crate) fn add(&mut self, call: Option<CommittedCall>, partitions: Vec<TopicPartition>, cx: &Context<'_, '_>) {
         let deadline_ms = call.map_or(i64::MAX, |call| cx.after(call.timeout_ms));
         let called_by = cx.outbox.event();
         let fetch = OffsetFetch { call, partitions, in_flight: false, not_before_ms: i64::MIN, deadline_ms, called_by };
@@ -53,12 +51,12 @@ impl OffsetFetches {
         self.next_id += 1;
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.pending.is_empty()
     }
 
     /// Returns whether the call was pending.
-    pub fn cancel(&mut self, call: CallId) -> bool {
+    pub(crate) fn cancel(&mut self, call: CallId) -> bool {
         let before = self.pending.len();
         self.pending
             .retain(|_, fetch| fetch.call.is_none_or(|pending| pending.call != call));
@@ -66,7 +64,7 @@ impl OffsetFetches {
     }
 
     /// Requests the offsets of the assigned partitions that have no position.
-    pub fn initialize_positions(&mut self, cx: &Context<'_, '_>) {
+    pub(crate) fn initialize_positions(&mut self, cx: &Context<'_, '_>) {
         let partitions = cx.subscription.in_state(FetchState::Initializing);
         let is_initializing = self.pending.values().any(|fetch| fetch.call.is_none());
         if !partitions.is_empty() && !is_initializing {
@@ -75,12 +73,12 @@ impl OffsetFetches {
     }
 
     /// Drops the requests for positions: their responses may predate the last commit of a partition's previous owner.
-    pub fn on_assignment_changed(&mut self) {
+    pub(crate) fn on_assignment_changed(&mut self) {
         self.pending.retain(|_, fetch| fetch.call.is_some());
     }
 
     /// Fails the calls that have timed out, and sends the requests that are due.
-    pub fn send(&mut self, cx: &mut Context<'_, '_>) {
+    pub(crate) fn send(&mut self, cx: &mut Context<'_, '_>) {
         self.pending.retain(|id, fetch| {
             if let Some(CommittedCall { call, timeout_ms, .. }) = fetch.call
                 && cx.reached(fetch.deadline_ms)
@@ -109,7 +107,12 @@ impl OffsetFetches {
     }
 
     /// Handles an OffsetFetch response. If it returns an error, the next `poll()` throws it.
-    pub fn on_response(&mut self, id: u64, done: &Completion, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
+    pub(crate) fn on_response(
+        &mut self,
+        id: u64,
+        done: &Completion,
+        cx: &mut Context<'_, '_>,
+    ) -> Result<(), Exception> {
         let Some(fetch) = self.pending.remove(&id) else { return Ok(()) };
 
         let fatal_exception = |error| cx.fatal_exception(error, &EXPECTED_ERRORS, "in fetch offset response");
@@ -119,10 +122,9 @@ impl OffsetFetches {
                 self.pending
                     .insert(id, OffsetFetch { in_flight: false, not_before_ms: cx.retry_at_ms(), ..fetch });
             }
-            (result, Some(CommittedCall { call, is_extended, .. })) => {
+            (result, Some(CommittedCall { call, .. })) => {
                 let reply = match result {
-                    Ok(offsets) if is_extended => ExtendedReply::Offsets(offsets.into_iter().collect()).into(),
-                    Ok(offsets) => group_offsets::reply(offsets),
+                    Ok(offsets) => Reply::CommittedOffsets(offsets.into_iter().collect()),
                     Err(error) => Reply::Failed(fatal_exception(error)),
                 };
                 cx.outbox.reply(&[fetch.called_by], call, reply);
@@ -132,7 +134,7 @@ impl OffsetFetches {
         Ok(())
     }
 
-    pub fn fail_all(&mut self, failure: &Exception, outbox: &mut Outbox<'_>) {
+    pub(crate) fn fail_all(&mut self, failure: &Exception, outbox: &mut Outbox<'_>) {
         let pending = std::mem::take(&mut self.pending);
         for call in pending.into_values().filter_map(|fetch| fetch.call) {
             outbox.reply(&[], call.call, Reply::Failed(failure.clone()));

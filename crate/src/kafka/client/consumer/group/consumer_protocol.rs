@@ -9,19 +9,19 @@
 use super::membership::{LeaveRequest, Membership, Step};
 use super::subscribed::Subscribed;
 use super::{Context, GroupRequest, heartbeat};
-use crate::client::config::GroupProtocol;
-use crate::client::exceptions::{exception, exception_with};
-use crate::client::logger::Logger;
-use crate::client::metadata::Metadata;
-use crate::client::network::{Completion, SendOptions};
-use crate::client::topics;
-use crate::node::{Exception, GroupMetadata, RebalanceEvent, Rng, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::sorting::SharedSort;
-use crate::wire::messages::consumer_group_heartbeat::{
+use crate::basics::ordered::BTreeMap;
+use crate::basics::sorting::SharedSort;
+use crate::kafka::client::config::GroupProtocol;
+use crate::kafka::client::exceptions::{exception, exception_with};
+use crate::kafka::client::logger::Logger;
+use crate::kafka::client::metadata::Metadata;
+use crate::kafka::client::network::{Completion, SendOptions};
+use crate::kafka::client::topics;
+use crate::protocol::node::{Exception, GroupMetadata, RebalanceEvent, Rng, TopicPartition};
+use crate::protocol::wire::messages::consumer_group_heartbeat::{
     ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse, TopicPartitions,
 };
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 const JOIN_EPOCH: i32 = 0;
 const LEAVE_EPOCH: i32 = -1;
@@ -206,7 +206,7 @@ impl Membership for ConsumerMember {
 }
 
 impl ConsumerMember {
-    pub fn new(metadata: GroupMetadata, mut rng: Rng) -> ConsumerMember {
+    pub(crate) fn new(metadata: GroupMetadata, mut rng: Rng) -> ConsumerMember {
         // Some random values are not valid ids, and are drawn again.
         let member_id = loop {
             if let Some(id) = Uuid::from_random(rng.bytes16()) {

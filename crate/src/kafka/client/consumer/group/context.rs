@@ -1,16 +1,16 @@
 //! The parts of the consumer that the group code borrows for one step: configs, network, assignment and outbox.
 
 use super::GroupRequest;
-use crate::client::config::{ConsumerConfig, GroupConfig};
-use crate::client::consumer::subscription::Subscription;
-use crate::client::coordinator::Coordinator;
-use crate::client::exceptions::{exception, exception_with};
-use crate::client::network::{Network, Request, SendOptions};
-use crate::client::outbox::Outbox;
-use crate::node::{EventId, Exception};
-use crate::wire::{ErrorCode, Message};
+use crate::kafka::client::config::{ConsumerConfig, GroupConfig};
+use crate::kafka::client::consumer::subscription::Subscription;
+use crate::kafka::client::coordinator::Coordinator;
+use crate::kafka::client::exceptions::{exception, exception_with};
+use crate::kafka::client::network::{Network, Request, SendOptions};
+use crate::kafka::client::outbox::Outbox;
+use crate::protocol::node::{EventId, Exception};
+use crate::protocol::wire::{ErrorCode, Message};
 
-pub(in crate::client::consumer) struct Context<'a, 'o> {
+pub(in crate::kafka::client::consumer) struct Context<'a, 'o> {
     pub config: &'a GroupConfig,
     pub consumer: &'a ConsumerConfig,
     pub coordinator: &'a mut Coordinator,
@@ -23,37 +23,37 @@ pub(in crate::client::consumer) struct Context<'a, 'o> {
 
 impl Context<'_, '_> {
     /// The time `interval_ms` from now. It is in the future even for an interval of zero.
-    pub fn after(&self, interval_ms: impl Into<i64>) -> i64 {
+    pub(crate) fn after(&self, interval_ms: impl Into<i64>) -> i64 {
         self.outbox.now_ms().saturating_add(interval_ms.into().max(1))
     }
 
-    pub fn retry_at_ms(&self) -> i64 {
+    pub(crate) fn retry_at_ms(&self) -> i64 {
         self.network.retry_at_ms(self.outbox)
     }
 
     /// See [`Network::reached`].
-    pub fn reached(&mut self, at_ms: i64) -> bool {
+    pub(crate) fn reached(&mut self, at_ms: i64) -> bool {
         self.network.reached(at_ms, self.outbox)
     }
 
     /// The coordinator's node id, if a request can be sent to it now. Otherwise starts to find it or to connect.
-    pub fn ready_coordinator(&mut self) -> Option<i32> {
+    pub(crate) fn ready_coordinator(&mut self) -> Option<i32> {
         self.coordinator.ready(self.network, self.outbox)
     }
 
     /// Like `ready_coordinator`, for a request that must not be sent before `at_ms`.
-    pub fn ready_coordinator_not_before(&mut self, at_ms: i64) -> Option<i32> {
+    pub(crate) fn ready_coordinator_not_before(&mut self, at_ms: i64) -> Option<i32> {
         if self.reached(at_ms) { self.ready_coordinator() } else { None }
     }
 
-    pub fn send(&mut self, options: SendOptions<'_>, request: GroupRequest, body: impl Message) {
+    pub(crate) fn send(&mut self, options: SendOptions<'_>, request: GroupRequest, body: impl Message) {
         self.network
             .submit(options, Request::Group(request), body, self.outbox);
     }
 
     /// What a call throws for an error of the coordinator that is not retried. Kafka reports any but the `expected`
     /// ones as a KafkaException, whose message has `source`.
-    pub fn fatal_exception(&self, error: ErrorCode, expected: &[ErrorCode], source: &str) -> Exception {
+    pub(crate) fn fatal_exception(&self, error: ErrorCode, expected: &[ErrorCode], source: &str) -> Exception {
         if error == ErrorCode::GROUP_AUTHORIZATION_FAILED {
             return exception_with(error, Some(&format!("Not authorized to access group: {}", self.config.group_id)));
         }
@@ -63,7 +63,7 @@ impl Context<'_, '_> {
         Exception::new("KafkaException", format!("Unexpected error {source}: {}", error.message()))
     }
 
-    pub fn rack(&self) -> Option<String> {
+    pub(crate) fn rack(&self) -> Option<String> {
         Some(self.consumer.client_rack.clone()).filter(|rack| !rack.is_empty())
     }
 }

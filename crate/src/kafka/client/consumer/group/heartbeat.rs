@@ -2,11 +2,13 @@
 //! the fields of ConsumerGroupHeartbeat, so for a share group these functions convert between the two.
 
 use super::{Context, GroupRequest};
-use crate::client::config::GroupProtocol;
-use crate::client::network::{Completion, SendOptions};
-use crate::wire::ErrorCode;
-use crate::wire::messages::consumer_group_heartbeat::{ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse};
-use crate::wire::messages::share::heartbeat::{ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse};
+use crate::kafka::client::config::GroupProtocol;
+use crate::kafka::client::network::{Completion, SendOptions};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::consumer_group_heartbeat::{
+    ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse,
+};
+use crate::protocol::wire::messages::share::heartbeat::{ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse};
 
 const CONSUMER_DISABLED: &str = "The cluster does not support the new CONSUMER group protocol. Set \
                                  group.protocol=classic on the consumer configs to revert to the CLASSIC protocol \

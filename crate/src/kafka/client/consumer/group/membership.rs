@@ -4,11 +4,11 @@ use std::fmt::Debug;
 
 use super::Context;
 use super::subscribed::Subscribed;
-use crate::client::network::Completion;
-use crate::node::{Exception, GroupMetadata, RebalanceEvent, TopicPartition};
-use crate::wire::ErrorCode;
-use crate::wire::messages::consumer_group_heartbeat::ConsumerGroupHeartbeatRequest;
-use crate::wire::messages::leave_group::LeaveGroupRequest;
+use crate::kafka::client::network::Completion;
+use crate::protocol::node::{Exception, GroupMetadata, RebalanceEvent, TopicPartition};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::consumer_group_heartbeat::ConsumerGroupHeartbeatRequest;
+use crate::protocol::wire::messages::leave_group::LeaveGroupRequest;
 
 /// A step of a rebalance that involves the application. It finishes before the next one is requested.
 #[derive(Debug)]
@@ -24,7 +24,7 @@ pub(super) enum Step {
 }
 
 impl Step {
-    pub fn release_if_any(event: RebalanceEvent, partitions: Vec<TopicPartition>) -> Step {
+    pub(crate) fn release_if_any(event: RebalanceEvent, partitions: Vec<TopicPartition>) -> Step {
         if partitions.is_empty() { Step::Continue } else { Step::Release(event, partitions) }
     }
 }

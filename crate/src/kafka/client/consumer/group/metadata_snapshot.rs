@@ -2,9 +2,9 @@
 //! they change (Kafka's ConsumerCoordinator.MetadataSnapshot).
 
 use super::Context;
-use crate::client::consumer::assignor::Partitions;
-use crate::client::metadata::Metadata;
-use crate::ordered::BTreeSet;
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::client::consumer::assignor::Partitions;
+use crate::kafka::client::metadata::Metadata;
 
 #[derive(Debug, Clone)]
 pub(super) struct MetadataSnapshot {
@@ -16,13 +16,13 @@ pub(super) struct MetadataSnapshot {
 }
 
 impl MetadataSnapshot {
-    pub fn of(topics: BTreeSet<String>, metadata: &Metadata) -> MetadataSnapshot {
+    pub(crate) fn of(topics: BTreeSet<String>, metadata: &Metadata) -> MetadataSnapshot {
         let partitions = partitions_of(&topics, metadata);
         MetadataSnapshot { topics, partitions, compared_version: metadata.update_version() }
     }
 
     /// Whether new metadata has other partitions. The racks of their replicas count only with `client.rack` (KIP-881).
-    pub fn is_outdated(&mut self, cx: &Context<'_, '_>) -> bool {
+    pub(crate) fn is_outdated(&mut self, cx: &Context<'_, '_>) -> bool {
         let metadata = &cx.network.metadata;
         if !metadata.is_current() || metadata.update_version() == self.compared_version {
             return false;

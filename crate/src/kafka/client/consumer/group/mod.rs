@@ -29,21 +29,23 @@ pub(super) use self::context::Context;
 use self::membership::{LeaveRequest, Membership, Step};
 pub(crate) use self::protocol::decode_assignment;
 use self::subscribed::Subscribed;
-use crate::client::config::{GroupConfig, GroupProtocol};
-use crate::client::exceptions::{exception, illegal_state, of_consumer_request};
-use crate::client::group_offsets::Offsets;
-use crate::client::logger::Logger;
-use crate::client::metadata::TopicScope;
-use crate::client::network::{Completion, Request, SendOptions};
-use crate::client::{POLL_TIMEOUT_REASON, topics};
-use crate::node::{CallId, EventId, Exception, GroupMetadata, RebalanceEvent, Reply, Rng, SubscribeTo, TopicPartition};
-use crate::wire::ErrorCode;
+use crate::kafka::client::config::{GroupConfig, GroupProtocol};
+use crate::kafka::client::exceptions::{exception, illegal_state, of_consumer_request};
+use crate::kafka::client::group_offsets::Offsets;
+use crate::kafka::client::logger::Logger;
+use crate::kafka::client::metadata::TopicScope;
+use crate::kafka::client::network::{Completion, Request, SendOptions};
+use crate::kafka::client::{POLL_TIMEOUT_REASON, topics};
+use crate::protocol::node::{
+    CallId, EventId, Exception, GroupMetadata, RebalanceEvent, Reply, Rng, SubscribeTo, TopicPartition,
+};
+use crate::protocol::wire::ErrorCode;
 
 const MUTUALLY_EXCLUSIVE: &str = "Subscription to topics, partitions and pattern are mutually exclusive";
 
 /// Matches a response from the coordinator with its request.
 #[derive(Debug, Clone, Copy)]
-pub(in crate::client) enum GroupRequest {
+pub(in crate::kafka::client) enum GroupRequest {
     /// JoinGroup, SyncGroup or a heartbeat, with the membership round in which it was sent.
     Membership(u64),
     Leave,
@@ -98,7 +100,7 @@ pub(super) struct Group {
 }
 
 impl Group {
-    pub fn new(config: &GroupConfig, rng: Rng) -> Group {
+    pub(crate) fn new(config: &GroupConfig, rng: Rng) -> Group {
         let metadata = GroupMetadata {
             group_instance_id: config.instance_id.clone(),
             ..GroupMetadata::new(config.group_id.clone())
@@ -121,15 +123,15 @@ impl Group {
         }
     }
 
-    pub fn start(&mut self, cx: &Context<'_, '_>) {
+    pub(crate) fn start(&mut self, cx: &Context<'_, '_>) {
         self.commits.restart_interval(cx);
     }
 
-    pub fn is_subscribed(&self) -> bool {
+    pub(crate) fn is_subscribed(&self) -> bool {
         self.subscribed.is_some()
     }
 
-    pub fn next_auto_commit_ms(&self) -> i64 {
+    pub(crate) fn next_auto_commit_ms(&self) -> i64 {
         self.commits.next_periodic_ms
     }
 
@@ -137,27 +139,27 @@ impl Group {
     ///
     /// With the consumer protocol, that is during the same `poll()`. Kafka's ApplicationEventProcessor unblocks the
     /// polling thread before `updateTimerAndMaybeCommit` reads the positions, so the commit can include its records.
-    pub fn expire_auto_commit(&mut self, cx: &mut Context<'_, '_>) {
+    pub(crate) fn expire_auto_commit(&mut self, cx: &mut Context<'_, '_>) {
         self.commits.next_periodic_ms = cx.outbox.now_ms();
         if cx.config.protocol == GroupProtocol::Consumer {
             self.commits.auto_commit_if_due(cx);
         }
     }
 
-    pub fn is_active(&self) -> bool {
+    pub(crate) fn is_active(&self) -> bool {
         self.member.is_active()
     }
 
-    pub fn is_leaving(&self) -> bool {
+    pub(crate) fn is_leaving(&self) -> bool {
         self.leaving.is_some()
     }
 
     /// Whether a call other than `poll()` needs the coordinator.
-    pub fn is_in_call(&self) -> bool {
+    pub(crate) fn is_in_call(&self) -> bool {
         self.is_leaving() || !self.commits.is_empty() || !self.offset_fetches.is_empty()
     }
 
-    pub fn in_listener(&self) -> bool {
+    pub(crate) fn in_listener(&self) -> bool {
         self.listener_call.is_some()
     }
 
@@ -169,32 +171,32 @@ impl Group {
 
     /// Whether `poll()` must return no records: positions must not advance between the commit before a rebalance and
     /// the revocation.
-    pub fn holds_records(&self) -> bool {
+    pub(crate) fn holds_records(&self) -> bool {
         self.commits.has(CommitKind::BeforeRelease)
     }
 
-    pub fn topics(&self) -> impl Iterator<Item = &String> {
+    pub(crate) fn topics(&self) -> impl Iterator<Item = &String> {
         self.subscribed.iter().flat_map(|subscribed| &subscribed.topics)
     }
 
-    pub fn pattern(&self) -> Option<String> {
+    pub(crate) fn pattern(&self) -> Option<String> {
         self.subscribed.as_ref()?.pattern.clone()
     }
 
-    pub fn has_matched_pattern(&self) -> bool {
+    pub(crate) fn has_matched_pattern(&self) -> bool {
         self.subscribed.as_ref().is_some_and(Subscribed::has_matched_pattern)
     }
 
-    pub fn enforce_rebalance(&mut self, reason: &str, cx: &mut Context<'_, '_>) {
+    pub(crate) fn enforce_rebalance(&mut self, reason: &str, cx: &mut Context<'_, '_>) {
         self.changed_by = cx.outbox.event();
         self.member.enforce_rebalance(reason, cx);
     }
 
-    pub fn metadata(&self) -> GroupMetadata {
+    pub(crate) fn metadata(&self) -> GroupMetadata {
         self.member.metadata().clone()
     }
 
-    pub fn subscribe(
+    pub(crate) fn subscribe(
         &mut self,
         to: SubscribeTo,
         has_listener: bool,
@@ -229,7 +231,7 @@ impl Group {
     }
 
     /// Called before `assign()` replaces the assignment.
-    pub fn before_manual_assignment(&mut self, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
+    pub(crate) fn before_manual_assignment(&mut self, cx: &mut Context<'_, '_>) -> Result<(), Exception> {
         if self.is_subscribed() {
             return Err(illegal_state(MUTUALLY_EXCLUSIVE));
         }
@@ -238,7 +240,13 @@ impl Group {
         Ok(())
     }
 
-    pub fn commit(&mut self, kind: CommitKind, offsets: Offsets, sync_timeout_ms: i64, cx: &mut Context<'_, '_>) {
+    pub(crate) fn commit(
+        &mut self,
+        kind: CommitKind,
+        offsets: Offsets,
+        sync_timeout_ms: i64,
+        cx: &mut Context<'_, '_>,
+    ) {
         let timeout_ms = match kind {
             CommitKind::Sync(_) => sync_timeout_ms,
             // It waits for a coordinator for as long as that takes.
@@ -252,17 +260,17 @@ impl Group {
         self.send_requests(cx);
     }
 
-    pub fn watch_commits(&mut self, call: CallId) {
+    pub(crate) fn watch_commits(&mut self, call: CallId) {
         self.commits.watcher = Some(call);
     }
 
     /// Forgets a `commitSync()` or `committed()`. Returns whether it was pending.
-    pub fn cancel(&mut self, call: CallId) -> bool {
+    pub(crate) fn cancel(&mut self, call: CallId) -> bool {
         self.commits.cancel(CommitKind::Sync(call)) || self.offset_fetches.cancel(call)
     }
 
     /// Makes `call` time out now, if it is a `close()`. It still calls the listener.
-    pub fn cut_close_short(&mut self, call: CallId, cx: &Context<'_, '_>) {
+    pub(crate) fn cut_close_short(&mut self, call: CallId, cx: &Context<'_, '_>) {
         if let Some(leaving) = &mut self.leaving
             && leaving.call == call
             && leaving.kind == LeaveKind::Close
@@ -271,17 +279,17 @@ impl Group {
         }
     }
 
-    pub fn committed(&mut self, call: CommittedCall, partitions: Vec<TopicPartition>, cx: &Context<'_, '_>) {
+    pub(crate) fn committed(&mut self, call: CommittedCall, partitions: Vec<TopicPartition>, cx: &Context<'_, '_>) {
         self.offset_fetches.add(Some(call), partitions, cx);
     }
 
-    pub fn initialize_positions(&mut self, cx: &mut Context<'_, '_>) {
+    pub(crate) fn initialize_positions(&mut self, cx: &mut Context<'_, '_>) {
         self.offset_fetches.initialize_positions(cx);
         self.offset_fetches.send(cx);
     }
 
     /// Ends the call of the rebalance listener, if there is one, and unassigns the partitions that it has released.
-    pub fn listener_returned(&mut self, cx: &mut Context<'_, '_>) {
+    pub(crate) fn listener_returned(&mut self, cx: &mut Context<'_, '_>) {
         let Some(ListenerCall { released, was_member }) = self.listener_call.take() else { return };
         // With the consumer protocol, a member that is expelled during a revocation also loses those partitions.
         let is_overtaken = was_member && !self.member.is_active() && cx.config.protocol == GroupProtocol::Consumer;
@@ -293,14 +301,14 @@ impl Group {
     }
 
     /// Stops calling the listener, for a shutdown in which no program is left to return from it.
-    pub fn remove_listener(&mut self) {
+    pub(crate) fn remove_listener(&mut self) {
         if let Some(subscribed) = &mut self.subscribed {
             subscribed.has_listener = false;
         }
     }
 
     /// Starts an `unsubscribe()` or `close()`. Only `close()` auto-commits first, and waits for the pending commits.
-    pub fn begin_leave(&mut self, call: CallId, kind: LeaveKind, timeout_ms: i64, cx: &mut Context<'_, '_>) {
+    pub(crate) fn begin_leave(&mut self, call: CallId, kind: LeaveKind, timeout_ms: i64, cx: &mut Context<'_, '_>) {
         let deadline_ms = cx.after(timeout_ms.min(cx.consumer.connection.request_timeout_ms));
         // Leaving does not wait for a listener that is still running.
         self.listener_returned(cx);
@@ -314,7 +322,7 @@ impl Group {
         self.leaving = Some(Leaving { call, kind, called_by: cx.outbox.event(), deadline_ms });
     }
 
-    pub fn on_response(&mut self, done: &Completion, cx: &mut Context<'_, '_>) {
+    pub(crate) fn on_response(&mut self, done: &Completion, cx: &mut Context<'_, '_>) {
         let result = match done.request {
             Request::Group(GroupRequest::Membership(round)) => {
                 self.changed_by = cx.outbox.event();
@@ -348,7 +356,7 @@ impl Group {
 
     /// Sends requests and takes steps until none is possible. `poll` is the running `poll()`, if there is one. Returns
     /// the `unsubscribe()` or `close()` in progress once it has finished.
-    pub fn advance(&mut self, poll: Option<CallId>, cx: &mut Context<'_, '_>) -> Option<Leaving> {
+    pub(crate) fn advance(&mut self, poll: Option<CallId>, cx: &mut Context<'_, '_>) -> Option<Leaving> {
         // The time that the listener takes counts towards max.poll.interval.ms, so the interval does not restart then.
         if poll.is_some() && !self.in_listener() {
             self.poll_deadline_ms = cx.after(cx.config.max_poll_interval_ms);

@@ -3,16 +3,16 @@
 
 use bytes::{Buf, BufMut, Bytes};
 
-use crate::client::config::Assignor;
-use crate::client::consumer::assignor::Member;
-use crate::client::topics::{flatten, indexes_by_topic};
-use crate::node::TopicPartition;
-use crate::wire::WireError;
-use crate::wire::messages::consumer_protocol::{
+use crate::kafka::client::config::Assignor;
+use crate::kafka::client::consumer::assignor::Member;
+use crate::kafka::client::topics::{flatten, indexes_by_topic};
+use crate::protocol::node::TopicPartition;
+use crate::protocol::wire::WireError;
+use crate::protocol::wire::messages::consumer_protocol::{
     self, AssignmentTopicPartition, ConsumerProtocolAssignment, ConsumerProtocolSubscription,
 };
-use crate::wire::messages::join_group::JoinGroupResponseMember;
-use crate::wire::prefixed::{decode_versioned, encode_versioned};
+use crate::protocol::wire::messages::join_group::JoinGroupResponseMember;
+use crate::protocol::wire::prefixed::{decode_versioned, encode_versioned};
 
 /// The version of the subscriptions and assignments that this client writes.
 const VERSION: i16 = 3;

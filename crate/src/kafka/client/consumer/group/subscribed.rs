@@ -2,12 +2,12 @@
 
 use regex_lite::Regex;
 
-use crate::client::config::{GroupConfig, GroupProtocol};
-use crate::client::exceptions::{illegal_argument, illegal_state};
-use crate::client::metadata::Metadata;
-use crate::node::pattern::whole_name_regex;
-use crate::node::{Exception, SubscribeTo};
-use crate::ordered::BTreeSet;
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::client::config::{GroupConfig, GroupProtocol};
+use crate::kafka::client::exceptions::{illegal_argument, illegal_state};
+use crate::kafka::client::metadata::Metadata;
+use crate::protocol::node::pattern::whole_name_regex;
+use crate::protocol::node::{Exception, SubscribeTo};
 
 #[derive(Debug, Clone)]
 pub(super) struct Subscribed {
@@ -22,7 +22,7 @@ pub(super) struct Subscribed {
 }
 
 impl Subscribed {
-    pub fn new(to: SubscribeTo, has_listener: bool, config: &GroupConfig) -> Result<Subscribed, Exception> {
+    pub(crate) fn new(to: SubscribeTo, has_listener: bool, config: &GroupConfig) -> Result<Subscribed, Exception> {
         // With the consumer protocol, the coordinator evaluates a pattern unless the application asks otherwise.
         let client_matches_pattern =
             config.protocol == GroupProtocol::Classic || matches!(to, SubscribeTo::ClientPattern(_));
@@ -52,7 +52,7 @@ impl Subscribed {
     }
 
     /// Matches the pattern again if the metadata has changed.
-    pub fn refresh(&mut self, metadata: &Metadata, exclude_internal: bool) {
+    pub(crate) fn refresh(&mut self, metadata: &Metadata, exclude_internal: bool) {
         let Some(regex) = &self.regex else { return };
         let version = Some(metadata.update_version());
         if !metadata.is_current() || self.matched_version == version {
@@ -70,15 +70,15 @@ impl Subscribed {
     }
 
     /// Whether `topics` are those that the consumer itself has matched against its pattern.
-    pub fn has_matched_pattern(&self) -> bool {
+    pub(crate) fn has_matched_pattern(&self) -> bool {
         self.matched_version.is_some()
     }
 
-    pub fn pattern_for_coordinator(&self) -> Option<String> {
+    pub(crate) fn pattern_for_coordinator(&self) -> Option<String> {
         if self.regex.is_some() { None } else { self.pattern.clone() }
     }
 
-    pub fn includes(&self, topic: &str) -> bool {
+    pub(crate) fn includes(&self, topic: &str) -> bool {
         self.topics.contains(topic) || self.regex.as_ref().is_some_and(|regex| regex.is_match(topic))
     }
 }

@@ -14,12 +14,12 @@
 use super::ShareConsumer;
 use super::acquisition::Acquisition;
 use super::session::{FINAL_EPOCH, add_partition, session_with};
-use crate::client::exceptions::{exception, exception_with};
-use crate::client::network::{Completion, Request, SendOptions};
-use crate::client::outbox::Outbox;
-use crate::node::{CallId, EventId, Exception, ExtendedReply, Reply};
-use crate::wire::messages::share::fetch::{FetchTopic, ShareAcknowledgeRequest, ShareAcknowledgeResponse};
-use crate::wire::{ErrorCode, Uuid};
+use crate::kafka::client::exceptions::{exception, exception_with};
+use crate::kafka::client::network::{Completion, Request, SendOptions};
+use crate::kafka::client::outbox::Outbox;
+use crate::protocol::node::{CallId, EventId, Exception, Reply};
+use crate::protocol::wire::messages::share::fetch::{FetchTopic, ShareAcknowledgeRequest, ShareAcknowledgeResponse};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 /// Kafka's DisconnectException has no error code, so a ShareAcknowledge without a response reports this one.
 const DISCONNECTED: ErrorCode = ErrorCode::UNKNOWN_SERVER_ERROR;
@@ -60,8 +60,8 @@ impl Pending {
     }
 
     /// The reply that reports the outcome of these acknowledgements to the watcher.
-    pub fn result(&self, failure: Option<Exception>) -> Reply {
-        Reply::Extended(ExtendedReply::Acknowledged {
+    pub(crate) fn result(&self, failure: Option<Exception>) -> Reply {
+        Reply::Acknowledged {
             partition: self.acquisition.source.partition.clone(),
             topic_id: self.acquisition.source.topic_id,
             offsets: self
@@ -71,10 +71,10 @@ impl Pending {
                 .collect(),
             failure,
             commit: if let CommitKind::Sync(call) = self.kind { Some(call) } else { None },
-        })
+        }
     }
 
-    pub fn needs_own_request(&self) -> bool {
+    pub(crate) fn needs_own_request(&self) -> bool {
         self.kind != CommitKind::WithFetch
     }
 }

@@ -12,13 +12,13 @@ use std::collections::VecDeque;
 
 use bytes::Bytes;
 
-use crate::client::config::ConsumerConfig;
-use crate::client::consumer::completed_fetch::{check_crc, read_records};
-use crate::client::topics;
-use crate::node::{AcknowledgeType, ConsumerRecord, EventId, Exception, FetchedBatch, TopicPartition};
-use crate::record::{Batch, Batches};
-use crate::wire::Uuid;
-use crate::wire::messages::share::fetch::{AcknowledgementBatch, AcquiredRecords};
+use crate::kafka::client::config::ConsumerConfig;
+use crate::kafka::client::consumer::completed_fetch::{check_crc, read_records};
+use crate::kafka::client::topics;
+use crate::protocol::node::{AcknowledgeType, ConsumerRecord, EventId, Exception, FetchedBatch, TopicPartition};
+use crate::protocol::record::{Batch, Batches};
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::messages::share::fetch::{AcknowledgementBatch, AcquiredRecords};
 
 /// The acknowledge type of offsets without a record: markers, and what compaction has removed.
 const GAP: i8 = 0;
@@ -33,7 +33,7 @@ pub(super) struct Source {
 }
 
 impl Source {
-    pub fn is_partition(&self, topic_id: Uuid, index: i32) -> bool {
+    pub(crate) fn is_partition(&self, topic_id: Uuid, index: i32) -> bool {
         self.topic_id == topic_id && self.partition.partition == index
     }
 }
@@ -68,7 +68,7 @@ impl Acquisition {
     }
 
     /// Reads a partition's data into one acquisition for each batch, because `poll()` never splits a batch.
-    pub fn read_all(
+    pub(crate) fn read_all(
         source: &Source,
         batches: Bytes,
         acquired: Vec<AcquiredRecords>,
@@ -161,17 +161,17 @@ impl Acquisition {
         self.failure = Some(Exception::new("KafkaException", message));
     }
 
-    pub fn is_empty(&self) -> bool {
+    pub(crate) fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
     /// Each record with its delivery count.
-    pub fn deliveries(&self) -> impl Iterator<Item = &(ConsumerRecord, i16)> {
+    pub(crate) fn deliveries(&self) -> impl Iterator<Item = &(ConsumerRecord, i16)> {
         self.entries.iter().filter_map(|entry| entry.delivery.as_ref())
     }
 
     /// Moves the offsets of `other` to the end, if they come from the same leader and keep the order.
-    pub fn try_append(&mut self, other: &mut Acquisition) -> bool {
+    pub(crate) fn try_append(&mut self, other: &mut Acquisition) -> bool {
         let ends = self.entries.last().zip(other.entries.first());
         let fits = self.source == other.source && ends.is_none_or(|(last, next)| last.last_offset < next.first_offset);
         if fits {
@@ -182,7 +182,7 @@ impl Acquisition {
     }
 
     /// Acknowledges the record at `offset`, replacing any earlier choice. Returns false if there is no such record.
-    pub fn acknowledge(&mut self, offset: i64, kind: AcknowledgeType) -> bool {
+    pub(crate) fn acknowledge(&mut self, offset: i64, kind: AcknowledgeType) -> bool {
         let index = self.entries.partition_point(|entry| entry.first_offset < offset);
         match self.entries.get_mut(index) {
             Some(entry) if entry.first_offset == offset && entry.delivery.is_some() => {
@@ -193,17 +193,17 @@ impl Acquisition {
         }
     }
 
-    pub fn accept_all(&mut self) {
+    pub(crate) fn accept_all(&mut self) {
         for entry in &mut self.entries {
             entry.acknowledge_type.get_or_insert(AcknowledgeType::Accept as i8);
         }
     }
 
-    pub fn is_acknowledged(&self) -> bool {
+    pub(crate) fn is_acknowledged(&self) -> bool {
         self.entries.iter().all(|entry| entry.acknowledge_type.is_some())
     }
 
-    pub fn take_acknowledged(&mut self) -> Acquisition {
+    pub(crate) fn take_acknowledged(&mut self) -> Acquisition {
         let entries = self
             .entries
             .extract_if(.., |entry| entry.acknowledge_type.is_some())
@@ -211,13 +211,13 @@ impl Acquisition {
         Acquisition { entries, ..Acquisition::new(&self.source, self.acquired_by) }
     }
 
-    pub fn has_renewals(&self) -> bool {
+    pub(crate) fn has_renewals(&self) -> bool {
         self.entries.iter().any(|entry| entry.acknowledge_type == Some(RENEW))
     }
 
     /// The records that the member still holds after the leader has confirmed these acknowledgements. Their type is
     /// cleared, because the application must acknowledge them again.
-    pub fn into_renewed(mut self, event: EventId) -> Option<Acquisition> {
+    pub(crate) fn into_renewed(mut self, event: EventId) -> Option<Acquisition> {
         self.entries
             .retain_mut(|entry| entry.acknowledge_type.take() == Some(RENEW));
         self.acquired_by = event;
@@ -225,7 +225,7 @@ impl Acquisition {
     }
 
     /// One batch for each run of consecutive offsets with the same type.
-    pub fn acknowledgement_batches(&self) -> Vec<AcknowledgementBatch> {
+    pub(crate) fn acknowledgement_batches(&self) -> Vec<AcknowledgementBatch> {
         let mut batches: Vec<AcknowledgementBatch> = Vec::new();
         for &Entry { first_offset, last_offset, acknowledge_type, .. } in &self.entries {
             let types = acknowledge_type.as_slice();

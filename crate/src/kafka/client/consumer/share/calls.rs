@@ -7,12 +7,12 @@
 use super::ShareConsumer;
 use super::acknowledgements::{CommitKind, Watcher};
 use super::acquisition::Acquisition;
-use crate::client::consumer::commands::{Started, millis};
-use crate::client::consumer::group::{Group, LeaveKind};
-use crate::client::exceptions::{illegal_state, timeout, wakeup};
-use crate::client::outbox::Outbox;
-use crate::node::{
-    AcknowledgeType, CallId, Command, Duration, EventId, Exception, ExtendedCommand, Reply, SubscribeTo, TopicPartition,
+use crate::kafka::client::consumer::commands::{Started, millis};
+use crate::kafka::client::consumer::group::{Group, LeaveKind};
+use crate::kafka::client::exceptions::{illegal_state, timeout, wakeup};
+use crate::kafka::client::outbox::Outbox;
+use crate::protocol::node::{
+    AcknowledgeType, CallId, Command, Duration, EventId, Exception, Reply, SubscribeTo, TopicPartition,
 };
 
 /// A `commitSync()` or `close()` that has not returned.
@@ -36,7 +36,7 @@ impl ShareConsumer {
     pub(super) fn start_call(&mut self, call: CallId, command: Command, outbox: &mut Outbox<'_>) -> Started {
         let is_leaving = self.close.is_some() || self.consumer.group().is_some_and(Group::is_leaving);
         let (command, timeout_ms) = match command {
-            Command::Extended(ExtendedCommand::WithTimeout { timeout, command }) => (*command, millis(timeout)),
+            Command::WithTimeout { timeout, command } => (*command, millis(timeout)),
             command => (command, self.consumer.config.default_api_timeout_ms),
         };
 
@@ -44,7 +44,7 @@ impl ShareConsumer {
             _ if self.consumer.closed => self.consumer.start_call(call, command, outbox),
             Command::Close { timeout } if !is_leaving => self.start_close(call, millis(timeout), outbox),
             Command::Shutdown if !is_leaving => self.start_close(call, i64::MAX, outbox),
-            Command::Extended(ExtendedCommand::Wakeup { call: blocked }) => {
+            Command::Wakeup { call: blocked } => {
                 // A blocked `commitSync()` is cancelled here, and a blocked `poll()` by the inner consumer.
                 if self.commit.take_if(|commit| commit.call == blocked).is_some() {
                     outbox.reply(&[], blocked, Reply::Failed(wakeup()));
@@ -60,8 +60,8 @@ impl ShareConsumer {
             }
             Command::Subscribe { to: SubscribeTo::Topics(_), listener: false }
             | Command::Unsubscribe
-            | Command::Extended(ExtendedCommand::Subscription) => self.consumer.start_call(call, command, outbox),
-            Command::Extended(ExtendedCommand::WatchCommits) => {
+            | Command::Subscription => self.consumer.start_call(call, command, outbox),
+            Command::WatchCommits => {
                 self.watcher = Some(Watcher { call, unreported: Vec::new() });
                 Ok(None)
             }

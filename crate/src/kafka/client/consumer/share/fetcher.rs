@@ -9,17 +9,17 @@ use super::ShareConsumer;
 use super::acknowledgements::{Outgoing, Pending};
 use super::acquisition::{Acquisition, Source};
 use super::session::session_with;
-use crate::client::consumer::fetch_errors::{STALE_METADATA_ERRORS, fetch_exception};
-use crate::client::consumer::group::Group;
-use crate::client::exceptions::{exception, of_consumer_request};
-use crate::client::metadata::{NewLeader, node_address};
-use crate::client::network::{Completion, Request, SendOptions};
-use crate::client::outbox::Outbox;
-use crate::disk::Slice;
-use crate::wire::messages::share::fetch::{
+use crate::kafka::client::consumer::fetch_errors::{STALE_METADATA_ERRORS, fetch_exception};
+use crate::kafka::client::consumer::group::Group;
+use crate::kafka::client::exceptions::{exception, of_consumer_request};
+use crate::kafka::client::metadata::{NewLeader, node_address};
+use crate::kafka::client::network::{Completion, Request, SendOptions};
+use crate::kafka::client::outbox::Outbox;
+use crate::protocol::disk::Slice;
+use crate::protocol::wire::messages::share::fetch::{
     LeaderIdAndEpoch, NodeEndpoint, PartitionData, ShareFetchRequest, ShareFetchResponse,
 };
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 impl ShareConsumer {
     /// Sends a ShareFetch to each leader that is ready. As in Kafka, none is sent while a commit is unfinished.

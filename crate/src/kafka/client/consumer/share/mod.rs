@@ -24,15 +24,15 @@ use self::calls::BlockingCall;
 use self::session::{Session, session_with};
 use super::Consumer;
 use super::group::Group;
-use crate::client::config::{ConsumerSettings, ShareConsumerSettings};
-use crate::client::drive::Driven;
-use crate::client::network::{Completion, Network, Request};
-use crate::client::outbox::Outbox;
-use crate::client::plugins::ConsumerPlugins;
-use crate::node::{CallId, Command, Exception, Reply, Rng};
+use crate::kafka::client::config::ShareConsumerConfig;
+use crate::kafka::client::drive::Driven;
+use crate::kafka::client::network::{Completion, Network, Request};
+use crate::kafka::client::outbox::Outbox;
+use crate::kafka::client::plugins::ConsumerPlugins;
+use crate::protocol::node::{CallId, Command, Exception, Reply, Rng};
 
 #[derive(Debug, Clone)]
-pub(in crate::client) struct ShareConsumer {
+pub(in crate::kafka::client) struct ShareConsumer {
     /// Provides the network, the group membership and the assignment. It never fetches.
     consumer: Consumer,
     /// Whether share.acknowledgement.mode is `explicit`.
@@ -100,11 +100,11 @@ impl Driven for ShareConsumer {
 }
 
 impl ShareConsumer {
-    pub fn new(name: &str, client_id: String, settings: ShareConsumerSettings, rng: &Rng) -> ShareConsumer {
+    pub(crate) fn new(name: &str, client_id: String, config: ShareConsumerConfig, rng: &Rng) -> ShareConsumer {
         ShareConsumer {
-            is_explicit: settings.is_explicit,
-            is_record_limit: settings.is_record_limit,
-            consumer: Consumer::new(name, client_id, consumer_settings(settings), ConsumerPlugins::default(), rng),
+            is_explicit: config.is_explicit,
+            is_record_limit: config.is_record_limit,
+            consumer: Consumer::new(name, client_id, config.consumer, ConsumerPlugins::default(), rng),
             sessions: Vec::new(),
             needs_records: false,
             acquiring_node: None,
@@ -119,17 +119,17 @@ impl ShareConsumer {
         }
     }
 
-    pub fn state(&self) -> super::ConsumerState {
+    pub(crate) fn state(&self) -> super::ConsumerState {
         super::ConsumerState { is_share: true, ..self.consumer.state() }
     }
 
     /// Applies new settings. The group id and the acknowledgement mode stay as they are.
-    pub fn configure(&mut self, settings: ShareConsumerSettings) {
-        self.is_record_limit = settings.is_record_limit;
-        self.consumer.configure(consumer_settings(settings));
+    pub(crate) fn configure(&mut self, config: ShareConsumerConfig) {
+        self.is_record_limit = config.is_record_limit;
+        self.consumer.configure(config.consumer);
     }
 
-    pub fn next_timeout_ms(&self) -> Option<i64> {
+    pub(crate) fn next_timeout_ms(&self) -> Option<i64> {
         self.consumer.next_timeout_ms()
     }
 
@@ -155,8 +155,4 @@ impl ShareConsumer {
     fn back_off(&mut self, node: i32, outbox: &Outbox<'_>) {
         session_with(&mut self.sessions, node).not_before_ms = self.consumer.network.retry_at_ms(outbox);
     }
-}
-
-fn consumer_settings(settings: ShareConsumerSettings) -> ConsumerSettings {
-    ConsumerSettings { group: Some(settings.group), ..settings.consumer.into() }
 }

@@ -1,8 +1,8 @@
 //! The share session with one node (Kafka's ShareSessionHandler). It has at most one request in flight.
 
 use super::acquisition::Source;
-use crate::wire::ErrorCode;
-use crate::wire::messages::share::fetch::{AcknowledgementBatch, FetchPartition, FetchTopic, ForgottenTopic};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::share::fetch::{AcknowledgementBatch, FetchPartition, FetchTopic, ForgottenTopic};
 
 const INITIAL_EPOCH: i32 = 0;
 pub(super) const FINAL_EPOCH: i32 = -1;
@@ -19,18 +19,18 @@ pub(super) struct Session {
 }
 
 impl Session {
-    pub fn is_open(&self) -> bool {
+    pub(crate) fn is_open(&self) -> bool {
         self.epoch != INITIAL_EPOCH
     }
 
     /// The next ShareFetch opens a new session.
-    pub fn reset(&mut self) {
+    pub(crate) fn reset(&mut self) {
         self.epoch = INITIAL_EPOCH;
         self.partitions.clear();
     }
 
     /// Advances or resets the session after a response. `error` is the response's top-level error.
-    pub fn on_response(&mut self, error: ErrorCode) {
+    pub(crate) fn on_response(&mut self, error: ErrorCode) {
         self.in_flight = false;
         match error {
             ErrorCode::SHARE_SESSION_NOT_FOUND
@@ -46,7 +46,7 @@ impl Session {
 
     /// Replaces the session's partitions. `topics` is the request so far, with the partitions that have
     /// acknowledgements. This adds the new partitions to it, and returns the partitions that the broker must forget.
-    pub fn update(&mut self, partitions: Vec<Source>, topics: &mut Vec<FetchTopic>) -> Vec<ForgottenTopic> {
+    pub(crate) fn update(&mut self, partitions: Vec<Source>, topics: &mut Vec<FetchTopic>) -> Vec<ForgottenTopic> {
         // Unless it forgets them, the broker keeps the old partitions, and adds any that the request names only to
         // acknowledge records.
         let mut kept_by_broker = topics.clone();

@@ -1,9 +1,9 @@
 //! Transactional calls that block for up to `max.block.ms`. A timeout ends the call, not the operation.
 
-use crate::client::exceptions::{illegal_state, timeout};
-use crate::client::network::Network;
-use crate::client::outbox::Outbox;
-use crate::node::{CallId, EventId, Exception, Reply};
+use crate::kafka::client::exceptions::{illegal_state, timeout};
+use crate::kafka::client::network::Network;
+use crate::kafka::client::outbox::Outbox;
+use crate::protocol::node::{CallId, EventId, Exception, Reply};
 
 pub(super) const SEND_OFFSETS_TIMEOUT: &str = "SendOffsetsToTransaction timed out - did not reach the coordinator or \
     receive the TxnOffsetCommit/AddOffsetsToTxn response within max.block.ms";
@@ -24,17 +24,17 @@ pub(super) struct Waiter {
 }
 
 impl Waiter {
-    pub fn new(call: CallId, max_block_ms: i64, outbox: &Outbox<'_>) -> Waiter {
+    pub(crate) fn new(call: CallId, max_block_ms: i64, outbox: &Outbox<'_>) -> Waiter {
         let deadline_ms = outbox.now_ms().saturating_add(max_block_ms);
         Waiter { call, max_block_ms, deadline_ms, called_by: outbox.event() }
     }
 
-    pub fn finish(self, result: Result<(), Exception>, outbox: &mut Outbox<'_>) {
+    pub(crate) fn finish(self, result: Result<(), Exception>, outbox: &mut Outbox<'_>) {
         outbox.reply(&[self.called_by], self.call, result.map_or_else(Reply::Failed, |()| Reply::Done));
     }
 
     /// Fails and removes the waiter in `slot` if its deadline has passed. `request` and `reason` are for the message.
-    pub fn expire(
+    pub(crate) fn expire(
         slot: &mut Option<Waiter>,
         request: &str,
         reason: &str,
@@ -56,7 +56,7 @@ pub(super) enum Operation {
 }
 
 impl Operation {
-    pub fn method(self) -> &'static str {
+    pub(crate) fn method(self) -> &'static str {
         match self {
             Operation::Init => "initTransactions",
             Operation::Commit => "commitTransaction",
@@ -75,12 +75,12 @@ pub(super) struct PendingOperation {
 }
 
 impl PendingOperation {
-    pub fn new(operation: Operation, waiter: Waiter) -> PendingOperation {
+    pub(crate) fn new(operation: Operation, waiter: Waiter) -> PendingOperation {
         PendingOperation { operation, waiter: Some(waiter), result: None }
     }
 
     /// Lets a repeated call wait for this operation, if the earlier call has timed out. Returns whether it does.
-    pub fn resume(&mut self, operation: Operation, waiter: Waiter) -> bool {
+    pub(crate) fn resume(&mut self, operation: Operation, waiter: Waiter) -> bool {
         let is_retry = self.operation == operation && self.waiter.is_none();
         if is_retry {
             self.waiter = Some(waiter);
@@ -89,7 +89,7 @@ impl PendingOperation {
     }
 
     /// The exception for a call of `method` while this operation is pending.
-    pub fn rejection_of(&self, method: &str) -> Exception {
+    pub(crate) fn rejection_of(&self, method: &str) -> Exception {
         illegal_state(format!(
             "Cannot attempt operation `{method}` because the previous call to `{}` timed out and must be retried",
             self.operation.method()
@@ -97,7 +97,7 @@ impl PendingOperation {
     }
 
     /// Replies to the waiting call with the result, or with a timeout. Returns true if it has delivered the result.
-    pub fn reply(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) -> bool {
+    pub(crate) fn reply(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) -> bool {
         if let (Some(waiter), Some(result)) = (self.waiter, &self.result) {
             waiter.finish(result.clone(), outbox);
             return true;

@@ -19,17 +19,16 @@ use std::collections::VecDeque;
 use self::calls::{Operation, PendingOperation, Waiter};
 use self::requests::TxnRequest;
 use super::idempotence::{ProducerIdAndEpoch, is_fatal};
-use crate::client::config::TransactionConfig;
-use crate::client::coordinator::{Coordinator, CoordinatorKey};
-use crate::client::exceptions::{self, exception_with, illegal_argument, illegal_state};
-use crate::client::group_offsets;
-use crate::client::network::Network;
-use crate::client::outbox::Outbox;
-use crate::node::{
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::client::config::TransactionConfig;
+use crate::kafka::client::coordinator::{Coordinator, CoordinatorKey};
+use crate::kafka::client::exceptions::{self, exception_with, illegal_argument, illegal_state};
+use crate::kafka::client::network::Network;
+use crate::kafka::client::outbox::Outbox;
+use crate::protocol::node::{
     CallId, EventId, Exception, GroupMetadata, OffsetAndMetadata, Reply, TopicPartition, TransactionCommand,
 };
-use crate::ordered::BTreeSet;
-use crate::wire::ErrorCode;
+use crate::protocol::wire::ErrorCode;
 
 /// The last Produce version of transaction.version 1. Later ones add their partitions to the transaction (KIP-890).
 const LAST_PRODUCE_VERSION_V1: i16 = 11;
@@ -104,7 +103,7 @@ pub(super) struct Transactions {
 }
 
 impl Transactions {
-    pub fn new(config: TransactionConfig) -> Transactions {
+    pub(crate) fn new(config: TransactionConfig) -> Transactions {
         Transactions {
             coordinator: Coordinator::new(CoordinatorKey::Transaction(config.transactional_id.clone())),
             config,
@@ -125,33 +124,33 @@ impl Transactions {
         }
     }
 
-    pub fn transactional_id(&self) -> String {
+    pub(crate) fn transactional_id(&self) -> String {
         self.config.transactional_id.clone()
     }
 
-    pub fn latest_produce_version(&self) -> i16 {
+    pub(crate) fn latest_produce_version(&self) -> i16 {
         if self.uses_v2 { i16::MAX } else { LAST_PRODUCE_VERSION_V1 }
     }
 
-    pub fn is_ending(&self) -> bool {
+    pub(crate) fn is_ending(&self) -> bool {
         matches!(self.state, State::Committing | State::Aborting)
     }
 
-    pub fn is_ongoing(&self) -> bool {
+    pub(crate) fn is_ongoing(&self) -> bool {
         self.is_ending() || matches!(self.state, State::InTransaction | State::AbortableError(_))
     }
 
-    pub fn is_fatal(&self) -> bool {
+    pub(crate) fn is_fatal(&self) -> bool {
         matches!(self.state, State::FatalError(_))
     }
 
     /// No batch is sent while a coordinator request is pending: its partition may not be in the transaction yet.
-    pub fn holds_batches(&self) -> bool {
+    pub(crate) fn holds_batches(&self) -> bool {
         self.request.is_some()
     }
 
     /// The exception for batches that were never sent, if they are to be discarded.
-    pub fn discard_reason(&self) -> Option<Exception> {
+    pub(crate) fn discard_reason(&self) -> Option<Exception> {
         match &self.state {
             State::AbortableError(error) | State::FatalError(error) => Some(error.clone()),
             State::Aborting => {
@@ -170,7 +169,7 @@ impl Transactions {
     }
 
     /// Starts a call. Unless it fails here, it replies within `max_block_ms`.
-    pub fn start_call(
+    pub(crate) fn start_call(
         &mut self,
         call: CallId,
         command: TransactionCommand,
@@ -186,7 +185,7 @@ impl Transactions {
             TransactionCommand::Begin => self.begin().map(|()| outbox.reply(&[], call, Reply::Done)),
             TransactionCommand::SendOffsets { offsets, group } => {
                 exceptions::check_offsets(&offsets)?;
-                self.send_offsets(call, group_offsets::without_epochs(&offsets), group, max_block_ms, outbox)
+                self.send_offsets(call, offsets, group, max_block_ms, outbox)
             }
         }
     }
@@ -197,7 +196,7 @@ impl Transactions {
         self.enter(State::InTransaction)
     }
 
-    pub fn send_offsets(
+    fn send_offsets(
         &mut self,
         call: CallId,
         offsets: Vec<(TopicPartition, OffsetAndMetadata)>,
@@ -299,7 +298,7 @@ impl Transactions {
     }
 
     /// Whether `send()` may append a record now. `partition` is absent if the accumulator has yet to choose it.
-    pub fn check_send(&self, topic: &str, partition: Option<i32>) -> Result<(), Exception> {
+    pub(crate) fn check_send(&self, topic: &str, partition: Option<i32>) -> Result<(), Exception> {
         self.check_no_error()?;
         self.check_no_pending_operation("send")?;
         let when = match &self.state {
@@ -312,7 +311,7 @@ impl Transactions {
         Err(illegal_state(format!("Cannot add partition {topic}-{partition} to transaction {when}")))
     }
 
-    pub fn add_partition(&mut self, partition: &TopicPartition, sent_by: EventId) {
+    pub(crate) fn add_partition(&mut self, partition: &TopicPartition, sent_by: EventId) {
         if self.uses_v2 {
             // The Produce request itself adds the partition.
             self.needs_end_txn = true;
@@ -323,13 +322,13 @@ impl Transactions {
     }
 
     /// Handles a `send()` that has failed with an ApiException before its record reached a batch.
-    pub fn on_record_rejected(&mut self, failure: &Exception, outbox: &mut Outbox<'_>) {
+    pub(crate) fn on_record_rejected(&mut self, failure: &Exception, outbox: &mut Outbox<'_>) {
         if matches!(self.state, State::InTransaction | State::AbortableError(_)) {
             self.on_batch_failed(failure, outbox);
         }
     }
 
-    pub fn on_batch_failed(&mut self, failure: &Exception, outbox: &mut Outbox<'_>) {
+    pub(crate) fn on_batch_failed(&mut self, failure: &Exception, outbox: &mut Outbox<'_>) {
         self.send_failed = true;
         if is_fatal(failure) {
             self.fail_fatally(failure.clone(), outbox);
@@ -350,7 +349,7 @@ impl Transactions {
         }
     }
 
-    pub fn fail_fatally(&mut self, error: Exception, outbox: &mut Outbox<'_>) {
+    pub(crate) fn fail_fatally(&mut self, error: Exception, outbox: &mut Outbox<'_>) {
         self.fail_offsets(&error, outbox);
         self.finish_operation(Err(error.clone()));
         self.state = State::FatalError(error);
@@ -370,7 +369,7 @@ impl Transactions {
     }
 
     /// Starts to abort an open transaction, because the producer is closing.
-    pub fn abort_on_close(&mut self) {
+    pub(crate) fn abort_on_close(&mut self) {
         if self.is_ongoing() && !self.is_ending() {
             self.state = State::Aborting;
         }
@@ -400,7 +399,7 @@ impl Transactions {
     }
 
     /// Replies to the calls that have finished or timed out.
-    pub fn reply(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) {
+    pub(crate) fn reply(&mut self, network: &mut Network, outbox: &mut Outbox<'_>) {
         if let Some(pending) = &mut self.pending_operation
             && pending.reply(network, outbox)
         {

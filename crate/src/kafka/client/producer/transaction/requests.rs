@@ -5,23 +5,23 @@
 //! transaction coordinator.
 
 use super::{State, Transactions};
-use crate::client::coordinator::{Coordinator, CoordinatorKey};
-use crate::client::exceptions::{check, exception};
-use crate::client::network::{Completion, Network, Request, SendOptions};
-use crate::client::outbox::Outbox;
-use crate::client::producer::idempotence::ProducerIdAndEpoch;
-use crate::client::producer::sender::INIT_PRODUCER_ID_LATEST;
-use crate::client::topics;
-use crate::node::{Exception, GroupMetadata, Note, OffsetAndMetadata, TopicPartition};
-use crate::record::NO_PRODUCER_ID;
-use crate::wire::ErrorCode;
-use crate::wire::messages::add_offsets_to_txn::{AddOffsetsToTxnRequest, AddOffsetsToTxnResponse};
-use crate::wire::messages::add_partitions_to_txn::{
+use crate::kafka::client::coordinator::{Coordinator, CoordinatorKey};
+use crate::kafka::client::exceptions::{check, exception};
+use crate::kafka::client::network::{Completion, Network, Request, SendOptions};
+use crate::kafka::client::outbox::Outbox;
+use crate::kafka::client::producer::idempotence::ProducerIdAndEpoch;
+use crate::kafka::client::producer::sender::INIT_PRODUCER_ID_LATEST;
+use crate::kafka::client::topics;
+use crate::protocol::node::{Exception, GroupMetadata, Note, OffsetAndMetadata, TopicPartition};
+use crate::protocol::record::NO_PRODUCER_ID;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::add_offsets_to_txn::{AddOffsetsToTxnRequest, AddOffsetsToTxnResponse};
+use crate::protocol::wire::messages::add_partitions_to_txn::{
     AddPartitionsToTxnRequest, AddPartitionsToTxnResponse, AddPartitionsToTxnTopic,
 };
-use crate::wire::messages::end_txn::{EndTxnRequest, EndTxnResponse};
-use crate::wire::messages::init_producer_id::{InitProducerIdRequest, InitProducerIdResponse};
-use crate::wire::messages::txn_offset_commit::{
+use crate::protocol::wire::messages::end_txn::{EndTxnRequest, EndTxnResponse};
+use crate::protocol::wire::messages::init_producer_id::{InitProducerIdRequest, InitProducerIdResponse};
+use crate::protocol::wire::messages::txn_offset_commit::{
     TxnOffsetCommitRequest, TxnOffsetCommitRequestPartition, TxnOffsetCommitRequestTopic, TxnOffsetCommitResponse,
 };
 
@@ -54,7 +54,7 @@ pub(super) enum TxnRequest {
 
 impl Transactions {
     /// Sends the next request if possible. `has_batches` means that batches are incomplete, which delays EndTxn.
-    pub fn send_request(&mut self, has_batches: bool, network: &mut Network, outbox: &mut Outbox<'_>) {
+    pub(crate) fn send_request(&mut self, has_batches: bool, network: &mut Network, outbox: &mut Outbox<'_>) {
         if self.in_flight {
             return;
         }
@@ -203,7 +203,7 @@ impl Transactions {
     }
 
     /// Handles a response. Returns the new producer id and epoch, if it has them. Sequences then restart at 0.
-    pub fn on_response(
+    pub(crate) fn on_response(
         &mut self,
         done: &Completion,
         network: &mut Network,

@@ -16,18 +16,18 @@
 use bytes::Bytes;
 
 use super::{ClassicGroup, ClassicMember};
-use crate::coordinator::RequestToken;
-use crate::coordinator::group::embedded::{common_protocols, protocols_of};
-use crate::coordinator::group::shard::Deadline;
-use crate::coordinator::group::{Client, Context, GroupResponse, Identity, millis};
-use crate::node::{Duration, GroupState, Note, RemovalReason, Rng};
-use crate::ordered::BTreeMap;
-use crate::wire::ErrorCode;
-use crate::wire::messages::group_records::ClassicProtocol;
-use crate::wire::messages::join_group::{JoinGroupRequest, JoinGroupResponse, JoinGroupResponseMember};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::coordinator::RequestToken;
+use crate::kafka::coordinator::group::embedded::{common_protocols, protocols_of};
+use crate::kafka::coordinator::group::shard::Deadline;
+use crate::kafka::coordinator::group::{Client, Context, GroupResponse, Identity, millis};
+use crate::protocol::node::{Duration, GroupState, Note, RemovalReason, Rng};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::group_records::ClassicProtocol;
+use crate::protocol::wire::messages::join_group::{JoinGroupRequest, JoinGroupResponse, JoinGroupResponseMember};
 
 /// The first version of JoinGroup in which a dynamic member obtains its id, and then joins with it (KIP-394).
-pub const MEMBER_ID_REQUIRED_VERSION: i16 = 4;
+pub(crate) const MEMBER_ID_REQUIRED_VERSION: i16 = 4;
 /// The first version of JoinGroup that can tell a returning static leader to keep the assignment (KIP-814).
 const SKIP_ASSIGNMENT_VERSION: i16 = 9;
 /// Kafka's limit on a new member's first join, which keeps clients that retry from piling up members.
@@ -37,14 +37,14 @@ const JOIN_EXTENSION_MIN_MS: i32 = 100;
 
 /// The first rebalance of an empty group waits for as long as members keep arriving (KIP-134).
 #[derive(Debug, Clone, Copy)]
-pub struct InitialDelay {
+pub(crate) struct InitialDelay {
     /// How much of the rebalance timeout is left after the current delay.
     remaining_ms: i32,
     /// Whether a member has joined during the current delay.
     member_arrived: bool,
 }
 
-pub fn join_error(member_id: &str, error: ErrorCode) -> GroupResponse {
+pub(crate) fn join_error(member_id: &str, error: ErrorCode) -> GroupResponse {
     let member_id = member_id.to_string();
     GroupResponse::Join(JoinGroupResponse { error_code: error.0, member_id, ..Default::default() })
 }
@@ -58,7 +58,7 @@ fn generate_member_id(prefix: &str, rng: &mut Rng) -> String {
 }
 
 impl ClassicMember {
-    pub fn new(client: &Client, request: &JoinGroupRequest) -> ClassicMember {
+    pub(crate) fn new(client: &Client, request: &JoinGroupRequest) -> ClassicMember {
         ClassicMember {
             instance_id: request.group_instance_id.clone(),
             client_id: client.id.clone(),
@@ -72,7 +72,13 @@ impl ClassicMember {
 }
 
 impl ClassicGroup {
-    pub fn join(&mut self, cx: &mut Context<'_>, token: RequestToken, client: &Client, request: &JoinGroupRequest) {
+    pub(crate) fn join(
+        &mut self,
+        cx: &mut Context<'_>,
+        token: RequestToken,
+        client: &Client,
+        request: &JoinGroupRequest,
+    ) {
         let member_id = &request.member_id;
         let member = ClassicMember::new(client, request);
         if !self.has_room_for(member_id, cx.shared.settings.classic_size_max) {
@@ -144,7 +150,7 @@ impl ClassicGroup {
     }
 
     /// Each member votes for its first protocol that all members support. A tie goes to the first name.
-    pub fn select_protocol(&self) -> Option<String> {
+    pub(crate) fn select_protocol(&self) -> Option<String> {
         let candidates = common_protocols(self.protocol_lists());
         let mut votes = BTreeMap::new();
         for protocols in self.protocol_lists() {
@@ -274,7 +280,7 @@ impl ClassicGroup {
     }
 
     /// Starts a rebalance, or advances the one in progress.
-    pub fn rebalance(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn rebalance(&mut self, cx: &mut Context<'_>) {
         self.begin_join_phase(cx);
         self.complete_join_if_ready(cx);
     }

@@ -5,15 +5,15 @@
 //! joined, but has not completed its first join phase.
 
 use super::{ClassicGroup, ClassicMember, join_error};
-use crate::coordinator::RequestToken;
-use crate::coordinator::group::shard::Deadline;
-use crate::coordinator::group::{Context, Identity, millis};
-use crate::node::{GroupState, Note, RemovalReason};
-use crate::wire::ErrorCode;
+use crate::kafka::coordinator::RequestToken;
+use crate::kafka::coordinator::group::shard::Deadline;
+use crate::kafka::coordinator::group::{Context, Identity, millis};
+use crate::protocol::node::{GroupState, Note, RemovalReason};
+use crate::protocol::wire::ErrorCode;
 
 impl ClassicGroup {
     /// Starts the sessions of a group that was loaded or converted.
-    pub fn activate(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn activate(&mut self, cx: &mut Context<'_>) {
         self.subscribed_topics = self.read_subscriptions();
         for member_id in self.members.keys() {
             self.renew_session(cx, member_id);
@@ -24,19 +24,24 @@ impl ClassicGroup {
     }
 
     /// Releases the requests and timers of a group that became a consumer group.
-    pub fn deactivate(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn deactivate(&mut self, cx: &mut Context<'_>) {
         self.fail_held_requests(cx, ErrorCode::REBALANCE_IN_PROGRESS);
         cx.cancel(self.phase_timer());
     }
 
-    pub fn heartbeat(&self, cx: &mut Context<'_>, identity: Identity<'_>, generation: i32) -> Result<(), ErrorCode> {
+    pub(crate) fn heartbeat(
+        &self,
+        cx: &mut Context<'_>,
+        identity: Identity<'_>,
+        generation: i32,
+    ) -> Result<(), ErrorCode> {
         self.check_generation(identity, generation)?;
         self.renew_session(cx, identity.member_id);
         if self.state == GroupState::PreparingRebalance { Err(ErrorCode::REBALANCE_IN_PROGRESS) } else { Ok(()) }
     }
 
     /// Handles LeaveGroup, and returns the result for each member.
-    pub fn leave(&mut self, cx: &mut Context<'_>, leaving: &[Identity<'_>]) -> Vec<ErrorCode> {
+    pub(crate) fn leave(&mut self, cx: &mut Context<'_>, leaving: &[Identity<'_>]) -> Vec<ErrorCode> {
         let mut errors = Vec::with_capacity(leaving.len());
         for identity in leaving {
             errors.push(self.leave_one(cx, *identity).err().unwrap_or(ErrorCode::NONE));
@@ -68,7 +73,7 @@ impl ClassicGroup {
 
     /// Removes a member whose session has timed out. A member cannot send heartbeats while its request is held, so its
     /// session does not expire then. A new member is the exception: its timer limits how long its first join may wait.
-    pub fn on_session_timeout(&mut self, cx: &mut Context<'_>, member_id: &str) {
+    pub(crate) fn on_session_timeout(&mut self, cx: &mut Context<'_>, member_id: &str) {
         let is_waiting = self.held_requests.contains_key(member_id) && !self.new_members.contains(member_id);
         let was_pending = self.pending_members.remove(member_id);
         if was_pending {
@@ -79,7 +84,7 @@ impl ClassicGroup {
         }
     }
 
-    pub fn renew_session(&self, cx: &mut Context<'_>, member_id: &str) {
+    pub(crate) fn renew_session(&self, cx: &mut Context<'_>, member_id: &str) {
         if let Some(member) = self.members.get(member_id) {
             cx.schedule(Deadline::Session.of(&self.id, member_id), millis(member.session_timeout_ms));
         }
@@ -101,13 +106,13 @@ impl ClassicGroup {
             .ok_or(ErrorCode::UNKNOWN_MEMBER_ID)
     }
 
-    pub fn check_generation(&self, identity: Identity<'_>, generation: i32) -> Result<(), ErrorCode> {
+    pub(crate) fn check_generation(&self, identity: Identity<'_>, generation: i32) -> Result<(), ErrorCode> {
         self.check_member(identity)?;
         if generation == self.generation { Ok(()) } else { Err(ErrorCode::ILLEGAL_GENERATION) }
     }
 
     /// Adds a member, which becomes the leader if the group has none.
-    pub fn insert_member(&mut self, member_id: String, member: ClassicMember) {
+    pub(crate) fn insert_member(&mut self, member_id: String, member: ClassicMember) {
         if let Some(instance_id) = &member.instance_id {
             self.static_members.insert(instance_id.clone(), member_id.clone());
         }

@@ -9,19 +9,19 @@ mod membership;
 mod sync;
 
 use bytes::Bytes;
-pub use join::{MEMBER_ID_REQUIRED_VERSION, join_error};
+pub(crate) use join::{MEMBER_ID_REQUIRED_VERSION, join_error};
 
 use super::Context;
 use super::embedded::{self, CONSUMER_PROTOCOL_TYPE};
 use super::record::GroupRecord;
 use super::shard::{Task, note_state};
-use crate::coordinator::RequestToken;
-use crate::node::{GroupState, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::messages::group_records::{ClassicProtocol, GroupMetadataValue, MemberMetadata};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::coordinator::RequestToken;
+use crate::protocol::node::{GroupState, TopicPartition};
+use crate::protocol::wire::messages::group_records::{ClassicProtocol, GroupMetadataValue, MemberMetadata};
 
 #[derive(Debug, Clone)]
-pub struct ClassicGroup {
+pub(crate) struct ClassicGroup {
     pub id: String,
     pub state: GroupState,
     /// When the state last changed. The offsets of an empty group expire from then.
@@ -49,7 +49,7 @@ pub struct ClassicGroup {
 }
 
 #[derive(Debug, Clone)]
-pub struct ClassicMember {
+pub(crate) struct ClassicMember {
     pub instance_id: Option<String>,
     pub client_id: String,
     pub client_host: String,
@@ -63,7 +63,7 @@ pub struct ClassicMember {
 impl ClassicMember {
     /// The member's metadata for the protocol `protocol_name`. If the member does not support that protocol, which can
     /// happen while a rebalance changes protocols, returns the metadata for its preferred one.
-    pub fn subscription(&self, protocol_name: &Option<String>) -> Bytes {
+    pub(crate) fn subscription(&self, protocol_name: &Option<String>) -> Bytes {
         let selected = self
             .protocols
             .iter()
@@ -76,7 +76,7 @@ impl ClassicMember {
 }
 
 impl ClassicGroup {
-    pub fn new(id: String, now_ms: i64) -> ClassicGroup {
+    pub(crate) fn new(id: String, now_ms: i64) -> ClassicGroup {
         ClassicGroup {
             id,
             state: GroupState::Empty,
@@ -96,7 +96,7 @@ impl ClassicGroup {
         }
     }
 
-    pub fn from_record(id: String, value: GroupMetadataValue) -> ClassicGroup {
+    pub(crate) fn from_record(id: String, value: GroupMetadataValue) -> ClassicGroup {
         let mut group = ClassicGroup {
             state: if value.members.is_empty() { GroupState::Empty } else { GroupState::Stable },
             generation: value.generation,
@@ -126,7 +126,7 @@ impl ClassicGroup {
         group
     }
 
-    pub fn to_record(&self) -> GroupRecord {
+    pub(crate) fn to_record(&self) -> GroupRecord {
         let members = self.members.iter().map(|(id, member)| MemberMetadata {
             member_id: id.clone(),
             group_instance_id: member.instance_id.clone(),
@@ -152,7 +152,7 @@ impl ClassicGroup {
     }
 
     /// Whether the members are consumers, whose subscriptions and assignments the coordinator can decode.
-    pub fn is_of_consumers(&self) -> bool {
+    pub(crate) fn is_of_consumers(&self) -> bool {
         self.protocol_type == CONSUMER_PROTOCOL_TYPE
     }
 
@@ -169,11 +169,11 @@ impl ClassicGroup {
         Some(topics)
     }
 
-    pub fn partitions_of(&self, member: &ClassicMember) -> Vec<TopicPartition> {
+    pub(crate) fn partitions_of(&self, member: &ClassicMember) -> Vec<TopicPartition> {
         if self.is_of_consumers() { embedded::assigned_partitions(&member.assignment) } else { Vec::new() }
     }
 
-    pub fn on_phase_timeout(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn on_phase_timeout(&mut self, cx: &mut Context<'_>) {
         match self.state {
             GroupState::PreparingRebalance => self.on_join_timeout(cx),
             _ => self.on_sync_timeout(cx),

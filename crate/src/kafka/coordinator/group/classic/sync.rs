@@ -7,16 +7,16 @@
 use bytes::Bytes;
 
 use super::ClassicGroup;
-use crate::coordinator::RequestToken;
-use crate::coordinator::group::{Context, GroupResponse, Identity};
-use crate::node::{GroupState, Note, RemovalReason};
-use crate::wire::ErrorCode;
-use crate::wire::messages::sync_group::{SyncGroupRequest, SyncGroupRequestAssignment, SyncGroupResponse};
+use crate::kafka::coordinator::RequestToken;
+use crate::kafka::coordinator::group::{Context, GroupResponse, Identity};
+use crate::protocol::node::{GroupState, Note, RemovalReason};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::sync_group::{SyncGroupRequest, SyncGroupRequestAssignment, SyncGroupResponse};
 
 impl ClassicGroup {
     /// Handles SyncGroup. A stable group returns the member's assignment at once. Otherwise the request is held until
     /// the leader's request brings the assignments.
-    pub fn sync(
+    pub(crate) fn sync(
         &mut self,
         cx: &mut Context<'_>,
         token: RequestToken,

@@ -9,25 +9,25 @@
 //! member is filled up to a quota, which is its number of partitions. Otherwise partitions move, topic by topic, from
 //! the most loaded subscriber to the least loaded.
 
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::sorting::SharedSort;
-use crate::wire::Uuid;
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::basics::sorting::SharedSort;
+use crate::protocol::wire::Uuid;
 
 /// A topic id and a partition index.
-pub type PartitionId = (Uuid, i32);
-pub type Assignment = BTreeSet<PartitionId>;
+pub(crate) type PartitionId = (Uuid, i32);
+pub(crate) type Assignment = BTreeSet<PartitionId>;
 
 /// Kafka's limit on balancing passes. Each pass leaves a valid assignment.
 const BALANCING_PASSES_MAX: usize = 16;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Assignor {
+pub(crate) enum Assignor {
     Uniform,
     Range,
 }
 
 /// What an assignor knows about a member.
-pub struct MemberSpec<'a> {
+pub(crate) struct MemberSpec<'a> {
     pub instance_id: Option<&'a str>,
     /// The partition count of each subscribed topic.
     pub topics: BTreeMap<Uuid, i32>,
@@ -36,7 +36,7 @@ pub struct MemberSpec<'a> {
 
 impl Assignor {
     /// Accepts what `group.consumer.assignors` accepts: a short name or the name of Kafka's class.
-    pub fn parse(name: &str) -> Option<Assignor> {
+    pub(crate) fn parse(name: &str) -> Option<Assignor> {
         match name {
             "uniform" | "org.apache.kafka.coordinator.group.assignor.UniformAssignor" => Some(Assignor::Uniform),
             "range" | "org.apache.kafka.coordinator.group.assignor.RangeAssignor" => Some(Assignor::Range),
@@ -44,7 +44,7 @@ impl Assignor {
         }
     }
 
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Assignor::Uniform => "uniform",
             Assignor::Range => "range",
@@ -53,7 +53,7 @@ impl Assignor {
 
     /// Computes the target of each member. `members` are sorted by member id. In a homogeneous group they all have
     /// the same subscription.
-    pub fn assign(self, members: &[MemberSpec<'_>], is_homogeneous: bool) -> Vec<Assignment> {
+    pub(crate) fn assign(self, members: &[MemberSpec<'_>], is_homogeneous: bool) -> Vec<Assignment> {
         let mut plan = Plan::new(members);
         match self {
             Assignor::Range => plan.assign_ranges(members),
@@ -254,7 +254,7 @@ impl Plan {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::node::Rng;
+    use crate::protocol::node::Rng;
 
     #[test]
     fn uniform_assignments_of_different_subscriptions_are_complete_balanced_and_sticky() {

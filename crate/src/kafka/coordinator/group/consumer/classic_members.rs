@@ -10,18 +10,18 @@
 use std::sync::Arc;
 
 use super::{Assignment, Draft, Member, MemberState, ModernGroup, generate_member_id};
-use crate::coordinator::group::classic::{ClassicMember, MEMBER_ID_REQUIRED_VERSION, join_error};
-use crate::coordinator::group::embedded::{self, CONSUMER_PROTOCOL_TYPE};
-use crate::coordinator::group::shard::Deadline;
-use crate::coordinator::group::{ApiError, Client, Context, GroupResponse, GroupShard, Identity, millis};
-use crate::metadata::MetadataImage;
-use crate::node::{GroupState, RemovalReason};
-use crate::wire::ErrorCode;
-use crate::wire::messages::consumer_protocol::ConsumerProtocolSubscription;
-use crate::wire::messages::group_records::{ClassicMemberMetadata, ClassicProtocol};
-use crate::wire::messages::join_group::{JoinGroupRequest, JoinGroupResponse};
-use crate::wire::messages::sync_group::{SyncGroupRequest, SyncGroupResponse};
-use crate::wire::prefixed::decode_versioned;
+use crate::kafka::coordinator::group::classic::{ClassicMember, MEMBER_ID_REQUIRED_VERSION, join_error};
+use crate::kafka::coordinator::group::embedded::{self, CONSUMER_PROTOCOL_TYPE};
+use crate::kafka::coordinator::group::shard::Deadline;
+use crate::kafka::coordinator::group::{ApiError, Client, Context, GroupResponse, GroupShard, Identity, millis};
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::node::{GroupState, RemovalReason};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::consumer_protocol::ConsumerProtocolSubscription;
+use crate::protocol::wire::messages::group_records::{ClassicMemberMetadata, ClassicProtocol};
+use crate::protocol::wire::messages::join_group::{JoinGroupRequest, JoinGroupResponse};
+use crate::protocol::wire::messages::sync_group::{SyncGroupRequest, SyncGroupResponse};
+use crate::protocol::wire::prefixed::decode_versioned;
 
 /// Drops an error's message, because the classic APIs carry none.
 fn without_message((error, _): ApiError) -> ErrorCode {
@@ -37,7 +37,7 @@ fn owned_partitions(image: &MetadataImage, subscription: &ConsumerProtocolSubscr
 
 impl Member {
     /// Takes the metadata that a classic member sent in JoinGroup. A missing instance id or rack keeps its old value.
-    pub fn set_classic_metadata(&mut self, classic: ClassicMember, subscription: ConsumerProtocolSubscription) {
+    pub(crate) fn set_classic_metadata(&mut self, classic: ClassicMember, subscription: ConsumerProtocolSubscription) {
         self.subscribe(subscription.topics);
         let metadata = &mut self.metadata;
         metadata.instance_id = classic.instance_id.or(metadata.instance_id.take());
@@ -61,7 +61,7 @@ impl Member {
 impl Draft {
     /// Handles a JoinGroup for a consumer group: adds or updates the member and reconciles its assignment. The response
     /// is sent without waiting for other members.
-    pub fn classic_join(
+    pub(crate) fn classic_join(
         mut self,
         shard: &mut GroupShard,
         cx: &mut Context<'_>,
@@ -139,7 +139,7 @@ impl Draft {
     }
 
     /// Handles LeaveGroup. An administrator also uses it to remove members of the consumer protocol.
-    pub fn classic_leave(
+    pub(crate) fn classic_leave(
         mut self,
         shard: &mut GroupShard,
         cx: &mut Context<'_>,
@@ -168,7 +168,7 @@ impl Draft {
 
 impl ModernGroup {
     /// Handles SyncGroup: returns the partitions that the member may keep, in the version of its subscription.
-    pub fn classic_sync(
+    pub(crate) fn classic_sync(
         &mut self,
         cx: &mut Context<'_>,
         request: SyncGroupRequest,
@@ -209,7 +209,7 @@ impl ModernGroup {
     }
 
     /// Handles Heartbeat. Returns REBALANCE_IN_PROGRESS if the member has something to reconcile, so that it rejoins.
-    pub fn classic_heartbeat(
+    pub(crate) fn classic_heartbeat(
         &mut self,
         cx: &mut Context<'_>,
         identity: Identity<'_>,
@@ -235,7 +235,7 @@ impl ModernGroup {
         Ok(())
     }
 
-    pub fn has_only_classic_members(&self) -> bool {
+    pub(crate) fn has_only_classic_members(&self) -> bool {
         self.members.values().all(|member| member.classic().is_some())
     }
 

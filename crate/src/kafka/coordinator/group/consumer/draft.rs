@@ -12,17 +12,17 @@ use std::sync::Arc;
 
 use super::assignor::MemberSpec;
 use super::{Assignment, CurrentAssignment, JOIN_EPOCH, ModernGroup, PartitionId, Protocol, with_names};
-use crate::coordinator::group::shard::{Deadline, Group, note_state};
-use crate::coordinator::group::{Context, GroupShard, share};
-use crate::metadata::MetadataImage;
-use crate::node::{Duration, Note, RemovalReason};
-use crate::wire::ErrorCode;
+use crate::kafka::coordinator::group::shard::{Deadline, Group, note_state};
+use crate::kafka::coordinator::group::{Context, GroupShard, share};
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::node::{Duration, Note, RemovalReason};
+use crate::protocol::wire::ErrorCode;
 
 /// Kafka's delay before a timer whose append failed runs again.
 const TIMER_RETRY_BACKOFF: Duration = Duration::from_ms(500);
 
 /// A copy-on-write view of a group: a heartbeat that changes nothing does not copy it.
-pub struct Draft {
+pub(crate) struct Draft {
     group: Arc<ModernGroup>,
     /// The id of the member that this draft has added.
     joined: Option<String>,
@@ -38,18 +38,18 @@ impl std::ops::Deref for Draft {
 }
 
 impl ModernGroup {
-    pub fn draft(self: &Arc<Self>) -> Draft {
+    pub(crate) fn draft(self: &Arc<Self>) -> Draft {
         Draft { group: Arc::clone(self), joined: None, removed: Vec::new() }
     }
 }
 
 impl Draft {
-    pub fn edit(&mut self) -> &mut ModernGroup {
+    pub(crate) fn edit(&mut self) -> &mut ModernGroup {
         Arc::make_mut(&mut self.group)
     }
 
     /// Adds the member unless it exists. A static member takes over the partitions of its instance's previous member.
-    pub fn add_member(&mut self, member_id: &str, instance_id: Option<&str>) {
+    pub(crate) fn add_member(&mut self, member_id: &str, instance_id: Option<&str>) {
         let predecessor = self
             .static_member(instance_id)
             .map(|(id, member)| (id.clone(), Arc::clone(member)));
@@ -68,7 +68,7 @@ impl Draft {
         self.joined = Some(member_id.to_string());
     }
 
-    pub fn remove_member(&mut self, member_id: String, reason: RemovalReason) {
+    pub(crate) fn remove_member(&mut self, member_id: String, reason: RemovalReason) {
         self.edit().rejoining.remove(&member_id);
         if self.edit().members.remove(&member_id).is_some() {
             self.removed.push((member_id, reason));
@@ -76,7 +76,13 @@ impl Draft {
     }
 
     /// Removes a member that has missed a deadline. If the append fails, the timer is set again for a retry.
-    pub fn expire_member(mut self, shard: &mut GroupShard, cx: &mut Context<'_>, member_id: String, missed: Deadline) {
+    pub(crate) fn expire_member(
+        mut self,
+        shard: &mut GroupShard,
+        cx: &mut Context<'_>,
+        member_id: String,
+        missed: Deadline,
+    ) {
         let task = missed.of(&self.id, &member_id);
         let reason = match missed {
             Deadline::Session => RemovalReason::SessionTimeout,
@@ -89,7 +95,7 @@ impl Draft {
     }
 
     /// Computes the targets for the group epoch, at most once per assignment interval.
-    pub fn update_targets(&mut self, cx: &Context<'_>) {
+    pub(crate) fn update_targets(&mut self, cx: &Context<'_>) {
         if self.assignment_epoch >= self.epoch {
             return;
         }
@@ -177,7 +183,7 @@ impl Draft {
     }
 
     /// Commits a draft that only removes members. The group becomes classic again if only classic members remain.
-    pub fn commit_removals(mut self, shard: &mut GroupShard, cx: &mut Context<'_>) -> Result<(), ErrorCode> {
+    pub(crate) fn commit_removals(mut self, shard: &mut GroupShard, cx: &mut Context<'_>) -> Result<(), ErrorCode> {
         if self.removed.is_empty() {
             return Ok(());
         }
@@ -190,7 +196,7 @@ impl Draft {
     }
 
     /// Appends the differences from the shard's group, and replaces that group.
-    pub fn commit(&self, shard: &mut GroupShard, cx: &mut Context<'_>) -> Result<(), ErrorCode> {
+    pub(crate) fn commit(&self, shard: &mut GroupShard, cx: &mut Context<'_>) -> Result<(), ErrorCode> {
         let (old, mut records) = match shard.groups.get(&self.id) {
             // The draft was never edited.
             Some(Group::Consumer(old) | Group::Share(old)) if Arc::ptr_eq(old, &self.group) => return Ok(()),
@@ -241,7 +247,7 @@ impl Draft {
     }
 
     /// Notes who has joined and who was removed, and stops the timers of the latter.
-    pub fn publish_membership(&self, cx: &mut Context<'_>) {
+    pub(crate) fn publish_membership(&self, cx: &mut Context<'_>) {
         for (member_id, reason) in &self.removed {
             self.cancel_timers(cx, member_id);
             cx.note(Note::MemberRemoved { group: self.id.clone(), member_id: member_id.clone(), reason: *reason });

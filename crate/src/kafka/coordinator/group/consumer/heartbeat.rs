@@ -9,11 +9,11 @@ use super::{
     Assignment, CurrentAssignment, Draft, JOIN_EPOCH, Member, ModernGroup, Protocol, STATIC_LEAVE_EPOCH,
     generate_member_id,
 };
-use crate::coordinator::group::shard::Group;
-use crate::coordinator::group::{ApiError, Client, Context, GroupShard, Identity, migration};
-use crate::node::RemovalReason;
-use crate::wire::ErrorCode;
-use crate::wire::messages::consumer_group_heartbeat::{
+use crate::kafka::coordinator::group::shard::Group;
+use crate::kafka::coordinator::group::{ApiError, Client, Context, GroupShard, Identity, migration};
+use crate::protocol::node::RemovalReason;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::consumer_group_heartbeat::{
     ConsumerGroupHeartbeatRequest as Request, ConsumerGroupHeartbeatResponse as Response,
 };
 
@@ -21,7 +21,12 @@ use crate::wire::messages::consumer_group_heartbeat::{
 const UNCHANGED_TIMEOUT: i32 = -1;
 
 impl GroupShard {
-    pub fn consumer_heartbeat(&mut self, cx: &mut Context<'_>, client: &Client, mut request: Request) -> Response {
+    pub(crate) fn consumer_heartbeat(
+        &mut self,
+        cx: &mut Context<'_>,
+        client: &Client,
+        mut request: Request,
+    ) -> Response {
         if request.member_id.is_empty() {
             request.member_id = generate_member_id(cx.rng);
         }

@@ -4,25 +4,25 @@
 //! receives each new partition once the previous owner has released it. So no partition ever has two owners.
 
 use super::{Assignment, JOIN_EPOCH, LEAVE_EPOCH, PartitionId, by_topic};
-use crate::coordinator::group::Client;
-use crate::ordered::BTreeMap;
-use crate::sorting::SharedSort;
-use crate::wire::messages::consumer_group_heartbeat as wire;
-use crate::wire::messages::group_records::{ClassicMemberMetadata, ConsumerGroupMemberMetadataValue};
+use crate::basics::ordered::BTreeMap;
+use crate::basics::sorting::SharedSort;
+use crate::kafka::coordinator::group::Client;
+use crate::protocol::wire::messages::consumer_group_heartbeat as wire;
+use crate::protocol::wire::messages::group_records::{ClassicMemberMetadata, ConsumerGroupMemberMetadataValue};
 
 /// Partitions, each with the epoch in which the member received it (KIP-1251).
-pub type AssignmentEpochs = BTreeMap<PartitionId, i32>;
+pub(crate) type AssignmentEpochs = BTreeMap<PartitionId, i32>;
 
 /// A member of a consumer or share group. Each field is stored in a record of its own.
 #[derive(Debug, Clone, PartialEq)]
-pub struct Member {
+pub(crate) struct Member {
     pub metadata: ConsumerGroupMemberMetadataValue,
     pub target: Assignment,
     pub current: CurrentAssignment,
 }
 
 #[derive(Debug, Clone, PartialEq)]
-pub struct CurrentAssignment {
+pub(crate) struct CurrentAssignment {
     pub epoch: i32,
     pub previous_epoch: i32,
     pub state: MemberState,
@@ -33,7 +33,7 @@ pub struct CurrentAssignment {
 
 /// The progress of a member's reconciliation. The numbers are those in the record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum MemberState {
+pub(crate) enum MemberState {
     Stable = 0,
     /// The member must give up partitions before it can enter the next epoch.
     UnrevokedPartitions = 1,
@@ -56,11 +56,11 @@ impl Default for Member {
 
 impl Member {
     /// The member's classic metadata, if it uses the classic protocol.
-    pub fn classic(&self) -> Option<&ClassicMemberMetadata> {
+    pub(crate) fn classic(&self) -> Option<&ClassicMemberMetadata> {
         self.metadata.classic_member_metadata.as_ref()
     }
 
-    pub fn regex(&self) -> Option<&str> {
+    pub(crate) fn regex(&self) -> Option<&str> {
         self.metadata
             .subscribed_topic_regex
             .as_deref()
@@ -68,7 +68,7 @@ impl Member {
     }
 
     /// The member after a heartbeat. A field that the request leaves out keeps its value.
-    pub fn updated(&self, client: &Client, rack_id: &Option<String>, topics: &Option<Vec<String>>) -> Member {
+    pub(crate) fn updated(&self, client: &Client, rack_id: &Option<String>, topics: &Option<Vec<String>>) -> Member {
         let mut member = self.clone();
         if let Some(topics) = topics {
             member.subscribe(topics.clone());
@@ -81,7 +81,7 @@ impl Member {
         member
     }
 
-    pub fn subscribe(&mut self, mut topics: Vec<String>) {
+    pub(crate) fn subscribe(&mut self, mut topics: Vec<String>) {
         topics.shared_sort();
         topics.dedup();
         self.metadata.subscribed_topic_names = topics;
@@ -101,28 +101,28 @@ impl Default for CurrentAssignment {
 }
 
 impl CurrentAssignment {
-    pub fn is_reconciled(&self, assignment_epoch: i32) -> bool {
+    pub(crate) fn is_reconciled(&self, assignment_epoch: i32) -> bool {
         self.state == MemberState::Stable && self.epoch == assignment_epoch
     }
 
     /// The assignment in a heartbeat's response.
-    pub fn to_wire(&self) -> wire::Assignment {
+    pub(crate) fn to_wire(&self) -> wire::Assignment {
         let topic = |(topic_id, partitions)| wire::TopicPartitions { topic_id, partitions, ..Default::default() };
         wire::Assignment { topic_partitions: by_topic(self.assigned.keys()).map(topic).collect(), ..Default::default() }
     }
 
-    pub fn owned(&self) -> impl Iterator<Item = &PartitionId> {
+    pub(crate) fn owned(&self) -> impl Iterator<Item = &PartitionId> {
         self.assigned.keys().chain(self.revoking.keys())
     }
 
     /// The epoch in which the member received a partition that it still owns.
-    pub fn epoch_of(&self, partition: &PartitionId) -> Option<i32> {
+    pub(crate) fn epoch_of(&self, partition: &PartitionId) -> Option<i32> {
         self.assigned.get(partition).or(self.revoking.get(partition)).copied()
     }
 
     /// Whether the member has yet to confirm a revocation. `reported` is what the member says it owns; a heartbeat
     /// leaves that out if it has not changed.
-    pub fn awaits_revocation(&self, reported: Option<&Assignment>) -> bool {
+    pub(crate) fn awaits_revocation(&self, reported: Option<&Assignment>) -> bool {
         self.revoking
             .keys()
             .any(|partition| reported.is_none_or(|reported| reported.contains(partition)))
@@ -130,7 +130,7 @@ impl CurrentAssignment {
 
     /// Starts to revoke the assigned partitions for which `keep` is false, without changing the epoch. If `reported`
     /// shows that the member has already given them up, the revocation is complete at once.
-    pub fn retain(&mut self, keep: impl Fn(&PartitionId) -> bool, reported: Option<&Assignment>) {
+    pub(crate) fn retain(&mut self, keep: impl Fn(&PartitionId) -> bool, reported: Option<&Assignment>) {
         let (kept, revoked): (AssignmentEpochs, _) = std::mem::take(&mut self.assigned)
             .into_iter()
             .partition(|(partition, _)| keep(partition));
@@ -148,7 +148,7 @@ impl CurrentAssignment {
     }
 
     /// Enters `epoch` and assigns the partitions of `target`, except those in `unreleased`, which other members own.
-    pub fn advance(&mut self, epoch: i32, target: impl Iterator<Item = PartitionId>, unreleased: &Assignment) {
+    pub(crate) fn advance(&mut self, epoch: i32, target: impl Iterator<Item = PartitionId>, unreleased: &Assignment) {
         self.previous_epoch = std::mem::replace(&mut self.epoch, epoch);
         self.state = MemberState::Stable;
         for partition in target {

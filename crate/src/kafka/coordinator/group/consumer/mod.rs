@@ -14,37 +14,37 @@ mod subscription;
 
 use std::sync::Arc;
 
-pub use assignor::{Assignment, Assignor, MemberSpec, PartitionId};
-pub use draft::Draft;
-pub use member::{CurrentAssignment, Member, MemberState};
+pub(crate) use assignor::{Assignment, Assignor, MemberSpec, PartitionId};
+pub(crate) use draft::Draft;
+pub(crate) use member::{CurrentAssignment, Member, MemberState};
 
 use super::shard::Deadline;
 use super::share::StatePartitions;
 use super::{ApiError, Context, Identity, millis};
-use crate::config::group_key;
-use crate::metadata::MetadataImage;
-use crate::node::{GroupState, Rng, TopicPartition};
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::sorting::SharedSort;
-use crate::wire::messages::group_records::ConsumerGroupRegularExpressionValue;
-use crate::wire::{ErrorCode, Uuid};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::basics::sorting::SharedSort;
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::config::group_key;
+use crate::protocol::node::{GroupState, Rng, TopicPartition};
+use crate::protocol::wire::messages::group_records::ConsumerGroupRegularExpressionValue;
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 // The special member epochs with which a heartbeat joins or leaves the group.
-pub const JOIN_EPOCH: i32 = 0;
-pub const LEAVE_EPOCH: i32 = -1;
+pub(crate) const JOIN_EPOCH: i32 = 0;
+pub(crate) const LEAVE_EPOCH: i32 = -1;
 /// A static member that leaves with this epoch keeps its partitions until its session expires.
-pub const STATIC_LEAVE_EPOCH: i32 = -2;
+pub(crate) const STATIC_LEAVE_EPOCH: i32 = -2;
 /// The epoch of a new group's empty assignment, so that no member is ever left at the join epoch.
-pub const INITIAL_EPOCH: i32 = 1;
+pub(crate) const INITIAL_EPOCH: i32 = 1;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Protocol {
+pub(crate) enum Protocol {
     Consumer,
     Share,
 }
 
 impl Protocol {
-    pub fn name(self) -> &'static str {
+    pub(crate) fn name(self) -> &'static str {
         match self {
             Protocol::Consumer => "consumer",
             Protocol::Share => "share",
@@ -54,7 +54,7 @@ impl Protocol {
 
 /// A consumer group or a share group, as in Kafka's class of this name.
 #[derive(Debug, Clone)]
-pub struct ModernGroup {
+pub(crate) struct ModernGroup {
     pub id: String,
     pub protocol: Protocol,
     pub epoch: i32,
@@ -77,7 +77,7 @@ pub struct ModernGroup {
 }
 
 impl ModernGroup {
-    pub fn new(id: String, protocol: Protocol) -> ModernGroup {
+    pub(crate) fn new(id: String, protocol: Protocol) -> ModernGroup {
         ModernGroup {
             id,
             protocol,
@@ -94,7 +94,7 @@ impl ModernGroup {
         }
     }
 
-    pub fn state(&self) -> GroupState {
+    pub(crate) fn state(&self) -> GroupState {
         let is_reconciled = |member: &Arc<Member>| member.current.is_reconciled(self.assignment_epoch);
         if self.members.is_empty() {
             GroupState::Empty
@@ -110,7 +110,7 @@ impl ModernGroup {
     }
 
     /// The assignor that most members request, if any member requests one. `uniform` wins a tie.
-    pub fn preferred_assignor(&self) -> Option<Assignor> {
+    pub(crate) fn preferred_assignor(&self) -> Option<Assignor> {
         let votes = |assignor: &Assignor| {
             let requested = self
                 .members
@@ -127,7 +127,7 @@ impl ModernGroup {
 
     /// Starts the timers of a group that was loaded. As in Kafka, classic members too start with the group's session
     /// timeout.
-    pub fn activate(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn activate(&mut self, cx: &mut Context<'_>) {
         self.track_regexes();
         if let Some(updated_at_ms) = &mut self.partitions.updated_at_ms {
             *updated_at_ms = cx.now.wall_ms;
@@ -139,7 +139,7 @@ impl ModernGroup {
         }
     }
 
-    pub fn cancel_timers(&self, cx: &mut Context<'_>, member_id: &str) {
+    pub(crate) fn cancel_timers(&self, cx: &mut Context<'_>, member_id: &str) {
         for deadline in [Deadline::Session, Deadline::Rebalance, Deadline::Sync] {
             cx.cancel(deadline.of(&self.id, member_id));
         }
@@ -152,7 +152,7 @@ impl ModernGroup {
         })
     }
 
-    pub fn heartbeat_interval_ms(&self, cx: &Context<'_>) -> i32 {
+    pub(crate) fn heartbeat_interval_ms(&self, cx: &Context<'_>) -> i32 {
         cx.image.group_configs(&self.id, cx.config).get(match self.protocol {
             Protocol::Consumer => group_key!("consumer.heartbeat.interval.ms" as i32),
             Protocol::Share => group_key!("share.heartbeat.interval.ms" as i32),
@@ -166,7 +166,7 @@ impl ModernGroup {
         })
     }
 
-    pub fn renew_session(&self, cx: &mut Context<'_>, member_id: &str) {
+    pub(crate) fn renew_session(&self, cx: &mut Context<'_>, member_id: &str) {
         let timeout_ms = match self.members.get(member_id).and_then(|member| member.classic()) {
             Some(classic) => classic.session_timeout_ms,
             None => self.session_timeout_ms(cx),
@@ -185,7 +185,7 @@ impl ModernGroup {
     }
 
     /// Returns the member for editing, and creates it if it does not exist.
-    pub fn member_mut(&mut self, member_id: &str) -> &mut Member {
+    pub(crate) fn member_mut(&mut self, member_id: &str) -> &mut Member {
         Arc::make_mut(self.members.entry(member_id.to_string()).or_default())
     }
 
@@ -196,7 +196,10 @@ impl ModernGroup {
             .find(|(_, member)| member.metadata.instance_id.as_deref() == Some(instance_id))
     }
 
-    pub fn check_member(&self, Identity { member_id, instance_id }: Identity<'_>) -> Result<&Arc<Member>, ApiError> {
+    pub(crate) fn check_member(
+        &self,
+        Identity { member_id, instance_id }: Identity<'_>,
+    ) -> Result<&Arc<Member>, ApiError> {
         let unknown = |message| (ErrorCode::UNKNOWN_MEMBER_ID, Some(message));
         let member = self.members.get(member_id);
 
@@ -216,7 +219,7 @@ impl ModernGroup {
         Err((ErrorCode::FENCED_INSTANCE_ID, Some(message)))
     }
 
-    pub fn check_capacity(&self, member_id: &str, size_max: usize) -> Result<(), ApiError> {
+    pub(crate) fn check_capacity(&self, member_id: &str, size_max: usize) -> Result<(), ApiError> {
         if self.members.len() < size_max || self.members.contains_key(member_id) {
             return Ok(());
         }
@@ -246,7 +249,9 @@ fn generate_member_id(rng: &mut Rng) -> String {
 }
 
 /// Groups partitions by topic id, which is the layout of messages and records.
-pub fn by_topic<'a>(partitions: impl Iterator<Item = &'a PartitionId>) -> impl Iterator<Item = (Uuid, Vec<i32>)> {
+pub(crate) fn by_topic<'a>(
+    partitions: impl Iterator<Item = &'a PartitionId>,
+) -> impl Iterator<Item = (Uuid, Vec<i32>)> {
     let mut topics: BTreeMap<Uuid, Vec<i32>> = BTreeMap::new();
     for &(topic_id, index) in partitions {
         topics.entry(topic_id).or_default().push(index);
@@ -255,7 +260,10 @@ pub fn by_topic<'a>(partitions: impl Iterator<Item = &'a PartitionId>) -> impl I
 }
 
 /// The partitions with their topic names, sorted by name. Partitions of deleted topics are left out.
-pub fn with_names<'a>(image: &MetadataImage, partitions: impl Iterator<Item = &'a PartitionId>) -> Vec<TopicPartition> {
+pub(crate) fn with_names<'a>(
+    image: &MetadataImage,
+    partitions: impl Iterator<Item = &'a PartitionId>,
+) -> Vec<TopicPartition> {
     let name =
         |&(id, partition): &PartitionId| Some(TopicPartition { topic: image.topic_by_id(id)?.name.clone(), partition });
     let mut named: Vec<TopicPartition> = partitions.filter_map(name).collect();

@@ -9,17 +9,17 @@ use std::sync::Arc;
 
 use super::member::AssignmentEpochs;
 use super::{CurrentAssignment, Member, MemberState, ModernGroup, by_topic};
-use crate::coordinator::group::record::{GroupRecord, ModernRecord};
-use crate::coordinator::group::share::StatePartitions;
-use crate::metadata::MetadataImage;
-use crate::wire::messages::group_records::{
+use crate::kafka::coordinator::group::record::{GroupRecord, ModernRecord};
+use crate::kafka::coordinator::group::share::StatePartitions;
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::wire::messages::group_records::{
     ConsumerGroupCurrentMemberAssignmentValue, ConsumerGroupMetadataValue, ConsumerGroupTargetAssignmentMemberValue,
     ConsumerGroupTargetAssignmentMetadataValue, TopicPartition, TopicPartitions,
 };
 
 impl ModernGroup {
     /// Applies a record. After compaction a member's records can come in any order, and a tombstone can lack its value.
-    pub fn replay(&mut self, record: ModernRecord) {
+    pub(crate) fn replay(&mut self, record: ModernRecord) {
         match record {
             ModernRecord::GroupEpoch(Some(value)) => {
                 self.epoch = value.epoch;
@@ -124,7 +124,7 @@ impl ModernGroup {
     }
 
     /// The records that delete this group.
-    pub fn tombstones(&self) -> Vec<GroupRecord> {
+    pub(crate) fn tombstones(&self) -> Vec<GroupRecord> {
         use ModernRecord::{GroupEpoch, PartitionMetadataTombstone, TargetEpoch};
         // Compared with an empty group, all members and regular expressions count as removed.
         let empty_group = ModernGroup::new(String::new(), self.protocol);

@@ -10,12 +10,12 @@ use regex_lite::Regex;
 use xxhash_rust::xxh3::xxh3_64;
 
 use super::{Draft, Member, ModernGroup};
-use crate::coordinator::group::{ApiError, Context};
-use crate::metadata::{MetadataImage, TopicImage};
-use crate::node::re2;
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::sorting::SharedSort;
-use crate::wire::{ErrorCode, Uuid};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::basics::sorting::SharedSort;
+use crate::kafka::coordinator::group::{ApiError, Context};
+use crate::kafka::metadata::{MetadataImage, TopicImage};
+use crate::protocol::node::re2;
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 /// Kafka resolves a group's regular expressions at most this often.
 const REGEX_REFRESH_INTERVAL_MIN_MS: i64 = 10_000;
@@ -31,14 +31,14 @@ impl ModernGroup {
     }
 
     /// The partition count of each existing topic that the member subscribes to.
-    pub fn topics_of(&self, member: &Member, image: &MetadataImage) -> BTreeMap<Uuid, i32> {
+    pub(crate) fn topics_of(&self, member: &Member, image: &MetadataImage) -> BTreeMap<Uuid, i32> {
         let topics = self.topic_names_of(member).filter_map(|name| image.topic(name));
         topics
             .map(|topic| (topic.id, topic.partitions.len() as i32))
             .collect()
     }
 
-    pub fn subscribed_topics(&self) -> BTreeSet<&String> {
+    pub(crate) fn subscribed_topics(&self) -> BTreeSet<&String> {
         self.members
             .values()
             .flat_map(|member| self.topic_names_of(member))
@@ -57,13 +57,13 @@ impl ModernGroup {
     }
 
     /// Raises the group epoch after a change of members, subscriptions or topics, and stores the topics' current hash.
-    pub fn bump_epoch(&mut self, image: &MetadataImage) {
+    pub(crate) fn bump_epoch(&mut self, image: &MetadataImage) {
         self.epoch = self.epoch.saturating_add(1);
         self.metadata_hash = self.hash_topics(image);
     }
 
     /// Drops the expressions that no member uses, and finds out whether any is unresolved.
-    pub fn track_regexes(&mut self) {
+    pub(crate) fn track_regexes(&mut self) {
         let used: BTreeSet<&str> = self.members.values().filter_map(|member| member.regex()).collect();
         self.regexes.retain(|regex, _| used.contains(regex.as_str()));
         self.has_unresolved_regex = self.regexes.len() < used.len();
@@ -71,7 +71,7 @@ impl ModernGroup {
 
     /// Hashes the subscribed topics as Kafka does, so that a group does not rebalance when it moves between Kafka and
     /// this coordinator.
-    pub fn hash_topics(&self, image: &MetadataImage) -> i64 {
+    pub(crate) fn hash_topics(&self, image: &MetadataImage) -> i64 {
         let topics = self
             .subscribed_topics()
             .into_iter()
@@ -86,7 +86,7 @@ impl ModernGroup {
 impl Draft {
     /// Stores a member's new metadata, and raises the group epoch if the subscribed topics have changed. Returns
     /// whether the member's subscription has changed. `metadata_version` counts the shard's metadata updates.
-    pub fn update_member(
+    pub(crate) fn update_member(
         &mut self,
         image: &MetadataImage,
         metadata_version: u64,

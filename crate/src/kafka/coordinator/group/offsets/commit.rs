@@ -5,30 +5,30 @@
 //! negative if the sender is not a member.
 
 use super::record_key;
-use crate::coordinator::Producer;
-use crate::coordinator::group::classic::ClassicGroup;
-use crate::coordinator::group::consumer::ModernGroup;
-use crate::coordinator::group::record::{GroupRecord, NO_TIME};
-use crate::coordinator::group::shard::Group;
-use crate::coordinator::group::{Context, GroupShard, Identity};
-use crate::node::{GroupState, Note, TopicPartition};
-use crate::wire::messages::group_records::OffsetCommitValue;
-use crate::wire::messages::offset_commit::{
+use crate::kafka::coordinator::Producer;
+use crate::kafka::coordinator::group::classic::ClassicGroup;
+use crate::kafka::coordinator::group::consumer::ModernGroup;
+use crate::kafka::coordinator::group::record::{GroupRecord, NO_TIME};
+use crate::kafka::coordinator::group::shard::Group;
+use crate::kafka::coordinator::group::{Context, GroupShard, Identity};
+use crate::protocol::node::{GroupState, Note, TopicPartition};
+use crate::protocol::wire::messages::group_records::OffsetCommitValue;
+use crate::protocol::wire::messages::offset_commit::{
     OffsetCommitRequest, OffsetCommitRequestPartition, OffsetCommitRequestTopic, OffsetCommitResponse,
     OffsetCommitResponsePartition, OffsetCommitResponseTopic,
 };
-use crate::wire::messages::txn_offset_commit::{
+use crate::protocol::wire::messages::txn_offset_commit::{
     TxnOffsetCommitRequest, TxnOffsetCommitRequestTopic, TxnOffsetCommitResponse, TxnOffsetCommitResponsePartition,
     TxnOffsetCommitResponseTopic,
 };
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 /// The first version of OffsetCommit with the error codes of the consumer protocol.
 const MEMBER_EPOCH_VERSION: i16 = 9;
 
 /// The kind of a commit request.
 #[derive(Clone, Copy)]
-pub enum Commit {
+pub(crate) enum Commit {
     Plain { api_version: i16 },
     Transactional(Producer),
 }
@@ -43,7 +43,7 @@ impl Commit {
 }
 
 impl GroupShard {
-    pub fn commit_offsets(
+    pub(crate) fn commit_offsets(
         &mut self,
         cx: &mut Context<'_>,
         commit: Commit,
@@ -95,7 +95,7 @@ impl GroupShard {
     }
 
     /// Handles TxnOffsetCommit. The offsets are pending until the transaction's marker is appended to this partition.
-    pub fn commit_transactional_offsets(
+    pub(crate) fn commit_transactional_offsets(
         &mut self,
         cx: &mut Context<'_>,
         request: TxnOffsetCommitRequest,

@@ -4,13 +4,13 @@
 //! offsets, and that the shard therefore checks for deletion.
 
 use super::{PartitionOffsets, record_key};
-use crate::coordinator::group::record::{GroupRecord, NO_TIME};
-use crate::coordinator::group::shard::{Group, note_state};
-use crate::coordinator::group::{Context, GroupShard};
-use crate::node::{GroupState, Note, TopicPartition};
-use crate::ordered::BTreeSet;
-use crate::wire::ErrorCode;
-use crate::wire::messages::offset_delete::{
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::coordinator::group::record::{GroupRecord, NO_TIME};
+use crate::kafka::coordinator::group::shard::{Group, note_state};
+use crate::kafka::coordinator::group::{Context, GroupShard};
+use crate::protocol::node::{GroupState, Note, TopicPartition};
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::offset_delete::{
     OffsetDeleteRequest, OffsetDeleteResponse, OffsetDeleteResponsePartition, OffsetDeleteResponseTopic,
 };
 
@@ -40,7 +40,7 @@ impl Group {
 }
 
 impl GroupShard {
-    pub fn delete_offsets(
+    pub(crate) fn delete_offsets(
         &mut self,
         cx: &mut Context<'_>,
         request: OffsetDeleteRequest,
@@ -83,7 +83,7 @@ impl GroupShard {
         Ok(response)
     }
 
-    pub fn delete_group(&mut self, cx: &mut Context<'_>, group_id: &str) -> Result<(), ErrorCode> {
+    pub(crate) fn delete_group(&mut self, cx: &mut Context<'_>, group_id: &str) -> Result<(), ErrorCode> {
         let group = self.groups.get(group_id).ok_or(ErrorCode::GROUP_ID_NOT_FOUND)?;
         if !group.is_empty() {
             return Err(ErrorCode::NON_EMPTY_GROUP);
@@ -98,7 +98,7 @@ impl GroupShard {
     }
 
     /// Deletes expired offsets, and empty groups without offsets.
-    pub fn expire_offsets(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn expire_offsets(&mut self, cx: &mut Context<'_>) {
         self.delete_offsets_of_deleted_topics(cx);
         for group_id in self.groups.keys().cloned().collect::<Vec<_>>() {
             // What cannot be appended now is found again by the next check.
@@ -144,7 +144,7 @@ impl GroupShard {
 
     /// Deletes the offsets of topics that no longer exist. A topic stays watched until its tombstones are appended, so
     /// a failure is retried.
-    pub fn delete_offsets_of_deleted_topics(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn delete_offsets_of_deleted_topics(&mut self, cx: &mut Context<'_>) {
         let deleted = self
             .offsets
             .watched_topics

@@ -1,22 +1,22 @@
 //! OffsetFetch: reads a group's committed offsets, for the requested partitions or for all.
 
 use super::PartitionOffsets;
-use crate::coordinator::group::GroupShard;
-use crate::coordinator::group::shard::Group;
-use crate::node::TopicPartition;
-use crate::ordered::BTreeMap;
-use crate::wire::messages::offset_fetch::{
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::coordinator::group::GroupShard;
+use crate::kafka::coordinator::group::shard::Group;
+use crate::protocol::node::TopicPartition;
+use crate::protocol::wire::messages::offset_fetch::{
     OffsetFetchRequestGroup, OffsetFetchRequestTopics, OffsetFetchResponseGroup, OffsetFetchResponsePartitions,
     OffsetFetchResponseTopics,
 };
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 const NO_OFFSET: i64 = -1;
 
 impl GroupShard {
     /// Returns a group's committed offsets. With `require_stable`, a partition with an open transaction gets
     /// UNSTABLE_OFFSET_COMMIT (KIP-447).
-    pub fn fetch_offsets(
+    pub(crate) fn fetch_offsets(
         &self,
         request: OffsetFetchRequestGroup,
         require_stable: bool,

@@ -4,17 +4,17 @@ mod commit;
 mod delete;
 mod fetch;
 
-pub use commit::Commit;
+pub(crate) use commit::Commit;
 
-use crate::coordinator::RecordPosition;
-use crate::metadata::MetadataImage;
-use crate::node::TopicPartition;
-use crate::ordered::{BTreeMap, BTreeSet};
-use crate::wire::Uuid;
-use crate::wire::messages::group_records::{OffsetCommitKey, OffsetCommitValue};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
+use crate::kafka::coordinator::RecordPosition;
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::node::TopicPartition;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::messages::group_records::{OffsetCommitKey, OffsetCommitValue};
 
 #[derive(Debug, Clone, Default)]
-pub struct OffsetStore {
+pub(crate) struct OffsetStore {
     /// The offsets of each group, by group id. No inner map is empty, and each entry has an offset.
     groups: BTreeMap<String, BTreeMap<TopicPartition, PartitionOffsets>>,
     /// The groups and partitions in each producer's open transaction.
@@ -25,14 +25,14 @@ pub struct OffsetStore {
 
 /// One group's offsets for one partition.
 #[derive(Debug, Clone, Default)]
-pub struct PartitionOffsets {
+pub(crate) struct PartitionOffsets {
     pub committed: Option<StoredOffset>,
     /// The offsets of open transactions, by producer id.
     pub pending: BTreeMap<i64, StoredOffset>,
 }
 
 #[derive(Debug, Clone)]
-pub struct StoredOffset {
+pub(crate) struct StoredOffset {
     pub value: OffsetCommitValue,
     /// The record's own offset in `__consumer_offsets`.
     record_offset: i64,
@@ -47,7 +47,7 @@ impl StoredOffset {
 }
 
 impl OffsetStore {
-    pub fn of_group(&self, group_id: &str) -> impl Iterator<Item = (&TopicPartition, &PartitionOffsets)> {
+    pub(crate) fn of_group(&self, group_id: &str) -> impl Iterator<Item = (&TopicPartition, &PartitionOffsets)> {
         self.groups.get(group_id).into_iter().flatten()
     }
 
@@ -56,7 +56,7 @@ impl OffsetStore {
     }
 
     /// Applies an offset record. A tombstone also removes the pending offsets of its partition.
-    pub fn replay(&mut self, position: RecordPosition, key: OffsetCommitKey, value: Option<OffsetCommitValue>) {
+    pub(crate) fn replay(&mut self, position: RecordPosition, key: OffsetCommitKey, value: Option<OffsetCommitValue>) {
         let partition = TopicPartition { topic: key.topic, partition: key.partition };
         let Some(value) = value else { return self.remove(&key.group, &partition) };
 
@@ -82,7 +82,7 @@ impl OffsetStore {
 
     /// Commits or discards a producer's pending offsets. A pending offset does not replace a committed one whose record
     /// comes later in the log, because compaction keeps the later record.
-    pub fn end_transaction(&mut self, producer_id: i64, committed: bool) {
+    pub(crate) fn end_transaction(&mut self, producer_id: i64, committed: bool) {
         for (group_id, partition) in self.transactions.remove(&producer_id).unwrap_or_default() {
             let offsets = self
                 .groups
@@ -107,7 +107,7 @@ impl OffsetStore {
         }
     }
 
-    pub fn watch_all_topics(&mut self, image: &MetadataImage) {
+    pub(crate) fn watch_all_topics(&mut self, image: &MetadataImage) {
         let partitions = self.groups.values().flat_map(|group| group.keys());
         for topic in partitions.filter_map(|partition| image.topic(&partition.topic)) {
             self.watched_topics

@@ -6,12 +6,12 @@
 
 use std::collections::VecDeque;
 
-use crate::coordinator::group::consumer::{Assignment, MemberSpec, PartitionId};
+use crate::kafka::coordinator::group::consumer::{Assignment, MemberSpec, PartitionId};
 
-pub const ASSIGNOR_NAME: &str = "simple";
+pub(crate) const ASSIGNOR_NAME: &str = "simple";
 
 /// The next targets, in the members' order. Unless all have the same subscription, each topic is balanced separately.
-pub fn assign(members: &[MemberSpec<'_>], is_homogeneous: bool, initialized: &Assignment) -> Vec<Assignment> {
+pub(crate) fn assign(members: &[MemberSpec<'_>], is_homogeneous: bool, initialized: &Assignment) -> Vec<Assignment> {
     let subscribes = |member: &MemberSpec<'_>, (topic_id, _): &PartitionId| member.topics.contains_key(topic_id);
     let assignable: Vec<PartitionId> = initialized
         .iter()

@@ -2,14 +2,14 @@
 //! partitions. A call has one [`Part`] for each partition. It is sent once the group's records about it are committed,
 //! and ends when each part has a result.
 
-use crate::config::broker_key;
-use crate::coordinator::RequestToken;
-use crate::coordinator::group::consumer::PartitionId;
-use crate::coordinator::group::shard::Task;
-use crate::coordinator::group::{Context, GroupResponse, GroupShard};
-use crate::coordinator::share::{SharePartitionKey, StateOperation, StateResult};
-use crate::node::{Duration, EventId};
-use crate::wire::ErrorCode;
+use crate::kafka::coordinator::RequestToken;
+use crate::kafka::coordinator::group::consumer::PartitionId;
+use crate::kafka::coordinator::group::shard::Task;
+use crate::kafka::coordinator::group::{Context, GroupResponse, GroupShard};
+use crate::kafka::coordinator::share::{SharePartitionKey, StateOperation, StateResult};
+use crate::protocol::config::broker_key;
+use crate::protocol::node::{Duration, EventId};
+use crate::protocol::wire::ErrorCode;
 
 /// An operation for the broker to carry out. It passes the result to [`GroupShard::on_state_result`].
 #[derive(Clone)]
@@ -29,7 +29,7 @@ pub(crate) struct PartId {
 }
 
 #[derive(Debug, Clone)]
-pub struct StateCall {
+pub(crate) struct StateCall {
     pub(super) group_id: String,
     parts: Vec<Part>,
     /// The number of parts that have no result yet.
@@ -51,11 +51,11 @@ pub(super) struct Part {
 }
 
 impl Part {
-    pub fn new(id: PartitionId, operation: StateOperation) -> Part {
+    pub(crate) fn new(id: PartitionId, operation: StateOperation) -> Part {
         Part { id, operation, result: Err((ErrorCode::UNKNOWN_SERVER_ERROR, None)), lag: None }
     }
 
-    pub fn error(&self) -> Option<ErrorCode> {
+    pub(crate) fn error(&self) -> Option<ErrorCode> {
         self.result.as_ref().err().map(|(error, _)| *error)
     }
 }
@@ -98,7 +98,7 @@ impl GroupShard {
             .map(|(_, call)| call)
     }
 
-    pub fn send_state_call(&mut self, cx: &mut Context<'_>, id: u64) {
+    pub(crate) fn send_state_call(&mut self, cx: &mut Context<'_>, id: u64) {
         cx.cancel(Task::ExpireStateCall(id));
         let Some(call) = self.state_call(id) else { return };
         for (index, part) in call.parts.iter().enumerate() {
@@ -111,7 +111,7 @@ impl GroupShard {
         }
     }
 
-    pub fn expire_state_call(&mut self, cx: &mut Context<'_>, id: u64) {
+    pub(crate) fn expire_state_call(&mut self, cx: &mut Context<'_>, id: u64) {
         if let Some((token, _)) = self.take_state_call(id).and_then(|call| call.waiter) {
             cx.fail(token, ErrorCode::COORDINATOR_NOT_AVAILABLE);
         }
@@ -119,7 +119,7 @@ impl GroupShard {
 
     /// Stores the result of one partition, and finishes the call after the last. A result for an earlier load of the
     /// shard is ignored.
-    pub fn on_state_result(
+    pub(crate) fn on_state_result(
         &mut self,
         cx: &mut Context<'_>,
         id: PartId,

@@ -7,18 +7,18 @@
 use std::sync::Arc;
 
 use super::calls::{Part, StateCall};
-use crate::coordinator::group::consumer::{Assignment, CurrentAssignment, Draft, JOIN_EPOCH, LEAVE_EPOCH};
-use crate::coordinator::group::{ApiError, Client, Context, GroupShard, Identity};
-use crate::coordinator::share::{NO_START_OFFSET, StateOperation};
-use crate::metadata::MetadataImage;
-use crate::node::RemovalReason;
-use crate::wire::ErrorCode;
-use crate::wire::messages::share::heartbeat::{
+use crate::kafka::coordinator::group::consumer::{Assignment, CurrentAssignment, Draft, JOIN_EPOCH, LEAVE_EPOCH};
+use crate::kafka::coordinator::group::{ApiError, Client, Context, GroupShard, Identity};
+use crate::kafka::coordinator::share::{NO_START_OFFSET, StateOperation};
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::node::RemovalReason;
+use crate::protocol::wire::ErrorCode;
+use crate::protocol::wire::messages::share::heartbeat::{
     ShareGroupHeartbeatRequest as Request, ShareGroupHeartbeatResponse as Response,
 };
 
 impl GroupShard {
-    pub fn share_heartbeat(
+    pub(crate) fn share_heartbeat(
         &mut self,
         cx: &mut Context<'_>,
         client: &Client,

@@ -23,7 +23,7 @@ use std::sync::Arc;
 use super::consumer::{Draft, ModernGroup, Protocol};
 use super::shard::Group;
 use super::{ApiError, GroupShard};
-use crate::wire::ErrorCode;
+use crate::protocol::wire::ErrorCode;
 
 impl GroupShard {
     /// Drafts the share group with this id.

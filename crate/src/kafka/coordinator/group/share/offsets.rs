@@ -10,28 +10,28 @@
 //! call. Unknown topics, and partitions that already have an error, get no part.
 
 use super::calls::{Part, StateCall};
-use crate::coordinator::RequestToken;
-use crate::coordinator::group::consumer::{Draft, by_topic};
-use crate::coordinator::group::{ApiError, Context, GroupResponse, GroupShard};
-use crate::coordinator::share::{NO_START_OFFSET, StateOperation};
-use crate::metadata::MetadataImage;
-use crate::node::{Note, TopicPartition};
-use crate::ordered::BTreeSet;
-use crate::wire::messages::share::offsets::{
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::coordinator::RequestToken;
+use crate::kafka::coordinator::group::consumer::{Draft, by_topic};
+use crate::kafka::coordinator::group::{ApiError, Context, GroupResponse, GroupShard};
+use crate::kafka::coordinator::share::{NO_START_OFFSET, StateOperation};
+use crate::kafka::metadata::MetadataImage;
+use crate::protocol::node::{Note, TopicPartition};
+use crate::protocol::wire::messages::share::offsets::{
     AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsRequestTopic,
     AlterShareGroupOffsetsResponsePartition as AlteredPartition, AlterShareGroupOffsetsResponseTopic as AlteredTopic,
     DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponseTopic as DeletedTopic,
     DescribeShareGroupOffsetsRequestGroup, DescribeShareGroupOffsetsResponsePartition as DescribedPartition,
     DescribeShareGroupOffsetsResponseTopic as DescribedTopic,
 };
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 const UNKNOWN: ErrorCode = ErrorCode::UNKNOWN_TOPIC_OR_PARTITION;
 
 impl GroupShard {
     /// Starts to read a group's start offsets. An unknown group, topic or partition is no error: it has no start
     /// offset.
-    pub fn describe_share_offsets(
+    pub(crate) fn describe_share_offsets(
         &mut self,
         cx: &mut Context<'_>,
         token: RequestToken,
@@ -87,7 +87,7 @@ impl GroupShard {
     }
 
     /// Starts to set a group's start offsets. Creates the group if it does not exist.
-    pub fn alter_share_offsets(
+    pub(crate) fn alter_share_offsets(
         &mut self,
         cx: &mut Context<'_>,
         token: RequestToken,
@@ -127,7 +127,7 @@ impl GroupShard {
     }
 
     /// Starts to delete a group's start offsets for the requested topics.
-    pub fn delete_share_offsets(
+    pub(crate) fn delete_share_offsets(
         &mut self,
         cx: &mut Context<'_>,
         token: RequestToken,
@@ -170,7 +170,7 @@ impl GroupShard {
     }
 
     /// Starts to delete all state of a group. The group itself is deleted when that has succeeded.
-    pub fn delete_share_group(
+    pub(crate) fn delete_share_group(
         &mut self,
         cx: &mut Context<'_>,
         token: RequestToken,

@@ -5,20 +5,22 @@
 //! that takes effect only when it is committed. `Assignment` is used here as a plain set of partitions.
 
 use super::calls::Part;
-use crate::coordinator::group::consumer::{Assignment, Draft, PartitionId, by_topic};
-use crate::coordinator::group::shard::Group;
-use crate::coordinator::group::{Context, GroupShard};
-use crate::coordinator::share::StateOperation;
-use crate::metadata::{MetadataImage, TopicImage};
-use crate::ordered::BTreeSet;
-use crate::wire::Uuid;
-use crate::wire::messages::share::records::{ShareGroupStatePartitionMetadataValue, TopicInfo, TopicPartitionsInfo};
+use crate::basics::ordered::BTreeSet;
+use crate::kafka::coordinator::group::consumer::{Assignment, Draft, PartitionId, by_topic};
+use crate::kafka::coordinator::group::shard::Group;
+use crate::kafka::coordinator::group::{Context, GroupShard};
+use crate::kafka::coordinator::share::StateOperation;
+use crate::kafka::metadata::{MetadataImage, TopicImage};
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::messages::share::records::{
+    ShareGroupStatePartitionMetadataValue, TopicInfo, TopicPartitionsInfo,
+};
 
 /// What Kafka stores as the name of a deleted topic.
 const UNKNOWN_TOPIC_NAME: &str = "<UNKNOWN>";
 
 #[derive(Debug, Clone, Default, PartialEq)]
-pub struct StatePartitions {
+pub(crate) struct StatePartitions {
     pub initializing: Assignment,
     /// The partitions whose state exists, and which can therefore be assigned.
     pub initialized: Assignment,
@@ -29,7 +31,7 @@ pub struct StatePartitions {
 }
 
 impl StatePartitions {
-    pub fn from_record(value: &ShareGroupStatePartitionMetadataValue) -> StatePartitions {
+    pub(crate) fn from_record(value: &ShareGroupStatePartitionMetadataValue) -> StatePartitions {
         let ids = |topics: &[TopicPartitionsInfo]| {
             topics
                 .iter()
@@ -45,7 +47,7 @@ impl StatePartitions {
         }
     }
 
-    pub fn to_record(&self, image: &MetadataImage) -> ShareGroupStatePartitionMetadataValue {
+    pub(crate) fn to_record(&self, image: &MetadataImage) -> ShareGroupStatePartitionMetadataValue {
         let name = |id| {
             image
                 .topic_by_id(id)
@@ -136,7 +138,7 @@ impl Draft {
 
 impl GroupShard {
     /// Removes deleted topics from the groups' records. The share coordinator deletes their state by itself.
-    pub fn remove_deleted_topics_from_share_groups(&mut self, cx: &mut Context<'_>) {
+    pub(crate) fn remove_deleted_topics_from_share_groups(&mut self, cx: &mut Context<'_>) {
         let image = cx.image;
         let exists = |topic_id: &Uuid| image.topic_by_id(*topic_id).is_some();
         let affected = self.groups.values().filter_map(|group| match group {

@@ -3,18 +3,22 @@
 use bytes::Bytes;
 
 use super::{COMMIT_TIMEOUT, Coordinator, Log, Outcome};
-use crate::coordinator::group::{GroupResponse, Operation};
-use crate::metadata::GROUP_RESOURCE;
-use crate::node::{GroupState, Note, RemovalReason};
-use crate::record::{BatchBuilder, Batches, ProducerIdentity};
-use crate::wire::messages::consumer_group_heartbeat::{ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse};
-use crate::wire::messages::join_group::{JoinGroupRequest, JoinGroupRequestProtocol};
-use crate::wire::messages::metadata_records::{ConfigRecord, PartitionRecord, RemoveTopicRecord, TopicRecord};
-use crate::wire::messages::offset_commit::{
+use crate::kafka::coordinator::group::{GroupResponse, Operation};
+use crate::kafka::metadata::GROUP_RESOURCE;
+use crate::protocol::node::{GroupState, Note, RemovalReason};
+use crate::protocol::record::{BatchBuilder, Batches, ProducerIdentity};
+use crate::protocol::wire::messages::consumer_group_heartbeat::{
+    ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse,
+};
+use crate::protocol::wire::messages::join_group::{JoinGroupRequest, JoinGroupRequestProtocol};
+use crate::protocol::wire::messages::metadata_records::{
+    ConfigRecord, PartitionRecord, RemoveTopicRecord, TopicRecord,
+};
+use crate::protocol::wire::messages::offset_commit::{
     OffsetCommitRequest, OffsetCommitRequestPartition, OffsetCommitRequestTopic,
 };
-use crate::wire::messages::sync_group::SyncGroupRequest;
-use crate::wire::{ErrorCode, Uuid};
+use crate::protocol::wire::messages::sync_group::SyncGroupRequest;
+use crate::protocol::wire::{ErrorCode, Uuid};
 
 /// The API version of every request in these tests.
 const API_VERSION: i16 = 9;

@@ -6,13 +6,13 @@ mod recorded;
 use bytes::Bytes;
 
 use super::{GroupRequest, GroupResponse, GroupShard, GroupSnapshot, Operation, Shared};
-use crate::config::ServerConfig;
-use crate::coordinator::{Environment, Output, RequestToken, Runtime};
-use crate::metadata::{MetadataImage, MetadataRecord};
-use crate::node::{Address, At, Duration, EventId, Instant, Note, Now, Rng};
-use crate::ordered::BTreeMap;
-use crate::record::Batches;
-use crate::wire::ErrorCode;
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::coordinator::{Environment, Output, RequestToken, Runtime};
+use crate::kafka::metadata::{MetadataImage, MetadataRecord};
+use crate::protocol::config::ServerConfig;
+use crate::protocol::node::{Address, At, Duration, EventId, Instant, Note, Now, Rng};
+use crate::protocol::record::Batches;
+use crate::protocol::wire::ErrorCode;
 
 const START_MS: i64 = 1_700_000_000_000;
 const COMMIT_TIMEOUT: Duration = Duration::from_ms(5000);

@@ -12,19 +12,21 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::{Coordinator, Log, Outcome};
-use crate::coordinator::CoordinatorRecord;
-use crate::coordinator::group::record::GroupRecord;
-use crate::coordinator::group::{GroupResponse, Operation};
-use crate::metadata::MetadataRecord;
-use crate::ordered::BTreeMap;
-use crate::record::{BatchBuilder, EndTransactionMarker, NO_SEQUENCE, ProducerIdentity, end_transaction_marker_batch};
-use crate::wire::messages::consumer_group_describe::ConsumerGroupDescribeResponse;
-use crate::wire::messages::delete_groups::DeleteGroupsResponse;
-use crate::wire::messages::describe_groups::DescribeGroupsResponse;
-use crate::wire::messages::offset_commit::OffsetCommitRequest;
-use crate::wire::messages::offset_fetch::{OffsetFetchRequest, OffsetFetchResponse};
-use crate::wire::prefixed::decode_versioned;
-use crate::wire::{ApiKey, ErrorCode, Message};
+use crate::basics::ordered::BTreeMap;
+use crate::kafka::coordinator::CoordinatorRecord;
+use crate::kafka::coordinator::group::record::GroupRecord;
+use crate::kafka::coordinator::group::{GroupResponse, Operation};
+use crate::kafka::metadata::MetadataRecord;
+use crate::protocol::record::{
+    BatchBuilder, EndTransactionMarker, NO_SEQUENCE, ProducerIdentity, end_transaction_marker_batch,
+};
+use crate::protocol::wire::messages::consumer_group_describe::ConsumerGroupDescribeResponse;
+use crate::protocol::wire::messages::delete_groups::DeleteGroupsResponse;
+use crate::protocol::wire::messages::describe_groups::DescribeGroupsResponse;
+use crate::protocol::wire::messages::offset_commit::OffsetCommitRequest;
+use crate::protocol::wire::messages::offset_fetch::{OffsetFetchRequest, OffsetFetchResponse};
+use crate::protocol::wire::prefixed::decode_versioned;
+use crate::protocol::wire::{ApiKey, ErrorCode, Message};
 
 #[derive(Deserialize)]
 struct Scenario {
@@ -284,7 +286,7 @@ fn recorded_outcome(key: ApiKey, response: &Response) -> Outcome {
 
 fn outcome_json(outcome: &Outcome) -> Value {
     fn to_json<M: Message>(message: M) -> Value {
-        serde_json::from_str(&crate::wire::json::to_json(&message, M::SCHEMA.last_version)).unwrap()
+        serde_json::from_str(&crate::protocol::wire::json::to_json(&message, M::SCHEMA.last_version)).unwrap()
     }
     match outcome.clone() {
         Ok(GroupResponse::Join(body)) => to_json(body),

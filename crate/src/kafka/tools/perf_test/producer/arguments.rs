@@ -1,16 +1,16 @@
 //! The flags of kafka-producer-perf-test, and the limits of a simulated test.
 
-use crate::broker::log_manager::random_uuid;
-use crate::client::ProducerSettings;
-use crate::client::exceptions::illegal_argument;
-use crate::message::message;
-use crate::node::{Duration, Rng};
-use crate::tools::console::{Console, Invocation, Properties, Step};
-use crate::tools::options::{COMMAND_CONFIG, Flag, Options, PAIRS, PROPERTIES, TEXT, Usage};
-use crate::tools::perf_test::payload::Payloads;
-use crate::tools::perf_test::{DEFAULT_REPORTING_INTERVAL_MS, MEGABYTE, SIMULATED_RECORDS_MAX};
+use crate::basics::message::message;
+use crate::kafka::broker::log_manager::random_uuid;
+use crate::kafka::client::ProducerConfig;
+use crate::kafka::client::exceptions::illegal_argument;
+use crate::kafka::tools::console::{Console, Invocation, Properties, Step};
+use crate::kafka::tools::options::{COMMAND_CONFIG, Flag, Options, PAIRS, PROPERTIES, TEXT, Usage};
+use crate::kafka::tools::perf_test::payload::Payloads;
+use crate::kafka::tools::perf_test::{DEFAULT_REPORTING_INTERVAL_MS, MEGABYTE, SIMULATED_RECORDS_MAX};
+use crate::protocol::node::{Duration, Rng};
 
-pub const USAGE: Usage = Usage {
+pub(crate) const USAGE: Usage = Usage {
     name: "producer-perf-test",
     about: "Measure a producer's throughput and latency.",
     subcommands: &[],
@@ -39,11 +39,11 @@ pub const USAGE: Usage = Usage {
 const DEPRECATED: [(&str, &str); 2] = [("producer-props", "command-property"), ("producer.config", "command-config")];
 const DEFAULT_TRANSACTION_MS: u64 = 3000;
 const SIMULATED_BYTES_MAX: u64 = 2 * MEGABYTE;
-pub const SIMULATED_DURATION_MAX: Duration = Duration::from_ms(20_000);
+pub(crate) const SIMULATED_DURATION_MAX: Duration = Duration::from_ms(20_000);
 
 /// What to send, and how fast.
 #[derive(Debug, Clone)]
-pub struct Workload {
+pub(crate) struct Workload {
     pub topic: String,
     pub records: u64,
     pub warmup_records: u64,
@@ -55,7 +55,7 @@ pub struct Workload {
     pub transaction_duration: Option<Duration>,
 }
 
-pub fn parse(invocation: &Invocation, console: &mut Console) -> Step<(Workload, Properties)> {
+pub(crate) fn parse(invocation: &Invocation, console: &mut Console) -> Step<(Workload, Properties)> {
     let options = &invocation.options;
     if let Some(flag) = ["topic", "num-records", "throughput"]
         .iter()
@@ -137,7 +137,7 @@ fn config(invocation: &Invocation, console: &mut Console) -> Step<Properties> {
         return Err(illegal_argument(format!("Invalid property: {pair}")).into());
     }
 
-    let mut config = invocation.client_properties(&ProducerSettings::known_keys(), &pair_flags)?;
+    let mut config = invocation.client_properties(&ProducerConfig::known_keys(), &pair_flags)?;
     let setting = config.get("bootstrap.servers").map(String::as_str);
     if let Some(given) = options.value("bootstrap-server").or(setting) {
         config.insert("bootstrap.servers".into(), environment.bootstrap_servers(given)?);
@@ -194,7 +194,7 @@ impl Workload {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tools::Environment;
+    use crate::kafka::tools::Environment;
 
     fn simulated(flags: &str) -> (Workload, Properties) {
         let line = format!("--topic t --producer-props bootstrap.servers=kafka:29092 acks=1 {flags}");

@@ -11,20 +11,20 @@ mod arguments;
 
 use std::collections::VecDeque;
 
-pub use self::arguments::USAGE;
+pub(crate) use self::arguments::USAGE;
 
 use self::arguments::{SIMULATED_DURATION_MAX, Workload};
 use super::print_hints;
 use super::statistics::Statistics;
-use crate::client::ProducerSettings;
-use crate::message::message;
-use crate::node::{
+use crate::basics::message::message;
+use crate::kafka::client::ProducerConfig;
+use crate::kafka::tools::console::{Console, Invocation, Step};
+use crate::kafka::tools::embedded::EmbeddedClient;
+use crate::kafka::tools::java;
+use crate::protocol::node::{
     At, CallId, Command, Duration, Effect, EffectKind, Input, Instant, Outbox, ProducerRecord, Reply, SliceToken,
     TransactionCommand, earliest,
 };
-use crate::tools::console::{Console, Invocation, Step};
-use crate::tools::embedded::EmbeddedClient;
-use crate::tools::java;
 
 /// The test sends in slices of about this many bytes. After each, it yields to its caller with `EffectKind::Slice`, so
 /// that responses are handled in between.
@@ -47,7 +47,7 @@ struct Sent {
 }
 
 #[derive(Debug, Clone)]
-pub struct ProducerPerfTest {
+pub(crate) struct ProducerPerfTest {
     pub client: EmbeddedClient,
     workload: Workload,
     sent_records: u64,
@@ -72,9 +72,9 @@ pub struct ProducerPerfTest {
 }
 
 impl ProducerPerfTest {
-    pub fn new(invocation: &Invocation, now: Instant, console: &mut Console) -> Step<ProducerPerfTest> {
+    pub(crate) fn new(invocation: &Invocation, now: Instant, console: &mut Console) -> Step<ProducerPerfTest> {
         let (workload, config) = arguments::parse(invocation, console)?;
-        let settings = ProducerSettings::parse(&config)?;
+        let settings = ProducerConfig::parse(&config)?;
         let environment = &invocation.environment;
         let mut client = EmbeddedClient::producer(USAGE.name, settings, environment.seed);
 
@@ -110,7 +110,7 @@ impl ProducerPerfTest {
         })
     }
 
-    pub fn handle(&mut self, at: At, input: Input, console: &mut Console, out: &mut Vec<Effect>) {
+    pub(crate) fn handle(&mut self, at: At, input: Input, console: &mut Console, out: &mut Vec<Effect>) {
         let now = at.now.mono;
         match input {
             Input::Command(..) => {}
@@ -288,7 +288,7 @@ impl ProducerPerfTest {
         }
     }
 
-    pub fn next_timeout(&self) -> Option<Instant> {
+    pub(crate) fn next_timeout(&self) -> Option<Instant> {
         earliest(&[self.client.next_timeout(), self.wake_at, self.deadline])
     }
 }

@@ -7,7 +7,7 @@
 use std::collections::VecDeque;
 
 use super::{Content, Origin, SentRecord};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
 
 /// How many first attempts are remembered.
 const RECENT_RECORDS: usize = 1_024;
@@ -30,7 +30,7 @@ pub(super) struct FirstAttempts {
 }
 
 impl FirstAttempts {
-    pub fn add(&mut self, record: SentRecord, origin: Origin) {
+    pub(crate) fn add(&mut self, record: SentRecord, origin: Origin) {
         if self.records.len() == RECENT_RECORDS {
             self.evict_oldest();
         }
@@ -66,24 +66,24 @@ impl FirstAttempts {
     }
 
     /// The newest record with this content.
-    pub fn find(&self, content: Content) -> Option<&(SentRecord, Origin)> {
+    pub(crate) fn find(&self, content: Content) -> Option<&(SentRecord, Origin)> {
         self.records.get(self.position(content)?)
     }
 
     /// Whether one of the newest [`COMPARED_RECORDS`] has this content.
-    pub fn has_just_sent(&self, content: Content) -> bool {
+    pub(crate) fn has_just_sent(&self, content: Content) -> bool {
         self.position(content)
             .is_some_and(|position| position < COMPARED_RECORDS)
     }
 
     /// Whether one of the newest [`COMPARED_RECORDS`] has this hash of a key and value.
-    pub fn has_just_sent_payload(&self, payload: u64) -> bool {
+    pub(crate) fn has_just_sent_payload(&self, payload: u64) -> bool {
         let mut compared = self.records.iter().take(COMPARED_RECORDS);
         compared.any(|(record, _)| record.content.payload == payload)
     }
 
     /// Whether records may have been evicted that went to another broker at the time of this request.
-    pub fn has_evicted_parallel_to(&self, request: Origin) -> bool {
+    pub(crate) fn has_evicted_parallel_to(&self, request: Origin) -> bool {
         self.evicted_origins().any(|origin| {
             // Records are evicted oldest first. So if one from after the request is gone, so are those from the time of
             // the request, and the origin is compared as if it had that time.

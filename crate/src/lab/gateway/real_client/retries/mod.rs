@@ -23,11 +23,11 @@ mod first_attempts;
 use bytes::Bytes;
 
 use self::first_attempts::FirstAttempts;
-use crate::node::{CallId, ConnId, Duration, Instant, TopicPartition};
-use crate::ordered::BTreeMap;
-use crate::record::{Batch, Record, add_to_sequence};
-use crate::sim::TraceHash;
-use crate::wire::ErrorCode;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::{CallId, ConnId, Duration, Instant, TopicPartition};
+use crate::protocol::record::{Batch, Record, add_to_sequence};
+use crate::protocol::wire::ErrorCode;
+use crate::simulator::sim::TraceHash;
 
 /// A record that is not retried within the Java producer's default `delivery.timeout.ms` is shown as failed.
 const RETRY_WINDOW: Duration = Duration::from_ms(120_000);
@@ -68,7 +68,7 @@ pub(super) struct Sequence {
 }
 
 impl Sequence {
-    pub fn of(batch: &Batch<Bytes>) -> Option<Sequence> {
+    pub(crate) fn of(batch: &Batch<Bytes>) -> Option<Sequence> {
         let producer_id = batch.producer_id();
         let epoch = batch.producer_epoch();
         let number = batch.base_sequence();
@@ -86,7 +86,7 @@ pub(super) struct Content {
 }
 
 impl Content {
-    pub fn of(topic: &str, record: &Record<'_>) -> Content {
+    pub(crate) fn of(topic: &str, record: &Record<'_>) -> Content {
         let mut hash = TraceHash::default();
         hash.bytes(record.key.unwrap_or_default());
         hash.bytes(record.value.unwrap_or_default());
@@ -125,11 +125,11 @@ pub(super) struct Attempt {
 }
 
 impl Attempt {
-    pub fn starts_with(&self, content: Content) -> bool {
+    pub(crate) fn starts_with(&self, content: Content) -> bool {
         self.records.first().is_some_and(|first| first.content == content)
     }
 
-    pub fn has_sequence_of(&self, other: &Attempt) -> bool {
+    pub(crate) fn has_sequence_of(&self, other: &Attempt) -> bool {
         self.sequence.is_some() && self.sequence == other.sequence && self.partition == other.partition
     }
 
@@ -189,14 +189,14 @@ pub(super) struct Retries {
 }
 
 impl Retries {
-    pub fn add_producer(&mut self, producer_id: i64, now: Instant) {
+    pub(crate) fn add_producer(&mut self, producer_id: i64, now: Instant) {
         if !self.unacknowledged.is_empty() {
             self.successors.insert(producer_id, now);
         }
     }
 
     /// Remembers a record's first attempt, and notes whether the application has just sent an equal one.
-    pub fn remember(&mut self, record: SentRecord, origin: Origin) {
+    pub(crate) fn remember(&mut self, record: SentRecord, origin: Origin) {
         if !self.has_equal_payloads {
             self.has_equal_payloads = self.first_attempts.has_just_sent_payload(record.content.payload);
         }
@@ -206,7 +206,7 @@ impl Retries {
 
     /// The record with this content that went to another broker at the time of the last failed request. A new record
     /// from the origin `new` then repeats it, as kafkajs does when it partitions a whole send again.
-    pub fn sent_in_parallel_with_failure(&self, content: Content, new: Origin) -> Option<SentRecord> {
+    pub(crate) fn sent_in_parallel_with_failure(&self, content: Content, new: Origin) -> Option<SentRecord> {
         let failure = self.last_failure?;
         let may_be_retry = failure.client == new.client && new.sent_at < failure.sent_at + RETRY_WINDOW;
         if self.has_equal_records || !may_be_retry {
@@ -218,13 +218,13 @@ impl Retries {
     }
 
     /// Whether `new` can repeat any batch in flight. This is a quick check before calling [`Retries::repeats`] on each.
-    pub fn may_repeat(&self, new: &Attempt) -> bool {
+    pub(crate) fn may_repeat(&self, new: &Attempt) -> bool {
         new.sequence.is_some() || !self.has_equal_records
     }
 
     /// Whether the batch `new` repeats the batch `old`, which is still in flight. `content` is that of the first record
     /// of `new`.
-    pub fn repeats(&self, old: &Attempt, new: &Attempt, content: Content) -> bool {
+    pub(crate) fn repeats(&self, old: &Attempt, new: &Attempt, content: Content) -> bool {
         if !self.has_same_start(old, new, content) {
             return false;
         }
@@ -251,7 +251,7 @@ impl Retries {
     }
 
     /// Takes the failed record that the next record of `attempt` retries. `content` is that of the next record.
-    pub fn take(&mut self, content: Content, attempt: &Attempt) -> Option<Unacknowledged> {
+    pub(crate) fn take(&mut self, content: Content, attempt: &Attempt) -> Option<Unacknowledged> {
         let key = self.find_retried(content, attempt)?;
         let earlier = self.unacknowledged.remove(&key)?;
 
@@ -326,7 +326,7 @@ impl Retries {
     }
 
     /// Stores the records of a failed attempt, so that their retries are recognized.
-    pub fn await_retry(&mut self, attempt: Attempt, error: ErrorCode, now: Instant) {
+    pub(crate) fn await_retry(&mut self, attempt: Attempt, error: ErrorCode, now: Instant) {
         self.last_failure = Some(attempt.origin);
         self.next_expiry.get_or_insert(now + RETRY_WINDOW);
 
@@ -347,7 +347,7 @@ impl Retries {
     }
 
     /// Forgets a client's failed records, and returns those that were still pending.
-    pub fn forget_client(&mut self, client: usize) -> Vec<Unacknowledged> {
+    pub(crate) fn forget_client(&mut self, client: usize) -> Vec<Unacknowledged> {
         self.last_failure = None;
         let pending = self.give_up(&|failed| failed.client == client);
         self.remove_all(&|failed| failed.client == client);
@@ -355,7 +355,7 @@ impl Retries {
     }
 
     /// Gives up the records whose retry is overdue, and returns them.
-    pub fn expire(&mut self, now: Instant) -> Vec<Unacknowledged> {
+    pub(crate) fn expire(&mut self, now: Instant) -> Vec<Unacknowledged> {
         let expired = self.give_up(&|failed| failed.failed_at + RETRY_WINDOW <= now);
 
         let given_up_count = self

@@ -5,8 +5,8 @@
 
 use super::*;
 use crate::native::simulation::scenario::SHARE_GROUP;
-use crate::node::TransitionCause::{self, Acknowledged, Fetched, LockExpired};
-use crate::node::{AcknowledgeType, RecordState, ShareTransition};
+use crate::protocol::node::TransitionCause::{self, Acknowledged, Fetched, LockExpired};
+use crate::protocol::node::{AcknowledgeType, RecordState, ShareTransition};
 
 const LOCK_MS: u64 = 1000;
 const DELIVERY_LIMIT: i32 = 2;

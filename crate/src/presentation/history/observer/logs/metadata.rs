@@ -3,12 +3,12 @@
 //! It has two sources: the metadata image of the server that is furthest ahead, and the leadership that brokers have
 //! reported to the [`History`]. The history is needed while every server is down, or still replays the metadata log.
 
-use crate::history::accumulated::{History, Leadership, PartitionHistory};
-use crate::history::state::servers;
-use crate::lab::Lab;
-use crate::metadata::PartitionRegistration;
-use crate::node::TopicPartition;
-use crate::sorting::SharedSort;
+use crate::basics::sorting::SharedSort;
+use crate::kafka::metadata::PartitionRegistration;
+use crate::lab::simulation::Lab;
+use crate::presentation::history::accumulated::{History, Leadership, PartitionHistory};
+use crate::presentation::history::state::servers;
+use crate::protocol::node::TopicPartition;
 
 /// What the controller has committed about a partition.
 pub(crate) struct Metadata {
@@ -23,7 +23,7 @@ pub(crate) struct Metadata {
 
 impl Metadata {
     /// Reads the newest metadata of a partition. Returns `None` if the partition does not exist.
-    pub fn read(lab: &Lab, history: &History, name: &TopicPartition) -> Option<Metadata> {
+    pub(crate) fn read(lab: &Lab, history: &History, name: &TopicPartition) -> Option<Metadata> {
         let images = servers(lab).filter_map(|(_, server)| Some((server.metadata()?, server.config())));
         let newest = images.max_by_key(|(image, _)| image.end_offset);
         let registration = newest.and_then(|(image, _)| image.topic(&name.topic)?.partitions.get(&name.partition));

@@ -15,11 +15,11 @@ pub(crate) use metadata::Metadata;
 pub(crate) use partition::PartitionLog;
 pub(crate) use replica::{Decoded, Entry, ReplicaLog, decode, visit_records};
 
-use crate::history::accumulated::{Append, History, Send, SendState};
-use crate::history::status::RecordMark;
-use crate::lab::Lab;
-use crate::node::{TopicPartition, earliest};
-use crate::ordered::BTreeMap;
+use crate::basics::ordered::BTreeMap;
+use crate::lab::simulation::Lab;
+use crate::presentation::history::accumulated::{Append, History, Send, SendState};
+use crate::presentation::history::status::RecordMark;
+use crate::protocol::node::{TopicPartition, earliest};
 
 /// Every partition of every topic that is not internal.
 pub(crate) struct Logs<'a> {
@@ -64,7 +64,7 @@ struct CopyInLog<'a> {
 impl<'a> Logs<'a> {
     /// Reads all logs. `opened` is an offset that the reader looks at. Its log is read from there even if the history
     /// is summarized.
-    pub fn read(lab: &Lab, history: &'a History, opened: Option<&(TopicPartition, i64)>) -> Logs<'a> {
+    pub(crate) fn read(lab: &Lab, history: &'a History, opened: Option<&(TopicPartition, i64)>) -> Logs<'a> {
         let read = |name: &TopicPartition| {
             let opened = opened
                 .filter(|(partition, _)| partition == name)
@@ -207,25 +207,25 @@ impl<'a> Logs<'a> {
     }
 
     /// The entries that were read of all reference logs, by partition and offset.
-    pub fn entries(&self) -> impl Iterator<Item = &Entry> {
+    pub(crate) fn entries(&self) -> impl Iterator<Item = &Entry> {
         self.partitions.values().flat_map(|log| &log.entries)
     }
 
     /// Whether and where a send's record is in its log. Returns `None` for a send that is only counted.
-    pub fn presence(&self, send: usize) -> Option<Presence> {
+    pub(crate) fn presence(&self, send: usize) -> Option<Presence> {
         self.presence.get(self.history.sends.index_of(send)?).copied()
     }
 
-    pub fn is_lost(&self, send: usize) -> bool {
+    pub(crate) fn is_lost(&self, send: usize) -> bool {
         self.presence(send) == Some(Presence::Lost)
     }
 
-    pub fn is_in_log(&self, send: usize) -> bool {
+    pub(crate) fn is_in_log(&self, send: usize) -> bool {
         matches!(self.presence(send), Some(Presence::InLog(_)))
     }
 
     /// Counts the records, including the sends that are only counted, and the parts of the logs that were not read.
-    pub fn totals(&self, lab: &Lab) -> LogTotals {
+    pub(crate) fn totals(&self, lab: &Lab) -> LogTotals {
         let never_appended = self.history.sends.never_appended;
         let mut totals = LogTotals {
             lost: never_appended.total,

@@ -8,10 +8,10 @@
 //! counted": the history keeps just their offsets.
 
 use super::{Entry, LogTotals, Logs, Metadata, Presence, ReplicaLog};
-use crate::history::accumulated::{Append, History, Leadership, PartitionHistory, TAIL_OFFSETS};
-use crate::history::status::RecordMark;
-use crate::lab::Lab;
-use crate::node::TopicPartition;
+use crate::lab::simulation::Lab;
+use crate::presentation::history::accumulated::{Append, History, Leadership, PartitionHistory, TAIL_OFFSETS};
+use crate::presentation::history::status::RecordMark;
+use crate::protocol::node::TopicPartition;
 
 pub(crate) struct PartitionLog {
     pub metadata: Metadata,
@@ -99,23 +99,23 @@ impl PartitionLog {
         Some(PartitionLog { metadata, replicas, reference, is_undecided: leader_index.is_none(), shown_from, entries })
     }
 
-    pub fn reference(&self) -> &ReplicaLog {
+    pub(crate) fn reference(&self) -> &ReplicaLog {
         &self.replicas[self.reference]
     }
 
     /// The entry of the reference log, if it has this offset from the leader of this epoch.
-    pub fn entry(&self, leader_epoch: i32, offset: i64) -> Option<&Entry> {
+    pub(crate) fn entry(&self, leader_epoch: i32, offset: i64) -> Option<&Entry> {
         self.entry_at(offset)
             .filter(|entry| entry.leader_epoch == leader_epoch)
     }
 
-    pub fn entry_at(&self, offset: i64) -> Option<&Entry> {
+    pub(crate) fn entry_at(&self, offset: i64) -> Option<&Entry> {
         self.entries
             .get(usize::try_from(offset - self.reference().read_from).ok()?)
     }
 
     /// Counts the records of the reference log, including the part that was not read.
-    pub fn count(&self, lab: &Lab, history: &PartitionHistory, name: &TopicPartition) -> RecordCount {
+    pub(crate) fn count(&self, lab: &Lab, history: &PartitionHistory, name: &TopicPartition) -> RecordCount {
         let marks_without_record = [RecordMark::CommitMarker, RecordMark::AbortMarker, RecordMark::Compacted].map(Some);
         let log = self.reference();
         let read_records = self
@@ -182,7 +182,7 @@ impl PartitionLog {
     }
 
     /// The entries of any replica. Those that the reference log lacks are lost or diverged.
-    pub fn entries_of(&self, logs: &Logs<'_>, replica: &ReplicaLog, history: &PartitionHistory) -> Vec<Entry> {
+    pub(crate) fn entries_of(&self, logs: &Logs<'_>, replica: &ReplicaLog, history: &PartitionHistory) -> Vec<Entry> {
         if replica.is_prefix || replica.node == self.reference().node {
             return self.entries[..self.entries.partition_point(|entry| entry.offset < replica.end)].to_vec();
         }

@@ -7,14 +7,14 @@ use std::ops::Range;
 
 use bytes::Bytes;
 
-use crate::history::accumulated::{PartitionHistory, ReplicaHistory};
-use crate::history::state::{batches_from, segments, servers};
-use crate::history::status::RecordMark;
-use crate::lab::Lab;
-use crate::node::TopicPartition;
-use crate::ordered::BTreeMap;
-use crate::record::{Batch, EndTransactionMarker, Record};
-use crate::sim::ProcessState;
+use crate::basics::ordered::BTreeMap;
+use crate::lab::simulation::Lab;
+use crate::presentation::history::accumulated::{PartitionHistory, ReplicaHistory};
+use crate::presentation::history::state::{batches_from, segments, servers};
+use crate::presentation::history::status::RecordMark;
+use crate::protocol::node::TopicPartition;
+use crate::protocol::record::{Batch, EndTransactionMarker, Record};
+use crate::simulator::sim::ProcessState;
 
 /// The most that one batch is decompressed to.
 const DECOMPRESSED_BYTES_MAX: usize = 64 << 20;
@@ -93,7 +93,7 @@ fn transaction_mark(batch: &Batch<Bytes>, next_markers: &mut BTreeMap<i64, bool>
 
 impl ReplicaLog {
     /// Reads at least the batches from `offset` on.
-    pub fn read(
+    pub(crate) fn read(
         lab: &Lab,
         history: &PartitionHistory,
         name: &TopicPartition,
@@ -136,7 +136,7 @@ impl ReplicaLog {
     }
 
     /// Visits the records that a `read_committed` consumer gets from a running leader.
-    pub fn read_committed(
+    pub(crate) fn read_committed(
         lab: &Lab,
         name: &TopicPartition,
         node: i32,
@@ -203,14 +203,14 @@ impl ReplicaLog {
         })
     }
 
-    pub fn batch_at(&self, offset: i64) -> Option<&Batch<Bytes>> {
+    pub(crate) fn batch_at(&self, offset: i64) -> Option<&Batch<Bytes>> {
         let batch = self
             .batches
             .get(self.batches.partition_point(|batch| batch.next_offset() <= offset))?;
         (offset >= batch.base_offset().max(self.start)).then_some(batch)
     }
 
-    pub fn records(&self) -> impl Iterator<Item = Decoded> {
+    pub(crate) fn records(&self) -> impl Iterator<Item = Decoded> {
         self.batches
             .iter()
             .flat_map(decode)
@@ -228,7 +228,7 @@ impl ReplicaLog {
     }
 
     /// An entry for each offset that was read, with the marks that come from transactions and compaction.
-    pub fn entries(&self, history: &PartitionHistory) -> Vec<Entry> {
+    pub(crate) fn entries(&self, history: &PartitionHistory) -> Vec<Entry> {
         let compacted = |offset| Entry {
             offset,
             leader_epoch: self.history.epoch_at(offset).unwrap_or(-1),
@@ -316,7 +316,7 @@ impl ReplicaLog {
     }
 
     /// The first offset of the oldest transaction that has no marker below the high watermark, among the batches read.
-    pub fn last_stable_offset(&self) -> i64 {
+    pub(crate) fn last_stable_offset(&self) -> i64 {
         let mut open = BTreeMap::new();
         let replicated = self
             .batches

@@ -8,13 +8,14 @@
 //! lasted the whole timeout, and so needs only its end, and `wait` for one with a known start and end.
 
 use super::{Limit, StepEvents, WAIT_US_MIN, Wait, WaitKind};
-use crate::experiment::{ClientKind, Role};
-use crate::history::kinds::MarkKind;
-use crate::history::story::{DELIVERED, FrameKind, FrameRow, MarkEvent, MarkRow};
-use crate::history::why::{covers, transitions};
-use crate::node::{Command, GroupState, Input, TransitionCause};
-use crate::sim::EventKind;
-use crate::wire::{ApiKey, ErrorCode};
+use crate::presentation::history::story::{DELIVERED, FrameKind, FrameRow, MarkEvent, MarkRow};
+use crate::presentation::history::why::{covers, transitions};
+use crate::protocol::node::{Command, GroupState, Input, TransitionCause};
+use crate::protocol::wire::{ApiKey, ErrorCode};
+use crate::simulator::experiment::Role;
+use crate::simulator::script::ClientKind;
+use crate::simulator::script::MarkKind;
+use crate::simulator::sim::EventKind;
 
 /// How far a measured duration may differ from a setting, and still count as that setting's timeout.
 const TOLERANCE_US: i64 = WAIT_US_MIN;

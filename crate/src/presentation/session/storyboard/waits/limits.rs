@@ -3,8 +3,9 @@
 //! A client is identified by its lane, which is the history's index of its process.
 
 use super::{StepEvents, Wait, WaitKind};
-use crate::experiment::{Client, ClientKind, Role};
-use crate::session::{SettingKind, setting_keys};
+use crate::presentation::session::{SettingKind, setting_keys};
+use crate::simulator::experiment::Role;
+use crate::simulator::script::{Client, ClientKind};
 
 /// The setting that bounds a wait.
 #[derive(Clone, Copy)]

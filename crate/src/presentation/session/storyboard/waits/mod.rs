@@ -18,9 +18,9 @@ use self::limits::Limit;
 pub(super) use self::replication::committed_decisions;
 use super::StepEvents;
 use super::changes::{Change, is_fault};
-use crate::history::story::{Decision, MarkEvent, MarkRow};
-use crate::node::{DeletionReason, Note};
-use crate::sorting::SharedSort;
+use crate::basics::sorting::SharedSort;
+use crate::presentation::history::story::{Decision, MarkEvent, MarkRow};
+use crate::protocol::node::{DeletionReason, Note};
 
 /// The shortest wait that is shown. It is also the tolerance when a duration is compared with a setting.
 const WAIT_US_MIN: i64 = 20_000;
@@ -192,7 +192,7 @@ impl StepEvents<'_> {
     fn last_fault(&self, lane: usize, before: u64) -> Option<&MarkRow> {
         let mut faults = self
             .story
-            .mark_rows
+            .marks
             .iter()
             .filter(|mark| mark.event < before && is_fault(mark.what.kind()));
         let is_peer =

@@ -5,15 +5,15 @@
 //! *mark* is something that the history notes about one process, and a *lane* is the history's index of that process.
 
 use super::{StepEvents, Wait, WaitKind};
-use crate::experiment::{Detail, Role};
-use crate::history::accumulated::Leadership;
-use crate::history::kinds::MarkKind;
-use crate::history::observer::logs::Metadata;
-use crate::history::run::Run;
-use crate::history::state::node_of;
-use crate::history::story::{Decision, FrameKind, FrameRow, MarkRow, ShownPartition};
-use crate::node::{Note, TopicPartition};
-use crate::wire::ApiKey;
+use crate::presentation::history::accumulated::Leadership;
+use crate::presentation::history::observer::logs::Metadata;
+use crate::presentation::history::run::Run;
+use crate::presentation::history::state::node_of;
+use crate::presentation::history::story::{Decision, FrameKind, FrameRow, MarkRow, ShownPartition};
+use crate::protocol::node::{Note, TopicPartition};
+use crate::protocol::wire::ApiKey;
+use crate::simulator::experiment::{Detail, Role};
+use crate::simulator::script::MarkKind;
 
 /// How long before a decision the leader may have requested it.
 const ALTER_PARTITION_US_MAX: i64 = 1_000_000;
@@ -22,7 +22,7 @@ const ALTER_PARTITION_US_MAX: i64 = 1_000_000;
 const NO_LEADER: i32 = -1;
 
 /// Each partition's leader and ISR at the run's position. A step may end before any broker has applied them.
-pub(in crate::session::storyboard) fn committed_decisions(run: &Run) -> Vec<Decision> {
+pub(in crate::presentation::session::storyboard) fn committed_decisions(run: &Run) -> Vec<Decision> {
     let snapshot = run.snapshot();
     let decision = |(partition, shown): (usize, &ShownPartition)| {
         let name = TopicPartition { topic: shown.topic.clone(), partition: shown.partition };
@@ -161,7 +161,7 @@ impl StepEvents<'_> {
         // Find the append of a record that was neither acknowledged nor failed when the follower resumed.
         let mut waiting = self.story.records.iter().filter(|record| {
             let acknowledged_in = record.ok.map(|(event, _offset)| event);
-            let failed_in = record.failed.map(|(event, _exception)| event);
+            let failed_in = record.failed.as_ref().map(|(event, _exception)| *event);
             let is_pending = acknowledged_in.or(failed_in).is_none_or(|event| event > mark.event);
             record.partition == Some(decision.partition) && is_pending
         });

@@ -1,6 +1,6 @@
 //! DescribeAcls, CreateAcls and DeleteAcls (keys 29 to 31).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Lists the ACLs that match a filter.

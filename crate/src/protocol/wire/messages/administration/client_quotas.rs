@@ -1,6 +1,6 @@
 //! DescribeClientQuotas (key 48) and AlterClientQuotas (key 49).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Lists the quotas that match a filter (KIP-546).

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Creates a delegation token for a principal (KIP-48).

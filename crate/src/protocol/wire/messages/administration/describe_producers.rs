@@ -1,6 +1,6 @@
 //! DescribeProducers (key 61).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Lists the active producers of partitions (KIP-664).

@@ -1,6 +1,6 @@
 //! DescribeLogDirs (key 35) and AlterReplicaLogDirs (key 34).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Requests the log sizes in each log directory. Null selects all topics.

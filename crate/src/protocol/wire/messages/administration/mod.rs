@@ -8,12 +8,12 @@ pub mod log_dirs;
 pub mod raft_voters;
 pub mod sasl;
 pub mod scram;
-pub(crate) mod streams_group_heartbeat;
+pub mod streams_group_heartbeat;
 pub mod telemetry;
 pub mod unregister_broker;
 pub mod update_features;
 
-use crate::wire::schema::{Message, Schema};
+use crate::protocol::wire::schema::{Message, Schema};
 
 pub(super) static SCHEMAS: &[&Schema] = &[
     acls::DescribeAclsRequest::SCHEMA,

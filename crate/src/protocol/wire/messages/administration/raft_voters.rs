@@ -1,8 +1,8 @@
 //! AddRaftVoter (key 80) and RemoveRaftVoter (81), of KIP-853.
 
-use crate::wire::Uuid;
-use crate::wire::messages::quorum::VoterListener;
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::messages::quorum::VoterListener;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Promotes an observer controller to a voter.

@@ -1,6 +1,6 @@
 //! StreamsGroupHeartbeat (key 88).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Joins, stays in or leaves a streams group (KIP-1071).

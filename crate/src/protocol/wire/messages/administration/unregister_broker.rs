@@ -1,6 +1,6 @@
 //! UnregisterBroker (key 64).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Removes a broker's registration from the cluster metadata.

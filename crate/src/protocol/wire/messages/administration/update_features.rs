@@ -1,6 +1,6 @@
 //! UpdateFeatures (key 57).
 
-use crate::wire::schema::message;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Changes finalized feature levels (KIP-584).

@@ -1,7 +1,7 @@
 //! ShareGroupDescribe (key 77).
 
-use crate::wire::messages::consumer_group_describe::Assignment;
-use crate::wire::schema::message;
+use crate::protocol::wire::messages::consumer_group_describe::Assignment;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Describes share groups.

@@ -1,7 +1,7 @@
 //! ShareFetch (key 78) and ShareAcknowledge (key 79).
 
-use crate::wire::schema::message;
-use crate::wire::{Records, Uuid};
+use crate::protocol::wire::schema::message;
+use crate::protocol::wire::{Records, Uuid};
 
 message! {
     /// Acknowledges records, and acquires more.

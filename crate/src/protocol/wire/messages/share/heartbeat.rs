@@ -1,7 +1,7 @@
 //! ShareGroupHeartbeat (key 76).
 
-use crate::wire::messages::consumer_group_heartbeat::Assignment;
-use crate::wire::schema::message;
+use crate::protocol::wire::messages::consumer_group_heartbeat::Assignment;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Joins, stays in or leaves a share group (KIP-932).

@@ -7,7 +7,7 @@ pub mod offsets;
 pub mod records;
 pub mod state;
 
-use crate::wire::schema::{Message, Schema};
+use crate::protocol::wire::schema::{Message, Schema};
 
 pub(super) static SCHEMAS: &[&Schema] = &[
     heartbeat::ShareGroupHeartbeatRequest::SCHEMA,

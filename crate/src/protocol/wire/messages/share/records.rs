@@ -2,9 +2,9 @@
 //! and the target assignments (types 12 and 13) of consumer groups.
 
 use super::state::StateBatch;
-use crate::wire::Uuid;
-use crate::wire::messages::group_records::TopicPartition;
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::messages::group_records::TopicPartition;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// The key of both record types of `__share_group_state`.

@@ -1,7 +1,7 @@
 //! The requests of brokers to the share coordinator (keys 83 to 87).
 
-use crate::wire::Uuid;
-use crate::wire::schema::message;
+use crate::protocol::wire::Uuid;
+use crate::protocol::wire::schema::message;
 
 message! {
     /// Creates or resets the state of share partitions.

@@ -19,13 +19,13 @@ pub(super) use self::topics::{ReadableTopics, named_topics};
 use self::topics::{TOPICS_METHOD, topics_method};
 
 use super::Config;
-use crate::experiment::ClientKind;
+use crate::basics::message::Message;
+use crate::basics::ordered::BTreeSet;
 use crate::java::{
     CompileError, Context, Inserted, Listings, Outline, Reference, Usage, test_refusal, test_statements,
 };
-use crate::message::Message;
-use crate::ordered::BTreeSet;
-use crate::script::program::string_literal;
+use crate::simulator::script::ClientKind;
+use crate::simulator::script::program::string_literal;
 
 /// The names that a fragment may use without declaring them.
 pub(super) const NAMES: [&str; 11] = [
@@ -183,7 +183,7 @@ impl Analysis {
     /// Checks the listings, and revises what they need, until that no longer changes.
     ///
     /// Usually one check is enough. No revision is ever undone, so the loop ends.
-    pub fn of(listings: &Listings<'_>) -> Analysis {
+    pub(crate) fn of(listings: &Listings<'_>) -> Analysis {
         let outlines = &listings.outlines;
         let mut needs = Vec::from_iter(outlines.iter().map(|outline| Needs::assumed(outline, outlines)));
         loop {
@@ -256,12 +256,12 @@ impl Analysis {
         needs
     }
 
-    pub fn can_run(&self) -> bool {
+    pub(crate) fn can_run(&self) -> bool {
         self.usage.has_main || self.tests.is_some()
     }
 
     /// Whether a listing uses the supplied `handle(record)`.
-    pub fn calls_handle(&self) -> bool {
+    pub(crate) fn calls_handle(&self) -> bool {
         self.usage
             .references
             .iter()
@@ -269,7 +269,7 @@ impl Analysis {
     }
 
     /// Builds the context in which each listing runs. `config` is added to `props`.
-    pub fn customs(
+    pub(crate) fn customs(
         &self,
         listings: &Listings<'_>,
         config: &Config,

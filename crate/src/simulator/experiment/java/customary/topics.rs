@@ -1,14 +1,14 @@
 //! The topics that a supplied consumer reads if its listing neither subscribes nor assigns.
 
+use crate::basics::ordered::BTreeSet;
 use crate::java::Reference;
-use crate::ordered::BTreeSet;
-use crate::script::program::string_literal;
+use crate::simulator::script::program::string_literal;
 
-pub const TOPICS_METHOD: &str = "customaryTopics";
-pub const ALL_TOPICS: &str = r#"Pattern.compile(".*")"#;
+pub(crate) const TOPICS_METHOD: &str = "customaryTopics";
+pub(crate) const ALL_TOPICS: &str = r#"Pattern.compile(".*")"#;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum ReadableTopics {
+pub(crate) enum ReadableTopics {
     /// The cluster was started for the lab or chapter, so it has no other topics.
     All,
     /// The cluster may be shared, as with `--bootstrap` or a file for a JVM.
@@ -18,7 +18,7 @@ pub enum ReadableTopics {
 /// The Java method that returns the topics to read.
 ///
 /// It returns a pattern, because a subscription by name would create a topic that a program has yet to create.
-pub fn topics_method(topics: &ReadableTopics) -> String {
+pub(crate) fn topics_method(topics: &ReadableTopics) -> String {
     let statement = match topics {
         ReadableTopics::All => format!("return {ALL_TOPICS};"),
         ReadableTopics::Only(names) if names.is_empty() => {
@@ -46,7 +46,7 @@ fn escaped(name: &str) -> String {
 }
 
 /// The topics that a program names as constants in its records, partitions and new topics.
-pub fn named_topics(references: &[Reference]) -> BTreeSet<String> {
+pub(crate) fn named_topics(references: &[Reference]) -> BTreeSet<String> {
     let takes_topic = |call: &&Reference| {
         let class = call.owner.strip_prefix("org.apache.kafka.");
         call.is_constructor()

@@ -3,8 +3,8 @@
 //! For `while (!stopped)`, the flag starts as `false`, and Ctrl-C sets it to `true`.
 
 use super::{Candidate, Origin};
-use crate::experiment::java::customary::running_flag;
 use crate::java::{Item, ItemKind, Outline, Role, Unresolved};
+use crate::simulator::experiment::java::customary::running_flag;
 
 /// The declaration of a name that the listing uses as a flag. `None` if it is no flag, or needs no value.
 pub(super) fn flag(outline: &Outline<'_>, Unresolved { name, role, is_method, .. }: &Unresolved) -> Option<Candidate> {

@@ -26,8 +26,8 @@ use serde::Serialize;
 
 use self::samples::Samples;
 use super::customary::{Analysis, NAMES, client_kind};
+use crate::basics::spelling::is_typo;
 use crate::java::{CompileError, Library, OtherListings, Outline, Position, ReferenceKind, Role, Source, Unresolved};
-use crate::spelling::is_typo;
 
 /// Limits the work for one listing: the tokens that all checks together may process. Each check counts the tokens of
 /// its sources, plus [`LIBRARY_TOKENS`] for the library.

@@ -5,10 +5,10 @@
 //! is reported as an error, with a correction that adds the declaration to the listing for the reader to edit.
 
 use super::{Declaration, MAIN_SOURCE, Origin, Supplied, SuppliedName, Supplier, first_line, is_fixable};
-use crate::experiment::java::customary::Analysis;
+use crate::basics::message::message;
+use crate::basics::sorting::SharedSort;
 use crate::java::{CompileError, Correction, Role, offer_repair};
-use crate::message::message;
-use crate::sorting::SharedSort;
+use crate::simulator::experiment::java::customary::Analysis;
 
 /// An error that is reported to the reader.
 struct ReportedError {

@@ -12,11 +12,11 @@
 
 use super::flags::flag;
 use super::{Candidate, Origin};
-use crate::experiment::java::customary::serializer_of;
-use crate::experiment::java::settings::ClientKeys;
+use crate::basics::sorting::SharedSort;
 use crate::java::{ItemKind, Outline, Role, Unresolved};
-use crate::script::program::string_literal;
-use crate::sorting::SharedSort;
+use crate::simulator::experiment::java::customary::serializer_of;
+use crate::simulator::experiment::java::settings::ClientKeys;
+use crate::simulator::script::program::string_literal;
 
 const ROWS: &str = include_str!("samples.txt");
 /// The default type arguments of records and clients.
@@ -225,7 +225,7 @@ pub(super) struct Samples<'a> {
 }
 
 impl<'a> Samples<'a> {
-    pub fn new(outline: &'a Outline<'a>) -> Samples<'a> {
+    pub(crate) fn new(outline: &'a Outline<'a>) -> Samples<'a> {
         Samples {
             outline,
             keys: ClientKeys::new(),
@@ -236,7 +236,7 @@ impl<'a> Samples<'a> {
     }
 
     /// The name and declaration of each customary client that needs other type arguments than `String, String`.
-    pub fn retyped_clients(&self) -> Vec<(&'static str, String)> {
+    pub(crate) fn retyped_clients(&self) -> Vec<(&'static str, String)> {
         let clients = [("producer", "KafkaProducer", &self.produced), ("consumer", "KafkaConsumer", &self.consumed)];
         let mut retyped = Vec::new();
         for (name, class, arguments) in clients {
@@ -248,12 +248,12 @@ impl<'a> Samples<'a> {
     }
 
     /// Whether the name suggests a service, or the value of a row.
-    pub fn knows(&self, name: &str) -> bool {
+    pub(crate) fn knows(&self, name: &str) -> bool {
         is_named(SERVICES, name) || rows().any(|row| is_named(row.words, name))
     }
 
     /// A declaration that the reader can add to the listing's own text.
-    pub fn offer(&self, name: &Unresolved) -> String {
+    pub(crate) fn offer(&self, name: &Unresolved) -> String {
         let certain = self
             .matching_rows(name)
             .into_iter()
@@ -267,7 +267,7 @@ impl<'a> Samples<'a> {
     }
 
     /// A declaration with a dummy value, for the reader to edit.
-    pub fn placeholder(&self, name: &Unresolved) -> Candidate {
+    pub(crate) fn placeholder(&self, name: &Unresolved) -> Candidate {
         // A method such as `println` accepts many types, and a string is then the best choice. A type with a name of
         // one letter is a type parameter, which accepts a string too.
         let accepts_string = name
@@ -298,7 +298,7 @@ impl<'a> Samples<'a> {
     }
 
     /// The declarations that suit a name, the likeliest first.
-    pub fn suiting(&self, unresolved: &Unresolved) -> Vec<Candidate> {
+    pub(crate) fn suiting(&self, unresolved: &Unresolved) -> Vec<Candidate> {
         if let Some(flag) = flag(self.outline, unresolved) {
             return vec![flag];
         }
@@ -480,7 +480,7 @@ impl<'a> Samples<'a> {
     }
 
     /// Whether the name is a collection that the listing fills itself. Declaring it empty then invents no data.
-    pub fn is_filled(&self, name: &str) -> bool {
+    pub(crate) fn is_filled(&self, name: &str) -> bool {
         self.outline.items.iter().any(|item| {
             item.name == name
                 && matches!(item.kind, ItemKind::Call { method } if contains_word("put putIfAbsent add", method))

@@ -2,10 +2,10 @@
 //!
 //! Each `args.take()` consumes the next argument, so the fields are listed in the order in which Java passes them.
 
-use crate::node::{
-    AdminCommand, Command, ExtendedAdminCommand, ExtendedCommand, FetchedBatch, SeekTo, SubscribeTo, TransactionCommand,
+use crate::protocol::node::{
+    AdminCommand, Command, FetchedBatch, OffsetSource, SeekTo, SubscribeTo, TransactionCommand,
 };
-use crate::runner::java::data::Arguments;
+use crate::simulator::runner::java::data::Arguments;
 
 /// The command with this name and these arguments. `batches` are those of the client's last poll.
 pub(super) fn parse(name: &str, args: &mut Arguments, batches: &[FetchedBatch]) -> Option<Command> {
@@ -41,35 +41,33 @@ pub(super) fn parse(name: &str, args: &mut Arguments, batches: &[FetchedBatch]) 
         "commitSync" => Command::CommitSync { offsets: None },
         "commitAsync" => Command::CommitAsync { offsets: None },
         "acknowledge" => Command::Acknowledge { partition: args.take()?, offset: args.take()?, kind: args.take()? },
-        _ => Command::Extended(extended(name, args, batches)?),
-    })
-}
-
-fn extended(name: &str, args: &mut Arguments, batches: &[FetchedBatch]) -> Option<ExtendedCommand> {
-    Some(match name {
-        "wakeup" => ExtendedCommand::Wakeup { call: args.take()? },
-        "setPaused" => ExtendedCommand::SetPaused { partitions: args.take()?, paused: args.take()? },
-        "suspendNetwork" => ExtendedCommand::SuspendNetwork(args.take()?),
-        "currentLag" => ExtendedCommand::CurrentLag { partition: args.take()? },
-        "enforceRebalance" => ExtendedCommand::EnforceRebalance { reason: args.take()? },
-        "paused" => ExtendedCommand::Paused,
-        "subscription" => ExtendedCommand::Subscription,
-        "positions" => ExtendedCommand::Positions,
-        "invalidOffsets" => ExtendedCommand::InvalidOffsets,
-        "seekWithEpoch" => ExtendedCommand::Seek { partition: args.take()?, to: args.take()? },
-        "unread" => {
-            ExtendedCommand::Unread { positions: args.take()?, returned: args.take()?, batches: batches.to_vec() }
+        "wakeup" => Command::Wakeup { call: args.take()? },
+        "setPaused" => Command::SetPaused { partitions: args.take()?, paused: args.take()? },
+        "suspendNetwork" => Command::SuspendNetwork(args.take()?),
+        "currentLag" => Command::CurrentLag { partition: args.take()? },
+        "enforceRebalance" => Command::EnforceRebalance { reason: args.take()? },
+        "paused" => Command::Paused,
+        "subscription" => Command::Subscription,
+        "positions" => Command::Positions,
+        "invalidOffsets" => Command::InvalidOffsets,
+        "seekWithEpoch" => Command::Seek { partition: args.take()?, to: SeekTo::Committed(args.take()?) },
+        "unread" => Command::Unread { positions: args.take()?, returned: args.take()?, batches: batches.to_vec() },
+        "commit" => {
+            let offsets = Some(args.take()?);
+            let is_async: bool = args.take()?;
+            if is_async { Command::CommitAsync { offsets } } else { Command::CommitSync { offsets } }
         }
-        "commit" => ExtendedCommand::Commit { offsets: args.take()?, is_async: args.take()? },
-        "committed" => ExtendedCommand::Committed { partitions: args.take()? },
-        "watchSkips" => ExtendedCommand::WatchSkips,
-        "watchCommits" => ExtendedCommand::WatchCommits,
-        "offsetsForTimes" => ExtendedCommand::OffsetsForTimes { timestamps: args.take()? },
-        "topicMetadata" => ExtendedCommand::TopicMetadata { topic: args.take()? },
+        "committed" => Command::Committed { partitions: args.take()? },
+        "watchSkips" => Command::WatchSkips,
+        "watchCommits" => Command::WatchCommits,
+        "offsetsForTimes" => Command::OffsetsForTimes { timestamps: args.take()? },
+        "topicMetadata" => Command::TopicMetadata { topic: args.take()? },
         "prepareSend" => {
-            ExtendedCommand::PrepareSend { topic: args.take()?, partition: args.take()?, known_version: args.take()? }
+            Command::PrepareSend { topic: args.take()?, partition: args.take()?, known_version: args.take()? }
         }
-        "sendOffsets" => ExtendedCommand::SendOffsets { offsets: args.take()?, group: args.take()? },
+        "sendOffsets" => {
+            Command::Transaction(TransactionCommand::SendOffsets { offsets: args.take()?, group: args.take()? })
+        }
         _ => return None,
     })
 }
@@ -80,40 +78,35 @@ fn admin(name: &str, args: &mut Arguments) -> Option<AdminCommand> {
         "deleteRecords" => AdminCommand::DeleteRecords { partition: args.take()?, offset: args.take()? },
         "describeGroup" => AdminCommand::DescribeGroup { group: args.take()? },
         "describeTransaction" => AdminCommand::DescribeTransaction { transactional_id: args.take()? },
-        _ => AdminCommand::Extended(extended_admin(name, args)?),
-    })
-}
-
-fn extended_admin(name: &str, args: &mut Arguments) -> Option<ExtendedAdminCommand> {
-    Some(match name {
-        "listTopics" => ExtendedAdminCommand::ListTopics,
-        "describeCluster" => ExtendedAdminCommand::DescribeCluster,
-        "describeTopic" => ExtendedAdminCommand::DescribeTopic { topic: args.take()? },
-        "describeConfigs" => ExtendedAdminCommand::DescribeConfigs { resource: args.take()? },
-        "listOffset" => ExtendedAdminCommand::ListOffset {
+        "listTopics" => AdminCommand::ListTopics,
+        "describeCluster" => AdminCommand::DescribeCluster,
+        "describeTopic" => AdminCommand::DescribeTopic { topic: args.take()? },
+        "describeConfigs" => AdminCommand::DescribeConfigs { resource: args.take()? },
+        "listOffset" => AdminCommand::ListOffset {
             partition: args.take()?,
             timestamp: args.take()?,
             read_committed: args.take()?,
+            from: OffsetSource::LeaderOfExistingTopic,
         },
-        "reassign" => ExtendedAdminCommand::Reassign { partition: args.take()?, replicas: args.take()? },
-        "listReassignments" => ExtendedAdminCommand::ListReassignments { partitions: args.take()? },
-        "describeProducers" => ExtendedAdminCommand::DescribeProducers { partition: args.take()? },
-        "listGroups" => ExtendedAdminCommand::ListGroups,
-        "deleteGroup" => ExtendedAdminCommand::DeleteGroup { group: args.take()? },
-        "listGroupOffsets" => ExtendedAdminCommand::FetchGroupOffsets {
+        "reassign" => AdminCommand::Reassign { partition: args.take()?, replicas: args.take()? },
+        "listReassignments" => AdminCommand::ListReassignments { partitions: args.take()? },
+        "describeProducers" => AdminCommand::DescribeProducers { partition: args.take()? },
+        "listGroups" => AdminCommand::ListGroups,
+        "deleteGroup" => AdminCommand::DeleteGroup { group: args.take()? },
+        "listGroupOffsets" => AdminCommand::ListGroupOffsets {
             group: args.take()?,
             partitions: args.take()?,
             require_stable: args.take()?,
         },
-        "alterGroupOffsets" => ExtendedAdminCommand::CommitGroupOffsets { group: args.take()?, offsets: args.take()? },
-        "createTopic" => ExtendedAdminCommand::CreateTopic { topic: args.take()?, validate_only: args.take()? },
-        "createPartitions" => ExtendedAdminCommand::CreatePartitions {
+        "alterGroupOffsets" => AdminCommand::AlterGroupOffsets { group: args.take()?, offsets: args.take()? },
+        "createTopic" => AdminCommand::CreateTopics { topics: vec![args.take()?], validate_only: args.take()? },
+        "createPartitions" => AdminCommand::CreatePartitions {
             topic: args.take()?,
             total: args.take()?,
             assignments: args.take()?,
             validate_only: args.take()?,
         },
-        "alterConfigs" => ExtendedAdminCommand::AlterConfigs {
+        "alterConfigs" => AdminCommand::AlterConfigs {
             resource: args.take()?,
             changes: args.take()?,
             operations: args.take()?,

@@ -1,13 +1,13 @@
 //! The names, types and defaults of the clients' config keys, as in Kafka's ConfigDef. A Java program can pass an
 //! `Integer` or a `Class` as a value, so the Java side needs each key's type.
 
-use crate::client::ConfigError;
-use crate::client::config::KnownKey;
-use crate::experiment::ClientKind;
+use crate::basics::message::{Argument, Message};
 use crate::java::Data;
-use crate::message::{Argument, Message};
-use crate::node::Exception;
-use crate::runner::java::data::{ToData, list};
+use crate::kafka::client::ConfigError;
+use crate::kafka::client::config::KnownKey;
+use crate::protocol::node::Exception;
+use crate::simulator::runner::java::data::{ToData, list};
+use crate::simulator::script::ClientKind;
 
 /// The types of the keys whose type cannot be inferred from their default value. Each type is listed with prefixes or
 /// suffixes of its keys: `.backoff.ms` makes `retry.backoff.ms` a `LONG`. The first match applies.

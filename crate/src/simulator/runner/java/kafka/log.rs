@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use crate::node::LogEvent;
+use crate::protocol::node::LogEvent;
 
 /// Indexes into slf4j's levels.
 const INFO: i32 = 2;
@@ -33,7 +33,7 @@ pub(crate) struct ClientLogLine {
 
 impl LogContext {
     /// The line for an event. `None` if its level is below the threshold.
-    pub fn line(&self, event: &LogEvent) -> Option<ClientLogLine> {
+    pub(crate) fn line(&self, event: &LogEvent) -> Option<ClientLogLine> {
         let (level, name) = if event.is_warning { (WARN, "WARN") } else { (INFO, "INFO") };
         if level < self.threshold {
             return None;

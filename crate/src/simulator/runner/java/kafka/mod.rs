@@ -14,11 +14,12 @@ pub(crate) use self::log::ClientLogLine;
 use self::log::LogContext;
 use super::activity::{Activity, Deserializers};
 use super::data::{Arguments, ToData};
-use crate::experiment::{BROKER_PORT, ClientKind};
+use crate::basics::message::{Message, message};
+use crate::basics::ordered::{BTreeMap, BTreeSet};
 use crate::java::{Caller, Data};
-use crate::message::{Message, message};
-use crate::node::{Address, CallId, Command, Duration, ExtendedCommand, FetchedBatch, LogEvent, Reply};
-use crate::ordered::{BTreeMap, BTreeSet};
+use crate::protocol::node::{Address, CallId, Command, Duration, FetchedBatch, LogEvent, Reply};
+use crate::simulator::experiment::BROKER_PORT;
+use crate::simulator::script::ClientKind;
 
 /// What the Kafka classes need from the run.
 pub(super) trait Clients {
@@ -43,14 +44,14 @@ struct Mailbox {
     replies: VecDeque<Data>,
     /// The threads that have found no reply since the last one.
     waiting: BTreeSet<u32>,
-    /// The batches of the last poll, for [`ExtendedCommand::Unread`].
+    /// The batches of the last poll, for [`Command::Unread`].
     batches: Vec<FetchedBatch>,
     log: LogContext,
 }
 
 impl KafkaCalls {
     /// Runs a native method. An error stops the program.
-    pub fn call(
+    pub(crate) fn call(
         &mut self,
         method: &str,
         arguments: &mut Arguments,
@@ -112,7 +113,7 @@ impl KafkaCalls {
                 log.threshold = arguments.take()?;
                 log.client = arguments.take()?;
                 log.own_thread = arguments.take()?;
-                clients.order(client, Command::Extended(ExtendedCommand::WatchLog));
+                clients.order(client, Command::WatchLog);
                 Ok(Data::Null)
             }
             "setApplicationThread" => {
@@ -144,18 +145,18 @@ impl KafkaCalls {
 
         let mut command = commands::parse(&name, &mut command_arguments, batches)?;
         if let Some(timeout) = timeout {
-            command = Command::Extended(ExtendedCommand::WithTimeout { timeout, command: Box::new(command) });
+            command = Command::WithTimeout { timeout, command: Box::new(command) };
         }
         Some(clients.order(client, command))
     }
 
     /// The line that a client's log has for an event, if any.
-    pub fn log_line(&self, client: usize, event: &LogEvent) -> Option<ClientLogLine> {
+    pub(crate) fn log_line(&self, client: usize, event: &LogEvent) -> Option<ClientLogLine> {
         self.mailboxes.get(&client)?.log.line(event)
     }
 
     /// Puts a reply into the client's mailbox, and returns the threads to wake.
-    pub fn reply(&mut self, client: usize, call: CallId, reply: &Reply) -> Vec<u32> {
+    pub(crate) fn reply(&mut self, client: usize, call: CallId, reply: &Reply) -> Vec<u32> {
         let Some((kind, value)) = replies::convert(reply) else { return Vec::new() };
         let mailbox = self.mailboxes.entry(client).or_default();
         if let Reply::Polled { batches, .. } = reply {

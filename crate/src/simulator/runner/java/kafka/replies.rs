@@ -1,15 +1,15 @@
 //! The replies that the Java classes read. `steplog.Wire` takes the fields in this order.
 
 use crate::java::Data;
-use crate::node::{
-    ActiveProducer, ClusterMetadata, ClusterNode, ConsumerRecord, DescribedConfig, ExtendedReply, FetchedBatch,
+use crate::protocol::node::{
+    ActiveProducer, ClusterMetadata, ClusterNode, ConfigEntry, ConsumerRecord, CreatedTopic, FetchedBatch,
     GroupDescription, GroupListing, GroupMetadata, InvalidOffset, MemberDescription, MemberDetails, OffsetAndMetadata,
     OffsetAndTimestamp, PartitionInfo, PartitionReassignment, RebalanceEvent, RecordMetadata, Reply, TopicDescription,
     TopicPartition, TransactionDescription,
 };
-use crate::record::{Batch, TimestampType};
-use crate::runner::java::data::{ToData, list, to_data};
-use crate::wire::Uuid;
+use crate::protocol::record::{Batch, TimestampType};
+use crate::protocol::wire::Uuid;
+use crate::simulator::runner::java::data::{ToData, list, to_data};
 
 /// The kind of a reply and its value. `None` for a reply to a command that Java programs do not use.
 pub(super) fn convert(reply: &Reply) -> Option<(&'static str, Data)> {
@@ -18,7 +18,7 @@ pub(super) fn convert(reply: &Reply) -> Option<(&'static str, Data)> {
         Reply::Failed(exception) => return Some(("failed", exception.to_data())),
         Reply::Threw(exception) => return Some(("threw", exception.to_data())),
         Reply::Rebalance { event, partitions } => return Some(("rebalance", list![event, partitions])),
-        Reply::Extended(ExtendedReply::InBatch { partition, is_last }) => {
+        Reply::InBatch { partition, is_last } => {
             return Some(("inBatch", list![partition, is_last]));
         }
         Reply::Done => Data::Null,
@@ -31,20 +31,20 @@ pub(super) fn convert(reply: &Reply) -> Option<(&'static str, Data)> {
         Reply::GroupMetadata(group) => group.to_data(),
         Reply::Group(group) => group.to_data(),
         Reply::Transaction(transaction) => transaction.to_data(),
-        Reply::Extended(ExtendedReply::Reassignments(reassignments)) => reassignments.to_data(),
-        Reply::Extended(ExtendedReply::Producers(producers)) => producers.to_data(),
-        Reply::Extended(ExtendedReply::Topics(topics)) => topics.to_data(),
-        Reply::Extended(ExtendedReply::Offsets(offsets)) => offsets.to_data(),
-        Reply::Extended(ExtendedReply::Timestamps(offsets)) => offsets.to_data(),
-        Reply::Extended(ExtendedReply::InvalidOffsets(offsets)) => offsets.to_data(),
-        Reply::Extended(ExtendedReply::Metadata(cluster)) => cluster.to_data(),
-        Reply::Extended(ExtendedReply::Configs(configs)) => configs.to_data(),
-        Reply::Extended(ExtendedReply::Groups(groups)) => groups.to_data(),
-        Reply::Extended(ExtendedReply::PartitionErrors(errors)) => errors.to_data(),
-        Reply::Extended(ExtendedReply::CreatedTopic { id, partitions, replication_factor, configs, failure }) => {
-            list![id, partitions, i32::from(*replication_factor), configs, failure]
-        }
-        Reply::Extended(ExtendedReply::Acknowledged { partition, topic_id, offsets, failure, commit }) => {
+        Reply::Reassignments(reassignments) => reassignments.to_data(),
+        Reply::Producers(producers) => producers.to_data(),
+        Reply::Topics(topics) => topics.to_data(),
+        Reply::CommittedOffsets(offsets) => offsets.to_data(),
+        Reply::Timestamps(offsets) => offsets.to_data(),
+        Reply::InvalidOffsets(offsets) => offsets.to_data(),
+        Reply::Metadata(cluster) => cluster.to_data(),
+        Reply::Configs(configs) => configs.to_data(),
+        Reply::Groups(groups) => groups.to_data(),
+        Reply::PartitionErrors(errors) => errors.to_data(),
+        Reply::ListedOffset(found) => found.to_data(),
+        // The library creates one topic in each call.
+        Reply::CreatedTopics(topics) => topics.first()?.to_data(),
+        Reply::Acknowledged { partition, topic_id, offsets, failure, commit } => {
             list![partition, topic_id, offsets, failure, commit]
         }
         _ => return None,
@@ -96,11 +96,13 @@ to_data! {
         let elr = &state.eligible_leader_replicas;
         list![partition, state.leader, state.replicas, state.isr, offline_replicas, elr, state.last_known_elr]
     };
-    config: DescribedConfig => {
-        let entry = &config.entry;
-        let source = i32::from(config.source);
-        let config_type = i32::from(config.config_type);
-        list![entry.name, entry.value, source, entry.is_sensitive, config.is_read_only, config_type]
+    entry: ConfigEntry => {
+        let source = i32::from(entry.source);
+        let config_type = i32::from(entry.config_type);
+        list![entry.name, entry.value, source, entry.is_sensitive, entry.is_read_only, config_type]
+    };
+    topic: CreatedTopic => {
+        list![topic.id, topic.partitions, i32::from(topic.replication_factor), topic.configs, topic.failure]
     };
     group: GroupListing => list![group.group_id, group.group_type, group.protocol, group.state];
     group: GroupDescription => list![

@@ -1,12 +1,12 @@
 //! Reads the names of what a run measures: lists of sends, fields of batches, stored results and counters.
 
 use super::{CODEC, Parser, Typed, measure_names};
-use crate::message::{Message, message};
-use crate::script::QueryKind;
-use crate::script::expression::record::RECORD_FIELDS;
-use crate::script::expression::{AnswerField, BatchField, Expr, Ids, Texts, Type};
-use crate::script::syntax::ParseError;
-use crate::spelling::{excerpt, nearest};
+use crate::basics::message::{Message, message};
+use crate::basics::spelling::{excerpt, nearest};
+use crate::simulator::script::QueryKind;
+use crate::simulator::script::expression::record::RECORD_FIELDS;
+use crate::simulator::script::expression::{AnswerField, BatchField, Expr, Ids, Texts, Type};
+use crate::simulator::script::syntax::ParseError;
 
 impl Parser<'_, '_> {
     /// A field of all fetched batches, or of one topic's.

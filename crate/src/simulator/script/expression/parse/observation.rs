@@ -2,12 +2,13 @@
 //! Only a lesson's narration, counters, bars and challenge may call one.
 
 use super::{LOOSEST, Parser, Subject, Typed};
-use crate::message::{Message, message};
-use crate::script::Party;
-use crate::script::expression::observation::{MARK_KINDS, Parameter, signatures};
-use crate::script::expression::{Argument, Expr, Type};
-use crate::script::syntax::{ParseError, is_bare, is_identifier, is_name};
-use crate::wire::api;
+use crate::basics::message::{Message, message};
+use crate::protocol::wire::api;
+use crate::simulator::script::MarkKind;
+use crate::simulator::script::Party;
+use crate::simulator::script::expression::observation::{Parameter, signatures};
+use crate::simulator::script::expression::{Argument, Expr, Type};
+use crate::simulator::script::syntax::{ParseError, is_bare, is_identifier, is_name};
 
 impl Parser<'_, '_> {
     /// Whether a call of `function`, with its arguments at the cursor, is an observation that is allowed here.
@@ -79,7 +80,7 @@ impl Parser<'_, '_> {
             Parameter::Ids => Argument::Value(self.operand(LOOSEST, Type::List, subject)?),
             Parameter::Integer => Argument::Value(self.operand(LOOSEST, Type::Number, subject)?),
             Parameter::MarkKind => {
-                Argument::MarkKind(self.one_of(MARK_KINDS, |name| message!("expression-unknown-event", name))?)
+                Argument::MarkKind(self.one_of(MarkKind::NAMED, |name| message!("expression-unknown-event", name))?)
             }
             Parameter::Api => {
                 let apis: Vec<_> = api::all().iter().map(|api| (api.name, api.key.0)).collect();
@@ -102,8 +103,8 @@ impl Parser<'_, '_> {
 
 #[cfg(test)]
 mod tests {
-    use crate::script::Names;
-    use crate::script::expression::{Type, parse_fact, parse_narration};
+    use crate::simulator::script::Names;
+    use crate::simulator::script::expression::{Type, parse_fact, parse_narration};
 
     fn names() -> Names<'static> {
         let clients = vec!["Producer"];

@@ -1,11 +1,11 @@
 //! Reads the fields of the current record: `value`, `{value}`, `header(retry)` and `"id-{key}"`.
 
 use super::{Parser, Scope, Typed};
-use crate::message::message;
-use crate::script::expression::record::{DELIVERY_COUNT, RECORD_FIELDS, no_delivery_count};
-use crate::script::expression::{Expr, RecordField, Type, Value, placeholder};
-use crate::script::syntax::{ParseError, is_identifier};
-use crate::spelling::excerpt;
+use crate::basics::message::message;
+use crate::basics::spelling::excerpt;
+use crate::simulator::script::expression::record::{DELIVERY_COUNT, RECORD_FIELDS, no_delivery_count};
+use crate::simulator::script::expression::{Expr, RecordField, Type, Value, placeholder};
+use crate::simulator::script::syntax::{ParseError, is_identifier};
 
 pub(super) const HEADER: &str = "header";
 

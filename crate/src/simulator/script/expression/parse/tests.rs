@@ -1,7 +1,7 @@
 //! Valid expressions, and the errors for invalid ones.
 
 use super::*;
-use crate::message::Language;
+use crate::basics::message::Language;
 
 fn error(text: &str) -> String {
     let names = Names {
@@ -85,7 +85,7 @@ fn tighter_operators_bind_first() {
         parse_fact(text, &names)
             .unwrap()
             .0
-            .value(&crate::script::Measures::default())
+            .value(&crate::simulator::script::Measures::default())
     };
     assert_eq!(value("1 + 2 * 3 - 7 // 2"), Some(Value::Int(4)));
     assert_eq!(value("2 s - 500 ms == 1500 and not 1 > 2"), Some(Value::Bool(true)));

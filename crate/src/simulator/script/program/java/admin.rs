@@ -2,10 +2,11 @@
 
 use super::source::{list, partition, string};
 use super::writer::Writer;
-use crate::node::{AdminCommand, ConfigResource, NewTopic, TopicPartition};
-use crate::script::expression::Expr;
-use crate::script::program::{Query, StatementKind, Step};
-use crate::script::{Client, ClientKind, QueryKind, Question};
+use crate::protocol::node::{ConfigResource, NewTopic, TopicPartition};
+use crate::simulator::script::expression::Expr;
+use crate::simulator::script::program::AdminCall;
+use crate::simulator::script::program::{Query, StatementKind, Step};
+use crate::simulator::script::{Client, ClientKind, QueryKind, Question};
 
 /// Java's keywords, and the variables of the generated code.
 const RESERVED: &str = "abstract assert boolean break byte case catch char class const continue default do double else \
@@ -15,13 +16,13 @@ const RESERVED: &str = "abstract assert boolean break byte case catch char class
     outputProps producer props record records";
 
 impl Writer<'_> {
-    pub fn admin_call(&mut self, step: &Step, command: &AdminCommand) {
+    pub(crate) fn admin_call(&mut self, step: &Step, command: &AdminCall) {
         let java_partition = |of: &TopicPartition| partition(&of.topic, of.partition);
         let call = match command {
-            AdminCommand::CreateTopics { topics } => {
+            AdminCall::CreateTopics { topics } => {
                 format!("createTopics(List.of({}))", list(&mut topics.iter().map(new_topic)))
             }
-            AdminCommand::AlterConfigs { resource, changes } => {
+            AdminCall::AlterConfigs { resource, changes } => {
                 let (kind, name) = match resource {
                     ConfigResource::Topic(topic) => ("TOPIC", topic.clone()),
                     ConfigResource::Broker(node) => ("BROKER", node.to_string()),
@@ -36,32 +37,30 @@ impl Writer<'_> {
                 );
                 format!("incrementalAlterConfigs(Map.of({resource}, List.of({changes})))")
             }
-            AdminCommand::ElectLeaders { partition, unclean } => {
+            AdminCall::ElectLeaders { partition, unclean } => {
                 let kind = if *unclean { "UNCLEAN" } else { "PREFERRED" };
                 format!("electLeaders(ElectionType.{kind}, Set.of({}))", java_partition(partition))
             }
-            AdminCommand::DeleteRecords { partition, offset } => {
+            AdminCall::DeleteRecords { partition, offset } => {
                 format!("deleteRecords(Map.of({}, RecordsToDelete.beforeOffset({offset}L)))", java_partition(partition))
             }
-            AdminCommand::Reassign { partition, replicas } => {
+            AdminCall::Reassign { partition, replicas } => {
                 let target = format!("Optional.of(new NewPartitionReassignment({}))", nodes(replicas));
                 format!("alterPartitionReassignments(Map.of({}, {target}))", java_partition(partition))
             }
-            AdminCommand::DeleteTopics { topics } => {
+            AdminCall::DeleteTopics { topics } => {
                 format!("deleteTopics(List.of({}))", list(&mut topics.iter().map(|topic| string(topic))))
             }
-            AdminCommand::CreatePartitions { topic, total } => {
+            AdminCall::CreatePartitions { topic, total } => {
                 format!("createPartitions(Map.of({}, NewPartitions.increaseTo({total})))", string(topic))
             }
-            // The grammar has no statement for the others.
-            _ => return self.leave_out(),
         };
         self.call(step, &format!("admin.{call}.all().get();"));
     }
 
     /// Translates a query that `wait until` could also repeat, such as `x = describe(t-0)`. `kept` is the index of its
     /// result among the program's results.
-    pub fn ask(&mut self, step: &Step, question: &Question, kept: u32) {
+    pub(crate) fn ask(&mut self, step: &Step, question: &Question, kept: u32) {
         match request(question) {
             Some((class, call)) => self.store(step, class, &call, kept, None),
             None => self.leave_out(),
@@ -69,7 +68,7 @@ impl Writer<'_> {
     }
 
     /// Translates any other query, such as `g = group(billing)`.
-    pub fn query(&mut self, step: &Step, query: &Query, kept: u32, until: Option<&Expr>) {
+    pub(crate) fn query(&mut self, step: &Step, query: &Query, kept: u32, until: Option<&Expr>) {
         let (class, call) = match query {
             Query::Group(id) if self.is_share_group(id) => ("Group", format!("describeShareGroup({})", string(id))),
             Query::Group(id) => ("Group", format!("describeGroup({})", string(id))),

@@ -10,8 +10,8 @@ use super::admin::{identifier, request};
 use super::coordination::{sends_key, signal_key};
 use super::source::{list, number, string};
 use super::writer::{Writer, delivery_count};
-use crate::script::expression::{Expr, Function, Operator, RecordField, SendState, Value, opposite};
-use crate::script::{Field, QueryKind};
+use crate::simulator::script::expression::{Expr, Function, Operator, RecordField, SendState, Value, opposite};
+use crate::simulator::script::{Field, QueryKind};
 
 /// A Java expression.
 struct Java {
@@ -49,18 +49,18 @@ impl Java {
 impl<'a> Writer<'a> {
     /// A Java expression that is true while `condition` holds. If a client cannot measure the condition, the expression
     /// asks the user.
-    pub fn condition(&mut self, condition: &Expr) -> String {
+    pub(crate) fn condition(&mut self, condition: &Expr) -> String {
         self.measurable_condition(condition)
             .unwrap_or_else(|| self.question_for_user())
     }
 
     /// A Java expression that is true while `condition` holds. `None` if a client cannot measure the condition.
-    pub fn measurable_condition(&mut self, condition: &Expr) -> Option<String> {
+    pub(crate) fn measurable_condition(&mut self, condition: &Expr) -> Option<String> {
         Some(loop_safe(condition, self.expression(condition)?))
     }
 
     /// An expression that is true while `condition` does not hold.
-    pub fn negated_condition(&mut self, condition: &Expr) -> String {
+    pub(crate) fn negated_condition(&mut self, condition: &Expr) -> String {
         match self.negation(condition) {
             Some(java) => loop_safe(condition, java),
             None => format!("!{}", self.question_for_user()),
@@ -68,12 +68,12 @@ impl<'a> Writer<'a> {
     }
 
     /// A Java expression that asks the user whether the condition of the current line holds.
-    pub fn question_for_user(&self) -> String {
+    pub(crate) fn question_for_user(&self) -> String {
         format!("askUser({})", string(self.condition_source()))
     }
 
     /// The condition of the current line, as the script has it.
-    pub fn condition_source(&self) -> &'a str {
+    pub(crate) fn condition_source(&self) -> &'a str {
         let source = self.source().trim_end_matches([':', '：']);
         if let Some(condition) = source.trim_start_matches("else ").strip_prefix("if ") {
             return condition;

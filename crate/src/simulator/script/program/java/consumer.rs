@@ -8,8 +8,8 @@
 
 use super::source::{list, number, partition, string};
 use super::writer::{Writer, handles, milliseconds, text};
-use crate::node::Duration;
-use crate::script::program::{
+use crate::protocol::node::Duration;
+use crate::simulator::script::program::{
     ConsumerCall, DatabaseCall, Insert, Offsets, On, POLL_UNTIL_TIMEOUT, PollGoal, Row, StartAt, StatementKind, Step,
     TransactionCall, WorkersCall,
 };
@@ -18,7 +18,7 @@ const NEW_RECORDS: &str = "records = new ArrayList<>();";
 
 impl Writer<'_> {
     /// Whether the program needs the variable `records`.
-    pub fn uses_records(&self) -> bool {
+    pub(crate) fn uses_records(&self) -> bool {
         self.has(|what| {
             matches!(
                 what,
@@ -33,7 +33,7 @@ impl Writer<'_> {
 
     /// Whether `records` must be a `List`, because it gathers several polls or a loop indexes it. Otherwise it is
     /// whatever one `poll()` returned.
-    pub fn collects_records(&self) -> bool {
+    pub(crate) fn collects_records(&self) -> bool {
         let mut steps = self.program.steps.iter().enumerate();
         steps.any(|(index, step)| match step.what {
             StatementKind::Drain { .. } | StatementKind::Consumer(ConsumerCall::PollUntil(_)) => true,
@@ -42,7 +42,7 @@ impl Writer<'_> {
         })
     }
 
-    pub fn poll(&mut self, step: &Step, timeout: Duration) {
+    pub(crate) fn poll(&mut self, step: &Step, timeout: Duration) {
         let poll = poll_call(timeout);
         self.guarded(step, &mut |writer| {
             if !writer.uses_records() {
@@ -68,14 +68,14 @@ impl Writer<'_> {
         self.show(&format!("{poll};\n}} while ({unfinished});"));
     }
 
-    pub fn drain(&mut self, topic: &str) {
+    pub(crate) fn drain(&mut self, topic: &str) {
         self.show(&format!("consumer.assign(partitionsOf({}));", string(topic)));
         self.show("consumer.seekToBeginning(consumer.assignment());");
         self.poll_while("!isCaughtUp()");
         self.hide("records.forEach(read -> printRecord(\"read\", read));");
     }
 
-    pub fn seek(&mut self, step: &Step, topic: &str, index: i32, to: StartAt) {
+    pub(crate) fn seek(&mut self, step: &Step, topic: &str, index: i32, to: StartAt) {
         let partition = partition(topic, index);
         let java = match to {
             StartAt::Beginning => format!("consumer.seekToBeginning(List.of({partition}));"),
@@ -85,7 +85,7 @@ impl Writer<'_> {
         self.call(step, &java);
     }
 
-    pub fn consumer_call(&mut self, step: &Step, call: &ConsumerCall) {
+    pub(crate) fn consumer_call(&mut self, step: &Step, call: &ConsumerCall) {
         let java = match call {
             ConsumerCall::Subscribe(topics) => {
                 let topics = list(&mut topics.iter().map(|name| string(name)));
@@ -158,7 +158,7 @@ impl Writer<'_> {
     }
 
     /// A Java map of the offsets to commit. `None` if they are the consumer's positions, which need no argument.
-    pub fn offsets(&self, offsets: &Offsets) -> Option<String> {
+    pub(crate) fn offsets(&self, offsets: &Offsets) -> Option<String> {
         let record = self.scope().subject;
         let (partition, arguments) = match offsets {
             Offsets::Polled => return None,
@@ -171,11 +171,11 @@ impl Writer<'_> {
         Some(format!("Map.of({partition}, new OffsetAndMetadata({arguments}))"))
     }
 
-    pub fn has_workers(&self) -> bool {
+    pub(crate) fn has_workers(&self) -> bool {
         self.has(|what| matches!(what, StatementKind::Workers(_)))
     }
 
-    pub fn workers_call(&mut self, call: &WorkersCall) {
+    pub(crate) fn workers_call(&mut self, call: &WorkersCall) {
         match *call {
             WorkersCall::Start { threads, by_key: false } => {
                 self.show(&format!("var workers = new WorkerPool(1, {threads}); // One queue for all threads."));
@@ -194,7 +194,7 @@ impl Writer<'_> {
     }
 
     /// Handles the current record, and counts it as the result `kept` if a condition reads that.
-    pub fn handle_record(&mut self, kept: u32) {
+    pub(crate) fn handle_record(&mut self, kept: u32) {
         self.show(&format!("handle({});", self.scope().subject));
         if let Some(increment) = self.increment(kept) {
             self.hide(&format!("{increment};"));
@@ -202,7 +202,7 @@ impl Writer<'_> {
     }
 
     /// Does the same as [`Writer::handle_record`] for each of `records`.
-    pub fn handle_all(&mut self, kept: u32) {
+    pub(crate) fn handle_all(&mut self, kept: u32) {
         let record = self.new_record();
         self.show(&format!("records.forEach({record} -> handle({record}));"));
         if let Some(increment) = self.increment(kept) {
@@ -221,7 +221,7 @@ impl Writer<'_> {
         string(self.program.table(index))
     }
 
-    pub fn insert(&mut self, row: &Row) {
+    pub(crate) fn insert(&mut self, row: &Row) {
         let method = match row.how {
             Insert::Always => "insert",
             Insert::Once => "insertIfAbsent",
@@ -233,7 +233,7 @@ impl Writer<'_> {
         self.show(&format!("db.{method}({}, {key}, {value});", self.table(row.table)));
     }
 
-    pub fn database_call(&mut self, call: &DatabaseCall) {
+    pub(crate) fn database_call(&mut self, call: &DatabaseCall) {
         let scope = self.scope();
         self.show(&match call {
             DatabaseCall::Begin => "db.begin();".to_string(),
@@ -247,7 +247,7 @@ impl Writer<'_> {
         });
     }
 
-    pub fn seek_to_saved(&mut self, table: u32) {
+    pub(crate) fn seek_to_saved(&mut self, table: u32) {
         self.show(&format!(
             "for (var partition : partitions) {{\nString saved = db.get({}, partition);\n\
              if (saved != null) consumer.seek(partition, Long.parseLong(saved));\n}}",

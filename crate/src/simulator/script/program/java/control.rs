@@ -9,16 +9,16 @@
 use super::coordination::finished_label;
 use super::source::{comment, nested, string};
 use super::writer::{Writer, milliseconds, variable};
-use crate::node::Duration;
-use crate::ordered::BTreeMap;
-use crate::script::program::{Action, DatabaseCall, StatementKind, Step};
-use crate::script::{Client, ClientKind};
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::Duration;
+use crate::simulator::script::program::{Action, DatabaseCall, StatementKind, Step};
+use crate::simulator::script::{Client, ClientKind};
 
 const NEW_USED_PRODUCER: &str = "producer = new KafkaProducer<>(outputProps);";
 
 impl Writer<'_> {
     /// Writes the body of `main`. `plugin_settings` are Java statements that add to the client's `props`.
-    pub fn main(&mut self, plugin_settings: &[String]) {
+    pub(crate) fn main(&mut self, plugin_settings: &[String]) {
         self.start_of_main(plugin_settings);
         self.block(0, self.program.steps.len());
         self.end_of_main();
@@ -86,7 +86,7 @@ impl Writer<'_> {
         self.show(&format!("{} = {}(props);", variable(self.client.kind), constructor(self.client.kind)));
     }
 
-    pub fn use_producer(&mut self, name: &str) {
+    pub(crate) fn use_producer(&mut self, name: &str) {
         match self.surroundings.client(name) {
             Some(producer) => self.settings("outputProps", producer),
             None => self.hide("outputProps = producerProps();"),
@@ -171,7 +171,7 @@ impl Writer<'_> {
     }
 
     /// Writes the head of a loop. It has a counter if the loop has a count, or if its body uses `{i}`.
-    pub fn open_loop(&mut self, step: &Step) {
+    pub(crate) fn open_loop(&mut self, step: &Step) {
         let depth = self.depth(StatementKind::is_loop) + 1;
         let i = nested("i", depth);
         let is_counted = self.counts_iterations(self.step);
@@ -223,13 +223,13 @@ impl Writer<'_> {
     }
 
     /// Whether the loop that starts at `head` uses `{i}`.
-    pub fn counts_iterations(&self, head: usize) -> bool {
+    pub(crate) fn counts_iterations(&self, head: usize) -> bool {
         self.steps_of_loop(head)
             .any(|step| uses_iteration(&step.what) || callback_uses_iteration(step))
     }
 
     /// Writes the end of the block that starts at `head`. A loop with an interval sleeps there.
-    pub fn close_block(&mut self, head: usize) {
+    pub(crate) fn close_block(&mut self, head: usize) {
         // If the statement continues, its `} else` or `} catch` closes the block.
         if self.program.statement_end(head) > self.step {
             return;
@@ -245,7 +245,7 @@ impl Writer<'_> {
         self.show("}");
     }
 
-    pub fn restart(&mut self, overrides: &BTreeMap<String, Option<String>>, after: Duration) {
+    pub(crate) fn restart(&mut self, overrides: &BTreeMap<String, Option<String>>, after: Duration) {
         self.kill();
         match after {
             Duration::ZERO => self.show("// The application restarts."),
@@ -299,7 +299,7 @@ impl Writer<'_> {
 
     /// Writes the first line of a callback, which returns if the clients are being killed: a real process that was
     /// killed would run no callback.
-    pub fn skip_if_killed(&mut self) {
+    pub(crate) fn skip_if_killed(&mut self) {
         if self.has(|what| matches!(what, StatementKind::Crash | StatementKind::Restart { .. })) {
             self.hide("if (killing) return;");
         }

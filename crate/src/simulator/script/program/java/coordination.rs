@@ -16,15 +16,15 @@ use super::Surroundings;
 use super::file::class_name;
 use super::source::{comment, string};
 use super::writer::{Peer, Writer};
-use crate::script::expression::Expr;
-use crate::script::program::{Program, StatementKind};
+use crate::simulator::script::expression::Expr;
+use crate::simulator::script::program::{Program, StatementKind};
 
 impl<'a> Writer<'a> {
     /// Records that the program reads the shared state with this `key`, and returns `name` as a Java string.
     ///
     /// Returns `None` if no translated program writes it, as when only a raw client does. In the first pass, the peers
     /// are not known yet, and every key is accepted.
-    pub fn register_read(&mut self, key: &str, name: &str) -> Option<String> {
+    pub(crate) fn register_read(&mut self, key: &str, name: &str) -> Option<String> {
         self.reads.push(key.to_string());
         let is_known = self.peers.is_empty() || self.peer_that_writes(key).is_some();
         is_known.then(|| string(name))
@@ -35,19 +35,19 @@ impl<'a> Writer<'a> {
     }
 
     /// Whether a condition of any program reads the state with this key.
-    pub fn is_read(&self, key: &str) -> bool {
+    pub(crate) fn is_read(&self, key: &str) -> bool {
         self.peers.iter().any(|peer| has(&peer.reads, key))
     }
 
     /// The other programs that read what this one writes, or write what it reads.
-    pub fn partners(&self) -> impl Iterator<Item = &Peer> {
+    pub(crate) fn partners(&self) -> impl Iterator<Item = &Peer> {
         let overlap = |a: &[String], b: &[String]| a.iter().any(|key| has(b, key));
         let others = self.peers.iter().filter(|peer| peer.client != self.client.name);
         others.filter(move |peer| overlap(&peer.reads, &self.writes) || overlap(&peer.writes, &self.reads))
     }
 
     /// Translates `reach`, which signals a label to the programs that wait for it.
-    pub fn signal(&mut self, label: &str) {
+    pub(crate) fn signal(&mut self, label: &str) {
         self.writes.push(signal_key(label));
         if self.is_read(&signal_key(label)) {
             self.hide(&format!("signal({});", string(label)));
@@ -55,7 +55,7 @@ impl<'a> Writer<'a> {
     }
 
     /// Makes a producer report its sends, if a condition depends on them.
-    pub fn track_sends(&mut self, props: &str, producer: &str) {
+    pub(crate) fn track_sends(&mut self, props: &str, producer: &str) {
         self.writes.push(sends_key(producer));
         if self.is_read(&sends_key(producer)) {
             self.hide(&format!("trackSends({props}, {});", string(producer)));
@@ -63,7 +63,7 @@ impl<'a> Writer<'a> {
     }
 
     /// Translates `wait for`, which waits until the program of `client` has ended.
-    pub fn wait_for(&mut self, client: &str) {
+    pub(crate) fn wait_for(&mut self, client: &str) {
         self.show(&comment(&format!("Wait until {client} has finished.")));
         // A `wait for` at the start of a program needs no code. The file's header says which program to run first.
         if predecessors(self.program).any(|(step, _)| step == self.step) {
@@ -80,7 +80,7 @@ impl<'a> Writer<'a> {
 
     /// Translates `wait until`. The listing shows a wait for the state of the cluster as code. It shows any other wait
     /// as a comment, and hides its code.
-    pub fn wait_until(&mut self, condition: &Expr) {
+    pub(crate) fn wait_until(&mut self, condition: &Expr) {
         let java = self.measurable_condition(condition);
         let mut cluster_queries = Vec::new();
         condition.questions(&mut cluster_queries);

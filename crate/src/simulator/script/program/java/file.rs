@@ -9,8 +9,8 @@ use super::coordination::{owner, predecessors};
 use super::source::{Line, collect_identifiers, comment, layout, list, pascal_case};
 use super::topics::needs_topic;
 use super::writer::Writer;
-use crate::node::NewTopic;
-use crate::script::{ClientKind, Topic};
+use crate::protocol::node::NewTopic;
+use crate::simulator::script::{ClientKind, Topic};
 
 /// The fields and helpers of generated programs.
 ///

@@ -5,12 +5,12 @@
 
 use super::source::{list, pascal_case, string};
 use super::writer::{Scope, Writer, text};
-use crate::script::ClientKind;
-use crate::script::program::plugins::{Does, Interceptor, Key, PartitionerRules, To, When};
+use crate::simulator::script::ClientKind;
+use crate::simulator::script::program::plugins::{Does, Interceptor, Key, PartitionerRules, To, When};
 
 impl Writer<'_> {
     /// Writes the classes, and returns the settings that name them.
-    pub fn plugins(&mut self) -> Vec<String> {
+    pub(crate) fn plugins(&mut self) -> Vec<String> {
         let mut settings = Vec::new();
         if let Some(partitioner) = &self.program.partitioner {
             self.partitioner(partitioner);

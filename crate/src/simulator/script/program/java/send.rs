@@ -6,12 +6,12 @@
 use super::control::constructor;
 use super::source::{list, nested, string};
 use super::writer::{Scope, Writer, handles, text, variable};
-use crate::ordered::BTreeMap;
-use crate::script::ClientKind;
-use crate::script::program::{Datum, On, SendRecord, StatementKind, Step, TransactionCall};
+use crate::basics::ordered::BTreeMap;
+use crate::simulator::script::ClientKind;
+use crate::simulator::script::program::{Datum, On, SendRecord, StatementKind, Step, TransactionCall};
 
 impl Writer<'_> {
-    pub fn send(&mut self, step: &Step, send: &SendRecord) {
+    pub(crate) fn send(&mut self, step: &Step, send: &SendRecord) {
         // `get()` throws if the send fails. If the callback handles the failure, that exception is ignored.
         let ignores_failure = send.awaited && handles(step, On::Error);
         let catches = ignores_failure || handles(step, On::Throw);
@@ -37,7 +37,7 @@ impl Writer<'_> {
     }
 
     /// Translates a bare `await`, which waits for the `future` of the last send.
-    pub fn await_send(&mut self) {
+    pub(crate) fn await_send(&mut self) {
         let mut earlier = self.program.steps.iter().take(self.step);
         let last_send = earlier.rfind(|step| matches!(step.what, StatementKind::Send(_)));
         if !last_send.is_some_and(|send| handles(send, On::Error)) {
@@ -57,7 +57,7 @@ impl Writer<'_> {
     /// Calls `method` with the step's `on ok` and `on error` lines as its last argument.
     ///
     /// `result` names the callback's first parameter, and `end` is the text that closes the call.
-    pub fn with_callback(&mut self, step: &Step, method: &str, argument: Option<&str>, result: &str, end: &str) {
+    pub(crate) fn with_callback(&mut self, step: &Step, method: &str, argument: Option<&str>, result: &str, end: &str) {
         let call = format!("{method}({}", argument.unwrap_or_default());
         if !handles(step, On::Ok) && !handles(step, On::Error) {
             return self.show(&format!("{call}{end}"));
@@ -111,7 +111,7 @@ impl Writer<'_> {
     }
 
     /// The scope inside a callback. A lambda cannot use the loop variable `i`, so it uses the loop's final copy `n`.
-    pub fn callback_scope(&self) -> Scope {
+    pub(crate) fn callback_scope(&self) -> Scope {
         Scope {
             iteration: nested("n", self.depth(StatementKind::is_loop)),
             exception: self.new_exception(),
@@ -119,7 +119,7 @@ impl Writer<'_> {
         }
     }
 
-    pub fn transaction_call(&mut self, step: &Step, call: &TransactionCall) {
+    pub(crate) fn transaction_call(&mut self, step: &Step, call: &TransactionCall) {
         let java = match call {
             TransactionCall::Init => "producer.initTransactions();",
             TransactionCall::Begin => "producer.beginTransaction();",
@@ -136,7 +136,7 @@ impl Writer<'_> {
     }
 
     /// Translates `construct`, which creates a client with these settings and closes it at once.
-    pub fn construct(&mut self, step: &Step, kind: ClientKind, config: &BTreeMap<String, Option<String>>) {
+    pub(crate) fn construct(&mut self, step: &Step, kind: ClientKind, config: &BTreeMap<String, Option<String>>) {
         let pair = |(key, value): (&String, &Option<String>)| {
             format!("{}, {}", string(key), value.as_deref().map_or_else(|| "null".to_string(), string))
         };

@@ -3,7 +3,7 @@
 //! A script is translated into two texts: the complete program, and the shorter *listing* that the page shows. Both are
 //! made from one list of [`Line`]s.
 
-use crate::script::syntax::is_word;
+use crate::simulator::script::syntax::is_word;
 
 const COLUMNS: usize = 80;
 

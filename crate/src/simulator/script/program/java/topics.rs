@@ -1,9 +1,10 @@
 //! Decides which of the experiment's topics a script needs. Its Java program creates those topics when it starts.
 
-use crate::node::{AdminCommand, ConfigResource};
-use crate::script::Question;
-use crate::script::expression::Expr;
-use crate::script::program::{ConsumerCall, Offsets, Query, StatementKind, TransactionCall};
+use crate::protocol::node::ConfigResource;
+use crate::simulator::script::Question;
+use crate::simulator::script::expression::Expr;
+use crate::simulator::script::program::AdminCall;
+use crate::simulator::script::program::{ConsumerCall, Offsets, Query, StatementKind, TransactionCall};
 
 pub(super) fn needs_topic(statement: &StatementKind, name: &str) -> bool {
     let in_question = |question: &Question| question.of.as_ref().is_some_and(|of| of.topic == name);
@@ -20,8 +21,8 @@ pub(super) fn needs_topic(statement: &StatementKind, name: &str) -> bool {
         | StatementKind::Drain { topic }
         | StatementKind::Query { query: Query::EndOffsets(topic), .. }
         | StatementKind::Admin(
-            AdminCommand::AlterConfigs { resource: ConfigResource::Topic(topic), .. }
-            | AdminCommand::CreatePartitions { topic, .. },
+            AdminCall::AlterConfigs { resource: ConfigResource::Topic(topic), .. }
+            | AdminCall::CreatePartitions { topic, .. },
         ) => topic == name,
         StatementKind::Query { query: Query::Position(partition), .. }
         | StatementKind::Transaction(TransactionCall::SendOffsets(Offsets::Explicit(partition, _)))
@@ -31,15 +32,15 @@ pub(super) fn needs_topic(statement: &StatementKind, name: &str) -> bool {
             | ConsumerCall::CommitAsync(Offsets::Explicit(partition, _)),
         )
         | StatementKind::Admin(
-            AdminCommand::ElectLeaders { partition, .. }
-            | AdminCommand::DeleteRecords { partition, .. }
-            | AdminCommand::Reassign { partition, .. },
+            AdminCall::ElectLeaders { partition, .. }
+            | AdminCall::DeleteRecords { partition, .. }
+            | AdminCall::Reassign { partition, .. },
         ) => partition.topic == name,
         StatementKind::Consumer(ConsumerCall::Subscribe(topics))
-        | StatementKind::Admin(AdminCommand::DeleteTopics { topics }) => topics.iter().any(|topic| topic == name),
+        | StatementKind::Admin(AdminCall::DeleteTopics { topics }) => topics.iter().any(|topic| topic == name),
         StatementKind::Consumer(ConsumerCall::SubscribePattern(_)) => true,
         // In the experiment, creating a declared topic fails because it exists. So it must exist in Java too.
-        StatementKind::Admin(AdminCommand::CreateTopics { topics }) => topics.iter().any(|topic| topic.name == name),
+        StatementKind::Admin(AdminCall::CreateTopics { topics }) => topics.iter().any(|topic| topic.name == name),
         StatementKind::Ask { question, .. } => in_question(question),
         StatementKind::WaitUntil(condition) => in_condition(condition),
         _ => false,

@@ -6,12 +6,12 @@
 use super::Surroundings;
 use super::condition::field_as_text;
 use super::source::{Line, comment, layout, nested, number, partition, string};
-use crate::node::Duration;
-use crate::script::expression::placeholder::header_name;
-use crate::script::expression::{DELIVERY_COUNT, RecordField};
-use crate::script::program::template::{BRACE, modulus, next_word};
-use crate::script::program::{Action, On, Program, StatementKind, Step, Template};
-use crate::script::{Client, ClientKind};
+use crate::protocol::node::Duration;
+use crate::simulator::script::expression::placeholder::header_name;
+use crate::simulator::script::expression::{DELIVERY_COUNT, RecordField};
+use crate::simulator::script::program::template::{BRACE, modulus, next_word};
+use crate::simulator::script::program::{Action, On, Program, StatementKind, Step, Template};
+use crate::simulator::script::{Client, ClientKind};
 
 /// The keys of the state that one program shares with the experiment's other programs: see the `coordination` module.
 pub(super) struct Peer {
@@ -54,7 +54,7 @@ pub(super) struct Scope {
 }
 
 impl<'a> Writer<'a> {
-    pub fn translate(
+    pub(crate) fn translate(
         program: &'a Program,
         client: &'a Client,
         surroundings: &'a Surroundings<'a>,
@@ -81,15 +81,15 @@ impl<'a> Writer<'a> {
         writer
     }
 
-    pub fn into_peer(self) -> Peer {
+    pub(crate) fn into_peer(self) -> Peer {
         Peer { client: self.client.name.clone(), reads: self.reads, writes: self.writes }
     }
 
-    pub fn listing(&self) -> Vec<Line> {
+    pub(crate) fn listing(&self) -> Vec<Line> {
         layout(&mut self.classes.iter().chain(&self.lines).filter(|line| line.shown))
     }
 
-    pub fn add(&mut self, shown: bool, text: &str) {
+    pub(crate) fn add(&mut self, shown: bool, text: &str) {
         for text in text.split('\n') {
             self.lines
                 .push(Line { text: text.to_string(), of: self.line, shown, is_preamble: false });
@@ -97,32 +97,32 @@ impl<'a> Writer<'a> {
     }
 
     /// Adds lines to the listing and to the complete program.
-    pub fn show(&mut self, text: &str) {
+    pub(crate) fn show(&mut self, text: &str) {
         self.add(/* shown */ true, text);
     }
 
     /// Shows one line that only prepares for its statement.
-    pub fn show_preamble(&mut self, text: &str) {
+    pub(crate) fn show_preamble(&mut self, text: &str) {
         self.lines
             .push(Line { text: text.to_string(), of: self.line, shown: true, is_preamble: true });
     }
 
     /// Adds lines to the complete program only.
-    pub fn hide(&mut self, text: &str) {
+    pub(crate) fn hide(&mut self, text: &str) {
         self.add(/* shown */ false, text);
     }
 
-    pub fn is_share_consumer(&self) -> bool {
+    pub(crate) fn is_share_consumer(&self) -> bool {
         self.client.kind == ClientKind::ShareConsumer
     }
 
     /// Whether any statement of the program matches.
-    pub fn has(&self, matches: fn(&StatementKind) -> bool) -> bool {
+    pub(crate) fn has(&self, matches: fn(&StatementKind) -> bool) -> bool {
         self.program.steps.iter().any(|step| matches(&step.what))
     }
 
     /// The number of matching blocks around the current step.
-    pub fn depth(&self, matches: fn(&StatementKind) -> bool) -> usize {
+    pub(crate) fn depth(&self, matches: fn(&StatementKind) -> bool) -> usize {
         self.program
             .blocks_around(self.step)
             .filter(|(_, head)| matches(head))
@@ -130,7 +130,7 @@ impl<'a> Writer<'a> {
     }
 
     /// The Java variables that the current step can use: those of the innermost loop and `catch` around it.
-    pub fn scope(&self) -> Scope {
+    pub(crate) fn scope(&self) -> Scope {
         let caught = nested("e", self.depth(|head| matches!(head, StatementKind::Catch { .. })));
         Scope {
             iteration: nested("i", self.depth(StatementKind::is_loop)),
@@ -140,12 +140,12 @@ impl<'a> Writer<'a> {
     }
 
     /// A name for an exception that differs from those of the `catch` blocks around the current step.
-    pub fn new_exception(&self) -> String {
+    pub(crate) fn new_exception(&self) -> String {
         nested("e", self.depth(|head| matches!(head, StatementKind::Catch { .. })) + 1)
     }
 
     /// A name for a record that differs from those of the loops around the current step.
-    pub fn new_record(&self) -> String {
+    pub(crate) fn new_record(&self) -> String {
         nested("record", self.depth(|head| matches!(head, StatementKind::ForEachRecord { .. })) + 1)
     }
 
@@ -154,7 +154,7 @@ impl<'a> Writer<'a> {
         if self.client.kind == ClientKind::Admin { format!("unwrap({exception})") } else { exception.to_string() }
     }
 
-    pub fn statement(&mut self, step: &Step) {
+    pub(crate) fn statement(&mut self, step: &Step) {
         let scope = self.scope();
         match &step.what {
             // A script never has this statement.
@@ -215,31 +215,31 @@ impl<'a> Writer<'a> {
     }
 
     /// The current program line without indentation and comment.
-    pub fn source(&self) -> &'a str {
+    pub(crate) fn source(&self) -> &'a str {
         let line = self.line.and_then(|line| self.program.lines.get(line as usize));
-        line.map_or("", |line| crate::script::program::parse::without_comment(line).trim_start())
+        line.map_or("", |line| crate::simulator::script::program::parse::without_comment(line).trim_start())
     }
 
     /// Shows a comment in place of a statement that has no translation.
-    pub fn leave_out(&mut self) {
+    pub(crate) fn leave_out(&mut self) {
         self.show(&comment(&format!("Not possible with kafka-clients: {}", self.source())));
     }
 
-    pub fn sleep(&mut self, span: Duration) {
+    pub(crate) fn sleep(&mut self, span: Duration) {
         self.show(&format!("Thread.sleep({});", milliseconds(span)));
     }
 
-    pub fn print(&mut self, template: &Template, scope: &Scope) {
+    pub(crate) fn print(&mut self, template: &Template, scope: &Scope) {
         self.show(&format!("System.out.println({});", text(template, scope)));
     }
 
     /// Shows a blocking call. The step's `on ok` lines follow the call, and its `on error` lines go in a `catch`.
-    pub fn call(&mut self, step: &Step, java: &str) {
+    pub(crate) fn call(&mut self, step: &Step, java: &str) {
         self.guarded(step, &mut |writer| writer.show(java));
     }
 
     /// Like [`Writer::call`], but the closure `write` adds the lines of the call.
-    pub fn guarded(&mut self, step: &Step, write: &mut dyn FnMut(&mut Self)) {
+    pub(crate) fn guarded(&mut self, step: &Step, write: &mut dyn FnMut(&mut Self)) {
         let catches = handles(step, On::Error);
         if catches {
             self.show_preamble("try {");
@@ -254,7 +254,7 @@ impl<'a> Writer<'a> {
     }
 
     /// Shows a `catch` clause with the step's `on` lines of one kind, without its closing brace.
-    pub fn catch(&mut self, step: &Step, on: On) {
+    pub(crate) fn catch(&mut self, step: &Step, on: On) {
         let class = if self.client.kind == ClientKind::Admin { "Exception" } else { "RuntimeException" };
         let exception = self.new_exception();
         self.show(&format!("}} catch ({class} {exception}) {{"));
@@ -262,7 +262,7 @@ impl<'a> Writer<'a> {
     }
 
     /// Shows the statements of a step's `on` lines of one kind.
-    pub fn actions(&mut self, step: &Step, on: On, scope: &Scope) {
+    pub(crate) fn actions(&mut self, step: &Step, on: On, scope: &Scope) {
         for callback in step.callbacks.iter().filter(|callback| callback.on == on) {
             self.line = Some(callback.line);
             match &callback.action {

@@ -1,41 +1,42 @@
 //! Parses the statements with which an admin client changes the cluster, such as `elect(t-0, unclean)`.
 
 use super::{Parser, Read, expect, query, separated};
-use crate::message::message;
-use crate::node::{AdminCommand, ConfigResource, NewTopic};
-use crate::script::ClientKind;
-use crate::script::syntax::{Cursor, is_bare, is_name, is_word};
+use crate::basics::message::message;
+use crate::protocol::node::{ConfigResource, NewTopic};
+use crate::simulator::script::ClientKind;
+use crate::simulator::script::program::AdminCall;
+use crate::simulator::script::syntax::{Cursor, is_bare, is_name, is_word};
 
 /// A key and its value; `None` deletes the key.
 type Change = (String, Option<String>);
 
 impl Parser<'_> {
     /// Reads the arguments of the statement whose keyword is `word`. `place` is the keyword's position.
-    pub(super) fn admin(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<AdminCommand> {
+    pub(super) fn admin(&self, cursor: &mut Cursor<'_>, place: usize, word: &str) -> Read<AdminCall> {
         self.require_kind(ClientKind::Admin, cursor, place, word)?;
         expect(cursor, "(")?;
 
         let command = match word {
-            "create_topic" => AdminCommand::CreateTopics { topics: vec![new_topic(cursor)?] },
-            "delete_topic" => AdminCommand::DeleteTopics { topics: vec![self.names.parse_topic(cursor)?.to_string()] },
+            "create_topic" => AdminCall::CreateTopics { topics: vec![new_topic(cursor)?] },
+            "delete_topic" => AdminCall::DeleteTopics { topics: vec![self.names.parse_topic(cursor)?.to_string()] },
             "create_partitions" => {
                 let topic = self.names.parse_topic(cursor)?.to_string();
                 expect(cursor, ",")?;
-                AdminCommand::CreatePartitions { topic, total: number(cursor)? }
+                AdminCall::CreatePartitions { topic, total: number(cursor)? }
             }
             "alter_config" => {
                 let resource = self.config_resource(cursor)?;
                 expect(cursor, ",")?;
-                AdminCommand::AlterConfigs { resource, changes: separated(cursor, change)? }
+                AdminCall::AlterConfigs { resource, changes: separated(cursor, change)? }
             }
             // `elect`, `reassign` and `delete_records` all begin with a partition.
             _ => {
                 let partition = self.names.parse_partition(cursor)?;
                 expect(cursor, ",")?;
                 match word {
-                    "elect" => AdminCommand::ElectLeaders { partition, unclean: is_unclean(cursor)? },
-                    "reassign" => AdminCommand::Reassign { partition, replicas: nodes(cursor)? },
-                    _ => AdminCommand::DeleteRecords { partition, offset: first_offset(cursor)? },
+                    "elect" => AdminCall::ElectLeaders { partition, unclean: is_unclean(cursor)? },
+                    "reassign" => AdminCall::Reassign { partition, replicas: nodes(cursor)? },
+                    _ => AdminCall::DeleteRecords { partition, offset: first_offset(cursor)? },
                 }
             }
         };

@@ -3,11 +3,11 @@
 
 use super::consumer::{HANDLED, handle_arguments};
 use super::query::result_type;
-use crate::script::syntax::{Cursor, is_bare, is_identifier, is_name, is_word};
-use crate::script::{Names, QueryKind};
+use crate::simulator::script::syntax::{Cursor, is_bare, is_identifier, is_name, is_word};
+use crate::simulator::script::{Names, QueryKind};
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-pub struct Announced<'a> {
+pub(crate) struct Announced<'a> {
     pub labels: Vec<&'a str>,
     /// The topics, each with its number of partitions.
     pub topics: Vec<(&'a str, i32)>,
@@ -15,7 +15,7 @@ pub struct Announced<'a> {
 
 impl<'a> Announced<'a> {
     /// Adds the declarations of one program. Syntax errors are reported when the program is parsed.
-    pub fn read(&mut self, program: &'a str) {
+    pub(crate) fn read(&mut self, program: &'a str) {
         for line in program.lines() {
             let mut cursor = Cursor::new(1, line);
             match cursor.run(is_word) {

@@ -1,10 +1,10 @@
 //! Parses the `on` lines below a statement: its callbacks, exception handlers and rebalance listener.
 
 use super::{Parser, expect, expect_end, index_of, share};
-use crate::message::message;
-use crate::script::expression::placeholder::EXCEPTION;
-use crate::script::program::{Action, Callback, On, StatementKind};
-use crate::script::syntax::{Cursor, ParseError, is_identifier, is_word};
+use crate::basics::message::message;
+use crate::simulator::script::expression::placeholder::EXCEPTION;
+use crate::simulator::script::program::{Action, Callback, On, StatementKind};
+use crate::simulator::script::syntax::{Cursor, ParseError, is_identifier, is_word};
 
 /// The placeholders of a successful send.
 const METADATA: [&str; 5] = ["topic", "partition", "offset", "timestamp", "metadata"];
@@ -77,7 +77,7 @@ impl Parser<'_> {
         if name.is_empty() {
             return Err(cursor.parse_error_at(place, message!("program-expected-counter")));
         }
-        if crate::script::expression::is_measured(name) {
+        if crate::simulator::script::expression::is_measured(name) {
             let message = message!("program-counter-is-measure", name);
             return Err(cursor.parse_error_at(place, message));
         }

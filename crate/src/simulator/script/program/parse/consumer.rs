@@ -3,11 +3,11 @@
 //! The caller has already taken the statement's keyword, which it passes as `word`, with its position as `place`.
 
 use super::{Parser, Read, admin, expect, separated, share};
-use crate::message::message;
-use crate::node::TopicPartition;
-use crate::script::program::{ConsumerCall, Offsets, PollGoal, StartAt, StatementKind, TransactionCall};
-use crate::script::syntax::{Cursor, is_identifier, is_name, is_word};
-use crate::script::{ClientKind, QueryKind};
+use crate::basics::message::message;
+use crate::protocol::node::TopicPartition;
+use crate::simulator::script::program::{ConsumerCall, Offsets, PollGoal, StartAt, StatementKind, TransactionCall};
+use crate::simulator::script::syntax::{Cursor, is_identifier, is_name, is_word};
+use crate::simulator::script::{ClientKind, QueryKind};
 
 /// The result that counts processed records, unless `handle as` names another.
 pub(crate) const HANDLED: &str = "handled";

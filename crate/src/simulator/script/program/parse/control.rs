@@ -1,14 +1,14 @@
 //! Parses control flow and the client's life cycle: `repeat`, `if`, `else`, `try`, `catch`, `use` and `restart`.
 
 use super::{Parser, admin, expect, expect_duration};
-use crate::message::message;
-use crate::node::Duration;
-use crate::ordered::BTreeMap;
-use crate::script::expression::{Expr, Scope, parse_condition_in};
-use crate::script::program::blocks::NEVER;
-use crate::script::program::{INTERVAL_MIN, StatementKind};
-use crate::script::syntax::{Cursor, ParseError, is_word};
-use crate::script::{ClientKind, Names};
+use crate::basics::message::message;
+use crate::basics::ordered::BTreeMap;
+use crate::protocol::node::Duration;
+use crate::simulator::script::expression::{Expr, Scope, parse_condition_in};
+use crate::simulator::script::program::blocks::NEVER;
+use crate::simulator::script::program::{INTERVAL_MIN, StatementKind};
+use crate::simulator::script::syntax::{Cursor, ParseError, is_word};
+use crate::simulator::script::{ClientKind, Names};
 
 /// The most iterations of a counted `repeat`, multiplied by those of the repeats around it.
 const TIMES_MAX: u64 = 1_000_000;

@@ -1,10 +1,10 @@
 //! Parses the blocks `partitioner:` and `interceptor Name:`, with the rules and hooks below them.
 
 use super::{Parser, expect, separated};
-use crate::message::message;
-use crate::script::ClientKind;
-use crate::script::program::plugins::{Calls, Does, Hook, Interceptor, Key, PartitionerRules, To, When};
-use crate::script::syntax::{Cursor, ParseError, is_bare, is_word};
+use crate::basics::message::message;
+use crate::simulator::script::ClientKind;
+use crate::simulator::script::program::plugins::{Calls, Does, Hook, Interceptor, Key, PartitionerRules, To, When};
+use crate::simulator::script::syntax::{Cursor, ParseError, is_bare, is_word};
 
 /// The events of a producer's interceptor: the word after `on`, the event, and the placeholders that `print` can use.
 const PRODUCER_EVENTS: [(&str, When, &[&str]); 5] = [

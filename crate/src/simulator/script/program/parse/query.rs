@@ -1,12 +1,12 @@
 //! Parses statements that store a result under a name, such as `g = group(billing)`.
 
 use super::{Parser, Read, expect, expected_one_of};
-use crate::message::message;
-use crate::script::program::statement::QUERIES;
-use crate::script::program::{Query, StatementKind};
-use crate::script::suffix::INTERNAL_TOPICS;
-use crate::script::syntax::{Cursor, is_name, is_result_name, is_word};
-use crate::script::{ClientKind, QueryKind, Question};
+use crate::basics::message::message;
+use crate::simulator::script::program::statement::QUERIES;
+use crate::simulator::script::program::{Query, StatementKind};
+use crate::simulator::script::suffix::INTERNAL_TOPICS;
+use crate::simulator::script::syntax::{Cursor, is_name, is_result_name, is_word};
+use crate::simulator::script::{ClientKind, QueryKind, Question};
 
 /// The keyword and the kind of every query.
 fn queries() -> impl Iterator<Item = (&'static str, QueryKind)> {

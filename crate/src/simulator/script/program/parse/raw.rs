@@ -1,10 +1,10 @@
 //! Parses a raw client's request, such as `produce_raw(topic-0, {pid: 7, sequence: {i}})`.
 
 use super::{Parser, expect, expected_one_of, index_of};
-use crate::message::message;
-use crate::node::{RawDomain, RawField, TopicPartition};
-use crate::script::program::{Number, RawSend, StatementKind};
-use crate::script::syntax::{Cursor, ParseError, is_name, is_word};
+use crate::basics::message::message;
+use crate::protocol::node::{RawDomain, RawField, TopicPartition};
+use crate::simulator::script::program::{Number, RawSend, StatementKind};
+use crate::simulator::script::syntax::{Cursor, ParseError, is_name, is_word};
 
 /// The one field whose value is a name.
 const TOPIC: &str = "topic";

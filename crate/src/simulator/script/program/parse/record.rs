@@ -1,9 +1,9 @@
 //! Parses the record and the options of `send(topic, key, value, …)`.
 
 use super::{Parser, expect};
-use crate::message::message;
-use crate::script::program::{Datum, SendRecord, StatementKind};
-use crate::script::syntax::{Cursor, ParseError, is_bare, is_word};
+use crate::basics::message::message;
+use crate::simulator::script::program::{Datum, SendRecord, StatementKind};
+use crate::simulator::script::syntax::{Cursor, ParseError, is_bare, is_word};
 
 /// The options after the key and the value.
 const OPTIONS: [&str; 3] = ["partition", "timestamp", "header"];

@@ -1,9 +1,9 @@
 //! Parses `for each record:` and the toy database's statements, such as `db.insert(orders, {key}, {value})`.
 
 use super::{Parser, expect, index_of};
-use crate::message::message;
-use crate::script::program::{DatabaseCall, Insert, Row, StatementKind, Template};
-use crate::script::syntax::{Cursor, ParseError, is_identifier, is_word};
+use crate::basics::message::message;
+use crate::simulator::script::program::{DatabaseCall, Insert, Row, StatementKind, Template};
+use crate::simulator::script::syntax::{Cursor, ParseError, is_identifier, is_word};
 
 const INSERTS: [(&str, Insert); 3] =
     [("insert", Insert::Always), ("insert_once", Insert::Once), ("upsert", Insert::Upsert)];

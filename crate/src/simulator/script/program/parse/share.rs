@@ -1,11 +1,11 @@
 //! Parses `acknowledge`, and rejects the statements that a share consumer lacks.
 
 use super::{Parser, Read, expect, expected_one_of};
-use crate::message::{Message, message};
-use crate::node::AcknowledgeType;
-use crate::script::ClientKind;
-use crate::script::program::{ConsumerCall, Offsets, On, PollGoal, StatementKind};
-use crate::script::syntax::{Cursor, is_word};
+use crate::basics::message::{Message, message};
+use crate::protocol::node::AcknowledgeType;
+use crate::simulator::script::ClientKind;
+use crate::simulator::script::program::{ConsumerCall, Offsets, On, PollGoal, StatementKind};
+use crate::simulator::script::syntax::{Cursor, is_word};
 
 impl Parser<'_> {
     /// Reads the rest of `acknowledge` or `acknowledge(release)`.

@@ -4,14 +4,16 @@
 //! line: `{i}` needs a loop, `{key}` needs `for each record`, and `{message}` needs `catch`.
 
 use super::{Parser, Read};
-use crate::message::{Message, message};
-use crate::script::ClientKind;
-use crate::script::expression::placeholder::{EXCEPTION, braced, header_name, is_known, placeholder, record_field};
-use crate::script::expression::{DELIVERY_COUNT, FUNCTIONS, no_delivery_count};
-use crate::script::program::template::{BRACE, modulus};
-use crate::script::program::{StatementKind, Template};
-use crate::script::syntax::{Cursor, ParseError, Quoted, is_bare, is_identifier};
-use crate::spelling::excerpt;
+use crate::basics::message::{Message, message};
+use crate::basics::spelling::excerpt;
+use crate::simulator::script::ClientKind;
+use crate::simulator::script::expression::placeholder::{
+    EXCEPTION, braced, header_name, is_known, placeholder, record_field,
+};
+use crate::simulator::script::expression::{DELIVERY_COUNT, FUNCTIONS, no_delivery_count};
+use crate::simulator::script::program::template::{BRACE, modulus};
+use crate::simulator::script::program::{StatementKind, Template};
+use crate::simulator::script::syntax::{Cursor, ParseError, Quoted, is_bare, is_identifier};
 
 /// The placeholders for the fields that every record has.
 const RECORD: [&str; 5] = ["key", "value", "offset", "partition", "topic"];

@@ -1,9 +1,10 @@
 //! Valid programs, and the errors for invalid ones.
 
 use super::*;
-use crate::node::{AdminCommand, ConfigResource, NewTopic, TopicPartition};
-use crate::script::QueryKind;
-use crate::script::program::Template;
+use crate::protocol::node::{ConfigResource, NewTopic, TopicPartition};
+use crate::simulator::script::QueryKind;
+use crate::simulator::script::program::AdminCall;
+use crate::simulator::script::program::Template;
 
 fn read(text: &str) -> Result<Program, ParseError> {
     let names = Names {
@@ -182,21 +183,18 @@ fn admin_statements_parse_to_queries_and_commands() {
         ..NewTopic::default()
     };
     let created = admin("create_topic(u, partitions 2, replication_factor 4, min.insync.replicas=2)");
-    assert_eq!(created, AdminCommand::CreateTopics { topics: vec![topic] });
+    assert_eq!(created, AdminCall::CreateTopics { topics: vec![topic] });
 
     let changes = vec![("retention.ms".to_string(), None), ("a".to_string(), Some("b c".to_string()))];
     let resource = ConfigResource::Broker(2);
     assert_eq!(
         admin("alter_config(node 2, retention.ms=null, a=\"b c\")"),
-        AdminCommand::AlterConfigs { resource, changes }
+        AdminCall::AlterConfigs { resource, changes }
     );
 
     let partition = TopicPartition { topic: "t".to_string(), partition: 1 };
-    assert_eq!(
-        admin("elect(t-1, unclean)"),
-        AdminCommand::ElectLeaders { partition: partition.clone(), unclean: true }
-    );
-    assert_eq!(admin("reassign(t-1, [2, 1])"), AdminCommand::Reassign { partition, replicas: vec![2, 1] });
+    assert_eq!(admin("elect(t-1, unclean)"), AdminCall::ElectLeaders { partition: partition.clone(), unclean: true });
+    assert_eq!(admin("reassign(t-1, [2, 1])"), AdminCall::Reassign { partition, replicas: vec![2, 1] });
 }
 
 #[test]

@@ -2,10 +2,10 @@
 
 use super::consumer::HANDLED;
 use super::{Parser, Read, expect, expect_duration};
-use crate::message::message;
-use crate::script::QueryKind;
-use crate::script::program::{StatementKind, WorkersCall};
-use crate::script::syntax::{Cursor, is_word};
+use crate::basics::message::message;
+use crate::simulator::script::QueryKind;
+use crate::simulator::script::program::{StatementKind, WorkersCall};
+use crate::simulator::script::syntax::{Cursor, is_word};
 
 /// The generated Java starts this many real threads.
 const THREADS_MAX: u8 = 64;

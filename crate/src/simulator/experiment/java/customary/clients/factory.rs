@@ -20,10 +20,10 @@
 
 use super::opening::Opening;
 use super::{Client, Fragment, client_kind};
-use crate::experiment::ClientKind;
-use crate::experiment::java::customary::put;
-use crate::experiment::java::customary::topics::{ALL_TOPICS, ReadableTopics, TOPICS_METHOD};
 use crate::java::Reference;
+use crate::simulator::experiment::java::customary::put;
+use crate::simulator::experiment::java::customary::topics::{ALL_TOPICS, ReadableTopics, TOPICS_METHOD};
+use crate::simulator::script::ClientKind;
 
 /// Java that polls until the consumer has partitions, and seeks back before the records that it got on the way. It
 /// gives up if no topic exists.

@@ -21,12 +21,12 @@ mod opening;
 use self::opening::Opening;
 use super::Customs;
 use super::topics::{ReadableTopics, TOPICS_METHOD, topics_method};
-use crate::experiment::ClientKind;
-use crate::experiment::java::Config;
 use crate::java::{Context, Inserted, ItemKind, Outline, Reference, ReferenceKind};
+use crate::simulator::experiment::java::Config;
+use crate::simulator::script::ClientKind;
 
 /// The kind of client that a fully qualified class name stands for.
-pub fn client_kind(class: &str) -> Option<ClientKind> {
+pub(crate) fn client_kind(class: &str) -> Option<ClientKind> {
     kind_named(class.strip_prefix("org.apache.kafka.clients.")?.rsplit('.').next()?)
 }
 
@@ -41,7 +41,7 @@ fn kind_named(class: &str) -> Option<ClientKind> {
 }
 
 /// The prefix of Kafka's serializer and deserializer for a type: `ByteArray` for `byte[]`, as in `ByteArraySerializer`.
-pub fn serializer_of(type_name: &str) -> Option<&str> {
+pub(crate) fn serializer_of(type_name: &str) -> Option<&str> {
     match type_name {
         "byte[]" => Some("ByteArray"),
         "String" | "Integer" | "Long" | "Double" => Some(type_name),
@@ -50,12 +50,12 @@ pub fn serializer_of(type_name: &str) -> Option<&str> {
 }
 
 /// The declared type of a customary client. `name` is `producer` or `consumer`.
-pub fn customary_type(name: &str) -> &'static str {
+pub(crate) fn customary_type(name: &str) -> &'static str {
     if name == "producer" { "KafkaProducer<String, String>" } else { "KafkaConsumer<String, String>" }
 }
 
 /// A listing to which clients are supplied.
-pub struct Fragment<'a> {
+pub(crate) struct Fragment<'a> {
     pub outline: &'a Outline<'a>,
     /// Each use of a variable, method or constructor in the fragment. A reference that `is_to_context()` means a name
     /// that is generated for the fragment, such as `props`, and not one that the fragment declares.
@@ -144,7 +144,7 @@ impl<'a> Fragment<'a> {
     /// Adds to `context` the code that creates and closes each supplied client.
     ///
     /// `customs` is the summary of all that is supplied. It gets the kinds of the clients, and notes for the reader.
-    pub fn add_clients(&self, context: &mut Context, customs: &mut Customs) {
+    pub(crate) fn add_clients(&self, context: &mut Context, customs: &mut Customs) {
         let mut clients = self.customary_clients();
         clients.extend(self.setup_clients());
 

@@ -13,10 +13,10 @@
 //! `props` is supplied too, unless the fragment declares it. A reference to a supplied name `is_to_context()`.
 
 use super::{Client, Fragment, client_kind};
-use crate::experiment::ClientKind;
-use crate::experiment::java::settings::{ClientKeys, set_key};
+use crate::basics::message::{Message, message};
 use crate::java::{ItemKind, PartKind, Reference};
-use crate::message::{Message, message};
+use crate::simulator::experiment::java::settings::{ClientKeys, set_key};
+use crate::simulator::script::ClientKind;
 
 /// Where `main` creates a client from settings that the fragment has prepared.
 #[derive(Clone, Copy)]
