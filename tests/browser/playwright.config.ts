@@ -7,15 +7,8 @@ import { findHeadlessChromium } from "../support/browsers.mjs";
 const chromium = findHeadlessChromium();
 const port = Number(process.env["PORT"] ?? 4791);
 
-/** What `npm test` runs. */
-const MAIN = ["lesson", "playground", "exercise", "inline"].map((name) => `${name}.spec.ts`);
-
 export default defineConfig({
   testDir: ".",
-  projects: [
-    { name: "main", testMatch: MAIN },
-    { name: "rest", testIgnore: MAIN },
-  ],
   // Only a failing test reaches these, however busy the machine is.
   timeout: 300_000,
   expect: { timeout: 60_000 },

@@ -1,25 +1,24 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { test } from "node:test";
 
 import { root } from "../../www/scripts/root.mjs";
-import { type Check, SELECTIONS, onOneSite } from "./parts.ts";
+import { BY_NAME, CI, RELEASE, RUNNERS, type Check } from "./parts.ts";
 
-/** Their runners list the directory, and give `rest` every file that `main` does not have. */
+/** Their runners list the directory. */
 const LISTED = /^tests\/(browser\/.*|package\/[^/]*)\.ts$/;
 /** Users' projects, which other tests install and run. */
 const PROJECTS = /^tests\/(examples|package\/runners)\//;
 
-function commandsOf(...names: string[]): string[][] {
-  const withNeeds = (check: Check): Check[] => [...check.needs.flatMap(withNeeds), check];
-  const checks = names.flatMap((name) => Object.values(SELECTIONS.get(name) ?? assert.fail(name)).flat());
-  return [...new Set(onOneSite(checks).flatMap(withNeeds))].map(({ command }) => command);
-}
+const withNeeds = (check: Check): Check[] => [...check.needs.flatMap(withNeeds), check];
+const commands = [...new Set(Object.values(CI).flat().flatMap(withNeeds))].map(({ command }) => command);
 
 test("CI runs each test file once, except for those of a release", () => {
   const args = ["ls-files", "--cached", "--others", "--exclude-standard", "*.test.*", "*.spec.*"];
   const files = execFileSync("git", args, { cwd: root, encoding: "utf8" }).trim().split("\n");
-  const named = [...commandsOf("main"), ...commandsOf("rest")].flat();
+  const named = commands.flat();
   const runs = (file: string): number => named.filter((word) => word === file).length + Number(LISTED.test(file));
   assert.deepEqual(
     files.filter((file) => !PROJECTS.test(file) && runs(file) !== 1),
@@ -34,11 +33,17 @@ test("CI runs each test file once, except for those of a release", () => {
   );
 });
 
-test("a run builds one site, and the published one only if a check needs it", () => {
-  const builds = (...names: string[]): string[][] =>
-    commandsOf(...names).flatMap(([, script, ...options]) => (script === "www/build.mjs" ? [options] : []));
-  assert.deepEqual(builds("main"), [["--quick"], ["--package-only"]]);
-  assert.deepEqual(builds("lint"), [["--quick"]]);
-  assert.deepEqual(builds("exercises", "build"), [[]]);
-  assert.deepEqual(builds("main", "rest"), [[]]);
+test("CI builds one site, which is the published one", () => {
+  assert.deepEqual(
+    commands.filter((command) => command.includes("www/build.mjs")),
+    [["node", "www/build.mjs"]],
+  );
+});
+
+test("a part has the name of its folder", () => {
+  const names = Object.keys({ ...CI, ...RELEASE, ...BY_NAME, ...RUNNERS });
+  assert.deepEqual(
+    names.filter((name) => !existsSync(join(root, "tests", name))),
+    ["build", "crate", "lint"],
+  );
 });

@@ -1,4 +1,4 @@
-// Every check, by the part that it belongs to. docs/internals/testing.md describes the parts.
+// Every check, by its part, which is the folder of `tests` that has it. docs/internals/testing.md describes the parts.
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 
@@ -38,18 +38,31 @@ const withEnv = (env: Record<string, string>, test: Check): Check => ({ ...test,
 const using = (tools: (() => unknown)[], test: Check): Check => ({ ...test, tools });
 const atLowPriority = (test: Check): Check => ({ ...test, hasLowPriority: true });
 const waiting = (test: Check): Check => ({ ...test, waits: true });
-const browserTests = (name: string, args: string, port: number, site: Check, env = {}): Check =>
+const browserTests = (name: string, args: string, port: number, env = {}): Check =>
   using(
     [install.chromium],
-    withEnv({ PORT: String(port), ...env }, tests(name, `npx playwright test -c tests/browser ${args}`, site)),
+    withEnv({ PORT: String(port), ...env }, tests(name, `npx playwright test -c tests/browser ${args}`.trim(), site)),
   );
-const packageTests = (name: string, option: string, build: Check): Check =>
-  using([install.chromium], tests(name, `${typescript} tests/package/run.ts ${option}`, build, native));
+const packageTests = (name: string, args: string): Check =>
+  using([install.chromium], tests(name, `${RUNNERS.package} ${args}`.trim(), site, native));
 /** A suite with timeouts or CPU limits of its own. */
-const suite: typeof check = (name, script, ...needs) => ({
-  ...tests(name, `npm run ${script}`, ...needs),
-  isExclusive: true,
-});
+const suite: typeof check = (...args) => ({ ...tests(...args), isExclusive: true });
+
+/** The programs that take the arguments after `npm test -- PART --`. Each describes them in its first lines. */
+export const RUNNERS = {
+  browser: `${typescript} tests/browser/run.ts`,
+  clients: `${typescript} tests/clients/run.mjs`,
+  examples: `${typescript} tests/examples/run.ts`,
+  fuzz: `${typescript} tests/fuzz/run.ts`,
+  java: `${typescript} tests/java/all.ts`,
+  kill: "node tests/kill/run.mjs",
+  limits: `${typescript} tests/limits/run.ts`,
+  oracle: `${typescript} tests/oracle/compare.mjs`,
+  package: `${typescript} tests/package/run.ts`,
+  platforms: `${typescript} tests/platforms/wine.ts`,
+  "run-modes": "node tests/run-modes/real.mjs",
+  simulation: "node tests/simulation/run.mjs",
+};
 
 const filesIn = (directory: string): string =>
   readdirSync(join(root, directory))
@@ -57,82 +70,57 @@ const filesIn = (directory: string): string =>
     .map((file) => `${directory}/${file}`)
     .join(" ");
 
-// What `npm start` builds. It yields to the native build, so that the Rust tests report early, and runs while they wait.
-const localSite = atLowPriority(check("local site", "node www/build.mjs --quick"));
-const localPackage = check("local package", "node www/build.mjs --package-only", localSite);
-const published = check("published site and package", "node www/build.mjs");
+// It yields to the native build, so that the Rust tests report early, and runs while they wait.
+const site = atLowPriority(check("site and package", "node www/build.mjs"));
 // One invocation: another selection of targets can have other features, and would compile the library again.
 const native = check("native build", "cargo build --profile quick --bins --examples --test *");
+const installed = check("cargo install", "cargo install --locked --path . --root target/installed");
 
-/** The checks of a native binary, which `build` makes. */
-function binaryChecks(binary: string, build: Check) {
-  const env = { STEPLOG_BINARY: binary };
-  const simulate = (name: string, ...args: string[]) => ({
-    ...tests(name, "", build),
-    command: [binary, "simulate", ...args],
-  });
-  const kill = (name: string, args: string) =>
-    withEnv(env, tests(name, `node tests/kill/run.mjs --no-build --rounds 3${args}`, native, build));
-  return {
-    rust: [withEnv(env, tests("Rust tests", "cargo test --profile quick --no-fail-fast --test *", native, build))],
-    simulation: [simulate("simulation"), simulate("rules of the protocol", "--each-rule")],
-    real: [
-      withEnv(env, nodeTests("experiments with real processes", "tests/run-modes/real.test.mjs", build)),
-      withEnv(env, nodeTests("the book's benchmark", "tests/bench/efficiency.test.ts", build)),
-      kill("kills", ""),
-      kill("kills in a cluster", " --nodes 3 --seed 1"),
-      kill("kills in a pipeline", " --pipeline --seed 1"),
-    ],
-  };
-}
-const quick = binaryChecks(steplog, native);
+const rustTests = (folder: string): Check =>
+  tests(`Rust tests in ${folder}`, `cargo test --profile quick --test ${folder}`, native);
+const simulate = (name: string, ...args: string[]): Check => ({
+  ...tests(name, "", native),
+  command: [steplog, "simulate", ...args],
+});
+const kills = (name: string, args: string, ...needs: Check[]): Check =>
+  tests(name, `${RUNNERS.kill} --no-build --rounds 3 ${args}`.trim(), native, ...needs);
+const ofInstalled = (test: Check): Check => withEnv({ STEPLOG_BINARY: built("installed", "bin/steplog") }, test);
 
 // The unit tests compile the crate again. They simulate little, so optimizing it would cost more than it saves.
 const unoptimized = "--config profile.quick.package.steplog.opt-level=0";
 const wasmTargets = "-p steplog -p steplog-codecs --lib --test wasm --target wasm32-unknown-unknown";
 const wasmPack = check("wasm-pack's installation", `${typescript} tests/wasm/wasm-pack.ts --install`);
 
-/** `npm test`. Here and below, checks start in their order. */
-const MAIN: Parts = {
-  build: [native],
-  rust: [
-    ...quick.rust,
+const damagedChapters = nodeTests("damaged chapters", "tests/chapters/damage.test.ts", site);
+const truth = nodeTests("the sentences against the tools", filesIn("tests/truth"), site);
+
+/** `npm test`. Here and below, checks start in their order. `build`, `crate` and `lint` have no folder in `tests`. */
+export const CI: Parts = {
+  build: [native, site],
+  core: [rustTests("core")],
+  native: [rustTests("native")],
+  experiments: [rustTests("experiments")],
+  simulation: [rustTests("simulation"), simulate("simulation"), simulate("rules of the protocol", "--each-rule")],
+  crate: [
     tests("unit tests", `cargo test --profile quick ${unoptimized} --lib`, native),
     tests("documentation tests", "cargo test --profile quick --doc", native),
   ],
-  wasm: [
-    using(
-      [install.chromium, install.chromedriver],
-      tests("wasm-pack test", `${typescript} tests/wasm/wasm-pack.ts`, localSite, wasmPack),
-    ),
-  ],
-  browser: [browserTests("main paths of the page", "--project=main", 4794, localSite)],
-  package: [packageTests("main paths of the npm package", "--main", localPackage)],
-};
-
-const damagedChapters = nodeTests("damaged chapters", "tests/chapters/damage.test.ts", published);
-
-const truth = nodeTests("the sentences against the tools", filesIn("tests/truth"), published);
-
-/** What CI runs after `npm test`. Most of it needs the published wasm, so lint yields to that build. */
-const REST: Parts = {
-  build: [native, published],
   lint: [
     check("rustfmt", "cargo fmt --all --check"),
     check("clippy", "cargo clippy --profile quick --workspace --exclude xtask-* --all-targets -- -D warnings"),
     // `cargo clippy` would check the dependencies that the site's build has just compiled.
     withEnv(
       { RUSTC_WORKSPACE_WRAPPER: "clippy-driver" },
-      check("clippy for xtask-bind", "cargo rustc -p xtask-bind --profile xtask --tests -- -D warnings", localSite),
+      check("clippy for xtask-bind", "cargo rustc -p xtask-bind --profile xtask --tests -- -D warnings", site),
     ),
     check("ast-grep", "npx ast-grep scan --rule tests/ci/readable-rust.yml --globs !tests/fixtures crate tests"),
     check("prettier", "npx prettier --check ."),
     check("eslint", "npx eslint ."),
     // Not next to the first clippy: it would wait for Cargo's lock, and keep a core idle.
     check("clippy for the page", `cargo clippy ${wasmTargets} -- -D warnings`),
-    check("tsc", "npm run typecheck", localSite),
+    check("tsc", "npm run typecheck", site),
   ].map(atLowPriority),
-  browser: [browserTests("browser", "--project=rest", 4791, published)],
+  browser: [browserTests("browser", "", 4791)],
   // One file at a time: the first run fetches the jars.
   java: [
     using(
@@ -140,25 +128,37 @@ const REST: Parts = {
       nodeTests("Java programs", `--test-concurrency=1 ${filesIn("tests/java")}`, native),
     ),
   ].map(waiting),
-  real: [...quick.real, nodeTests("cleanup after signals", "tests/support/signals.test.mjs")].map(waiting),
-  package: [packageTests("npm package", "--rest", published)],
-  wasm: [nodeTests("wasm under Node", filesIn("tests/wasm"), published, native)],
-  simulation: quick.simulation,
-  cases: [nodeTests("our clients against the recordings of Apache's", "tests/oracle/cases.test.ts", native)],
-  exercises: [
-    nodeTests("the exercises' verdicts", "tests/exercises/checker.test.ts", published),
-    nodeTests("steplog grade", "tests/exercises/grade.test.ts", published, native),
-    nodeTests("the solutions under all faults", "tests/exercises/production.test.ts", published),
-    nodeTests("the evidence for a pass", "tests/exercises/evidence.test.ts", published),
-    nodeTests("pairs of faults", "tests/exercises/pairs.test.ts", published),
+  "run-modes": [nodeTests("experiments with real processes", "tests/run-modes/real.test.mjs", native)].map(waiting),
+  bench: [nodeTests("the book's benchmark", "tests/bench/efficiency.test.ts", native)].map(waiting),
+  kill: [
+    kills("kills", ""),
+    kills("kills in a cluster", "--nodes 3 --seed 1"),
+    kills("kills in a pipeline", "--pipeline --seed 1"),
+  ].map(waiting),
+  support: [nodeTests("cleanup after signals", "tests/support/signals.test.mjs")].map(waiting),
+  package: [packageTests("npm package", "")],
+  wasm: [
+    using(
+      [install.chromium, install.chromedriver],
+      tests("wasm-pack test", `${typescript} tests/wasm/wasm-pack.ts`, site, wasmPack),
+    ),
+    nodeTests("wasm under Node", filesIn("tests/wasm"), site, native),
   ],
-  book: [nodeTests("the book", filesIn("tests/book"), published)],
-  damage: [damagedChapters],
+  oracle: [nodeTests("our clients against the recordings of Apache's", "tests/oracle/cases.test.ts", native)],
+  exercises: [
+    nodeTests("the exercises' verdicts", "tests/exercises/checker.test.ts", site),
+    nodeTests("steplog grade", "tests/exercises/grade.test.ts", site, native),
+    nodeTests("the solutions under all faults", "tests/exercises/production.test.ts", site),
+    nodeTests("the evidence for a pass", "tests/exercises/evidence.test.ts", site),
+    nodeTests("pairs of faults", "tests/exercises/pairs.test.ts", site),
+  ],
+  book: [nodeTests("the book", filesIn("tests/book"), site)],
+  chapters: [damagedChapters],
   truth: [truth],
-  codecs: [using([install.referenceCodecs], nodeTests("reference codecs", filesIn("tests/codecs"), native, published))],
-  page: [nodeTests("the page's logic", filesIn("tests/page"), published)],
-  scripts: [
-    nodeTests("portability of the scripts", "tests/platforms/scripts.test.mjs"),
+  codecs: [using([install.referenceCodecs], nodeTests("reference codecs", filesIn("tests/codecs"), native, site))],
+  page: [nodeTests("the page's logic", filesIn("tests/page"), site)],
+  platforms: [nodeTests("portability of the scripts", "tests/platforms/scripts.test.mjs")],
+  ci: [
     nodeTests(
       "the runner of these checks",
       "tests/ci/parts.test.ts tests/ci/passed-checks.test.ts tests/ci/excerpt.test.ts",
@@ -167,90 +167,66 @@ const REST: Parts = {
   ],
 };
 
-const installed = check("cargo install", "cargo install --locked --path . --root target/installed");
+const randomJava = `${typescript} --test-reporter=tap tests/java/compiler.test.ts 300 1000`;
 
-const RELEASE: Parts = {
-  workflows: [using([install.actionlint], check("actionlint", "actionlint"))],
-  "rust-docs": [nodeTests("documented API", "tests/ci/documented-api.test.ts")],
-  installed: Object.values(binaryChecks(built("installed", "bin/steplog"), installed))
-    .flat()
-    .map((one) => ({ ...one, name: `${one.name}, installed` })),
-  sweep: [
-    browserTests("layout of every experiment", "sweep picture playground-fit", 4792, published, { EXPERIMENTS: "all" }),
+/** `npm run test:release`. It repeats nothing that CI runs on the same build. */
+export const RELEASE: Parts = {
+  ci: [
+    using([install.actionlint], check("actionlint", "actionlint")),
+    nodeTests("documented API", "tests/ci/documented-api.test.ts"),
   ],
-  walks: [browserTests("random walks over the controls", "walk", 4793, published, { WALKS: "20" })],
+  "run-modes": [
+    ofInstalled(nodeTests("real processes of the installed binary", "tests/run-modes/real.test.mjs", installed)),
+  ],
+  kill: [ofInstalled(kills("kills of the installed binary", "--pipeline --seed 1", installed))],
+  browser: [
+    browserTests("layout of every experiment", "experiment-layout picture playground-fit", 4792, {
+      EXPERIMENTS: "all",
+    }),
+    browserTests("random walks over the controls", "walk", 4793, { WALKS: "20" }),
+    browserTests("every chapter in the page and in check", "same-outcome", 4795, { CHAPTERS: "all" }),
+  ],
   chapters: [
-    browserTests("every chapter in the page and in check", "same-outcome", 4795, published, { CHAPTERS: "all" }),
     using([install.java], withEnv({ CHAPTERS: "all" }, { ...damagedChapters, name: "damaged chapters in bash" })),
   ],
-  "all-truth": [withEnv({ TRUTH: "all" }, { ...truth, name: "the sentences, with every crash and more walks" })],
-  tarball: [packageTests("npm package in other projects", "--all", published)],
+  truth: [withEnv({ TRUTH: "all" }, { ...truth, name: "the sentences, with every crash and more walks" })],
+  package: [packageTests("npm package in other projects", "--long")],
   platforms: [
     // Clippy is `cargo check` with lints. No other check sees the code for Windows.
     check("Windows", "cargo clippy --lib --bins --target x86_64-pc-windows-gnu -- -D warnings"),
     check("macOS", "cargo check --lib --bins --target aarch64-apple-darwin"),
     check("wasm with the standard maps", "cargo check --lib --target wasm32-unknown-unknown"),
   ].map((one) => using([install.crossTargets], one)),
-  "random-java": [
-    using(
-      [install.java, install.jdk17],
-      tests(
-        "300 random Java programs",
-        `${typescript} --test-reporter=tap tests/java/compiler.test.ts 300 1000`,
-        native,
-      ),
-    ),
-  ],
-  listings: [
+  java: [
+    using([install.java, install.jdk17], tests("300 random Java programs", randomJava, native)),
     using(
       [install.java],
-      nodeTests("completed listings on a JVM", "tests/java/release/listings.test.ts", published, native),
+      nodeTests("completed listings on a JVM", "tests/java/release/listings.test.ts", site, native),
     ),
   ],
-  mutants: [nodeTests("mutants of the solutions", "tests/exercises/mutants.test.ts", published)],
-  "lesson-programs": [nodeTests("the lessons' Java under faults", "tests/book/production/lessons.test.ts", published)],
-  "recommended-settings": [
-    nodeTests("the book's Java with each recommended setting", "tests/book/production/settings.test.ts", published),
+  book: [
+    nodeTests("the lessons' Java under faults", "tests/book/production/lessons.test.ts", site),
+    nodeTests("the book's Java with each recommended setting", "tests/book/production/settings.test.ts", site),
   ],
-  "exercises-on-kafka": [
+  exercises: [
+    nodeTests("mutants of the solutions", "tests/exercises/mutants.test.ts", site),
     using([install.java], {
-      ...nodeTests("the exercises on Apache Kafka", "tests/exercises/jvm.test.ts", published),
+      ...nodeTests("the exercises on Apache Kafka", "tests/exercises/jvm.test.ts", site),
       isExclusive: true,
     }),
   ],
-  examples: [suite("examples", "test:examples", native)],
-  limits: [suite("limits", "test:limits", published)],
-  clients: [suite("real clients", "test:clients", published, native)],
-  oracle: [suite("experiments on Apache Kafka", "test:oracle", native)],
+  examples: [suite("examples", RUNNERS.examples, native)],
+  limits: [suite("limits", RUNNERS.limits, site)],
+  clients: [suite("real clients", RUNNERS.clients, site, native)],
+  oracle: [suite("changed experiments on Apache Kafka", `${RUNNERS.oracle} --changed`, native)],
+  // The last check, because it replaces the site that the others test.
+  build: [{ ...check("the site of npm start", "node www/build.mjs --quick"), isExclusive: true }],
 };
 
-const BY_NAME_ONLY: Parts = {
-  browsers: [
-    using(
-      [install.otherBrowsers],
-      tests("Firefox and WebKitGTK", "npx playwright test -c tests/browser/smoke", published),
-    ),
+/** These run only when they are named. */
+export const BY_NAME: Parts = {
+  "browser/smoke": [
+    using([install.otherBrowsers], tests("Firefox and WebKitGTK", "npx playwright test -c tests/browser/smoke", site)),
   ],
+  fuzz: [{ ...check("fuzzing", RUNNERS.fuzz), isExclusive: true }],
 };
-
-const ALL = [MAIN, REST, RELEASE, BY_NAME_ONLY];
-const whole = (...names: string[]): Parts =>
-  Object.fromEntries(names.map((name) => [name, ALL.flatMap((parts) => parts[name] ?? [])]));
-
-/** What each argument of `npm test` selects. `places` is from release 0.1.0. */
-export const SELECTIONS = new Map<string, Parts>([
-  ...ALL.flatMap(Object.keys).map((name) => [name, whole(name)] as const),
-  ["main", MAIN],
-  ["rest", REST],
-  ["release", RELEASE],
-  ["places", whole("rust", "simulation", "wasm", "real")],
-]);
-
-/** Both sites are written to the same directories. So if one check needs the published one, all get it. */
-export function onOneSite(checks: Check[]): Check[] {
-  if (!checks.some((one) => [one, ...one.needs].includes(published))) return checks;
-  const isLocal = (need: Check): boolean => need === localSite || need === localPackage;
-  return checks.map((one) =>
-    one.needs.some(isLocal) ? { ...one, needs: one.needs.map((need) => (isLocal(need) ? published : need)) } : one,
-  );
-}

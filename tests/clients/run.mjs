@@ -1,4 +1,4 @@
-// `npm run test:clients [-- OPTIONS NAME…]`: runs clients that share no code with steplog against it. See README.md.
+// `npm test -- clients -- [OPTIONS NAME…]`: runs clients that share no code with steplog against it. See README.md.
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { parseArgs } from "node:util";

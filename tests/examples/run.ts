@@ -1,4 +1,4 @@
-// `npm run test:examples [-- PART… --binary PATH --tarball PATH]`: runs the examples of docs/test/your-tests.md, and
+// `npm test -- examples -- [PART… --binary PATH --tarball PATH]`: runs the examples of docs/test/your-tests.md, and
 // installs the crate.
 //
 // The parts are rust, pytest, junit, spring, go, package and git. Without arguments all but git run. Each example runs in
@@ -41,7 +41,7 @@ function cargo(args: string[], options: SpawnSyncOptions = {}) {
 
 function npm(args: string[], cwd: string) {
   const script = process.env["npm_execpath"];
-  assert.ok(script, "run this with `npm run test:examples`");
+  assert.ok(script, "run this with `npm test -- examples`");
   run(process.execPath, [script, ...args], { cwd });
 }
 

@@ -1,5 +1,5 @@
-// `npm run fuzz [-- TARGET… --seconds N]` runs libFuzzer on the parsers, one target after the other, and exits 1 if it finds
-// something. `npm run fuzz -- TARGET --input FILE` runs one input again.
+// `npm test -- fuzz -- [TARGET… --seconds N]` runs libFuzzer on the parsers, one target after the other, and exits 1 if it finds
+// something. `npm test -- fuzz -- TARGET --input FILE` runs one input again.
 //
 // A target keeps its files in target/fuzz/runs/TARGET. Its corpus grows from run to run; its findings are the latest run's.
 import { spawn, spawnSync } from "node:child_process";
@@ -36,7 +36,7 @@ function readArguments() {
     const options = { seconds: { type: "string", default: "300" }, input: { type: "string" } } as const;
     return parseArgs({ options, allowPositionals: true });
   } catch (error) {
-    return fail(`${(error as Error).message}\nusage: npm run fuzz -- [TARGET…] [--seconds N] [--input FILE]`);
+    return fail(`${(error as Error).message}\nusage: npm test -- fuzz -- [TARGET…] [--seconds N] [--input FILE]`);
   }
 }
 
@@ -98,7 +98,7 @@ async function fuzz(target: string, seconds: number): Promise<boolean> {
   if (code !== 0) console.log(messages.slice(0, 20).join("\n"));
   for (const path of inputs.map((name) => join(findings, name))) {
     if (existsSync(`${path}.txt`)) console.log(`\n${readFileSync(`${path}.txt`, "utf8").slice(0, 500)}`);
-    console.log(`to reproduce: npm run fuzz -- ${target} --input ${relative(root, path)}`);
+    console.log(`to reproduce: npm test -- fuzz -- ${target} --input ${relative(root, path)}`);
   }
   return code === 0 && inputs.length === 0;
 }

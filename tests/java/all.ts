@@ -1,4 +1,4 @@
-// `npm run test:java [-- NAME…]`: runs the Java programs of every recorded experiment that has no faults.
+// `npm test -- java -- [NAME…]`: runs the Java programs of every recorded experiment that has no faults.
 
 import { buildSteplog } from "../support/binary.mjs";
 import * as install from "../support/install.mjs";

@@ -1,4 +1,4 @@
-//! The load of `npm run test:kill`: sends numbered records until its stdin is closed, and prints a line for every
+//! The load of `npm test -- kill --`: sends numbered records until its stdin is closed, and prints a line for every
 //! acknowledged one: `partition offset id`.
 
 #![cfg_attr(target_arch = "wasm32", no_main)]

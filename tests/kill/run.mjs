@@ -1,4 +1,4 @@
-// `npm run test:kill [-- --pipeline] [--nodes N] [--controllers M] [--rounds N] [--seed S] [--binary PATH] [--no-build]`
+// `npm test -- kill -- [--pipeline] [--nodes N] [--controllers M] [--rounds N] [--seed S] [--binary PATH] [--no-build]`
 //
 // Sends SIGKILL to processes under load, round after round. acknowledged.ts checks that no acknowledged record is lost.
 // With --pipeline, pipeline.ts checks that a transactional pipeline processes every input exactly once.
@@ -26,7 +26,7 @@ const [nodes, rounds, seed] = ["nodes", "rounds", "seed"].map((name) => {
   process.exit(2);
 });
 
-requireUnix("npm run test:kill", "kcat and Unix signals");
+requireUnix("npm test -- kill --", "kcat and Unix signals");
 install.kcat();
 if (!values["no-build"]) buildQuick();
 

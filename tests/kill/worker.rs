@@ -1,4 +1,4 @@
-//! A worker of `npm run test:kill -- --pipeline`: a consume-transform-produce loop in transactions, until stdin is closed.
+//! A worker of `npm test -- kill -- --pipeline`: a consume-transform-produce loop in transactions, until stdin is closed.
 //!
 //! It writes each input to `output-PROTOCOL` and to `compacted-PROTOCOL`, and prints a line for each commit. The value
 //! names the input and the transaction, so that a record of an aborted transaction differs from the committed one.

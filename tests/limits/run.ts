@@ -1,6 +1,6 @@
 // Runs each limit's full-size case under a memory limit, and prints the peak memory and the CPU time of its processes.
 //
-//   npm run test:limits -- [--binary PATH] [PART_OF_A_NAME...]
+//   npm test -- limits -- [--binary PATH] [PART_OF_A_NAME...]
 import { spawnSync } from "node:child_process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -32,7 +32,7 @@ function refuse(message: string): never {
   process.exit(2);
 }
 
-requireLinux("npm run test:limits", "/proc and resource limits");
+requireLinux("npm test -- limits", "/proc and resource limits");
 if (chosen.length === 0) refuse(`No case matches. The cases are:\n${CASES.map(({ name }) => name).join("\n")}`);
 if (spawnSync("prlimit", ["--version"]).status !== 0) refuse("These tests need prlimit. Install util-linux.");
 if (!values.binary) cargoBuild("--release");

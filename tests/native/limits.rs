@@ -1,4 +1,4 @@
-//! A broker's limits, set low. `npm run test:limits` runs the full-size cases.
+//! A broker's limits, set low. `npm test -- limits` runs the full-size cases.
 
 use std::io::{ErrorKind, Read, Write};
 use std::net::{TcpListener, TcpStream};

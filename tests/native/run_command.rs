@@ -218,7 +218,7 @@ fn list_json_describes_the_cluster_that_an_experiment_needs() {
 fn an_invariant_violation_is_reported_with_a_command_that_reproduces_it() {
     let text = |arguments: &[&str]| String::from_utf8(steplog(arguments).stdout).unwrap();
     let output = text(&["simulate", "--without", "produce-needs-min-isr"]);
-    let (_, command) = output.split_once("npm run test:sim -- --open ").expect(&output);
+    let (_, command) = output.split_once("npm test -- simulation -- --open ").expect(&output);
     let arguments: Vec<&str> = command.split_whitespace().take_while(|word| *word != "#").collect();
     // What `--open` gives the page.
     let folder = tempfile::tempdir().unwrap();

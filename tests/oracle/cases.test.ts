@@ -21,7 +21,7 @@ const wanted = process.argv.slice(2);
 for (const variant of (wanted.length > 0 ? wanted : caseNames).flatMap(variantsNamed))
   test(variant.name, async (t) => {
     const recording = recordingOf(variant);
-    assert.ok(recording, `Record it: npm run test:oracle -- --record ${variant.name}`);
+    assert.ok(recording, `Record it: npm test -- oracle -- --record ${variant.name}`);
 
     const { report, stderr } = (await run(variant.write())) as {
       report?: { facts: { value: string[] }[]; errors: unknown[] };

@@ -1,7 +1,8 @@
-// `npm run test:oracle [-- NAME…]`: runs our clients and experiments against Apache Kafka 4.3.0. An experiment's
+// `npm test -- oracle -- [NAME…]`: runs our clients and experiments against Apache Kafka 4.3.0. An experiment's
 // cluster section becomes the settings of `tests/oracle/kafka up`, and its node faults become `--on` hooks.
+// `--changed` selects the experiments that differ from the previous release's (changed.ts).
 // The name `directories` moves a data directory between the two brokers (directories.ts); `--binary` picks ours.
-// `npm run test:oracle -- --record NAME…` records files of facts again (record.mjs).
+// `npm test -- oracle -- --record NAME…` records files of facts again (record.mjs).
 import { execFileSync, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
@@ -12,6 +13,7 @@ import { buildSteplog, steplog } from "../support/binary.mjs";
 import { broken, experiments, judgedIn, listed, run } from "../support/experiments.mjs";
 import * as install from "../support/install.mjs";
 import { oracle, oracleHome } from "../support/processes.mjs";
+import { changedSinceRelease } from "./changed.ts";
 import { cluster, unflushed } from "./kafka-client.mjs";
 import { record, recordable } from "./record.mjs";
 
@@ -20,7 +22,7 @@ const DIRECTORIES = "directories";
 const SERVE_MS_MAX = 60_000;
 
 const { values, positionals } = parseArgs({
-  options: { record: { type: "string" }, binary: { type: "string" } },
+  options: { record: { type: "string" }, binary: { type: "string" }, changed: { type: "boolean" } },
   allowPositionals: true,
 });
 const known = values.record === undefined ? [...experiments, DIRECTORIES] : recordable();
@@ -87,7 +89,8 @@ function warmUp(address) {
   topics("--delete");
 }
 
-const names = wanted.length > 0 ? wanted : [...judgedIn("bootstrap"), DIRECTORIES];
+const judged = judgedIn("bootstrap");
+const names = wanted.length > 0 ? wanted : [...(values.changed ? changedSinceRelease(judged) : judged), DIRECTORIES];
 let failed = 0;
 for (const name of names) {
   if (name === DIRECTORIES) {

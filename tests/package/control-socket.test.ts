@@ -1,4 +1,4 @@
-// The socket through which a test helper uses a sweep's cluster. `npm run test:examples` runs the helpers themselves.
+// The socket through which a test helper uses a sweep's cluster. `npm test -- examples` runs the helpers themselves.
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect } from "node:net";

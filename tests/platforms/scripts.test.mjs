@@ -82,7 +82,7 @@ test("on Windows npm and npx run as scripts", () => {
 test("a suite that cannot run here says so before it builds anything", () => {
   for (const [result, message] of [
     [node(["tests/ci/all.mjs", "java"], { platform: "darwin" }), /^The part java needs Linux/],
-    [node(["tests/run-modes/real.mjs"], { platform: "win32" }), /^npm run test:real needs Linux or macOS/],
+    [node(["tests/run-modes/real.mjs"], { platform: "win32" }), /^npm test -- run-modes -- needs Linux or macOS/],
     [call("install.mjs", "java()", { platform: "win32" }), /^This suite needs Linux/],
   ]) {
     assert.equal(result.status, 3, result.stderr);

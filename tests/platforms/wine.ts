@@ -1,4 +1,4 @@
-// `npm run test:wine [-- --binary STEPLOG.EXE --linux-binary STEPLOG]`: the Windows build under Wine, with kcat on the host.
+// `npm test -- platforms -- [--binary STEPLOG.EXE --linux-binary STEPLOG]`: the Windows build under Wine, with kcat on the host.
 // Wine is not Windows: it renames directories that hold open files, and its file system is the host's.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
@@ -16,7 +16,7 @@ import { requireLinux } from "../support/platform.mjs";
 import { onDriveC, startWine, wine } from "./wine-prefix.js";
 
 const { values } = parseArgs({ options: { binary: { type: "string" }, "linux-binary": { type: "string" } } });
-requireLinux("npm run test:wine", "Wine");
+requireLinux("npm test -- platforms --", "Wine");
 toolchain.rust();
 install.wine();
 install.kcat();

@@ -1,9 +1,9 @@
-// `npm run test:real`: runs every experiment that has facts and supports this run mode, with real processes.
+// `npm test -- run-modes --`: runs every experiment that has facts and supports this run mode, with real processes.
 import { buildSteplog } from "../support/binary.mjs";
 import { broken, judgedIn, run } from "../support/experiments.mjs";
 import { requireUnix } from "../support/platform.mjs";
 
-requireUnix("npm run test:real", "SIGSTOP");
+requireUnix("npm test -- run-modes --", "SIGSTOP");
 buildSteplog();
 
 const names = judgedIn("real");

@@ -413,7 +413,7 @@ fn a_fact_cites_runs_of_its_own_programs() {
             check_definition(&experiment, file, &json_of(file), &mut mismatches);
         }
     }
-    assert!(mismatches.is_empty(), "npm run test:oracle -- --record NAME: {mismatches:#?}");
+    assert!(mismatches.is_empty(), "npm test -- oracle -- --record NAME: {mismatches:#?}");
 }
 
 /// The book's appendices also cite recordings that no fact does.

@@ -277,5 +277,5 @@ fn bytes_of_another_format_version_are_refused_with_both_versions() {
     assert!(error(&bytes[..bytes.len() - 1]).contains("truncated"));
     assert!(error(&lesson.variant(&BTreeMap::new()).unwrap().experiment.to_bytes()).contains("not a compiled lesson"));
     bytes[9] = 99;
-    assert!(error(&bytes).contains("format version 99, but this engine reads version 6"), "{}", error(&bytes));
+    assert!(error(&bytes).contains("format version 99, but this engine reads version 7"), "{}", error(&bytes));
 }

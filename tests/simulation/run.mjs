@@ -1,4 +1,4 @@
-// `npm run test:sim -- --seeds N [--from K] [--without RULE] [--each-rule]`: random faults over random workloads. `--open SEED`
+// `npm test -- simulation -- --seeds N [--from K] [--without RULE] [--each-rule]`: random faults over random workloads. `--open SEED`
 // opens one in the page.
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-//! An embedded cluster's limits on buffered bytes, with small values. `npm run test:limits` has the full sizes.
+//! An embedded cluster's limits on buffered bytes, with small values. `npm test -- limits` has the full sizes.
 
 use bytes::Bytes;
 use steplog::internals::embedded::{Event, Setup, SocketEvent, SocketInput};

@@ -1,6 +1,6 @@
 //! The binary under test.
 
-/// `npm run test:release` sets `STEPLOG_BINARY` to the installed one.
+/// `STEPLOG_BINARY` names another one, such as an installed binary.
 #[allow(clippy::disallowed_methods)]
 pub fn binary() -> &'static str {
     static PATH: std::sync::LazyLock<String> = std::sync::LazyLock::new(|| {

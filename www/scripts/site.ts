@@ -1,7 +1,6 @@
 // Builds the site into www/dist: the wasm, the compiled experiments and their storyboards, the book and the manual in
 // both languages, and the script. The npm package is built from it.
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { build } from "vite";
 
@@ -130,14 +129,3 @@ const renderManual = async (site: string): Promise<void> => (await import("./man
 const buildPackage = async (site: string): Promise<void> => (await import("./package.js")).buildPackage(site);
 
 /** Builds only the package, from the wasm and experiments of an earlier build. */
-export async function rebuildPackage(): Promise<void> {
-  const page = mkdtempSync(join(tmpdir(), "steplog-page-"));
-  try {
-    await step("Bundle the page", () => bundlePage(page));
-    await step("Render the manual", () => renderManual(page));
-    await step("Write the redirects", () => writeRedirects(page, "manual"));
-    await step("Build the npm package", () => buildPackage(page));
-  } finally {
-    rmSync(page, { recursive: true });
-  }
-}

@@ -1,7 +1,5 @@
 embedded-fixed-key = the cluster sets { $key } itself
 embedded-invalid-action = invalid action: { $error }
-embedded-action-too-large = An action has at most { $bytes } bytes.
-embedded-cluster-stopped = The cluster has stopped.
 embedded-recording-stopped = The recording stopped because { $what } exceed { $mib } MiB. The cluster keeps serving; start a new one to record again.
 embedded-compressed-requests = the compressed requests
 embedded-requests = the requests

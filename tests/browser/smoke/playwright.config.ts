@@ -1,4 +1,4 @@
-// `npm run test:browsers`. Playwright is only the test runner here: it cannot drive the distribution's browsers.
+// `npm test -- browser/smoke`. Playwright is only the test runner here: it cannot drive the distribution's browsers.
 import { defineConfig } from "@playwright/test";
 
 import chromium from "../playwright.config.js";

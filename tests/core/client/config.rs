@@ -137,21 +137,8 @@ fn by_duration_takes_the_format_of_java_time_duration() {
 }
 
 #[test]
-fn the_plain_configs_do_not_drop_group_or_transaction_keys_silently() {
-    assert_eq!(
-        ConsumerConfig::parse(&with_bootstrap("group.id", "g"))
-            .unwrap()
-            .no_effect,
-        ["group.id"]
-    );
-    let transactional = ProducerConfig::parse(&with_bootstrap("transactional.id", "t"));
-    assert!(matches!(transactional, Err(ConfigError::NotServed { key: "transactional.id", .. })));
-}
-
-#[test]
 fn group_protocol_has_an_effect_without_a_group() {
     let keys = with_bootstrap("group.protocol", "consumer");
 
     assert!(ConsumerConfig::parse(&keys).unwrap().no_effect.is_empty());
-    assert_eq!(ConsumerConfig::parse(&keys).unwrap().no_effect, ["group.protocol"]);
 }

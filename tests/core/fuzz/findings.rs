@@ -1,4 +1,4 @@
-//! Inputs that `npm run fuzz` once found, and others of their kind, with the right result for each.
+//! Inputs that `npm test -- fuzz` once found, and others of their kind, with the right result for each.
 
 use bytes::Bytes;
 use steplog::disk::{Disk, MemoryDisk};

@@ -1,4 +1,4 @@
-//! Runs the targets of `npm run fuzz` on a sample of their seeds, so that they keep working between fuzzing runs.
+//! Runs the targets of `npm test -- fuzz` on a sample of their seeds, so that they keep working between fuzzing runs.
 
 #[path = "../../fuzz/targets/mod.rs"]
 mod targets;

@@ -44,7 +44,7 @@ fn async_commits_keep_their_order_and_call_back_during_a_later_call() {
     cluster.ok(consumer, poll(0));
     assert_eq!(
         calls.map(|call| cluster.reply(call)),
-        [7_i64, 3].map(|offset| Some(Reply::CommittedOffsets(vec![(t(0), offset.into())])))
+        [7, 3].map(|offset| Some(Reply::Offsets(vec![(t(0), offset)])))
     );
 }
 
@@ -75,8 +75,9 @@ fn the_admin_client_alters_offsets_only_while_the_group_is_empty() {
     assert_eq!(cluster.poll(consumer), [3, 4]);
     let committed = cluster.call(consumer, Command::Committed { partitions: vec![t(0), t(1)] });
     assert_eq!(committed, Reply::CommittedOffsets(vec![(t(0), 3.into())]));
+    let Reply::PartitionErrors(errors) = cluster.admin(alter) else { panic!("no result for the partitions") };
     assert_eq!(
-        failure(cluster.admin(alter)).to_string(),
+        errors[0].1.to_string(),
         recorded("/groups/group_default/simple_commit_on_active_group")
     );
 }

@@ -291,7 +291,9 @@ fn the_producer_test_keeps_to_its_throughput_and_reports_progress() {
 #[test]
 fn help_fits_a_screen() {
     let mut cluster = Cluster::new(1);
-    for kind in ToolKind::KINDS.iter().filter(|kind| **kind != ToolKind::Kcat) {
+    use ToolKind::*;
+    let client_tools = [Topics, ConsoleProducer, ConsoleConsumer, ConsumerGroups, Configs, GetOffsets];
+    for kind in client_tools.into_iter().chain([Transactions, LeaderElection, DeleteRecords, MetadataQuorum]) {
         let help = stdout(&mut cluster, &format!("kafka-{} --help", kind.name()));
         assert!(help.contains("--bootstrap-server") && help.lines().count() < 40, "{help}");
     }

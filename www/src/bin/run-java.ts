@@ -26,20 +26,20 @@ export function isJava(path: string): boolean {
   return isJavaFile(path, statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false);
 }
 
-function readFiles(paths: string[], language: Language): [string, string][] {
+function readFiles(paths: string[]): [string, string][] {
   loadJava();
   return paths.map((path) => [path, readTextFile(path)]);
 }
 
 export function runJava(paths: string[], { seed, lang, others, ...cluster }: JavaOptions): number {
   asUsage(() => checkJavaArguments(paths, others));
-  return printOutput(runJavaCommand({ files: readFiles(paths, lang), ...cluster }, seed, lang, print));
+  return printOutput(runJavaCommand({ files: readFiles(paths), ...cluster }, seed, lang, print));
 }
 
 /** Reads the Java files that follow an experiment, as the programs of its clients. */
 export function listingsIn(paths: string[], language: Language): ClientListing[] {
   if (paths.length === 0) return [];
-  const { listings, notes } = asUsage(() => fileListings(readFiles(paths, language)));
+  const { listings, notes } = asUsage(() => fileListings(readFiles(paths)));
   for (const note of notes) console.error(`steplog: ${printable(note[language])}`);
   return listings;
 }

@@ -27,7 +27,7 @@ export class DetailsView {
   /** Why Kafka refused the setting that was entered. */
   error = "";
   readonly #run: ShownRun;
-  /** The run as Share and the checks describe it, with its source. */
+  /** The run and its source, for the panels that share it and show its checks. */
   readonly #shared: Subject | undefined;
   /**
    * The chain of causes of the record. It is read only once: a click on a cause moves back in time, where the chain

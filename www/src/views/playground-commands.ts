@@ -46,7 +46,7 @@ export function request(from: EventTarget, detail: PlaygroundCommand): void {
   from.dispatchEvent(new CustomEvent(PLAYGROUND_COMMAND, { detail, bubbles: true, composed: true }));
 }
 
-/** An event listener that raises a command. */
+/** An event listener that sends a command to the playground, where `raises` sends one to any lab. */
 export function requests(detail: PlaygroundCommand): (event: Event) => void {
   return ({ currentTarget }) => {
     if (currentTarget) request(currentTarget, detail);

@@ -186,7 +186,7 @@ fn print_missed_faults(seed: u64, indexes: &[usize]) {
 }
 
 fn open_command(arguments: &str) -> String {
-    format!("  npm run test:sim -- --open {arguments}   # opens it in the page\n")
+    format!("  npm test -- simulation -- --open {arguments}   # opens it in the page\n")
 }
 
 /// The lowest seed that violates the rule's invariant when the rule is disabled.

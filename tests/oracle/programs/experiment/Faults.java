@@ -41,7 +41,7 @@ final class Faults implements Runnable {
         try {
             double at = waitFor(begins, 0);
             JsonNode whom = harm.path("node");
-            Object node = whom.has("Told") ? Expressions.value(whom.get("Told"), null) : (Object) whom.path("Node").asLong(-1);
+            Object node = whom.has("Expression") ? Expressions.value(whom.get("Expression"), null) : (Object) whom.path("Node").asLong(-1);
             System.out.println("fault " + index + " begins " + node);
             JsonNode restart = harm.path("restart");
             JsonNode ends = harm.has("ends") ? harm.get("ends") : restart.path("when");

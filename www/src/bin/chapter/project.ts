@@ -13,7 +13,6 @@ import { unescape } from "node:querystring";
 import { parse as parseToml } from "smol-toml";
 
 import { loadEngine } from "../../engine/node.js";
-import type { Language } from "../../messages/language.js";
 import { UsageError } from "../command.js";
 import { isChapter, readTextFile } from "../experiment-file.js";
 import { compileText } from "../experiment.js";

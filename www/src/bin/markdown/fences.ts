@@ -21,13 +21,20 @@ export const START_TAG = new RegExp(`${INDENT.source}<[a-z]`);
  */
 const INVISIBLE = /(?! )[\p{Cf}\p{Zs}]/gu;
 
+/** A fence's text that names a language, such as `java` or `{sh}`. */
+const LANGUAGE = /^\s*[\w{][^~]*$/;
+/** HTML whose content is not meant to be rendered as Markdown. */
+const VERBATIM_HTML = /^\s*<(!--|script|style|pre)/;
+const STARTS_WITH_FENCE = /^\s*(```|~~~)/;
+const STEPLOG_MARKUP = /(<\/?|data-)step-/;
+
 /**
  * Whether a line opens a code block. It must have a language, since a fence without one may close a block instead.
  * If `marker` is given, such as three backticks, the line's fence must begin with it.
  */
 function opens(line: string, marker = ""): boolean {
   const { fence, info = "" } = FENCE.exec(line)?.groups ?? {};
-  return fence?.startsWith(marker) === true && /^\s*[\w{][^~]*$/.test(info);
+  return fence?.startsWith(marker) === true && LANGUAGE.test(info);
 }
 
 function checkFences({ type, content, markup, map }: Token, source: Source): void {
@@ -46,14 +53,13 @@ function checkFences({ type, content, markup, map }: Token, source: Source): voi
     // A fence has been read as part of a paragraph.
     const index = lines.findIndex((line) => opens(line));
     if (index > 0) source.warn(source.placeOf(start + index), say.fenceInParagraph);
-  } else if (type === "html_block" && markup !== "jsx" && !/^\s*<(!--|script|style|pre)/.test(content)) {
+  } else if (type === "html_block" && markup !== "jsx" && !VERBATIM_HTML.test(content)) {
     // A fence directly below an HTML tag has been read as part of that HTML.
-    const index = lines.findIndex((line) => /^\s*(```|~~~)/.test(line));
+    const index = lines.findIndex((line) => STARTS_WITH_FENCE.test(line));
     if (index < 0) return;
 
     // Some generators need no blank line there, so it is only a warning. Steplog's own markup requires one.
-    const isOurs = /(<\/?|data-)step-/.test(content);
-    if (isOurs) source.report(source.placeOf(start + index), say.unrenderedFence);
+    if (STEPLOG_MARKUP.test(content)) source.report(source.placeOf(start + index), say.unrenderedFence);
     else source.warn(source.placeOf(start + index), say.unrenderedFence);
   }
 }
