@@ -107,13 +107,13 @@ pub mod session {
 pub mod view {
     pub use crate::presentation::commands::explanation::Explanation;
     pub use crate::presentation::commands::file_text::file_text;
-    pub use crate::presentation::history::kinds::WhyKind;
+    pub use crate::presentation::history::diagram::{
+        Diagram, FrameKind, FrameOutcome, MarkEvent, RecordTrace, ShownTraffic, StepDirection, StepKind, StepRequest,
+    };
     pub use crate::presentation::history::state::{GroupView, RowView};
     pub use crate::presentation::history::status::{RecordMark, Status};
-    pub use crate::presentation::history::story::{
-        FrameKind, MarkEvent, RecordStory, ShownTraffic, StepDirection, StepKind, Story, Stride,
-    };
     pub use crate::presentation::history::why::{Anomaly, LinkEvent, WhyQuery, WhyReason};
+    pub use crate::presentation::history::why_kind::WhyKind;
     pub use crate::presentation::view::files::{DamageKind, Directory, FileKind};
     pub use crate::presentation::view::inspect::frame_fields;
     pub use crate::presentation::view::java_editor::{JavaCheck, JavaCompletions};
@@ -122,7 +122,7 @@ pub mod view {
         Around, ClientRole, ClientView, ListItem, NetworkFault, PartitionView, ReadingValue, RecordList, RecordView,
         ReplicaView, Scene, SceneOptions,
     };
-    pub use crate::presentation::view::sequence::{FrameOutcome, FrameView, MarkView, SequenceView};
+    pub use crate::presentation::view::sequence::{FrameView, MarkView, SequenceView};
     pub use crate::presentation::view::why::{Why, WhyStep};
     pub use crate::simulator::script::MarkKind;
 }

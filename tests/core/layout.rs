@@ -13,7 +13,10 @@ fn layers() -> Vec<(&'static str, Vec<&'static str>)> {
 }
 
 const PARTS: &[(&str, &str)] = &[
-    ("presentation::history", "error action status kinds fault state recording story accumulated run observer why"),
+    (
+        "presentation::history",
+        "error action status why_kind fault state event_log diagram accumulated run observer why",
+    ),
     (
         "presentation::view",
         "inspect log_sizes files format expressions scene step_action step_frame narration scope sequence why flow \
@@ -21,7 +24,7 @@ const PARTS: &[(&str, &str)] = &[
     ),
     (
         "presentation::commands",
-        "output table topic_option file_text explanation report input_kind java_run submissions grade search listing \
+        "output table topic_option file_text explanation report input_kind java_files java_run submissions grade search listing \
          new_lesson cluster_command",
     ),
 ];

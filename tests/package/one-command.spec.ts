@@ -96,14 +96,14 @@ const IN_BOTH: Case[] = [
   ["list a.md", 2, CHAPTER],
   ["grade lose-no-order a.md", 2, CHAPTER],
   ["broker a.toml", 2, EXPERIMENT],
-  ["lab Hello.JAVA", 2, JAVA],
-  ["lab --watch a.properties", 2, PROPERTIES],
   ["a.md", 2, CHAPTER],
 ];
 
 const CASES: Record<"npm" | "native", Case[]> = {
   npm: [
     ...IN_BOTH,
+    ["lab Hello.JAVA", 2, JAVA],
+    ["lab --watch a.properties", 2, PROPERTIES],
     ["check a.toml", 2, EXPERIMENT],
     ["export a.md", 2, CHAPTER],
     ["html Hello.JAVA -o a.html", 2, JAVA],
@@ -111,7 +111,7 @@ const CASES: Record<"npm" | "native", Case[]> = {
   native: [
     ...IN_BOTH,
     ["run a.md", 2, CHAPTER],
-    ["lab a.md", 2, CHAPTER],
+    ["lab a.md", 2, /`npx steplog lab/],
     ["trace a.md", 2, CHAPTER],
     ["simulate a.md", 2, CHAPTER],
   ],

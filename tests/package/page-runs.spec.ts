@@ -28,8 +28,9 @@ const test = base.extend<{ labOn: (path: string) => Promise<Lab> }>({
   labOn: async ({ servers }, use) => {
     await use(async (path) => {
       const temporary = newDirectory();
-      const command = [`PATH=${path}`, `TMPDIR=${temporary}`, process.execPath, bin, "lab", "--port=0"];
-      const server = await servers.start(project, "env", ...command);
+      const environment = `Object.assign(process.env, ${JSON.stringify({ PATH: path, TMPDIR: temporary })})`;
+      const preload = `--import=data:text/javascript,${encodeURIComponent(environment)}`;
+      const server = await servers.start(project, preload, bin, "lab", "--port=0");
       const url = new URL(printedUrl(server));
       const own = { Origin: url.origin, Authorization: `Bearer ${url.searchParams.get("token")}` };
       return {
@@ -42,7 +43,7 @@ const test = base.extend<{ labOn: (path: string) => Promise<Lab> }>({
     });
   },
 });
-test.skip(isWindows, "The tests set the environment with `env`.");
+test.skip(isWindows, "Real processes need Unix signals.");
 
 const WITH_BINARY = pathWith(dirname(nativeBinary));
 

@@ -152,7 +152,7 @@ fn conclusion(text: &str, knob: &str, value: &str) -> String {
         .variant(&BTreeMap::from([(knob.to_string(), value.to_string())]))
         .unwrap();
     let explanation = Explanation::of(variant, &SceneOptions::new(12, 10)).unwrap();
-    assert_eq!(explanation.problems, [""; 0]);
+    assert_eq!(explanation.problem_texts(), [""; 0]);
     explanation.steps.last().unwrap().0.text.zh.clone()
 }
 

@@ -195,7 +195,7 @@ fn holds(measures: &Measures, condition: &str) -> bool {
     use steplog::internals::experiment::{Names, QueryKind};
     use steplog::internals::script::parse_fact;
     let kept = vec![("x", QueryKind::Describe), ("ends", QueryKind::Offsets), ("held", QueryKind::Logs)];
-    let names = Names { kept, nodes: vec![1], labels: vec!["over"], ..Names::default() };
+    let names = Names { results: kept, nodes: vec![1], labels: vec!["over"], ..Names::default() };
     parse_fact(condition, &names)
         .unwrap_or_else(|error| panic!("{condition}: {error}"))
         .0

@@ -83,7 +83,7 @@ report-ambiguous-sends = several sends to { $topic } have the value { $value }, 
 report-needs-drain = it needs the log's records; add a consumer whose program calls drain(TOPIC)
 report-no-sends = no send was measured
 report-did-not-happen = it uses something that did not happen, such as the first of an empty list
-replay-diverged = the replay of branch { $branch } differs from its first run before event { $event }
+replay-diverged = the replay differs from its first run before event { $event }
 stall-blocked = { $why } The call blocks for up to { $ms } ms (`max.block.ms`), and then fails.
 stall-topic = The topic `{ $topic }` does not exist, and the broker has not created it. Create it, or check its name.
 stall-partition = The topic `{ $topic }` has no partition { $partition }: its last is { $last }. Add partitions, or send to another one.
@@ -127,7 +127,7 @@ idle-paused = All its partitions are paused. Call `resume`.
 idle-open-transaction = A transaction is still open, and with `isolation.level=read_committed` it reads no further until that ends.
 idle-empty-partitions = Its partitions have no records. The topic's records are in other partitions.
 idle-latest = It started after the existing records, because `auto.offset.reset` is `latest`. Send new records, or set that to `earliest` and use a new `group.id`.
-idle-committed = The group `{ $group }` has already committed offsets past the existing records. Send new records, or read them again with a new `group.id` and `auto.offset.reset=earliest`.
+idle-committed = The group `{ $group }` has already committed all existing records. Send new records, or read them again with a new `group.id` and `auto.offset.reset=earliest`.
 idle-out-of-range = Its offset was out of range, so `auto.offset.reset=latest` has moved it to the end of the log.
 idle-aborted = The existing records belong to aborted transactions, and with `isolation.level=read_committed` it skips those.
 idle-reached-end = It has reached the end of each partition.
@@ -137,7 +137,7 @@ idle-share-finished = The share group `{ $group }` has already finished the exis
 idle-undiscovered = It has not found the topic `{ $topic }` yet. It looks for new topics only when it refreshes its metadata.
 idle-no-broker = It cannot reach the cluster: { $why }. It keeps trying to connect.
 idle-tool-latest = A new group starts at the end of the log, so it gets only new records. For the earlier ones, use `--from-beginning` with a new group.
-idle-tool-committed = The group `{ $group }` has already committed offsets past the existing records. To read them again, use `--from-beginning` with a new group.
+idle-tool-committed = The group `{ $group }` has already committed all existing records. To read them again, use `--from-beginning` with a new group.
 idle-tool-at-end = It started at the end of the log, so it gets only new records.
 reason-ended = Before it ended: { $why }
 reason-unassigned = No member reads `{ $partitions }` yet. The group finds a new partition only when the member that assigns them refreshes its metadata.

@@ -159,7 +159,7 @@ impl FinishedRun {
                 .iter()
                 .map(|topic| (topic.name.as_str(), topic.partitions))
                 .collect(),
-            kept: kept.map(|(name, kind)| (name.as_str(), *kind)).collect(),
+            results: kept.map(|(name, kind)| (name.as_str(), *kind)).collect(),
             ..Names::default()
         };
 

@@ -19,9 +19,8 @@ use crate::presentation::commands::cluster_command::{ClusterCommand, CommandPars
 use crate::presentation::commands::explanation::explain;
 use crate::presentation::commands::grade::Grade;
 use crate::presentation::commands::input_kind::InputKind;
-use crate::presentation::commands::java_run::{
-    Conclusion, JavaOptions, JavaRun, check_arguments, client_listings, compile_files, is_java_file,
-};
+use crate::presentation::commands::java_files::{check_arguments, client_listings, compile_files, is_java_file};
+use crate::presentation::commands::java_run::{Conclusion, JavaOptions, JavaRun};
 use crate::presentation::commands::listing::{Listing, default_entry, is_path};
 use crate::presentation::commands::new_lesson::NewLesson;
 use crate::presentation::commands::output::{ExitStatus, Output};

@@ -1,14 +1,13 @@
-//! The JavaScript interface for exercises: their texts, and the checker that runs an answer under faults. The npm
-//! package's `sweep` command also uses the checker's choice of the points at which to inject faults.
+//! The JavaScript interface for the checker that runs the answer to an exercise under faults. The npm package's `sweep`
+//! command also uses the checker's choice of the points at which to inject faults.
 
 use serde::Serialize;
 use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 
-use super::{Result, Session, deadline_after, to_js};
-use crate::basics::message::{Argument, Message, message};
-use crate::presentation::checker::{self, CheckError, Verdict};
-use crate::presentation::session::ExerciseView;
+use super::{Result, deadline_after, to_js};
+use crate::basics::message::Argument;
+use crate::presentation::checker::{self, Verdict};
 use crate::simulator::experiment::exercise::ExerciseFault;
 use crate::simulator::experiment::fault_points;
 use crate::simulator::sim::Verb;
@@ -38,7 +37,7 @@ pub fn spread_points(count: usize) -> Vec<usize> {
 }
 
 #[wasm_bindgen]
-pub struct Checker(checker::Checker);
+pub struct Checker(pub(super) checker::Checker);
 
 #[derive(Serialize, Tsify)]
 pub struct CheckProgress {
@@ -68,40 +67,5 @@ impl Checker {
             .map_err(|error| error.to_message())?;
         let (runs, total) = self.0.progress();
         to_js(CheckProgress { runs, total, survived: self.0.survived(), verdict })
-    }
-}
-
-#[wasm_bindgen]
-impl Session {
-    pub fn exercise(&self) -> Result<Option<Ts<ExerciseView>>> {
-        self.0.exercise().map(to_js).transpose()
-    }
-
-    /// The actions of a share link that runs a program's new text from the start.
-    #[wasm_bindgen(js_name = programActions)]
-    pub fn program_actions(&self, client: String, text: String) -> Vec<String> {
-        self.0.program_actions(client, text)
-    }
-
-    /// The kinds of fault that the actions of a link stand for.
-    #[wasm_bindgen(js_name = linkedFaults)]
-    pub fn linked_faults(&self, actions: Vec<String>) -> Vec<String> {
-        self.0
-            .linked_faults(&actions)
-            .into_iter()
-            .map(str::to_owned)
-            .collect()
-    }
-
-    /// A checker for this text of the program. Throws if the text does not compile.
-    pub fn checker(&self, text: &str) -> Result<Checker> {
-        let checker = self.0.checker(text).map_err(|error| match error {
-            CheckError::NoExercise => message!("check-no-exercise", name = self.0.lesson().name),
-            CheckError::Compile(errors) => {
-                Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n")
-            }
-            CheckError::Run(error) => error.to_message(),
-        })?;
-        Ok(Checker(checker))
     }
 }

@@ -5,14 +5,14 @@ use std::num::NonZeroUsize;
 use tsify::Ts;
 use wasm_bindgen::prelude::*;
 
-use super::{Result, Session, list_to_js, to_js};
+use super::{Result, list_to_js, to_js};
 use crate::basics::message::{Message, message};
-use crate::presentation::view::files::{self, FileInfo, FilePart, Lookup, ReplicaDirectory, SegmentPage};
+use crate::presentation::view::files::{self, FileInfo, FilePart, Lookup, SegmentPage};
 
 /// A partition's files, from a broker or from the reader. Call `free` when it is no longer needed.
 #[wasm_bindgen]
 #[derive(Default)]
-pub struct Directory(files::Directory);
+pub struct Directory(pub(super) files::Directory);
 
 #[wasm_bindgen]
 impl Directory {
@@ -59,23 +59,4 @@ impl Directory {
 
 fn no_file(name: &str) -> Message {
     message!("session-unknown-file", name)
-}
-
-#[wasm_bindgen]
-impl Session {
-    #[wasm_bindgen(js_name = replicaDirectories)]
-    pub fn replica_directories(&self) -> Result<Vec<Ts<ReplicaDirectory>>> {
-        list_to_js(self.0.replica_directories()?)
-    }
-
-    pub fn directory(&self, node: i32, name: &str) -> Result<Directory> {
-        Ok(Directory(self.0.directory(node, name)?))
-    }
-
-    /// The directory before and after its last compaction, or an empty list.
-    #[wasm_bindgen(js_name = lastCompaction)]
-    pub fn last_compaction(&mut self, node: i32, name: &str) -> Result<Vec<Directory>> {
-        let Some([before, after]) = self.0.last_compaction(node, name)? else { return Ok(Vec::new()) };
-        Ok(vec![Directory(before), Directory(after)])
-    }
 }

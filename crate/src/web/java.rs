@@ -1,24 +1,19 @@
-//! Java in the page: the compiler for editors, and a program's state.
+//! The exports for editors of Java: the compiler, completions, and a program's files for a JVM.
 
 use serde::{Deserialize, Serialize};
 use tsify::{Ts, Tsify};
 use wasm_bindgen::prelude::*;
 
-use super::{Result, Session, to_js};
+use super::{Result, to_js};
 use crate::basics::ordered::BTreeMap;
 use crate::java::Source;
-use crate::presentation::session::{FoundStop, JavaProcess, StopQuery};
 use crate::presentation::view::java_editor::{JavaCheck, JavaCompletions};
 use crate::simulator::experiment::java::{ClientListing, DividedSetup, jvm_files};
 use crate::simulator::experiment::{Knob, Lesson};
 
 /// Java sources. The first is the program, and the others have classes that it may use.
 #[derive(Serialize, Deserialize, Tsify)]
-pub struct JavaSources(Vec<Source>);
-
-/// The keys and values of a client that a program has created.
-#[derive(Serialize, Tsify)]
-pub struct CreatedConfig(Vec<(String, String)>);
+pub struct JavaSources(pub(super) Vec<Source>);
 
 /// Compiles a program, and reports its errors. Names that the program uses without declaring them are supplied.
 ///
@@ -98,44 +93,4 @@ pub fn has_java(compiled: &[u8]) -> Result<bool> {
         .variants
         .iter()
         .any(|variant| variant.experiment.has_java()))
-}
-
-#[wasm_bindgen]
-impl Session {
-    /// The program with this name. Its `threads` are left empty, because they are costly.
-    #[wasm_bindgen(js_name = javaProcess)]
-    pub fn java_process(&self, name: &str) -> Result<Option<Ts<JavaProcess>>> {
-        self.0
-            .java_process(name, /* with_threads */ false)?
-            .map(to_js)
-            .transpose()
-    }
-
-    #[wasm_bindgen(js_name = javaProcessWithThreads)]
-    pub fn java_process_with_threads(&self, name: &str) -> Result<Option<Ts<JavaProcess>>> {
-        self.0
-            .java_process(name, /* with_threads */ true)?
-            .map(to_js)
-            .transpose()
-    }
-
-    #[wasm_bindgen(js_name = createdConfig)]
-    pub fn created_config(&self, client: &str) -> Result<Option<Ts<CreatedConfig>>> {
-        let config = self.0.created_config(client).map(CreatedConfig);
-        config.map(to_js).transpose()
-    }
-
-    #[wasm_bindgen(js_name = jvmFiles)]
-    pub fn jvm_files(&self, name: &str, text: Option<String>) -> Result<Ts<JavaSources>> {
-        let files = match text {
-            Some(text) => self.0.edited_jvm_files(name, &text),
-            None => self.0.jvm_files(name),
-        };
-        to_js(JavaSources(files))
-    }
-
-    #[wasm_bindgen(js_name = findStop)]
-    pub fn find_stop(&self, query: Ts<StopQuery>) -> Result<Option<Ts<FoundStop>>> {
-        self.0.find_stop(&query.to_rust()?)?.map(to_js).transpose()
-    }
 }

@@ -69,7 +69,7 @@ fn check(batch: &Batch<Bytes>, config: &LogConfig) {
     assert!(file_text([&batch.bytes()[..]]).contains("baseOffset"));
     let records = contents(batch);
     assert_eq!(
-        BatchSizes::of(batch).ok().map(|sizes| sizes.unpacked()),
+        BatchSizes::of(batch).ok().map(|sizes| sizes.uncompressed_bytes()),
         records.as_ref().map(|_| decompressed.len() as u64)
     );
     if records.as_ref().is_some_and(|records| !records.is_empty()) {

@@ -70,7 +70,7 @@ fn names(experiment: &Experiment) -> Names<'_> {
             .flat_map(|program| &program.answers)
             .map(String::as_str)
             .collect(),
-        kept: programs()
+        results: programs()
             .flat_map(|program| &program.kept)
             .map(|(name, asks)| (name.as_str(), *asks))
             .collect(),
@@ -78,7 +78,7 @@ fn names(experiment: &Experiment) -> Names<'_> {
             .flat_map(|program| &program.tables)
             .map(String::as_str)
             .collect(),
-        asks: false,
+        may_query_cluster: false,
     }
 }
 
@@ -88,7 +88,7 @@ fn base_with(table: &str, expression: &str) -> Option<Lesson> {
 }
 
 fn evaluate(text: &str, names: &Names<'_>, measures: &Measures) {
-    let queries = Names { asks: true, ..names.clone() };
+    let queries = Names { may_query_cluster: true, ..names.clone() };
     let results: [Result<Expr, _>; 4] = [
         parse_fact(text, names).map(|(expr, _)| expr),
         parse_node(text, names),

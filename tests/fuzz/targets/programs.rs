@@ -61,7 +61,7 @@ fn programs(text: &str, runs: bool) {
         .take(1)
         .flat_map(str::split_whitespace)
         .map(|topic| (topic, 3));
-    let names = Names { topics: topics.collect(), asks: true, ..Names::default() };
+    let names = Names { topics: topics.collect(), may_query_cluster: true, ..Names::default() };
     for (head, source) in text
         .split(SEPARATOR)
         .skip(1)

@@ -42,10 +42,7 @@ fn async_commits_keep_their_order_and_call_back_during_a_later_call() {
     cluster.run(2000);
     assert_eq!((cluster.committed(), cluster.reply(calls[0])), (vec![3], None));
     cluster.ok(consumer, poll(0));
-    assert_eq!(
-        calls.map(|call| cluster.reply(call)),
-        [7, 3].map(|offset| Some(Reply::Offsets(vec![(t(0), offset)])))
-    );
+    assert_eq!(calls.map(|call| cluster.reply(call)), [7, 3].map(|offset| Some(Reply::Offsets(vec![(t(0), offset)]))));
 }
 
 #[test]
@@ -76,8 +73,8 @@ fn the_admin_client_alters_offsets_only_while_the_group_is_empty() {
     let committed = cluster.call(consumer, Command::Committed { partitions: vec![t(0), t(1)] });
     assert_eq!(committed, Reply::CommittedOffsets(vec![(t(0), 3.into())]));
     let Reply::PartitionErrors(errors) = cluster.admin(alter) else { panic!("no result for the partitions") };
-    assert_eq!(
-        errors[0].1.to_string(),
-        recorded("/groups/group_default/simple_commit_on_active_group")
-    );
+    // The Java library's `all()` writes the recorded message. `AdminOptions.out` has that.
+    let kafkas = recorded("/groups/group_default/simple_commit_on_active_group");
+    let (class, _) = kafkas.as_str().unwrap().split_once(':').unwrap();
+    assert_eq!((&errors[0].0, errors[0].1.class), (&t(0), class));
 }

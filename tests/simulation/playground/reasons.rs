@@ -239,7 +239,7 @@ const CLAIMS: &[(&str, Predicate)] = &[
     (r"because `auto.offset.reset` is `latest`", |state, _| {
         state.actions.resets_to_latest.contains(&state.card.name) && state.subscribed().any(has_records)
     }),
-    (r"has already committed offsets past", |state, _| {
+    (r"has already committed all existing", |state, _| {
         let is_committed = |group, log| leader_log(log).is_some_and(|end| committed(group, log) == Some(end.log_end));
         state
             .group()

@@ -291,9 +291,15 @@ fn the_producer_test_keeps_to_its_throughput_and_reports_progress() {
 #[test]
 fn help_fits_a_screen() {
     let mut cluster = Cluster::new(1);
-    use ToolKind::*;
+    use ToolKind::{
+        Configs, ConsoleConsumer, ConsoleProducer, ConsumerGroups, DeleteRecords, GetOffsets, LeaderElection,
+        MetadataQuorum, Topics, Transactions,
+    };
     let client_tools = [Topics, ConsoleProducer, ConsoleConsumer, ConsumerGroups, Configs, GetOffsets];
-    for kind in client_tools.into_iter().chain([Transactions, LeaderElection, DeleteRecords, MetadataQuorum]) {
+    for kind in client_tools
+        .into_iter()
+        .chain([Transactions, LeaderElection, DeleteRecords, MetadataQuorum])
+    {
         let help = stdout(&mut cluster, &format!("kafka-{} --help", kind.name()));
         assert!(help.contains("--bootstrap-server") && help.lines().count() < 40, "{help}");
     }

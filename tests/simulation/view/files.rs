@@ -221,6 +221,6 @@ fn a_step_that_names_a_missing_field_or_two_things_is_reported() {
     let lesson = read("field = \"batch_length\"", "field = \"length_of_batch\"").unwrap();
     let problems = Explanation::of(&lesson.variants[0], &SceneOptions::new(12, 8))
         .unwrap()
-        .problems;
+        .problem_texts();
     assert_eq!(problems, ["step 2: `files`: there is no field `length_of_batch`"]);
 }

@@ -2,10 +2,11 @@
 
 use steplog::experiment::Lesson;
 use steplog::internals::view::ShownTraffic;
+use steplog::internals::view::WhyKind;
 use steplog::internals::view::{FrameKind, ReadingValue};
 use steplog::native::experiment::read_lesson;
 
-use super::{final_scene, session};
+use super::{final_scene, session, why_of};
 
 const FILE: &str = r#"
 topic = [{ name = "t", partitions = 2 }]
@@ -134,4 +135,35 @@ fn mistakes_in_either_key_are_errors() {
         let error = read_lesson("test", "test.toml", &text).unwrap_err().to_string();
         assert!(error.contains(message), "{error}");
     }
+}
+
+/// Records 0 and 2 leave for one broker, and record 1 for another, in the same event.
+#[test]
+fn the_causes_of_a_record_name_the_frame_that_carried_it() {
+    let file = r#"
+        cluster.node = [{}, {}]
+        topic = [{ name = "t", assignment = [[1], [2]] }]
+        [[client]]
+        name = "P"
+        kind = "producer"
+        config = { "linger.ms" = 500 }
+        program = """
+        send(t, k, a, partition 0)
+        send(t, k, b, partition 1)
+        send(t, k, c, partition 0)
+        close
+        """
+    "#;
+    let mut session = session::start(lesson(file));
+    session.seek(i64::MAX).unwrap();
+    let frames = session
+        .sequence(None, 0..=i64::MAX, ShownTraffic::All)
+        .unwrap()
+        .frames;
+    let receivers = [0, 1, 2].map(|record| {
+        let steps = why_of(&session, record);
+        let sent = steps.iter().find(|step| step.kind == WhyKind::FrameSent).unwrap();
+        frames.iter().find(|frame| Some(frame.id) == sent.frame).unwrap().to
+    });
+    assert!(receivers[0] == receivers[2] && receivers[0] != receivers[1], "{receivers:?}");
 }

@@ -17,7 +17,7 @@ fn no_lesson_has_a_problem_in_any_combination_of_knobs() {
             .iter()
             .filter(|variant| !variant.presentation.steps.is_empty())
         {
-            let found = Explanation::of(variant, &options()).unwrap().problems;
+            let found = Explanation::of(variant, &options()).unwrap().problem_texts();
             problems.extend(
                 found
                     .iter()
@@ -98,7 +98,7 @@ check = 'status(P) == "closed"'
 text = { en = "{values(ok)}", zh = "{values(ok)}" }
 "#,
     );
-    assert_eq!(explanation.problems, [""; 0]);
+    assert_eq!(explanation.problem_texts(), [""; 0]);
     let texts: Vec<_> = explanation
         .steps
         .iter()
@@ -118,7 +118,7 @@ text = { en = "{values(ok)}", zh = "{values(ok)}" }
 #[test]
 fn a_line_that_is_not_printed_is_a_problem() {
     let steps = "[[step]]\nwhen = 'count(ok) > 0'\ntext = 'a'\n".repeat(3);
-    let problems = explain(&format!("{steps}lines = [1]")).problems;
+    let problems = explain(&format!("{steps}lines = [1]")).problem_texts();
     assert!(matches!(&problems[..], [only] if only.starts_with("step 3: `lines`: cannot show line 1")), "{problems:?}");
 }
 
@@ -140,7 +140,7 @@ text = { en = "Text", zh = "文本" }
 "#,
     );
     assert_eq!(
-        explanation.problems,
+        explanation.problem_texts(),
         [
             "step 1: placeholder 2 of `text.en` has no value",
             "step 2: part 2 of `check` does not hold: left is 1, right is 2, in `count(log) == 2`",
@@ -154,5 +154,5 @@ fn a_step_whose_condition_held_only_before_the_previous_step_is_never_reached() 
     let step = |when| format!("[[step]]\nwhen = \"{when}\"\ntext = {{ en = \"Text\", zh = \"文本\" }}\n");
     let explanation = explain(&["count(ok) == 3", "count(ok) == 1", "end"].map(step).concat());
     assert_eq!(explanation.steps.len(), 1);
-    assert!(matches!(&explanation.problems[..], [problem] if problem.starts_with("step 2: never reached")));
+    assert!(matches!(&explanation.problem_texts()[..], [problem] if problem.starts_with("step 2: never reached")));
 }

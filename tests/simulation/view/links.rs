@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use steplog::internals::experiment::Target;
 use steplog::internals::session::Session;
 use steplog::internals::session::{FrameFaultKind, UserAction};
-use steplog::internals::view::RecordStory;
-use steplog::internals::view::Story;
+use steplog::internals::view::Diagram;
+use steplog::internals::view::RecordTrace;
 use steplog::native::experiment;
 
 use super::session::{apply, final_hash, finish, produce_requests, setting};
@@ -50,10 +50,10 @@ fn without_positions(actions: &[String]) -> Vec<Vec<&str>> {
 }
 
 /// A record's state at the end of its run, by the name that the fixture has for it.
-fn final_state(record: &RecordStory) -> &'static str {
-    let is_in_log = record.landing(u64::MAX).is_some();
+fn final_state(record: &RecordTrace) -> &'static str {
+    let is_in_log = record.copy_in_log(u64::MAX).is_some();
     // A record that never reaches a log can only be lost on its way. Any other is lost when a log drops it.
-    let is_lost = record.lost.is_some() || !record.landings.is_empty();
+    let is_lost = record.lost.is_some() || !record.appends.is_empty();
     match (record.failed.is_some(), record.ok.is_some(), is_in_log) {
         (true, _, true) => "FailedButInLog",
         (true, _, false) => "Failed",
@@ -65,14 +65,14 @@ fn final_state(record: &RecordStory) -> &'static str {
     }
 }
 
-/// `open_link` returns the actions that it has applied, and the story of the whole run.
-pub(crate) fn assert_released_results(open_link: impl Fn(&Link) -> (Vec<String>, Story)) {
+/// `open_link` returns the actions that it has applied, and the diagram of the whole run.
+pub(crate) fn assert_released_results(open_link: impl Fn(&Link) -> (Vec<String>, Diagram)) {
     let mut wrong = Vec::new();
     for link in released_links() {
-        let (actions, story) = open_link(&link);
+        let (actions, diagram) = open_link(&link);
         let expected = &link.version_2;
         let mut records = BTreeMap::new();
-        for record in &story.records {
+        for record in &diagram.records {
             *records.entry(final_state(record).to_owned()).or_default() += 1;
         }
         if (without_positions(&actions), &records) != (without_positions(expected), &link.records) {
@@ -91,7 +91,7 @@ fn assert_released_results_in_session(open_link: impl Fn(&mut Session, &Link)) {
         let mut session = Session::new(experiment.into(), Some(link.seed), &BTreeMap::new()).unwrap();
         open_link(&mut session, link);
         assert_eq!(finish(&mut session).unapplied, [""; 0], "{}", link.lab);
-        (session.link_actions(), session.story().unwrap().clone())
+        (session.link_actions(), session.diagram().unwrap().clone())
     });
 }
 

@@ -70,7 +70,7 @@ fn scenes_after(session: &mut Session, events: Vec<u64>) -> Vec<Scene> {
 /// The scene right after each visible mark of a kind.
 fn scenes_at_visible(session: &mut Session, kind: MarkKind) -> Vec<Scene> {
     let marks = session
-        .story()
+        .diagram()
         .unwrap()
         .marks
         .iter()
@@ -81,7 +81,7 @@ fn scenes_at_visible(session: &mut Session, kind: MarkKind) -> Vec<Scene> {
 
 /// These fields of each visible mark of a kind in the whole run, as the page gets them.
 fn fields_of(session: &Session, kind: MarkKind, pointers: &[&str]) -> serde_json::Value {
-    let marks = session.story().unwrap().marks.iter();
+    let marks = session.diagram().unwrap().marks.iter();
     let visible = marks.filter(|mark| mark.what.kind() == kind && !mark.background);
     let fields = |what: serde_json::Value| -> serde_json::Value {
         let field = |pointer| what.pointer(pointer).unwrap_or_else(|| panic!("{what}")).clone();

@@ -5,7 +5,7 @@ use steplog::internals::session::Session;
 use steplog::internals::session::{FrameFaultKind, UserAction};
 use steplog::internals::view::{FrameOutcome, MarkView};
 use steplog::internals::view::{MarkKind, RecordMark, StepKind, WhyKind};
-use steplog::internals::view::{ShownTraffic, StepDirection, Stride};
+use steplog::internals::view::{ShownTraffic, StepDirection, StepRequest};
 
 use super::session::{apply, final_hash, finish, frame_fault, produce_requests};
 use super::{acknowledged, at_end, cells, fact, final_scene, open, reconfigure, scene, why_of};
@@ -59,7 +59,7 @@ fn before_the_kill_a_lost_record_is_reported_as_sent_and_in_flight() {
 fn stepping_back_undoes_stepping_forward_for_every_kind_of_step() {
     let mut session = open("acks-0");
     let step = |session: &mut Session, kind, direction, traffic| {
-        session.step(Stride { kind, direction, traffic }).unwrap();
+        session.step(StepRequest { kind, direction, traffic }).unwrap();
         session.position().unwrap().event
     };
     for kind in [StepKind::Event, StepKind::Frame, StepKind::Line, StepKind::Moment] {

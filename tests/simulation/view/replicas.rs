@@ -27,10 +27,10 @@ fn an_acks_1_record_is_lost_when_a_replica_without_it_is_elected() {
     let AcknowledgedLost { offset: lost_offset, records } = violation.what else { panic!("{violation:?}") };
     assert_eq!(records, lost);
 
-    let records = &session.story().unwrap().records;
+    let records = &session.diagram().unwrap().records;
     let record = records
         .iter()
-        .position(|record| record.ok.is_some_and(|(_, offset)| offset == lost_offset))
+        .position(|record| record.ok.is_some_and(|ok| ok.offset == lost_offset))
         .unwrap();
     assert!(acknowledged(&scene(&session), "AcksLab", Some(RecordMark::Lost)).contains(&record));
     let why: Vec<WhyKind> = why_of(&session, record).iter().map(|step| step.kind).collect();
@@ -38,8 +38,8 @@ fn an_acks_1_record_is_lost_when_a_replica_without_it_is_elected() {
     assert!(why.contains(&WhyKind::Killed) && why.contains(&WhyKind::SendCalled), "{why:?}");
 
     // Until that event, the record is in the log of the leader that acknowledged it.
-    assert!(records[record].landing(violation.event).is_some());
-    assert_eq!(records[record].landing(violation.event + 1), None);
+    assert!(records[record].copy_in_log(violation.event).is_some());
+    assert_eq!(records[record].copy_in_log(violation.event + 1), None);
 }
 
 #[test]
@@ -66,7 +66,7 @@ fn the_old_leader_has_another_epoch_at_the_lost_offset_until_it_truncates() {
 #[test]
 fn elections_and_isr_changes_are_listed_once_and_in_order() {
     let session = open("acks-1-loss");
-    let decisions = &session.story().unwrap().decisions;
+    let decisions = &session.diagram().unwrap().decisions;
     assert_eq!((decisions[0].leader, &decisions[0].in_sync_replicas[..]), (1, &[1, 2, 3][..]));
     assert!(decisions[0].at < 0, "the first election is during the warm-up");
     assert!(

@@ -14,7 +14,7 @@ use super::{at_end, cells, client, offsets, open, open_experiment, records, scen
 /// Moves to just after each mark of these kinds after t = 0.
 fn scenes_at(session: &mut Session, kinds: &[MarkKind]) -> Vec<Scene> {
     let marks = session
-        .story()
+        .diagram()
         .unwrap()
         .marks
         .iter()
@@ -282,8 +282,8 @@ fn records_are_skipped_after_a_close_and_repeated_across_members() {
 #[test]
 fn a_member_loses_its_partitions_when_it_revokes_them() {
     let mut session = open("rebalance");
-    let story = session.story().unwrap();
-    let revoked = story
+    let diagram = session.diagram().unwrap();
+    let revoked = diagram
         .marks
         .iter()
         .find(|mark| {
@@ -331,7 +331,7 @@ fn a_gap_in_a_compressed_batch_can_be_opened() {
 #[test]
 fn events_are_counted_by_the_name_of_their_kind() {
     let session = at_end("zombie-fenced");
-    for mark in session.story().unwrap().marks.iter().filter(|mark| mark.at > 0) {
+    for mark in session.diagram().unwrap().marks.iter().filter(|mark| mark.at > 0) {
         let name = serde_json::to_value(mark.what.kind()).unwrap();
         holds(&session, &format!("events({}) > 0", name.as_str().unwrap()));
     }

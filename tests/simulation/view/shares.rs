@@ -80,7 +80,7 @@ fn each_record_has_its_state_its_holder_and_its_delivery_count() {
     let first = scenes_at_visible(&mut session, MarkKind::Acquired).remove(0);
     assert_eq!(states(&first), [(Acquired, 1), (Available, 0), (Available, 0)]);
     let acquired = session
-        .story()
+        .diagram()
         .unwrap()
         .marks
         .iter()

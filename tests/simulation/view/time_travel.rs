@@ -4,7 +4,7 @@ use steplog::experiment::Lab;
 use steplog::internals::session::Session;
 use steplog::internals::sim::Replayable;
 use steplog::internals::view::StepKind;
-use steplog::internals::view::{ShownTraffic, StepDirection, Stride};
+use steplog::internals::view::{ShownTraffic, StepDirection, StepRequest};
 use steplog::native::experiment;
 use steplog::sim::NoTrace;
 
@@ -54,12 +54,12 @@ fn a_step_goes_to_the_next_event_or_the_next_line() {
     let mut session = open("acks-0");
     session.seek(1_000_001).unwrap();
     let start = session.position().unwrap().event;
-    let forward = |kind| Stride { kind, direction: StepDirection::Forward, traffic: ShownTraffic::All };
+    let forward = |kind| StepRequest { kind, direction: StepDirection::Forward, traffic: ShownTraffic::All };
     session.step(forward(StepKind::Event)).unwrap();
     assert_eq!(session.position().unwrap().event, start + 1);
     session.step(forward(StepKind::Line)).unwrap();
     let lines = session
-        .story()
+        .diagram()
         .unwrap()
         .lines
         .values()

@@ -22,10 +22,10 @@ fn a_log_shows_its_markers_aborted_records_and_last_stable_offset() {
     assert_eq!((marked(&end, RecordMark::CommitMarker), marked(&end, RecordMark::AbortMarker)), (vec![2], vec![4]));
     assert_eq!((marked(&end, RecordMark::Aborted), marked(&end, RecordMark::Open)), (vec![3], vec![]));
     assert_eq!(last_stable_offset(&end), Some(5));
-    let records = session.story().unwrap().records.iter();
+    let records = session.diagram().unwrap().records.iter();
     assert_eq!(
         records
-            .map(|record| record.landing(u64::MAX).unwrap().offset)
+            .map(|record| record.copy_in_log(u64::MAX).unwrap().offset)
             .collect::<Vec<_>>(),
         [0, 1, 3]
     );
@@ -91,7 +91,7 @@ fn an_offset_sent_to_a_transaction_is_pending_until_it_commits() {
 fn a_restarted_producers_records_are_shown_at_their_acknowledged_offsets() {
     let session = open("external-database");
     let acknowledged: Vec<_> = session
-        .story()
+        .diagram()
         .unwrap()
         .records
         .iter()
@@ -99,7 +99,7 @@ fn a_restarted_producers_records_are_shown_at_their_acknowledged_offsets() {
         .collect();
     assert!(!acknowledged.is_empty());
     for record in acknowledged {
-        assert_eq!(record.landing(u64::MAX).map(|landing| landing.offset), record.ok.map(|(_, offset)| offset));
+        assert_eq!(record.copy_in_log(u64::MAX).map(|append| append.offset), record.ok.map(|ok| ok.offset));
     }
 }
 

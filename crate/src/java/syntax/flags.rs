@@ -46,6 +46,8 @@ impl Parser<'_> {
     ///
     /// `continues_with` is the value of `condition` that keeps a loop running, or `None` if it controls no loop.
     fn add_flags_of(&mut self, condition: &Expression, continues_with: Option<bool>) {
+        // `!x` keeps a loop running with the opposite value of `x`.
+        let negated = continues_with.map(|value| !value);
         match &condition.kind {
             ExpressionKind::Name(_) => {
                 let name = self
@@ -62,7 +64,7 @@ impl Parser<'_> {
             {
                 self.add_flags_of(receiver, continues_with)
             }
-            ExpressionKind::Unary(Unary::Not, inner) => self.add_flags_of(inner, continues_with.map(|value| !value)),
+            ExpressionKind::Unary(Unary::Not, inner) => self.add_flags_of(inner, negated),
             ExpressionKind::ShortCircuit { left, right, .. } => {
                 self.add_flags_of(left, continues_with);
                 self.add_flags_of(right, continues_with);
@@ -71,9 +73,9 @@ impl Parser<'_> {
                 if let ExpressionKind::Constant(Constant::Number(Primitive::Boolean, constant)) = &right.kind {
                     // `x == false` and `x != true` both mean `!x`.
                     let is_equality = *operator == Operator::Equal;
-                    let negates = *constant != is_equality.into();
-                    let left_continues_with = continues_with.map(|value| if negates { !value } else { value });
-                    self.add_flags_of(left, left_continues_with);
+                    let is_false = *constant == false.into();
+                    let negates = if is_equality { is_false } else { !is_false };
+                    self.add_flags_of(left, if negates { negated } else { continues_with });
                 }
             }
             _ => {}

@@ -29,19 +29,22 @@ pub struct LineOutcome {
     /// The commands that have failed. As with `set -o pipefail`, one in front of a pipe counts. One in front of `||`
     /// does not, nor does Ctrl-C.
     pub(super) failures: Vec<CommandFailure>,
+    /// The kinds of mistake in the line that the console has accepted, and that bash would not.
     pub(super) repairs: Vec<Repair>,
-    /// The edits of its repairs, and those that its failed commands need for Kafka 4. They may overlap.
+    /// The changes to the line's text that fix those mistakes, and that its failed commands need for Kafka 4. They may
+    /// overlap.
     pub(super) edits: Vec<Edit>,
-    /// The line as bash needs it.
+    /// The whole line with its `repairs`, as bash needs it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) repaired: Option<String>,
-    /// The first correction that the console has offered in place of a command that failed.
+    /// The first other command that the console has offered in place of a command that failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) correction: Option<String>,
     pub(super) sent: u64,
     /// How many records the line's consumers have received, if it has started any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) received: Option<u64>,
+    /// Whether a simulated performance test has used fewer records or less time than requested.
     pub(super) is_reduced: bool,
     /// Whether a consumer has received records, although its timeout is over before a Kafka with default settings
     /// assigns the partitions of a new group.
@@ -59,7 +62,7 @@ pub(super) struct CommandFailure {
     /// A line of an error after which a tool has continued. `status` is 0 then.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<String>,
-    /// What the console lacks, if that is the cause.
+    /// The feature that the console does not support, if that is why the command failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub limit: Option<Message>,
 }

@@ -96,7 +96,7 @@ impl RecordEvent {
                 RecordEvent { offset: *base_offset, count, ..event(Kind::Appended, partition) }
             }
             Note::BatchCompleted { batch, base_offset: offset @ 0.. } => {
-                let (partition, _) = writes.locate((cx.process, *batch))?;
+                let partition = writes.locate((cx.process, *batch))?.partition;
                 RecordEvent { offset: *offset, ..event(Kind::Acknowledged, partition) }
             }
             Note::Observed(Observation::Rejected { partition, error_code, payloads, .. }) => {

@@ -66,8 +66,8 @@ impl SentCopy {
     /// The partition and offset of the copy, if it is in a log.
     fn locate(self, writes: &Writes) -> Option<(&TopicPartition, i64)> {
         let (process, _) = self.client;
-        let (partition, base_offset) = writes.locate((process, self.batch))?;
-        Some((partition, base_offset? + self.index))
+        let batch = writes.locate((process, self.batch))?;
+        Some((batch.partition, batch.base_offset? + self.index))
     }
 
     /// Whether the copy is in a log, and the group does not hold it.

@@ -2,13 +2,14 @@
 //! judges a run by these counts and by its findings.
 //!
 //! Two observers collect the data while the cluster runs: [`SentBatches`] for producers, and [`Consumers`].
-//! [`Findings::traffic`] combines it with what other rules know: `writes` has the place of each batch in its log,
-//! `aborted` the outcome of transactions, and `reads` the committed offsets.
+//! [`Findings::traffic`] combines it with what the other rules know: each batch's offset, the outcome of its
+//! transaction, and the committed offsets.
 //!
 //! Records are compared by their *payload*, which is the hash of their key and value.
 
 use super::Findings;
 use super::record_events::RecordEvents;
+use super::writes::BatchLocation;
 use crate::basics::ordered::{BTreeMap, BTreeSet};
 use crate::protocol::node::{Note, Observation, TopicPartition};
 use crate::simulator::sim::ProcessId;
@@ -200,7 +201,7 @@ impl Findings {
     }
 
     fn outcome_of(&self, batch: &SentBatch) -> BatchOutcome<'_> {
-        let Some((partition, base_offset)) = self.writes.locate((batch.process, batch.id)) else {
+        let Some(BatchLocation { partition, base_offset }) = self.writes.locate((batch.process, batch.id)) else {
             return BatchOutcome::Untracked;
         };
         match base_offset {
@@ -229,8 +230,8 @@ impl Findings {
 
     /// Adds up a group's progress in its partitions. Returns `None` if no partition counts for the group.
     ///
-    /// Fetches without a known group count for the groups that read their partition. Only if there is no such group do
-    /// they count as a consumer of their own, under [`NO_GROUP`].
+    /// A fetch does not name its group, so the group may be unknown. If any known group reads the partition, such a
+    /// fetch counts for each of those groups. Otherwise it counts for [`NO_GROUP`].
     fn group_progress(&self, group: &str, partitions: &BTreeMap<TopicPartition, Offsets>) -> Option<ConsumerProgress> {
         let has_commits = partitions
             .iter()

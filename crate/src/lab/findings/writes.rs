@@ -152,6 +152,12 @@ impl Batch {
     }
 }
 
+pub(super) struct BatchLocation<'a> {
+    pub partition: &'a TopicPartition,
+    /// `None` if the partition's log does not have the batch.
+    pub base_offset: Option<i64>,
+}
+
 impl Writes {
     pub(crate) fn observe(&mut self, cx: &mut Context<'_>) {
         self.mark_read(cx);
@@ -231,13 +237,13 @@ impl Writes {
         offsets
     }
 
-    /// A batch's partition, and its base offset if it is in that log. `None` if it is forgotten, or its topic deleted.
-    pub(crate) fn locate(&self, batch: (ProcessId, u64)) -> Option<(&TopicPartition, Option<i64>)> {
+    /// Where a batch was sent. `None` if the batch is forgotten, or its topic deleted.
+    pub(super) fn locate(&self, batch: (ProcessId, u64)) -> Option<BatchLocation<'_>> {
         let batch = &self.batches[self.positions.get(&batch)? - self.forgotten_count];
         if batch.state == State::TopicDeleted {
             return None;
         }
-        Some((&batch.partition, batch.is_in_log().then_some(batch.base_offset)))
+        Some(BatchLocation { partition: &batch.partition, base_offset: batch.is_in_log().then_some(batch.base_offset) })
     }
 
     fn batch_at(&self, partition: &TopicPartition, offset: i64) -> Option<&Batch> {

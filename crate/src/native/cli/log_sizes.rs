@@ -205,7 +205,7 @@ fn fields_text(batches: &[(u64, BatchSizes)]) -> String {
     let fields = all_fields(batches);
     let sum = |of: fn(&BatchSizes) -> u64| batches.iter().map(|(_, batch)| of(batch)).sum::<u64>();
     let records = sum(|batch| batch.record_count.max(0) as u64);
-    let uncompressed = sum(BatchSizes::unpacked);
+    let uncompressed = sum(BatchSizes::uncompressed_bytes);
     table.add_row(["records", "", &records.to_string(), &uncompressed.to_string(), ""]);
     for (name, field) in RECORD_FIELDS
         .into_iter()
@@ -217,7 +217,7 @@ fn fields_text(batches: &[(u64, BatchSizes)]) -> String {
         table.add_row([&format!("  {name}"), &size_range(field), &times, &bytes, record_field_description(name)]);
     }
 
-    let compressed = sum(|batch| batch.packed);
+    let compressed = sum(|batch| batch.compressed_bytes);
     if compressed != uncompressed {
         table.add_row(["records, compressed", "", "", &compressed.to_string(), ""]);
     }
@@ -286,8 +286,8 @@ fn batches_text(batches: &[(u64, BatchSizes)]) -> String {
 fn size_cells(batches: &[&BatchSizes]) -> [String; 7] {
     let sum = |size: &dyn Fn(&BatchSizes) -> u64| batches.iter().map(|batch| size(batch)).sum::<u64>();
     let [keys, values, headers]: [u64; 3] = std::array::from_fn(|i| sum(&|batch| batch.keys_values_headers()[i]));
-    let uncompressed = sum(&|batch| batch.unpacked());
-    let compressed = sum(&|batch| batch.packed);
+    let uncompressed = sum(&|batch| batch.uncompressed_bytes());
+    let compressed = sum(&|batch| batch.compressed_bytes);
     let batch_headers = RECORD_BATCH_OVERHEAD * batches.len();
     let other_fields = uncompressed - (keys + values + headers);
 
@@ -338,8 +338,8 @@ fn to_json(batches: &[(u64, BatchSizes)]) -> Json {
             "records": batch.record_count,
             "codec": batch.compression.name(),
             "bytes": batch.bytes,
-            "packed_bytes": batch.packed,
-            "unpacked_bytes": batch.unpacked(),
+            "packed_bytes": batch.compressed_bytes,
+            "unpacked_bytes": batch.uncompressed_bytes(),
             "header": header,
             "fields": records,
         })

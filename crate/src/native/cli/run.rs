@@ -12,7 +12,7 @@ use crate::lab::simulation::RUN_MAX;
 use crate::native::experiment;
 use crate::native::run_mode::{self, Hooks, RunModeError};
 use crate::presentation::commands::input_kind::InputKind;
-use crate::presentation::commands::java_run::client_listings;
+use crate::presentation::commands::java_files::client_listings;
 use crate::presentation::commands::output::escape_controls;
 use crate::presentation::commands::report::{self, RunOptions, RunResults};
 use crate::presentation::commands::topic_option::parse_topic;

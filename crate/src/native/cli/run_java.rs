@@ -10,11 +10,12 @@ use crate::basics::message::{Argument, Message};
 use crate::java::Stream;
 use crate::native::experiment::compile_java;
 use crate::native::{random_seed, run_mode};
-use crate::presentation::commands::java_run::{self, Conclusion, JavaOptions, JavaRun, check_arguments};
+use crate::presentation::commands::java_files::{self, check_arguments};
+use crate::presentation::commands::java_run::{Conclusion, JavaOptions, JavaRun};
 use crate::simulator::experiment::RunMode;
 
 pub(crate) fn is_java_file(path: &str) -> bool {
-    java_run::is_java_file(path, Path::new(path).is_dir())
+    java_files::is_java_file(path, Path::new(path).is_dir())
 }
 
 pub(crate) fn execute(arguments: &Arguments) -> ExitCode {

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use super::file::File;
 use crate::basics::message::{Argument, Message};
-use crate::presentation::commands::java_run::{CompiledFile, compile_files};
+use crate::presentation::commands::java_files::{CompiledFile, compile_files};
 use crate::simulator::experiment::reader::FileError;
 
 /// Reads and compiles Java files. The error has all compile errors, each with its source line.

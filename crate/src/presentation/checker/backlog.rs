@@ -1,10 +1,12 @@
-//! More records for a program that has finished its data set.
+//! Makes a *backlog*: many more records for a program under test that has finished its *data set*, which is the
+//! exercise's own input.
 //!
-//! A data set has few records, so that each step can have each fault. But a program may commit only at every tenth
-//! record, or once a minute. A backlog repeats the records that it has polled. `numbering` makes them distinct.
+//! A data set has few records, so that every fault can be tried at every step of the program. But a program may commit
+//! only at every tenth record, or once a minute, and so never within a data set. A backlog repeats the records that the
+//! program has polled. `numbering` makes the copies distinct.
 
 use super::numbering::Numbering;
-use super::requirements::{Stored, stored_records};
+use super::requirements::{StoredRecord, stored_records};
 use super::step::{Step, text_of};
 use super::trace::ProgramTrace;
 use crate::basics::ordered::{BTreeMap, BTreeSet};
@@ -14,9 +16,9 @@ use crate::simulator::experiment::exercise::{Condition, Exercise};
 
 /// A backlog is sent in two parts with a pause between them (`Trial::with_backlog`). The first has this many records.
 ///
-/// The number is a prime because of programs that commit at every Nth record. If that record is always the last of a
-/// poll, the commit is never too early. After 101 records the polls end at other counts, so this cannot happen in both
-/// parts.
+/// The number is a prime because of programs that commit at every Nth record. Such a commit covers the whole poll, so
+/// it is too early unless the Nth record is the last of its poll. With N = 10 and polls of 10 records, it always is.
+/// After a first part of 101 records, the polls end at the counts 111, 121 and so on, and the mistake shows.
 pub(super) const PART_RECORDS: usize = 101;
 
 pub(super) struct Backlog {
@@ -24,7 +26,7 @@ pub(super) struct Backlog {
     pub sends: Vec<Control>,
     /// The value of the first record, as an example.
     pub first_value: String,
-    /// The exercise, whose listed values are repeated like the records.
+    /// The exercise, in which each requirement that lists expected values also lists their copies.
     pub exercise: Exercise,
 }
 
@@ -69,16 +71,17 @@ impl Backlog {
 }
 
 /// Copies records. A key or a header is numbered if it may be an id, so that a program which discards duplicates still
-/// works on the copies. A data set can repeat a record on purpose, so an id need only vary as much as the values do.
+/// works on the copies. It may be an id if it has at least as many distinct values as the records do. It need not be
+/// unique, because a data set can repeat a record on purpose.
 struct Copier<'a> {
     values: Numbering,
     keys: Option<Numbering>,
-    /// The headers to number, by their names.
+    /// The numbering of each header, by its name. It is `None` for a header that is copied unchanged.
     headers: BTreeMap<&'a [u8], Option<Numbering>>,
 }
 
 impl<'a> Copier<'a> {
-    fn new(originals: &'a [Stored]) -> Copier<'a> {
+    fn new(originals: &'a [StoredRecord]) -> Copier<'a> {
         let all_values = Vec::from_iter(originals.iter().filter_map(|stored| stored.value.as_deref()));
         let values = Numbering::new(&all_values);
         let distinct_values = BTreeSet::from_iter(&all_values).len();
@@ -101,7 +104,12 @@ impl<'a> Copier<'a> {
         Copier { values, keys, headers }
     }
 
-    fn send(&self, Stored { record, key, value, headers }: &Stored, copy: usize, producer: &str) -> Control {
+    fn send(
+        &self,
+        StoredRecord { record, key, value, headers }: &StoredRecord,
+        copy: usize,
+        producer: &str,
+    ) -> Control {
         let copied = |field: &Option<Vec<u8>>, numbering: Option<Numbering>| match (field, numbering) {
             (Some(bytes), Some(numbering)) => Some(numbering.apply(bytes, copy)),
             _ => field.clone(),
@@ -122,8 +130,8 @@ impl<'a> Copier<'a> {
     }
 }
 
-/// A step of the sort that the program has taken most often for its records, such as the call of `handle`. A program
-/// that takes no such step for the copies has been unable to read them.
+/// An example of what the program most often does with a record, such as its call of `handle` or a database write. A
+/// program that takes no such step for the copies has been unable to read them.
 pub(super) fn usual_work(steps: &[Step]) -> Option<&Step> {
     let calls = steps
         .iter()

@@ -2,7 +2,8 @@
 //!
 //! An *item* is the value of a record or the key of a database row. "The item" is the one that violates a requirement.
 //! A *trial* is one run, and each of its *points* is a fault at a step of the program. An *owner* is one instance of
-//! the program, as an index into the experiment's clients.
+//! the program, as an index into the experiment's clients. A *step* is something that the program does which a fault
+//! can interrupt, such as a send or a commit. A *round* is a run without faults, and the runs with faults at its steps.
 
 use std::sync::Arc;
 
@@ -14,14 +15,14 @@ use super::requirements::{Unmet, find_record};
 use super::round::Round;
 use super::step::{Call, Step, StepKind};
 use super::trace::{STEPS_MAX, UncaughtException};
-use super::trial::{AppliedIntervention, DURATION_MAX, Gap, Problem, Trial};
+use super::trial::{AppliedIntervention, CoverageGap, DURATION_MAX, Problem, Trial};
 use crate::basics::message::{Message, message};
 use crate::basics::spelling::excerpt;
 use crate::java::Race;
-use crate::presentation::history::action::{Entry, TimePosition, UserAction};
+use crate::presentation::history::action::{ActionEntry, TimePosition, UserAction};
+use crate::presentation::history::diagram::since;
 use crate::presentation::history::error::RunError;
-use crate::presentation::history::run::{Intervention, Placement, WarmUp};
-use crate::presentation::history::story::since;
+use crate::presentation::history::run::{Intervention, ScheduledAction, WarmUp};
 use crate::protocol::node::Instant;
 use crate::simulator::experiment::Experiment;
 use crate::simulator::experiment::exercise::{ExerciseFault, FAILURES_MAX, ITEM};
@@ -50,9 +51,10 @@ pub(crate) struct Failure {
     /// The source line that the failure points to.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) line: Option<u32>,
-    /// The run, as the actions of a share link after the one that has the program.
+    /// The actions of a share link that replay the run. They follow the link's action that sets the program's text.
     pub(crate) actions: Vec<String>,
-    /// The process that the page shows, at the time `us` and the event `event`.
+    /// Where the page opens the run: the name of the program instance to show, the time in microseconds since t = 0,
+    /// and the number of the last event before the last fault.
     program: String,
     us: i64,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -75,6 +77,7 @@ impl Failure {
             Some(_) => explain_with_faults(trial, problem, item),
             None => explain_without_fault(trial, problem, endless_loop),
         };
+        // A zombie is a process that keeps running, although its `main` has thrown or its consumer is closed.
         if trial.trace.has_zombie(&trial.lab) {
             causes.push(message!("check-zombie"));
         }
@@ -93,7 +96,7 @@ impl Failure {
             exception: exception(trial),
             faults: trial.points.iter().map(|point| point.fault).collect(),
             line: match problem {
-                Problem::Incomplete(Gap::SendOutsideTransaction(line)) => *line,
+                Problem::Incomplete(CoverageGap::SendOutsideTransaction(line)) => *line,
                 _ => call.map(|call| call.line),
             },
             actions: link_actions(round)?,
@@ -206,9 +209,9 @@ fn cause_without_fault(trial: &Trial, problem: &Problem, endless_loop: Option<En
 fn link_actions(round: &Round) -> Result<Vec<String>, RunError> {
     let mut entries = journal(&round.trial, &round.experiment)?;
     if let Some((name, choice)) = round.choice.clone() {
-        entries.insert(0, Entry::from_start(UserAction::Knob { name, value: choice.value }));
+        entries.insert(0, ActionEntry::from_start(UserAction::Knob { name, value: choice.value }));
     }
-    Ok(entries.iter().map(Entry::to_string).collect())
+    Ok(entries.iter().map(ActionEntry::to_string).collect())
 }
 
 /// What happened to the items in the round's current run. If a fault may have affected a send of the first item, this
@@ -319,18 +322,19 @@ fn describe(problem: &Problem) -> Message {
         Problem::EndlessRetry(value) => message!("check-endless-retry", record = excerpt(value), count = FAILURES_MAX),
         Problem::Stopped(why) => message!("check-stopped", why),
         Problem::Race(race) => message!("check-race", why = race.why),
-        Problem::Incomplete(Gap::TooManySteps) => message!("check-too-many-steps", max = STEPS_MAX),
-        Problem::Incomplete(Gap::SendOutsideTransaction(_)) => message!("check-send-outside-transaction"),
-        Problem::Incomplete(Gap::UnfinishedBacklog(value)) => {
+        Problem::Incomplete(CoverageGap::TooManySteps) => message!("check-too-many-steps", max = STEPS_MAX),
+        Problem::Incomplete(CoverageGap::SendOutsideTransaction(_)) => message!("check-send-outside-transaction"),
+        Problem::Incomplete(CoverageGap::UnfinishedBacklog(value)) => {
             message!("check-unfinished-backlog", record = excerpt(value))
         }
-        Problem::Incomplete(Gap::UnjudgedBacklog) => message!("check-unjudged-backlog"),
+        Problem::Incomplete(CoverageGap::UnjudgedBacklog) => message!("check-unjudged-backlog"),
     }
 }
 
-/// Converts the trial's interventions into the journal entries of a share link. A link identifies frames and positions
-/// differently from a trial, so the trial is replayed as a live run, which records the entries.
-fn journal(trial: &Trial, experiment: &Arc<Experiment>) -> Result<Vec<Entry>, RunError> {
+/// Converts the trial's *interventions*, which are its commands and frame faults, into the journal entries of a share
+/// link. A link identifies frames by name and positions by time, and a trial does both by event number. So the trial is
+/// replayed as a run of the page, which records the entries.
+fn journal(trial: &Trial, experiment: &Arc<Experiment>) -> Result<Vec<ActionEntry>, RunError> {
     if trial.interventions.is_empty() {
         return Ok(Vec::new());
     }
@@ -338,23 +342,24 @@ fn journal(trial: &Trial, experiment: &Arc<Experiment>) -> Result<Vec<Entry>, Ru
     let mut run = WarmUp::new(Arc::clone(experiment), None)?.finish()?;
     for AppliedIntervention { at, ordinal, trace_hash, intervention } in trial.interventions.iter().cloned() {
         let us = since(trial.lab.begun().unwrap_or_default(), at);
-        // A control comes before all events of its instant. A frame fault is located by its ordinal, so the replay may
-        // run all events of the instant first.
-        let (horizon, placement) = match intervention {
+        // The replay is computed up to `horizon`. A control, which is a command such as "kill this broker", comes
+        // before all events of its instant. A frame fault is located by its ordinal, so the replay may run all events
+        // of the instant first.
+        let (horizon, scheduled) = match intervention {
             Intervention::Control(control) => {
                 let position = TimePosition { us, events: 0 };
-                (position, Placement::Named(Entry { position, action: UserAction::Control(control) }))
+                (position, ScheduledAction::AtTime(ActionEntry { position, action: UserAction::Control(control) }))
             }
-            other => (TimePosition { us, events: usize::MAX }, Placement::AtOrdinal(ordinal, other)),
+            other => (TimePosition { us, events: usize::MAX }, ScheduledAction::AtOrdinal(ordinal, other)),
         };
 
         run.set_horizon(horizon);
         while run.advance() {}
 
         // The replay must have reached the same state as the trial had at this intervention.
-        match run.locate(&placement) {
+        match run.locate(&scheduled) {
             Some(located) if run.lab().world().trace_hash().value() == trace_hash => run.act(located),
-            _ => return Err(ReplayDiverged { branch: 0, ordinal }.into()),
+            _ => return Err(ReplayDiverged { ordinal }.into()),
         };
     }
     Ok(run.entries())

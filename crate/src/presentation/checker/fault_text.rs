@@ -1,10 +1,12 @@
 //! Describes the faults of a failed run, and the steps that they have interrupted, in sentences.
 //!
-//! A [`Point`] is a fault at a step of the program. An *item* is the value of a record or the key of a database row.
-//! The parameter `item` is always the item that violates a requirement, if the failure has one.
+//! A [`FaultPoint`] is a fault at a step of the program. An *item* is the value of a record or the key of a database
+//! row. The parameter `item` is always the item that violates a requirement, if the failure has one. A *step* is
+//! something that the program does, such as a send or a commit. A [`Variation`] is a second form of a kind of fault.
+//! The sentences are under their ids in `messages/en`.
 
 use super::frame_faults::RESPONSE_DELAY;
-use super::points::{Point, Variation};
+use super::points::{FaultPoint, Variation};
 use super::step::{Step, StepKind};
 use crate::basics::message::{Message, message};
 use crate::basics::spelling::excerpt;
@@ -19,7 +21,7 @@ pub(super) enum ItemReference {
 }
 
 /// One sentence for each fault of a run. A run has at most two.
-pub(super) fn describe_faults(points: &[Point], item: Option<&str>, reference: ItemReference) -> Vec<Message> {
+pub(super) fn describe_faults(points: &[FaultPoint], item: Option<&str>, reference: ItemReference) -> Vec<Message> {
     let mut sentences = Vec::from_iter(points.iter().map(|point| describe_fault(point, item, reference)));
 
     if let [first, second] = sentences.as_mut_slice() {
@@ -34,7 +36,7 @@ pub(super) fn describe_faults(points: &[Point], item: Option<&str>, reference: I
 }
 
 /// Describes one fault as a sentence.
-fn describe_fault(point: &Point, item: Option<&str>, preferred_reference: ItemReference) -> Message {
+fn describe_fault(point: &FaultPoint, item: Option<&str>, preferred_reference: ItemReference) -> Message {
     let interrupted = interrupted_step(point, item);
     let previous = point.previous.as_ref();
 
@@ -98,8 +100,9 @@ fn describe_fault(point: &Point, item: Option<&str>, preferred_reference: ItemRe
 }
 
 /// The step that the description of a fault names. For a crash, this is the first step with the item that the crash has
-/// prevented, if there is one. Otherwise it is the step at which the fault was injected.
-fn interrupted_step<'a>(point: &'a Point, item: Option<&str>) -> Option<&'a Step> {
+/// prevented, if there is one. For example, a crash right after a commit is described as coming before `order-7` was
+/// handled, even if other records were next. Otherwise it is the step at which the fault was injected.
+fn interrupted_step<'a>(point: &'a FaultPoint, item: Option<&str>) -> Option<&'a Step> {
     // `point.run` has the steps of the run without this fault, so it includes those that the crash has prevented.
     let is_prevented = |step: &Step| step.owner == point.owner && step.at >= point.at;
     if point.fault == ExerciseFault::Crash

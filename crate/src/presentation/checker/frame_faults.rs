@@ -1,9 +1,10 @@
 //! Injects the faults that affect a program's requests: a lost response, a late response, or an error code.
 //!
-//! [`FrameFaults::begin`] notes which request a point, which is a fault at a step, is aimed at. After each event,
-//! [`FrameFaults::affected`] returns the frames of that event that get a fault.
+//! A *step* is something that the program does, such as sending a request, and a *point* is a fault at a step.
+//! [`FrameFaults::begin`] notes which request a point is aimed at. After each event, [`FrameFaults::affected`] returns
+//! the frames of that event that get a fault.
 
-use super::points::{Point, Variation};
+use super::points::{FaultPoint, Variation};
 use super::step::{Request, Step, StepKind};
 use crate::protocol::node::{Duration, EffectKind, Instant};
 use crate::protocol::wire::{ErrorCode, Uuid, without_size};
@@ -61,7 +62,7 @@ impl Refusal {
 }
 
 /// A frame that was sent in the last event, and the fault to apply to it.
-pub(super) struct Affected {
+pub(super) struct AffectedFrame {
     pub write: WriteId,
     pub action: FrameAction,
     /// An earlier frame has had the same fault.
@@ -72,11 +73,12 @@ impl FrameFaults {
     /// Starts the point's fault. `starts` is how many times the program has started so far.
     ///
     /// A rejection is temporary if the program is restarted after it exits with an error, and otherwise permanent.
-    pub(crate) fn begin(&mut self, point: &Point, restarts_after_error: bool, starts: usize) {
+    pub(crate) fn begin(&mut self, point: &FaultPoint, restarts_after_error: bool, starts: usize) {
         let Some(step) = &point.step else { return };
 
         match point.fault {
-            // Of the expiries, only the one after a request comes here, and it begins with a lost response.
+            // An `Expiry` is an outage that lasts until a send expires. Only its variation `ExpiryAfterRequest` gets
+            // here, and that begins with a lost response.
             ExerciseFault::LostResponse | ExerciseFault::Expiry => self.lost.extend(step.request),
             ExerciseFault::Slow => self.slow.extend(step.request),
             ExerciseFault::Reject => {
@@ -112,7 +114,7 @@ impl FrameFaults {
     }
 
     /// The frames of this event that get a fault. `requests` are those that the program has sent in it.
-    pub(crate) fn affected(&mut self, event: &Event, requests: &[Step], starts: usize) -> Vec<Affected> {
+    pub(crate) fn affected(&mut self, event: &Event, requests: &[Step], starts: usize) -> Vec<AffectedFrame> {
         let mut affected = Vec::new();
         for request in requests {
             affected.extend(self.fault_of_request(request, starts));
@@ -122,10 +124,14 @@ impl FrameFaults {
     }
 
     /// Cuts the connection of a request whose response is to be lost, and fails a request that is to be refused.
-    fn fault_of_request(&mut self, request: &Step, starts: usize) -> Option<Affected> {
+    fn fault_of_request(&mut self, request: &Step, starts: usize) -> Option<AffectedFrame> {
         let write = request.request?.write;
         if self.lost.iter().any(|lost| lost.write == write) {
-            return Some(Affected { write, action: FrameAction::CutAfter(CONNECTION_CLOSES_AFTER), is_repeat: false });
+            return Some(AffectedFrame {
+                write,
+                action: FrameAction::CutAfter(CONNECTION_CLOSES_AFTER),
+                is_repeat: false,
+            });
         }
 
         let refusal = self
@@ -134,11 +140,11 @@ impl FrameFaults {
             .rfind(|refusal| refusal.applies_to(request, starts))?;
         let is_repeat = refusal.failures > 0;
         refusal.failures += 1;
-        Some(Affected { write, action: FrameAction::Error(refusal.error.0), is_repeat })
+        Some(AffectedFrame { write, action: FrameAction::Error(refusal.error.0), is_repeat })
     }
 
     /// Delays the event's responses to the requests in `slow`.
-    fn delay_responses(&mut self, event: &Event, affected: &mut Vec<Affected>) {
+    fn delay_responses(&mut self, event: &Event, affected: &mut Vec<AffectedFrame>) {
         for (effect, sent) in (0..).zip(event.effects()) {
             let EffectKind::Send { conn, chunks } = &sent.kind else { continue };
             // A response starts with its request's correlation ID.
@@ -151,7 +157,7 @@ impl FrameFaults {
             if self.slow.iter().any(is_answered) {
                 self.slow.retain(|request| !is_answered(request));
                 let write = WriteId { ordinal: event.id.ordinal, effect };
-                affected.push(Affected { write, action: FrameAction::Hold(RESPONSE_DELAY), is_repeat: false });
+                affected.push(AffectedFrame { write, action: FrameAction::Hold(RESPONSE_DELAY), is_repeat: false });
             }
         }
     }
@@ -159,9 +165,9 @@ impl FrameFaults {
 
 /// How long the point's retriable error lasts.
 ///
-/// The short form lasts twice as long as the program takes to reach its last send. So the batch is still being retried
-/// when a program that sleeps between its sends makes the next one.
-fn retriable_error_duration(point: &Point) -> Duration {
+/// The usual form lasts twice as long as the program takes from the point to its last send, but at most `LONG_FAULT`.
+/// So the batch is still being retried when a program that sleeps between its sends makes the next one.
+fn retriable_error_duration(point: &FaultPoint) -> Duration {
     if point.is(Variation::LongRetriableError) {
         return point.duration_max();
     }

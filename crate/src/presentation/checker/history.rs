@@ -44,7 +44,8 @@ pub(super) enum Incident {
         records: Vec<Record>,
         returned: usize,
     },
-    /// The consumer's position was set. If the entry has a line, a seek has set it.
+    /// The consumer's position was set. If its [`LoggedIncident`] has a line, a seek has set it. Otherwise `cause` says
+    /// what has, such as a committed offset.
     Positioned {
         partition: TopicPartition,
         offset: i64,
@@ -57,10 +58,11 @@ pub(super) enum Incident {
         to: i64,
         is_in_transaction: bool,
     },
+    /// The program has done something at which a fault can be injected, such as a send or a database write.
     Step(Step),
     /// A call of `handle` or `db` has thrown an injected exception.
     Threw(Step),
-    /// A call has failed with an exception of this class.
+    /// A call of a producer or a consumer has failed with an exception of this class.
     Failed(Step, &'static str),
     /// A send of these values has succeeded, at this offset. The offset is negative if it is unknown.
     Acknowledged {
@@ -103,23 +105,23 @@ impl Incident {
 }
 
 #[derive(Debug, Clone)]
-pub(super) struct Entry {
+pub(super) struct LoggedIncident {
     pub owner: usize,
     /// The line of the program's call. There is none if no call has caused the incident.
     pub line: Option<u32>,
     pub incident: Incident,
 }
 
-/// The incidents of one run, oldest first. A keyframe shares the entries with its run.
+/// The incidents of one run, oldest first. Runs are cloned often, so the clones share the entries.
 #[derive(Debug, Clone, Default)]
-pub(super) struct History {
-    entries: Vec<Arc<Entry>>,
+pub(super) struct IncidentLog {
+    entries: Vec<Arc<LoggedIncident>>,
     /// The last stored offset of each partition, outside transactions.
     committed: Vec<(TopicPartition, i64)>,
 }
 
-impl History {
-    pub(crate) fn entries(&self) -> &[Arc<Entry>] {
+impl IncidentLog {
+    pub(crate) fn entries(&self) -> &[Arc<LoggedIncident>] {
         &self.entries
     }
 
@@ -130,7 +132,7 @@ impl History {
 
     pub(crate) fn add(&mut self, owner: usize, line: Option<u32>, incident: Incident) {
         if self.entries.len() < ENTRIES_MAX {
-            self.entries.push(Arc::new(Entry { owner, line, incident }));
+            self.entries.push(Arc::new(LoggedIncident { owner, line, incident }));
         }
     }
 
@@ -140,7 +142,8 @@ impl History {
 
     /// Records that the process's last poll has not returned the records from this offset on to the program.
     pub(crate) fn mark_unreturned(&mut self, owner: usize, partition: &TopicPartition, offset: i64) {
-        let is_own_poll = |entry: &Entry| entry.owner == owner && matches!(entry.incident, Incident::Polled { .. });
+        let is_own_poll =
+            |entry: &LoggedIncident| entry.owner == owner && matches!(entry.incident, Incident::Polled { .. });
         let Some(last_poll) = self.entries.iter_mut().rfind(|entry| is_own_poll(entry)) else { return };
 
         if let Incident::Polled { records, returned } = &mut Arc::make_mut(last_poll).incident
@@ -192,12 +195,12 @@ impl History {
             .any(|record| record.offset < self.committed_offset(&record.partition))
     }
 
-    /// The input records of an item. If a fetched record has the item as its value, that is the only source. Otherwise
-    /// the program has derived the item, and the sources are the most similar records of its last poll before it first
-    /// used the item.
+    /// The input records of an item. If a record with the item as its value was fetched before the program first used
+    /// the item, that is the only source. Otherwise the program has derived the item, and the sources are the most
+    /// similar records of its last poll before that use.
     pub(crate) fn sources_of(&self, item: &str) -> Vec<Record> {
         let mut polls: Vec<(usize, &[Record])> = Vec::new();
-        for Entry { owner, incident, .. } in self.entries.iter().map(|entry| &**entry) {
+        for LoggedIncident { owner, incident, .. } in self.entries.iter().map(|entry| &**entry) {
             match incident {
                 Incident::Polled { records, returned } => {
                     if let Some(record) = records.iter().find(|record| record.value == item) {

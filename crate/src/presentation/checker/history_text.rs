@@ -4,12 +4,14 @@
 //! example, that `order-7` was polled and committed, and that the process then crashed before it handled the record.
 //!
 //! [`describe`] makes a sentence of each incident that concerns the [`Subject`], merges repeated sentences, and
-//! shortens the result. An *owner* is one instance of the program, as an index into the experiment's clients.
+//! shortens the result. An *owner* is one instance of the program, as an index into the experiment's clients. A *step*
+//! is something that the program does, such as a send or a database write. `handle` and `db` are what an exercise
+//! supplies for processing and storing records.
 
 use std::ops::Range;
 use std::sync::Arc;
 
-use super::history::{Entry, History, Incident, Record};
+use super::history::{Incident, IncidentLog, LoggedIncident, Record};
 use super::step::{Step, StepKind};
 use crate::basics::message::{Message, message};
 use crate::basics::spelling::excerpt;
@@ -47,7 +49,7 @@ impl Sentence {
 /// What came before an incident. It decides whether the incident is worth a sentence.
 struct Circumstances<'a> {
     /// The history's entries before the incident.
-    earlier: &'a [Arc<Entry>],
+    earlier: &'a [Arc<LoggedIncident>],
     /// Whether no earlier incident has got a sentence.
     is_first_sentence: bool,
     /// Whether the last poll of the incident's process has fetched the subject.
@@ -56,7 +58,7 @@ struct Circumstances<'a> {
 
 /// Tells the subject's history in sentences. `name_of` gives the name of an owner's process, if the run has several.
 pub(super) fn describe(
-    history: &History,
+    history: &IncidentLog,
     subject: &Subject<'_>,
     name_of: &dyn Fn(usize) -> Option<String>,
 ) -> Vec<Message> {
@@ -65,7 +67,7 @@ pub(super) fn describe(
     // The owners whose last poll has fetched the subject.
     let mut holders = Vec::new();
 
-    for (index, Entry { owner, line, incident }) in entries.iter().map(|entry| &**entry).enumerate() {
+    for (index, LoggedIncident { owner, line, incident }) in entries.iter().map(|entry| &**entry).enumerate() {
         let earlier = &entries[..index];
         let description = subject
             .describe_incident(incident, *line)
@@ -139,8 +141,8 @@ impl Subject<'_> {
             Incident::Positioned { offset: 0, .. } => !is_first_sentence,
             // A row matters only if it is the subject, or if the process has looked it up after polling the subject.
             Incident::FoundRow { key, .. } => holds_subject || self.items.contains(key),
-            // Every later transaction also commits past the subject. Show only the one that processes the subject, and
-            // one that follows its abort.
+            // Every later transaction also commits an offset past the subject. Show only the one that processes the
+            // subject, and one that follows an aborted transaction with the subject.
             Incident::Committed { is_in_transaction: true, .. } => {
                 holds_subject || self.was_in_aborted_transaction(earlier)
             }
@@ -148,9 +150,8 @@ impl Subject<'_> {
         }
     }
 
-    /// Describes an incident. Returns `None` if it is about other values than the subject's: that is when a `?` below
-    /// returns. An injected exception, a row that is found, and an incident of a whole process or broker are always
-    /// described.
+    /// Describes an incident. Returns `None` if it is about other values than the subject's. An injected exception, a
+    /// row that is found, and an incident of a whole process or broker are always described.
     ///
     /// `line` is that of the program's call. Without one, a client has acted by itself.
     fn describe_incident(&self, incident: &Incident, line: Option<u32>) -> Option<Message> {
@@ -259,8 +260,8 @@ impl Subject<'_> {
         &self,
         incident: &Incident,
         owner: usize,
-        earlier: &[Arc<Entry>],
-        history: &History,
+        earlier: &[Arc<LoggedIncident>],
+        history: &IncidentLog,
     ) -> Option<Message> {
         let mut latest_first = earlier
             .iter()
@@ -297,7 +298,7 @@ impl Subject<'_> {
     }
 
     /// Whether an incident is the send of a value that the program has derived from the subject's records alone.
-    fn is_sent_in(&self, incident: &Incident, history: &History) -> bool {
+    fn is_sent_in(&self, incident: &Incident, history: &IncidentLog) -> bool {
         let Incident::Step(Step { kind: StepKind::Send, items, .. }) = incident else { return false };
         items.iter().any(|item| {
             let sources = history.sources_of(item);
@@ -306,7 +307,7 @@ impl Subject<'_> {
     }
 
     /// Whether the last transaction that has ended among these entries had the subject, and was aborted.
-    fn was_in_aborted_transaction(&self, entries: &[Arc<Entry>]) -> bool {
+    fn was_in_aborted_transaction(&self, entries: &[Arc<LoggedIncident>]) -> bool {
         for entry in entries.iter().rev() {
             if let Incident::Step(Step { kind: StepKind::EndTransaction { commits }, items, .. }) = &entry.incident {
                 return !commits && self.list_items_in(items).is_some();

@@ -1,4 +1,5 @@
-//! Infers the kinds of fault from the actions in a share link. Links made by older releases do not list the kinds.
+//! Infers the kinds of fault from the actions in a share link, which replays a run that failed an exercise's check.
+//! Links made by older releases do not list the kinds.
 
 use crate::presentation::history::action::{FrameFaultKind, UserAction};
 use crate::protocol::wire::ErrorCode;
@@ -7,7 +8,8 @@ use crate::simulator::experiment::{ClientCommand, Control, JavaFault, NodeComman
 
 /// The kinds of fault that an action may belong to, the likeliest first.
 ///
-/// There can be several: a hang ends with a crash, and an expiry is a long outage.
+/// Only the kill of a broker has several. An expiry is an outage that lasts until a send expires, so a kill may begin
+/// either. An action that identifies no fault, such as a restart, has none.
 pub(crate) fn kinds_of(action: &UserAction) -> &'static [ExerciseFault] {
     match action {
         UserAction::FrameFault { fault: FrameFaultKind::CutAfter, .. } => &[ExerciseFault::LostResponse],
@@ -20,10 +22,12 @@ pub(crate) fn kinds_of(action: &UserAction) -> &'static [ExerciseFault] {
         UserAction::Control(control) => match control {
             Control::Client { command: ClientCommand::Crash, .. } => &[ExerciseFault::Crash],
             Control::Client { command: ClientCommand::Close, .. } => &[ExerciseFault::Shutdown],
+            // A hang is injected by making the processing of one record slow.
             Control::ProcessingTime { .. } => &[ExerciseFault::Hang],
             Control::AddInstance { .. } => &[ExerciseFault::Rebalance],
             Control::Java { fault: JavaFault::Throw | JavaFault::ThrowOnce, .. } => &[ExerciseFault::Throw],
             Control::Java { fault: JavaFault::Pause, .. } => &[ExerciseFault::Pause],
+            // A failover begins by isolating the followers, so that they fall behind.
             Control::Node { command: NodeCommand::Isolate, .. } => &[ExerciseFault::Failover],
             Control::Node { command: NodeCommand::Kill, .. } => &[ExerciseFault::Outage, ExerciseFault::Expiry],
             _ => &[],

@@ -1,15 +1,6 @@
 //! Checks a reader's program for an exercise. It judges what the program does, and never reads its source.
 //!
-//! The checker runs the program many times in the simulator, with different faults, and evaluates the exercise's
-//! requirements after each run. A *step* is something that the program does which a fault can interrupt, such as a
-//! send or a commit. A *point* is a fault at a step. A *trial* is one run. A *round* is a run without faults, followed
-//! by the runs with faults at its steps.
-//!
-//! An exercise has one or more *data sets*, each with other input records. A check has one round for each data set. A
-//! program with threads gets one more with another schedule, and one that searches for data races. A program that
-//! commits automatically gets one with earlier commits. A consumer's last round has a backlog of records. Every limit
-//! is a count, so the verdict is the same on every machine. A check that finds no mistake, but has been unable to try
-//! something, is *incomplete*.
+//! [`Checker`] explains how a check proceeds.
 //!
 //! | file | contents |
 //! |---|---|
@@ -18,12 +9,12 @@
 //! | `points` | where faults are injected |
 //! | `pairs` | which runs have two faults |
 //! | `trial` | one run: its faults, restarts and end |
-//! | `frame_faults` | its faults of requests and responses |
+//! | `frame_faults` | the faults of requests and responses |
 //! | `step`, `process`, `trace` | the program's steps, and what requirements measure of them |
 //! | `history`, `history_text` | what has happened to a record, as a log and in sentences |
 //! | `requirements` | which requirement a run does not meet |
 //! | `failure`, `fault_text` | a failing run, in words and as a journal |
-//! | `linked_faults` | the kinds of fault in an earlier release's link |
+//! | `linked_faults` | the kinds of fault in a share link that does not list them |
 //! | `verdict` | what was tried, and the result |
 
 mod backlog;
@@ -47,7 +38,7 @@ mod verdict;
 
 pub(crate) use self::failure::Failure;
 use self::round::{Round, RoundKind};
-use self::trial::{Problem, Status};
+use self::trial::{Problem, TrialStatus};
 use self::verdict::RunCounts;
 pub(crate) use self::verdict::{Verdict, checked_with, faults};
 use crate::basics::message::Message;
@@ -63,8 +54,27 @@ pub(crate) enum CheckError {
     Run(RunError),
 }
 
+/// Runs a program many times in the simulator, with different faults, and evaluates the exercise's requirements after
+/// each run.
+///
+/// [`Checker::new`] compiles the program. Then call [`Checker::work`] until it returns a [`Verdict`]. Between two
+/// calls, `progress` and `survived` tell how far the check has got.
+///
+/// A *step* is something that the program does which a fault can interrupt, such as a send or a commit. A *point* is a
+/// fault at a step. A *trial* is one run. A *round* is a run without faults, followed by the runs with faults at its
+/// steps. A check has these rounds, in this order:
+///
+/// 1. One for each of the exercise's *data sets*, which differ in their input records.
+/// 2. For a program with threads, one with another schedule.
+/// 3. For a program that commits automatically, one with earlier commits.
+/// 4. For a program with threads, one that searches for data races.
+/// 5. For a consumer, one with a backlog of records.
+///
+/// The first failing run ends the check. Every limit is a count, so the verdict is the same on every machine. A check
+/// that finds no mistake, but has been unable to try something, is *incomplete*.
 pub(crate) struct Checker {
-    /// The data sets, with the reader's program in place of the starter.
+    /// The data sets, with the reader's program in place of the *starter*, which is the code that the exercise begins
+    /// with.
     data_sets: Vec<DataSet>,
     round: Round,
     /// The round with a backlog, which runs last. It is prepared during the round of the last data set.
@@ -76,7 +86,8 @@ pub(crate) struct Checker {
     runs: RunCounts,
     /// Whether the program has run its own code in a thread other than `main`.
     is_threaded: bool,
-    /// The round with earlier automatic commits, if the program has such commits and a fault makes their moment matter.
+    /// The round with earlier automatic commits. It is needed if the program has such commits, and the exercise has a
+    /// fault that ends a process between a commit and the processing of its records.
     auto_commit_round: Option<RoundKind>,
     /// The first run that has made the check incomplete.
     incomplete: Option<Failure>,
@@ -136,15 +147,15 @@ impl Checker {
     /// Simulates until there is a verdict, or until `should_pause`, which is called before each event, returns true.
     pub(crate) fn work(&mut self, should_pause: &mut dyn FnMut() -> bool) -> Result<Option<Verdict>, RunError> {
         while !should_pause() {
-            // Generating scheduled Java code counts as a unit of work, so check for a pause after it.
+            // The program's bytecode is generated first, in short slices. Each counts as a unit of work.
             if generate_scheduled() {
                 continue;
             }
 
             let problem = match self.round.advance() {
-                Status::Running => continue,
-                Status::Failed(problem) => Some(problem),
-                Status::Passed => None,
+                TrialStatus::Running => continue,
+                TrialStatus::Failed(problem) => Some(problem),
+                TrialStatus::Passed => None,
             };
 
             let trial = &self.round.trial;

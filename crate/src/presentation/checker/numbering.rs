@@ -16,7 +16,8 @@ const WORDS_MAX: usize = 50;
 pub(super) struct Numbering {
     /// The index of the word that identifies a value.
     word: usize,
-    /// The width to which a number is padded. No original is wider, so no copy equals an original or another copy.
+    /// The width to which an original's number is padded, before the copy's number is put in front: with 3, copy 1 of
+    /// `7` is `1007`. No original is wider, so no copy equals an original or another copy.
     digits: usize,
 }
 
@@ -29,12 +30,14 @@ impl Numbering {
         Numbering { word, digits: widths.fold(DIGITS_MIN, usize::max) }
     }
 
-    /// The numbering of values with another format, in which the same number gets the same copies.
+    /// The numbering of related values with another format, such as keys or outputs. It finds their own identifying
+    /// word, but keeps this padding, so that related values still match in each copy. For example, if `order-7` becomes
+    /// `order-10007` because the padding is 4, then `eu-invoice-7` becomes `eu-invoice-10007`.
     pub(crate) fn for_others(self, values: &[&[u8]]) -> Numbering {
         Numbering { word: identifying_word(values), ..self }
     }
 
-    /// `copy` counts from 1, and is below 256.
+    /// The copy of `value` with the number `copy`, which counts from 1 and is below 256.
     pub(crate) fn apply(self, value: &[u8], copy: usize) -> Vec<u8> {
         let mut bytes = value.to_vec();
         // Binary data keeps its length. This adds `256 * copy` to a big-endian integer.
@@ -60,7 +63,8 @@ fn is_binary(value: &[u8]) -> bool {
     str::from_utf8(value).is_err() || value.contains(&0)
 }
 
-/// The index of the first word that differs between the most values. A word with a number wins a tie.
+/// The index of the word that has the most distinct forms among the values: 1 for `order-7` and `order-8`. In a tie, a
+/// word that ends in a number wins, and then the first.
 fn identifying_word(values: &[&[u8]]) -> usize {
     let word_count = values.iter().map(|value| words(value).count()).max().unwrap_or(0);
     let rank = |index: &usize| {

@@ -1,10 +1,10 @@
 //! Chooses the runs with two faults. There are too many pairs to try them all.
 //!
 //! A *point* is a fault at a step of the program. Once a run with one point has passed, each later point of that run is
-//! a candidate for the second fault. [`Point::run`] has the steps of the run in which a point was found. For a first
-//! fault that is the run without faults, and for a second fault it is the run with only the first.
+//! a candidate for the second fault. [`FaultPoint::run`] has the steps of the run in which a point was found. For a
+//! first fault that is the run without faults, and for a second fault it is the run with only the first.
 //!
-//! A round tries two sorts of pairs, in this order:
+//! A *round* is all the runs with one set of input records. It tries two sorts of pairs, in this order:
 //!
 //! 1. Up to `PAIRS_MAX` *sampled* pairs: first those that are known to find mistakes, then random ones.
 //! 2. A few *following crashes*. Each is a fault, and then a crash at a moment when the program has committed a record
@@ -12,7 +12,7 @@
 
 use std::sync::Arc;
 
-use super::points::{POINTS_MAX, Point, Variation, points};
+use super::points::{FaultPoint, POINTS_MAX, Variation, points};
 use super::step::{Step, StepKind};
 use crate::protocol::node::Rng;
 use crate::simulator::experiment::exercise::ExerciseFault;
@@ -28,10 +28,12 @@ const EVENTS_MAX: u64 = 50_000;
 /// How many following crashes each kind of first fault gets, in addition to the other pairs.
 const FOLLOWING_CRASHES_MAX: usize = 4;
 
-/// A situation in which an exception or a rejection finds mistakes that it does not find alone. One pair tries each.
+/// A situation in which the second fault finds mistakes that it does not find alone. That fault is an exception from
+/// the program's processing (`Throw`), or a broker's rejection of a record (`Reject`). One pair tries each situation.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Situation {
-    /// The second fault is at a step that the program takes only after the first.
+    /// The second fault is at a step that the program takes only after the first, such as a send to a dead-letter
+    /// topic.
     InErrorHandler { first: ExerciseFault, second: ExerciseFault, line: Option<u32> },
     /// Records have piled up during a crash, so one `poll` returns more of them than any without faults.
     InBacklog(ExerciseFault),
@@ -42,7 +44,7 @@ enum Situation {
 impl Situation {
     /// The situation of a pair, if it has one. `has_larger_poll` says whether one `poll` has returned more records in
     /// the run with `first` than any did without faults.
-    fn of(first: &Point, second: &Point, has_larger_poll: bool) -> Option<Situation> {
+    fn of(first: &FaultPoint, second: &FaultPoint, has_larger_poll: bool) -> Option<Situation> {
         if !matches!(second.fault, ExerciseFault::Throw | ExerciseFault::Reject) {
             return None;
         }
@@ -66,7 +68,8 @@ impl Situation {
 }
 
 /// Whether `step` is unlike every step of `run`. A Produce request is new if it writes to a topic that the run did not.
-/// Any other step is new if the run has none on the same source line, with the same database table or likewise none.
+/// Any other step is new if the run has none with both the same source line and the same database table. Steps that
+/// write to no table are compared by their lines alone.
 fn is_new(step: &Step, run: &[Step]) -> bool {
     if let StepKind::Produce { .. } = step.kind {
         let is_written = |topic| {
@@ -83,21 +86,21 @@ fn is_new(step: &Step, run: &[Step]) -> bool {
 
 /// A fault that has passed alone.
 struct Single {
-    point: Point,
+    point: FaultPoint,
     /// The points that come after it, in the run in which it has passed.
     seconds: Vec<SecondFault>,
 }
 
 /// A candidate for the second fault of a pair.
 struct SecondFault {
-    point: Point,
+    point: FaultPoint,
     situation: Option<Situation>,
 }
 
 /// A fault, and the crash that is tried after it.
 struct FollowingCrash {
-    first: Point,
-    crash: Point,
+    first: FaultPoint,
+    crash: FaultPoint,
 }
 
 /// A candidate pair of faults.
@@ -148,10 +151,15 @@ impl Pairs {
     ///
     /// `points` are those of the run in which `first` has passed. `has_larger_poll` compares that run with the one
     /// without faults.
-    pub(crate) fn add_single(&mut self, first: &Point, points: impl Iterator<Item = Point>, has_larger_poll: bool) {
+    pub(crate) fn add_single(
+        &mut self,
+        first: &FaultPoint,
+        points: impl Iterator<Item = FaultPoint>,
+        has_larger_poll: bool,
+    ) {
         let is_repeatable = !first.fault.is_once_in_a_run();
-        let follows = |next: &Point| next.begins() > first.at && (is_repeatable || next.fault != first.fault);
-        let seconds = points.filter(Point::is_paired).filter(follows).map(|next| {
+        let follows = |next: &FaultPoint| next.begins() > first.at && (is_repeatable || next.fault != first.fault);
+        let seconds = points.filter(FaultPoint::is_paired).filter(follows).map(|next| {
             let situation = Situation::of(first, &next, has_larger_poll);
             SecondFault { point: next, situation }
         });
@@ -166,7 +174,7 @@ impl Pairs {
     /// After `first`, an error handler or a rebalance listener may have committed a record that is still being
     /// processed. The crash is placed at a step that works on such a record. If there is none, no pair is added, except
     /// for the first rebalance: it gets a crash after the next commit, or else at the end of the run.
-    pub(crate) fn add_following_crash(&mut self, first: &Point, steps: &Arc<[Step]>) {
+    pub(crate) fn add_following_crash(&mut self, first: &FaultPoint, steps: &Arc<[Step]>) {
         let is_same_kind = |pair: &&FollowingCrash| pair.first.fault == first.fault;
         let pairs_of_kind = self.following_crashes.iter().filter(is_same_kind).count();
         if pairs_of_kind == FOLLOWING_CRASHES_MAX {
@@ -191,7 +199,7 @@ impl Pairs {
     }
 
     /// The two points of the next run, or `None` after the last pair.
-    pub(crate) fn take_next(&mut self) -> Option<Vec<Point>> {
+    pub(crate) fn take_next(&mut self) -> Option<Vec<FaultPoint>> {
         if let Some(pair) = self.choose() {
             self.chosen.push(pair);
             let (first, second) = self.points_of(pair);
@@ -202,7 +210,7 @@ impl Pairs {
         Some(vec![first, crash])
     }
 
-    fn points_of(&self, pair: Pair) -> (&Point, &Point) {
+    fn points_of(&self, pair: Pair) -> (&FaultPoint, &FaultPoint) {
         let single = &self.singles[pair.single_index];
         (&single.point, &single.seconds[pair.second_index].point)
     }

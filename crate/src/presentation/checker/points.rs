@@ -5,6 +5,7 @@
 //! outside the process. So it is enough to try one crash right before each step.
 //!
 //! A kind of fault has its *usual* form at every step that it can affect. Some kinds also have a [`Variation`].
+//! `trial/faults.rs` has a table of what each kind does.
 
 use std::sync::Arc;
 
@@ -27,7 +28,8 @@ const EXPIRY_MARGIN: Duration = Duration::from_ms(10_000);
 /// A producer with a longer `delivery.timeout.ms` counts as one that never gives up.
 const DELIVERY_TIMEOUT_MAX: Duration = Duration::from_ms(900_000);
 
-/// The second form of a kind of fault, which is tried at only a few steps.
+/// A further form of a kind of fault, which is tried at only a few steps. An `Expiry` is the kind of fault that keeps a
+/// partition unavailable until a send expires.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Variation {
     /// A call throws only once, so its retry succeeds.
@@ -41,7 +43,7 @@ pub(super) enum Variation {
     /// The second instance of the program, which causes the rebalance, starts with the first. An instance that starts
     /// later would get no record that was waiting at the start.
     InstanceAtStart,
-    /// The retriable error lasts for `LONG_FAULT`.
+    /// The retriable error lasts for `LONG_FAULT`, which is a little over a minute.
     LongRetriableError,
     /// The followers are cut off until a send expires, so this also counts as an `Expiry`.
     LongFailover,
@@ -53,6 +55,7 @@ pub(super) enum Variation {
 }
 
 impl Variation {
+    /// The variation that a kind of fault always has. [`points_for_settings`] adds the other two.
     fn of(fault: ExerciseFault) -> Option<Variation> {
         Some(match fault {
             ExerciseFault::Throw => Variation::ThrowOnce,
@@ -77,7 +80,7 @@ impl Variation {
     }
 
     /// The variation's points, given all those of the usual form.
-    fn points(self, usual: &[Point]) -> Vec<Point> {
+    fn points(self, usual: &[FaultPoint]) -> Vec<FaultPoint> {
         let points = match self {
             Variation::ShutdownInCall => Vec::from_iter(late_in_call(usual)),
             Variation::InstanceAtStart => Vec::from_iter(at_start(usual)),
@@ -88,7 +91,7 @@ impl Variation {
         };
         points
             .into_iter()
-            .map(|point| Point { variation: Some(self), ..point })
+            .map(|point| FaultPoint { variation: Some(self), ..point })
             .collect()
     }
 }
@@ -101,7 +104,7 @@ pub(super) fn can_last_long(fault: ExerciseFault) -> bool {
 
 /// A fault, and the moment in a run at which it is injected.
 #[derive(Debug, Clone)]
-pub(super) struct Point {
+pub(super) struct FaultPoint {
     pub fault: ExerciseFault,
     pub variation: Option<Variation>,
     /// The instant of `step`. For a hang, an exception or a shutdown, that of the call of `handle`.
@@ -116,7 +119,7 @@ pub(super) struct Point {
     pub run: Arc<[Step]>,
 }
 
-impl Point {
+impl FaultPoint {
     /// The instant until which the run is the same as one without this fault.
     pub(crate) fn begins(&self) -> Instant {
         Instant(self.at.0.saturating_sub(LEAD.0 + 1))
@@ -184,12 +187,12 @@ impl Point {
 /// The points of one kind of fault in the order of their steps, followed by those of its variation.
 ///
 /// If there are more than `limit` steps for the fault, they are sampled evenly.
-pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) -> Vec<Point> {
+pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) -> Vec<FaultPoint> {
     let point_at = |at, owner, step| {
         let previous = steps
             .iter()
             .rfind(|earlier| earlier.owner == owner && earlier.at < at);
-        Point { fault, variation: None, at, owner, step, previous: previous.cloned(), run: Arc::clone(steps) }
+        FaultPoint { fault, variation: None, at, owner, step, previous: previous.cloned(), run: Arc::clone(steps) }
     };
 
     let mut usual = Vec::new();
@@ -214,10 +217,14 @@ pub(super) fn points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) ->
     points
 }
 
-/// The points of the variations that depend on the settings of the program's clients. `points` are the others.
-pub(super) fn points_for_settings(points: &[Point], trace: &ProgramTrace) -> Vec<Point> {
+/// The points of the variations that depend on the settings of the program's clients. `points` are all the others.
+///
+/// `UntilExpiry` extends the outages of an exercise that has no expiries. It extends the expiries if the program's
+/// `delivery.timeout.ms` outlasts them. `ClientsResumeFirst` is for a program that has `group.protocol=consumer` and
+/// commits offsets in transactions.
+pub(super) fn points_for_settings(points: &[FaultPoint], trace: &ProgramTrace) -> Vec<FaultPoint> {
     let usual = |fault| {
-        let is_usual = |point: &&Point| point.fault == fault && point.variation.is_none();
+        let is_usual = |point: &&FaultPoint| point.fault == fault && point.variation.is_none();
         Vec::from_iter(points.iter().filter(is_usual).cloned())
     };
 
@@ -250,7 +257,7 @@ fn can_affect(fault: ExerciseFault, step: &Step, run: &[Step]) -> bool {
         // An invalid record would have been rejected the first time.
         (ExerciseFault::Reject, StepKind::Produce { .. }) if is_resend(step, run) => false,
         (ExerciseFault::Slow, StepKind::Produce { has_response: false, .. }) => false,
-        // A failing call changes nothing, so only a shutdown during it is of interest.
+        // A call that throws an injected exception changes nothing, so only a shutdown during it is of interest.
         (_, StepKind::Fail) => fault == ExerciseFault::Shutdown,
         // A step that is a request gets the faults that apply to its API. The remaining arms are for other steps.
         (_, kind) if let Some(api) = kind.api() => fault.apis().contains(&api),
@@ -270,7 +277,7 @@ fn is_resend(request: &Step, run: &[Step]) -> bool {
     })
 }
 
-/// The [`Point::at`] of this fault at this step.
+/// The [`FaultPoint::at`] of this fault at this step.
 fn instant_of(fault: ExerciseFault, step: &Step) -> Instant {
     match (fault, &step.kind) {
         (ExerciseFault::Hang | ExerciseFault::Throw | ExerciseFault::Shutdown, StepKind::Handle { called_at }) => {
@@ -286,7 +293,7 @@ fn right_after(event: Instant) -> Instant {
 }
 
 /// An even sample of at most `limit` points.
-pub(super) fn sample(points: &[Point], limit: usize) -> Vec<Point> {
+pub(super) fn sample(points: &[FaultPoint], limit: usize) -> Vec<FaultPoint> {
     let kept = spread(points.len(), limit);
     points
         .iter()
@@ -296,8 +303,9 @@ pub(super) fn sample(points: &[Point], limit: usize) -> Vec<Point> {
         .collect()
 }
 
-/// The points whose Produce request is the first to write to some topic.
-fn first_of_each_topic(points: &[Point]) -> Vec<Point> {
+/// One point for each topic: the earliest whose Produce request writes to it. A point stands for only one topic, even
+/// if its request has several.
+fn first_of_each_topic(points: &[FaultPoint]) -> Vec<FaultPoint> {
     let mut covered_topics = BTreeSet::new();
     let mut firsts = Vec::new();
     for point in points {
@@ -311,8 +319,8 @@ fn first_of_each_topic(points: &[Point]) -> Vec<Point> {
 }
 
 /// The first few points whose steps are calls of the program, and not requests of its clients.
-fn first_calls(points: &[Point]) -> Vec<Point> {
-    let is_call = |point: &&Point| point.step.as_ref().is_some_and(|step| step.kind.api().is_none());
+fn first_calls(points: &[FaultPoint]) -> Vec<FaultPoint> {
+    let is_call = |point: &&FaultPoint| point.step.as_ref().is_some_and(|step| step.kind.api().is_none());
     points
         .iter()
         .filter(is_call)
@@ -322,21 +330,21 @@ fn first_calls(points: &[Point]) -> Vec<Point> {
 }
 
 /// A point right after the start of the process that has the first of these points.
-fn at_start(points: &[Point]) -> Option<Point> {
+fn at_start(points: &[FaultPoint]) -> Option<FaultPoint> {
     let first = points.first()?;
-    Some(Point { at: right_after(first.step.as_ref()?.started_at), step: None, previous: None, ..first.clone() })
+    Some(FaultPoint { at: right_after(first.step.as_ref()?.started_at), step: None, previous: None, ..first.clone() })
 }
 
 /// A point two thirds into the first successful call of `handle` that takes any time. If the run has a failing call,
 /// only the calls after it are considered.
-fn late_in_call(points: &[Point]) -> Option<Point> {
-    let first_considered = points.iter().position(Point::is_in_failing_call).unwrap_or(0);
+fn late_in_call(points: &[FaultPoint]) -> Option<FaultPoint> {
+    let first_considered = points.iter().position(FaultPoint::is_in_failing_call).unwrap_or(0);
     for point in &points[first_considered..] {
         let Some(Step { kind: StepKind::Handle { called_at }, at: returned_at, .. }) = &point.step else { continue };
         let two_thirds = Duration(returned_at.since(*called_at).0 / 3 * 2);
         let at = *called_at + two_thirds;
         if at > *called_at {
-            return Some(Point { at, ..point.clone() });
+            return Some(FaultPoint { at, ..point.clone() });
         }
     }
     None

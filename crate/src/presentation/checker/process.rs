@@ -1,7 +1,9 @@
 //! What the checker knows of one process of the program under test, since that process last started.
 //!
 //! `trace` updates a [`Process`] at each event. The process makes [`Step`]s from its calls and requests, because only
-//! it knows which records a commit or a transaction covers.
+//! it knows which records a commit or a transaction covers. A *step* is something that the program does which a fault
+//! can interrupt, and its *items* are the record values or database keys that it concerns. `handle` is the method that
+//! an exercise supplies for processing a record.
 
 use super::history::Record;
 use super::step::{Step, StepKind, text_of};
@@ -19,8 +21,8 @@ pub(super) struct Process {
     pub has_lost_main: bool,
     /// A call has thrown. The process may now stop polling and exit, so the time between polls is no longer measured.
     pub has_failed: bool,
-    /// The process has had a shutdown signal. This is remembered here, because a `Lifecycle` forgets the signal when
-    /// its process exits.
+    /// The process has had a shutdown signal. This is remembered here, because the interpreter forgets the signal when
+    /// the process exits.
     pub is_stopping: bool,
 
     /// The polled records, each once.
@@ -41,7 +43,7 @@ pub(super) struct Process {
 
     /// The calls of `handle` that have not returned yet. A step's instant is when its call will return.
     pub handling: Vec<(Record, Step)>,
-    /// The sends, commits and ends of transactions that have no result yet.
+    /// The calls that have no result yet: sends, offset commits, and commits or aborts of transactions.
     pub pending_calls: Vec<(CallId, Step)>,
     /// The values that were sent in the open Kafka transaction.
     pub in_transaction: Vec<String>,

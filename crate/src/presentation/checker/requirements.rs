@@ -21,7 +21,7 @@ pub(super) enum Unmet {
         item: String,
         /// The items whose history explains the violation.
         subjects: Vec<String>,
-        /// The call to point to: the one that reached the measured number, or the last commit.
+        /// The program's call that the report points to: the one that reached the measured number, or the last commit.
         call: Option<Call>,
     },
     /// A partition that a requirement reads has no running leader.
@@ -147,7 +147,8 @@ impl RunState<'_> {
         Ok(None)
     }
 
-    /// Collects the items from all the sources that a requirement names.
+    /// Collects the items from all the sources that a requirement names: listed values, the values in topics, the keys
+    /// in tables, the values that the program has processed, and those of its acknowledged sends.
     fn items(&self, Items { values, topics, tables, handled, acknowledged }: &Items) -> ReadResult<Vec<String>> {
         let measures = self.lab.programs().measures();
 
@@ -175,7 +176,7 @@ impl RunState<'_> {
     }
 
     /// What a `read_committed` consumer gets, partition by partition.
-    fn read(&self, topic: &str) -> ReadResult<Vec<Stored>> {
+    fn read(&self, topic: &str) -> ReadResult<Vec<StoredRecord>> {
         let partitions = self
             .lab
             .topics()
@@ -188,7 +189,7 @@ impl RunState<'_> {
             let name = TopicPartition { topic: topic.to_owned(), partition };
             let Some(leader) = self.running_leader(&name) else { return Err(name) };
 
-            let mut add = |record: crate::protocol::record::Record<'_>| all.push(Stored::new(&name, &record));
+            let mut add = |record: crate::protocol::record::Record<'_>| all.push(StoredRecord::new(&name, &record));
             ReplicaLog::read_committed(self.lab, &name, leader, &mut add).ok_or(name)?;
         }
         Ok(all)
@@ -221,7 +222,7 @@ impl RunState<'_> {
 }
 
 /// A record in a topic, with the parts that a copy must keep.
-pub(super) struct Stored {
+pub(super) struct StoredRecord {
     pub record: Record,
     pub key: Option<Vec<u8>>,
     /// The value's bytes. `record` has them as text.
@@ -229,12 +230,12 @@ pub(super) struct Stored {
     pub headers: Vec<(Vec<u8>, Option<Vec<u8>>)>,
 }
 
-impl Stored {
-    fn new(partition: &TopicPartition, record: &crate::protocol::record::Record<'_>) -> Stored {
+impl StoredRecord {
+    fn new(partition: &TopicPartition, record: &crate::protocol::record::Record<'_>) -> StoredRecord {
         let headers = record
             .headers()
             .map(|(key, value)| (key.to_vec(), value.map(<[u8]>::to_vec)));
-        Stored {
+        StoredRecord {
             record: Record { partition: partition.clone(), offset: record.offset, value: text_of(record.value) },
             key: record.key.map(<[u8]>::to_vec),
             value: record.value.map(<[u8]>::to_vec),
@@ -242,7 +243,8 @@ impl Stored {
         }
     }
 
-    fn is_copy_of(&self, original: &Stored) -> bool {
+    /// Whether this record has the original's key, value and headers. It may have further headers.
+    fn is_copy_of(&self, original: &StoredRecord) -> bool {
         self.record.value == original.record.value
             && self.key == original.key
             && original.headers.iter().all(|header| self.headers.contains(header))
@@ -250,7 +252,7 @@ impl Stored {
 }
 
 /// The records of all the experiment's topics that can be read.
-pub(super) fn stored_records(lab: &Lab, trace: &ProgramTrace) -> Vec<Stored> {
+pub(super) fn stored_records(lab: &Lab, trace: &ProgramTrace) -> Vec<StoredRecord> {
     let state = RunState { lab, trace };
     let topics = lab.experiment().topics.iter();
     topics
@@ -272,8 +274,8 @@ fn first_duplicate(items: &[String]) -> Option<String> {
     Some(items[index].clone())
 }
 
-/// The first item that is missing from `records`, has copies in several partitions, or does not come after the previous
-/// item in the same partition.
+/// The first item that is out of order. Each item must be in `records`, with all its copies in one partition. That must
+/// be the previous item's partition, and its first copy must not come before the previous item's.
 fn first_out_of_order(items: Vec<String>, records: &[Record]) -> Option<String> {
     let mut previous: Option<&Record> = None;
     for item in items {

@@ -1,4 +1,5 @@
-//! A *round*: the runs with one data set, and one timing of threads and automatic commits.
+//! A *round*: the runs with one *data set*, which is one of an exercise's inputs, and one timing of threads and
+//! automatic commits. A *step* is something that the program does which a fault can interrupt, such as a send.
 //!
 //! A round has three phases. The number of faults in its current run tells which [`Phase`] it is in.
 //!
@@ -15,12 +16,12 @@
 
 use std::sync::Arc;
 
-use super::history::History;
+use super::history::IncidentLog;
 use super::pairs::Pairs;
-use super::points::{POINTS_MAX, Point, points, points_for_settings, sample};
+use super::points::{FaultPoint, POINTS_MAX, points, points_for_settings, sample};
 use super::requirements::first_unmet;
 use super::step::Step;
-use super::trial::{Gap, Problem, Status, Trial};
+use super::trial::{CoverageGap, Problem, Trial, TrialStatus};
 use crate::basics::sorting::SharedSort;
 use crate::lab::simulation::Lab;
 use crate::presentation::history::error::RunError;
@@ -29,9 +30,9 @@ use crate::simulator::experiment::exercise::{DataSet, Exercise, ExerciseFault, R
 use crate::simulator::experiment::{Experiment, JavaFault, KnobValue};
 use crate::simulator::sim::NoTrace;
 
-/// How many points a short kind of fault has in a later round.
+/// How many points a kind of fault has in each round after the first, if the fault is over at once, as a crash is.
 const LATER_POINTS_MAX: usize = 9;
-/// How many points a long kind of fault has in a later round.
+/// The same for a fault that lasts, such as an outage. Its runs take longer to simulate.
 const LATER_LONG_POINTS_MAX: usize = 3;
 const BACKLOG_CRASHES_MAX: usize = 3;
 /// How many points of each kind of fault are tried before the others. Most programs that fail with a kind of fault do
@@ -54,9 +55,9 @@ pub(super) enum RoundKind {
     DueAutoCommit,
     /// Like `DueAutoCommit`, for `group.protocol=consumer`. The commit then includes the records of the same poll.
     RacingAutoCommit,
-    /// The program's threads are held inside the collections that they share.
+    /// Searches for data races, by holding each of the program's threads inside the collections that they share.
     Races,
-    /// Some programs commit too early only after many records, or after some time.
+    /// Sends many more records, because some programs commit too early only after many records, or after some time.
     Backlog,
 }
 
@@ -72,15 +73,18 @@ impl RoundKind {
     }
 
     /// The points of one kind of fault that a round of this kind tries.
-    fn points(self, fault: ExerciseFault, steps: &Arc<[Step]>) -> Vec<Point> {
+    fn points(self, fault: ExerciseFault, steps: &Arc<[Step]>) -> Vec<FaultPoint> {
         match (self, fault) {
             (RoundKind::DueAutoCommit | RoundKind::RacingAutoCommit, ExerciseFault::Crash) => {
                 let crashes = points(fault, steps, POINTS_MAX).into_iter();
-                crashes.filter(Point::follows_commit).take(LATER_POINTS_MAX).collect()
+                crashes
+                    .filter(FaultPoint::follows_commit)
+                    .take(LATER_POINTS_MAX)
+                    .collect()
             }
             (RoundKind::Backlog, ExerciseFault::Crash) => {
                 let mut crashes = points(fault, steps, usize::MAX);
-                crashes.retain(Point::is_after_its_commit);
+                crashes.retain(FaultPoint::is_after_its_commit);
                 sample(&crashes, BACKLOG_CRASHES_MAX)
             }
             // These two also end a process in the middle of a poll's records.
@@ -128,8 +132,8 @@ pub(super) struct Round {
     /// The current run. Its `points` are its faults.
     pub trial: Trial,
     /// The history of the run without faults, once it has passed.
-    pub baseline: History,
-    /// Whether the backlog is exempt from a requirement that applies to runs with a crash.
+    pub baseline: IncidentLog,
+    /// Whether `drop_unmet_requirements` has dropped a requirement that a run with a crash would have had to meet.
     has_dropped_requirement: bool,
     /// Whether the program has exited in the run without faults.
     exits: bool,
@@ -138,7 +142,7 @@ pub(super) struct Round {
     /// The keyframes of the run without faults, oldest first.
     keyframes: Vec<Trial>,
     /// The single faults that are still to be tried, the next one last.
-    untried: Vec<Point>,
+    untried: Vec<FaultPoint>,
     pairs: Pairs,
 }
 
@@ -182,7 +186,7 @@ impl Round {
         Round {
             pairs: Pairs::new(Rng::new(experiment.seed).fork("checker")),
             keyframes: vec![trial.clone()],
-            baseline: History::default(),
+            baseline: IncidentLog::default(),
             has_dropped_requirement: false,
             exits: false,
             largest_poll: 0,
@@ -228,7 +232,7 @@ impl Round {
     }
 
     /// Advances the current run. In the run without faults, a new step can get a keyframe.
-    pub(crate) fn advance(&mut self) -> Status {
+    pub(crate) fn advance(&mut self) -> TrialStatus {
         self.pairs.count_event();
         let steps_before = self.trial.trace.steps.len();
         let status = self.trial.advance();
@@ -240,20 +244,20 @@ impl Round {
         }
 
         match status {
-            Status::Running => Status::Running,
-            Status::Failed(race @ Problem::Race(_)) => Status::Failed(race),
-            _ if self.kind == RoundKind::Races => Status::Passed,
-            Status::Failed(problem) => Status::Failed(self.trial.reported(problem)),
-            Status::Passed => self
+            TrialStatus::Running => TrialStatus::Running,
+            TrialStatus::Failed(race @ Problem::Race(_)) => TrialStatus::Failed(race),
+            _ if self.kind == RoundKind::Races => TrialStatus::Passed,
+            TrialStatus::Failed(problem) => TrialStatus::Failed(self.trial.reported(problem)),
+            TrialStatus::Passed => self
                 .gap()
-                .map_or(Status::Passed, |gap| Status::Failed(Problem::Incomplete(gap))),
+                .map_or(TrialStatus::Passed, |gap| TrialStatus::Failed(Problem::Incomplete(gap))),
         }
     }
 
-    /// What the current run, which has passed, leaves untried. Requirements are dropped only after the backlog's run
-    /// without faults, and each later run of that round has a crash after an early commit.
-    fn gap(&self) -> Option<Gap> {
-        if self.has_dropped_requirement { Some(Gap::UnjudgedBacklog) } else { self.trial.gap() }
+    /// What the current run, which has passed, leaves untried. Once a requirement has been dropped, every further run
+    /// is a gap: it has a crash after an early commit, and that requirement might have shown the mistake.
+    fn gap(&self) -> Option<CoverageGap> {
+        if self.has_dropped_requirement { Some(CoverageGap::UnjudgedBacklog) } else { self.trial.gap() }
     }
 
     /// Drops the requirements that the backlog violates even without a fault. Those hold only for the data set's own
@@ -292,7 +296,7 @@ impl Round {
     }
 
     /// The faults of the next run, the earlier one first. All single faults come before the pairs.
-    fn take_next_faults(&mut self) -> Option<Vec<Point>> {
+    fn take_next_faults(&mut self) -> Option<Vec<FaultPoint>> {
         match self.untried.pop() {
             Some(point) => Some(vec![point]),
             None => self.pairs.take_next(),
@@ -300,7 +304,7 @@ impl Round {
     }
 
     /// The last keyframe before the point's fault begins, or else the round's first keyframe.
-    fn keyframe_before(&self, point: &Point) -> &Trial {
+    fn keyframe_before(&self, point: &FaultPoint) -> &Trial {
         let earlier_count = self
             .keyframes
             .partition_point(|keyframe| keyframe.now() < point.begins());
@@ -308,7 +312,7 @@ impl Round {
     }
 
     /// The points of all the exercise's kinds of fault, among the steps of the current run.
-    fn injectable_points(&self, steps: &Arc<[Step]>) -> Vec<Point> {
+    fn injectable_points(&self, steps: &Arc<[Step]>) -> Vec<FaultPoint> {
         let all = self
             .exercise
             .faults
@@ -360,7 +364,7 @@ impl Round {
 ///
 /// The kinds in `first_faults` come first, in that order. Of the other kinds, the first `EARLY_POINTS` of each come
 /// before the rest. Crashes find most mistakes, so all of them count as early.
-fn in_order_of_runs(points: Vec<Point>, first_faults: &[ExerciseFault]) -> Vec<Point> {
+fn in_order_of_runs(points: Vec<FaultPoint>, first_faults: &[ExerciseFault]) -> Vec<FaultPoint> {
     let kinds = points.chunk_by(|one, other| one.fault == other.fault);
     let mut numbered = Vec::from_iter(kinds.flat_map(|kind| kind.iter().enumerate()));
 

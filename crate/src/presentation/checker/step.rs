@@ -37,6 +37,7 @@ pub(super) struct Step {
 /// Identifies a request on the simulated network.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Request {
+    /// The effect that sent the request.
     pub write: WriteId,
     /// The broker's end of the connection.
     pub conn: ConnId,
@@ -55,14 +56,16 @@ pub(super) enum StepKind {
         value: Option<String>,
     },
     CommitDatabase,
-    /// A call that throws an injected exception. It changes nothing, and only the first one of a process is a step.
+    /// A call that throws an injected exception. It changes nothing, and is a step only if no earlier call of its
+    /// process has failed.
     Fail,
     /// A call of `send`.
     Send,
+    /// A Produce request.
     Produce {
         /// Whether the request has a batch with the sequence number 0.
         is_first: bool,
-        /// It is false with acks=0.
+        /// A request with acks=0 has no response.
         has_response: bool,
         partitions: Vec<(Uuid, i32)>,
     },

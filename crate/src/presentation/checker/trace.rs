@@ -1,5 +1,6 @@
-//! Observes the program under test, event by event. It records the program's steps (see `step`), its history, and the
-//! measurements that requirements limit, such as the longest time between two polls.
+//! Observes the program under test, event by event. It records the program's *steps*, which are the sends, commits and
+//! other changes that a fault can interrupt. It also records its history, and the measurements that requirements limit,
+//! such as the longest time between two polls.
 //!
 //! [`ProgramTrace::add`] reads three sources after each event:
 //!
@@ -11,7 +12,7 @@
 //! experiment's clients. `handle` is the method that an exercise supplies for processing a record, and `db` is its
 //! database.
 
-use super::history::{History, Incident, Record};
+use super::history::{Incident, IncidentLog, Record};
 use super::process::Process;
 use super::step::{Call, Request, Step, StepKind, text_of};
 use crate::kafka::client::{Client, StartCause};
@@ -56,8 +57,9 @@ pub(super) struct ProgramTrace {
     pub steps: Vec<Step>,
     /// Whether the run has had more steps than were recorded.
     pub has_unrecorded_steps: bool,
+    /// Whether the run gets a *backlog*, which is a large number of further records.
     pub has_backlog: bool,
-    pub history: History,
+    pub history: IncidentLog,
     /// The values for which `handle` has returned.
     pub handled: Vec<String>,
     /// The longest time from the return of a poll to the next poll.
@@ -72,7 +74,8 @@ pub(super) struct ProgramTrace {
     pub is_threaded: bool,
     /// Whether the program has had a consumer with `enable.auto.commit` and partitions, at one of its steps.
     pub commits_automatically: bool,
-    /// The same, for a consumer with `group.protocol=consumer`.
+    /// Like `commits_automatically`, for a consumer with `group.protocol=consumer`. Its automatic commit can include
+    /// the records that the same poll returns.
     pub has_racing_auto_commit: bool,
     /// Whether the program has had a consumer with `group.protocol=consumer`, at one of its steps.
     pub uses_consumer_protocol: bool,
@@ -211,7 +214,8 @@ impl ProgramTrace {
             self.measure_poll_gap(process, now);
         }
 
-        // A program whose thread is held has work left, so it must not count as quiet.
+        // A start or an end of the process is activity. So is a thread that the search for data races holds, because
+        // that thread has work left.
         if process.is_running != lifecycle.is_running || lifecycle.is_holding_thread {
             process.is_running = lifecycle.is_running;
             self.active_at = self.active_at.max(now);

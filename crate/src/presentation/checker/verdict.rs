@@ -1,9 +1,13 @@
 //! The result of a check, and its summary: how many runs with which faults were tried.
+//!
+//! A check runs a reader's program many times. A *point* is a fault at one step of the program. A *round* is a run
+//! without faults, followed by the runs with faults at its steps. A *data set* is one of the exercise's inputs. A check
+//! is *incomplete* if it has found no mistake, but was unable to try something.
 
 use serde::Serialize;
 
 use super::failure::Failure;
-use super::points::{Point, can_last_long};
+use super::points::{FaultPoint, can_last_long};
 use super::round::{Round, RoundKind};
 use crate::basics::message::{Message, message};
 use crate::simulator::experiment::KnobValue;
@@ -30,11 +34,12 @@ pub(crate) struct RunCounts {
     pub without_faults: usize,
     /// The number of runs with each single kind of fault, in the order in which the kinds were tried.
     pub single: Vec<(ExerciseFault, usize)>,
+    /// The number of runs with two faults.
     pub pairs: usize,
 }
 
 impl RunCounts {
-    pub(super) fn add(&mut self, points: &[Point]) {
+    pub(super) fn add(&mut self, points: &[FaultPoint]) {
         match points {
             [] => self.without_faults += 1,
             [point] => match self.single.iter_mut().find(|(fault, _)| *fault == point.fault) {

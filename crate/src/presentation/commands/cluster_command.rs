@@ -24,6 +24,7 @@ pub(crate) enum ClusterCommand {
         one: i32,
         other: i32,
     },
+    /// Prints a partition's leader.
     Leader {
         topic: String,
         partition: i32,
@@ -33,17 +34,23 @@ pub(crate) enum ClusterCommand {
         partition: i32,
         broker: i32,
     },
+    /// Adds a rule that applies a fault to requests, such as `cut-after api=Produce`.
     Inject {
         fault: String,
     },
+    /// Removes the injected fault with this id.
     Cancel {
         id: u32,
     },
+    /// Lists the injected faults.
     Faults,
+    /// Lists the clients' requests that match the filter.
     Requests {
         filter: String,
     },
+    /// Lists the problems that the clients' traffic proves, such as duplicate records.
     Findings,
+    /// Saves the run as an HTML file.
     SaveReport {
         file: String,
     },
@@ -129,7 +136,7 @@ fn verb_named(name: &str) -> Option<Verb> {
         Verb::Heal,
     ];
 
-    // `stop` means `shutdown`, as in `docker stop`. Earlier releases had that name, so it must keep working.
+    // `stop` means `shutdown`, as in `docker stop`.
     if name == "stop" {
         return Some(Verb::Shutdown);
     }

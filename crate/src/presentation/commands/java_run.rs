@@ -1,28 +1,21 @@
-//! Implements `steplog run` for Java files: it compiles them, builds an experiment with a cluster for them, simulates
-//! that, and decides what the command prints at the end and its exit status.
+//! Implements `steplog run` for the Java files that `java_files` has compiled. It builds an experiment with a cluster
+//! for them, simulates that, and decides the command's last lines and its exit status.
 //!
-//! A file may be a *fragment*: statements without a class, which can use names that it does not declare, such as
-//! `producer`. steplog then *supplies* a sample declaration for each such name.
-//!
-//! The steps are [`check_arguments`], [`compile_files`], [`JavaRun::new`] and [`JavaRun::simulate`]. To run on a real
-//! cluster, the caller drives the programs of [`JavaRun::load`] itself, and then calls [`JavaRun::conclude`]. Java
-//! files that are given together with an experiment file go from [`compile_files`] to [`client_listings`] instead.
+//! Call [`JavaRun::new`], and then [`JavaRun::simulate`]. To run on a real cluster, the caller drives the programs of
+//! [`JavaRun::load`] itself, and then calls [`JavaRun::conclude`].
 
 use std::sync::Arc;
 
-use super::input_kind::InputKind;
+use super::java_files::{CompiledFile, refuse_invented_data};
 use super::output::escape_controls;
 use crate::basics::message::{Language, Message, message};
 use crate::basics::ordered::{BTreeMap, BTreeSet};
 use crate::basics::sh::file_name;
-use crate::java::{CompileError, Source, Stream};
+use crate::java::Stream;
 use crate::lab::simulation::{Lab, RUN_MAX};
 use crate::presentation::history::error::RunError;
 use crate::protocol::node::{Duration, Instant, NewTopic};
-use crate::simulator::experiment::java::{ClientListing, Compilation, JavaCheck, first_line};
-use crate::simulator::experiment::reader::{
-    DEFAULT_SEED, FileError, NODES_MAX, PARTITIONS_MAX, check_new_topic_name, normalize,
-};
+use crate::simulator::experiment::reader::{DEFAULT_SEED, NODES_MAX, PARTITIONS_MAX, check_new_topic_name};
 use crate::simulator::experiment::{
     ADMIN, Cluster, Experiment, Focus, INITIAL_REBALANCE_DELAY_KEY, KAFKA_INITIAL_REBALANCE_DELAY, Links, Opening,
     Role, RunMode, ServerNode, Text,
@@ -41,148 +34,6 @@ const PROGRESS_EVENTS: u64 = 500_000;
 
 /// Receives what the programs print, as they print it.
 pub(crate) type Print<'a> = &'a mut dyn FnMut(Stream, &str);
-
-/// A file of the command line, compiled with the others whose classes it uses.
-pub(crate) struct CompiledFile {
-    path: String,
-    pub sources: Vec<Source>,
-    pub compilation: Arc<Compilation>,
-    /// The notes to print about the file, such as the names that steplog supplied to it.
-    notes: Vec<Message>,
-    /// The first supplied name whose sample a client can pass on to the cluster.
-    name_with_invented_data: Option<String>,
-}
-
-/// Fails if a supplied declaration has such a sample. On an existing cluster, a made-up name may be somebody else's
-/// topic or group, and a made-up offset or record would change real data.
-fn refuse_invented_data(files: &[CompiledFile]) -> Result<(), Message> {
-    for file in files {
-        if let Some(name) = &file.name_with_invented_data {
-            return Err(message!("run-java-invented-data", path = file.path, name));
-        }
-    }
-    Ok(())
-}
-
-/// Compiles each file, given as a path and a text. A fragment can use the declarations of the files before it. Each
-/// `main` gets the `arguments`.
-pub(crate) fn compile_files(
-    files: &[(String, String)],
-    arguments: &[String],
-) -> Result<Vec<CompiledFile>, Vec<FileError>> {
-    let no_setup = "";
-    let as_source =
-        |(path, text): &(String, String)| Source::new(file_name(path).to_owned(), &normalize(text), no_setup);
-    // The sources in the order of `files`.
-    let all_sources: Vec<Source> = files.iter().map(as_source).collect();
-
-    let mut compiled = Vec::new();
-    let mut errors = Vec::new();
-    for (index, (path, _)) in files.iter().enumerate() {
-        let check = check_file(&all_sources, index, arguments);
-        let notes = notes(&check, path);
-
-        // The check's own sources begin with the compiled file, and its errors have an index into them.
-        let sources = check.sources;
-        for CompileError { source: source_index, line, column, message, .. } in check.errors {
-            let is_in_compiled_file = source_index == 0;
-            let file_index = if is_in_compiled_file {
-                index
-            } else {
-                all_sources
-                    .iter()
-                    .position(|other| *other == sources[source_index])
-                    .unwrap_or(index)
-            };
-            let (file, _) = &files[file_index];
-            let error = FileError { file: file.clone(), line, column, message };
-            // A file is compiled again with each file that uses it, but its errors are reported once.
-            if !errors.contains(&error) {
-                errors.push(error);
-            }
-        }
-
-        if let Some(compilation) = check.compilation {
-            let sample = check.supplied.into_iter().find(|supplied| supplied.is_invented_data);
-            let name_with_invented_data = sample.map(|supplied| supplied.name);
-            compiled.push(CompiledFile { path: path.clone(), sources, compilation, notes, name_with_invented_data });
-        }
-    }
-
-    if errors.is_empty() { Ok(compiled) } else { Err(errors) }
-}
-
-/// Compiles the file at `index`, which may use the others.
-fn check_file(all_sources: &[Source], index: usize, arguments: &[String]) -> JavaCheck {
-    // Put the file to compile first, then the earlier files from the nearest one, then the later files. For the third
-    // of A, B, C and D, that gives C, B, A, D.
-    let mut ordered = all_sources.to_vec();
-    ordered[..=index].reverse();
-    ordered[0].arguments = arguments.to_vec();
-
-    let earlier_count = index;
-    JavaCheck::in_text(ordered, Some(earlier_count))
-}
-
-/// Prepares Java files that are run together with an experiment file. Each runnable file becomes the program of the
-/// client with the file's name, so `orders.java` replaces the program of `orders`. Also returns the files' notes.
-pub(crate) fn client_listings(files: Vec<CompiledFile>) -> Result<(Vec<ClientListing>, Vec<Message>), Message> {
-    let mut listings = Vec::<ClientListing>::new();
-    let mut notes = Vec::new();
-    for file in files.into_iter().filter(|file| file.compilation.can_run) {
-        let client = file_stem(&file.path).to_owned();
-        if listings.iter().any(|other| other.client == client) {
-            return Err(message!("run-java-file-twice", path = file_name(&file.path)));
-        }
-        listings.push(ClientListing { client, files: file.sources });
-        notes.extend(file.notes);
-    }
-    if listings.is_empty() { Err(message!("listing-none")) } else { Ok((listings, notes)) }
-}
-
-fn notes(check: &JavaCheck, file: &str) -> Vec<Message> {
-    let mut notes = Vec::new();
-    for supplied in &check.supplied {
-        notes.push(message!("fragment-supplied", file, name = supplied.name, code = first_line(&supplied.code)));
-    }
-    for setting in &check.settings {
-        notes.push(message!("fragment-setting", key = setting.key, value = setting.value, default = setting.default));
-    }
-    for note in check.notes.iter().chain(&check.mistakes) {
-        notes.push(Message::verbatim(file).with_detail(note));
-    }
-    notes
-}
-
-fn file_stem(path: &str) -> &str {
-    let name = file_name(path);
-    name.rsplit_once('.').map_or(name, |(stem, _)| stem)
-}
-
-/// Whether `path` is a Java file. A directory whose name ends in `.java` holds an experiment.
-pub(crate) fn is_java_file(path: &str, is_directory: bool) -> bool {
-    InputKind::of(path) == Some(InputKind::Java) && !is_directory
-}
-
-/// Checks a command line that has at least one Java file. `experiment_options` are the given options that apply only to
-/// experiment files, and so are errors here.
-pub(crate) fn check_arguments(paths: &[String], experiment_options: &[&str]) -> Result<(), Message> {
-    match experiment_options.first() {
-        Some(&"--time-limit") => return Err(message!("run-java-time-limit")),
-        Some(option) => return Err(message!("run-java-option-for-experiments", option)),
-        None => {}
-    }
-
-    for (index, path) in paths.iter().enumerate() {
-        if InputKind::of(path) != Some(InputKind::Java) {
-            return Err(message!("run-java-other-file", path));
-        } else if paths[..index].contains(path) {
-            return Err(message!("run-java-file-twice", path));
-        }
-    }
-
-    Ok(())
-}
 
 /// The options of `steplog run` that apply to Java files.
 #[derive(Debug)]
@@ -247,7 +98,7 @@ impl JavaOptions {
         Cluster { nodes, features: BTreeMap::new(), rules_off: Vec::new() }
     }
 
-    /// An experiment with these programs on that cluster. It has no faults, facts or texts.
+    /// An experiment with these programs on that cluster. It has no faults, expected results or texts.
     fn experiment(&self, mut clients: Vec<Client>, programs: Vec<Program>) -> Experiment {
         // The admin client creates the topics.
         if !self.topics.is_empty() {
@@ -289,6 +140,7 @@ struct Exit<'a> {
     name: &'a String,
     /// The exit code, or `None` if the shutdown hooks did not finish.
     code: Option<i32>,
+    /// Whether the program was still running at the `until` time, and exited on the Ctrl-C that it got then.
     is_stopped_by_until: bool,
 }
 
@@ -320,7 +172,8 @@ impl JavaRun {
                 tests.push(name.to_owned());
             }
 
-            // On an existing cluster, the usual `my-group` may be somebody else's.
+            // A program that uses steplog's sample settings would join `my-group`. On an existing cluster, that group
+            // may be somebody else's.
             let mut config = BTreeMap::new();
             if options.brokers.is_none() && compilation.takes_config() {
                 config.insert("group.id".to_owned(), format!("steplog-{:016x}", options.seed));
@@ -461,7 +314,7 @@ impl JavaRun {
         }
 
         for exit in exits {
-            // Being stopped by `until` is no failure, except for tests, which must finish before that.
+            // Getting Ctrl-C at the `until` time is no failure, except for tests, which must finish before that.
             if exit.is_stopped_by_until && !self.tests.contains(exit.name) {
                 continue;
             }

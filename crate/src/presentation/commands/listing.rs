@@ -1,5 +1,8 @@
 //! The output of `steplog list`. It has two layouts: a table with one line for each experiment, and paragraphs that fit
 //! into the width of a terminal.
+//!
+//! A *knob* is a choice that a lesson offers, and each choice of knobs gives one experiment. A [`Summary`] has only a
+//! lesson's texts and knobs, and is read without compiling the lesson.
 
 use unicode_width::UnicodeWidthStr;
 
@@ -35,7 +38,7 @@ pub(crate) struct Listing<'a> {
     pub summaries: Vec<Summary>,
     /// Compiles one of them by its name, which takes much longer than a search.
     pub compile: &'a dyn Fn(&str) -> Result<Lesson, Message>,
-    /// The text of `book/search.toml`.
+    /// The text of `book/search.toml`, which has the synonyms and keywords for the search.
     pub words_file: &'a str,
     pub language: Language,
 }

@@ -22,6 +22,7 @@ pub(crate) mod explanation;
 pub(crate) mod file_text;
 pub(crate) mod grade;
 pub(crate) mod input_kind;
+pub(crate) mod java_files;
 pub(crate) mod java_run;
 pub(crate) mod listing;
 pub(crate) mod new_lesson;

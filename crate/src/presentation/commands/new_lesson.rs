@@ -17,6 +17,7 @@ pub(crate) struct NewLesson<'a> {
     pub language: Language,
     pub template: &'a str,
     pub schema: &'a str,
+    /// The built-in experiments, among which `from` is looked up.
     pub catalog: Catalog<'a>,
 }
 

@@ -3,6 +3,9 @@
 //! The query is split into words, and each word with its synonyms is a *term*. A lesson gets a score for each term that
 //! it contains, which is higher in a heading than in its text, and higher for a rare term.
 //!
+//! For example, `acks ordering` has two terms. A lesson with both is listed, and then no lesson with only one of them
+//! is.
+//!
 //! The site has its own search, because it must work without the engine. Both read the synonyms, the ignored words and
 //! each lesson's keywords from `book/search.toml`.
 

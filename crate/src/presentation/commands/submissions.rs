@@ -20,11 +20,14 @@ pub(crate) struct Submission {
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub(crate) enum SubmissionContent {
+    /// The text of a Java file.
     Java(String),
     /// The file cannot be read, for this reason.
     Unreadable(String),
+    /// A file or folder whose name begins with a dot.
     Hidden,
     EmptyFolder,
+    /// A file that was found in a folder, and does not have the extension `.java`.
     Other,
 }
 

@@ -1,5 +1,8 @@
 //! What a reader can do to a run. Actions name their objects by meaning, never by event ordinal, so they can be
 //! replayed on another version of the engine.
+//!
+//! An action applies either *from the start*, so that the experiment runs again, or at the *position*, which is the
+//! point of the run that the reader looks at. An event's *ordinal* is its number in the run.
 
 use serde::{Deserialize, Serialize};
 
@@ -32,22 +35,23 @@ pub(crate) const ACTION_US_MAX: i64 = 6 * 3_600_000_000;
         | Control"#)
 )]
 #[serde(tag = "kind", rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum UserAction {
-    /// Chooses a knob's value, from the start.
+    /// Chooses the value of a knob, which is a choice that the lesson offers, from the start.
     Knob { name: String, value: String },
     /// Sets a configuration key, from the start.
     Setting { target: Target, key: String, value: String },
     /// Sets a client's configuration key, from the position on.
     Reconfigure { client: String, key: String, value: String },
-    /// Affects one frame: at the position if it is in flight, otherwise just after it was sent.
+    /// Affects one frame: at the position if it is in flight, otherwise just after it was sent. `frame` is a name such
+    /// as `producer.1.Produce_3.1`. `span_us` is the delay of a hold, or the time from a cut until the connection
+    /// closes.
     #[serde(rename_all = "camelCase")]
     FrameFault { frame: String, fault: FrameFaultKind, span_us: u64 },
     /// Makes a broker respond to one request with this error code, instead of handling it.
     FrameError { frame: String, code: i16 },
     /// Replaces the text of a client's Java program, from the start.
     Program { client: String, text: String },
-    /// Direct control, at the position. From then on the run has no end.
+    /// A direct command to the cluster, such as killing a broker, at the position. From then on the run has no end.
     #[serde(untagged)]
     Control(Control),
 }
@@ -56,16 +60,20 @@ pub enum UserAction {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum FrameFaultKind {
+    /// Delays the frame.
     Hold,
+    /// Cuts the connection, and loses the frame.
     CutBefore,
+    /// Delivers the frame, and then cuts the connection.
     CutAfter,
+    /// Delivers the frame twice.
     SendAgain,
 }
 
 impl FrameFaultKind {
-    /// It takes no alias, because `lost-response` is `cut-after` only on a request, and the frame may be a response.
+    /// The kind with this name. An alias is not accepted, because `lost-response` is `cut-after` only on a request, and
+    /// the frame may be a response.
     pub(crate) fn named(name: &str) -> Option<FrameFaultKind> {
         [Self::Hold, Self::CutBefore, Self::CutAfter, Self::SendAgain]
             .into_iter()
@@ -99,21 +107,21 @@ pub(crate) struct TimePosition {
     pub events: usize,
 }
 
-/// An action and where it was taken. Knobs and settings have the default position.
+/// An action and where it was taken. An action that applies from the start has the default position.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Entry {
+pub(crate) struct ActionEntry {
     pub position: TimePosition,
     pub action: UserAction,
 }
 
-impl Entry {
-    pub(crate) fn from_start(action: UserAction) -> Entry {
-        Entry { position: TimePosition::default(), action }
+impl ActionEntry {
+    pub(crate) fn from_start(action: UserAction) -> ActionEntry {
+        ActionEntry { position: TimePosition::default(), action }
     }
 }
 
 impl UserAction {
-    /// Whether it reruns the experiment, instead of acting at a position.
+    /// Whether the action reruns the experiment, instead of acting at a position.
     pub(crate) fn is_from_start(&self) -> bool {
         matches!(self, UserAction::Knob { .. } | UserAction::Setting { .. } | UserAction::Program { .. })
     }

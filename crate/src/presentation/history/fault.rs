@@ -1,20 +1,22 @@
-//! How each fault is shown. Its texts are in `www/src/messages/faults.ts`, by [`Verb`].
+//! How each fault is shown: in the sequence diagram, in an explanation, and as the status of its process. The page's
+//! texts are in `www/src/messages/faults.ts`, by [`Verb`].
 //!
 //! A new fault can reuse the kinds and the status of a similar one. It then has that fault's colour and importance,
 //! with its own texts.
 
 use serde::{Serialize, Serializer};
 
-use super::kinds::WhyKind;
 use super::status::Status;
+use super::why_kind::WhyKind;
 use crate::protocol::wire::ErrorCode;
 use crate::simulator::script::MarkKind;
 use crate::simulator::sim::{Fault, FrameAction, ProcessId, Verb};
 
 #[derive(Clone, Copy)]
 pub(crate) struct Appearance {
+    /// The kind of its mark, which is the symbol on a process's column in the sequence diagram.
     pub mark: MarkKind,
-    /// The kind of its link in an explanation. An action that ends a fault has none.
+    /// The kind of its step in the explanation of what happened to a record. A repair, such as a restart, has none.
     pub why: Option<WhyKind>,
     /// The status of its process once that is down. `None` if the fault does not end the process.
     pub status: Option<Status>,
@@ -28,6 +30,7 @@ impl Appearance {
             Verb::PowerCut => (MarkKind::PowerCut, Some(WhyKind::PowerCut), Some(Status::PowerCut)),
             Verb::DiskLost => (MarkKind::DiskLost, Some(WhyKind::DiskLost), Some(Status::DiskLost)),
             Verb::Restart => (MarkKind::Started, None, None),
+            // `Die` is a pause that ends in a kill.
             Verb::Pause if matches!(fault, Fault::Die { .. }) => (MarkKind::Dying, Some(WhyKind::Dying), None),
             Verb::Pause => (MarkKind::Dying, Some(WhyKind::Paused), None),
             Verb::Resume => (MarkKind::Continued, None, None),
@@ -61,17 +64,17 @@ pub(super) fn lane_process(fault: &Fault) -> Option<ProcessId> {
     }
 }
 
-/// A fault as a mark or a link shows it.
+/// A fault as a mark or a step of an explanation shows it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct FaultEvent {
     pub verb: Verb,
-    /// The span of a frame fault.
+    /// For a frame fault, the delay of a hold, or the time from a cut until the connection closes.
     pub ms: Option<u64>,
     /// The error that the fault injects.
     pub error: Option<NamedError>,
-    /// The second end of a link, if it has a lane.
+    /// For a link fault, the lane (the column of the sequence diagram) of the link's second end, if it has one.
     pub peer_lane: Option<usize>,
 }
 

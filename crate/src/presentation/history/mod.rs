@@ -5,25 +5,25 @@
 //!
 //! | part | contents |
 //! |---|---|
-//! | `unplayable`, `action` | a run's errors, and what a reader can do to it |
-//! | `status`, `kinds`, `fault` | the vocabulary of records, processes, marks and faults |
-//! | `state` | what a lab holds now: groups, transactions, logs and the database |
-//! | `recording` | the events, with the keyframes and actions that replay them |
-//! | `story` | the events as rows: lanes, frames, marks and records |
+//! | `error`, `action` | a run's errors, and what a reader can do to it |
+//! | `status`, `why_kind`, `fault` | the vocabulary of records, processes, marks and faults |
+//! | `state` | what the simulation holds now: groups, transactions, logs and the database |
+//! | `event_log` | the events, with the keyframes and actions that replay them |
+//! | `diagram` | the events as the rows of a sequence diagram: lanes, frames, marks and records |
 //! | `accumulated` | what only past events tell, such as the result of each send |
-//! | `run` | computes `recording`, `story` and `accumulated` one event at a time, and has a position in them |
+//! | `run` | computes `event_log`, `diagram` and `accumulated` one event at a time, and has a position in them |
 //! | `observer` | the logs and the consumers' progress at one position |
 //! | `why` | the causes of a record's state |
 
 pub(crate) mod accumulated;
 pub(crate) mod action;
+pub(crate) mod diagram;
 pub(crate) mod error;
+pub(crate) mod event_log;
 pub(crate) mod fault;
-pub(crate) mod kinds;
 pub(crate) mod observer;
-pub(crate) mod recording;
 pub(crate) mod run;
 pub(crate) mod state;
 pub(crate) mod status;
-pub(crate) mod story;
 pub(crate) mod why;
+pub(crate) mod why_kind;

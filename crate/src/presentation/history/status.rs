@@ -1,27 +1,31 @@
-//! The condition of a process, and of a record.
+//! The status of a process, and the label that the page puts on a record, such as lost or duplicate.
 
 use serde::Serialize;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Status {
     /// A client that has made no call yet.
     Idle,
     Running,
     Paused,
+    /// The process was killed, or has exited with an error.
     Crashed,
+    /// The node is down because its host lost power, and with it the unflushed data.
     PowerCut,
+    /// The node is down, and its disk was erased.
     DiskLost,
+    /// The node is down after a controlled shutdown.
     ShutDown,
+    /// The node has been started, and does not serve yet.
     Starting,
     /// A client after `close()`.
     Closed,
 }
 
 impl Status {
-    /// The value of `status()` in narration, and the name in the page.
+    /// The name in the page, and the value of `status()` in the expressions of a lesson's text.
     pub const fn name(self) -> &'static str {
         match self {
             Status::Idle => "idle",
@@ -40,7 +44,6 @@ impl Status {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum RecordMark {
     /// The record was acknowledged, and is not in the leader's log.
     Lost,
@@ -51,15 +54,16 @@ pub enum RecordMark {
     /// The record follows one that its producer sent later.
     Reordered,
     Aborted,
-    /// Its transaction has no marker yet.
+    /// The record's transaction has no marker yet.
     Open,
+    /// The offset has the control record that commits a transaction.
     CommitMarker,
     AbortMarker,
     /// The record was reported as failed, yet is in the log.
     Written,
     /// The record is below the committed offset, but was never processed.
     Skipped,
-    /// Compaction has removed the record at this offset. Its cell has no key, value or batch.
+    /// Compaction has removed the record at this offset, so the page has no key, value or batch to show.
     Compacted,
     /// A real client has fetched this offset before.
     FetchedAgain,

@@ -3,19 +3,24 @@
 //! A branch is one version of the run, defined by its journal of the reader's actions. An action in the past does not
 //! overwrite the current branch, but starts another, so the reader can return and compare.
 //!
-//! Knobs, settings and edited programs apply from the start of the run. All other actions are *timed*: they happen at
-//! the position, which is the point of the run that the reader is viewing. A journal without any action other than
-//! knobs is *scripted*, because its run is as the author wrote it. A lesson's narration belongs to its scripted run.
+//! A *knob* is a choice that the lesson offers. Knobs, settings and edited programs apply from the start of the run.
+//! All other actions are *timed*: they happen at the position, which is the point of the run that the reader is
+//! viewing. A journal without any action other than knobs is *scripted*, because its run is as the author wrote it. A
+//! lesson's narration belongs to its scripted run.
 //!
 //! A *live* run has no end, and is computed only as far as the reader has played it. A *control*, such as killing a
 //! node, makes a run live.
+//!
+//! A *recorded* session replays what real clients did on a cluster. Those clients cannot run again, so the session is
+//! read-only, and `check_not_read_only` refuses every change to it.
 //!
 //! This file maintains these fields of [`Session`]:
 //!
 //! - `current` is an *index* into `branches`. It changes when a branch before it is discarded.
 //! - `previous` is the *id* of the branch that was current before. An id never changes.
 //! - `replay` computes the current branch's run. `select_branch` leaves it alone, so its callers update it first.
-//! - `unapplied` and `translation` belong to a share link that is being opened. Changing the branch clears them.
+//! - `unapplied` and `translation` belong to a share link that is being opened. They are the link's actions that have
+//!   not been taken yet, and the conversion of a link in the old format. Changing the branch clears both.
 
 use serde::Serialize;
 
@@ -25,9 +30,9 @@ use super::{Session, SessionError};
 use crate::basics::message::message;
 use crate::basics::ordered::BTreeMap;
 use crate::lab::simulation::Setting;
-use crate::presentation::history::action::{ACTION_US_MAX, Entry, JOURNAL_MAX, Target, UserAction};
+use crate::presentation::history::action::{ACTION_US_MAX, ActionEntry, JOURNAL_MAX, Target, UserAction};
 use crate::presentation::history::error::RunError;
-use crate::presentation::history::run::{Intervention, Placement};
+use crate::presentation::history::run::{Intervention, ScheduledAction};
 use crate::presentation::view::scene::Outcome;
 use crate::simulator::experiment::ControlError;
 use crate::simulator::sim::{FrameAction, WriteId};
@@ -48,11 +53,10 @@ pub(super) struct Branch {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct BranchInfo {
     pub id: u32,
     pub current: bool,
-    /// Whether it was current before the last action.
+    /// Whether this is the branch that the last action has left.
     pub previous: bool,
     #[cfg_attr(target_arch = "wasm32", tsify(type = "Record<string, string>"))]
     pub knobs: BTreeMap<String, String>,
@@ -81,11 +85,11 @@ impl Session {
     ///
     /// The actions may come from a share link. `unapplied` then has their texts, in the same order. The texts of the
     /// taken actions are removed from it. If any remain, `link_error` says why the first of them was not taken.
-    pub(super) fn keep_taken_actions(&mut self, taken: Vec<Entry>) -> Result<(), SessionError> {
+    pub(super) fn keep_taken_actions(&mut self, taken: Vec<ActionEntry>) -> Result<(), SessionError> {
         self.unapplied.drain(..taken.len().min(self.unapplied.len()));
         let journal = &mut self.branches[self.current].journal;
         let was_scripted = journal.is_scripted();
-        journal.timed = taken.into_iter().map(Placement::Named).collect();
+        journal.timed = taken.into_iter().map(ScheduledAction::AtTime).collect();
 
         if self.link_error.is_none()
             && let Some(rejected) = self.unapplied.first()
@@ -135,7 +139,7 @@ impl Session {
     /// Any other action discards the actions after the position. The position then moves to just after the action's
     /// event, or in a live run to after all events of that instant.
     pub fn apply(&mut self, action: UserAction) -> Result<(), SessionError> {
-        self.check_not_recorded()?;
+        self.check_not_read_only()?;
         if !action.is_from_start() {
             check_limits(self.journal().timed.len(), self.run()?.at())?;
         }
@@ -149,7 +153,7 @@ impl Session {
                 // creates, because that client does not exist yet. So such a setting is checked here.
                 if let (Target::Client { name }, Ok(run)) = (&target, self.run()) {
                     let setting = Setting { client: name.clone(), key: key.clone(), value: value.clone() };
-                    run.frontier()
+                    run.latest_lab()
                         .check_java_setting(&setting)
                         .map_err(RunError::Config)?;
                 }
@@ -182,10 +186,11 @@ impl Session {
         let run = self.run()?;
         let is_live = run.is_live() || matches!(intervention, Intervention::Control(_));
         let us = run.at();
-        let is_at_newest_instant = is_live && run.ordinal() >= run.story().next_ordinal();
+        // An ordinal counts events, so this asks whether the position is after the last computed one.
+        let is_at_newest_instant = is_live && run.ordinal() >= run.diagram().next_ordinal();
 
         let entries = self.replay.act(intervention);
-        let timed: Vec<Placement> = entries.into_iter().map(Placement::Named).collect();
+        let timed: Vec<ScheduledAction> = entries.into_iter().map(ScheduledAction::AtTime).collect();
         // The current branch is changed only if none of it is lost: nothing has been computed after the position, the
         // action has replaced no other action, and there is no narration to return to.
         let has_added_action = timed.len() > self.journal().timed.len();
@@ -202,8 +207,8 @@ impl Session {
         Ok(())
     }
 
-    /// Moves to a position at which the frame with this name is in flight, and returns the write that sent it. Frames
-    /// of the warm-up, before t = 0, are refused.
+    /// Moves to a position at which the frame with this name is in flight, and returns the id of the socket write that
+    /// sent it. A frame of the warm-up, which starts the cluster before t = 0, is refused.
     fn seek_frame(&mut self, frame: String) -> Result<WriteId, SessionError> {
         let run = self.run_mut()?;
         let write = run
@@ -236,15 +241,16 @@ impl Session {
     }
 
     /// Replaces the timed actions of the current branch.
-    fn replace_timed_actions(&mut self, timed: Vec<Placement>) {
+    fn replace_timed_actions(&mut self, timed: Vec<ScheduledAction>) {
         let branch = &mut self.branches[self.current];
         branch.journal.timed = timed;
         branch.outcome = None;
         self.unapplied.clear();
     }
 
-    /// Removes the last action at or before the position, and moves to where it was taken. If later actions depend on
-    /// it, their branch is kept. Returns false if there is no action to undo.
+    /// Removes the last timed action at or before the position, and moves to where it was taken. If other actions
+    /// follow it, the branch that has them is kept. Without such a timed action, the last setting or edit is undone
+    /// instead. Returns false if there is nothing to undo.
     pub fn undo(&mut self) -> Result<bool, SessionError> {
         let mut journal = self.journal().clone();
         let taken = self.run()?.actions_taken().min(journal.timed.len());
@@ -297,7 +303,8 @@ impl Session {
         Ok(())
     }
 
-    /// Undoes the last setting, or else the last edit of a program. Those apply from the start of the run.
+    /// Undoes the last setting, or else the last edit of a program. Those apply from the start of the run, so the timed
+    /// actions are dropped too.
     fn undo_initial_action(&mut self) -> Result<bool, SessionError> {
         let mut journal = self.journal().clone();
         journal.timed.clear();
@@ -310,7 +317,7 @@ impl Session {
 
     /// Starts to replay a journal, as the current branch.
     pub(super) fn show(&mut self, journal: Journal) -> Result<(), SessionError> {
-        self.check_not_recorded()?;
+        self.check_not_read_only()?;
         self.replay = Replay::new(&self.lesson, &journal, self.seed)?;
         self.select_branch(journal);
         Ok(())
@@ -370,7 +377,7 @@ impl Session {
 
     /// Starts to replay the branch with this id.
     pub fn switch_to(&mut self, id: u32) -> Result<(), SessionError> {
-        self.check_not_recorded()?;
+        self.check_not_read_only()?;
         let index = self
             .branches
             .iter()

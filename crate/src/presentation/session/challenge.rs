@@ -1,4 +1,5 @@
-//! Decides whether the reader has solved a lesson's challenge by the position. Once solved, it stays so on that branch.
+//! Decides whether the reader has solved a lesson's challenge at the *position*, which is the point of the run that the
+//! reader is viewing. Once solved, a challenge stays so for the rest of that run.
 //!
 //! A challenge has a goal and conditions of failure, all of which are expressions over the run's history. A long run
 //! discards parts of that history: it summarizes old records as counts, and drops its oldest events. If an expression
@@ -6,16 +7,16 @@
 
 use serde::Serialize;
 
-use super::{Session, SessionError};
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::run::Run;
 use crate::simulator::experiment::{Challenge, Text};
 use crate::simulator::script::expression::{ClientObservation, Expr, Ids, Observation, SendObservation, Value};
 
-/// A run is searched for its solution at the first event of each such interval.
+/// How often the goal is evaluated while a run is computed: at the first event of each interval of this length.
 const WATCH_EVERY_US: i64 = 250_000;
 
-/// The lists of sends that read single records. A summarized history keeps only the newest records.
+/// The lists of sends, such as those in the log, that are computed from single records. A summarized history has only
+/// the newest records, and counts of the others.
 const RECORD_LISTS: [Ids; 3] = [Ids::Log, Ids::Landed, Ids::FailedButLanded];
 
 /// The functions that read single records.
@@ -41,7 +42,6 @@ const EVENT_FUNCTIONS: [Observation; 3] = [Observation::Events, Observation::Req
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct ChallengeView {
     pub task: Text,
     pub hint: Text,
@@ -59,7 +59,6 @@ pub struct ChallengeView {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum ChallengeState {
     Open,
     Solved,
@@ -69,8 +68,11 @@ pub enum ChallengeState {
 
 /// The parts of a run's history that have been discarded.
 struct Discarded {
+    /// Whether old records have been replaced with counts.
     records: bool,
+    /// Whether a program had processed any of those records.
     processed_records: bool,
+    /// Whether events after t = 0 have been dropped.
     events: bool,
 }
 
@@ -84,7 +86,9 @@ impl Discarded {
         Discarded {
             records: history.is_summarized,
             processed_records: summaries.any(|counts| counts.processed > 0),
-            // The oldest history that the run keeps is from before the warm-up, until the run discards events.
+            // The run can be rewound as far as its oldest history, whose `events` is the number of events that it sums
+            // up. `first_event` is the number of events before t = 0. If the first is larger, some later events are
+            // gone.
             events: run.oldest_history().events > history.first_event,
         }
     }
@@ -97,24 +101,19 @@ impl Discarded {
     }
 }
 
-impl Session {
-    /// The lesson's challenge with its state, or `None` if the lesson has none.
-    pub fn challenge(&self) -> Result<Option<ChallengeView>, SessionError> {
-        let Some(challenge) = &self.variant().presentation.challenge else { return Ok(None) };
-        let run = self.run()?;
+impl ChallengeView {
+    /// The challenge at the run's position. `solved_at` is the result of the run's [`SolutionWatch`].
+    pub(super) fn new(challenge: &Challenge, run: &Run, solved_at: Option<u64>) -> ChallengeView {
         let observer = Observer::new(run.snapshot());
 
-        let was_solved = self
-            .replay
-            .solved_at()
-            .is_some_and(|ordinal| ordinal <= run.ordinal());
+        let was_solved = solved_at.is_some_and(|ordinal| ordinal <= run.ordinal());
         let state = if was_solved { ChallengeState::Solved } else { state_of(challenge, run, &observer) };
         let failure = challenge
             .failures
             .iter()
             .find(|(when, _)| !was_solved && when.evaluate(&observer) == Some(Value::Bool(true)));
 
-        Ok(Some(ChallengeView {
+        ChallengeView {
             task: challenge.task.clone(),
             hint: challenge.hint.clone(),
             explanation: challenge.explanation.clone(),
@@ -122,13 +121,14 @@ impl Session {
             failure: failure.map(|(_, text)| text.clone()),
             timed: challenge.timed,
             solution: challenge.solution.clone(),
-        }))
+        }
     }
 }
 
-/// The state of a challenge at the observer's instant alone.
+/// The state of a challenge at the observer's instant, regardless of whether it was solved earlier.
 fn state_of(challenge: &Challenge, run: &Run, observer: &Observer<'_>) -> ChallengeState {
     let discarded = Discarded::of(run, observer);
+    // The programs keep lists of their own, such as their sends, and drop old items from those too.
     let is_incomplete =
         |condition: &Expr| discarded.affects(condition) || observer.snapshot.lab.programs().lacks_items_for(condition);
 
@@ -171,10 +171,11 @@ impl SolutionWatch {
 
     /// Call this after each new event of the run.
     pub(crate) fn observe(&mut self, run: &Run) {
-        let ordinal = run.story().next_ordinal();
+        // `interval_of(1)` is the interval of the newest event, and `interval_of(2)` is that of the event before it.
+        let ordinal = run.diagram().next_ordinal();
         let interval_of = |events_back: u64| run.at_event(ordinal.saturating_sub(events_back)) / WATCH_EVERY_US;
         if self.solved_at.is_none() && interval_of(1) != interval_of(2) {
-            let state = state_of(&self.challenge, run, &Observer::new(run.frontier_snapshot()));
+            let state = state_of(&self.challenge, run, &Observer::new(run.latest_snapshot()));
             self.solved_at = (state == ChallengeState::Solved).then_some(ordinal);
         }
     }

@@ -6,10 +6,10 @@
 
 use serde::Serialize;
 
-use super::{Session, SessionError};
 use crate::basics::message::{Message, message};
 use crate::presentation::history::run::Run;
-use crate::simulator::experiment::{Expected, Fact, FactKind, Judged, RunMode, RunVerdict, Text};
+use crate::presentation::history::state::node_of;
+use crate::simulator::experiment::{Expected, Fact, FactKind, Judged, RunMode, RunVerdict, Text, Variant};
 use crate::simulator::script::expression::Value;
 use crate::simulator::sim::{self, InvariantViolation};
 
@@ -34,7 +34,6 @@ pub struct Checks {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct FactView {
     pub name: String,
     pub text: Text,
@@ -64,7 +63,6 @@ pub struct FactView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(untagged)]
-#[non_exhaustive]
 pub enum FactValue {
     Number(i64),
     Bool(bool),
@@ -74,7 +72,6 @@ pub enum FactValue {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum FactUnit {
     Count,
     Ms,
@@ -105,7 +102,8 @@ pub enum ViolationEvent {
 impl From<Value> for FactValue {
     fn from(value: Value) -> FactValue {
         match value {
-            Value::Int(int) => FactValue::Number(int),
+            Value::Int(int) if int.unsigned_abs() < UNSAFE_INTEGER_MIN => FactValue::Number(int),
+            Value::Int(int) => FactValue::Text(int.to_string()),
             Value::Bool(bool) => FactValue::Bool(bool),
             Value::Text(text) => FactValue::Text(text),
             list @ (Value::List(_) | Value::Texts(_)) => FactValue::Text(list.to_string()),
@@ -113,21 +111,20 @@ impl From<Value> for FactValue {
     }
 }
 
-impl Session {
-    pub fn checks(&self) -> Result<Checks, SessionError> {
-        let run = self.run()?;
-        // A live run is checked at the position. Any other run is checked at its newest computed state, the frontier.
-        let lab = if run.is_live() { run.lab() } else { run.frontier() };
+impl Checks {
+    pub(super) fn new(run: &Run, variant: &Variant, is_scripted: bool) -> Checks {
+        // A live run is checked at the position. Any other run is checked at its latest state.
+        let lab = if run.is_live() { run.lab() } else { run.latest_lab() };
         let has_ended = if run.is_live() { lab.programs().ended() } else { run.has_ended() };
 
         let measures = lab.programs().measures();
         let program_failures = run.failures();
-        let is_judged = has_ended && program_failures.is_empty() && self.journal().is_scripted();
-        let report = self.variant().report(lab.report(RunMode::Page, is_judged), measures);
+        let is_judged = has_ended && program_failures.is_empty() && is_scripted;
+        let report = variant.report(lab.report(RunMode::Page, is_judged), measures);
         let verdict = if !program_failures.is_empty() {
             RunVerdict::Failed
         } else if is_judged {
-            self.variant().verdict(&report, measures)
+            variant.verdict(&report, measures)
         } else {
             RunVerdict::NotChecked
         };
@@ -144,16 +141,17 @@ impl Session {
             .collect();
 
         if is_judged {
-            let missed = self.variant().missed_faults(measures).into_iter();
+            let missed = variant.missed_faults(measures).into_iter();
             failures.extend(missed.map(|index| message!("run-fault-missed", number = index + 1)));
         }
 
         let violations = run
-            .story()
-            .violations()
-            .map(|(us, violated)| violation(run, us, violated))
+            .diagram()
+            .violations
+            .iter()
+            .map(|row| violation(run, row.at, &row.violation))
             .collect();
-        Ok(Checks { verdict, facts, violations, failures })
+        Checks { verdict, facts, violations, failures }
     }
 }
 
@@ -193,16 +191,11 @@ fn violation(run: &Run, us: i64, violated: &InvariantViolation) -> Violation {
         }
     };
 
-    let node = run
-        .frontier()
-        .servers()
-        .iter()
-        .find(|(_, server)| **server == process);
     Violation {
         event: violated.event.ordinal,
         us,
         partition: format!("{}-{}", violated.partition.topic, violated.partition.partition),
         what,
-        node: node.map_or(-1, |(id, _)| *id),
+        node: node_of(run.latest_lab(), process).unwrap_or(-1),
     }
 }

@@ -1,13 +1,14 @@
-//! The running consumers of a chapter's code block. The page uses them to decide when a block needs sample records.
+//! The running consumers of a *block*, which is a runnable command or Java listing in a chapter. If such a consumer has
+//! nothing to read, the page sends it sample records.
 
 use serde::{Deserialize, Serialize};
 
-use super::{Session, SessionError};
 use crate::basics::message::Message;
 use crate::lab::simulation::Lab;
-use crate::presentation::history::accumulated::Sender;
+use crate::presentation::history::accumulated::ClientRef;
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::observer::idle::Subscription;
+use crate::presentation::history::run::Run;
 use crate::simulator::runner::Deserializers;
 
 const STRING_DESERIALIZER: &str = "org.apache.kafka.common.serialization.StringDeserializer";
@@ -25,32 +26,30 @@ pub enum ConsumerOwner {
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct BlockConsumer {
+    /// The topics and partitions that the consumer reads.
     subscription: Subscription,
     deserializers: Deserializers,
-    /// Why it has nothing to read, if it would receive a new record. Native brokers' logs are unknown, so with those it
-    /// is always `None`.
+    /// Why the consumer has nothing to read. It is `None` if records are available, or if a new record would not reach
+    /// the consumer either. It is also `None` with brokers that are native processes, whose logs are unknown.
     #[serde(skip_serializing_if = "Option::is_none")]
     why_waiting: Option<Message>,
-    /// How many records its topics have had.
+    /// How many records the consumer's topics have had: the sum of their partitions' high watermarks.
     earlier_records: i64,
 }
 
-impl Session {
-    /// The consumers that are running at the position. A console tool is left out unless it prints its records as text.
-    pub(crate) fn consumers_of(&self, owner: &ConsumerOwner) -> Result<Vec<BlockConsumer>, SessionError> {
-        let run = self.run()?;
-        let observer = Observer::new(run.snapshot());
-        let consumers = match owner {
-            ConsumerOwner::Terminal(terminal) => Vec::from_iter(tool_consumer(run.lab(), *terminal)),
-            ConsumerOwner::Program(name) => program_consumers(run.lab(), name),
-        };
+/// The consumers that are running at the position. A console tool is left out unless it prints its records as text.
+pub(super) fn of(run: &Run, owner: &ConsumerOwner) -> Vec<BlockConsumer> {
+    let observer = Observer::new(run.snapshot());
+    let consumers = match owner {
+        ConsumerOwner::Terminal(terminal) => Vec::from_iter(tool_consumer(run.lab(), *terminal)),
+        ConsumerOwner::Program(name) => program_consumers(run.lab(), name),
+    };
 
-        let describe = |(sender, deserializers)| block_consumer(&observer, sender, deserializers);
-        Ok(consumers.into_iter().filter_map(describe).collect())
-    }
+    let describe = |(client_ref, deserializers)| block_consumer(&observer, client_ref, deserializers);
+    consumers.into_iter().filter_map(describe).collect()
 }
 
-fn tool_consumer(lab: &Lab, terminal: usize) -> Option<(Sender, Deserializers)> {
+fn tool_consumer(lab: &Lab, terminal: usize) -> Option<(ClientRef, Deserializers)> {
     let process = lab.console().process(terminal)?;
     let consumer = lab.world().machine(process)?.as_tool()?.running_consumer()?;
     if !consumer.reads_text {
@@ -58,24 +57,29 @@ fn tool_consumer(lab: &Lab, terminal: usize) -> Option<(Sender, Deserializers)> 
     }
 
     let deserializers = Deserializers { key: STRING_DESERIALIZER.to_owned(), value: STRING_DESERIALIZER.to_owned() };
-    Some((Sender::ToolConsumer(process), deserializers))
+    Some((ClientRef::ToolConsumer(process), deserializers))
 }
 
-fn program_consumers(lab: &Lab, name: &str) -> Vec<(Sender, Deserializers)> {
+fn program_consumers(lab: &Lab, name: &str) -> Vec<(ClientRef, Deserializers)> {
     let index = lab.experiment().clients.iter().position(|client| client.name == name);
     let Some(java) = index.and_then(|index| lab.programs().inspect(index)) else { return Vec::new() };
 
     let consumers = java.activity.consumers.iter().cloned();
     consumers
-        .map(|(client, deserializers)| (Sender::Client(client), deserializers))
+        .map(|(client, deserializers)| (ClientRef::Declared(client), deserializers))
         .collect()
 }
 
-fn block_consumer(observer: &Observer<'_>, sender: Sender, deserializers: Deserializers) -> Option<BlockConsumer> {
-    let client = observer.running(sender)?;
+fn block_consumer(
+    observer: &Observer<'_>,
+    client_ref: ClientRef,
+    deserializers: Deserializers,
+) -> Option<BlockConsumer> {
+    let client = observer.running(client_ref)?;
     let state = client.any_consumer_state()?;
 
-    let waiting = observer.why_without_records(sender);
+    // `reads` says where the consumer is waiting. It is `None` if a new record would not reach the consumer.
+    let waiting = observer.why_without_records(client_ref);
     let (why_waiting, subscription) = match waiting.and_then(|idle| Some((idle.why, idle.reads?))) {
         Some((why, subscription)) => (Some(why), subscription),
         None => (None, Subscription::of(&state)),

@@ -1,25 +1,27 @@
-//! What the playground needs for its controls: the actions taken so far, the commands that apply to each node and
-//! client at the position, and the terminals.
+//! What the playground needs for its buttons: the actions taken so far, and the commands that apply to each node and
+//! client at the point of the run that the reader is viewing.
 //!
 //! A [`Control`] is an action that changes the running cluster directly, such as killing a node. The reader takes such
-//! actions, and so does the *host* of a recording, which is the process that served real clients.
+//! actions, and so does the *host* of a recording, which is the process that served real clients. [`Controls`], in
+//! contrast, describes the buttons for those actions.
 
 use serde::Serialize;
 
-use super::{Session, SessionError};
+use super::journal::Journal;
+use super::recorded::Recorded;
 use crate::basics::message::Message;
-use crate::lab::console::{Reassignments, TerminalView};
+use crate::lab::console::Reassignments;
 use crate::lab::simulation::{Lab, TopicSummary};
 use crate::presentation::history::action::UserAction;
-use crate::presentation::history::story::since;
+use crate::presentation::history::diagram::since;
+use crate::presentation::history::run::Run;
 use crate::simulator::experiment::{
-    Acknowledgement, ClientCommand, Control, NodeCommand, Role, ServerNode, Stream, TransactionControl,
+    Acknowledgement, ClientCommand, NodeCommand, Role, ServerNode, Stream, TransactionControl,
 };
 use crate::simulator::script::{Client, ClientKind};
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct JournalEntry {
     /// Microseconds since t = 0.
     pub us: i64,
@@ -32,7 +34,6 @@ pub struct JournalEntry {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Controls {
     pub nodes: Vec<NodeControls>,
     pub clients: Vec<ClientControls>,
@@ -46,7 +47,6 @@ pub struct Controls {
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct NodeControls {
     pub id: i32,
     pub broker: bool,
@@ -62,7 +62,6 @@ pub struct NodeControls {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ClientControls {
     pub name: String,
     #[cfg_attr(target_arch = "wasm32", tsify(type = "\"producer\" | \"consumer\" | \"share-consumer\""))]
@@ -70,12 +69,13 @@ pub struct ClientControls {
     pub commands: Vec<ClientCommand>,
     pub can_send: bool,
     pub transaction_commands: Vec<TransactionControl>,
+    /// The records that the client keeps sending at a fixed rate, if any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stream: Option<Stream>,
     /// The time between two records of the stream. It is exact, whereas the stream's `per_second` is rounded up.
     #[serde(skip_serializing_if = "Option::is_none")]
     stream_interval_us: Option<u64>,
-    /// The time for each record. It is absent if the client's program processes no records.
+    /// The time that processing one record takes. It is absent if the client's program processes no records.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub processing_ms: Option<u64>,
     /// How a share consumer that the reader has added acknowledges its records.
@@ -93,15 +93,27 @@ pub struct ClientControls {
 struct NumberedAction {
     us: i64,
     action: UserAction,
-    /// A control's index among the run's controls, under which the programs report its error. Other actions have none.
+    /// The action's index among the run's [`Control`]s. The run's `Programs`, which executes controls, reports errors
+    /// and pending requests by this number. Any other kind of action has none.
     number: Option<usize>,
 }
 
-impl Session {
-    /// The actions of the current branch other than knobs, oldest first.
-    pub fn actions(&self) -> Vec<JournalEntry> {
-        let programs = self.run().ok().map(|run| run.frontier().programs());
-        let entries = self.numbered_actions().map(|NumberedAction { us, action, number }| {
+/// The sources of a branch's actions.
+#[derive(Clone, Copy)]
+pub(super) struct BranchActions<'a> {
+    /// The reader's actions.
+    pub journal: &'a Journal,
+    /// The recording with the host's actions, if the session replays one.
+    pub recorded: Option<&'a Recorded>,
+    /// The branch's run, once it is ready.
+    pub run: Option<&'a Run>,
+}
+
+impl BranchActions<'_> {
+    /// The actions, oldest first. The choice of a knob, which selects a variant of the lesson, is not listed.
+    pub(super) fn entries(self) -> Vec<JournalEntry> {
+        let programs = self.run.map(|run| run.latest_lab().programs());
+        let entries = self.numbered().map(|NumberedAction { us, action, number }| {
             let error = number.and_then(|number| programs?.action_error(number));
             JournalEntry { us, action, error: error.cloned() }
         });
@@ -109,20 +121,19 @@ impl Session {
     }
 
     /// The actions of the journal, followed by the controls that the host of a recording has applied.
-    fn numbered_actions(&self) -> impl Iterator<Item = NumberedAction> {
+    fn numbered(self) -> impl Iterator<Item = NumberedAction> {
         let of_reader = self
-            .journal()
+            .journal
             .entries()
             .into_iter()
             .map(|entry| (entry.position.us, entry.action));
 
         // The host's times include the warm-up, so they are converted to times since t = 0.
         let start = self
-            .run()
-            .ok()
-            .and_then(|run| run.frontier().programs().begun())
+            .run
+            .and_then(|run| run.latest_lab().programs().begun())
             .unwrap_or_default();
-        let host_controls = self.recorded.iter().flat_map(|recorded| &recorded.controls);
+        let host_controls = self.recorded.into_iter().flat_map(|recorded| &recorded.controls);
         let of_host = host_controls.map(move |(at, control)| (since(start, *at), UserAction::Control(control.clone())));
 
         let mut numbers = 0..;
@@ -132,23 +143,21 @@ impl Session {
         })
     }
 
-    /// The control that the programs know by this number.
-    fn numbered_control(&self, number: usize) -> Option<UserAction> {
-        let found = self
-            .numbered_actions()
-            .find(|numbered| numbered.number == Some(number))?;
+    /// The control with this [`NumberedAction::number`].
+    fn control(self, number: usize) -> Option<UserAction> {
+        let found = self.numbered().find(|numbered| numbered.number == Some(number))?;
         Some(found.action)
     }
+}
 
-    /// The nodes, clients and topics at the position, with the commands that apply to each.
-    pub fn controls(&self) -> Result<Controls, SessionError> {
-        let lab = self.run()?.lab();
+impl Controls {
+    pub(super) fn new(lab: &Lab, actions: BranchActions<'_>) -> Controls {
         let experiment = lab.experiment();
         let reassignments = lab.reassignments();
         let nodes = experiment.cluster.nodes.iter();
         let clients = experiment.clients.iter().enumerate();
 
-        Ok(Controls {
+        Controls {
             nodes: nodes.map(|node| node_controls(lab, node, &reassignments)).collect(),
             clients: clients
                 .filter_map(|(index, client)| client_controls(lab, index, client))
@@ -158,21 +167,8 @@ impl Session {
             pending_request: lab
                 .programs()
                 .pending_admin_action()
-                .and_then(|number| self.numbered_control(number)),
-        })
-    }
-
-    /// A terminal of the console at the position.
-    pub fn terminal(&self, terminal: usize) -> Result<TerminalView, SessionError> {
-        let lab = self.run()?.lab();
-        // Checking an empty line fails if the console has no such terminal.
-        lab.check_control(&Control::Console { terminal, line: String::new() })?;
-        Ok(lab.terminal(terminal))
-    }
-
-    /// The candidates for the last word of a command line.
-    pub fn complete(&self, line: &str) -> Result<Vec<String>, SessionError> {
-        Ok(self.run()?.lab().complete(line))
+                .and_then(|number| actions.control(number)),
+        }
     }
 }
 

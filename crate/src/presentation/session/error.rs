@@ -9,10 +9,10 @@ use crate::simulator::experiment::{ControlError, UnknownChoice};
 use crate::simulator::sim::ReplayDiverged;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum SessionError {
     /// The run is still warming up or replaying its journal.
     NotReady,
+    /// The lesson has no such knob, value or combination of values.
     Knob(UnknownChoice),
     /// A setting is invalid, or the cluster does not start.
     Run(RunError),
@@ -20,12 +20,14 @@ pub enum SessionError {
     UnknownClient(String),
     /// No frame has this name, or no fault can affect it.
     UnknownFrame(String),
+    /// A fault of a frame, such as holding it, would last longer than [`SPAN_US_MAX`].
     SpanTooLong {
         span_us: u64,
     },
-    /// The frame has no payload, or the partition has no leader.
+    /// The requested bytes do not exist: a frame has no payload, or a node has no such partition directory.
     NoBytes,
-    /// A control does not apply at the position, or exceeds a limit.
+    /// An action on the running cluster, such as killing a node, is not possible now or exceeds a limit. The errors of
+    /// a recording of real clients use this variant too.
     Control(ControlError),
 }
 
@@ -86,8 +88,8 @@ mod tests {
 
     #[test]
     fn a_diverged_replay_is_reported_in_chinese() {
-        let error = SessionError::from(ReplayDiverged { branch: 1, ordinal: 7 });
-        assert_eq!(error.to_string(), "the replay of branch 1 differs from its first run before event 7");
-        assert_eq!(error.to_message().text(Language::Chinese), "分支 1 的重放在事件 7 之前与首次运行不一致");
+        let error = SessionError::from(ReplayDiverged { ordinal: 7 });
+        assert_eq!(error.to_string(), "the replay differs from its first run before event 7");
+        assert_eq!(error.to_message().text(Language::Chinese), "重放在事件 7 之前与首次运行不一致");
     }
 }

@@ -1,21 +1,22 @@
-//! What the page shows of a Java program at the position, and the search for the next line at which its debugger stops.
+//! What the page shows of a Java program at the *position*, which is the point of the run that the reader is viewing.
+//! This file also searches for a *debugger stop*: an event in which the program enters a line, or ends.
 //!
 //! A program is identified by the index of its entry among the experiment's clients. It can be started several times in
 //! one run, for example after a crash.
 
 use serde::{Deserialize, Serialize};
 
-use super::{Session, SessionError};
+use super::journal::Journal;
 use crate::basics::message::{Message, message};
 use crate::basics::scrollback::PrintedLine;
 use crate::java::{Location, Source, Stream, ThreadState};
 use crate::kafka::client::topics;
-use crate::presentation::history::accumulated::Sender;
-use crate::presentation::history::action::{Entry, UserAction};
+use crate::presentation::history::accumulated::ClientRef;
+use crate::presentation::history::action::{ActionEntry, UserAction};
+use crate::presentation::history::diagram::DebuggerStop;
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::observer::idle::{Idle, Subscription};
-use crate::presentation::history::run::{Placement, Run};
-use crate::presentation::history::story::Stop;
+use crate::presentation::history::run::{Run, ScheduledAction};
 use crate::protocol::node::Instant;
 use crate::simulator::experiment::{ClientCommand, Control};
 use crate::simulator::runner::{Activity, ClientLogLine, Deserializers, Ending, Lifecycle};
@@ -23,8 +24,8 @@ use crate::simulator::runner::{Activity, ClientLogLine, Deserializers, Ending, L
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct JavaProcess {
+    /// The program's source files. The first is the one that the reader sees.
     pub files: Vec<Source>,
     pub state: JavaState,
     /// Whether the program has ended, and a fault or a later action starts it again.
@@ -54,7 +55,7 @@ pub struct JavaProcess {
     summary: Vec<Message>,
     /// What has gone wrong, whatever the exit status.
     problems: Vec<Message>,
-    /// What the simulator does differently.
+    /// Where the simulator differs from a real cluster for this program.
     notices: Vec<Message>,
 }
 
@@ -69,7 +70,6 @@ struct WaitingConsumer {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(tag = "kind", rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum JavaState {
     Running,
     /// The program is running its shutdown hooks.
@@ -77,8 +77,9 @@ pub enum JavaState {
     Exited {
         code: i32,
     },
+    /// The program has ended without an exit code: it was killed, or its shutdown hooks did not finish.
     Killed,
-    /// The program has reached a limit, or something that is not supported.
+    /// The interpreter has aborted the program, because it reached a limit or a feature that is not supported.
     Stopped {
         why: Message,
         #[serde(skip_serializing_if = "Option::is_none")]
@@ -98,51 +99,37 @@ impl JavaState {
     }
 }
 
-/// A search for the nearest stop of a program among the computed events.
+/// A search for the nearest debugger stop of a program among the computed events.
 #[derive(Debug, Clone, Default, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct StopQuery {
     pub program: String,
     pub is_backward: bool,
-    /// The lines at which to stop. Without them, every line and the program's end are stops.
+    /// The lines to search for. If this is `None`, every line counts, and so does the program's end.
     #[serde(default)]
     pub breakpoints: Option<Vec<Location>>,
-    /// Where to search from, in place of the position.
+    /// The event to search from. The default is the last event at the position.
     #[serde(default)]
     pub event: Option<u64>,
 }
 
+/// The debugger stop that a [`StopQuery`] has found.
 #[derive(Debug, Clone, Copy, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct FoundStop {
     pub event: u64,
     pub us: i64,
 }
 
-impl Session {
-    /// Schedules the generation of code for a program that an action is about to start.
-    #[cfg(target_arch = "wasm32")]
-    pub(crate) fn schedule_code(&self, action: &UserAction) -> Result<(), SessionError> {
-        if let UserAction::Control(Control::RunJava { name, files }) = action {
-            crate::simulator::experiment::java::schedule_generation(
-                files,
-                &self.run()?.lab().experiment().java_config(name),
-            );
-        }
-        Ok(())
-    }
-
-    /// The program with this name at the position, if there is one. Threads are costly, and are left out unless
+impl JavaProcess {
+    /// The program with this name at the run's position, if there is one. Threads are costly, and are left out unless
     /// `with_threads` is set.
-    pub fn java_process(&self, name: &str, with_threads: bool) -> Result<Option<JavaProcess>, SessionError> {
-        let run = self.run()?;
+    pub(super) fn new(run: &Run, journal: &Journal, name: &str, with_threads: bool) -> Option<JavaProcess> {
         let programs = run.lab().programs();
         let clients = &run.lab().experiment().clients;
-        let Some(index) = clients.iter().position(|client| client.name == name) else { return Ok(None) };
-        let Some(java) = programs.inspect(index) else { return Ok(None) };
+        let index = clients.iter().position(|client| client.name == name)?;
+        let java = programs.inspect(index)?;
 
         let lifecycle = programs.lifecycle(index);
         let observer = Observer::new(run.snapshot());
@@ -159,9 +146,10 @@ impl Session {
         let state = JavaState::of(&lifecycle);
         let crash_line = crash_line(run, index, &lifecycle, !java.earlier_output.is_empty());
 
-        Ok(Some(JavaProcess {
+        Some(JavaProcess {
             crash_line,
-            will_restart: has_ended && (programs.is_scripted(index) || self.is_started_later(run, index)),
+            // `is_scripted` means that the experiment still has calls to make on this client.
+            will_restart: has_ended && (programs.is_scripted(index) || is_started_later(run, journal, index)),
             files: java.files.to_vec(),
             state,
             line: programs.line_of(index).map(|line| line + 1),
@@ -180,67 +168,26 @@ impl Session {
             summary: if is_silent { summary(java.activity, &observer) } else { Vec::new() },
             problems: java.activity.problems(),
             notices: java.activity.notices(),
-        }))
-    }
-
-    /// Whether an action after the position starts the program with this index again.
-    fn is_started_later(&self, run: &Run, program: usize) -> bool {
-        let lab = run.lab();
-        let mut later = self.journal().timed.iter().skip(run.actions_taken());
-        later.any(|placement| {
-            let Some(name) = started_client(placement) else { return false };
-            let mut clients = lab.programs().clients_of(program);
-            clients.any(|client| lab.experiment().clients[client].name == name)
         })
     }
+}
 
-    /// The settings of a client that a Java program has created, at the position or else later in the run.
-    #[cfg(target_arch = "wasm32")]
-    pub(crate) fn created_config(&self, client: &str) -> Option<Vec<(String, String)>> {
-        let run = self.run().ok()?;
-        for lab in [run.lab(), run.frontier()] {
-            let clients = &lab.experiment().clients;
-            if let Some(index) = clients.iter().position(|known| known.name == client)
-                && lab.programs().has_been_created(index)
-            {
-                return Some(lab.config_of(&clients[index]).into_iter().collect());
-            }
-        }
-        None
-    }
-
-    /// A program at the position as files that javac accepts, with its client's settings.
-    pub fn jvm_files(&self, name: &str) -> Vec<Source> {
-        self.replay.experiment().jvm_files(name).unwrap_or_default()
-    }
-
-    /// The files of [`Session::jvm_files`] for another text of the program, which need not have run. There are none if
-    /// that text does not compile.
-    #[cfg(target_arch = "wasm32")]
-    pub(crate) fn edited_jvm_files(&self, name: &str, text: &str) -> Vec<Source> {
-        let mut experiment = self.variant().experiment.clone();
-        if experiment.replace_java(name, text).is_err() {
-            return Vec::new();
-        }
-        experiment.jvm_files(name).unwrap_or_default()
-    }
-
-    /// The nearest event before or after the position in which the program enters a line at which to stop, or ends.
-    pub fn find_stop(&self, query: &StopQuery) -> Result<Option<FoundStop>, SessionError> {
-        let run = self.run()?;
+impl FoundStop {
+    /// The nearest debugger stop that matches the query. The event at which the search starts does not count.
+    pub(super) fn find(run: &Run, query: &StopQuery) -> Option<FoundStop> {
         let client = run
-            .frontier()
+            .latest_lab()
             .experiment()
             .clients
             .iter()
             .position(|client| client.name == query.program);
 
-        let is_wanted = |stop: &&Stop| {
+        let is_wanted = |stop: &&DebuggerStop| {
             let is_breakpoint = |lines: &Vec<Location>| stop.at.is_some_and(|at| lines.contains(&at));
             Some(stop.client) == client && query.breakpoints.as_ref().is_none_or(is_breakpoint)
         };
 
-        let stops = &run.story().stops;
+        let stops = &run.diagram().debugger_stops;
         let from = query.event.unwrap_or(run.last_event());
         let found = if query.is_backward {
             let earlier = &stops[..stops.partition_point(|stop| stop.event < from)];
@@ -249,7 +196,7 @@ impl Session {
             let later = &stops[stops.partition_point(|stop| stop.event <= from)..];
             later.iter().find(is_wanted)
         };
-        Ok(found.map(|stop| FoundStop { event: stop.event, us: run.at_event(stop.event) }))
+        found.map(|stop| FoundStop { event: stop.event, us: run.at_event(stop.event) })
     }
 }
 
@@ -265,18 +212,18 @@ fn idleness(run: &Run, observer: &Observer<'_>, program: usize, activity: &Activ
     let programs = run.lab().programs();
     let mut reasons = Vec::new();
     for client in programs.clients_of(program) {
-        let sender = Sender::Client(client);
+        let client_ref = ClientRef::Declared(client);
         reasons.extend(
             observer
-                .why_before_end(sender)
-                .or_else(|| observer.why_stalled(sender, now)),
+                .why_before_end(client_ref)
+                .or_else(|| observer.why_stalled(client_ref, now)),
         );
     }
     reasons.extend(programs.lifecycle(program).busy_notice);
 
     let mut waiting_consumers = Vec::new();
     for (client, deserializers) in activity.consumers.iter().cloned() {
-        let Some(Idle { why, reads }) = observer.why_idle(Sender::Client(client)) else { continue };
+        let Some(Idle { why, reads }) = observer.why_idle(ClientRef::Declared(client)) else { continue };
         if !reasons.contains(&why) {
             reasons.push(why);
         }
@@ -297,13 +244,26 @@ fn crash_line(run: &Run, program: usize, lifecycle: &Lifecycle<'_>, has_crashed_
     // If the current start has ended in another way, the crash is the end before that one.
     let has_other_end = !is_killed && lifecycle.ending.is_some();
     let skipped_ends = if has_other_end { 1 } else { 0 };
-    run.story()
+    run.diagram()
         .line_before_end(program, run.last_event() + 1, skipped_ends)
 }
 
+/// Whether an action after the position starts the program with this index again.
+fn is_started_later(run: &Run, journal: &Journal, program: usize) -> bool {
+    let lab = run.lab();
+    let mut later = journal.timed.iter().skip(run.actions_taken());
+    later.any(|scheduled| {
+        let Some(name) = started_client(scheduled) else { return false };
+        let mut clients = lab.programs().clients_of(program);
+        clients.any(|client| lab.experiment().clients[client].name == name)
+    })
+}
+
 /// The name of the client that an action starts or restarts.
-fn started_client(placement: &Placement) -> Option<&str> {
-    let Placement::Named(Entry { action: UserAction::Control(control), .. }) = placement else { return None };
+fn started_client(scheduled: &ScheduledAction) -> Option<&str> {
+    let ScheduledAction::AtTime(ActionEntry { action: UserAction::Control(control), .. }) = scheduled else {
+        return None;
+    };
     match control {
         Control::Client { name, command: ClientCommand::Restart } | Control::RunJava { name, .. } => Some(name),
         _ => None,

@@ -8,8 +8,8 @@ use super::link::ACTIONS_MAX;
 use crate::basics::message::{Argument, message};
 use crate::basics::ordered::BTreeMap;
 use crate::lab::simulation::check_partition_count;
-use crate::presentation::history::action::{ACTION_US_MAX, Entry, JOURNAL_MAX, Target, UserAction};
-use crate::presentation::history::run::Placement;
+use crate::presentation::history::action::{ACTION_US_MAX, ActionEntry, JOURNAL_MAX, Target, UserAction};
+use crate::presentation::history::run::ScheduledAction;
 use crate::protocol::config::{BrokerConfigs, check_topic_configs};
 use crate::simulator::experiment::{BadConfig, Experiment, Lesson, Role, UnknownChoice, Variant};
 
@@ -24,7 +24,7 @@ pub(super) struct Journal {
     /// The edited Java programs, each as its client's name and its new text.
     pub programs: Vec<(String, String)>,
     /// The actions during the run, oldest first.
-    pub timed: Vec<Placement>,
+    pub timed: Vec<ScheduledAction>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -51,29 +51,36 @@ impl Journal {
         &lesson.variants[self.variant]
     }
 
-    /// Whether the run is the variant as its author wrote it. Only then do its narration and facts apply.
+    /// Whether the run is the variant as its author wrote it. Only then do its narration and its *facts*, which are the
+    /// results that the author expects, apply.
     pub(crate) fn is_scripted(&self) -> bool {
         self.is_original_experiment() && self.timed.is_empty()
     }
 
+    /// Whether the reader has changed no setting and no program. There may be timed actions.
     pub(crate) fn is_original_experiment(&self) -> bool {
         self.settings.is_empty() && self.programs.is_empty()
     }
 
     /// The actions other than knobs, in the order in which they apply.
-    pub(crate) fn entries(&self) -> Vec<Entry> {
+    pub(crate) fn entries(&self) -> Vec<ActionEntry> {
         let settings = self.settings.iter().cloned();
         let settings = settings.map(|InitialSetting { target, key, value }| UserAction::Setting { target, key, value });
-        let timed = self.timed.iter().filter_map(|placement| match placement {
-            Placement::Named(entry) => Some(entry.clone()),
-            Placement::AtOrdinal(..) => None,
+        let timed = self.timed.iter().filter_map(|scheduled| match scheduled {
+            ScheduledAction::AtTime(entry) => Some(entry.clone()),
+            // Only an old share link has such actions, and they get their times once they have been replayed.
+            ScheduledAction::AtOrdinal(..) => None,
         });
         let programs = self
             .programs
             .iter()
             .cloned()
             .map(|(client, text)| UserAction::Program { client, text });
-        programs.chain(settings).map(Entry::from_start).chain(timed).collect()
+        programs
+            .chain(settings)
+            .map(ActionEntry::from_start)
+            .chain(timed)
+            .collect()
     }
 
     /// The journal after a knob has changed. It keeps the settings that are still valid, except for keys that the knob
@@ -128,7 +135,8 @@ impl Journal {
         Journal { knobs, variant: self.variant, settings, programs, timed: Vec::new() }
     }
 
-    /// The journal with a program's new text, which is compiled when the journal is replayed.
+    /// The journal with a program's new text, and without timed actions. The text is compiled when the journal is
+    /// replayed.
     pub(crate) fn with_program(&self, client: String, text: String) -> Journal {
         let mut journal = self.without_timed();
         journal.programs.retain(|(other, _)| *other != client);
@@ -136,7 +144,8 @@ impl Journal {
         journal
     }
 
-    /// The journal with another setting, which is checked when the journal is replayed.
+    /// The journal with another setting, and without timed actions. The setting is checked when the journal is
+    /// replayed.
     pub(crate) fn with_setting(&self, target: Target, key: String, value: String) -> Journal {
         let mut journal = self.without_timed();
         journal
@@ -160,7 +169,7 @@ impl Journal {
         let mut initial_count = 0;
 
         for (index, text) in actions.iter().enumerate() {
-            let Some(entry) = Entry::parse(text, &tentative.variant(lesson).experiment) else { break };
+            let Some(entry) = ActionEntry::parse(text, &tentative.variant(lesson).experiment) else { break };
 
             if entry.action.is_from_start() {
                 // Each initial action is checked by building the experiment. That is costly, so there is a limit.
@@ -182,7 +191,7 @@ impl Journal {
                 if has_tentative_actions || exceeds_limits {
                     break;
                 }
-                accepted.timed.push(Placement::Named(entry));
+                accepted.timed.push(ScheduledAction::AtTime(entry));
                 accepted_count = index + 1;
             }
         }

@@ -1,16 +1,19 @@
 //! Describes a lesson to the page: its texts, knobs, settings and programs. The description does not depend on how far
 //! the run has been computed, so it is available before the run is ready.
+//!
+//! A *knob* is a choice that the lesson offers, such as the value of `acks`. Each combination of knob values selects a
+//! *variant*. A *live* run has no fixed end, as in the playground.
 
 use serde::Serialize;
 
-use super::journal::config;
-use super::{Session, SessionError};
+use super::SessionError;
+use super::journal::{Journal, config};
 use crate::basics::message::Message;
 use crate::basics::ordered::BTreeMap;
 use crate::presentation::history::action::{Target, UserAction};
-use crate::presentation::history::run::{Placement, Run};
+use crate::presentation::history::run::ScheduledAction;
 use crate::presentation::view::scene::ClientRole;
-use crate::simulator::experiment::{ADMIN, Ask, CellText, Detail, Tab, Text};
+use crate::simulator::experiment::{ADMIN, Ask, CellText, Detail, Experiment, Lesson, Presentation, Tab, Text};
 use crate::simulator::script::program::plugins::Does as HookAction;
 use crate::simulator::script::program::{Action, Program, StatementKind};
 use crate::simulator::script::{Client, ClientKind};
@@ -18,7 +21,6 @@ use crate::simulator::script::{Client, ClientKind};
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct LessonInfo {
     pub name: String,
     /// The experiment's name. It differs from `name` if a knob has chosen another experiment's scenario.
@@ -31,24 +33,30 @@ pub struct LessonInfo {
     /// The seed as decimal text, because a JavaScript number cannot hold every seed.
     pub seed: String,
     pub knobs: Vec<KnobInfo>,
+    /// The tab that the page opens first.
     pub view: Tab,
+    /// Whether a record is drawn with its key, its value or both.
     pub cells: CellText,
+    /// The optional parts of the cluster view that the lesson shows, such as high watermarks.
     details: Vec<Detail>,
     /// The number of narrated steps, which is 0 unless the run is scripted.
     pub step_count: usize,
     /// Whether the run is as its author wrote it: the reader has changed nothing but knobs.
     pub scripted: bool,
-    /// The file's `[opening]`, if it has a time or asks for facts.
+    /// Where the page opens the run, and what it asks there. It is absent if that is t = 0 and the reader has no value
+    /// to predict.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub opening: Option<OpeningInfo>,
     /// Whether the lesson is an exercise, which opens in the playground.
     is_exercise: bool,
+    /// Whether a program may print something.
     pub has_output: bool,
     pub has_chart: bool,
     /// Whether the experiment injects faults of its own.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) has_faults: bool,
+    /// Where the experiment can run, such as `page` or `real`.
     pub run_modes: Vec<String>,
     pub clients: Vec<ClientInfo>,
     pub topics: Vec<TopicInfo>,
@@ -63,14 +71,13 @@ pub struct LessonInfo {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct KnobInfo {
     pub name: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub label: Option<Text>,
     pub values: Vec<KnobValueInfo>,
     pub default: String,
-    /// The values that the last step offers.
+    /// The values that the narration's last step invites the reader to try.
     suggested: Vec<String>,
     pub value: String,
 }
@@ -78,7 +85,6 @@ pub struct KnobInfo {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct KnobValueInfo {
     pub value: String,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -88,7 +94,6 @@ pub struct KnobValueInfo {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct OpeningInfo {
     /// The time at which the run opens, in microseconds since t = 0.
     pub us: u64,
@@ -101,12 +106,12 @@ pub struct OpeningInfo {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ClientInfo {
     pub name: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub label: Option<Text>,
     pub kind: ClientRole,
+    /// Whether the views show the client: the lesson lists it, or the run is live and it is no admin client.
     pub drawn: bool,
     pub has_program: bool,
     /// Whether that program is Java.
@@ -120,7 +125,6 @@ pub struct ClientInfo {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct TopicInfo {
     pub name: String,
     pub config: Vec<(String, String)>,
@@ -129,11 +133,11 @@ pub struct TopicInfo {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct CodeView {
     pub client: String,
     /// The program's indented lines, in the experiment grammar. A client without a program has none.
     pub program: Vec<String>,
+    /// The same program in Java.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub java: Option<JavaView>,
 }
@@ -141,10 +145,9 @@ pub struct CodeView {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct JavaView {
     pub lines: Vec<String>,
-    /// The index into `lines` for each line of the program.
+    /// For each line of [`CodeView::program`], the index of the corresponding Java line in `lines`.
     pub line_of: Vec<usize>,
     pub class_name: String,
     /// The whole text of `<class_name>.java`, which compiles.
@@ -155,13 +158,17 @@ fn pairs(config: &BTreeMap<String, String>) -> Vec<(String, String)> {
     config.clone().into_iter().collect()
 }
 
-impl Session {
-    /// Describes the lesson. This works before the run is ready.
-    pub fn lesson(&self) -> LessonInfo {
-        let lesson = &self.lesson;
-        let journal = self.journal();
-        let experiment = self.replay.experiment();
-        let presentation = &self.variant().presentation;
+impl LessonInfo {
+    /// Describes the variant that `journal` selects. `experiment` is that variant with the reader's changes, and `seed`
+    /// replaces the experiment's seed.
+    pub(super) fn new(
+        lesson: &Lesson,
+        journal: &Journal,
+        experiment: &Experiment,
+        seed: Option<u64>,
+        is_live: bool,
+    ) -> LessonInfo {
+        let presentation = &journal.variant(lesson).presentation;
         let opening = &experiment.opening;
 
         let knobs = lesson.knobs.iter().map(|knob| KnobInfo {
@@ -185,7 +192,7 @@ impl Session {
             title: lesson.title.clone(),
             about: lesson.about.clone(),
             full_size: lesson.full_size.clone(),
-            seed: self.seed.unwrap_or(experiment.seed).to_string(),
+            seed: seed.unwrap_or(experiment.seed).to_string(),
             knobs: knobs.collect(),
             view: presentation.view,
             cells: presentation.cells,
@@ -202,7 +209,9 @@ impl Session {
             has_chart: !presentation.bars.is_empty(),
             has_faults: !experiment.faults.is_empty(),
             run_modes: experiment.places.iter().map(|mode| mode.name().to_owned()).collect(),
-            clients: clients.map(|client| self.client_info(client)).collect(),
+            clients: clients
+                .map(|client| ClientInfo::new(client, journal, experiment, presentation, is_live))
+                .collect(),
             topics: topics
                 .map(|topic| TopicInfo { name: topic.name.clone(), config: pairs(&topic.config) })
                 .collect(),
@@ -211,18 +220,21 @@ impl Session {
             warnings: lesson.warning_messages(),
         }
     }
+}
 
-    fn is_drawn(&self, client: &Client) -> bool {
-        let is_live = self.run().is_ok_and(Run::is_live);
-        self.variant().presentation.clients.contains(&client.name) || (is_live && client.kind != ClientKind::Admin)
-    }
-
-    fn client_info(&self, client: &Client) -> ClientInfo {
+impl ClientInfo {
+    fn new(
+        client: &Client,
+        journal: &Journal,
+        experiment: &Experiment,
+        presentation: &Presentation,
+        is_live: bool,
+    ) -> ClientInfo {
         // Start from the declared settings, and apply the changes that the reader made during the run.
-        let mut config = self.replay.experiment().declared_config(client);
-        for placement in &self.journal().timed {
-            // Only the actions of a version 1 link are placed by an event ordinal instead of an entry.
-            let Placement::Named(entry) = placement else { continue };
+        let mut config = experiment.declared_config(client);
+        for scheduled in &journal.timed {
+            // An action has no `entry` only while a share link of release 0.1.0 is being opened.
+            let ScheduledAction::AtTime(entry) = scheduled else { continue };
             if let UserAction::Reconfigure { client: name, key, value } = &entry.action
                 && *name == client.name
             {
@@ -232,18 +244,18 @@ impl Session {
 
         ClientInfo {
             name: client.name.clone(),
-            label: self.variant().presentation.label(&client.name).cloned(),
+            label: presentation.label(&client.name).cloned(),
             kind: client.kind.into(),
-            drawn: self.is_drawn(client),
-            has_program: self.replay.experiment().program_of(&client.name).is_some(),
-            is_java: self.replay.experiment().java_program(&client.name).is_some(),
+            drawn: presentation.clients.contains(&client.name) || (is_live && client.kind != ClientKind::Admin),
+            has_program: experiment.program_of(&client.name).is_some(),
+            is_java: experiment.java_program(&client.name).is_some(),
             config: pairs(&config),
         }
     }
+}
 
-    /// A client's program, with the settings that apply from the start. This works before the run is ready.
-    pub fn code(&self, client: &str) -> Result<CodeView, SessionError> {
-        let experiment = self.replay.experiment();
+impl CodeView {
+    pub(super) fn new(experiment: &Experiment, client: &str) -> Result<CodeView, SessionError> {
         if experiment.client(client).is_none() {
             return Err(SessionError::UnknownClient(client.to_owned()));
         }

@@ -1,33 +1,30 @@
-//! A lesson as the page runs it: the journals of the reader's actions, and the run that the reader is viewing.
+//! A lesson as the page runs it. In: the reader's actions, and time to compute. Out: the data that the page draws.
 //!
-//! Simulation happens only in [`Session::work`], which the caller can interrupt after any event. Only the current
-//! branch has a run. The others are a journal and an outcome, and are replayed when the reader returns to one.
+//! [`Session`] explains the order of the calls. Its methods are in this file and four others:
 //!
-//! This module uses these terms:
-//!
-//! - A *branch* is one version of the run. Its *journal* lists the reader's actions, and a *replay* computes its run.
-//! - The *position* is the point of the run that the reader is viewing. The *frontier* is the newest computed state.
-//! - A *knob* is a choice that the lesson offers. Each combination of knob values selects a *variant* of the lesson.
-//! - A run is *scripted* while it is a variant as its author wrote it, without any other action of the reader.
-//! - A *live* run has no end. It is computed only up to its *horizon*, which the page moves forward as time passes.
+//! | file | methods |
+//! |---|---|
+//! | `branches` | actions, undo and branches |
+//! | `sharing` | share links |
+//! | `views` | the data for the page. Each of the remaining files builds one such view, or a part of the session |
+//! | `host` | native nodes, and recordings of real clients |
 
-mod application;
 mod branches;
 mod challenge;
 mod checks;
+mod compaction;
 #[cfg(target_arch = "wasm32")]
 mod consumers;
 mod controls;
 mod error;
 mod exercise;
 mod export;
-mod files;
+mod host;
 mod java;
 mod journal;
 mod lesson_info;
 pub(crate) mod link;
 mod outcomes;
-mod real;
 mod recorded;
 mod replay;
 mod series;
@@ -35,6 +32,7 @@ mod setting_keys;
 mod sharing;
 mod storyboard;
 mod timeline;
+mod views;
 
 #[cfg(target_arch = "wasm32")]
 pub(crate) use self::{
@@ -57,12 +55,13 @@ pub use checks::ViolationEvent;
 pub(crate) use consumers::{BlockConsumer, ConsumerOwner};
 pub use controls::ClientControls;
 pub use error::SessionError;
+#[cfg(target_arch = "wasm32")]
+pub(crate) use host::RealProgress;
 pub use java::{JavaProcess, JavaState};
 #[cfg(target_arch = "wasm32")]
 pub(crate) use outcomes::ProgramOutcome;
-#[cfg(target_arch = "wasm32")]
-pub(crate) use real::RealProgress;
 pub use setting_keys::{SettingKind, setting_keys};
+#[cfg(target_arch = "wasm32")]
 pub(crate) use storyboard::Shot;
 pub use timeline::LaneKind;
 
@@ -74,20 +73,39 @@ use self::link::Translation;
 use self::replay::Replay;
 use crate::basics::message::Message;
 use crate::basics::ordered::BTreeMap;
-use crate::lab::simulation::Lab;
+use crate::presentation::history::diagram::StepRequest;
 use crate::presentation::history::run::Run;
-use crate::presentation::history::story::{ShownTraffic, Story, Stride};
-use crate::presentation::history::why::WhyQuery;
-use crate::presentation::view::inspect::{self, Inspected};
-use crate::presentation::view::scene::{Scene, SceneOptions};
-use crate::presentation::view::scope::Scope;
-use crate::presentation::view::sequence::{MarkView, SequenceView, latest_marks, sequence};
-use crate::presentation::view::why::Why;
 use crate::simulator::experiment::java::generate_scheduled;
 use crate::simulator::experiment::{Lesson, Variant};
-use crate::simulator::script::expression::{Expr, Value};
-use crate::simulator::sim::Event;
 
+/// A lesson, the reader's actions on it, and the run that results from them.
+///
+/// A session does no I/O and reads no clock. The caller gives it time to compute, and reads views from it:
+///
+/// 1. [`Session::new`] selects a *variant* of the lesson, by a value for each *knob*, which is a choice that the lesson
+///    offers. Nothing is simulated yet.
+/// 2. [`Session::work`] simulates until the caller's closure asks it to pause. Once [`Progress::ready`] is true, the
+///    run can be read. Call it again until [`Progress::done`] is true.
+/// 3. [`Session::seek`] and [`Session::step`] move the *position*, which is the point of the run that the reader is
+///    viewing. The position cannot pass the last computed event.
+/// 4. [`Session::scene`] and the other views describe the run at the position.
+/// 5. [`Session::apply`], [`Session::undo`], [`Session::switch_to`] and [`Session::open_link`] change the run. Continue
+///    with step 2 after each of them.
+///
+/// # Branches
+///
+/// An action in the past does not overwrite the run. It starts a *branch*, which is defined by its *journal*, the list
+/// of the reader's actions. Only the current branch has a run, which its [`Replay`] computes. The others are replayed
+/// when the reader returns to one.
+///
+/// # Scripted and live runs
+///
+/// A run is *scripted* while the reader has changed nothing but knobs. Only such a run has narration and *facts*, which
+/// are the results that the author expects.
+///
+/// A run normally ends with its programs. After [`Session::run_until`], or after a control such as killing a node, the
+/// run is *live*. A live run has no end. It is computed up to its *horizon*, which the page moves forward as time
+/// passes.
 pub struct Session {
     lesson: Lesson,
     /// A seed that replaces the experiment's seed.
@@ -96,7 +114,7 @@ pub struct Session {
     branches: Vec<Branch>,
     /// The index of the current branch.
     current: usize,
-    /// The id of the branch that was current before the last action.
+    /// The id of the branch that the last action has left.
     previous: Option<u32>,
     /// The id for the next new branch.
     next_id: u32,
@@ -110,14 +128,13 @@ pub struct Session {
     link_error: Option<Message>,
     /// Whether every run of the session is live.
     is_live: bool,
-    /// What the host of an embedded cluster has recorded, if the session replays that instead of a lesson.
+    /// A recording of real clients, if the session replays that instead of a lesson. Such a session is read-only.
     recorded: Option<recorded::Recorded>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Progress {
     /// Whether the run can be read, up to `computed_us`.
     pub ready: bool,
@@ -134,7 +151,6 @@ pub struct Progress {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Position {
     /// Microseconds since t = 0.
     pub us: i64,
@@ -164,7 +180,8 @@ impl Session {
         })
     }
 
-    /// Warms up, replays the journal and computes ahead. Before each event it stops if `should_pause` returns true.
+    /// Warms up, replays the journal and computes ahead. Before each event it returns early if `should_pause` returns
+    /// true.
     ///
     /// If an action keeps the cluster from starting, this returns the error and goes back to the previous branch.
     pub fn work(&mut self, should_pause: &mut dyn FnMut() -> bool) -> Result<Progress, SessionError> {
@@ -206,7 +223,8 @@ impl Session {
     }
 
     fn is_done(&self) -> bool {
-        // The replay of a host's journal has nothing to compute until the host's first status has arrived.
+        // The replay of a host's journal has nothing to compute until its first status entry, which says how far the
+        // recording goes, has arrived.
         let awaits_journal = self.recorded.as_ref().is_some_and(|recorded| !recorded.has_status);
         awaits_journal || (self.translation.is_none() && self.replay.is_done())
     }
@@ -214,11 +232,11 @@ impl Session {
     /// Does one unit of work: an event of a link's translation, or an event or action of the replay.
     fn advance(&mut self) -> Result<(), SessionError> {
         if let Some(translation) = &mut self.translation {
-            let Some(placements) = translation.advance() else { return Ok(()) };
+            let Some(scheduled) = translation.advance() else { return Ok(()) };
 
             // The translation is complete, so replay its actions. `show` clears `unapplied`, which must be kept.
             let texts = std::mem::take(&mut self.unapplied);
-            self.show(Journal { timed: placements, ..self.branches[0].journal.clone() })?;
+            self.show(Journal { timed: scheduled, ..self.branches[0].journal.clone() })?;
             self.unapplied = texts;
             return Ok(());
         }
@@ -269,8 +287,8 @@ impl Session {
         Ok(Position { us: run.at(), event: run.last_event(), at_end: run.at_end() })
     }
 
-    /// Moves to just after the last event at or before `us`. Like every seek, it stops at what has been computed,
-    /// and at [`TimelineInfo::rewind_from_us`].
+    /// Moves to just after the last event at or before `us`. Like every seek, it goes no further than what has been
+    /// computed, and no further back than [`TimelineInfo::rewind_from_us`].
     pub fn seek(&mut self, us: i64) -> Result<(), SessionError> {
         Ok(self.run_mut()?.seek(us)?)
     }
@@ -287,81 +305,9 @@ impl Session {
         self.seek_event(event)
     }
 
-    /// Moves to where this stride stops. It stays if there is no such position.
-    pub fn step(&mut self, stride: Stride) -> Result<(), SessionError> {
-        Ok(self.run_mut()?.seek_stop(stride)?)
-    }
-
-    /// The cluster view at the position.
-    pub fn scene(&self, options: &SceneOptions) -> Result<Scene, SessionError> {
-        Ok(self.run()?.snapshot().scene(&self.variant().presentation, options))
-    }
-
-    /// The scenes that lead to a narration step from the step before it. The run must have reached the step, and the
-    /// position moves there.
-    pub fn shots(&mut self, step: usize) -> Result<Vec<Shot>, SessionError> {
-        let steps = self.replay.steps();
-        let previous = step.checked_sub(1).and_then(|previous| steps.get(previous)).cloned();
-        let step = steps.get(step).cloned().ok_or(SessionError::NotReady)?;
-        let presentation = self.variant().presentation.clone();
-        Ok(storyboard::shots(self.run_mut()?, &presentation, previous.as_ref(), &step)?)
-    }
-
-    /// The sequence view, up to the position.
-    pub fn sequence(
-        &self,
-        scope: Option<&Scope>,
-        span_us: std::ops::RangeInclusive<i64>,
-        traffic: ShownTraffic,
-    ) -> Result<SequenceView, SessionError> {
-        Ok(sequence(self.run()?, self.replay.steps(), scope, span_us, traffic))
-    }
-
-    /// The distinct instants at which the sequence view draws something, ascending.
-    pub fn beats(&self, traffic: ShownTraffic) -> Result<Vec<i64>, SessionError> {
-        Ok(self.run()?.story().beats(traffic))
-    }
-
-    /// The marks of the most recent event since t = 0 that has any. Marks of background traffic do not count.
-    pub fn latest_marks(&self) -> Result<Vec<MarkView>, SessionError> {
-        Ok(latest_marks(self.run()?))
-    }
-
-    /// The causes of the state of a record at the position.
-    pub fn why(&self, query: &WhyQuery) -> Result<Why, SessionError> {
-        Ok(Why::of(self.run()?, query))
-    }
-
-    /// The bytes of a frame of the sequence view, with their fields.
-    pub fn frame(&self, id: usize) -> Result<Inspected, SessionError> {
-        inspect::frame_of(self.run()?, id).ok_or(SessionError::NoBytes)
-    }
-
-    /// The trace hash of the events up to the position.
-    pub fn hash(&self) -> Result<u64, SessionError> {
-        Ok(self.run()?.lab().world().trace_hash().value())
-    }
-}
-
-/// Accessors that only tests use.
-impl Session {
-    /// The rows of all computed events.
-    pub fn story(&self) -> Result<&Story, SessionError> {
-        Ok(self.run()?.story())
-    }
-
-    /// The state at the position.
-    pub fn lab(&self) -> Result<&Lab, SessionError> {
-        Ok(self.run()?.lab())
-    }
-
-    /// An event of the run, unless it has not been computed or has been discarded.
-    pub fn event(&self, ordinal: u64) -> Option<&Event> {
-        self.run().ok()?.event(ordinal)
-    }
-
-    /// The value of a narration expression at the position.
-    pub fn evaluate(&self, expression: &Expr) -> Result<Option<Value>, SessionError> {
-        Ok(self.run()?.snapshot().evaluate(expression))
+    /// Moves forwards or backwards by one step of the kind that `request` names. This is not a step of the narration.
+    /// The position stays if there is nothing to move to.
+    pub fn step(&mut self, request: StepRequest) -> Result<(), SessionError> {
+        Ok(self.run_mut()?.step(request)?)
     }
 }

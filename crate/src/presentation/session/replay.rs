@@ -1,4 +1,5 @@
-//! Turns a journal into a run, one event at a time: the warm-up, the journal's actions, then the rest of the run.
+//! Turns a *journal*, the list of a reader's actions, into a run. It computes one event at a time: first the *warm-up*,
+//! which starts the cluster before t = 0, then the journal's actions, then the rest of the run.
 //!
 //! The run is *ready*, and can be viewed, once all the journal's actions have been taken. Computing continues after
 //! that, to the end of the run.
@@ -6,8 +7,8 @@
 //! A *live* run has no end. It is computed only up to its *horizon*, which is first the position of each action in
 //! turn, and then the time that the page asks for.
 //!
-//! A [`Placement`] is an action with its position. The position is normally a time. Only the share links of release
-//! 0.1.0, which are called version 1, place an action by an event's ordinal.
+//! A [`ScheduledAction`] is an action with its position. The position is normally a time. Only the share links of
+//! release 0.1.0, which are called version 1, place an action by an event's ordinal.
 
 use std::sync::Arc;
 
@@ -15,10 +16,10 @@ use super::challenge::SolutionWatch;
 use super::journal::Journal;
 use crate::basics::message::Message;
 use crate::lab::simulation::Lab;
-use crate::presentation::history::action::{Entry, TimePosition, UserAction};
+use crate::presentation::history::action::{ActionEntry, TimePosition, UserAction};
 use crate::presentation::history::error::RunError;
 use crate::presentation::history::observer::current_reason;
-use crate::presentation::history::run::{Intervention, Placement, Run, WarmUp};
+use crate::presentation::history::run::{Intervention, Run, ScheduledAction, WarmUp};
 use crate::presentation::view::narration::{Narrator, StepView};
 use crate::presentation::view::scene::Outcome;
 use crate::protocol::node::Instant;
@@ -32,12 +33,12 @@ pub(super) struct Replay {
     experiment: Arc<Experiment>,
     stage: Stage,
     /// The actions still to take, the next one last.
-    remaining: Vec<Placement>,
-    /// Whether every action has been taken and the position is set.
+    remaining: Vec<ScheduledAction>,
+    /// Whether every action has been taken, and the reader's view has moved to the last of them.
     is_ready: bool,
-    /// The narrator, which only a scripted run has.
+    /// The narrator. Only a *scripted* run has one, which is a run that the reader has changed by nothing but knobs.
     narrator: Option<Narrator>,
-    /// The watch of the lesson's challenge, if it has one.
+    /// The search for the event at which the lesson's challenge is solved, if it has a challenge.
     solution: Option<SolutionWatch>,
     /// How far to compute after the last action, if the run is live.
     horizon_us: Option<i64>,
@@ -49,8 +50,8 @@ enum Stage {
 }
 
 /// Whether an action can be taken only in a live run.
-fn needs_live_run(placement: &Placement) -> bool {
-    matches!(placement, Placement::Named(Entry { action: UserAction::Control(_), .. }))
+fn needs_live_run(scheduled: &ScheduledAction) -> bool {
+    matches!(scheduled, ScheduledAction::AtTime(ActionEntry { action: UserAction::Control(_), .. }))
 }
 
 /// The position after all events of an instant.
@@ -59,13 +60,14 @@ fn end_of_instant(us: i64) -> TimePosition {
 }
 
 /// How far a live run may be computed before it takes this action.
-fn horizon_for(placement: &Placement, run: &Run) -> TimePosition {
-    let Placement::Named(Entry { position, action }) = placement else {
+fn horizon_for(scheduled: &ScheduledAction, run: &Run) -> TimePosition {
+    let ScheduledAction::AtTime(ActionEntry { position, action }) = scheduled else {
         // An ordinal does not say at what time the action happens.
         return end_of_instant(VERSION_1_RUN_US_MAX);
     };
     let affects_frame = matches!(action, UserAction::FrameFault { .. } | UserAction::FrameError { .. });
-    // A frame may be sent somewhat later than the time in its name, so look further ahead.
+    // The action names its frame by the time at which it was sent when the link was made. In this run, the frame may be
+    // sent up to `drift_us` later, so look further ahead.
     if affects_frame && let Some(drift_us) = run.frame_drift_us() {
         return end_of_instant(position.us + drift_us);
     }
@@ -73,11 +75,11 @@ fn horizon_for(placement: &Placement, run: &Run) -> TimePosition {
 }
 
 /// Whether the run has been computed far enough to take this action.
-fn is_due(placement: &Placement, run: &Run) -> bool {
-    match placement {
+fn is_due(scheduled: &ScheduledAction, run: &Run) -> bool {
+    match scheduled {
         // A live run has its horizon at the next action, so that action is due once the run is computed.
-        Placement::Named(_) if run.is_live() => run.is_computed(),
-        _ => run.has_reached(placement),
+        ScheduledAction::AtTime(_) if run.is_live() => run.is_computed(),
+        _ => run.has_reached(scheduled),
     }
 }
 
@@ -95,8 +97,8 @@ impl Replay {
         let mut experiment = journal.experiment(lesson).map_err(RunError::Config)?;
         let presentation = &journal.variant(lesson).presentation;
 
-        // The run's history records only the topics in focus, so add those that the narration draws. An empty focus
-        // already includes all topics.
+        // The run's history records only the topics that the experiment lists as its `focus`, so add those that the
+        // narration draws. An empty list already means all topics.
         if !experiment.focus.topics.is_empty() {
             let of_steps = presentation.steps.iter().flat_map(|step| &step.topics);
             experiment
@@ -119,7 +121,7 @@ impl Replay {
         })
     }
 
-    /// The replay of a lab that takes its inputs from a host's journal.
+    /// The replay of a recording of real clients. `lab` reads its inputs from that recording, so there are no actions.
     pub(crate) fn of_host(lab: Lab) -> Replay {
         Replay {
             experiment: lab.experiment().clone(),
@@ -153,7 +155,8 @@ impl Replay {
         self.update_horizon();
     }
 
-    /// A live run stops at each action's position, so that it never has to go back.
+    /// Sets a live run's horizon to its next action, or else to `horizon_us`. So the run never has to go back to take
+    /// an action.
     fn update_horizon(&mut self) {
         let Stage::Running(run) = &mut self.stage else { return };
         let Some(us) = self.horizon_us else { return };
@@ -163,14 +166,15 @@ impl Replay {
             None => end_of_instant(us),
         };
         run.set_horizon(horizon);
+        // A live run also remembers why each client made no progress, to explain that after the client has ended.
         run.keep_reasons(current_reason);
     }
 
     /// The newest state, and the instant up to which it has been computed. A change to it cannot be replayed.
-    pub(crate) fn frontier_mut(&mut self) -> (&mut Lab, Instant) {
+    pub(crate) fn latest_lab_mut(&mut self) -> (&mut Lab, Instant) {
         match &mut self.stage {
-            Stage::WarmingUp(warm_up) => warm_up.frontier_mut(),
-            Stage::Running(run) => run.frontier_mut(),
+            Stage::WarmingUp(warm_up) => warm_up.latest_lab_mut(),
+            Stage::Running(run) => run.latest_lab_mut(),
         }
     }
 
@@ -190,7 +194,8 @@ impl Replay {
                 }
             }
             Stage::Running(run) => {
-                // The frames up to the horizon may have shown that the next action's frame has drifted beyond it.
+                // The estimate of how late an action's frame can be grows with the computed frames, so renew the
+                // horizon.
                 if let Some(next) = self.remaining.last()
                     && run.is_live()
                     && run.is_computed()
@@ -207,13 +212,13 @@ impl Replay {
         Ok(())
     }
 
-    fn take_due_action(&mut self, placement: &Placement) {
+    fn take_due_action(&mut self, scheduled: &ScheduledAction) {
         let Stage::Running(run) = &mut self.stage else { return };
 
-        // A live run can stop before its horizon, when it reaches a limit.
+        // A live run does not reach its horizon if it exceeds a limit first.
         let is_out_of_reach =
-            matches!(placement, Placement::Named(entry) if run.is_live() && run.end() < entry.position.us);
-        let located = if is_out_of_reach { None } else { run.locate(placement) };
+            matches!(scheduled, ScheduledAction::AtTime(entry) if run.is_live() && run.end() < entry.position.us);
+        let located = if is_out_of_reach { None } else { run.locate(scheduled) };
         match located {
             Some(intervention) => run.act(intervention),
             // The action does not apply. The later actions depend on it, so they are dropped too.
@@ -230,12 +235,12 @@ impl Replay {
         let Stage::Running(run) = &mut self.stage else { return Ok(()) };
         let has_advanced = run.advance();
         // Right after the warm-up or an action, the run's history is behind the simulation, and must catch up first.
-        if !run.is_story_current() {
+        if !run.is_diagram_current() {
             return Ok(());
         }
         match &mut self.narrator {
-            Some(narrator) if has_advanced => narrator.observe(&run.frontier_snapshot()),
-            Some(narrator) if run.has_ended() => narrator.finish(&run.frontier_snapshot()),
+            Some(narrator) if has_advanced => narrator.observe(&run.latest_snapshot()),
+            Some(narrator) if run.has_ended() => narrator.finish(&run.latest_snapshot()),
             _ => {}
         }
         if has_advanced && let Some(solution) = &mut self.solution {
@@ -255,7 +260,7 @@ impl Replay {
 
     /// Acts at the position of a run that is ready, and returns the actions that it now has. A live run stays ready,
     /// with its horizon at the position.
-    pub(crate) fn act(&mut self, intervention: Intervention) -> Vec<Entry> {
+    pub(crate) fn act(&mut self, intervention: Intervention) -> Vec<ActionEntry> {
         if matches!(intervention, Intervention::Control(_)) {
             self.make_live();
         }
@@ -273,7 +278,7 @@ impl Replay {
 
     /// Removes an action of a live run that is ready, with everything after it, and moves to where it was taken.
     /// Returns the remaining actions, or `None` if the journal has to be replayed instead.
-    pub(crate) fn remove_action(&mut self, index: usize) -> Result<Option<Vec<Entry>>, RunError> {
+    pub(crate) fn remove_action(&mut self, index: usize) -> Result<Option<Vec<ActionEntry>>, RunError> {
         let Stage::Running(run) = &mut self.stage else { return Ok(None) };
         if !self.is_ready || !run.is_live() || !run.remove_action(index)? {
             return Ok(None);
@@ -336,6 +341,6 @@ impl Replay {
         }
 
         let run = self.run()?;
-        run.has_ended().then(|| run.frontier_snapshot().outcome(presentation))
+        run.has_ended().then(|| run.latest_snapshot().outcome(presentation))
     }
 }

@@ -2,9 +2,8 @@
 
 use serde::Serialize;
 
-use super::{Session, SessionError};
 use crate::basics::ordered::BTreeMap;
-use crate::presentation::history::run::Sample;
+use crate::presentation::history::run::{Run, Sample};
 
 const POINTS_MAX: usize = 2_000;
 
@@ -15,7 +14,6 @@ const RATE_SPAN_US_MIN: i64 = 1_000_000;
 #[derive(Debug, Clone, PartialEq, Default, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Series {
     pub us: Vec<i64>,
     /// Records per second that leaders append to user topics.
@@ -29,7 +27,6 @@ pub struct Series {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct GroupLag {
     pub group: String,
     /// The lag in records, as in `kafka-consumer-groups`. It is 0 where the group has no committed offset.
@@ -42,11 +39,10 @@ fn per_second(before: &Sample, now: &Sample, count: fn(&Sample) -> u64) -> f64 {
     count(now).saturating_sub(count(before)) as f64 * 1e6 / span_us as f64
 }
 
-impl Session {
+impl Series {
     /// The values at `points` evenly spaced instants from `from_us` to `to_us`. Instants before t = 0, and those that
     /// are not computed yet, are left out. The run takes a sample twice a second, and keeps those of the last hour.
-    pub fn series(&self, from_us: i64, to_us: i64, points: usize) -> Result<Series, SessionError> {
-        let run = self.run()?;
+    pub(super) fn new(run: &Run, from_us: i64, to_us: i64, points: usize) -> Series {
         let points = points.min(POINTS_MAX) as i64;
         // The instants are counted back from `to_us`, so that the last is exactly there despite the rounding of `step`.
         let intervals = (points - 1).max(1);
@@ -82,10 +78,11 @@ impl Session {
                 .push(per_second(before, now, |sample| sample.consumed));
         }
 
+        // Pad the groups that are missing at the last points.
         for (group, mut values) in lag {
             values.resize(series.us.len(), 0);
             series.lag.push(GroupLag { group: group.to_owned(), values });
         }
-        Ok(series)
+        series
     }
 }

@@ -9,7 +9,6 @@ use crate::simulator::script::ClientKind;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum SettingKind {
     Producer,
     Consumer,
@@ -22,7 +21,6 @@ pub enum SettingKind {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct SettingKey {
     pub key: String,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -62,7 +60,7 @@ fn client_keys(kind: ClientKind) -> Vec<SettingKey> {
         values: client_values(&key).iter().copied().map(str::to_owned).collect(),
         default: key.default,
     };
-    // The simulator sets `bootstrap.servers`.
+    // `acts` means that the key has an effect. The simulator sets `bootstrap.servers` itself.
     kind.known_keys()
         .into_iter()
         .filter(|key| key.acts && key.name != "bootstrap.servers")

@@ -1,10 +1,17 @@
-//! Writes the current branch as a share link's actions, and opens such actions.
+//! The methods of [`Session`] that write the current branch as the actions of a share link, and that open such a link.
+//! A *branch* is one version of the run, and its *journal* lists the reader's actions. The first branch, `branches[0]`,
+//! has the knobs with which the session was created.
+//!
+//! `link` has the text form of an action. A *knob* is a choice that the lesson offers. A *timed* action is one that the
+//! reader has taken during the run, whereas the others apply from its start.
 
 use super::branches::check_limits;
 use super::link::Translation;
 use super::{Session, SessionError};
 use crate::basics::message::{Argument, Message, message};
-use crate::presentation::history::action::{Entry, UserAction};
+#[cfg(target_arch = "wasm32")]
+use crate::presentation::checker::linked_faults::kinds_of;
+use crate::presentation::history::action::{ActionEntry, UserAction};
 use crate::presentation::history::error::RunError;
 
 impl Session {
@@ -16,15 +23,40 @@ impl Session {
             .collect()
     }
 
+    /// The actions of a share link that runs a program's new text from the start, with the current knobs.
+    pub fn program_actions(&self, client: String, text: String) -> Vec<String> {
+        let program = ActionEntry::from_start(UserAction::Program { client, text });
+        self.knob_entries()
+            .chain([program])
+            .map(|entry| entry.to_string())
+            .collect()
+    }
+
+    /// The names of the kinds of fault that a share link's actions inject, without duplicates.
+    #[cfg(target_arch = "wasm32")]
+    pub(crate) fn linked_faults(&self, actions: &[String]) -> Vec<&'static str> {
+        let entries = actions
+            .iter()
+            .filter_map(|text| ActionEntry::parse(text, &self.variant().experiment));
+        let mut names = Vec::new();
+        for fault in entries.flat_map(|entry| kinds_of(&entry.action)) {
+            if !names.contains(&fault.name()) {
+                names.push(fault.name());
+            }
+        }
+        names
+    }
+
     /// An action for each knob whose value differs from that in the first branch.
-    pub(super) fn knob_entries(&self) -> impl Iterator<Item = Entry> {
+    fn knob_entries(&self) -> impl Iterator<Item = ActionEntry> {
         let initial = &self.branches[0].journal.knobs;
         let knobs = self
             .journal()
             .knobs
             .iter()
             .filter(|(name, value)| initial.get(*name) != Some(value));
-        knobs.map(|(name, value)| Entry::from_start(UserAction::Knob { name: name.clone(), value: value.clone() }))
+        knobs
+            .map(|(name, value)| ActionEntry::from_start(UserAction::Knob { name: name.clone(), value: value.clone() }))
     }
 
     /// Starts to replay a share link's actions on the initial knobs. The first action that does not apply and those
@@ -35,8 +67,8 @@ impl Session {
             .without_timed()
             .with_link(&self.lesson, actions);
 
-        // The actions that apply from the start are done. Timed actions stay in `unapplied` until the replay takes
-        // them.
+        // The first `accepted` actions are in the journal. Those that apply from the start come first, and are done.
+        // The timed ones stay in `unapplied` until the replay takes them.
         let applied = accepted - journal.timed.len();
         self.show(journal)?;
         self.unapplied = actions[applied..].to_vec();
@@ -51,7 +83,7 @@ impl Session {
 
     /// Why the link's action with this text does not apply at the point where the replay has stopped.
     pub(super) fn rejection_reason(&self, text: &str) -> Message {
-        let Some(entry) = Entry::parse(text, &self.variant().experiment) else {
+        let Some(entry) = ActionEntry::parse(text, &self.variant().experiment) else {
             return message!("link-unknown-action");
         };
         match self.check_entry(entry) {
@@ -62,7 +94,7 @@ impl Session {
     }
 
     /// Checks whether an action could be added to the current branch.
-    fn check_entry(&self, Entry { position, action }: Entry) -> Result<(), SessionError> {
+    fn check_entry(&self, ActionEntry { position, action }: ActionEntry) -> Result<(), SessionError> {
         let journal = self.journal();
         check_limits(journal.timed.len(), position.us)?;
 
@@ -86,7 +118,7 @@ impl Session {
     }
 
     /// Opens a link of release 0.1.0, as [`Session::open_link`] opens a newer one. `hash` is the link's experiment
-    /// hash, and `table` is the experiment's translation table, or empty if it has none.
+    /// hash, and `table` lists the experiment's events in that release (see `link::version_1`), or is empty.
     pub fn open_version_1_link(&mut self, table: &str, hash: &str, actions: &[String]) {
         let experiment = &self.branches[0].journal.variant(&self.lesson).experiment;
         let seed = self.seed.unwrap_or(experiment.seed);

@@ -1,26 +1,26 @@
 //! A run's time range, steps, lanes and outages. They grow while the run is computed.
 //!
-//! A lane is one process of the run: a client, a broker or a controller. An outage is a time in which one is not
-//! serving.
+//! A lane is the column of one process in the sequence diagram (see `history::diagram`). An outage is a time in which
+//! that process is not serving.
 
 use serde::Serialize;
 
-use super::{Session, SessionError};
+use super::replay::Replay;
 use crate::basics::message::Message;
 use crate::lab::simulation::Lab;
+use crate::presentation::history::diagram::{Lane, LaneActivity};
 use crate::presentation::history::run::Run;
-use crate::presentation::history::story::Lane;
 use crate::presentation::view::narration::StepView;
-use crate::simulator::experiment::{Role, Text};
+use crate::simulator::experiment::{Presentation, Role, Text};
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct TimelineInfo {
     /// The earliest instant that a seek can reach. It is 0 until a live run discards its oldest events.
     pub rewind_from_us: i64,
-    /// The last computed event, or how far a live run has been computed.
+    /// The time of the last computed event. For a live run, which has no fixed end, it is the time up to which that has
+    /// been computed.
     pub end_us: i64,
     /// The narration steps reached so far.
     pub steps: Vec<StepView>,
@@ -36,13 +36,13 @@ pub struct TimelineInfo {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct LaneInfo {
     /// A client's name or a node id.
     pub name: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub label: Option<Text>,
     pub kind: LaneKind,
+    /// Whether the sequence view shows the lane.
     pub drawn: bool,
     /// Whether the lane stands for the real clients with one `client.id`.
     pub real: bool,
@@ -52,14 +52,14 @@ pub struct LaneInfo {
     pub is_terminal: bool,
     /// When the process was added to the cluster, or 0 if it is part of the experiment.
     pub added_us: i64,
-    /// The times of the lane's first and last activity: with background traffic, and without.
+    /// The times of the lane's first and last activity. The first element includes routine traffic, such as heartbeats,
+    /// and the second does not.
     pub spans: [Option<(i64, i64)>; 2],
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum LaneKind {
     Client,
     Broker,
@@ -70,14 +70,16 @@ pub enum LaneKind {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct OutageInfo {
     pub lane: usize,
-    /// When the process was paused. It equals `dead_us` if the process was killed at once.
+    /// When the process stopped responding. It equals `dead_us` if the process was killed at once.
     pub dying_us: i64,
+    /// When the process went down. For a pause, it is the end of the pause so far.
     pub dead_us: i64,
+    /// When the process was restarted or resumed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub start_us: Option<i64>,
+    /// When the process served again.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub serving_us: Option<i64>,
 }
@@ -91,54 +93,65 @@ fn lane_kind(lane: &Lane, lab: &Lab) -> LaneKind {
     }
 }
 
-impl Session {
-    fn is_lane_drawn(&self, run: &Run, index: usize, lane: &Lane) -> bool {
-        // The host is the process that embeds the cluster. Its own clients only set up and inspect the cluster, unless
-        // they produce.
-        if run.frontier().host_client(lane.process).is_some() {
-            return run.story().records.iter().any(|record| record.lane == index);
-        }
-
-        let Some(client) = lane.client else { return true };
-        let name = run.frontier().programs().declared_name(client);
-        run.is_live() || self.variant().presentation.clients.contains(name)
+fn is_lane_drawn(run: &Run, presentation: &Presentation, index: usize, lane: &Lane) -> bool {
+    // The host is the process that embeds the cluster. Its own clients only set up and inspect the cluster, unless
+    // they produce.
+    if run.latest_lab().host_client(lane.process).is_some() {
+        return run.diagram().records.iter().any(|record| record.lane == index);
     }
 
-    pub fn timeline(&self) -> Result<TimelineInfo, SessionError> {
-        let run = self.run()?;
-        let story = run.story();
-        let spans = story.spans();
-        let lanes = story.lanes.iter().enumerate().map(|(index, lane)| LaneInfo {
-            name: lane.name.clone(),
-            label: if lane.client.is_some() { self.variant().presentation.label(&lane.name).cloned() } else { None },
-            kind: lane_kind(lane, run.frontier()),
-            real: run.frontier().frame_observer(lane.process).is_some(),
-            is_terminal: run.frontier().terminal_processes().contains(&lane.process),
-            added_us: story.lane_added(index),
-            drawn: self.is_lane_drawn(run, index, lane),
-            spans: spans[index],
-        });
+    let Some(client) = lane.client else { return true };
+    let name = run.latest_lab().programs().declared_name(client);
+    run.is_live() || presentation.clients.contains(name)
+}
 
-        let outages = story
+impl LaneInfo {
+    /// Describes the lane with this index in the run's diagram.
+    fn new(run: &Run, presentation: &Presentation, index: usize, activity: LaneActivity) -> LaneInfo {
+        let lab = run.latest_lab();
+        let lane = &run.diagram().lanes[index];
+        // Real clients enter the simulation through a gateway, which is the only kind of process with a frame observer.
+        let has_real_clients = lab.frame_observer(lane.process).is_some();
+        LaneInfo {
+            name: lane.name.clone(),
+            label: if lane.client.is_some() { presentation.label(&lane.name).cloned() } else { None },
+            kind: lane_kind(lane, lab),
+            real: has_real_clients,
+            is_terminal: lab.terminal_processes().contains(&lane.process),
+            added_us: lane.added_us,
+            drawn: is_lane_drawn(run, presentation, index, lane),
+            spans: [activity.all, activity.foreground],
+        }
+    }
+}
+
+impl TimelineInfo {
+    /// `replay` is the replay that computes `run`. It supplies the narration.
+    pub(super) fn new(run: &Run, replay: &Replay, presentation: &Presentation) -> TimelineInfo {
+        let diagram = run.diagram();
+        let activities = diagram.lane_activities().into_iter().enumerate();
+        let lanes = activities.map(|(index, activity)| LaneInfo::new(run, presentation, index, activity));
+
+        let outages = diagram
             .outages
             .iter()
-            .filter(|outage| outage.serving.is_none_or(|end| end >= run.start()));
+            .filter(|outage| outage.serving_us.is_none_or(|end| end >= run.start()));
         let outages = outages.map(|outage| OutageInfo {
             lane: outage.lane,
-            dying_us: outage.dying,
-            dead_us: outage.dead,
-            start_us: outage.start,
-            serving_us: outage.serving,
+            dying_us: outage.unresponsive_us,
+            dead_us: outage.down_us,
+            start_us: outage.restarted_us,
+            serving_us: outage.serving_us,
         });
 
-        Ok(TimelineInfo {
+        TimelineInfo {
             rewind_from_us: run.start(),
             end_us: run.end(),
-            steps: self.replay.steps().to_vec(),
-            answer: self.replay.answer(),
-            problems: self.replay.problems().to_vec(),
+            steps: replay.steps().to_vec(),
+            answer: replay.answer(),
+            problems: replay.problems().to_vec(),
             lanes: lanes.collect(),
             outages: outages.collect(),
-        })
+        }
     }
 }

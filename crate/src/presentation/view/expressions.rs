@@ -2,7 +2,7 @@
 //!
 //! The expression language reads a run through its [`Context`] trait, which this file implements for [`Observer`].
 //! `observe` dispatches each function to a method below. `None` always means that the function has no value at this
-//! position. `docs/reference/narration.md` describes each function.
+//! point of the run. `docs/reference/narration.md` describes each function.
 //!
 //! This file uses these terms:
 //!
@@ -15,13 +15,13 @@
 use bytes::Bytes;
 
 use crate::basics::ordered::BTreeSet;
-use crate::presentation::history::accumulated::{Send, SendState, Sender};
+use crate::presentation::history::accumulated::{ClientRef, SendState, TrackedSend};
+use crate::presentation::history::diagram::FrameKind;
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::observer::consumption::Consumed;
 use crate::presentation::history::observer::logs::{LogTotals, Metadata, Presence, ReplicaLog};
 use crate::presentation::history::state;
 use crate::presentation::history::status::RecordMark;
-use crate::presentation::history::story::FrameKind;
 use crate::protocol::node::{FetchedBatch, TopicPartition};
 use crate::protocol::record::Batch;
 use crate::protocol::record::payload::display_text;
@@ -61,8 +61,8 @@ impl Context for Observer<'_> {
         };
         match texts {
             Texts::Printed => Context::texts(self.measures(), texts),
-            Texts::LandedKeys => Some(records()?.map(|(_, key, _)| text(&key)).collect()),
-            Texts::LandedValues => Some(records()?.map(|(.., value)| text(&value)).collect()),
+            Texts::LandedKeys => Some(records()?.map(|record| text(&record.key)).collect()),
+            Texts::LandedValues => Some(records()?.map(|record| text(&record.value)).collect()),
         }
     }
 
@@ -152,7 +152,7 @@ impl Observer<'_> {
         sends.map(|send| send.original as i64).collect()
     }
 
-    fn ids_of_sends(&self, is_wanted: &dyn Fn(&Send) -> bool) -> Vec<i64> {
+    fn ids_of_sends(&self, is_wanted: &dyn Fn(&TrackedSend) -> bool) -> Vec<i64> {
         let sends = self.history.sends.recent().iter();
         sends
             .filter(|send| is_wanted(send))
@@ -207,10 +207,7 @@ impl Observer<'_> {
         let observers = nodes.iter().filter(|node| !node.roles.contains(&Role::Controller));
         match field {
             Field::Controller => number(self.active_controller().unwrap_or(-1)),
-            Field::ControllerEpoch => {
-                let (epoch, _leader) = self.history.quorum;
-                number(epoch)
-            }
+            Field::ControllerEpoch => number(self.history.quorum_epoch),
             Field::Voters => list(voters.map(|node| node.id)),
             Field::Observers => list(observers.map(|node| node.id).filter(|node| self.is_up(*node))),
             _ => None,
@@ -307,9 +304,11 @@ impl Observer<'_> {
     ) -> Option<Value> {
         let history = self.history.clients.get(client)?;
 
+        // `recent` has every send, except those that a summarized history has only counted.
         let values_in_state = |state: SendState| {
             let recent = self.history.sends.recent().iter();
-            let matching = recent.filter(|send| send.sender == Some(Sender::Client(client)) && send.state == state);
+            let matching =
+                recent.filter(|send| send.sender == Some(ClientRef::Declared(client)) && send.state == state);
             matching.map(|send| text(&send.value)).collect()
         };
 
@@ -341,9 +340,9 @@ impl Observer<'_> {
     }
 
     /// A property of each of the sends with these ids. `reordered()`, `aborted()` and `open()` take no ids, and list
-    /// the ids of the records with that mark.
+    /// the ids of the records with that [`RecordMark`].
     fn sends_value(&self, wanted: SendObservation, ids: &[i64]) -> Option<Value> {
-        // This drops each −1 with which a list was padded.
+        // This drops each −1 that `padded` has added for a send that is only counted.
         let known_ids = || ids.iter().filter_map(|id| usize::try_from(*id).ok());
         let sends = known_ids().filter_map(|id| self.history.sends.get(id));
 
@@ -377,7 +376,7 @@ impl Observer<'_> {
         Some(display_text(listed.value.as_bytes()))
     }
 
-    /// The lane of a party, if it has one.
+    /// The lane of a node or a client, if it has one.
     pub(crate) fn lane_of_party(&self, party: &Party) -> Option<usize> {
         let lab = self.snapshot.lab;
         let process = match party {
@@ -385,7 +384,7 @@ impl Observer<'_> {
             Party::Client(_) => lab.clients().get(self.client_index(party)?)?,
         };
         self.snapshot
-            .story
+            .diagram
             .lanes
             .iter()
             .position(|lane| lane.process == *process)
@@ -403,7 +402,7 @@ impl Observer<'_> {
             None => None,
         };
 
-        let marks = self.snapshot.story.marks.iter().filter(|mark| {
+        let marks = self.snapshot.diagram.marks.iter().filter(|mark| {
             mark.what.kind() == kind
                 && self.has_happened_since_start(mark.event)
                 && lane.is_none_or(|lane| mark.lane == lane)
@@ -419,8 +418,8 @@ impl Observer<'_> {
             None => None,
         };
 
-        let frames = self.snapshot.story.frames.iter().filter(|frame| {
-            let event = if kind == FrameKind::Request { Some(frame.event) } else { frame.delivered_in() };
+        let frames = self.snapshot.diagram.frames.iter().filter(|frame| {
+            let event = if kind == FrameKind::Request { Some(frame.sent_in) } else { frame.delivered_in() };
             frame.api_key == api_key
                 && frame.kind == kind
                 && event.is_some_and(|event| self.has_happened_since_start(event))
@@ -460,8 +459,8 @@ fn log_value(wanted: LogObservation, log: &ReplicaLog) -> Option<Value> {
         LogObservation::LastStableOffset => number(log.last_stable_offset()),
         LogObservation::Bytes => number(log.batches.iter().map(Batch::size_in_bytes).sum::<u64>()),
         LogObservation::BatchCount => number(log.batches.len()),
-        LogObservation::Values => Some(Value::Texts(log.records().map(|(.., value)| text(&value)).collect())),
-        LogObservation::Keys => Some(Value::Texts(log.records().map(|(_, key, _)| text(&key)).collect())),
+        LogObservation::Values => Some(Value::Texts(log.records().map(|record| text(&record.value)).collect())),
+        LogObservation::Keys => Some(Value::Texts(log.records().map(|record| text(&record.key)).collect())),
     }
 }
 

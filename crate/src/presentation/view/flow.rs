@@ -1,4 +1,5 @@
-//! The data flow of an application at one position: which clients write and read each topic, how much and how fast.
+//! The data flow of an application at one point of a run: which clients write and read each topic, how much and how
+//! fast.
 //!
 //! The flow is a graph. Its vertices are the topics and the *client sets* ([`FlowClients`]), such as all members of one
 //! group. A *link* is an edge between a client set and a topic.
@@ -8,11 +9,11 @@
 
 use serde::Serialize;
 
-use crate::presentation::history::accumulated::{ClientHistory, Sender};
+use crate::presentation::history::accumulated::{ClientHistory, ClientRef};
+use crate::presentation::history::diagram::{Lane, since};
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::run::Snapshot;
 use crate::presentation::history::status::Status;
-use crate::presentation::history::story::{Lane, since};
 use crate::protocol::node::{GroupState, Instant, TopicPartition, earliest};
 use crate::simulator::script::ClientKind;
 
@@ -64,7 +65,7 @@ pub(crate) struct FlowClients {
     state: Option<GroupState>,
     /// The last error of a connected client, until its next success.
     error: Option<&'static str>,
-    /// The names of their cards, including former members.
+    /// The names of the clients' cards, including those of former members.
     cards: Vec<String>,
     lanes: Vec<usize>,
     links: Vec<FlowLink>,
@@ -135,6 +136,8 @@ impl FlowClients {
         for partition in &client.assignment {
             self.link(&partition.topic);
         }
+        // A meter has the total and the recent rate of the records that the client has sent to a topic or fetched from
+        // it.
         for (topic, meter) in client.history.iter().flat_map(|history| &history.records.meters.0) {
             let link = self.link(topic);
             link.records += meter.total;
@@ -149,7 +152,7 @@ impl Snapshot<'_> {
         let now = self.lab.world().now();
         let mut sets = group_sets(&observer);
         for client in clients(&observer) {
-            let client_id = &self.story.lanes[client.lane].name;
+            let client_id = &self.diagram.lanes[client.lane].name;
             let (kind, name) = match (client.kind, &client.group) {
                 (ClientKind::Admin | ClientKind::Raw, _) => continue,
                 (ClientKind::Producer, _) => (FlowKind::Producer, client_id),
@@ -191,9 +194,9 @@ fn group_sets(observer: &Observer<'_>) -> Vec<FlowClients> {
 
 /// All clients, in the order of their lanes. A lane has the real clients with one `client.id`, or one simulated client.
 fn clients<'a>(observer: &Observer<'a>) -> Vec<Client<'a>> {
-    let Snapshot { lab, story, .. } = observer.snapshot;
+    let Snapshot { lab, diagram, .. } = observer.snapshot;
     let mut clients = Vec::new();
-    for (lane, &Lane { process, client: simulated_client, .. }) in story.lanes.iter().enumerate() {
+    for (lane, &Lane { process, client: simulated_client, .. }) in diagram.lanes.iter().enumerate() {
         let real_clients = lab.frame_observer(process).map_or(&[][..], |frames| frames.clients());
         for (index, client) in real_clients.iter().enumerate() {
             clients.push(Client {
@@ -204,7 +207,7 @@ fn clients<'a>(observer: &Observer<'a>) -> Vec<Client<'a>> {
                 is_connected: !client.connections.is_empty(),
                 error: client.error.map(|(_, error)| error.name()),
                 assignment: client.assignment.iter().collect(),
-                history: observer.history.undeclared.get(&Sender::Real(process, index)),
+                history: observer.history.undeclared.get(&ClientRef::Real(process, index)),
             });
         }
 

@@ -7,8 +7,8 @@
 
 use bytes::Bytes;
 
+use crate::presentation::history::diagram::{FrameKind, FrameRow};
 use crate::presentation::history::run::Run;
-use crate::presentation::history::story::{FrameKind, FrameRow};
 use crate::protocol::record::{Batch, Batches, CompressionType, RECORD_BATCH_OVERHEAD, read_varint, read_varlong};
 use crate::protocol::wire::tree::{Label, Leaf, Node, Tree};
 use crate::protocol::wire::{self, ApiKey};
@@ -98,7 +98,7 @@ pub(super) fn leaf<'a>(tree: &'a Tree, field: &Field) -> Option<&'a Leaf> {
 
 /// The bytes of the frame that has this id in the sequence view, with their fields.
 pub(crate) fn frame_of(run: &Run, id: usize) -> Option<Inspected> {
-    let row = run.story().frame(id)?;
+    let row = run.diagram().frame(id)?;
     Some(frame(run.frame_bytes(row)?, row))
 }
 

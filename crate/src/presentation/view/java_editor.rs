@@ -1,6 +1,6 @@
-//! What an editor of Java needs: errors, the complete files, and completions.
+//! What the page's Java editor needs: a program's errors and complete files, in [`JavaCheck`], and its completions.
 //!
-//! The first source is the program. The others have classes that it may use.
+//! The first source is the program. The others have classes that it may use, and `needed` keeps those that it does use.
 
 use serde::Serialize;
 

@@ -13,6 +13,7 @@ const HEADER_VALUE: usize = 12;
 /// Size statistics over all occurrences of one field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct FieldSize {
+    /// The number of occurrences.
     pub times: u64,
     pub bytes: u64,
     /// The minimum and maximum size of one occurrence.
@@ -36,7 +37,7 @@ impl FieldSize {
     }
 }
 
-/// A breakdown of a batch's size. The header is always 61 bytes; see [`super::BATCH_HEADER`].
+/// A breakdown of a batch's size. The header is always 61 bytes; see [`super::inspect::BATCH_HEADER`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BatchSizes {
     pub base_offset: i64,
@@ -46,7 +47,7 @@ pub struct BatchSizes {
     /// The whole batch, as it is stored.
     pub bytes: u64,
     /// The size of the records as stored, after any compression.
-    pub packed: u64,
+    pub compressed_bytes: u64,
     /// Parallel to [`RECORD_FIELDS`]. Sizes are before compression.
     pub fields: [FieldSize; RECORD_FIELDS.len()],
 }
@@ -65,7 +66,7 @@ impl BatchSizes {
             record_count: batch.record_count(),
             compression: batch.compression_type(),
             bytes: batch.size_in_bytes(),
-            packed: batch.compressed_records().len() as u64,
+            compressed_bytes: batch.compressed_records().len() as u64,
             fields: [FieldSize::default(); RECORD_FIELDS.len()],
         };
 
@@ -79,7 +80,7 @@ impl BatchSizes {
     }
 
     /// The size of the records before compression.
-    pub fn unpacked(&self) -> u64 {
+    pub fn uncompressed_bytes(&self) -> u64 {
         self.fields.iter().map(|field| field.bytes).sum()
     }
 
@@ -91,7 +92,7 @@ impl BatchSizes {
             .sum()
     }
 
-    /// The keys, the values, and the headers with their lengths.
+    /// Three total sizes: of the keys, of the values, and of the headers. Only the last includes length prefixes.
     pub fn keys_values_headers(&self) -> [u64; 3] {
         let headers = self.fields[HEADER_KEY_LENGTH..].iter().map(|field| field.bytes).sum();
         [self.fields[KEY].bytes, self.fields[VALUE].bytes, headers]

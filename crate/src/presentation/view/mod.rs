@@ -1,4 +1,6 @@
 //! Read-only projections of a run, computed when they are drawn. In: a run or a snapshot of it. Out: plain data.
+//!
+//! A *scene* is the cluster at one position, as the page draws it. `scene` builds it.
 
 mod expressions;
 pub(crate) mod files;

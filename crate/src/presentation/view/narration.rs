@@ -27,35 +27,37 @@ use crate::simulator::sim::{Event, EventKind};
 /// A step of a lesson at its event.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct StepView {
     /// The last event that has happened.
     pub event: u64,
     pub us: u64,
     /// The text, with `**bold**` and `` `code` `` markup. Markup characters in values are escaped with a backslash.
     pub text: Text,
+    /// The tab that the step opens.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub view: Option<Tab>,
+    /// What the step selects in the Files tab.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub files: Option<FilesFocus>,
+    /// The request or response whose fields the step shows.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub frame: Option<StepFrame>,
-    /// The printed lines that it is about, from 1.
+    /// The numbers, from 1, of the lines of the programs' output that the step is about.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) lines: Vec<u32>,
-    /// The topics to draw, as this or an earlier step has set them. If empty, the lesson's.
+    /// The topics to draw, as this or an earlier step has set them. An empty list means the lesson's topics.
     pub topics: Vec<String>,
+    /// The question that asks the reader to predict the lesson's result.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub question: Option<QuestionView>,
-    /// The action with which the step begins.
+    /// The fault, send or join with which the step begins. The page lets the reader trigger it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) action: Option<StepAction>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct QuestionView {
     pub text: Text,
     pub choices: Vec<Text>,
@@ -65,7 +67,7 @@ pub struct QuestionView {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Narrator {
     presentation: Presentation,
-    /// The end offset of the newest committed metadata when the next step's condition was last evaluated. It is `None`
+    /// The highest end offset of any node's metadata when the next step's condition was last evaluated. It is `None`
     /// until the first evaluation.
     last_evaluated_metadata_end: Option<i64>,
     /// The steps reached so far.
@@ -86,7 +88,8 @@ impl Narrator {
         let is_reached = match self.next_step().map(|step| &step.when) {
             Some(Anchor::Start) => true,
             Some(Anchor::When(condition)) => {
-                // Evaluating is costly, so it is skipped if nothing that the condition reads can have changed.
+                // Evaluating is costly, so it is skipped if nothing that the condition reads can have changed. Metadata
+                // is compared separately, because an event's effects need not show that it has changed.
                 let metadata_end = newest_metadata_end(snapshot);
                 let is_metadata_unchanged = self.last_evaluated_metadata_end == metadata_end;
                 if is_metadata_unchanged && is_unaffected_by_last_event(condition, snapshot) {
@@ -131,7 +134,7 @@ impl Narrator {
         self.answer
     }
 
-    /// The outcome at the last step, or at the end of a run that does not reach one.
+    /// The lesson's counters and record totals at the last step, or at the end of a run that does not reach that step.
     pub(crate) fn outcome(&self) -> Option<&Outcome> {
         self.outcome.as_ref()
     }
@@ -284,7 +287,7 @@ fn holds(condition: &Expr, observer: &Observer<'_>) -> bool {
     }
 }
 
-/// Describes the first false conjunct of a check, with the values that it compares.
+/// Describes the first false operand of a check such as `a == 1 and b > 2`, with the values that it compares.
 fn check_problem(check: &Expr, observer: &Observer<'_>) -> Option<Message> {
     let value = |side: &Expr| {
         side.evaluate(observer)

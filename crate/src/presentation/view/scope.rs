@@ -1,17 +1,18 @@
 //! The part of an application that the reader has selected, and which frames and marks belong to it.
 //!
-//! In the sequence view, each process has a vertical line, its *lane*. A frame is an arrow between two lanes, and a
-//! *mark* is an event on one lane.
+//! `history::diagram` defines a *lane* (the column of a process) and a *mark* (an event on a lane). An event's *notes*
+//! report the changes of state that it has made, such as an append.
 
 use serde::Deserialize;
 
 use crate::basics::ordered::BTreeSet;
+use crate::presentation::history::diagram::{FrameKind, FrameRow, MarkRow};
 use crate::presentation::history::run::Run;
-use crate::presentation::history::story::{FrameKind, FrameRow, MarkRow};
 use crate::protocol::node::{Note, Observation};
 use crate::protocol::wire::{ApiKey, RequestFrame};
 use crate::simulator::intercept::Resources;
 
+/// The selected topics, groups and clients. The sequence view hides whatever is known to be about others.
 #[derive(Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub struct Scope {
@@ -32,22 +33,22 @@ enum Subject {
 impl Scope {
     /// Removes the frames of other clients, and the exchanges about other topics or groups.
     pub(super) fn retain_frames(&self, run: &Run, frames: &mut Vec<usize>) {
-        let story = run.story();
+        let diagram = run.diagram();
         let is_between_own_lanes = |frame: &FrameRow| self.has_lane(run, frame.from) && self.has_lane(run, frame.to);
-        frames.retain(|id| story.frame(*id).is_some_and(is_between_own_lanes));
+        frames.retain(|id| diagram.frame(*id).is_some_and(is_between_own_lanes));
 
         // Several clients can share a lane, so the remaining frames are also judged by their topics and groups. An
         // exchange is a request and its response, which are removed together.
         let exchange = |frame: &FrameRow| (frame.conn, frame.correlation_id);
         let mut outside_exchanges = BTreeSet::new();
-        for frame in frames.iter().filter_map(|id| story.frame(*id)) {
+        for frame in frames.iter().filter_map(|id| diagram.frame(*id)) {
             if self.is_frame_outside(run, frame) {
                 outside_exchanges.insert(exchange(frame));
             }
         }
 
         frames.retain(|id| {
-            story
+            diagram
                 .frame(*id)
                 .is_some_and(|frame| !outside_exchanges.contains(&exchange(frame)))
         });
@@ -57,7 +58,7 @@ impl Scope {
         if !self.has_lane(run, mark.lane) {
             return false;
         }
-        match run.story().partition_of(mark) {
+        match run.diagram().partition_of(mark) {
             Some(partition) => self.topics.contains(&partition.topic),
             None => !self.is_event_outside(run, mark.event),
         }
@@ -69,12 +70,12 @@ impl Scope {
 
     /// Whether a frame is known to be about other topics or groups.
     ///
-    /// It is judged by the event that sends a client's request, or that receives a response. The broker's side of the
-    /// exchange would not do, because one event there can concern many requests.
+    /// The frame is judged by the event that sends a client's request, or that receives a response. The broker's side
+    /// of the exchange would not do, because one event there can concern many requests.
     fn is_frame_outside(&self, run: &Run, frame: &FrameRow) -> bool {
         match frame.kind {
             FrameKind::Request if !is_node(run, frame.from) => {
-                self.is_event_outside(run, frame.event) || self.is_request_body_outside(run, frame)
+                self.is_event_outside(run, frame.sent_in) || self.is_request_body_outside(run, frame)
             }
             FrameKind::Response => frame
                 .delivered_in()
@@ -140,6 +141,6 @@ impl Scope {
 }
 
 fn is_node(run: &Run, lane: usize) -> bool {
-    let process = run.story().lanes[lane].process;
-    run.frontier().servers().values().any(|server| *server == process)
+    let process = run.diagram().lanes[lane].process;
+    run.latest_lab().servers().values().any(|server| *server == process)
 }

@@ -1,8 +1,9 @@
-//! The sequence view up to the run's position.
+//! The sequence view up to the run's *position*, which is the point that the reader is viewing.
 //!
-//! Each process has a vertical line, its *lane*. A frame is an arrow between two lanes, and a *mark* is an event on one
-//! lane. The run's *story* has a row for each frame and mark, including those after the position. This file selects
-//! rows, and adds the names and values that the page shows. *Background* rows are routine traffic.
+//! The run's [`Diagram`](crate::presentation::history::diagram::Diagram) has a row for each frame and mark, including
+//! those after the position. This file selects rows, and adds the names and values that the page shows.
+//! `history::diagram` defines a *lane* (the column of a process) and a *mark* (an event on a lane). *Background* frames
+//! and marks are routine traffic, such as heartbeats.
 
 use std::ops::RangeInclusive;
 
@@ -10,10 +11,10 @@ use serde::Serialize;
 
 use super::narration::StepView;
 use super::scope::Scope;
-use crate::presentation::history::run::Run;
-use crate::presentation::history::story::{
-    DELIVERED, FrameKind, FrameRow, FrameSource, IN_FLIGHT, MarkEvent, MarkRow, ShownTraffic,
+use crate::presentation::history::diagram::{
+    FrameKind, FrameOutcome, FrameRow, FrameSource, MarkEvent, MarkRow, RecordIds, ShownTraffic,
 };
+use crate::presentation::history::run::Run;
 use crate::protocol::node::{Command, Input, Note, Observation};
 use crate::protocol::record::payload::display_text;
 use crate::protocol::wire::ApiKey;
@@ -35,7 +36,6 @@ pub struct SequenceView {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct FrameView {
     /// The frame's id, which is stable until the next action or branch switch.
     pub id: usize,
@@ -46,9 +46,9 @@ pub struct FrameView {
     pub from: usize,
     pub to: usize,
     pub sent_us: i64,
-    /// When it arrives or is lost, which may be after the position.
+    /// When the frame arrives or is lost, which may be after the position.
     pub end_us: i64,
-    /// What has become of it at `end_us`.
+    /// The frame's state at `end_us`.
     pub outcome: FrameOutcome,
     pub kind: FrameKind,
     /// The API's name, which is empty for a TCP segment without a payload.
@@ -64,22 +64,11 @@ pub struct FrameView {
     pub background: bool,
 }
 
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
-#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
-pub enum FrameOutcome {
-    /// It is still in flight at the last computed event.
-    InFlight,
-    Delivered,
-    Lost,
-}
-
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct MarkView {
-    /// Its index in the story's marks.
+    /// The mark's index in the diagram's marks.
     #[serde(skip)]
     pub index: usize,
     pub event: u64,
@@ -95,19 +84,19 @@ pub struct MarkView {
     pub partition: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub partition_number: Option<i32>,
-    /// The name of a real client's card. Several cards can share a lane.
+    /// The name of the client, if it is a *real* one, outside the simulator. Several real clients can share a lane.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client: Option<String>,
-    /// Whether it is about the state or the members of a share group.
+    /// Whether the mark is about the state, the members or a deleted offset of a share group.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub in_share_group: bool,
     pub background: bool,
 }
 
-/// The value that a program passed to `send`, for the record with this id. An id of −1 means no record.
-fn record_value(run: &Run, record_id: i64) -> Option<String> {
-    let send_event = run.story().record(usize::try_from(record_id).ok()?)?.sent;
+/// The value that a program passed to `send`, for the record with this id.
+fn record_value(run: &Run, record_id: usize) -> Option<String> {
+    let send_event = run.diagram().record(record_id)?.sent_in;
     let EventKind::Handled { input: Input::Command(_, Command::Send(record)), .. } = &run.event(send_event)?.what
     else {
         return None;
@@ -121,21 +110,25 @@ fn record_value(run: &Run, record_id: i64) -> Option<String> {
 }
 
 fn frame_view(run: &Run, id: usize, frame: &FrameRow) -> FrameView {
-    // A frame is named after the write that sent it. No fault can affect a frame of the warm-up, so that has no name.
-    let is_warm_up = frame.sent < 0;
+    // A frame is named after the socket write that sent it. No fault can affect a frame of the warm-up, which starts
+    // the cluster before t = 0, so such a frame has no name.
+    let is_warm_up = frame.sent_us < 0;
     let write = if is_warm_up { None } else { frame.write().and_then(WriteId::of) };
 
     // A share consumer's frame names its records by their offsets. Any other frame has their ids in its row.
     let share_records = run.share_records(frame).unwrap_or_default();
     let sends = run.sends_of(&share_records);
-    let (first, last) = match (sends.first(), sends.last()) {
-        (Some(first), Some(last)) => (*first as i64, *last as i64),
+    let ids = match (sends.first(), sends.last()) {
+        (Some(&first), Some(&last)) => Some(RecordIds { first, last }),
         _ => frame.records,
     };
 
-    let mut records = Vec::from_iter(record_value(run, first));
-    if last != first {
-        records.extend(record_value(run, last));
+    let mut records = Vec::new();
+    if let Some(RecordIds { first, last }) = ids {
+        records.extend(record_value(run, first));
+        if last != first {
+            records.extend(record_value(run, last));
+        }
     }
     let api = if frame.source == FrameSource::Control { "" } else { ApiKey(frame.api_key).name() };
 
@@ -144,13 +137,9 @@ fn frame_view(run: &Run, id: usize, frame: &FrameRow) -> FrameView {
         name: write.and_then(|write| run.frame_name(write)),
         from: frame.from,
         to: frame.to,
-        sent_us: frame.sent,
-        end_us: frame.end,
-        outcome: match frame.outcome {
-            IN_FLIGHT => FrameOutcome::InFlight,
-            DELIVERED => FrameOutcome::Delivered,
-            _ => FrameOutcome::Lost,
-        },
+        sent_us: frame.sent_us,
+        end_us: frame.end_us,
+        outcome: frame.outcome,
         kind: frame.kind,
         api: api.to_owned(),
         api_version: frame.api_version,
@@ -163,7 +152,7 @@ fn frame_view(run: &Run, id: usize, frame: &FrameRow) -> FrameView {
 
 /// The name of the real client in a mark's lane whose request a fault affects, or that sends a batch.
 fn real_client(run: &Run, mark: &MarkRow) -> Option<String> {
-    let process = run.story().lanes.get(mark.lane)?.process;
+    let process = run.diagram().lanes.get(mark.lane)?.process;
     let clients = run.lab().frame_observer(process)?.clients();
     let event = run.event(mark.event)?;
     let index = match mark.what {
@@ -197,9 +186,9 @@ fn is_in_share_group(run: &Run, mark: &MarkRow) -> bool {
 }
 
 fn mark_view(run: &Run, index: usize) -> MarkView {
-    let story = run.story();
-    let mark = &story.marks[index];
-    let partition = story.partition_of(mark);
+    let diagram = run.diagram();
+    let mark = &diagram.marks[index];
+    let partition = diagram.partition_of(mark);
     MarkView {
         index,
         event: mark.event,
@@ -207,7 +196,7 @@ fn mark_view(run: &Run, index: usize) -> MarkView {
         lane: mark.lane,
         kind: mark.what.kind(),
         what: mark.what.clone(),
-        record: mark.what.record_id().and_then(|id| record_value(run, id as i64)),
+        record: mark.what.record_id().and_then(|id| record_value(run, id)),
         partition: partition.map(|shown| format!("{}-{}", shown.topic, shown.partition)),
         partition_number: partition.map(|shown| shown.partition),
         client: real_client(run, mark),
@@ -218,10 +207,11 @@ fn mark_view(run: &Run, index: usize) -> MarkView {
 
 /// How many marks have happened at the position.
 fn mark_count(run: &Run) -> usize {
-    run.story().marks.partition_point(|mark| mark.event < run.ordinal())
+    run.diagram().marks.partition_point(|mark| mark.event < run.ordinal())
 }
 
-/// The frames and marks of a scope in a span of time, as far as the position.
+/// The frames and marks in a span of time, as far as the position. A `scope` limits them to some topics, groups and
+/// clients, and `traffic` says whether background ones are included.
 ///
 /// A request and its response are shown whatever `traffic` says, if one of the lesson's `steps` has selected either of
 /// them.
@@ -233,17 +223,17 @@ pub(crate) fn sequence(
     traffic: ShownTraffic,
 ) -> SequenceView {
     let (from_us, until_us) = span_us.into_inner();
-    let story = run.story();
+    let diagram = run.diagram();
     let is_selected_by_step = |frame: &FrameRow| {
         let reached_steps = steps.iter().filter(|step| step.event < run.ordinal());
-        let mut selected = reached_steps.filter_map(|step| story.frame(step.frame.as_ref()?.id));
+        let mut selected = reached_steps.filter_map(|step| diagram.frame(step.frame.as_ref()?.id));
         selected.any(|other| other.conn == frame.conn && other.correlation_id == frame.correlation_id)
     };
     let is_frame_shown = |frame: &FrameRow| {
-        let is_in_time_span = frame.event < run.ordinal() && frame.end >= from_us && frame.sent <= until_us;
+        let is_in_time_span = frame.sent_in < run.ordinal() && frame.end_us >= from_us && frame.sent_us <= until_us;
         is_in_time_span && (traffic.includes(frame.background) || is_selected_by_step(frame))
     };
-    let shown_frames = story.numbered_frames().filter(|(_, frame)| is_frame_shown(frame));
+    let shown_frames = diagram.numbered_frames().filter(|(_, frame)| is_frame_shown(frame));
     let mut frame_ids = shown_frames.map(|(id, _)| id).collect();
     if let Some(scope) = scope {
         scope.retain_frames(run, &mut frame_ids);
@@ -251,17 +241,18 @@ pub(crate) fn sequence(
 
     let is_mark_shown =
         |mark: &MarkRow| traffic.includes(mark.background) && scope.is_none_or(|scope| scope.has_mark(run, mark));
-    let first_mark = story.marks.partition_point(|mark| mark.at < from_us);
-    let end_mark = story.marks.partition_point(|mark| mark.at <= until_us);
-    let mark_indices = (first_mark..end_mark.min(mark_count(run))).filter(|index| is_mark_shown(&story.marks[*index]));
+    let first_mark = diagram.marks.partition_point(|mark| mark.at < from_us);
+    let end_mark = diagram.marks.partition_point(|mark| mark.at <= until_us);
+    let mark_indices =
+        (first_mark..end_mark.min(mark_count(run))).filter(|index| is_mark_shown(&diagram.marks[*index]));
 
     SequenceView {
         us: run.at().min(until_us),
         event: run.last_event(),
-        frames: story
+        frames: diagram
             .in_sending_order(frame_ids)
             .into_iter()
-            .filter_map(|id| Some(frame_view(run, id, story.frame(id)?)))
+            .filter_map(|id| Some(frame_view(run, id, diagram.frame(id)?)))
             .collect(),
         marks: mark_indices.map(|index| mark_view(run, index)).collect(),
     }
@@ -269,7 +260,7 @@ pub(crate) fn sequence(
 
 /// The marks of the last event since t = 0 that has any, without background ones.
 pub(crate) fn latest_marks(run: &Run) -> Vec<MarkView> {
-    let marks = &run.story().marks[..mark_count(run)];
+    let marks = &run.diagram().marks[..mark_count(run)];
     let Some(last) = marks.iter().rfind(|mark| !mark.background) else { return Vec::new() };
     let is_warm_up = last.at < 0;
     if is_warm_up {

@@ -1,8 +1,8 @@
 //! Finds the action with which a step of a lesson begins: a fault, a send or a join. The page offers that action to
 //! the reader, who then causes the step instead of only watching it.
 //!
-//! The action is read from the rows of the sequence view. There each process has a *lane*, and a *mark* is a notable
-//! event on one lane. A *card* is the box that shows a client or a broker in the cluster view.
+//! The action is read from the rows of the sequence view. `history::diagram` defines a *lane* (the column of a process)
+//! and a *mark* (an event on a lane). A *card* is the box that shows a client or a broker in the cluster view.
 
 use std::ops::Range;
 
@@ -10,10 +10,10 @@ use serde::Serialize;
 
 use super::scene::RecordView;
 use crate::basics::ordered::BTreeSet;
+use crate::presentation::history::diagram::{MarkEvent, MarkRow};
 use crate::presentation::history::fault::FaultEvent;
 use crate::presentation::history::run::Snapshot;
 use crate::presentation::history::state::node_of;
-use crate::presentation::history::story::{MarkEvent, MarkRow};
 use crate::protocol::record::payload::{display_text, value_text};
 use crate::simulator::experiment::{Fault, FaultKind, Presentation, Role};
 use crate::simulator::script::MarkKind;
@@ -31,6 +31,7 @@ pub(crate) enum StepAction {
     Send {
         cards: Vec<String>,
         records: Vec<RecordView>,
+        /// The number of sends, of which `records` has only the first few.
         count: usize,
     },
     Fault {
@@ -46,7 +47,7 @@ pub(crate) enum StepAction {
 /// The action of the step that has the events from `first_event` to the snapshot. A send counts only if the step begins
 /// with it. A fault or a new member counts anywhere in the step, because it is then what the step is about.
 pub(crate) fn of(snapshot: &Snapshot<'_>, presentation: &Presentation, first_event: u64) -> Option<StepAction> {
-    let first_mark_from = |ordinal| snapshot.story.marks.partition_point(|mark| mark.event < ordinal);
+    let first_mark_from = |ordinal| snapshot.diagram.marks.partition_point(|mark| mark.event < ordinal);
     let step =
         Step { snapshot, presentation, mark_indices: first_mark_from(first_event)..first_mark_from(snapshot.ordinal) };
     step.fault().or_else(|| step.send()).or_else(|| step.join())
@@ -62,18 +63,18 @@ struct Step<'a, 'b> {
 impl Step<'_, '_> {
     /// The marks of this step.
     fn marks(&self) -> &[MarkRow] {
-        &self.snapshot.story.marks[self.mark_indices.clone()]
+        &self.snapshot.diagram.marks[self.mark_indices.clone()]
     }
 
     /// All marks of the run before the one with this index.
     fn marks_before(&self, index: usize) -> &[MarkRow] {
-        &self.snapshot.story.marks[..index]
+        &self.snapshot.diagram.marks[..index]
     }
 
     /// The card of a mark's lane, if that lane is drawn.
     fn card(&self, mark: &MarkRow) -> Option<String> {
         let lab = self.snapshot.lab;
-        let lane = self.snapshot.story.lanes.get(mark.lane)?;
+        let lane = self.snapshot.diagram.lanes.get(mark.lane)?;
         let nodes = &lab.experiment().cluster.nodes;
         let is_drawn = match node_of(lab, lane.process) {
             Some(id) => nodes
@@ -88,12 +89,12 @@ impl Step<'_, '_> {
     /// only means that the program has exited.
     fn ends_by_itself(&self, mark: &MarkRow) -> bool {
         let experiment = self.snapshot.lab.experiment();
-        let name = &self.snapshot.story.lanes[mark.lane].name;
+        let name = &self.snapshot.diagram.lanes[mark.lane].name;
         let kills_it = |fault: &Fault| matches!(&fault.what, FaultKind::KillClient { client, .. } if client == name);
         experiment.is_created_by_program(name) && !experiment.faults.iter().any(kills_it)
     }
 
-    /// Whether the mark at `index` is a real fault, and not just how a program starts or ends a client.
+    /// Whether the mark at `index` is an injected fault, and not just how a program starts or ends a client.
     fn is_fault(&self, index: usize, mark: &MarkRow, verb: Verb) -> bool {
         let earlier_in_lane = self
             .marks_before(index)
@@ -119,7 +120,7 @@ impl Step<'_, '_> {
     fn fault(&self) -> Option<StepAction> {
         let mut faults = Vec::new();
         for (index, mark) in self.mark_indices.clone().zip(self.marks()) {
-            // Faults of single frames, which have a span or an error, are not offered as actions.
+            // A fault with a duration (`ms`) or an error code affects a single frame, and is not offered as an action.
             let MarkEvent::Fault { fault: FaultEvent { verb, ms: None, error: None, .. }, .. } = &mark.what else {
                 continue;
             };

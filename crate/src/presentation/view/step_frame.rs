@@ -4,8 +4,8 @@ use serde::Serialize;
 
 use super::inspect::{self, Field, Inspected};
 use crate::basics::message::{Message, message};
+use crate::presentation::history::diagram::{FrameKind, FrameRow};
 use crate::presentation::history::observer::Observer;
-use crate::presentation::history::story::{FrameKind, FrameRow};
 use crate::protocol::wire::messages::consumer_protocol::{ConsumerProtocolAssignment, ConsumerProtocolSubscription};
 use crate::protocol::wire::prefixed::decode_versioned;
 use crate::protocol::wire::tree::{Leaf, Tree};
@@ -14,7 +14,6 @@ use crate::simulator::experiment::{Direction, FrameFocus};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct StepFrame {
     /// The frame's id in the sequence view.
     pub id: usize,
@@ -25,7 +24,9 @@ pub struct StepFrame {
     pub(crate) summary: String,
 }
 
-/// The last matching frame that was sent between t = 0 and the observer's position.
+/// The last frame that matches `focus`, among those that were sent from t = 0 up to the step. `focus` is the step's
+/// `frame` key: an API, a direction, and optionally the frame's ends and some fields. The error is a mistake in that
+/// key.
 pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<StepFrame, Message> {
     let snapshot = observer.snapshot;
     let api = ApiKey(focus.api_key);
@@ -35,8 +36,8 @@ pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<Step
         Direction::Response => (FrameKind::Response, message!("narration-response", api = api.name())),
     };
 
-    let matching = snapshot.story.numbered_frames().filter(|(_, frame)| {
-        let has_happened = (observer.history.first_event..snapshot.ordinal).contains(&frame.event);
+    let matching = snapshot.diagram.numbered_frames().filter(|(_, frame)| {
+        let has_happened = (observer.history.first_event..snapshot.ordinal).contains(&frame.sent_in);
         frame.api_key == api.0 && frame.kind == kind && has_happened && involves_named_parties(observer, frame, focus)
     });
     let (id, frame) = matching.last().ok_or_else(|| message!("narration-no-frame", name))?;
@@ -60,7 +61,7 @@ pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<Step
         fields.push((path.clone(), values.join(", ")));
     }
 
-    let lanes = &snapshot.story.lanes;
+    let lanes = &snapshot.diagram.lanes;
     Ok(StepFrame { id, fields, summary: format!("{name}, {} → {}", lanes[frame.from].name, lanes[frame.to].name) })
 }
 

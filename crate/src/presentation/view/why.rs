@@ -1,16 +1,20 @@
 //! Prepares the page's explanation of a record, such as "Why was it lost?".
 //!
-//! `history::why` finds the chain of causes, whose items are *links*. This file turns each link into a [`WhyStep`], by
-//! adding the names of its partition and its real client, and its line of Java. A *lane* is the column of one process
-//! in the sequence view. The real clients with one `client.id` share a lane, so a lane does not tell which one acted.
+//! `history::why` finds the chain of causes. This file turns each of its steps into a [`WhyStep`], by adding the names
+//! of its partition and its real client, and its line of Java. The real clients with one `client.id` share a lane of
+//! the sequence diagram (see `history::diagram`), so a lane does not tell which one acted.
+//!
+//! A *lane* is the column of one process in that diagram, and a *real* client is a Kafka client outside the simulator.
 
 use serde::Serialize;
 
-use crate::presentation::history::accumulated::Sender;
-use crate::presentation::history::kinds::WhyKind;
+use crate::presentation::history::accumulated::ClientRef;
+use crate::presentation::history::diagram::real_member;
 use crate::presentation::history::run::Run;
-use crate::presentation::history::story::real_member;
-use crate::presentation::history::why::{Link, LinkEvent, WhyQuery, WhyReason, covers, explain, transitions};
+use crate::presentation::history::why::{
+    CausalStep, LinkEvent, RootCause, WhyQuery, WhyReason, covers, explain, transitions,
+};
+use crate::presentation::history::why_kind::WhyKind;
 use crate::simulator::sim::EventKind;
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -31,7 +35,7 @@ pub struct WhyCause {
     pub reason: WhyReason,
 }
 
-/// One link of a chain of causes. An effect comes before its causes.
+/// One step of a chain of causes. An effect comes before its causes.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
@@ -42,12 +46,13 @@ pub struct WhyStep {
     pub lane: Option<usize>,
     pub kind: WhyKind,
     pub what: LinkEvent,
+    /// The id of the step's request or response in the sequence view.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub frame: Option<usize>,
     /// The partition of an append, such as `orders-0`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub partition: Option<String>,
-    /// The name of a real client's card. Several cards can share a lane.
+    /// The name of the real client that has acted, if it is one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub client: Option<String>,
     /// The program's name and the line from 1, for a call of a Java program.
@@ -61,16 +66,16 @@ fn java_line(run: &Run, event: u64) -> Option<(String, u32)> {
     let cause = run.event(event)?.cause?;
     let EventKind::Line { program, line } = run.event(cause.event.ordinal)?.what else { return None };
 
-    let programs = run.frontier().programs();
+    let programs = run.latest_lab().programs();
     programs
         .is_started_by_program(program as usize)
         .then(|| (programs.program_name(program as usize).clone(), line + 1))
 }
 
-/// The step for a link, without the name of a real client.
-pub(crate) fn step(run: &Run, Link { event, at, lane, what, frame }: Link) -> WhyStep {
+/// The page's form of a step, without the name of a real client.
+fn why_step(run: &Run, CausalStep { event, at, lane, what, frame }: CausalStep) -> WhyStep {
     let partition = match what {
-        LinkEvent::Appended { partition_index, .. } => run.story().partitions.get(partition_index),
+        LinkEvent::Appended { partition_index, .. } => run.diagram().partitions.get(partition_index),
         _ => None,
     };
     WhyStep {
@@ -86,38 +91,39 @@ pub(crate) fn step(run: &Run, Link { event, at, lane, what, frame }: Link) -> Wh
     }
 }
 
-/// The name of the real client in a link's lane that fetched or sent the record.
-fn real_client(run: &Run, link: &Link, query: &WhyQuery) -> Option<String> {
-    let process = run.story().lanes.get(link.lane?)?.process;
+/// The name of the real client in a step's lane that fetched or sent the record.
+fn real_client(run: &Run, step: &CausalStep, query: &WhyQuery) -> Option<String> {
+    let process = run.diagram().lanes.get(step.lane?)?.process;
     // Only a lane of real clients has a frame observer.
     let clients = run.lab().frame_observer(process)?.clients();
-    match link.what {
+    match step.what {
         LinkEvent::Polled => query.client.clone(),
         LinkEvent::Acquired { .. }
         | LinkEvent::Accepted { .. }
         | LinkEvent::Released { .. }
         | LinkEvent::Rejected { .. }
         | LinkEvent::LockExpired { .. }
-        | LinkEvent::ShareSessionClosed { .. } => share_member(run, link, query),
-        // Any other link is attributed to the record's producer, if that is in this lane.
+        | LinkEvent::ShareSessionClosed { .. } => share_member(run, step, query),
+        // Any other step is attributed to the record's producer, if that is in this lane.
         _ => match run.snapshot().history.sends.get(query.record?)?.sender? {
-            Sender::Real(gateway, client) if gateway == process => Some(clients.get(client)?.name.clone()),
+            ClientRef::Real(gateway, client) if gateway == process => Some(clients.get(client)?.name.clone()),
             _ => None,
         },
     }
 }
 
-/// The name of the real share consumer whose delivery of the record a link is about.
-fn share_member(run: &Run, link: &Link, query: &WhyQuery) -> Option<String> {
+/// The name of the real share consumer whose delivery of the record a step is about.
+fn share_member(run: &Run, step: &CausalStep, query: &WhyQuery) -> Option<String> {
     let partition = query.partition.as_ref()?;
     let offset = query.offset?;
-    let mut of_record = transitions(run.event(link.event)?).filter(|transition| {
+    // A transition is a change of the delivery state of some records in a share group.
+    let mut of_record = transitions(run.event(step.event)?).filter(|transition| {
         let group = query.group.as_ref().unwrap_or(&transition.group);
         covers(transition, group, partition, offset)
     });
 
     // One event can release a record and then give it to another member. Only the acquisition has a lock.
-    let is_acquisition = matches!(link.what, LinkEvent::Acquired { .. });
+    let is_acquisition = matches!(step.what, LinkEvent::Acquired { .. });
     let transition = of_record.find(|transition| transition.lock.is_some() == is_acquisition)?;
     real_member(run.lab(), &transition.member_id).cloned()
 }
@@ -125,13 +131,13 @@ fn share_member(run: &Run, link: &Link, query: &WhyQuery) -> Option<String> {
 impl Why {
     /// Explains one copy of a record at the run's position.
     pub(crate) fn of(run: &Run, query: &WhyQuery) -> Why {
-        let finding = explain(run, query);
-        let named = |link| WhyStep { client: real_client(run, &link, query), ..step(run, link) };
+        let diagnosis = explain(run, query);
+        let named = |step| WhyStep { client: real_client(run, &step, query), ..why_step(run, step) };
         Why {
-            cause: finding
+            cause: diagnosis
                 .cause
-                .map(|(fault, reason)| WhyCause { fault: named(fault), reason }),
-            steps: finding.links.into_iter().map(named).collect(),
+                .map(|RootCause { fault, reason }| WhyCause { fault: named(fault), reason }),
+            steps: diagnosis.steps.into_iter().map(named).collect(),
         }
     }
 }

@@ -139,9 +139,14 @@ impl Slice {
 /// [`Disk::replace`]. It also loses a new file altogether, unless the file or its directory was flushed. Removing and
 /// renaming are durable when the call returns.
 ///
-/// The `_deferred` methods may return early, and leave the slow part (the fsync) to another thread. Two orders are
-/// guaranteed. A later flush of the same directory, or of any file in it, returns only when the deferred work is
-/// complete. And a replaced file does not become durable before a flush that was deferred earlier in its directory.
+/// # Deferred work
+///
+/// The `_deferred` methods may return early, and leave the slow part (the fsync) to another thread. Each defaults to
+/// its blocking form, so a simple disk implements none of them. A disk that does defer work guarantees this order:
+///
+/// - A later flush of the same directory, or of any file in it, returns only when the deferred work is complete. So
+///   does [`Disk::finish_deferred`].
+/// - A replaced file does not become durable before a flush that was deferred earlier in its directory.
 pub trait Disk {
     /// Opens a file, creating it and its directories if `create` is set. At most one handle per path may write.
     /// Callers use [`Disk::open_existing`] or [`Disk::open_or_create`], which name the choice.
@@ -179,6 +184,9 @@ pub trait Disk {
     fn flush_directory(&mut self, _directory: &str) -> Result<(), DiskError> {
         Ok(())
     }
+
+    // --- paths ---
+
     /// The names in a directory, sorted; empty if it does not exist.
     fn list(&self, directory: &str) -> Result<Vec<String>, DiskError>;
     fn exists(&self, path: &str) -> bool;
@@ -194,6 +202,9 @@ pub trait Disk {
     /// temporary file, flushed and renamed.
     fn replace(&mut self, path: &str, bytes: &[u8]) -> Result<(), DiskError>;
     fn close(&mut self, file: FileId);
+
+    // --- properties of the disk ---
+
     /// A message for producers, if the disk has a limit for their records and has reached it. Other writes still
     /// succeed.
     fn reason_to_reject_records(&self) -> Option<String> {
@@ -208,6 +219,9 @@ pub trait Disk {
     fn has_slow_flush(&self) -> bool {
         false
     }
+
+    // --- deferred work ---
+
     /// [`Disk::flush`] without the wait. The file may be closed meanwhile.
     fn flush_deferred(&mut self, file: FileId) -> Result<(), DiskError> {
         self.flush(file)

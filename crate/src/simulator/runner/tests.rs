@@ -347,7 +347,7 @@ fn take_admin_call(out: &mut Vec<Order>) -> (CallId, AdminCommand) {
 
 fn admin_program(program: &str) -> Programs {
     let mut experiment = Arc::unwrap_or_clone(experiment("reach alone"));
-    let names = Names { asks: true, ..parse_names() };
+    let names = Names { may_query_cluster: true, ..parse_names() };
     experiment
         .clients
         .push(Client { name: "A".to_string(), kind: ClientKind::Admin, config: BTreeMap::new() });

@@ -20,10 +20,10 @@ pub struct Names<'a> {
     /// The names that store responses to raw requests.
     pub answers: Vec<&'a str>,
     /// The names that store query results.
-    pub kept: Vec<(&'a str, QueryKind)>,
+    pub results: Vec<(&'a str, QueryKind)>,
     pub tables: Vec<&'a str>,
     /// Whether an expression may query the cluster.
-    pub asks: bool,
+    pub may_query_cluster: bool,
 }
 
 impl<'a> Names<'a> {

@@ -186,7 +186,7 @@ impl<M: Machine> World<M> {
         }
         for (connection, side) in open_ends {
             if let Some(tcp) = self.connections.get_mut(&connection) {
-                tcp.ends[side].silent = powered_off;
+                tcp.ends[side].has_lost_power = powered_off;
             }
             self.abort_end(connection, side, LostWhy::ReceiverDied, cause);
         }

@@ -244,7 +244,7 @@ pub(super) struct End {
     /// Whether an [`super::queue::Item::Read`] is queued for this end.
     pub reading: bool,
     /// The end was closed without FIN or RST, because its host lost power.
-    pub silent: bool,
+    pub has_lost_power: bool,
     /// When data first arrived after the power cut. The peer's retransmission backoff starts at this time.
     pub first_missed_at: Option<Instant>,
 }
@@ -258,7 +258,7 @@ impl End {
             loss_reason: LostWhy::Closed(CloseReason::Finished),
             reads_paused: false,
             reading: false,
-            silent: false,
+            has_lost_power: false,
             first_missed_at: None,
         }
     }

@@ -13,7 +13,7 @@
 //! | `link` | one TCP connection: buffers, window, order, bandwidth |
 //! | `fault` | process, disk and link faults |
 //! | `verb` | the names of faults |
-//! | `partition` | network partitions, powered-off hosts and retransmission |
+//! | `outages` | network partitions, powered-off hosts and retransmission |
 //! | `frame_fault` | faults on one frame: hold, cut before, cut after, send again |
 //! | `trap` | injects a frame fault into the n-th matching frame |
 //! | `process` | the state of a process and the history of its runs |
@@ -36,7 +36,7 @@ mod invariants;
 mod link;
 mod machine;
 mod network;
-mod partition;
+mod outages;
 mod partition_model;
 mod process;
 mod provenance;

@@ -219,7 +219,7 @@ impl<M: Machine> World<M> {
     fn reset_after_power_cut(&mut self, connection: u64, side: usize) {
         let now = self.now;
         let Some(end) = self.connections.get_mut(&connection).map(|tcp| &mut tcp.ends[side]) else { return };
-        if !end.silent {
+        if !end.has_lost_power {
             return;
         }
 
@@ -359,7 +359,7 @@ impl<M: Machine> World<M> {
 
         // A connecting end that has not received the SYN-ACK yet is about to open, so it needs the RST too.
         let peer_needs_reset = tcp.ends[opposite(side)].open || (side == ACCEPTING && !tcp.established);
-        let is_silent = tcp.ends[side].silent;
+        let is_silent = tcp.ends[side].has_lost_power;
         // `why` describes the data sent to this end. For the data that it was sending, the dead process is the sender.
         let unsent_why = if why == LostWhy::ReceiverDied { LostWhy::SenderDied } else { why };
         self.discard_unsent(connection, side, unsent_why, cause);

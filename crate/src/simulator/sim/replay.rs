@@ -30,13 +30,12 @@ pub trait Replayable: Clone {
 /// A replay reached a different state than the first execution. This is always a bug in the engine, not a user error.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ReplayDiverged {
-    pub branch: u32,
     pub ordinal: u64,
 }
 
 impl Argument for ReplayDiverged {
     fn to_message(&self) -> Message {
-        message!("replay-diverged", branch = self.branch, event = self.ordinal)
+        message!("replay-diverged", event = self.ordinal)
     }
 }
 

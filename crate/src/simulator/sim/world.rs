@@ -12,7 +12,7 @@
 
 use super::hash::TraceHash;
 use super::link::{Connection, LinkSpec, opposite};
-use super::partition::Outages;
+use super::outages::Outages;
 use super::process::{Process, ProcessId, ProcessRun, ProcessSpec, ProcessState};
 use super::queue::{Entry, Item, Queue, QueuedCommand};
 use super::trace::{Cause, Event, EventKind, Trace};

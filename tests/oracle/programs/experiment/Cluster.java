@@ -13,7 +13,7 @@ import org.apache.kafka.common.record.internal.*;
 import org.apache.kafka.common.requests.*;
 
 /**
- * Runs the cluster queries of an admin client's program (crate/src/simulator/experiment/question.rs). Sends each request on its
+ * Runs the cluster queries of an admin client's program (crate/src/simulator/script/question.rs). Sends each request on its
  * own connection, because Kafka's Admin exposes neither the leader epoch nor a single replica's state. A broker that
  * does not respond within a second counts as down or paused: the next one is tried, and its replica counts as silent.
  */

@@ -4,7 +4,7 @@ import java.util.*;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /**
- * Evaluates the expressions that programs and faults wait for (crate/src/simulator/experiment/expression.rs), limited to those
+ * Evaluates the expressions that programs and faults wait for (crate/src/simulator/script/expression.rs), limited to those
  * that are known during a run. A value that has not been measured is null, and so is anything computed from it.
  */
 final class Expressions {

@@ -6,8 +6,11 @@
 //! A ShareFetch reads every partition of its session, listed or not. So the substitute removes the failing partitions
 //! from the session. They are then called suspended, and [`resume`] adds them back in the next ShareFetch.
 //!
+//! [`fetch`] and [`acknowledge`] each return a [`Plan`]: the substitute, and the function that turns its response into
+//! the one that the client gets.
+//!
 //! [`Partitions`] identifies a topic by an id and a name. These two APIs have only topic ids, so the name is always
-//! empty here.
+//! empty here. `new!` builds a message struct whose other fields have their defaults.
 
 use bytes::Bytes;
 

@@ -6,9 +6,12 @@
 //!
 //! The program is *quiet* when it has done nothing for a while. The run is *idle* when, in addition, nothing else is
 //! expected to happen, such as a restart or a rebalance.
+//!
+//! A run's `points` are its faults. A *backlog* is a large number of further records, which the last runs of a check
+//! send in two parts. A *gap* is something that the check could not try, which makes its verdict incomplete.
 
 use super::faults::Recovery;
-use super::{Gap, Problem, Status, Trial};
+use super::{CoverageGap, Problem, Trial, TrialStatus};
 use crate::basics::message::{Message, message};
 use crate::presentation::checker::backlog::is_same_work;
 use crate::presentation::checker::requirements::{Unmet, first_unmet};
@@ -23,18 +26,18 @@ const QUIET_AFTER: Duration = Duration::from_ms(2_000);
 /// How long a run may continue after its last fault. It is longer than Kafka's default session timeout, and than its
 /// default transaction timeout plus the interval at which that is checked.
 pub(in crate::presentation::checker) const DURATION_MAX: Duration = Duration::from_ms(120_000);
-/// How many events a run may have. A backlog or a long fault raises the limit by twice this number.
+/// How many events a run may have. A backlog, and each fault that lasts, raise the limit by twice this number.
 const EVENTS_MAX: u64 = 100_000;
 
 impl Trial {
     /// Fails a run that cannot be finished.
-    pub(super) fn check_limits(&self) -> Status {
+    pub(super) fn check_limits(&self) -> TrialStatus {
         if let Some(why) = self.stop_reason() {
             let race = self.instances().find_map(|instance| instance.race.cloned());
-            return Status::Failed(race.map_or(Problem::Stopped(why), Problem::Race));
+            return TrialStatus::Failed(race.map_or(Problem::Stopped(why), Problem::Race));
         }
         if let Some(value) = self.frame_faults.endless_retry() {
-            return Status::Failed(Problem::EndlessRetry(value.clone()));
+            return TrialStatus::Failed(Problem::EndlessRetry(value.clone()));
         }
 
         let long_faults = self
@@ -44,9 +47,9 @@ impl Trial {
         let extensions = long_faults.count() + usize::from(self.backlog.is_some());
         let events_max = EVENTS_MAX * (1 + 2 * extensions as u64);
         if self.lab.next_ordinal() - self.first_ordinal > events_max {
-            return Status::Failed(Problem::TooManyEvents(self.unmet()));
+            return TrialStatus::Failed(Problem::TooManyEvents(self.unmet()));
         }
-        Status::Running
+        TrialStatus::Running
     }
 
     /// Why the interpreter cannot continue the program, if it cannot.
@@ -67,11 +70,11 @@ impl Trial {
     }
 
     /// Decides whether the run is over.
-    pub(super) fn review(&self) -> Status {
+    pub(super) fn review(&self) -> TrialStatus {
         let is_idle = self.is_idle();
         let is_past_deadline = self.reached >= self.deadline();
         if !is_idle && !is_past_deadline {
-            return Status::Running;
+            return TrialStatus::Running;
         }
 
         let has_touched_no_item = self.trace.steps.iter().all(|step| step.items.is_empty());
@@ -80,15 +83,16 @@ impl Trial {
             Some(unmet) => Problem::Unmet(unmet),
             None if is_idle && has_touched_no_item => Problem::NoSteps,
             None if let Some(gap) = self.unfinished_backlog() => Problem::Incomplete(gap),
-            None if is_idle && have_all_faults_begun => return Status::Passed,
+            None if is_idle && have_all_faults_begun => return TrialStatus::Passed,
             None => Problem::NeverIdle,
         };
         // Before the deadline no problem is final, because an idle program may still become active again.
-        if is_past_deadline { Status::Failed(problem) } else { Status::Running }
+        if is_past_deadline { TrialStatus::Failed(problem) } else { TrialStatus::Running }
     }
 
-    /// The gap if this is the run without faults of a backlog, and the program has yet to work on its second part.
-    fn unfinished_backlog(&self) -> Option<Gap> {
+    /// The gap if this is the run without faults of a backlog, and the program has not done its usual work on any
+    /// record since the backlog's last record was sent.
+    fn unfinished_backlog(&self) -> Option<CoverageGap> {
         let backlog = self.backlog.as_ref()?;
         let work = backlog.work.as_ref()?;
         let mut second_part = self
@@ -101,16 +105,16 @@ impl Trial {
         if has_worked || !self.points.is_empty() {
             return None;
         }
-        Some(Gap::UnfinishedBacklog(backlog.first_value.clone()))
+        Some(CoverageGap::UnfinishedBacklog(backlog.first_value.clone()))
     }
 
     /// What this run, which has passed, leaves untried.
-    pub(crate) fn gap(&self) -> Option<Gap> {
+    pub(crate) fn gap(&self) -> Option<CoverageGap> {
         if self.points.is_empty() && self.trace.has_unrecorded_steps {
-            return Some(Gap::TooManySteps);
+            return Some(CoverageGap::TooManySteps);
         }
         let send = self.trace.send_outside_transaction.as_ref()?;
-        Some(Gap::SendOutsideTransaction(send.line))
+        Some(CoverageGap::SendOutsideTransaction(send.line))
     }
 
     /// The instant at which a run that has not passed fails.
@@ -152,7 +156,8 @@ impl Trial {
         self.is_quiet() && self.is_cluster_stable()
     }
 
-    /// Whether the program has done nothing for `QUIET_AFTER`, is in no call of `handle`, and no control is planned.
+    /// Whether the program has done nothing for `QUIET_AFTER` and is processing no record, and no command to the
+    /// simulator is still planned.
     pub(super) fn is_quiet(&self) -> bool {
         self.reached >= self.trace.active_at + QUIET_AFTER && !self.trace.is_handling() && self.planned.is_empty()
     }

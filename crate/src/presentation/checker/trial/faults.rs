@@ -1,15 +1,29 @@
 //! Turns each kind of fault into controls of the simulator, and plans what an operator would do afterwards, such as
 //! restarting the process.
 //!
-//! A [`Point`] is a fault at a step of the program, and its `owner` is the instance of the program that takes the step.
-//! [`Trial::begin_fault`] plans the point's controls, and lists its [`Recovery`]s. [`Trial::recover`] runs at each
-//! *review*, which is a regular check of the run, and plans each recovery once it is due.
+//! A [`FaultPoint`] is a fault at a step of the program, and its `owner` is the instance of the program that takes the
+//! step. [`Trial::begin_fault`] plans the point's controls, and lists its [`Recovery`]s. [`Trial::recover`] runs at
+//! each *review*, which is a regular check of the run, and plans each recovery once it is due.
 //!
 //! A *control* is a command to the simulator, such as to kill a broker. To *plan* one is to schedule it for an instant.
+//! `handle` is the method that an exercise supplies for processing a record.
+//!
+//! | fault | what happens |
+//! |---|---|
+//! | `Crash`, `Shutdown` | the process is killed, or gets a shutdown signal |
+//! | `Throw` | a call of `handle` or of the database throws |
+//! | `Hang` | a call of `handle` takes very long, and then the process crashes |
+//! | `Rebalance` | a second instance of the program starts |
+//! | `Pause` | the process is paused, and a second instance starts |
+//! | `LostResponse`, `Slow` | a response is lost, or is late |
+//! | `RetriableError`, `Reject` | Produce requests fail, with an error that is retriable or is not |
+//! | `Outage` | the leader is down for a while |
+//! | `Expiry` | all replicas are down for so long that a send expires |
+//! | `Failover` | the followers fall behind, and then the leader loses power |
 
 use super::{BeforeFault, RESTART_AFTER, Trial};
 use crate::presentation::checker::frame_faults::CONNECTION_CLOSES_AFTER;
-use crate::presentation::checker::points::{LEAD, Point, Variation};
+use crate::presentation::checker::points::{FaultPoint, LEAD, Variation};
 use crate::presentation::checker::step::{Step, StepKind};
 use crate::presentation::history::state::{groups, servers};
 use crate::protocol::node::{Duration, GroupState, Instant};
@@ -49,14 +63,14 @@ struct AffectedBrokers {
 
 impl Trial {
     /// Notes where the run stands before the fault, lists the fault's recoveries, and plans its controls.
-    pub(super) fn begin_fault(&mut self, point: &Point) {
+    pub(super) fn begin_fault(&mut self, point: &FaultPoint) {
         self.before_fault = Some(BeforeFault { ordinal: self.lab.next_ordinal() - 1, at: self.lab.now() });
 
         let program = self.lab.experiment().java_program(self.name_of(point.owner));
         let restarts_after_error = program.is_some_and(|program| !program.restart_after.is_empty());
         let recoveries: &[Recovery] = match point.fault {
             ExerciseFault::Shutdown => &[Recovery::Restart],
-            // A rejection outlasts one restart (see `FrameFaults::begin`), so the program may need two.
+            // A rejection outlasts one restart (see `FrameFaults::refuse`), so the program may need two.
             ExerciseFault::Reject if restarts_after_error => &[Recovery::RestartIfUnfinished; 2],
             ExerciseFault::Throw => &[Recovery::RestartIfUnfinished, Recovery::Redeploy],
             ExerciseFault::Pause => &[Recovery::Resume],
@@ -68,7 +82,7 @@ impl Trial {
         self.plan_fault(point, restarts_after_error);
     }
 
-    fn plan_fault(&mut self, point: &Point, restarts_after_error: bool) {
+    fn plan_fault(&mut self, point: &FaultPoint, restarts_after_error: bool) {
         // A fault begins within the short margin `LEAD` before its point. Brokers get their controls at the start of
         // that margin, and the program gets its control at the end.
         let earliest = Instant(point.at.0 - LEAD.0);
@@ -107,7 +121,7 @@ impl Trial {
     }
 
     /// Slows down the point's call of `handle`, and no later one. Then the process crashes.
-    fn plan_hang(&mut self, at: Instant, point: &Point) {
+    fn plan_hang(&mut self, at: Instant, point: &FaultPoint) {
         let name = self.name_of(point.owner).clone();
         let usual_time = self.lab.programs().processing_time(point.owner).unwrap_or_default();
         // The crash comes after `LONG_FAULT`. The call either returns right before that, or would last well beyond it.
@@ -130,7 +144,7 @@ impl Trial {
         self.plan(at, Control::AddInstance { name: self.unused_name(&of), of });
     }
 
-    fn affected_brokers(&self, point: &Point) -> Option<AffectedBrokers> {
+    fn affected_brokers(&self, point: &FaultPoint) -> Option<AffectedBrokers> {
         let mut leader = None;
         let mut replicas = Vec::new();
         for (topic, index) in point.step.as_ref()?.kind.partitions() {
@@ -144,7 +158,7 @@ impl Trial {
     }
 
     /// Kills the leader for the fault's duration. An expiry kills all replicas.
-    fn plan_outage(&mut self, at: Instant, point: &Point) {
+    fn plan_outage(&mut self, at: Instant, point: &FaultPoint) {
         let Some(AffectedBrokers { leader, replicas }) = self.affected_brokers(point) else { return };
 
         for node in replicas {
@@ -156,7 +170,7 @@ impl Trial {
     }
 
     /// Whether the cluster allows the point's fault. A failover needs a follower to elect.
-    pub(crate) fn can_inject(&self, point: &Point) -> bool {
+    pub(crate) fn can_inject(&self, point: &FaultPoint) -> bool {
         if point.fault != ExerciseFault::Failover {
             return true;
         }
@@ -166,7 +180,7 @@ impl Trial {
     }
 
     /// Whether a follower of this partition can be elected in the point's failover.
-    fn has_successor(&self, point: &Point, topic_id: Uuid, index: i32) -> bool {
+    fn has_successor(&self, point: &FaultPoint, topic_id: Uuid, index: i32) -> bool {
         let Some(image) = self.lab.metadata() else { return false };
         let Some(topic) = image.topic_by_id(topic_id) else { return false };
 
@@ -190,7 +204,7 @@ impl Trial {
     }
 
     /// Isolates the followers so that they fall behind. Then the leader loses power, and the followers reconnect.
-    fn plan_failover(&mut self, at: Instant, point: &Point) {
+    fn plan_failover(&mut self, at: Instant, point: &FaultPoint) {
         let Some(AffectedBrokers { leader, replicas }) = self.affected_brokers(point) else { return };
         // Only the long failover has a duration of its own. That of the usual one is zero.
         let lag = point.duration_max().max(FOLLOWERS_LAG_FOR);
@@ -231,7 +245,7 @@ impl Trial {
         lifecycle.ending.is_none() && !lifecycle.is_interrupted
     }
 
-    fn plan_recovery(&mut self, recovery: Recovery, point: &Point) {
+    fn plan_recovery(&mut self, recovery: Recovery, point: &FaultPoint) {
         let name = self.name_of(point.owner).clone();
         let mut at = self.reached + LEAD;
         if point.is(Variation::ClientsResumeFirst) {
@@ -249,7 +263,7 @@ impl Trial {
         self.plan(at, control);
     }
 
-    fn is_due(&self, recovery: Recovery, point: &Point) -> bool {
+    fn is_due(&self, recovery: Recovery, point: &FaultPoint) -> bool {
         let has_ended = self.lab.programs().lifecycle(point.owner).ending.is_some();
         let is_fault_over = self.reached >= point.at + LONG_FAULT;
         let is_stuck = || self.is_quiet() && self.unmet().is_some();
@@ -272,8 +286,9 @@ impl Trial {
     }
 
     /// Whether the program has skipped the record at which the point throws: it has handled every record but those that
-    /// fail, it has not committed the point's record, and it is still working.
-    fn has_skipped_record(&self, point: &Point) -> bool {
+    /// fail, and has not committed the point's record. It must also still be working, so neither its `main` nor its
+    /// consumer may have ended.
+    fn has_skipped_record(&self, point: &FaultPoint) -> bool {
         let is_handle = |step: &&Step| matches!(step.kind, StepKind::Handle { .. });
         let Some(call) = point.step.as_ref().filter(is_handle) else { return false };
         let Some(failed_item) = call.items.first() else { return false };

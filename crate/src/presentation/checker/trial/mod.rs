@@ -17,9 +17,9 @@ use std::sync::Arc;
 pub(super) use self::ending::DURATION_MAX;
 use self::faults::Recovery;
 use super::backlog::{Backlog, PART_RECORDS, usual_work};
-use super::frame_faults::{Affected, FrameFaults};
+use super::frame_faults::{AffectedFrame, FrameFaults};
 use super::history::Incident;
-use super::points::{LEAD, Point};
+use super::points::{FaultPoint, LEAD};
 use super::requirements::Unmet;
 use super::step::Step;
 use super::trace::ProgramTrace;
@@ -46,7 +46,7 @@ const BACKLOG_PROCESSING_MAX: Duration = Duration::from_ms(300);
 /// record.
 const BACKLOG_PAUSE: Duration = Duration::from_ms(65_000);
 
-pub(super) enum Status {
+pub(super) enum TrialStatus {
     Running,
     Passed,
     Failed(Problem),
@@ -67,18 +67,20 @@ pub(super) enum Problem {
     /// Two threads have been inside a collection without a lock at the same time.
     Race(Race),
     /// The run proves no mistake, but the check cannot end in a pass either.
-    Incomplete(Gap),
+    Incomplete(CoverageGap),
 }
 
 /// What a check has been unable to try.
-pub(super) enum Gap {
+pub(super) enum CoverageGap {
     /// A run without faults has had steps that were not recorded, and so get no faults.
     TooManySteps,
-    /// The `send` on this line was refused. Kafka's producer would still buffer its record, and ours does not.
+    /// The `send` on this line was refused, because no transaction was open. Kafka's producer would still buffer its
+    /// record, and ours does not.
     SendOutsideTransaction(Option<u32>),
     /// The program has not worked through the backlog, whose first record has this value.
     UnfinishedBacklog(String),
-    /// The program commits early in the backlog, and a requirement that may forbid it does not apply to those records.
+    /// The program commits records of the backlog before it has finished them. But a requirement that might forbid that
+    /// was dropped, because the backlog's generated records violate it even without a fault.
     UnjudgedBacklog,
 }
 
@@ -88,11 +90,12 @@ struct PlannedBacklog {
     /// When its last record is sent.
     ends: Instant,
     first_value: String,
-    /// A step of the sort with which the program has worked on the data set's own records.
+    /// An example of what the program did with the exercise's own records, such as its call of `handle`. If it takes a
+    /// like step for the backlog, it has been able to read it.
     work: Option<Step>,
 }
 
-/// An intervention that was made when `ordinal` events had happened.
+/// A control or a frame fault that was applied when `ordinal` events had happened.
 #[derive(Clone)]
 pub(super) struct AppliedIntervention {
     pub at: Instant,
@@ -115,7 +118,7 @@ pub(super) struct Trial {
     pub lab: Lab,
     pub trace: ProgramTrace,
     /// The run's faults, in order.
-    pub points: Vec<Point>,
+    pub points: Vec<FaultPoint>,
     /// The interventions that have been made so far.
     pub interventions: Vec<AppliedIntervention>,
     /// The moment before the latest fault, at which the page opens a failed run.
@@ -127,7 +130,7 @@ pub(super) struct Trial {
     planned: Vec<(Instant, Control)>,
     frame_faults: FrameFaults,
     /// The recoveries that are not due yet, each with the point of its fault.
-    recoveries: Vec<(Recovery, Point)>,
+    recoveries: Vec<(Recovery, FaultPoint)>,
     /// The program is expected to exit. Until it does, a lack of activity may only mean that it is sleeping.
     awaits_exit: bool,
     /// Every event up to this instant has happened.
@@ -220,7 +223,7 @@ impl Trial {
     }
 
     /// A copy of this run that continues with these faults.
-    pub(crate) fn with_faults(&self, points: Vec<Point>, exercise: Arc<Exercise>, awaits_exit: bool) -> Trial {
+    pub(crate) fn with_faults(&self, points: Vec<FaultPoint>, exercise: Arc<Exercise>, awaits_exit: bool) -> Trial {
         Trial { points, exercise, awaits_exit, ..self.clone() }
     }
 
@@ -276,7 +279,7 @@ impl Trial {
     pub(crate) fn reported(&self, problem: Problem) -> Problem {
         match (&self.backlog, problem) {
             (None, problem) | (_, problem @ Problem::Unmet(Unmet::Requirement { .. })) => problem,
-            (Some(backlog), _) => Problem::Incomplete(Gap::UnfinishedBacklog(backlog.first_value.clone())),
+            (Some(backlog), _) => Problem::Incomplete(CoverageGap::UnfinishedBacklog(backlog.first_value.clone())),
         }
     }
 
@@ -289,10 +292,10 @@ impl Trial {
     }
 
     /// Executes one event, or else does what is due before the next.
-    pub(crate) fn advance(&mut self) -> Status {
+    pub(crate) fn advance(&mut self) -> TrialStatus {
         // Run until the next fault begins, the next control is due or the next review, whichever is first. A control
         // precedes the events of its instant, so the run stops one microsecond before it.
-        let point_at = self.points.get(self.begun_points).map(Point::begins);
+        let point_at = self.points.get(self.begun_points).map(FaultPoint::begins);
         let control_at = self.planned.first().map(|(at, _)| Instant(at.0 - 1));
         let limit = [point_at, control_at]
             .into_iter()
@@ -321,7 +324,7 @@ impl Trial {
             self.recover();
             return self.review();
         }
-        Status::Running
+        TrialStatus::Running
     }
 
     /// Applies a planned control, and adds it to the history if it is an incident. A crash also plans the restart.
@@ -393,7 +396,9 @@ impl Trial {
         self.follow_added_instance();
 
         let requests = self.trace.add(event, &self.lab);
-        for Affected { write, action, is_repeat } in self.frame_faults.affected(event, &requests, self.trace.starts) {
+        for AffectedFrame { write, action, is_repeat } in
+            self.frame_faults.affected(event, &requests, self.trace.starts)
+        {
             if !is_repeat {
                 self.before_fault = Some(BeforeFault { ordinal: event.id.ordinal, at: event.at });
             }

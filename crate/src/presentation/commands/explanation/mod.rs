@@ -1,4 +1,5 @@
-//! Plays a lesson to its end without a page, and keeps the scene of each step.
+//! Plays a lesson to its end without a page, and keeps the scene of each step. A *step* is one caption of the lesson's
+//! narration, and a *scene* is the state of the cluster as plain data.
 
 mod picture;
 mod text;
@@ -15,7 +16,6 @@ use crate::simulator::experiment::Variant;
 
 /// A lesson played to its end, as `steplog explain` prints it.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Explanation {
     /// Each step that was reached, with its scene.
     pub steps: Vec<(StepView, Scene)>,
@@ -24,13 +24,17 @@ pub struct Explanation {
     /// The index of the right choice of the lesson's question.
     pub answer: Option<usize>,
     /// The mistakes in the lesson, and the programs that could not continue.
-    pub problems: Vec<String>,
-    problem_messages: Vec<Message>,
+    problems: Vec<Message>,
 }
 
 impl Explanation {
     pub fn of(variant: &Variant, options: &SceneOptions) -> Result<Explanation, RunError> {
         Explanation::with_seed(variant, None, options)
+    }
+
+    /// The problems in English, for tests.
+    pub fn problem_texts(&self) -> Vec<String> {
+        self.problems.iter().map(Message::to_string).collect()
     }
 
     /// Plays the lesson. If a `seed` is given, it replaces the experiment's seed.
@@ -41,40 +45,40 @@ impl Explanation {
     ) -> Result<Explanation, RunError> {
         let presentation = &variant.presentation;
         let mut run = WarmUp::new(Arc::new(variant.experiment.clone()), seed)?.finish()?;
-        while !run.is_story_current() {
+        // The run's history must first catch up with the events of the warm-up, which has started the cluster.
+        while !run.is_diagram_current() {
             run.advance();
         }
 
         let mut narrator = Narrator::new(presentation);
         let mut steps = Vec::new();
-        narrator.observe(&run.frontier_snapshot());
+        narrator.observe(&run.latest_snapshot());
         loop {
             // Keep the scene of each step that the last event has reached.
             for step in narrator.steps().iter().skip(steps.len()) {
                 let options = SceneOptions { topics: step.topics.clone(), ..options.clone() };
-                steps.push((step.clone(), run.frontier_snapshot().scene(presentation, &options)));
+                steps.push((step.clone(), run.latest_snapshot().scene(presentation, &options)));
             }
 
             if run.has_ended() {
                 break;
             }
             if run.advance() {
-                narrator.observe(&run.frontier_snapshot());
+                narrator.observe(&run.latest_snapshot());
             } else {
-                narrator.finish(&run.frontier_snapshot());
+                narrator.finish(&run.latest_snapshot());
             }
         }
 
         let failures = run.failures().into_iter();
         let failures = failures.map(|(client, reason)| message!("explain-program-failed", client, reason));
-        let problem_messages: Vec<Message> = narrator.problems().iter().cloned().chain(failures).collect();
+        let problems = narrator.problems().iter().cloned().chain(failures).collect();
 
         Ok(Explanation {
             steps,
-            end: run.frontier_snapshot().scene(presentation, options),
+            end: run.latest_snapshot().scene(presentation, options),
             answer: narrator.answer(),
-            problems: problem_messages.iter().map(Message::to_string).collect(),
-            problem_messages,
+            problems,
         })
     }
 }

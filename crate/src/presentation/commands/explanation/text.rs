@@ -11,7 +11,8 @@ use crate::simulator::experiment::Variant;
 const COLUMNS: usize = 12;
 const LIST_ITEMS: usize = 10;
 
-/// Plays each variant. `name` is the lesson's name or path on the command line.
+/// Plays each variant, which is the lesson for one choice of its knobs. `name` is the lesson's name or path on the
+/// command line.
 pub(crate) fn explain(name: &str, variants: &[Variant], language: Language) -> Output {
     let mut stdout = String::new();
     let mut problems = Vec::new();
@@ -26,7 +27,7 @@ pub(crate) fn explain(name: &str, variants: &[Variant], language: Language) -> O
         let found = match Explanation::with_seed(variant, None, &SceneOptions::new(COLUMNS, LIST_ITEMS)) {
             Ok(explanation) => {
                 stdout += &steps(variant, &explanation, language);
-                explanation.problem_messages
+                explanation.problems
             }
             Err(error) => vec![error.to_message()],
         };

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::findings::Run;
+use super::diagnostics::JudgedRun;
 use super::trace_hash;
 use crate::basics::ordered::BTreeMap;
 use crate::simulator::experiment::{Expected, Judged, RunVerdict};
@@ -13,7 +13,9 @@ struct JsonReport<'a> {
     experiment: &'a str,
     knobs: &'a BTreeMap<String, String>,
     seed: u64,
+    /// The run mode, such as `run` or `real`.
     place: &'a str,
+    /// Whether the command exits with status 0.
     ok: bool,
     verdict: RunVerdict,
     trace_hash: String,
@@ -23,13 +25,16 @@ struct JsonReport<'a> {
     warnings: Vec<String>,
 }
 
+/// A value that the run has measured, with the value that the experiment expects.
 #[derive(Serialize)]
 struct JsonFact<'a> {
     name: &'a str,
     kind: &'a str,
     value: Option<JsonValue<'a>>,
     expected: JsonValue<'a>,
+    /// Whether the value is as expected. It is `None` if the fact was not checked, as with a timing.
     holds: Option<bool>,
+    /// The figure that a book has published for this fact, if any.
     book: Option<JsonValue<'a>>,
     /// The expected value as text.
     expected_text: String,
@@ -55,8 +60,8 @@ enum JsonValue<'a> {
 }
 
 /// The report as one line of JSON, with its line break.
-pub(super) fn json(run: &Run<'_>) -> String {
-    let Run { variant, report, errors, warnings, .. } = run;
+pub(super) fn json(run: &JudgedRun<'_>) -> String {
+    let JudgedRun { variant, report, errors, warnings, .. } = run;
     let document = JsonReport {
         experiment: &report.experiment,
         knobs: &variant.choices,

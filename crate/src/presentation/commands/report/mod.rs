@@ -1,14 +1,18 @@
 //! What `steplog run` prints: a report as text for people, or as JSON for scripts.
+//!
+//! The report compares the experiment's *facts*, which are values that the run measures, with their expected values.
+//! The *run mode* says where the experiment runs: in the simulator, on steplog's own processes, or on an existing
+//! cluster. Some fields call it `place`.
 
 mod conclusion;
-mod findings;
+mod diagnostics;
 mod json;
 mod text;
 
 use std::sync::Arc;
 
-use self::conclusion::Conclusion;
-use self::findings::{Ending, Run};
+use self::conclusion::LessonConclusion;
+use self::diagnostics::{Ending, JudgedRun};
 use self::text::Length;
 use super::output::{ExitStatus, Output, escape_controls};
 use crate::basics::message::{Argument, Language, Message, message};
@@ -54,19 +58,23 @@ impl RunOptions {
 
 /// What a run has produced, in any run mode.
 pub(crate) struct RunResults<'a> {
+    /// The value of each fact, and whether it holds.
     pub report: Report,
+    /// What the clients have observed, such as the outcome of each send.
     pub measures: &'a Measures,
     /// A message for each of the failures in `measures`, in the same order.
     pub failure_messages: &'a [Message],
     /// Whether every program finished or failed.
     pub ended: bool,
+    /// The programs that were still running at the end, each with its line.
     pub unfinished: &'a [Unfinished],
-    /// Lines for stderr.
+    /// Lines that the run mode adds to stderr, before the warnings.
     pub remarks: &'a [String],
 }
 
 /// The error, if the experiment does not support this run mode.
 pub(crate) fn unsupported(experiment: &Experiment, mode: RunMode, language: Language) -> Option<Output> {
+    // `left_out` lists the unsupported run modes, each with its reason.
     let reason = language.of(&experiment.left_out.iter().find(|left| left.place == mode)?.reason);
     let error = message!("report-unsupported-mode", name = experiment.name, mode = mode.name(), reason);
     Some(Output::error(ExitStatus::Unsupported, &error.text(language)))
@@ -107,7 +115,7 @@ pub(crate) fn simulate(variant: &Variant, options: &RunOptions) -> Output {
 /// The report on stdout, and remarks, warnings and errors on stderr.
 pub(crate) fn render(variant: &Variant, options: &RunOptions, results: RunResults<'_>) -> Output {
     let RunResults { report, measures, failure_messages, ended, unfinished, remarks } = results;
-    let run = Run::new(variant, report, measures, failure_messages, options.ending(ended), unfinished);
+    let run = JudgedRun::new(variant, report, measures, failure_messages, options.ending(ended), unfinished);
 
     let length = if options.full { Length::Full } else { Length::Bounded };
     let stdout = if options.json {
@@ -115,9 +123,9 @@ pub(crate) fn render(variant: &Variant, options: &RunOptions, results: RunResult
     } else {
         // The conclusion has the lesson's counters and the text of its last step. A run that was cut off has none.
         let conclusion = match run.report.place {
-            _ if !ended => Conclusion::default(),
-            RunMode::Page | RunMode::Run => Conclusion::simulated(variant, options.seed),
-            RunMode::Real | RunMode::Bootstrap => Conclusion::measured(variant, measures),
+            _ if !ended => LessonConclusion::default(),
+            RunMode::Page | RunMode::Run => LessonConclusion::simulated(variant, options.seed),
+            RunMode::Real | RunMode::Bootstrap => LessonConclusion::measured(variant, measures),
         };
         escape_controls(&text::text(&run, &conclusion, length))
     };

@@ -1,14 +1,14 @@
 //! The report for a terminal. Unless `--full` is given, every part has a bounded length.
 //!
-//! Its main part is the table of the experiment's *facts*, which are values that the run has measured. A *structural*
-//! fact must equal its expected value, whereas a *timing* fact is only printed. A fact is *unjudged* if its expected
-//! value was recorded for other knob values. Its *published* figure is the value that a book gives for it.
+//! The report's main part is the table of the experiment's *facts*, which are values that the run has measured. A
+//! *structural* fact must equal its expected value, whereas a *timing* fact is only printed. A fact is *unjudged* if
+//! its expected value was recorded for other knob values. Its *published* figure is the value that a book gives for it.
 //!
 //! Each fact has two forms, in lists of the same order. A [`Fact`] is its declaration in the experiment, where `is` is
 //! the expression that computes it. A [`Judged`] is its result in the run's report, even if the fact is unjudged.
 
-use super::findings::{Ending, Run, seconds};
-use super::{Conclusion, trace_hash};
+use super::diagnostics::{Ending, JudgedRun, seconds};
+use super::{LessonConclusion, trace_hash};
 use crate::basics::message::{Language, message};
 use crate::basics::ordered::BTreeMap;
 use crate::presentation::commands::file_text::file_text;
@@ -34,7 +34,7 @@ pub(crate) enum Length {
 }
 
 /// The whole report: a heading, the table of facts, the sections with details, and a summary.
-pub(crate) fn text(run: &Run<'_>, conclusion: &Conclusion, length: Length) -> String {
+pub(crate) fn text(run: &JudgedRun<'_>, conclusion: &LessonConclusion, length: Length) -> String {
     let mut text = heading(run);
     if !run.report.facts.is_empty() {
         text += &format!("\n{}", facts(run, length));
@@ -44,8 +44,8 @@ pub(crate) fn text(run: &Run<'_>, conclusion: &Conclusion, length: Length) -> St
 }
 
 /// The experiment's name and title, its knobs, and how it ran.
-fn heading(run: &Run<'_>) -> String {
-    let Run { variant, report, .. } = run;
+fn heading(run: &JudgedRun<'_>) -> String {
+    let JudgedRun { variant, report, .. } = run;
     let title = &variant.experiment.title.en;
     let mut text = if *title == report.experiment {
         format!("{}\n", report.experiment)
@@ -71,8 +71,8 @@ fn heading(run: &Run<'_>) -> String {
 }
 
 /// The sections below the table of facts. An empty section is omitted.
-fn details(run: &Run<'_>, conclusion: &Conclusion, length: Length) -> String {
-    let Run { variant, report, measures, .. } = run;
+fn details(run: &JudgedRun<'_>, conclusion: &LessonConclusion, length: Length) -> String {
+    let JudgedRun { variant, report, measures, .. } = run;
     let experiment = &variant.experiment;
     let unshortened = |text: &str| text.lines().map(|line| printable(line, Length::Full)).collect();
     let counters = conclusion.counters.iter().map(|line| printable(line, length));
@@ -115,7 +115,7 @@ fn fact_descriptions(experiment: &Experiment, length: Length) -> Vec<String> {
 }
 
 /// The lines that say where each failed list or condition differs from the expected one.
-fn differences(run: &Run<'_>, length: Length) -> Vec<String> {
+fn differences(run: &JudgedRun<'_>, length: Length) -> Vec<String> {
     let difference = |(fact, judged): (&Fact, &Judged)| {
         first_difference(judged).or_else(|| failed_comparison(&fact.is, judged, run.measures, length))
     };
@@ -123,7 +123,7 @@ fn differences(run: &Run<'_>, length: Length) -> Vec<String> {
     facts.filter_map(difference).collect()
 }
 
-/// A dump of the drained batches that some fact reads.
+/// A dump of the batches that some fact reads. They come from a program's `drain`, which reads a topic to its end.
 fn fetched_batches(experiment: &Experiment, measures: &Measures) -> Vec<String> {
     let drained = measures.drained.iter().flat_map(|drained| &drained.batches);
     let batches = drained.filter(|batch| has_batch_fact(experiment, &batch.partition.topic));
@@ -158,7 +158,7 @@ impl ValueFormatter {
 }
 
 /// The table of facts.
-fn facts(run: &Run<'_>, length: Length) -> String {
+fn facts(run: &JudgedRun<'_>, length: Length) -> String {
     let results = &run.report.facts;
     // The last column is shown only if some fact has a published figure.
     let headings = ["fact", "kind", "value", "expected", "holds", "published"];
@@ -311,8 +311,8 @@ fn exceptions(measures: &Measures, length: Length) -> Vec<String> {
 }
 
 /// The last line: how many facts hold, what else has gone wrong, and the trace hash.
-fn summary(run: &Run<'_>) -> String {
-    let Run { variant, report, measures, .. } = run;
+fn summary(run: &JudgedRun<'_>) -> String {
+    let JudgedRun { variant, report, measures, .. } = run;
     let checked = report.facts.iter().filter(|fact| fact.holds.is_some()).count();
     let held = report.facts.iter().filter(|fact| fact.holds == Some(true)).count();
     let structural = report.facts.iter().filter(|fact| fact.kind == FactKind::Structural);
@@ -320,6 +320,7 @@ fn summary(run: &Run<'_>) -> String {
         .filter(|fact| variant.unjudged.contains(&fact.name))
         .count();
 
+    // A missed fault is one that the experiment declares, but that was never injected.
     let missed = variant.missed_faults(measures).len();
     let is_incomplete = run.verdict == RunVerdict::Incomplete;
     let facts = match run.ending {
@@ -327,7 +328,8 @@ fn summary(run: &Run<'_>) -> String {
         Ending::Stopped if is_incomplete => "INCOMPLETE: stopped by --until, so no fact was checked".to_string(),
         Ending::Stopped => "stopped by --until, so no fact was checked".to_string(),
         _ if is_incomplete => "INCOMPLETE: no fact can hold without its faults".to_string(),
-        // Only the facts that do not hold have a result then.
+        // After a missed fault, a fact may hold for that reason alone, and counts as unchecked. So every checked fact
+        // has failed.
         _ if missed > 0 && checked > 0 => format!("FAILED: {checked} of the structural facts did not hold"),
         _ if missed > 0 => "no fact was checked".to_string(),
         _ if report.facts.is_empty() => "this experiment has no facts to check".to_string(),

@@ -1,4 +1,5 @@
-//! When the leaders appended each batch of a partition. It is cheap to clone.
+//! The time at which a leader appended each batch of a partition. Each checkpoint of a run has a clone of these times,
+//! so a clone must be cheap.
 
 use std::sync::Arc;
 
@@ -6,43 +7,56 @@ use crate::protocol::node::Instant;
 
 const BLOCK_BATCHES: usize = 128;
 
-/// The base offset and append time of each batch, ascending. They are kept in blocks that clones share, and no block is
-/// empty.
+#[derive(Debug, Clone, Copy)]
+struct AppendedBatch {
+    base_offset: i64,
+    at: Instant,
+}
+
+/// The batches in offset order. They are kept in blocks that clones share, and no block is empty.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct AppendTimes(Vec<Arc<Vec<(i64, Instant)>>>);
+pub(crate) struct AppendTimes {
+    blocks: Vec<Arc<Vec<AppendedBatch>>>,
+}
 
 impl AppendTimes {
     /// Adds a batch. A new leader can append below the end of its predecessor's log, so the batches from `base_offset`
     /// on are removed first.
     pub(super) fn push(&mut self, base_offset: i64, at: Instant) {
-        while self.0.pop_if(|block| block[0].0 >= base_offset).is_some() {}
-        if let Some(block) = self.0.last_mut().map(Arc::make_mut) {
-            block.truncate(block.partition_point(|(offset, _)| *offset < base_offset));
+        self.blocks.truncate(
+            self.blocks
+                .partition_point(|block| block[0].base_offset < base_offset),
+        );
+
+        let batch = AppendedBatch { base_offset, at };
+        if let Some(block) = self.blocks.last_mut().map(Arc::make_mut) {
+            block.truncate(block.partition_point(|earlier| earlier.base_offset < base_offset));
             if block.len() < BLOCK_BATCHES {
-                block.push((base_offset, at));
+                block.push(batch);
                 return;
             }
         }
 
-        self.0.push(Arc::new(vec![(base_offset, at)]));
+        self.blocks.push(Arc::new(vec![batch]));
     }
 
     /// Discards the blocks that lie wholly below `log_start`.
     pub(super) fn discard_before(&mut self, log_start: i64) {
-        self.0.drain(..self.block_of(log_start).unwrap_or(0));
+        self.blocks.drain(..self.block_of(log_start).unwrap_or(0));
     }
 
     /// The index of the last block that starts at or below `offset`.
     fn block_of(&self, offset: i64) -> Option<usize> {
-        self.0.partition_point(|block| block[0].0 <= offset).checked_sub(1)
+        self.blocks
+            .partition_point(|block| block[0].base_offset <= offset)
+            .checked_sub(1)
     }
 
     /// When the batch that contains `offset` was appended.
     pub(crate) fn get(&self, offset: i64) -> Option<Instant> {
-        let block = &self.0[self.block_of(offset)?];
-        let next_batch = block.partition_point(|(base_offset, _)| *base_offset <= offset);
-        let (_, appended_at) = block[next_batch - 1];
-        Some(appended_at)
+        let block = &self.blocks[self.block_of(offset)?];
+        let next_batch = block.partition_point(|batch| batch.base_offset <= offset);
+        Some(block[next_batch - 1].at)
     }
 }
 

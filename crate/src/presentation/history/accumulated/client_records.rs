@@ -16,7 +16,7 @@ use super::partitions::is_user_topic;
 use super::{ClientHistory, History, kept_prefix};
 use crate::basics::ordered::BTreeMap;
 use crate::lab::simulation::Lab;
-use crate::presentation::history::recording::Processing;
+use crate::presentation::history::event_log::Processing;
 use crate::protocol::node::{ConsumerRecord, TopicPartition};
 use crate::simulator::runner::ProcessedRecord;
 
@@ -46,13 +46,14 @@ pub(crate) struct ClientRecords {
     pub meters: TopicMeters,
     /// How many of the received records an earlier poll of this client had returned too.
     pub received_again: usize,
-    /// How many sends had no result when the producer went down, and has started again since.
+    /// How many sends were still without a result when the producer went down. They are counted at its restart.
     pub abandoned: usize,
     /// Whether the producer has sent any record with `acks=0`.
     pub has_acks_zero: bool,
-    /// How many records the last poll has taken from the consumer.
+    /// How many records of `received` come from the last poll.
     pub(super) last_poll_size: usize,
-    /// The offsets that the client has received, by leader epoch.
+    /// The offsets that the client has received, by leader epoch. After a truncation, a new leader can write another
+    /// record at the same offset, and that record is no repeat.
     received_offsets: BTreeMap<i32, OffsetsByPartition>,
     processed_offsets: OffsetsByPartition,
 }
@@ -143,8 +144,8 @@ impl ClientRecords {
             .push(Received { is_repeated: !is_new, restarts, ..Received::new(record) });
     }
 
-    /// Takes back the records of the last poll, except for the first `returned`, and returns how many those are. A
-    /// deserializer has failed, so the program has not got them.
+    /// Removes the records of the last poll that the program has not got, because a deserializer failed after the first
+    /// `returned` of them. Returns how many were removed.
     pub(super) fn take_back(&mut self, returned: usize) -> usize {
         let count = std::mem::take(&mut self.last_poll_size).saturating_sub(returned);
         for record in self.received.drain(self.received.len().saturating_sub(count)..) {
@@ -203,7 +204,7 @@ impl ClientRecords {
         }
     }
 
-    /// Replaces all but the newest received records with counts, and returns them.
+    /// Replaces all but the newest received records with counts, and returns the records that it has removed.
     fn take_older_received(&mut self) -> Vec<Received> {
         let older_count = self.received.len().saturating_sub(RECENT_RECORDS);
         let older: Vec<_> = self.received.drain(..older_count).collect();

@@ -3,13 +3,17 @@
 //!
 //! A producer's calls and notes also update its sends (see `sends`). A consumer's polls update its records (see
 //! `client_records`).
+//!
+//! A *call* is a command from the client's program, and a *reply* is its result. A *note* reports a change of the
+//! client's own state. A *send* is one record on its way to a log. A *summarized* history, which a long run has, keeps
+//! only its newest records one by one.
 
 use super::client_records::{ClientRecords, Missed};
 use super::sends::{ProducerBatch, SendOptions};
-use super::{History, PartitionHistory, Send, SendState, Sender};
+use super::{ClientRef, History, PartitionHistory, SendState, TrackedSend};
 use crate::basics::ordered::BTreeMap;
 use crate::lab::simulation::Lab;
-use crate::presentation::history::recording::Recording;
+use crate::presentation::history::event_log::EventLog;
 use crate::protocol::node::{
     CallId, Command, ConsumerRecord, EffectKind, Input, Instant, Note, RawResponse, RebalanceEvent, Reply,
     TopicPartition, TransactionCommand,
@@ -19,13 +23,13 @@ use crate::simulator::sim::{Event, EventKind, WriteId};
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ClientHistory {
-    /// Whether the client has made a call since t = 0.
+    /// Whether the client has restarted, or its program has made a call since the warm-up ended.
     pub is_active: bool,
     pub is_closed: bool,
     pub restarts: u32,
     /// The number of retries. It counts records for a real client, and batches for a simulated one.
     pub retries: usize,
-    /// The program line that crashed it.
+    /// The program line that crashed the client.
     pub crash_line: Option<u32>,
     /// The class of the last exception or the name of the last retried error, until the next success.
     pub error: Option<&'static str>,
@@ -33,18 +37,18 @@ pub(crate) struct ClientHistory {
     pub assigned: Vec<TopicPartition>,
     /// The partitions that its rebalance listener has seen revoked or lost, and that have not been reassigned to it.
     pub revoked: Vec<TopicPartition>,
-    /// Its member id since the last restart.
+    /// The consumer's member id since the last restart.
     pub member_id: Option<String>,
-    /// The next offset that it reads in each partition.
+    /// The next offset that the consumer reads in each partition.
     pub positions: BTreeMap<TopicPartition, i64>,
     pub records: ClientRecords,
     client_id: String,
     transactional_id: Option<String>,
-    /// Its last call that begins or ends a transaction.
+    /// The last call that begins or ends a transaction.
     transaction_call: Option<TransactionCall>,
-    /// Its call of `close()`.
+    /// The call of `close()`.
     closing: Option<CallId>,
-    /// Send ids by call.
+    /// For each call of `send`, the id of its [`TrackedSend`].
     pub(super) sends: BTreeMap<CallId, usize>,
     /// A producer's batches, by batch id.
     pub(super) batches: BTreeMap<u64, ProducerBatch>,
@@ -56,7 +60,7 @@ enum TransactionCall {
     End(CallId),
 }
 
-/// `acks` as `0`, `1` or `all`.
+/// A producer's `acks` setting as `0`, `1` or `all`. Without the setting, it is Kafka's default, `all`.
 pub(crate) fn acks(config: &BTreeMap<String, String>) -> &str {
     config
         .get("acks")
@@ -67,7 +71,7 @@ pub(crate) fn acks(config: &BTreeMap<String, String>) -> &str {
 
 impl ClientHistory {
     /// Counts a send that a summarized history no longer keeps one by one.
-    pub(super) fn add_older_send(&mut self, send: &Send) {
+    pub(super) fn add_older_send(&mut self, send: &TrackedSend) {
         let older = self.records.older.entry(send.topic.clone()).or_default();
         match send.state {
             SendState::Acknowledged => older.acknowledged += 1,
@@ -94,8 +98,8 @@ impl ClientHistory {
         self.records.add_received(record, self.restarts);
     }
 
-    /// Moves the position in a partition, in this event. The consumer has missed the offsets that it moves past and
-    /// that are below `log_start`.
+    /// Sets the consumer's position in a partition. The consumer has missed the offsets that it moves past and that are
+    /// below `log_start`. For example, a move from 3 to 10 with the log start 8 misses the offsets 3 to 7.
     fn set_position(&mut self, partition: &TopicPartition, offset: i64, log_start: i64, event: u64) {
         let Some(previous) = self.positions.insert(partition.clone(), offset) else { return };
 
@@ -144,13 +148,13 @@ impl History {
     }
 
     /// Adds an event that the client with this index has handled.
-    pub(super) fn client_event(&mut self, index: usize, event: &Event, recording: &Recording) {
+    pub(super) fn client_event(&mut self, index: usize, event: &Event, event_log: &EventLog) {
         let ordinal = event.id.ordinal;
         let is_after_warm_up = ordinal >= self.first_event;
         if let EventKind::Handled { input: Input::Command(call, command), .. } = &event.what
             && is_after_warm_up
         {
-            let is_scripted = !recording.has_direct_control(ordinal);
+            let is_scripted = !event_log.has_direct_control(ordinal);
             self.apply_command(index, *call, command, event.at, is_scripted);
         }
 
@@ -165,7 +169,7 @@ impl History {
         }
     }
 
-    /// Applies a call. `is_scripted` says that only the experiment's programs have acted so far, and not the reader.
+    /// Applies a call. `is_scripted` says that the reader has not yet taken direct control of the cluster.
     fn apply_command(&mut self, index: usize, call: CallId, command: &Command, at: Instant, is_scripted: bool) {
         let Some(client) = self.clients.get_mut(index) else { return };
         client.is_active |= !command.is_internal();
@@ -175,7 +179,7 @@ impl History {
                 let match_by_value = is_scripted && !self.is_summarized;
                 let id = self
                     .sends
-                    .add(Some(Sender::Client(index)), record, SendOptions { match_by_value });
+                    .add(Some(ClientRef::Declared(index)), record, SendOptions { match_by_value });
                 client.sends.insert(call, id);
                 client.records.meters.add(&record.topic, at, 1);
             }
@@ -195,7 +199,8 @@ impl History {
         }
     }
 
-    /// Applies a client's note. `next_effect` follows the note. After a `RequestSent`, it has the request's bytes.
+    /// Applies a client's note. `next_effect` is the effect after the note in `event`. After a `RequestSent`, that
+    /// effect sends the request's bytes, so it identifies the request.
     fn apply_client_note(&mut self, index: usize, note: &Note, event: &Event, next_effect: WriteId) {
         let Some(client) = self.clients.get_mut(index) else { return };
         match note {

@@ -1,4 +1,4 @@
-//! Counts records, in all and in each of the last seconds.
+//! Counts records, and measures their rate over the last few seconds.
 
 use crate::basics::ordered::BTreeMap;
 use crate::protocol::node::Instant;
@@ -11,7 +11,7 @@ const SECONDS: u64 = 5;
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Meter {
     pub total: u64,
-    /// When it counted its first record.
+    /// When the first record was counted.
     pub since: Option<Instant>,
     /// The second in which the last record was counted.
     last_second: u64,
@@ -41,7 +41,7 @@ impl Meter {
         self.since = self.since.or(Some(at));
     }
 
-    /// Records per second. `now` is not before the last record.
+    /// Records per second, averaged over at least one second. `now` must not be before the last record.
     pub(crate) fn rate(&self, now: Instant) -> f64 {
         let first = (now.0 / SECOND_US).saturating_sub(SECONDS - 1);
         let records: u64 = (first..self.last_second + 1)

@@ -6,6 +6,9 @@
 //!
 //! A *live* run is one without an end, as in the playground. A long live run is *summarized*: it keeps only its newest
 //! records one by one, and the older ones as counts and offset sets.
+//!
+//! The *warm-up* is the start of the cluster, before the experiment's programs run. A *send* is one call of a
+//! producer's `send`. A *real client* is a program outside the simulation, which connects through a *gateway* process.
 
 mod append_times;
 mod client_records;
@@ -25,7 +28,7 @@ pub(crate) use clients::{ClientHistory, acks};
 pub(crate) use partitions::{Leadership, PartitionHistory, TAIL_OFFSETS};
 pub(crate) use rejection::Rejection;
 pub(crate) use replicas::ReplicaHistory;
-pub(crate) use sends::{Append, Send, SendState, Sender};
+pub(crate) use sends::{Append, ClientRef, SendState, TrackedSend};
 pub(crate) use tools::ToolClient;
 
 use bytes::Bytes;
@@ -34,8 +37,8 @@ use self::client_records::OffsetsByPartition;
 use self::sends::Sends;
 use self::shares::Shares;
 use self::terminals::TerminalHistory;
+use super::event_log::{EventLog, JavaNote};
 use super::fault::Appearance;
-use super::recording::{JavaNote, Recording};
 use super::state::{self, GroupView, OffsetView, client_of, latest_leader, node_of};
 use super::status::Status;
 use crate::basics::ordered::{BTreeMap, BTreeSet};
@@ -53,10 +56,14 @@ const FRAME_FAULT_EVENTS: u64 = 20_000;
 /// How much of a key or value is kept. It is more than a view shows.
 pub(crate) const KEPT_BYTES_MAX: usize = 1_024;
 
-/// A fold over the events of a run.
+/// What only past events can tell about a run, such as the result of each send.
+///
+/// Start with [`History::new`], and call [`History::add`] for every event in order. A history cannot go back, so a run
+/// keeps clones at its checkpoints. A live run also calls [`History::summarize`] at each checkpoint, which bounds the
+/// memory.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct History {
-    /// How many events are included.
+    /// How many events have been added.
     pub events: u64,
     /// The first event after the warm-up.
     pub first_event: u64,
@@ -66,10 +73,10 @@ pub(crate) struct History {
     pub shares: Shares,
     /// The partitions of all topics but the internal ones.
     pub partitions: BTreeMap<TopicPartition, PartitionHistory>,
-    /// Parallel to the experiment's clients, up to the last one that has had an event.
+    /// The experiment's clients by index, up to the last one that has had an event.
     pub clients: Vec<ClientHistory>,
     /// The clients that the experiment does not declare: real clients, and those of console tools.
-    pub undeclared: BTreeMap<Sender, ClientHistory>,
+    pub undeclared: BTreeMap<ClientRef, ClientHistory>,
     /// The clients of console tools, in the order in which they have started.
     pub tools: Vec<ToolClient>,
     /// How many records leaders have appended to user topics, without transaction markers.
@@ -78,13 +85,14 @@ pub(crate) struct History {
     pub consumed: u64,
     /// How each process last went down.
     pub went_down: BTreeMap<ProcessId, Status>,
-    /// The two ends of each cut link, with the lower process id first.
+    /// The sender and the receiver of each direction that is cut.
     cut_links: Vec<(ProcessId, ProcessId)>,
     /// The nodes that are cut off from every other process.
     isolated: Vec<ProcessId>,
-    /// The newest epoch of the metadata quorum, and its leader.
-    pub quorum: (i32, Option<i32>),
-    /// Frames that were held or lost in the network.
+    /// The newest epoch of the metadata quorum.
+    pub quorum_epoch: i32,
+    pub quorum_leader: Option<i32>,
+    /// The frames that a fault has delayed, the frames that a cut connection has lost, and all lost Produce requests.
     pub frame_faults: BTreeSet<WriteId>,
     /// The transactional ids whose producer has begun a transaction that the coordinator does not know of yet.
     pub begun_transactions: BTreeSet<String>,
@@ -128,11 +136,12 @@ impl History {
     /// Whether the network between two processes is cut, in either direction.
     pub(crate) fn is_cut(&self, one: ProcessId, other: ProcessId) -> bool {
         let is_isolated = self.isolated.contains(&one) || self.isolated.contains(&other);
-        one != other && (is_isolated || self.cut_links.contains(&(one.min(other), one.max(other))))
+        one != other
+            && (is_isolated || self.cut_links.contains(&(one, other)) || self.cut_links.contains(&(other, one)))
     }
 
     /// Adds the next event. `lab` is at or after it.
-    pub(crate) fn add(&mut self, event: &Event, lab: &Lab, recording: &Recording) {
+    pub(crate) fn add(&mut self, event: &Event, lab: &Lab, event_log: &EventLog) {
         self.events = event.id.ordinal + 1;
         let client = event.process().and_then(|process| client_of(lab, process));
         if let Some(client) = client {
@@ -140,15 +149,15 @@ impl History {
         }
 
         match (&event.what, client) {
-            (EventKind::Fault(fault), _) => self.apply_fault(event, *fault, lab, recording),
+            (EventKind::Fault(fault), _) => self.apply_fault(event, *fault, lab, event_log),
             (EventKind::Lost { write, why, .. }, _) => self.apply_lost_frame(WriteId::of(*write), why),
             (EventKind::Handled { process, .. }, Some(client)) => {
                 self.shares.client_event(*process, event);
-                self.client_event(client, event, recording);
+                self.client_event(client, event, event_log);
             }
             (EventKind::Handled { process, .. }, None) => {
                 if let Some(node) = node_of(lab, *process) {
-                    self.server_event(node, event, recording);
+                    self.server_event(node, event, event_log);
                 } else {
                     self.shares.client_event(*process, event);
                     self.terminal_event(*process, event);
@@ -157,11 +166,11 @@ impl History {
             _ => {}
         }
 
-        for processing in recording.processing(event.id.ordinal) {
+        for processing in event_log.processing(event.id.ordinal) {
             self.add_clients(lab, processing.client);
             self.add_processed(processing);
         }
-        for JavaNote { note, .. } in recording.java_notes(event.id.ordinal) {
+        for JavaNote { note, .. } in event_log.java_notes(event.id.ordinal) {
             if let ProgramNote::Created { client, config } = note {
                 self.add_clients(lab, *client);
                 self.configure(*client, config);
@@ -181,7 +190,7 @@ impl History {
         }
     }
 
-    /// Applies the loss of a frame. A lost Produce request counts as a fault, and so does any frame that was cut off.
+    /// Applies the loss of a frame. It joins `frame_faults` if it is a Produce request, or if its connection was cut.
     fn apply_lost_frame(&mut self, write: Option<WriteId>, why: &LostWhy) {
         let Some(write) = write else { return };
         let is_produce = self.sends.leave_network(write);
@@ -190,8 +199,8 @@ impl History {
         }
     }
 
-    fn apply_fault(&mut self, event: &Event, fault: Fault, lab: &Lab, recording: &Recording) {
-        let ordered = |(a, b): (ProcessId, ProcessId)| (a.min(b), a.max(b));
+    fn apply_fault(&mut self, event: &Event, fault: Fault, lab: &Lab, event_log: &EventLog) {
+        let directions = |(from, to), one_way| if one_way { vec![(from, to)] } else { vec![(from, to), (to, from)] };
         match fault {
             Fault::Start { process, .. } => {
                 // A client that has been down before is restarting.
@@ -201,8 +210,10 @@ impl History {
                     self.restart(client);
                 }
             }
-            Fault::CutLink { between, .. } => self.cut_links.push(ordered(between)),
-            Fault::HealLink { between, .. } => self.cut_links.retain(|link| *link != ordered(between)),
+            Fault::CutLink { between, one_way } => self.cut_links.extend(directions(between, one_way)),
+            Fault::HealLink { between, one_way } => self
+                .cut_links
+                .retain(|link| !directions(between, one_way).contains(link)),
             Fault::Isolate(process) => self.isolated.push(process),
             Fault::Reconnect(process) => self.isolated.retain(|isolated| *isolated != process),
             Fault::Frame { write, action: FrameAction::Hold(_) } => _ = self.frame_faults.insert(write),
@@ -214,7 +225,7 @@ impl History {
             && let Some(status) = Appearance::of(&fault).status
         {
             self.went_down.insert(process, status);
-            self.set_crash_line(process, event, lab, recording);
+            self.set_crash_line(process, event, lab, event_log);
             if fault.disk_loss().is_some() {
                 self.mark_data_lost(node_of(lab, process));
             }
@@ -222,9 +233,9 @@ impl History {
     }
 
     /// Stores the program line that has caused `event`, in which a process went down, if that process is a client.
-    fn set_crash_line(&mut self, process: ProcessId, event: &Event, lab: &Lab, recording: &Recording) {
+    fn set_crash_line(&mut self, process: ProcessId, event: &Event, lab: &Lab, event_log: &EventLog) {
         if let Some(client) = client_of(lab, process).and_then(|client| self.clients.get_mut(client)) {
-            client.crash_line = match event.cause.and_then(|cause| recording.event(cause.event.ordinal)) {
+            client.crash_line = match event.cause.and_then(|cause| event_log.event(cause.event.ordinal)) {
                 Some(Event { what: EventKind::Line { line, .. }, .. }) => Some(*line),
                 _ => None,
             };
@@ -245,15 +256,16 @@ impl History {
     /// Applies what a node reports about the leader of the metadata quorum. Every node reports what it knows. Within
     /// one epoch, only the leader's own report is used: that it is elected, or that it has resigned.
     fn update_quorum(&mut self, reporter: i32, epoch: i32, leader: Option<i32>) {
-        let (known_epoch, known_leader) = self.quorum;
-        let is_from_leader = known_leader == Some(reporter) || leader == Some(reporter);
-        if epoch > known_epoch || (epoch == known_epoch && is_from_leader) {
-            self.quorum = (epoch, leader);
+        let is_from_leader = self.quorum_leader == Some(reporter) || leader == Some(reporter);
+        if epoch > self.quorum_epoch || (epoch == self.quorum_epoch && is_from_leader) {
+            self.quorum_epoch = epoch;
+            self.quorum_leader = leader;
         }
     }
 
-    fn server_event(&mut self, node: i32, event: &Event, recording: &Recording) {
-        if let Some(request) = frame_read(event, recording) {
+    /// Adds an event that the broker or controller `node` has handled.
+    fn server_event(&mut self, node: i32, event: &Event, event_log: &EventLog) {
+        if let Some(request) = frame_read(event, event_log) {
             self.sends.leave_network(request);
         }
 
@@ -261,10 +273,10 @@ impl History {
             let EffectKind::Note(note) = &effect.kind else { continue };
             self.shares.server_note(node, note, event.at);
             match note {
-                Note::Appended { .. } => self.append(node, event, effect, recording),
+                Note::Appended { .. } => self.append(node, event, effect, event_log),
                 Note::DuplicateBatch { partition, .. } | Note::Refused { partition, .. } => {
                     if let Some(partition) = self.partitions.get_mut(partition) {
-                        partition.rejection = Rejection::of(note, event, recording).or(partition.rejection);
+                        partition.rejection = Rejection::of(note, event, event_log).or(partition.rejection);
                     }
                 }
                 Note::QuorumLeader { leader, epoch } => self.update_quorum(node, *epoch, *leader),
@@ -290,10 +302,10 @@ fn kept_prefix(bytes: &Option<Bytes>) -> Option<Bytes> {
 }
 
 /// The frame that a process reads in this event. If a fault has resent the frame, this returns the original one.
-fn frame_read(event: &Event, recording: &Recording) -> Option<WriteId> {
+fn frame_read(event: &Event, event_log: &EventLog) -> Option<WriteId> {
     let EventKind::Handled { input: Input::Bytes { .. }, .. } = event.what else { return None };
     let cause = event.cause?;
-    WriteId::of(cause).or_else(|| match recording.event(cause.event.ordinal)?.what {
+    WriteId::of(cause).or_else(|| match event_log.event(cause.event.ordinal)?.what {
         EventKind::Fault(Fault::Frame { write, .. }) => Some(write),
         _ => None,
     })

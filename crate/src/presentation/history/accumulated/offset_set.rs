@@ -6,11 +6,17 @@ use std::sync::Arc;
 const BLOCK_OFFSETS: i64 = 4_096;
 
 /// A bitmap of [`BLOCK_OFFSETS`] consecutive offsets, in words of 64 bits.
-type Block = [u64; BLOCK_OFFSETS as usize / 64];
+#[derive(Debug, Clone)]
+struct Block {
+    first_offset: i64,
+    words: Arc<[u64; BLOCK_OFFSETS as usize / 64]>,
+}
 
-/// Blocks with their first offset, ascending.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct OffsetSet(Vec<(i64, Arc<Block>)>);
+pub(crate) struct OffsetSet {
+    /// The blocks in ascending order. Clones share their words.
+    blocks: Vec<Block>,
+}
 
 /// Where an offset is stored: the first offset of its block, the index of its word, and the mask of its bit. For
 /// example, offset 4,162 gives `(4096, 1, 0b100)`.
@@ -20,18 +26,25 @@ fn locate(offset: i64) -> (i64, usize, u64) {
 }
 
 impl OffsetSet {
+    /// The index of the block that begins at `first_offset`, or else the index at which it belongs.
+    fn index_of(&self, first_offset: i64) -> Result<usize, usize> {
+        self.blocks
+            .binary_search_by_key(&first_offset, |block| block.first_offset)
+    }
+
     /// Adds an offset, and returns whether it is new.
     pub(crate) fn insert(&mut self, offset: i64) -> bool {
         let (first, word, bit) = locate(offset);
-        let index = match self.0.binary_search_by_key(&first, |(first, _)| *first) {
+        let index = match self.index_of(first) {
             Ok(index) => index,
             Err(index) => {
-                self.0.insert(index, (first, Arc::new([0; _])));
+                self.blocks
+                    .insert(index, Block { first_offset: first, words: Arc::new([0; _]) });
                 index
             }
         };
 
-        let word = &mut Arc::make_mut(&mut self.0[index].1)[word];
+        let word = &mut Arc::make_mut(&mut self.blocks[index].words)[word];
         let is_new = *word & bit == 0;
         *word |= bit;
         is_new
@@ -39,20 +52,20 @@ impl OffsetSet {
 
     pub(crate) fn remove(&mut self, offset: i64) {
         let (first, word, bit) = locate(offset);
-        if let Ok(index) = self.0.binary_search_by_key(&first, |(first, _)| *first) {
-            Arc::make_mut(&mut self.0[index].1)[word] &= !bit;
+        if let Ok(index) = self.index_of(first) {
+            Arc::make_mut(&mut self.blocks[index].words)[word] &= !bit;
         }
     }
 
     pub(crate) fn contains(&self, offset: i64) -> bool {
         let (first, word, bit) = locate(offset);
-        self.0
-            .binary_search_by_key(&first, |(first, _)| *first)
-            .is_ok_and(|index| self.0[index].1[word] & bit != 0)
+        self.index_of(first)
+            .is_ok_and(|index| self.blocks[index].words[word] & bit != 0)
     }
 
+    /// Whether no offset was ever inserted. `remove` keeps a block that it has emptied.
     pub(crate) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+        self.blocks.is_empty()
     }
 
     /// How many of its offsets are in `range`.
@@ -60,7 +73,7 @@ impl OffsetSet {
         self.words(range).map(|(_, word)| word.count_ones() as usize).sum()
     }
 
-    /// Its highest offset in `range`.
+    /// The highest offset in `range`.
     pub(crate) fn last(&self, range: Range<i64>) -> Option<i64> {
         // The logarithm of a word is the index of its highest set bit.
         self.words(range)
@@ -71,11 +84,14 @@ impl OffsetSet {
     /// Words with their first offset, ascending, and without the bits outside `range`.
     fn words(&self, Range { start, end }: Range<i64>) -> impl Iterator<Item = (i64, u64)> {
         let blocks = self
-            .0
+            .blocks
             .iter()
-            .filter(move |(first, _)| *first < end && start < first + BLOCK_OFFSETS);
-        let words =
-            blocks.flat_map(|(first, block)| (0..).zip(block.iter()).map(move |(at, word)| (first + 64 * at, word)));
+            .filter(move |block| block.first_offset < end && start < block.first_offset + BLOCK_OFFSETS);
+        let words = blocks.flat_map(|block| {
+            (0..)
+                .zip(block.words.iter())
+                .map(|(at, word)| (block.first_offset + 64 * at, word))
+        });
         words.map(move |(first, word)| (first, word & bits_below(end, first) & !bits_below(start, first)))
     }
 }

@@ -9,9 +9,9 @@ use super::append_times::AppendTimes;
 use super::meter::Meter;
 use super::offset_set::OffsetSet;
 use super::sends::Sends;
-use super::{Append, History, Rejection, ReplicaHistory, Send, SendState, frame_read};
+use super::{Append, History, Rejection, ReplicaHistory, SendState, TrackedSend, frame_read};
 use crate::basics::ordered::BTreeMap;
-use crate::presentation::history::recording::Recording;
+use crate::presentation::history::event_log::EventLog;
 use crate::presentation::history::status::RecordMark;
 use crate::protocol::node::{Effect, EffectKind, Note, TopicPartition};
 use crate::protocol::record::MARKER_BYTES;
@@ -25,8 +25,8 @@ pub(crate) const TAIL_OFFSETS: i64 = 32;
 pub(crate) struct PartitionHistory {
     /// The newest leadership that a broker has applied.
     pub leadership: Option<Leadership>,
-    /// An offset of the metadata log by which the partition exists: the end of the metadata that the broker had applied
-    /// when it reported `leadership`.
+    /// How far the reporting broker had applied the metadata log when it reported `leadership`. If newer metadata lacks
+    /// the partition, the partition has been deleted. It is `i64::MAX` if that offset is unknown.
     pub listed_at: i64,
     /// The broker that last took up the leadership. It stays here while the partition has no leader.
     pub last_leader: Option<LastLeader>,
@@ -41,9 +41,9 @@ pub(crate) struct PartitionHistory {
     pub append_times: AppendTimes,
     /// The replica on each node.
     pub replicas: BTreeMap<i32, ReplicaHistory>,
-    /// The offsets that were written in each leader epoch.
+    /// The markers and the older sends that were written in each leader epoch.
     pub epochs: BTreeMap<i32, EpochOffsets>,
-    /// The sends of the batches that leaders appended, by leader epoch and base offset.
+    /// The ids of the sends in each batch that a leader appended, by leader epoch and base offset.
     pub(super) appends: BTreeMap<(i32, i64), Arc<[usize]>>,
 }
 
@@ -87,14 +87,16 @@ pub(crate) struct LastLeader {
     pub lost_data: bool,
 }
 
-/// Some of the offsets that the leader of one epoch has written.
+/// The offsets of special records among those that the leader of one epoch has written.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct EpochOffsets {
+    /// The offsets of transaction markers.
     pub markers: OffsetSet,
     /// The acknowledged offsets. This set and the next two cover only the sends that are no longer kept one by one.
     pub acknowledged: OffsetSet,
     /// The offsets that were acknowledged with `acks=all`.
     pub acknowledged_by_all: OffsetSet,
+    /// The offsets of a send's second and later copies.
     pub duplicates: OffsetSet,
 }
 
@@ -113,7 +115,7 @@ impl PartitionHistory {
         batch_sends.get(usize::try_from(offset - base_offset).ok()?).copied()
     }
 
-    /// The mark of a record whose send is only counted, because a summarized history no longer keeps it.
+    /// The label that the page puts on a record whose send is only counted. It can only be [`RecordMark::Duplicate`].
     pub(crate) fn older_mark(&self, leader_epoch: i32, offset: i64) -> Option<RecordMark> {
         let is_duplicate = self.epochs.get(&leader_epoch)?.duplicates.contains(offset);
         is_duplicate.then_some(RecordMark::Duplicate)
@@ -129,7 +131,7 @@ impl PartitionHistory {
 
     /// Keeps the offsets of a send that is only counted from now on: that of its record if it was acknowledged, and
     /// those of its duplicates.
-    pub(super) fn add_older(&mut self, send: &Send) {
+    pub(super) fn add_older(&mut self, send: &TrackedSend) {
         let leader = self.last_leader.and_then(|leader| self.replicas.get(&leader.node));
         let mut copies_in_log = send
             .appends
@@ -158,14 +160,14 @@ impl PartitionHistory {
 
 impl History {
     /// The send that a replica has or has had at an offset, unless it is only counted.
-    pub(crate) fn send_in_replica(&self, partition: &TopicPartition, node: i32, offset: i64) -> Option<&Send> {
+    pub(crate) fn send_in_replica(&self, partition: &TopicPartition, node: i32, offset: i64) -> Option<&TrackedSend> {
         let partition = self.partitions.get(partition)?;
         let leader_epoch = partition.replicas.get(&node)?.epoch_at(offset)?;
         self.sends.get(partition.send_at(leader_epoch, offset)?)
     }
 
     /// Records an append by a leader or a follower. `effect` is its note.
-    pub(super) fn append(&mut self, node: i32, event: &Event, effect: &Effect, recording: &Recording) {
+    pub(super) fn append(&mut self, node: i32, event: &Event, effect: &Effect, event_log: &EventLog) {
         let EffectKind::Note(Note::Appended { partition: name, base_offset, last_offset, leader_epoch, size }) =
             &effect.kind
         else {
@@ -185,7 +187,7 @@ impl History {
             partition.end = offsets.end;
         }
 
-        let send_ids = sends_of_append(&self.sends, name, count, event, effect, recording);
+        let send_ids = sends_of_append(&self.sends, name, count, event, effect, event_log);
 
         // Without a known request, a follower has copied the batch, or the leader has written a transaction marker or
         // the batch of a client whose sends are not tracked. Copies and markers do not count as produced.
@@ -195,7 +197,7 @@ impl History {
                 partition.add_batch(&mut self.sends, send_ids, first);
             }
             None if !is_leader => return,
-            None if *size == MARKER_BYTES && !is_caused_by_produce(event, effect, recording) => {
+            None if *size == MARKER_BYTES && !is_caused_by_produce(event, effect, event_log) => {
                 let epoch = partition.epochs.entry(leader_epoch).or_default();
                 epoch.markers.insert(offsets.start);
                 return;
@@ -317,10 +319,10 @@ fn sends_of_append(
     record_count: i64,
     event: &Event,
     effect: &Effect,
-    recording: &Recording,
+    event_log: &EventLog,
 ) -> Option<Arc<[usize]>> {
-    let batch = causing_events(event, effect, recording)
-        .filter_map(|cause| frame_read(cause, recording))
+    let batch = causing_events(event, effect, event_log)
+        .filter_map(|cause| frame_read(cause, event_log))
         .flat_map(|request| sends.batches_in(request))
         .find(|batch| batch.partition == *partition && batch.sends.len() as i64 == record_count)?;
     Some(batch.sends.as_slice().into())
@@ -331,19 +333,19 @@ fn sends_of_append(
 fn causing_events<'a>(
     event: &'a Event,
     effect: &'a Effect,
-    recording: &'a Recording,
+    event_log: &'a EventLog,
 ) -> impl Iterator<Item = &'a Event> {
     let earlier = effect
         .because
         .earlier
         .iter()
-        .filter_map(|id| recording.event(id.ordinal));
+        .filter_map(|id| event_log.event(id.ordinal));
     std::iter::once(event).chain(earlier)
 }
 
 /// Whether any of the events that have caused an append has received a Produce request.
-fn is_caused_by_produce(event: &Event, effect: &Effect, recording: &Recording) -> bool {
-    causing_events(event, effect, recording)
+fn is_caused_by_produce(event: &Event, effect: &Effect, event_log: &EventLog) -> bool {
+    causing_events(event, effect, event_log)
         .flat_map(Event::notes)
         .any(|note| matches!(note, Note::RequestReceived { api_key, .. } if ApiKey(*api_key) == ApiKey::PRODUCE))
 }

@@ -3,8 +3,8 @@
 use serde::Serialize;
 
 use super::frame_read;
-use crate::presentation::history::recording::Recording;
-use crate::presentation::history::story::sent_bytes;
+use crate::presentation::history::diagram::sent_bytes;
+use crate::presentation::history::event_log::EventLog;
 use crate::protocol::node::Note;
 use crate::protocol::record::Batch;
 use crate::protocol::wire::frame::without_prefix;
@@ -24,9 +24,12 @@ pub(crate) struct Rejection {
 }
 
 impl Rejection {
-    /// The rejection that a note reports. The sequence number is taken from the Produce request that the event reads.
-    /// Returns `None` if several topics in that request have a batch for the same partition index.
-    pub(super) fn of(note: &Note, event: &Event, recording: &Recording) -> Option<Rejection> {
+    /// The rejection that a broker's note reports in `event`, or `None` if the note is about something else.
+    ///
+    /// The note has no sequence number, so that is read from the Produce request that has arrived in the event. The
+    /// batch is found there by its partition index alone. So the result is also `None` if the request has that index in
+    /// several topics, such as `orders-0` and `invoices-0`.
+    pub(super) fn of(note: &Note, event: &Event, event_log: &EventLog) -> Option<Rejection> {
         let (partition, duplicate_of) = match note {
             Note::DuplicateBatch { partition, base_offset } => (partition, Some(*base_offset)),
             Note::Refused { partition, error_code }
@@ -37,8 +40,8 @@ impl Rejection {
             _ => return None,
         };
 
-        let write = frame_read(event, recording)?;
-        let sent = recording.event(write.ordinal)?;
+        let write = frame_read(event, event_log)?;
+        let sent = event_log.event(write.ordinal)?;
         let bytes = sent_bytes(sent, Cause { event: sent.id, effect: Some(write.effect) })?;
         let request: ProduceRequest = RequestFrame::new(without_prefix(&bytes)).ok()?.read()?;
 

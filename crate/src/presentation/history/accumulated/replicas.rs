@@ -11,14 +11,16 @@ use super::Append;
 /// A replica as its broker last reported it.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ReplicaHistory {
+    /// The log start offset.
     pub start: i64,
     pub high_watermark: i64,
-    /// What recovery cut from the end of the log at the broker's last start, until the next append.
+    /// How many bytes recovery removed from the end of the log at the broker's last start. The next append resets it.
     pub truncated_bytes: u64,
-    /// Whether it has truncated its log as a follower, until the next append.
+    /// Whether the replica has truncated its log as a follower, and has appended nothing since.
     pub is_truncated: bool,
     /// Whether its broker has taken up the leadership, and has neither become a follower nor restarted since.
     pub acts_as_leader: bool,
+    /// The log end offset.
     pub(super) end: i64,
     /// Where each leader epoch begins in the log, ascending.
     epochs: Vec<EpochStart>,

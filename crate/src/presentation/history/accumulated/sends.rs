@@ -1,8 +1,8 @@
 //! Each send, from its call to its callback, and the offsets at which leaders appended it.
 //!
-//! A [`Send`] begins as buffered, is put into a batch, and enters the network with each request for that batch. Its
-//! callback makes it acknowledged or failed. A *real client* is a program outside the simulation. It connects through
-//! a *gateway*, which observes its requests, so its sends are known only from those.
+//! A [`TrackedSend`] begins as buffered, is put into a batch, and enters the network with each request for that batch.
+//! Its callback makes it acknowledged or failed. A *real client* is a program outside the simulation. It connects
+//! through a *gateway*, which observes its requests, so its sends are known only from those.
 //!
 //! A summarized history (see [`History`]) keeps only some sends one by one. The others are "only counted".
 
@@ -14,7 +14,7 @@ use super::partitions::is_user_topic;
 use super::{History, TAIL_OFFSETS, kept_prefix};
 use crate::basics::numbered;
 use crate::basics::ordered::BTreeMap;
-use crate::presentation::history::story::sent_bytes;
+use crate::presentation::history::diagram::sent_bytes;
 use crate::protocol::node::{ObservedRecord, ProducerRecord, TopicPartition};
 use crate::protocol::record::one_record_size_upper_bound;
 use crate::protocol::wire::RequestFrame;
@@ -28,7 +28,7 @@ const RECENT_SENDS: usize = 128;
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Sends {
     /// The sends that are kept one by one, in the order of their ids. They are shared with checkpoints.
-    recent: Vec<Arc<Send>>,
+    recent: Vec<Arc<TrackedSend>>,
     /// The number of sends, including those that are only counted.
     count: usize,
     /// How many sends have `is_extra_attempt`.
@@ -40,7 +40,7 @@ pub(crate) struct Sends {
     pub never_appended: NeverAppended,
     /// Whether any send had acks=0. Such a send succeeds without a response from a broker.
     pub has_acks_zero: bool,
-    /// The id of the first send of each value, key and topic.
+    /// The id of the first send of each value, key and topic, among the sends with [`SendOptions::match_by_value`].
     originals: BTreeMap<(Option<Bytes>, Option<Bytes>, String), usize>,
     /// The batches of each Produce request. Shared with checkpoints.
     requests: BTreeMap<WriteId, Arc<[ProducerBatch]>>,
@@ -53,12 +53,13 @@ pub(crate) struct NeverAppended {
     pub with_acks_all: usize,
 }
 
+/// One call of a producer's `send`, and what has become of its record.
 #[derive(Debug, Clone)]
-pub(crate) struct Send {
+pub(crate) struct TrackedSend {
     /// Sends are numbered from 0.
     pub id: usize,
     /// The client that sent the record. It is `None` if the record is known only from a batch, without key and value.
-    pub sender: Option<Sender>,
+    pub sender: Option<ClientRef>,
     pub topic: String,
     pub key: Option<Bytes>,
     pub value: Option<Bytes>,
@@ -66,10 +67,12 @@ pub(crate) struct Send {
     pub bytes: usize,
     /// Whether the record names its partition.
     pub has_partition: bool,
-    /// Which of its client's retries last included this send, counting from 1. It is 0 if the send was never retried.
+    /// The number of the last retry that included this send, among all retries of its client. For example, it is 3 if
+    /// the client's third retry was the last to carry the record. It is 0 if the send was never retried.
     pub last_retry: usize,
-    /// The id of the first send of this record. That is the send's own id, unless a scripted program has sent an equal
-    /// record before, or a real client has retried the record in another partition or after its acknowledgement.
+    /// The id of the first send of this record. That is the send's own id, with two exceptions. A program of the
+    /// experiment may have sent an equal record before. Or a real client may have retried the record in another
+    /// partition or after its acknowledgement.
     pub original: usize,
     /// A real client's number for the record, which its retries share.
     pub observed_id: Option<u64>,
@@ -84,14 +87,15 @@ pub(crate) struct Send {
     pub appends: Vec<Append>,
     /// The last request that carried it has neither arrived nor been lost.
     pub in_network: bool,
-    /// Its topic was deleted and created again.
+    /// Whether the record's topic was deleted and created again.
     pub is_obsolete: bool,
 }
 
+/// Identifies a producer or a consumer. A *terminal* is a console's process, in which one tool runs after another.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Sender {
+pub(crate) enum ClientRef {
     /// A client of the experiment, by its index.
-    Client(usize),
+    Declared(usize),
     /// A real client, by its gateway and its index there.
     Real(ProcessId, usize),
     /// The latest producer of one terminal.
@@ -135,7 +139,7 @@ pub(super) struct ProducerBatch {
     pub sends: Vec<usize>,
 }
 
-impl Send {
+impl TrackedSend {
     /// The partition to which a leader has appended the record, unless its topic has since been created again.
     fn appended_to(&self) -> Option<&TopicPartition> {
         if self.is_obsolete || self.appends.is_empty() {
@@ -152,7 +156,7 @@ impl Send {
 
 impl Sends {
     /// The sends that are kept one by one. That is all of them, unless the history is summarized.
-    pub(crate) fn recent(&self) -> &[Arc<Send>] {
+    pub(crate) fn recent(&self) -> &[Arc<TrackedSend>] {
         &self.recent
     }
 
@@ -161,15 +165,19 @@ impl Sends {
         self.count - self.extra_attempts
     }
 
-    /// How many were acknowledged, and how many failed.
-    pub(crate) fn results(&self) -> (usize, usize) {
-        let in_state = |state| {
-            self.recent
-                .iter()
-                .filter(|send| send.state == state && !send.is_extra_attempt)
-                .count()
-        };
-        (self.older_acknowledged + in_state(SendState::Acknowledged), self.older_failed + in_state(SendState::Failed))
+    pub(crate) fn acknowledged(&self) -> usize {
+        self.older_acknowledged + self.recent_in_state(SendState::Acknowledged)
+    }
+
+    pub(crate) fn failed(&self) -> usize {
+        self.older_failed + self.recent_in_state(SendState::Failed)
+    }
+
+    fn recent_in_state(&self, state: SendState) -> usize {
+        self.recent
+            .iter()
+            .filter(|send| send.state == state && !send.is_extra_attempt)
+            .count()
     }
 
     pub(crate) fn pending(&self) -> usize {
@@ -181,18 +189,18 @@ impl Sends {
         numbered::index_of(&self.recent, id, |send| send.id)
     }
 
-    pub(crate) fn get(&self, id: usize) -> Option<&Send> {
+    pub(crate) fn get(&self, id: usize) -> Option<&TrackedSend> {
         Some(&self.recent[self.index_of(id)?])
     }
 
-    pub(super) fn replace_sender(&mut self, from: Sender, to: Sender) {
+    pub(super) fn replace_sender(&mut self, from: ClientRef, to: ClientRef) {
         for send in self.recent.iter_mut().filter(|send| send.sender == Some(from)) {
             Arc::make_mut(send).sender = Some(to);
         }
     }
 
-    /// Changes those of the sends that are kept one by one.
-    pub(super) fn update(&mut self, ids: &[usize], mut change: impl FnMut(&mut Send)) {
+    /// Applies `change` to the sends with these ids. It skips those that are only counted.
+    pub(super) fn update(&mut self, ids: &[usize], mut change: impl FnMut(&mut TrackedSend)) {
         for id in ids {
             if let Some(index) = self.index_of(*id) {
                 change(Arc::make_mut(&mut self.recent[index]));
@@ -201,7 +209,7 @@ impl Sends {
     }
 
     /// Adds a send, and returns its id.
-    pub(super) fn add(&mut self, sender: Option<Sender>, record: &ProducerRecord, options: SendOptions) -> usize {
+    pub(super) fn add(&mut self, sender: Option<ClientRef>, record: &ProducerRecord, options: SendOptions) -> usize {
         let id = self.count;
         let ProducerRecord { topic, key, value, .. } = record;
         let original = if options.match_by_value {
@@ -218,7 +226,7 @@ impl Sends {
             .iter()
             .map(|(key, value)| (key.as_bytes(), value.as_deref()));
         self.count += 1;
-        self.recent.push(Arc::new(Send {
+        self.recent.push(Arc::new(TrackedSend {
             id,
             sender,
             topic: topic.clone(),
@@ -250,7 +258,7 @@ impl Sends {
         }
 
         self.update(&[id], |send| {
-            send.sender = Some(Sender::Real(gateway, client));
+            send.sender = Some(ClientRef::Real(gateway, client));
             send.observed_id = Some(record.id);
             send.key = record.key.clone();
             send.value = record.value.clone();
@@ -271,12 +279,13 @@ impl Sends {
         self.extra_attempts += 1;
     }
 
-    /// The send that represents a real producer's record in lists and totals. `record` is its [`Send::observed_id`].
-    pub(super) fn observed(&self, gateway: ProcessId, record: u64) -> Option<&Send> {
+    /// The send that represents a real producer's record in lists and totals. `record` is its
+    /// [`TrackedSend::observed_id`].
+    pub(super) fn observed(&self, gateway: ProcessId, record: u64) -> Option<&TrackedSend> {
         self.recent.iter().map(Arc::as_ref).rfind(|send| {
             send.observed_id == Some(record)
                 && !send.is_extra_attempt
-                && matches!(send.sender, Some(Sender::Real(process, _)) if process == gateway)
+                && matches!(send.sender, Some(ClientRef::Real(process, _)) if process == gateway)
         })
     }
 
@@ -297,7 +306,8 @@ impl Sends {
         });
     }
 
-    /// Records that a Produce request with these batches was sent in `event`, and returns its `acks`.
+    /// Records that a Produce request with these batches was sent in `event`, and returns its `acks`. `request`
+    /// identifies the request by the effect that sent it.
     pub(super) fn enter_network(
         &mut self,
         event: &Event,
@@ -347,7 +357,7 @@ impl Sends {
 }
 
 impl History {
-    /// The send that a leader of this epoch wrote at this offset.
+    /// The id of the send that the leader of this epoch wrote at this offset.
     pub(crate) fn send_at(&self, partition: &TopicPartition, leader_epoch: i32, offset: i64) -> Option<usize> {
         self.partitions.get(partition)?.send_at(leader_epoch, offset)
     }
@@ -375,7 +385,7 @@ impl History {
     }
 
     /// Whether a send's last append is within [`TAIL_OFFSETS`] of the end of its partition's log.
-    fn is_at_end_of_log(&self, send: &Send) -> bool {
+    fn is_at_end_of_log(&self, send: &TrackedSend) -> bool {
         let Some(partition) = send.appended_to().and_then(|name| self.partitions.get(name)) else { return false };
         // An append can lie beyond the end, if a new leader has a shorter log.
         let tail = partition.end - TAIL_OFFSETS..partition.end + TAIL_OFFSETS;
@@ -385,7 +395,7 @@ impl History {
     }
 
     /// Keeps what is needed to tell later whether the record of a removed send is lost or duplicated.
-    fn keep_offsets_of(&mut self, send: &Send) {
+    fn keep_offsets_of(&mut self, send: &TrackedSend) {
         if let Some(partition) = send.appended_to().and_then(|name| self.partitions.get_mut(name)) {
             partition.add_older(send);
         } else if send.state == SendState::Acknowledged && send.appends.is_empty() && is_user_topic(&send.topic) {
@@ -397,7 +407,7 @@ impl History {
     }
 
     /// Adds the result of a removed send to the totals of the run and of its client.
-    fn count_result_of(&mut self, send: &Send) {
+    fn count_result_of(&mut self, send: &TrackedSend) {
         if send.is_extra_attempt {
             return;
         }
@@ -409,7 +419,7 @@ impl History {
         }
 
         let client = match send.sender {
-            Some(Sender::Client(client)) => self.clients.get_mut(client),
+            Some(ClientRef::Declared(client)) => self.clients.get_mut(client),
             Some(sender) => Some(self.undeclared.entry(sender).or_default()),
             None => None,
         };

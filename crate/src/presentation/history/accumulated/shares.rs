@@ -1,7 +1,7 @@
 //! The state of each record in each share group, from the notes of the partitions' leaders.
 //!
-//! The states are stored as ranges of offsets. An offset from the group's start offset on that is in no range has never
-//! been delivered. Below the start offset, only the *finished* ranges are kept: acknowledged or archived ones.
+//! The states are stored as ranges of offsets. From the group's start offset on, an offset that is in no range has
+//! never been delivered. Below the start offset, only the *finished* ranges are kept: acknowledged or archived ones.
 
 use std::ops::Range;
 
@@ -81,7 +81,7 @@ impl SharePartitionHistory {
         self.ranges.iter().any(|(_, state)| state.is_finished())
     }
 
-    /// The offsets from the start offset on that are neither acknowledged nor archived (KIP-1226).
+    /// How many offsets from the start offset on are neither acknowledged nor archived (KIP-1226).
     pub(crate) fn lag(&self, high_watermark: i64) -> i64 {
         let unfinished = self
             .states(high_watermark)
@@ -220,6 +220,7 @@ impl Shares {
         }
     }
 
+    /// Forgets the oldest finished ranges, to bound the memory of a long run.
     pub(super) fn summarize(&mut self) {
         for SharePartitionHistory { ranges, start_offset, .. } in &mut self.partitions {
             let finished = ranges.partition_point(|(offsets, _)| offsets.end <= *start_offset);

@@ -1,5 +1,7 @@
 //! The records of console tools and real clients. Their API calls are not visible in events, so their sends are
-//! reconstructed from their notes. "Terminal" here means a console's process, or the gateway of a real client.
+//! reconstructed from their notes. "Terminal" here means a console's process, or the gateway of a real client. A *real
+//! client* is a program outside the simulation, and its *gateway* is the simulated process that forwards and observes
+//! its frames.
 //!
 //! A *send* is one record on its way to a log (see `sends`). The notes name it by the id of its *call*, and say which
 //! batch it is put into. The batch's request and result then apply to all its sends.
@@ -7,7 +9,7 @@
 use std::sync::Arc;
 
 use super::sends::{ProducerBatch, SendOptions, Sends};
-use super::{History, SendState, Sender};
+use super::{ClientRef, History, SendState};
 use crate::basics::ordered::BTreeMap;
 use crate::protocol::node::{CallId, EffectKind, Input, Note, Observation, ProducerRecord};
 use crate::simulator::sim::{Event, EventKind, ProcessId, WriteId};
@@ -17,7 +19,7 @@ use crate::simulator::sim::{Event, EventKind, ProcessId, WriteId};
 pub(super) struct TerminalHistory {
     /// The id of each call's send.
     pub(super) sends: BTreeMap<CallId, usize>,
-    /// The highest call id that has been added to a batch.
+    /// The highest call id that has been added to a batch. Call ids ascend, so one that is no higher is a retry.
     last_call: Option<CallId>,
     /// The batches that have no result yet, by id. They are shared with checkpoints.
     pub(super) batches: BTreeMap<u64, Arc<TerminalBatch>>,
@@ -40,8 +42,8 @@ impl TerminalHistory {
         let id = if let Some(pending) = self.sends.get(&call) {
             *pending
         } else if was_batched_before && let Some(earlier) = sends.observed(process, call.0) {
-            // A real producer retries a send that seemed complete. The gateway uses the same number for a record and
-            // for the call of its first attempt, so the call finds the earlier send.
+            // A real producer retries a record whose batch already has a result. The gateway numbers the records that
+            // it observes, and uses that number as the call id of a first attempt, so the call finds the earlier send.
             earlier.id
         } else {
             // The note has no key or value. They are filled in later, if they become known.
@@ -115,7 +117,7 @@ impl History {
 
                     let producer = self
                         .undeclared
-                        .entry(Sender::Real(process, *client_index))
+                        .entry(ClientRef::Real(process, *client_index))
                         .or_default();
                     let retries = records.iter().filter(|record| record.is_retry).count();
                     producer.retries += retries;
@@ -132,7 +134,7 @@ impl History {
                     self.consumed += u64::from(*count);
                     let consumer = self
                         .undeclared
-                        .entry(Sender::Real(process, *client_index))
+                        .entry(ClientRef::Real(process, *client_index))
                         .or_default();
                     consumer
                         .records

@@ -4,13 +4,13 @@
 //! producer, and its last few consumers. A tool reports what it does in [`ToolNote`]s.
 
 use super::sends::SendOptions;
-use super::{ClientHistory, History, SendState, Sender};
+use super::{ClientHistory, ClientRef, History, SendState};
 use crate::protocol::node::{Input, Instant, Note, ProducerRecord, ToolNote};
 use crate::protocol::wire::ErrorCode;
 use crate::simulator::script::ClientKind;
 use crate::simulator::sim::{Event, EventKind, ProcessId};
 
-/// How many consumers of a terminal are kept before its latest. A loop over groups would otherwise fill the scene.
+/// How many of a terminal's earlier consumers are kept. A shell loop over many groups would otherwise fill the page.
 const EARLIER_CONSUMERS_MAX: usize = 3;
 
 #[derive(Debug, Clone)]
@@ -22,7 +22,8 @@ pub(crate) struct ToolClient {
     pub started: Instant,
     /// Whether this client belongs to the tool that its terminal started last.
     pub is_latest: bool,
-    /// Whether this is a consumer after which its terminal has had another one.
+    /// Whether this is a consumer, and a later consumer has started in its terminal. A later producer or admin tool
+    /// clears `is_latest`, but does not replace a consumer.
     pub is_replaced: bool,
     pub acks: Option<i16>,
     pub group: Option<String>,
@@ -30,15 +31,20 @@ pub(crate) struct ToolClient {
 }
 
 impl ToolClient {
-    pub(crate) fn sender(&self) -> Sender {
+    pub(crate) fn client_ref(&self) -> ClientRef {
         if self.is_replaced {
-            return Sender::EarlierConsumer(self.number);
+            return ClientRef::EarlierConsumer(self.number);
         }
-        if self.kind.is_consumer() { Sender::ToolConsumer(self.terminal) } else { Sender::ToolProducer(self.terminal) }
+        if self.kind.is_consumer() {
+            ClientRef::ToolConsumer(self.terminal)
+        } else {
+            ClientRef::ToolProducer(self.terminal)
+        }
     }
 }
 
 impl History {
+    /// Adds an event that the tool in `terminal` has handled.
     pub(super) fn tool_event(&mut self, terminal: ProcessId, event: &Event) {
         if matches!(event.what, EventKind::Handled { input: Input::Started, .. }) {
             for tool in self.tools.iter_mut().filter(|tool| tool.terminal == terminal) {
@@ -62,35 +68,39 @@ impl History {
     }
 
     fn set_tool_error(&mut self, terminal: ProcessId, error: Option<&'static str>) {
-        if let Some(producer) = self.undeclared.get_mut(&Sender::ToolProducer(terminal)) {
+        if let Some(producer) = self.undeclared.get_mut(&ClientRef::ToolProducer(terminal)) {
             producer.error = error;
         }
     }
 
-    /// Adds a producer in place of its terminal's previous one, whose sends stay as those of [`Sender::EarlierTool`].
+    /// Adds a producer in place of its terminal's previous one, whose sends stay as those of
+    /// [`ClientRef::EarlierTool`].
     fn add_producer(&mut self, tool: ToolClient) {
-        let sender = tool.sender();
-        self.tools.retain(|earlier| earlier.sender() != sender);
+        let client_ref = tool.client_ref();
+        self.tools.retain(|earlier| earlier.client_ref() != client_ref);
         self.tools.push(tool);
-        self.sends.replace_sender(sender, Sender::EarlierTool);
-        self.undeclared.insert(sender, ClientHistory::default());
+        self.sends.replace_sender(client_ref, ClientRef::EarlierTool);
+        self.undeclared.insert(client_ref, ClientHistory::default());
     }
 
-    /// Adds a consumer. Its terminal's previous one keeps its records, as a [`Sender::EarlierConsumer`].
+    /// Adds a consumer. Its terminal's previous one keeps its records, as a [`ClientRef::EarlierConsumer`].
     fn add_consumer(&mut self, tool: ToolClient) {
-        let sender = tool.sender();
-        let previous_history = self.undeclared.insert(sender, ClientHistory::default());
-        let previous = self.tools.iter_mut().find(|earlier| earlier.sender() == sender);
+        let client_ref = tool.client_ref();
+        let previous_history = self.undeclared.insert(client_ref, ClientHistory::default());
+        let previous = self
+            .tools
+            .iter_mut()
+            .find(|earlier| earlier.client_ref() == client_ref);
         if let Some((previous, history)) = previous.zip(previous_history) {
             previous.is_replaced = true;
-            self.undeclared.insert(previous.sender(), history);
+            self.undeclared.insert(previous.client_ref(), history);
         }
 
         let is_earlier = |other: &ToolClient| other.is_replaced && other.terminal == tool.terminal;
         if self.tools.iter().filter(|other| is_earlier(other)).count() > EARLIER_CONSUMERS_MAX
             && let Some(oldest) = self.tools.iter().position(is_earlier)
         {
-            self.undeclared.remove(&self.tools.remove(oldest).sender());
+            self.undeclared.remove(&self.tools.remove(oldest).client_ref());
         }
         self.tools.push(tool);
     }
@@ -122,7 +132,7 @@ impl History {
                 let record = ProducerRecord { topic, key, value, partition, ..ProducerRecord::default() };
                 let id = self
                     .sends
-                    .add(Some(Sender::ToolProducer(terminal)), &record, SendOptions::default());
+                    .add(Some(ClientRef::ToolProducer(terminal)), &record, SendOptions::default());
                 sends_by_call.insert(call, id);
             }
             ToolNote::SendFailed(call) => {
@@ -131,8 +141,8 @@ impl History {
                 }
             }
             ToolNote::Polled(newest) => {
-                let sender = Sender::ToolConsumer(terminal);
-                let Some((consumer, first)) = self.undeclared.get_mut(&sender).zip(newest.first()) else { return };
+                let client_ref = ClientRef::ToolConsumer(terminal);
+                let Some((consumer, first)) = self.undeclared.get_mut(&client_ref).zip(newest.first()) else { return };
                 consumer.receive_newest(&first.partition.topic, polled, &newest);
             }
         }

@@ -1,4 +1,8 @@
 //! What a consumer's application has processed, processed again, skipped or missed, and where it reads next.
+//!
+//! A record is *processed* when the program has handled it. It is *skipped* if a poll returned it and its offset was
+//! committed, but nobody processed it. It is *missed* if it was deleted before the consumer read it. A `client` is an
+//! index into the experiment's clients.
 
 use std::ops::Range;
 
@@ -141,8 +145,9 @@ impl<'a> Observer<'a> {
         merged
     }
 
-    /// The records that a client has processed, in order, with skipped records where they would have been. Records that
-    /// are only counted are left out. Returns `None` for a program without `handle`.
+    /// The records that a client has processed, in order, with skipped records where they would have been. The older
+    /// records of a long run, which the history only counts, are left out. Returns `None` for a program that does not
+    /// report what it processes, as a Java program does by calling `handle`.
     pub(crate) fn consumed(&self, client: usize) -> Option<Vec<Consumed<'a>>> {
         let history = self.history.clients.get(client)?;
         if !self.snapshot.lab.programs().handles_records(client) {

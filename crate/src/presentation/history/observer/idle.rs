@@ -1,7 +1,7 @@
 //! Why a consumer has nothing to read (it is *idle*).
 //!
-//! A [`Sender`] identifies any client, including a consumer. A *tool* is a console tool, such as the console consumer,
-//! whose hints name its options.
+//! Each reason is a `Message` for the reader, whose text is under its id in `messages/en/view.ftl`. A *tool* is a
+//! console tool, such as the console consumer. Its messages name its command-line options instead of settings.
 
 use serde::Serialize;
 
@@ -10,7 +10,7 @@ use crate::basics::message::{Message, ids, message};
 use crate::basics::ordered::BTreeSet;
 use crate::kafka::client::{ConsumerState, StartCause, topics};
 use crate::kafka::tools::Tool;
-use crate::presentation::history::accumulated::Sender;
+use crate::presentation::history::accumulated::ClientRef;
 use crate::presentation::history::state::{self, GroupView};
 use crate::protocol::node::pattern::whole_name_regex;
 use crate::protocol::node::{GroupState, TopicPartition, re2};
@@ -54,12 +54,13 @@ impl ReadableOffsets {
     }
 }
 
-/// The end of its partitions that a consumer has reached.
+/// Why a consumer that has read all that it may read cannot go further.
 enum ReachedEnd {
     /// An open transaction keeps a `read_committed` consumer from reading further.
     BeforeOpenTransaction,
     /// None of the consumer's partitions has a record.
     OfEmptyPartitions,
+    /// The consumer's positions are past existing records, whether it has read them or started after them.
     AfterRecords,
 }
 
@@ -85,51 +86,52 @@ impl Observer<'_> {
     ///
     /// A consumer that has already received records is expected to reach the end of the log. For such a consumer, only
     /// two reasons are returned: that it has no partition, and that an open transaction blocks it.
-    pub(crate) fn why_idle(&self, sender: Sender) -> Option<Idle> {
-        if !self.has_received(sender) {
-            return self.why_without_records(sender);
+    pub(crate) fn why_idle(&self, client_ref: ClientRef) -> Option<Idle> {
+        if !self.has_received(client_ref) {
+            return self.why_without_records(client_ref);
         }
 
         // This runs after each event of a consumer, so the common case, which has neither reason, ends early.
-        let consumer = self.running(sender)?.consumer_state()?;
+        let consumer = self.running(client_ref)?.consumer_state()?;
         if !consumer.positions.is_empty() && !consumer.is_read_committed {
             return None;
         }
 
-        let idle = self.why_without_records(sender)?;
+        let idle = self.why_without_records(client_ref)?;
         let is_unexpected = idle.why.has_any(ids!["idle-no-partition", "idle-open-transaction"]);
         is_unexpected.then_some(idle)
     }
 
     /// Why no record is available to a running consumer now, whether or not it has received some before.
-    pub(crate) fn why_without_records(&self, sender: Sender) -> Option<Idle> {
-        let client = self.running(sender)?;
+    pub(crate) fn why_without_records(&self, client_ref: ClientRef) -> Option<Idle> {
+        let client = self.running(client_ref)?;
         let consumer = client.any_consumer_state()?;
         if !consumer.is_subscribed() || consumer.is_leaving {
             return None;
         }
 
-        // The logs of native brokers are unknown.
+        // No reason can be proved if the brokers are real processes, because only simulated servers' logs can be read.
         state::servers(self.snapshot.lab).next()?;
-        if let Some(why) = self.why_no_broker(sender) {
+        if let Some(why) = self.why_no_broker(client_ref) {
             return Some(message!("idle-no-broker", why).into());
         }
 
         if consumer.is_share {
-            self.why_share_consumer_idle(sender, consumer.group.as_ref()?)
+            self.why_share_consumer_idle(client_ref, consumer.group.as_ref()?)
         } else {
-            self.why_consumer_idle(sender, &consumer)
+            self.why_consumer_idle(client_ref, &consumer)
         }
     }
 
     /// Whether a consumer has received a record since its last restart.
-    fn has_received(&self, sender: Sender) -> bool {
-        let Some(history) = self.history_of(sender) else { return false };
+    fn has_received(&self, client_ref: ClientRef) -> bool {
+        let Some(history) = self.history_of(client_ref) else { return false };
         let last = history.records.received.last();
         last.is_some_and(|record| record.restarts == history.restarts)
     }
 
-    /// A topic that matches the consumer's pattern, and that was not in the metadata which it has matched.
+    /// A topic that matches the consumer's pattern, but that the consumer does not know of, because it evaluated the
+    /// pattern on older metadata. Returns `None` before the first evaluation.
     pub(crate) fn undiscovered_topic(&self, consumer: &ConsumerState) -> Option<String> {
         if !consumer.has_matched_pattern {
             return None;
@@ -157,7 +159,7 @@ impl Observer<'_> {
     }
 
     /// Why a consumer that is not a share consumer is idle. The reasons are tried from the most basic one on.
-    fn why_consumer_idle(&self, sender: Sender, consumer: &ConsumerState) -> Option<Idle> {
+    fn why_consumer_idle(&self, client_ref: ClientRef, consumer: &ConsumerState) -> Option<Idle> {
         let reads = Some(Subscription::of(consumer));
         if let Some(topic) = self.undiscovered_topic(consumer) {
             return Some(Idle { why: message!("idle-undiscovered", topic), reads });
@@ -173,12 +175,12 @@ impl Observer<'_> {
             if let Some(why) = self.why_empty(&topics, &subscribed) {
                 return Some(Idle { why, reads });
             }
-            return Some(self.why_unassigned(sender, consumer, &subscribed)?.into());
+            return Some(self.why_unassigned(client_ref, consumer, &subscribed)?.into());
         }
         if consumer.paused == assigned.len() {
             return Some(message!("idle-paused").into());
         }
-        if let Some(why) = self.why_unreadable(sender, &assigned) {
+        if let Some(why) = self.why_unreadable(client_ref, &assigned) {
             return Some(why.into());
         }
         if let Some(why) = self.why_empty(&topics, &subscribed) {
@@ -188,14 +190,14 @@ impl Observer<'_> {
         Some(match self.reached_end(consumer)? {
             ReachedEnd::BeforeOpenTransaction => message!("idle-open-transaction").into(),
             ReachedEnd::OfEmptyPartitions => Idle { why: message!("idle-empty-partitions"), reads },
-            ReachedEnd::AfterRecords => Idle { why: self.why_past_records(sender, consumer), reads },
+            ReachedEnd::AfterRecords => Idle { why: self.why_past_records(client_ref, consumer), reads },
         })
     }
 
     /// Why one of a consumer's partitions cannot be read: it is unavailable, or none of its records is replicated.
-    fn why_unreadable(&self, sender: Sender, partitions: &[&TopicPartition]) -> Option<Message> {
+    fn why_unreadable(&self, client_ref: ClientRef, partitions: &[&TopicPartition]) -> Option<Message> {
         partitions.iter().find_map(|name| {
-            if let Some(why) = self.why_unavailable(sender, name) {
+            if let Some(why) = self.why_unavailable(client_ref, name) {
                 return Some(message!("idle-unavailable", partition = topics::display(name), why));
             }
 
@@ -205,8 +207,8 @@ impl Observer<'_> {
         })
     }
 
-    /// Says that the topics have no records, if the leaders of all their `partitions` prove it. There are no topics for
-    /// a pattern that matches nothing.
+    /// The reason that the topics have no records, if the leaders of all their `partitions` show empty logs. `topics`
+    /// is empty if a pattern matches nothing, which has a message of its own.
     fn why_empty(&self, topics: &BTreeSet<String>, partitions: &[&TopicPartition]) -> Option<Message> {
         let mut has_deleted_records = false;
         for partition in partitions {
@@ -259,9 +261,10 @@ impl Observer<'_> {
         })
     }
 
-    /// Why a consumer's positions are past the records of its partitions.
-    fn why_past_records(&self, sender: Sender, consumer: &ConsumerState) -> Message {
-        if self.has_received(sender) {
+    /// Why a consumer's positions are past the records of its partitions. If it has received none of them, the reason
+    /// is what chose its first position: `auto.offset.reset`, a committed offset or a seek.
+    fn why_past_records(&self, client_ref: ClientRef, consumer: &ConsumerState) -> Message {
+        if self.has_received(client_ref) {
             return message!("idle-reached-end");
         }
 
@@ -271,8 +274,9 @@ impl Observer<'_> {
             ends.is_some_and(|ends| ends.log_start < start.offset)
         });
         let group = consumer.group.as_deref().unwrap_or("");
-        let is_tool = matches!(sender, Sender::ToolConsumer(_));
-        let has_from_beginning = self.is_console_consumer(sender);
+        let is_tool = matches!(client_ref, ClientRef::ToolConsumer(_));
+        // Only the console consumer has the option `--from-beginning`, which two of the messages mention.
+        let has_from_beginning = self.is_console_consumer(client_ref);
         match after_records.map(|start| start.cause) {
             Some(StartCause::NoOffset { is_latest: true }) if has_from_beginning => message!("idle-tool-latest"),
             Some(StartCause::NoOffset { is_latest: true }) => message!("idle-latest"),
@@ -287,14 +291,14 @@ impl Observer<'_> {
         }
     }
 
-    fn is_console_consumer(&self, sender: Sender) -> bool {
-        self.running_tool(sender).is_some_and(Tool::is_console_consumer)
+    fn is_console_consumer(&self, client_ref: ClientRef) -> bool {
+        self.running_tool(client_ref).is_some_and(Tool::is_console_consumer)
     }
 
     /// Why a consumer has none of its `subscribed` partitions. Before its first poll, it has not asked for any.
     fn why_unassigned(
         &self,
-        sender: Sender,
+        client_ref: ClientRef,
         consumer: &ConsumerState,
         subscribed: &[&TopicPartition],
     ) -> Option<Message> {
@@ -303,7 +307,7 @@ impl Observer<'_> {
         }
 
         let group = consumer.group.as_deref()?;
-        if let Some(why) = self.why_no_coordinator(sender, group) {
+        if let Some(why) = self.why_no_coordinator(client_ref, group) {
             return Some(message!("idle-cannot-join", group, why));
         }
 
@@ -317,29 +321,29 @@ impl Observer<'_> {
     /// Whether a group has more members than running consumers. That cannot be told if a real client may be a member.
     fn has_departed_member(&self, group: &GroupView) -> bool {
         let lab = self.snapshot.lab;
-        let mut lanes = self.snapshot.story.lanes.iter();
+        let mut lanes = self.snapshot.diagram.lanes.iter();
         if lanes.any(|lane| lab.frame_observer(lane.process).is_some()) {
             return false;
         }
 
-        let declared = (0..self.history.clients.len()).map(Sender::Client);
-        let tools = self.history.tools.iter().map(|tool| tool.sender());
+        let declared = (0..self.history.clients.len()).map(ClientRef::Declared);
+        let tools = self.history.tools.iter().map(|tool| tool.client_ref());
         let consumers = declared
             .chain(tools)
-            .filter_map(|sender| self.running(sender)?.consumer_state());
+            .filter_map(|client_ref| self.running(client_ref)?.consumer_state());
         let subscribers =
             consumers.filter(|consumer| consumer.member_id.is_some() && consumer.group.as_ref() == Some(&group.id));
         group.members.len() > subscribers.count()
     }
 
     /// Why a share consumer is idle. Returns `None` unless its group's start offset is at the end of every partition.
-    fn why_share_consumer_idle(&self, sender: Sender, group: &str) -> Option<Idle> {
+    fn why_share_consumer_idle(&self, client_ref: ClientRef, group: &str) -> Option<Idle> {
         let offsets = &self.group(group)?.offsets;
         let partitions: Vec<_> = offsets.iter().map(|offset| &offset.partition).collect();
         if partitions.is_empty() {
             return None;
         }
-        if let Some(why) = self.why_unreadable(sender, &partitions) {
+        if let Some(why) = self.why_unreadable(client_ref, &partitions) {
             return Some(why.into());
         }
 

@@ -1,4 +1,5 @@
-//! The observable state at one position of a run. Scenes and narration expressions both read it here, so they agree.
+//! The observable state at one position of a run, which is a point between two events. The page's pictures and the
+//! expressions in a lesson's text both read it here, so they agree.
 //!
 //! | file | contents |
 //! |---|---|
@@ -6,21 +7,21 @@
 //! | `consumption` | which records are processed, repeated or skipped |
 //! | `idle` | why a consumer has nothing to read |
 //! | `stalled` | why a producer cannot send |
-//! | `outage` | which fault keeps a client from a broker |
+//! | `unavailable` | which fault keeps a client from a broker |
 //!
-//! A reason names one cause, which the state proves. Where the state proves none, it says only what the client waits
-//! for.
+//! A *reason* is a sentence that tells why a client makes no progress. It names one cause, which the state proves.
+//! Where the state proves none, it says only what the client waits for.
 
 pub(crate) mod consumption;
 pub(crate) mod idle;
 pub(crate) mod logs;
-mod outage;
 mod stalled;
+mod unavailable;
 
 use std::cell::OnceCell;
 
 use self::logs::Logs;
-use super::accumulated::{ClientHistory, History, Missed, Sender};
+use super::accumulated::{ClientHistory, ClientRef, History, Missed};
 use super::run::{CurrentReason, Snapshot};
 use super::state::GroupView;
 use super::status::Status;
@@ -32,11 +33,13 @@ use crate::protocol::node::{FetchedBatch, Instant, TopicPartition};
 use crate::simulator::runner::Ending;
 use crate::simulator::sim::ProcessState;
 
-/// Answers questions about a snapshot. It reads the logs and groups on first use, and caches them.
+/// The queries about one snapshot of a run. An observer is cheap to create. It reads the logs and groups on first use,
+/// and caches them.
 pub(crate) struct Observer<'a> {
     pub snapshot: Snapshot<'a>,
     pub history: &'a History,
-    /// An offset from which a log is read even if the history is summarized.
+    /// An offset that the reader has opened. Its log is read from there even if the history is *summarized*, as in a
+    /// long run. Otherwise only the end of each log is read then.
     pub opened: Option<(TopicPartition, i64)>,
     logs: OnceCell<Logs<'a>>,
     groups: OnceCell<Vec<GroupView>>,
@@ -45,15 +48,16 @@ pub(crate) struct Observer<'a> {
     missed: OnceCell<Vec<Vec<Missed>>>,
 }
 
-/// Why a client makes no progress at this instant. A live run keeps these reasons for the time after the client's end.
-pub(crate) fn current_reason(snapshot: Snapshot<'_>, sender: Sender, now: Instant) -> CurrentReason {
+/// Why a client makes no progress at this instant. A run without an end samples these reasons, so that it can still
+/// show the last one after the client has ended.
+pub(crate) fn current_reason(snapshot: Snapshot<'_>, client_ref: ClientRef, now: Instant) -> CurrentReason {
     let observer = Observer::new(snapshot);
-    if !observer.is_at_work(sender) {
-        return CurrentReason::NotAtWork;
+    if !observer.is_active(client_ref) {
+        return CurrentReason::Inactive;
     }
 
-    let why_idle = || Some(observer.why_idle(sender)?.why);
-    CurrentReason::AtWork(observer.why_stalled(sender, now).or_else(why_idle))
+    let why_idle = || Some(observer.why_idle(client_ref)?.why);
+    CurrentReason::Active(observer.why_stalled(client_ref, now).or_else(why_idle))
 }
 
 impl<'a> Observer<'a> {
@@ -109,48 +113,50 @@ impl<'a> Observer<'a> {
             .unwrap_or_default()
     }
 
-    pub(crate) fn history_of(&self, sender: Sender) -> Option<&'a ClientHistory> {
-        match sender {
-            Sender::Client(client) => self.history.clients.get(client),
-            _ => self.history.undeclared.get(&sender),
+    pub(crate) fn history_of(&self, client_ref: ClientRef) -> Option<&'a ClientHistory> {
+        match client_ref {
+            ClientRef::Declared(client) => self.history.clients.get(client),
+            _ => self.history.undeclared.get(&client_ref),
         }
     }
 
     /// The state machine of a client, if that client is running.
-    pub(crate) fn running(&self, sender: Sender) -> Option<&'a Client> {
+    pub(crate) fn running(&self, client_ref: ClientRef) -> Option<&'a Client> {
         let lab = self.snapshot.lab;
-        if let Sender::Client(client) = sender {
+        if let ClientRef::Declared(client) = client_ref {
             if self.client_status(client) != Status::Running {
                 return None;
             }
             return lab.running_client(client);
         }
 
-        self.running_tool(sender)?.client()
+        self.running_tool(client_ref)?.client()
     }
 
-    pub(crate) fn running_tool(&self, sender: Sender) -> Option<&'a Tool> {
+    pub(crate) fn running_tool(&self, client_ref: ClientRef) -> Option<&'a Tool> {
         let tool = self
             .history
             .tools
             .iter()
-            .find(|tool| tool.is_latest && tool.sender() == sender)?;
+            .find(|tool| tool.is_latest && tool.client_ref() == client_ref)?;
         self.snapshot.lab.world().machine(tool.terminal)?.as_tool()
     }
 
-    /// Whether a client is running, and is not a consumer that has yet to poll, or that is leaving or has left.
-    fn is_at_work(&self, sender: Sender) -> bool {
-        let Some(client) = self.running(sender) else { return false };
+    /// Whether a client is at work. A producer must only be running. A consumer must also be subscribed, must have
+    /// polled, and must not be leaving its group.
+    fn is_active(&self, client_ref: ClientRef) -> bool {
+        let Some(client) = self.running(client_ref) else { return false };
         let consumer = client.any_consumer_state();
         consumer.is_none_or(|consumer| consumer.has_polled && consumer.is_subscribed() && !consumer.is_leaving)
     }
 
-    /// The reason that a client had before it ended or began to close. One that a fault has crashed keeps none.
-    pub(crate) fn why_before_end(&self, sender: Sender) -> Option<Message> {
-        let why = self.snapshot.last_reason(sender)?;
+    /// The reason that a client had before it ended or began to close. Returns `None` while the client still runs, and
+    /// if a fault has crashed it.
+    pub(crate) fn why_before_end(&self, client_ref: ClientRef) -> Option<Message> {
+        let why = self.snapshot.last_reason(client_ref)?;
         let is_leaving = |client: &Client| client.consumer_state().is_some_and(|consumer| consumer.is_leaving);
-        let has_ended = self.running(sender).is_none_or(is_leaving);
-        if !has_ended || self.is_killed(sender) {
+        let has_ended = self.running(client_ref).is_none_or(is_leaving);
+        if !has_ended || self.is_killed(client_ref) {
             return None;
         }
 
@@ -160,8 +166,8 @@ impl<'a> Observer<'a> {
     }
 
     /// Whether a client has crashed, other than by the exit of a Java program that has not closed it.
-    fn is_killed(&self, sender: Sender) -> bool {
-        let Sender::Client(client) = sender else { return false };
+    fn is_killed(&self, client_ref: ClientRef) -> bool {
+        let ClientRef::Declared(client) = client_ref else { return false };
         let programs = self.snapshot.lab.programs();
         let ending = programs.lifecycle(programs.owner_of(client)).ending;
         self.client_status(client) == Status::Crashed && !matches!(ending, Some(Ending::Exited { code: Some(_), .. }))
@@ -208,9 +214,9 @@ impl<'a> Observer<'a> {
         }
 
         let is_process_down = process.is_some_and(|process| lab.world().state(*process) == ProcessState::Down);
-        // A program's `crash` takes effect in a later event, which kills its process. A run that ends with that `crash`
-        // never reaches the kill, and a live run may be stepped to just before it. The program's own state counts then.
-        // The mark of a Java program's crash comes before that event too.
+        // When a program crashes, its client's process is killed only in a later event. The program's own state counts
+        // wherever the reader can look in between: in a run that ends with the crash, in a live run that is stepped
+        // event by event, and in a Java program, whose crash is drawn before the kill.
         let programs = lab.programs();
         let is_java = programs.is_started_by_program(client);
         let may_stop_before_kill = programs.ended() || self.snapshot.is_live() || is_java;
@@ -229,8 +235,7 @@ impl<'a> Observer<'a> {
 
     /// The leader of the metadata quorum, unless it is down.
     pub(crate) fn active_controller(&self) -> Option<i32> {
-        let (_epoch, leader) = self.history.quorum;
-        leader.filter(|node| self.is_up(*node))
+        self.history.quorum_leader.filter(|node| self.is_up(*node))
     }
 
     pub(crate) fn is_up(&self, node: i32) -> bool {

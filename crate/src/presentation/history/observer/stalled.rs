@@ -4,53 +4,55 @@ use super::Observer;
 use super::logs::Metadata;
 use crate::basics::message::{Message, message};
 use crate::kafka::client::{BatchStage, Stall, UnacknowledgedBatch, topics};
-use crate::presentation::history::accumulated::Sender;
+use crate::presentation::history::accumulated::ClientRef;
 use crate::presentation::history::state::latest_leader;
 use crate::protocol::node::{Instant, TopicPartition};
 
 impl Observer<'_> {
     /// Why the sends of a running producer make no progress, if they make none.
-    pub(crate) fn why_stalled(&self, sender: Sender, now: Instant) -> Option<Message> {
+    pub(crate) fn why_stalled(&self, client_ref: ClientRef, now: Instant) -> Option<Message> {
         let blocked = |why: Message, limit_ms: i64| message!("stall-blocked", why, ms = limit_ms);
         let exists = |topic: &str, partition| {
             self.metadata(&TopicPartition { topic: topic.to_owned(), partition })
                 .is_some()
         };
 
-        Some(match self.running(sender)?.stall(now)? {
+        Some(match self.running(client_ref)?.stall(now)? {
             Stall::Callback => message!("stall-callback"),
             Stall::UnknownTopic { topic, limit_ms } if !exists(topic, 0) => {
                 blocked(message!("stall-topic", topic), limit_ms)
             }
+            // The producer knows of `count` partitions. If the index `count` does not exist, the topic has not grown.
             Stall::UnknownPartition { topic, partition, count, limit_ms } if !exists(topic, count) => {
                 blocked(message!("stall-partition", topic, partition, last = count - 1), limit_ms)
             }
-            // In the first two cases, the producer's metadata is out of date.
+            // An unknown topic or partition that gets here does exist, so the producer's metadata is out of date.
             Stall::UnknownTopic { topic, limit_ms }
             | Stall::UnknownPartition { topic, limit_ms, .. }
-            | Stall::NoMetadata { topic, limit_ms } => blocked(self.why_no_metadata(sender, topic), limit_ms),
+            | Stall::NoMetadata { topic, limit_ms } => blocked(self.why_no_metadata(client_ref, topic), limit_ms),
             Stall::FullBuffer { limit_ms } => blocked(message!("stall-buffer"), limit_ms),
             Stall::Linger { limit_ms } => message!("stall-linger", ms = limit_ms),
             Stall::Unacknowledged { batch, limit_ms } => {
-                let why = self.why_unacknowledged(sender, &batch);
+                let why = self.why_unacknowledged(client_ref, &batch);
                 message!("stall-unacknowledged", partition = topics::display(batch.partition), why, ms = limit_ms)
             }
         })
     }
 
-    fn why_no_metadata(&self, sender: Sender, topic: &str) -> Message {
-        match self.why_no_broker(sender) {
+    fn why_no_metadata(&self, client_ref: ClientRef, topic: &str) -> Message {
+        match self.why_no_broker(client_ref) {
             Some(why) => message!("stall-no-broker", topic, why),
             None => message!("stall-metadata", topic),
         }
     }
 
     /// The first obstacle on a batch's way. If the cluster shows none, this says only how far the batch has got.
-    fn why_unacknowledged(&self, sender: Sender, batch: &UnacknowledgedBatch<'_>) -> Message {
+    fn why_unacknowledged(&self, client_ref: ClientRef, batch: &UnacknowledgedBatch<'_>) -> Message {
+        // The partitioner has chosen a partition beyond `last`, which is the topic's highest.
         if let Some(last) = batch.last_partition {
             return message!("stall-partitioner", last);
         }
-        if let Some(why) = self.why_unavailable(sender, batch.partition) {
+        if let Some(why) = self.why_unavailable(client_ref, batch.partition) {
             return why;
         }
         if batch.stage == BatchStage::AwaitsProducerId {
@@ -60,7 +62,7 @@ impl Observer<'_> {
             return why;
         }
 
-        match (batch.stage, self.history_of(sender).and_then(|history| history.error)) {
+        match (batch.stage, self.history_of(client_ref).and_then(|history| history.error)) {
             (BatchStage::InFlight, _) => message!("stall-no-response"),
             (BatchStage::AwaitsRetry, Some(error)) => message!("stall-error", error),
             _ => message!("stall-unsent"),
@@ -94,8 +96,8 @@ impl Observer<'_> {
 
         let leader_process = *lab.servers().get(&leader)?;
         leadership.isr.iter().find_map(|node| {
-            let outage = self.outage(*node, leader_process)?;
-            Some(message!("stall-follower", node, state = outage.message()))
+            let unavailability = self.unavailability(*node, leader_process)?;
+            Some(message!("stall-follower", node, state = unavailability.message()))
         })
     }
 }

@@ -1,12 +1,15 @@
 //! The reader's actions during a run: finding their position, taking them, and listing them for a journal.
 //!
-//! An action has three forms. A journal stores it by names and times, as a [`UserAction`] in an [`Entry`]. A
-//! [`Placement`] is an action that waits to be replayed. [`Run::locate`] resolves that to an [`Intervention`], which
-//! names the frames of this particular run, and which [`Run::act`] can take.
+//! An action has three forms. A journal stores it by names and times, as a [`UserAction`] in an [`ActionEntry`]. A
+//! [`ScheduledAction`] is an action that waits to be replayed. [`Run::locate`] resolves that to an [`Intervention`],
+//! which names the frames of this particular run, and which [`Run::act`] can take.
+//!
+//! The *position* is the point of the run that the reader looks at. An *ordinal* is an event's number, or the number of
+//! events before a position. A *write* identifies a frame by the effect that sent it.
 
 use super::Run;
 use crate::lab::simulation::{Action, Setting};
-use crate::presentation::history::action::{Entry, FrameFaultKind, TimePosition, UserAction};
+use crate::presentation::history::action::{ActionEntry, FrameFaultKind, TimePosition, UserAction};
 use crate::protocol::node::{CallId, Command, Input};
 use crate::simulator::experiment::java::schedule_generation;
 use crate::simulator::experiment::{CONTROL_TOKEN, Control};
@@ -40,26 +43,27 @@ impl Intervention {
 
 /// An action that is to be replayed.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Placement {
+pub(crate) enum ScheduledAction {
     /// An entry of a journal, which has the action's time.
-    Named(Entry),
-    /// An action from a version 1 link, which is taken when this many events have happened.
+    AtTime(ActionEntry),
+    /// An action that is taken when this many events have happened. Version 1 share links and the checker use this
+    /// form.
     AtOrdinal(u64, Intervention),
 }
 
 /// An action that has been taken in this run.
 #[derive(Clone)]
-pub(super) struct Taken {
+pub(super) struct TakenAction {
     /// How many events had happened.
     ordinal: u64,
     intervention: Intervention,
-    /// Its entry in the journal. A fault of a frame without a name has none.
-    entry: Option<Entry>,
-    /// The event in which it takes effect, once that has been computed.
+    /// The action's entry in the journal. A fault of a frame without a name has none.
+    entry: Option<ActionEntry>,
+    /// The event in which the action takes effect, once that has been computed.
     event: Option<u64>,
 }
 
-impl Taken {
+impl TakenAction {
     /// Remembers the first event in which the action takes effect.
     pub(super) fn observe(&mut self, event: &Event) {
         let is_effect = match (&self.intervention, &event.what) {
@@ -69,6 +73,7 @@ impl Taken {
             (Intervention::Reconfigure(_), EventKind::Handled { input: Input::Command(_, command), .. }) => {
                 matches!(command, Command::Configure { .. })
             }
+            // The client was down, so it did not get the command. That command is no program's call, so it has no id.
             (Intervention::Reconfigure(_), EventKind::CommandLost { call, .. }) => *call == CallId::NONE,
             (Intervention::Control(_), EventKind::Woke { token }) => *token == CONTROL_TOKEN,
             _ => false,
@@ -87,25 +92,26 @@ impl Run {
         let position = TimePosition { us, events: self.events_at(us, ordinal) };
         let entry = intervention
             .user_action(|write| self.frame_name(write))
-            .map(|action| Entry { position, action });
+            .map(|action| ActionEntry { position, action });
 
         self.taken.truncate(self.actions_taken());
         self.discard_future();
-        // The Java code that the program needs is generated ahead of its start, in short steps.
+        // The program's bytecode is generated before it starts, in short slices, so that the page stays responsive.
         if let Intervention::Control(Control::RunJava { name, files }) = &intervention {
             schedule_generation(files, &self.lab().experiment().java_config(name));
         }
 
-        self.recording.act(match intervention.clone() {
+        self.event_log.act(match intervention.clone() {
             Intervention::Reconfigure(setting) => Action::Set(setting),
             Intervention::FrameFault(write, action) => Action::Fault(Fault::Frame { write, action }),
             Intervention::Control(control) => Action::Control(control),
         });
-        self.taken.push(Taken { ordinal, intervention, entry, event: None });
+        self.taken
+            .push(TakenAction { ordinal, intervention, entry, event: None });
     }
 
     /// The actions taken, oldest first.
-    pub(crate) fn entries(&self) -> Vec<Entry> {
+    pub(crate) fn entries(&self) -> Vec<ActionEntry> {
         self.taken.iter().filter_map(|taken| taken.entry.clone()).collect()
     }
 
@@ -132,20 +138,20 @@ impl Run {
     }
 
     /// Whether enough has been computed for [`Run::locate`].
-    pub(crate) fn has_reached(&self, placement: &Placement) -> bool {
+    pub(crate) fn has_reached(&self, scheduled: &ScheduledAction) -> bool {
         if self.is_computed() {
             return true;
         }
-        if !self.is_story_current() {
+        if !self.is_diagram_current() {
             return false;
         }
 
-        let story = self.story();
-        match placement {
-            Placement::AtOrdinal(ordinal, _) => story.next_ordinal() >= *ordinal,
-            Placement::Named(Entry { position, action }) => {
-                // The story must be past the action's microsecond, so that it has all events of that microsecond.
-                if story.end <= position.us {
+        let diagram = self.diagram();
+        match scheduled {
+            ScheduledAction::AtOrdinal(ordinal, _) => diagram.next_ordinal() >= *ordinal,
+            ScheduledAction::AtTime(ActionEntry { position, action }) => {
+                // The diagram must be past the action's microsecond, so that it has all events of that microsecond.
+                if diagram.end <= position.us {
                     return false;
                 }
                 // The frame of a fault may be sent later in this run than in the one that the journal comes from.
@@ -160,15 +166,15 @@ impl Run {
     }
 
     /// Moves to where an action is to be taken. `None` if it has no counterpart in this run, or is refused.
-    pub(crate) fn locate(&mut self, placement: &Placement) -> Option<Intervention> {
+    pub(crate) fn locate(&mut self, scheduled: &ScheduledAction) -> Option<Intervention> {
         // Acting before this ordinal would discard the previous action.
         let earliest = self.taken.last().map_or(0, |taken| taken.ordinal);
-        let intervention = match placement {
-            Placement::AtOrdinal(ordinal, intervention) => {
+        let intervention = match scheduled {
+            ScheduledAction::AtOrdinal(ordinal, intervention) => {
                 self.seek_ordinal(earliest.max(*ordinal)).ok()?;
                 intervention.clone()
             }
-            Placement::Named(Entry { position, action }) => {
+            ScheduledAction::AtTime(ActionEntry { position, action }) => {
                 let intervention = self.resolve(action)?;
                 self.seek_position(*position, earliest).ok()?;
                 // If the frame is not in flight at that position, the fault is injected right after the frame was sent,
@@ -190,7 +196,8 @@ impl Run {
         is_possible.then_some(intervention)
     }
 
-    /// Returns `None` if the action's frame is not in this run, or if the action applies from the start.
+    /// The form of a journal's action for this run. Returns `None` if its frame is not in this run, if its span is too
+    /// long, or if it applies from the start.
     fn resolve(&self, action: &UserAction) -> Option<Intervention> {
         match action.clone() {
             UserAction::Reconfigure { client, key, value } => {

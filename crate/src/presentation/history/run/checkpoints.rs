@@ -2,7 +2,7 @@
 //! a live run.
 //!
 //! A *keyframe* is a clone of the simulation. A *checkpoint* is a copy of what the run has derived from its events: the
-//! [`History`] and the *story*, which has the rows of the sequence diagram. There are two policies:
+//! [`History`] and the rows of the sequence diagram. There are two policies:
 //!
 //! - A *scripted* run ends with its programs, and keeps all its events. It has many keyframes, and fewer checkpoints.
 //! - A *live* run has no end, and is computed up to a time that the caller sets, its *horizon*. It has a keyframe at
@@ -13,17 +13,18 @@
 use super::Run;
 use crate::basics::message::{Message, message};
 use crate::presentation::history::accumulated::History;
-use crate::presentation::history::story::{StoryBuilder, StoryCheckpoint};
+use crate::presentation::history::diagram::{DiagramBuilder, DiagramCheckpoint};
 use crate::simulator::sim::Event;
 
-/// The fewest events between two keyframes. They replay in well under a millisecond.
+/// The fewest events between two keyframes of a scripted run. They replay in well under a millisecond.
 const KEYFRAME_EVERY: u64 = 256;
 
-/// The most events between two checkpoints of a live run, which has a keyframe at each and no others.
+/// The usual number of events between two checkpoints of a live run, which has a keyframe at each and no others. It is
+/// also the fewest between two checkpoints of a scripted run.
 const CHECKPOINT_EVERY: u64 = 8 * KEYFRAME_EVERY;
 
-/// The most bytes of events between two checkpoints of a live run. Large records thus cause an earlier checkpoint, at
-/// which the limits are checked.
+/// A live run's checkpoint is also due after this many bytes of events. Large records thus cause an earlier checkpoint,
+/// at which the limits are checked.
 const CHECKPOINT_BYTES_MAX: usize = 12 << 20;
 
 /// A hosted run that is far from its horizon has fewer checkpoints. It adds the next one only when the events since the
@@ -53,7 +54,7 @@ const KEYFRAME_BYTES_PER_FILE: usize = 1_000;
 /// A keyframe keeps its own copy of the last chunk of each log that grows, and of the indexes.
 const KEYFRAME_BYTES_PER_REPLICA: usize = 16_000;
 
-/// The estimated memory of one send, which is copied with a keyframe's producer and a checkpoint's history and story.
+/// The estimated memory of one send, which is copied with a keyframe's producer and a checkpoint's history and diagram.
 const CHECKPOINT_BYTES_PER_SEND: usize = 300;
 
 /// The programs' lists grow with the run, and each keyframe copies them. That copy may be this many times as large as
@@ -66,20 +67,20 @@ const SCRIPTED_DISTANCE_DIVISOR: u64 = 8;
 /// How many of its newest checkpoints a live run keeps, even if they exceed the window.
 const LIVE_CHECKPOINTS_MIN: usize = 2;
 
-/// The history and the story of the events before some ordinal.
+/// The history and the diagram of the events before some ordinal.
 #[derive(Clone)]
 pub(super) struct Checkpoint {
     history: History,
-    /// The story, which only the first checkpoint and those of a live run have.
-    story: Option<StoryCheckpoint>,
+    /// The diagram, which only the first checkpoint and the checkpoints of a live run have.
+    diagram: Option<DiagramCheckpoint>,
     /// The estimated memory of this checkpoint, and of the events and keyframes since the previous one.
     bytes: usize,
 }
 
 impl Checkpoint {
     /// The checkpoint before the warm-up.
-    pub(crate) fn first(history: &History, builder: &mut StoryBuilder) -> Checkpoint {
-        Checkpoint { history: history.clone(), story: Some(builder.checkpoint()), bytes: 0 }
+    pub(crate) fn first(history: &History, builder: &mut DiagramBuilder) -> Checkpoint {
+        Checkpoint { history: history.clone(), diagram: Some(builder.checkpoint()), bytes: 0 }
     }
 
     fn ordinal(&self) -> u64 {
@@ -88,7 +89,7 @@ impl Checkpoint {
 }
 
 impl Run {
-    /// Adds a keyframe or a checkpoint if one is due. Call this after each event that is added to the story.
+    /// Adds a keyframe or a checkpoint if one is due. Call this after each event that is added to the diagram.
     pub(super) fn update_checkpoints(&mut self) {
         let ordinal = self.history.events;
         let event_bytes = self.event(ordinal - 1).map_or(0, Event::estimated_bytes);
@@ -103,31 +104,31 @@ impl Run {
     }
 
     fn update_scripted_checkpoints(&mut self, ordinal: u64) {
-        if self.is_keyframe_due(KEYFRAME_EVERY) && self.recording.add_keyframe(ordinal) {
-            let lab = self.recording.frontier();
+        if self.is_keyframe_due(KEYFRAME_EVERY) && self.event_log.add_keyframe(ordinal) {
+            let lab = self.event_log.latest_lab();
             let (files, _) = lab.disk_usage();
             self.bytes_since_keyframe = 0;
             self.scripted_bytes += files * KEYFRAME_BYTES_PER_FILE + lab.programs().clone_bytes();
         }
-        if self.is_story_current() {
-            self.recording.limit_history(self.scripted_bytes);
+        if self.is_diagram_current() {
+            self.event_log.limit_history(self.scripted_bytes);
         }
 
         // Checkpoints grow with the run, so their distance does too.
         let last_checkpoint = self.checkpoint_at(ordinal).ordinal();
         if ordinal - last_checkpoint >= CHECKPOINT_EVERY.max(ordinal / SCRIPTED_DISTANCE_DIVISOR) {
             self.checkpoints
-                .push(Checkpoint { history: self.history.clone(), story: None, bytes: 0 });
+                .push(Checkpoint { history: self.history.clone(), diagram: None, bytes: 0 });
         }
     }
 
     fn update_live_checkpoints(&mut self, ordinal: u64) {
         let is_due = self.is_keyframe_due(CHECKPOINT_EVERY) || self.bytes_since_keyframe > CHECKPOINT_BYTES_MAX;
-        if !is_due || self.is_checkpoint_too_costly() || !self.is_story_current() {
+        if !is_due || self.is_checkpoint_too_costly() || !self.is_diagram_current() {
             return;
         }
 
-        if self.recording.add_keyframe(ordinal) {
+        if self.event_log.add_keyframe(ordinal) {
             self.add_live_checkpoint();
             self.shrink_window();
         }
@@ -136,7 +137,7 @@ impl Run {
     /// Whether a checkpoint would copy too much for the events since the last one. That concerns only real clients,
     /// which can have thousands of sends in flight, each of which a checkpoint copies.
     fn is_checkpoint_too_costly(&self) -> bool {
-        if !self.frontier().is_hosted() {
+        if !self.latest_lab().is_hosted() {
             return false;
         }
         let copied_bytes = self.history.sends.recent().len() * CHECKPOINT_BYTES_PER_SEND;
@@ -158,15 +159,15 @@ impl Run {
         latest.at + since_checkpoint < self.instant(horizon.us)
     }
 
-    /// Whether the story's length is a multiple of `every`, and the events since the last keyframe are large enough to
-    /// justify another copy of the programs (see [`PROGRAM_BYTES_PER_EVENT_BYTE`]).
+    /// Whether the number of events so far is a multiple of `every`, and the events since the last keyframe are large
+    /// enough to justify another copy of the programs (see [`PROGRAM_BYTES_PER_EVENT_BYTE`]).
     fn is_keyframe_due(&self, every: u64) -> bool {
         self.history.events.is_multiple_of(every)
-            && self.bytes_since_keyframe * PROGRAM_BYTES_PER_EVENT_BYTE >= self.frontier().programs().clone_bytes()
+            && self.bytes_since_keyframe * PROGRAM_BYTES_PER_EVENT_BYTE >= self.latest_lab().programs().clone_bytes()
     }
 
     fn add_live_checkpoint(&mut self) {
-        let lab = self.recording.frontier();
+        let lab = self.event_log.latest_lab();
         self.history.summarize(lab);
         self.builder.prune();
 
@@ -185,11 +186,11 @@ impl Run {
 
         self.checkpoints.push(Checkpoint {
             history: self.history.clone(),
-            story: Some(self.builder.checkpoint()),
+            diagram: Some(self.builder.checkpoint()),
             bytes,
         });
 
-        // The host of real clients ends its recording at limits of its own.
+        // The host of real clients stops capturing at limits of its own.
         self.limit =
             if lab.is_hosted() { None } else { exceeded_limit(files, disk_bytes, self.history.sends.pending()) };
     }
@@ -201,11 +202,11 @@ impl Run {
         if first_kept == 0 {
             return;
         }
-        let Some(Checkpoint { story: Some(story), history, .. }) = self.checkpoints.get(first_kept) else { return };
+        let Some(Checkpoint { diagram: Some(diagram), history, .. }) = self.checkpoints.get(first_kept) else { return };
 
-        self.builder.story.discard_before(story);
+        self.builder.diagram.discard_before(diagram);
         // The events since the last discarded checkpoint stay, as the causes of later ones.
-        self.recording
+        self.event_log
             .discard_before(history.events, self.checkpoints[first_kept - 1].ordinal());
         self.checkpoints.drain(..first_kept);
         self.history_at_position.take();
@@ -214,7 +215,7 @@ impl Run {
 
     /// How many of the newest checkpoints fit into [`WINDOW_BYTES_MAX`].
     fn checkpoints_in_window(&self) -> usize {
-        let lab = self.frontier();
+        let lab = self.latest_lab();
         let mut bytes = 0;
         if lab.is_hosted() {
             // Twice the logs are set aside, to allow for the journal and for the deleted segments that keyframes keep.
@@ -231,14 +232,14 @@ impl Run {
         self.checkpoints.len()
     }
 
-    /// Takes the story and the history back to the last checkpoint at or before the position that has both.
+    /// Takes the diagram and the history back to the last checkpoint that has both, at or before the reader's position.
     pub(super) fn restore_checkpoint(&mut self) {
         let ordinal = self.ordinal();
-        let is_usable = |checkpoint: &Checkpoint| checkpoint.ordinal() <= ordinal && checkpoint.story.is_some();
+        let is_usable = |checkpoint: &Checkpoint| checkpoint.ordinal() <= ordinal && checkpoint.diagram.is_some();
         let index = self.checkpoints.iter().rposition(is_usable).unwrap_or(0);
         self.checkpoints.truncate(index + 1);
-        if let Checkpoint { history, story: Some(story), .. } = &self.checkpoints[index] {
-            self.builder.restore(story);
+        if let Checkpoint { history, diagram: Some(diagram), .. } = &self.checkpoints[index] {
+            self.builder.restore(diagram);
             self.history = history.clone();
         }
 
@@ -284,7 +285,7 @@ impl Run {
 
     fn extend_to_position(&self, mut history: History) -> History {
         for event in (history.events..self.ordinal()).filter_map(|ordinal| self.event(ordinal)) {
-            history.add(event, self.frontier(), &self.recording);
+            history.add(event, self.latest_lab(), &self.event_log);
         }
         history
     }

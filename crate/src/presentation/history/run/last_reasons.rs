@@ -1,4 +1,5 @@
-//! The reasons that the clients of a live run have had, so that a client that has ended keeps its last one.
+//! Remembers why each client of a *live* run (one without an end) made no progress, so that the page can still say so
+//! after the client has ended. Such a sentence, like "the topic has no records", is a *reason*.
 //!
 //! A reason is read from the state of the client and the cluster, which events alone do not give. So it is sampled
 //! after each new event of the client, and is not a part of the history.
@@ -7,7 +8,7 @@ use std::collections::VecDeque;
 
 use super::{Run, Snapshot};
 use crate::basics::message::Message;
-use crate::presentation::history::accumulated::{History, Sender};
+use crate::presentation::history::accumulated::{ClientRef, History};
 use crate::presentation::history::state::client_of;
 use crate::protocol::node::{Instant, Note};
 use crate::simulator::sim::Event;
@@ -18,14 +19,17 @@ const CHANGES_MAX: usize = 512;
 /// What the state says about a client's reason.
 pub(crate) enum CurrentReason {
     /// The client has yet to begin its work, or is ending. It keeps the reason that it had.
-    NotAtWork,
-    AtWork(Option<Message>),
+    Inactive,
+    /// The client is at work. It has no reason if it makes progress, or if the state shows no cause.
+    Active(Option<Message>),
 }
 
-/// Reads a client's reason from the state. The observer does that, and is a layer above the run.
-pub(crate) type ReadReason = fn(Snapshot<'_>, Sender, Instant) -> CurrentReason;
+/// Reads a client's reason from the state. It is passed in as a function, because the code for that is in `observer`,
+/// which imports this module.
+pub(crate) type ReadReason = fn(Snapshot<'_>, ClientRef, Instant) -> CurrentReason;
 
-/// One run of a client, from its start to its end.
+/// One client from a start of its process to the end: a client of the experiment after so many restarts, or the client
+/// of a console tool.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum ClientRun {
     Declared { client: usize, restarts: u32 },
@@ -33,12 +37,12 @@ enum ClientRun {
 }
 
 impl ClientRun {
-    fn of(history: &History, sender: Sender) -> Option<ClientRun> {
-        if let Sender::Client(client) = sender {
+    fn of(history: &History, client_ref: ClientRef) -> Option<ClientRun> {
+        if let ClientRef::Declared(client) = client_ref {
             return Some(ClientRun::Declared { client, restarts: history.clients.get(client)?.restarts });
         }
 
-        let tool = history.tools.iter().find(|tool| tool.sender() == sender)?;
+        let tool = history.tools.iter().find(|tool| tool.client_ref() == client_ref)?;
         Some(ClientRun::Tool { number: tool.number })
     }
 }
@@ -88,41 +92,41 @@ impl Run {
     /// How the newest event has changed the reason of the client that has handled it.
     pub(super) fn reason_change(&self, event: &Event) -> Option<Change> {
         let read = self.last_reasons.read?;
-        let sender = self.sender_in(event)?;
+        let client_ref = self.client_in(event)?;
 
         // A tool can get its records, or its last acknowledgement, in the event in which it exits.
         let is_progress = |note: &Note| matches!(note, Note::RecordsPolled { .. } | Note::BatchCompleted { .. });
         let why = if event.notes().any(is_progress) {
             None
         } else {
-            match read(self.frontier_snapshot(), sender, event.at) {
-                CurrentReason::NotAtWork => return None,
-                CurrentReason::AtWork(why) => why,
+            match read(self.latest_snapshot(), client_ref, event.at) {
+                CurrentReason::Inactive => return None,
+                CurrentReason::Active(why) => why,
             }
         };
 
-        let client = ClientRun::of(&self.history, sender)?;
+        let client = ClientRun::of(&self.history, client_ref)?;
         let has_changed = self.last_reasons.before(client, u64::MAX) != why.as_ref();
         has_changed.then_some(Change { event: event.id.ordinal, client, why })
     }
 
-    fn sender_in(&self, event: &Event) -> Option<Sender> {
+    fn client_in(&self, event: &Event) -> Option<ClientRef> {
         let process = event.process()?;
-        if let Some(client) = client_of(self.frontier(), process) {
-            return Some(Sender::Client(client));
+        if let Some(client) = client_of(self.latest_lab(), process) {
+            return Some(ClientRef::Declared(client));
         }
 
         let mut tools = self.history.tools.iter();
         Some(
             tools
                 .find(|tool| tool.is_latest && tool.terminal == process)?
-                .sender(),
+                .client_ref(),
         )
     }
 
     /// The last reason that a client has had in the events of `history`.
-    pub(super) fn last_reason(&self, history: &History, sender: Sender) -> Option<&Message> {
+    pub(super) fn last_reason(&self, history: &History, client_ref: ClientRef) -> Option<&Message> {
         self.last_reasons
-            .before(ClientRun::of(history, sender)?, history.events)
+            .before(ClientRun::of(history, client_ref)?, history.events)
     }
 }

@@ -1,24 +1,24 @@
-//! One history of an experiment, computed one event at a time, and a position in it.
+//! One run of an experiment, computed one event at a time, and a position in it. [`Run`] explains the order of the
+//! calls.
 //!
-//! Only [`Run::advance`] simulates new events; seeking is limited to those that have been computed. A run ends with its
-//! programs unless it is *live*, as in the playground. A live run has no end: it is computed up to a time that the
-//! caller sets, its *horizon*, and keeps only its newest events.
-//!
-//! A [`Run`] has three parts, which it extends together. The *recording* has the events and the simulation (the *lab*).
-//! The *story* has the events as rows of a sequence diagram. The *history* has the state accumulated from them. The
-//! *position* is the point that the reader looks at, and the *frontier* is the end of what has been simulated.
-//!
-//! An event's *ordinal* is its number. Times are microseconds since t = 0, which is the end of the warm-up.
+//! | file | contents |
+//! |---|---|
+//! | `actions` | the reader's actions |
+//! | `checkpoints` | what makes a seek fast, and the memory limits |
+//! | `frame_names`, `frame_drift` | the names of frames in share links |
+//! | `snapshot`, `details` | read-only access for the views |
+//! | `samples`, `last_reasons` | what is sampled while the run is computed |
 
 mod actions;
 mod checkpoints;
 mod details;
+mod frame_drift;
 mod frame_names;
 mod last_reasons;
 mod samples;
 mod snapshot;
 
-pub(crate) use actions::{Intervention, Placement};
+pub(crate) use actions::{Intervention, ScheduledAction};
 pub(crate) use last_reasons::CurrentReason;
 pub(crate) use samples::Sample;
 pub(crate) use snapshot::Snapshot;
@@ -26,16 +26,16 @@ pub(crate) use snapshot::Snapshot;
 use std::cell::{OnceCell, RefCell};
 use std::sync::Arc;
 
-use self::actions::Taken;
+use self::actions::TakenAction;
 use self::checkpoints::Checkpoint;
 use self::frame_names::FrameNames;
 use self::last_reasons::LastReasons;
 use self::samples::Samples;
 use super::accumulated::History;
 use super::action::TimePosition;
+use super::diagram::{Diagram, DiagramBuilder, StepRequest, since};
 use super::error::RunError;
-use super::recording::Recording;
-use super::story::{Story, StoryBuilder, Stride, since};
+use super::event_log::EventLog;
 use crate::basics::message::{Message, message};
 use crate::basics::ordered::BTreeMap;
 use crate::lab::simulation::{Lab, RUN_MAX, WARM_UP_MAX};
@@ -46,7 +46,7 @@ use crate::simulator::sim::{Event, ReplayDiverged, Replayable};
 /// One year. It keeps arithmetic on instants from overflowing.
 const HORIZON_US_MAX: i64 = 365 * 24 * 3_600_000_000;
 
-/// Simulates the cluster's startup, up to t = 0.
+/// Simulates the cluster's startup, up to t = 0, at which the experiment's programs begin.
 pub(crate) struct WarmUp {
     lab: Lab,
     events: Vec<Event>,
@@ -88,7 +88,7 @@ impl WarmUp {
         is_over(&self.lab) || limit > Instant::ZERO + WARM_UP_MAX
     }
 
-    pub(crate) fn frontier_mut(&mut self) -> (&mut Lab, Instant) {
+    pub(crate) fn latest_lab_mut(&mut self) -> (&mut Lab, Instant) {
         (&mut self.lab, self.reached)
     }
 
@@ -100,10 +100,10 @@ impl WarmUp {
 
         let lab = &self.lab;
         let begun = lab.begun().unwrap_or(lab.now());
-        let mut builder = StoryBuilder::new(lab, begun);
+        let mut builder = DiagramBuilder::new(lab, begun);
         let history = History::new(lab.next_ordinal());
         Ok(Some(Run {
-            recording: Recording::new(lab.clone(), std::mem::take(&mut self.events)),
+            event_log: EventLog::new(lab.clone(), std::mem::take(&mut self.events)),
             begun,
             checkpoints: vec![Checkpoint::first(&history, &mut builder)],
             builder,
@@ -122,17 +122,35 @@ impl WarmUp {
     }
 }
 
+/// A simulation that can be rewound. It has three parts, which it extends together:
+///
+/// - the [`EventLog`] has the events, and the simulation itself, which is called the *lab*;
+/// - the [`Diagram`] has the events as the rows of a sequence diagram;
+/// - the [`History`] has the state that is accumulated from the events.
+///
+/// A run is used in this order:
+///
+/// 1. [`WarmUp`] starts the cluster, and returns the run at t = 0.
+/// 2. [`Run::advance`] adds one event. No other method computes beyond the *latest* state.
+/// 3. [`Run::seek`] moves the *position*, which is the point that the reader is viewing, among the computed events.
+/// 4. [`Run::snapshot`] reads the state at the position, and [`Run::latest_snapshot`] reads the latest state.
+/// 5. [`Run::act`] takes an action at the position, and discards everything after it. Continue with step 2.
+///
+/// A run ends with its programs, unless [`Run::set_horizon`] has made it *live*. A live run has no end. It is computed
+/// up to its *horizon*, and keeps only its newest events.
+///
+/// An event's *ordinal* is its number. Times are microseconds since t = 0.
 #[derive(Clone)]
 pub(crate) struct Run {
-    recording: Recording,
-    /// t = 0.
+    event_log: EventLog,
+    /// The instant of t = 0.
     begun: Instant,
-    pub(crate) builder: StoryBuilder,
-    /// The history of the same events as the story.
+    pub(crate) builder: DiagramBuilder,
+    /// The history of the same events as the diagram.
     history: History,
-    /// The history at the position, computed on demand. Unused while the position is the end of the story.
+    /// The history at the position, computed on demand. Unused while the position is the end of the diagram.
     history_at_position: OnceCell<History>,
-    /// Oldest first. There is at least one.
+    /// The checkpoints, oldest first. There is at least one.
     checkpoints: Vec<Checkpoint>,
     /// The estimated memory of the events since the last keyframe.
     bytes_since_keyframe: usize,
@@ -143,8 +161,8 @@ pub(crate) struct Run {
     samples: Samples,
     last_reasons: LastReasons,
     /// The reader's actions, oldest first.
-    taken: Vec<Taken>,
-    /// How far a live run is computed. Any other run has none.
+    taken: Vec<TakenAction>,
+    /// How far a live run is to be computed. Any other run has none.
     horizon: Option<TimePosition>,
     /// Whether the run has reached its end or its horizon.
     is_computed: bool,
@@ -153,22 +171,22 @@ pub(crate) struct Run {
 }
 
 impl Run {
-    /// Adds one event to the story, and simulates it first if it is new. False at the end or the horizon.
+    /// Adds one event to the diagram, and simulates it first if it is new. False at the end or the horizon.
     pub(crate) fn advance(&mut self) -> bool {
-        let ordinal = self.story().next_ordinal();
-        let is_new = self.is_story_current();
+        let ordinal = self.diagram().next_ordinal();
+        let is_new = self.is_diagram_current();
         if is_new && !self.compute() {
             return false;
         }
 
-        let Some(event) = self.recording.event(ordinal) else { return false };
-        let lab = self.recording.frontier();
+        let Some(event) = self.event_log.event(ordinal) else { return false };
+        let lab = self.event_log.latest_lab();
         self.builder.is_live = self.is_live();
 
         self.builder
-            .observe(event, lab, &self.recording, self.recording.processing(ordinal));
-        self.builder.observe_java(self.recording.java_notes(ordinal), lab);
-        self.history.add(event, lab, &self.recording);
+            .observe(event, lab, &self.event_log, self.event_log.processing(ordinal));
+        self.builder.observe_java(self.event_log.java_notes(ordinal), lab);
+        self.history.add(event, lab, &self.event_log);
         if let Some(taken) = self.taken.last_mut() {
             taken.observe(event);
         }
@@ -184,18 +202,18 @@ impl Run {
     fn compute(&mut self) -> bool {
         let has_advanced = match self.horizon {
             Some(_) if self.limit.is_some() => false,
-            Some(TimePosition { us, events }) => self.recording.compute_until(self.instant(us), events),
-            None => self.recording.compute(),
+            Some(TimePosition { us, events }) => self.event_log.compute_until(self.instant(us), events),
+            None => self.event_log.compute(),
         };
         self.is_computed = !has_advanced;
         if !has_advanced {
             return false;
         }
 
-        let lab = self.recording.frontier();
+        let lab = self.event_log.latest_lab();
         self.samples.update(lab, &self.history);
         if !self.is_live()
-            && let Some(event) = self.recording.event(self.recording.computed() - 1)
+            && let Some(event) = self.event_log.event(self.event_log.computed() - 1)
         {
             self.samples.update_peaks(event, lab, &self.history);
         }
@@ -214,9 +232,10 @@ impl Run {
         self.horizon.is_some()
     }
 
-    /// Whether the story covers every simulated event. It does not right after the warm-up or an action.
-    pub(crate) fn is_story_current(&self) -> bool {
-        self.story().next_ordinal() >= self.recording.computed()
+    /// Whether the diagram covers every simulated event. It lags right after the warm-up, and after an action has taken
+    /// it back to a checkpoint. [`Run::advance`] then adds the stored events first.
+    pub(crate) fn is_diagram_current(&self) -> bool {
+        self.diagram().next_ordinal() >= self.event_log.computed()
     }
 
     /// Whether [`Run::advance`] has reached the end, the horizon or a limit.
@@ -231,7 +250,7 @@ impl Run {
 
     /// The clients whose programs have failed so far or were cut off at the time limit, each with the reason.
     pub(crate) fn failures(&self) -> Vec<(String, Message)> {
-        let programs = self.frontier().programs();
+        let programs = self.latest_lab().programs();
         let is_cut_off = self.has_ended() && !programs.ended();
         if !is_cut_off {
             let clients = programs
@@ -255,51 +274,51 @@ impl Run {
         self.limit.as_ref()
     }
 
-    pub(crate) fn story(&self) -> &Story {
-        &self.builder.story
+    pub(crate) fn diagram(&self) -> &Diagram {
+        &self.builder.diagram
     }
 
     /// The state at the position.
     pub(crate) fn lab(&self) -> &Lab {
-        self.recording.state()
+        self.event_log.state()
     }
 
     /// The state after the last simulated event.
-    pub(crate) fn frontier(&self) -> &Lab {
-        self.recording.frontier()
+    pub(crate) fn latest_lab(&self) -> &Lab {
+        self.event_log.latest_lab()
     }
 
-    pub(crate) fn frontier_mut(&mut self) -> (&mut Lab, Instant) {
-        self.recording.frontier_mut()
+    pub(crate) fn latest_lab_mut(&mut self) -> (&mut Lab, Instant) {
+        self.event_log.latest_lab_mut()
     }
 
     pub(crate) fn snapshot(&self) -> Snapshot<'_> {
         Snapshot::new(self, self.lab(), self.position_history())
     }
 
-    /// The snapshot after the last simulated event. The story must be current.
-    pub(crate) fn frontier_snapshot(&self) -> Snapshot<'_> {
-        Snapshot::new(self, self.frontier(), &self.history)
+    /// The snapshot after the last simulated event. The diagram must be current.
+    pub(crate) fn latest_snapshot(&self) -> Snapshot<'_> {
+        Snapshot::new(self, self.latest_lab(), &self.history)
     }
 
     /// An event, unless it has not been computed yet or has been discarded.
     pub(crate) fn event(&self, ordinal: u64) -> Option<&Event> {
-        self.recording.event(ordinal)
+        self.event_log.event(ordinal)
     }
 
-    /// The position in microseconds since t = 0.
+    /// The time of the position, in microseconds since t = 0.
     pub(crate) fn at(&self) -> i64 {
-        since(self.begun, self.recording.position().at)
+        since(self.begun, self.event_log.position().at)
     }
 
     /// The earliest instant that a seek can reach.
     pub(crate) fn start(&self) -> i64 {
-        since(self.begun, self.recording.earliest().at)
+        since(self.begun, self.event_log.earliest().at)
     }
 
     /// The latest instant that a seek can reach.
     pub(crate) fn end(&self) -> i64 {
-        if self.is_live() { since(self.begun, self.recording.reached()) } else { self.story().end }
+        if self.is_live() { since(self.begun, self.event_log.reached()) } else { self.diagram().end }
     }
 
     /// When an event happens; 0 if there is none.
@@ -307,9 +326,9 @@ impl Run {
         self.event(ordinal).map_or(0, |event| since(self.begun, event.at))
     }
 
-    /// How many events have happened.
+    /// How many events have happened at the position.
     pub(crate) fn ordinal(&self) -> u64 {
-        self.recording.position().ordinal
+        self.event_log.position().ordinal
     }
 
     /// The ordinal of the event that has just happened.
@@ -318,7 +337,7 @@ impl Run {
     }
 
     pub(crate) fn at_end(&self) -> bool {
-        self.has_ended() && self.ordinal() >= self.story().next_ordinal()
+        self.has_ended() && self.ordinal() >= self.diagram().next_ordinal()
     }
 
     fn instant(&self, us: i64) -> Instant {
@@ -332,14 +351,16 @@ impl Run {
 
     /// Moves as [`Run::seek`] does, but the clock may pass the last event.
     pub(crate) fn seek_unclamped(&mut self, at: i64) -> Result<(), ReplayDiverged> {
-        let result = self.recording.seek(self.instant(at));
+        let result = self.event_log.seek(self.instant(at));
         self.move_history();
         result
     }
 
     /// Moves to where `ordinal` events have happened.
     pub(crate) fn seek_ordinal(&mut self, ordinal: u64) -> Result<(), ReplayDiverged> {
-        let result = self.recording.seek_ordinal(ordinal.min(self.story().next_ordinal()));
+        let result = self
+            .event_log
+            .seek_ordinal(ordinal.min(self.diagram().next_ordinal()));
         self.move_history();
         result
     }
@@ -349,9 +370,9 @@ impl Run {
         self.seek_ordinal(event.saturating_add(1))
     }
 
-    /// Moves to where this stride stops. It stays if there is no such position.
-    pub(crate) fn seek_stop(&mut self, stride: Stride) -> Result<(), ReplayDiverged> {
-        match self.story().next_stop(self.ordinal(), stride) {
+    /// Moves as one press of a step button does. The position stays if there is nothing to step to.
+    pub(crate) fn step(&mut self, request: StepRequest) -> Result<(), ReplayDiverged> {
+        match self.diagram().step_target(self.ordinal(), request) {
             Some(ordinal) => self.seek_ordinal(ordinal),
             None => Ok(()),
         }
@@ -359,13 +380,13 @@ impl Run {
 
     /// How many actions are at or before the position.
     pub(crate) fn actions_taken(&self) -> usize {
-        self.recording.position().actions
+        self.event_log.position().actions
     }
 
     /// Moves to just before an action, and discards it and everything after it. False, without any change, if that
     /// position can no longer be reached.
     pub(crate) fn remove_action(&mut self, index: usize) -> Result<bool, ReplayDiverged> {
-        if !self.recording.seek_before_action(index)? {
+        if !self.event_log.seek_before_action(index)? {
             return Ok(false);
         }
         self.move_history();
@@ -374,19 +395,19 @@ impl Run {
         Ok(true)
     }
 
-    /// Discards everything after the position. The story may fall back to an earlier checkpoint. For a live run it is
-    /// rebuilt here; for any other run, the caller must advance until the story is current.
+    /// Discards everything after the position. The diagram may fall back to an earlier checkpoint. For a live run it is
+    /// rebuilt here; for any other run, the caller must advance until the diagram is current.
     fn discard_future(&mut self) {
-        self.recording.discard_future();
+        self.event_log.discard_future();
         self.samples.truncate(self.ordinal());
         self.last_reasons.truncate(self.ordinal());
-        if self.story().next_ordinal() > self.ordinal() {
+        if self.diagram().next_ordinal() > self.ordinal() {
             self.restore_checkpoint();
         }
 
         if self.is_live() {
             self.horizon = Some(TimePosition { us: self.at(), events: 0 });
-            while !self.is_story_current() && self.advance() {}
+            while !self.is_diagram_current() && self.advance() {}
         }
 
         self.is_computed = false;

@@ -1,4 +1,5 @@
-//! Throughput and lag, sampled at fixed instants. Samples reach further back than a live run's events.
+//! Throughput and consumer lag, sampled at fixed instants. A *live* run, which has no end, discards its oldest events,
+//! and keeps the samples for longer. An `ordinal` is a number of events, and `us` is microseconds since t = 0.
 
 use std::collections::VecDeque;
 
@@ -27,7 +28,7 @@ pub(crate) struct Sample {
     pub lag: Vec<(String, i64)>,
 }
 
-/// A group's lag exceeded all its earlier values.
+/// An event in which a group's lag exceeded all its earlier values.
 #[derive(Clone)]
 struct Peak {
     event: u64,
@@ -94,7 +95,7 @@ impl Samples {
 }
 
 impl Run {
-    /// A group's lag in the first `ordinal` events, oldest first, each with its instant.
+    /// A group's samples in the first `ordinal` events, oldest first, each as `(us, lag)`.
     pub(crate) fn lag_samples(&self, group: &str, ordinal: u64) -> impl DoubleEndedIterator<Item = (i64, i64)> {
         let samples = self
             .samples

@@ -1,31 +1,34 @@
-//! A run between two events, read-only. Scenes and narration are computed from this alone.
+//! A run between two events, read-only. The page's pictures and a lesson's captions are computed from this alone.
 
 use bytes::Bytes;
 
 use super::Run;
 use crate::basics::message::Message;
 use crate::lab::simulation::Lab;
-use crate::presentation::history::accumulated::{History, Sender};
-use crate::presentation::history::story::{FrameRow, Story};
+use crate::presentation::history::accumulated::{ClientRef, History};
+use crate::presentation::history::diagram::{Diagram, FrameRow};
 use crate::simulator::sim::Event;
 
 #[derive(Clone, Copy)]
 pub(crate) struct Snapshot<'a> {
+    /// The whole simulation.
     pub lab: &'a Lab,
-    /// The story, which may reach beyond `ordinal`. Users of a snapshot must ignore the rows of later events.
-    pub story: &'a Story,
+    /// The diagram, which may reach beyond `ordinal`. Users of a snapshot must ignore the rows of later events.
+    pub diagram: &'a Diagram,
     /// How many events have happened.
     pub ordinal: u64,
+    /// What only past events tell, such as the result of each send.
     pub(crate) history: &'a History,
     run: &'a Run,
 }
 
 impl<'a> Snapshot<'a> {
-    /// `lab` and `history` are both at the run's position, or both at its frontier.
+    /// `lab` and `history` are both at the run's position, or both at its latest state.
     pub(super) fn new(run: &'a Run, lab: &'a Lab, history: &'a History) -> Snapshot<'a> {
-        Snapshot { lab, story: run.story(), ordinal: lab.world().next_ordinal(), history, run }
+        Snapshot { lab, diagram: run.diagram(), ordinal: lab.world().next_ordinal(), history, run }
     }
 
+    /// Whether the run has no end, as in the playground.
     pub(crate) fn is_live(&self) -> bool {
         self.run.is_live()
     }
@@ -35,7 +38,7 @@ impl<'a> Snapshot<'a> {
         self.run.frame_bytes(frame)
     }
 
-    /// A group's lag so far, twice a second, each with its instant.
+    /// A group's lag so far, sampled twice a second. Each sample is the microseconds since t = 0, and the lag.
     pub(crate) fn lag_samples(&self, group: &str) -> impl DoubleEndedIterator<Item = (i64, i64)> {
         self.run.lag_samples(group, self.ordinal)
     }
@@ -44,9 +47,9 @@ impl<'a> Snapshot<'a> {
         self.run.peak_lag(group, self.ordinal)
     }
 
-    /// The last reason that a client of a live run has had while it was at work.
-    pub(crate) fn last_reason(&self, sender: Sender) -> Option<&'a Message> {
-        self.run.last_reason(self.history, sender)
+    /// Why a client of a live run last made no progress, before it ended.
+    pub(crate) fn last_reason(&self, client_ref: ClientRef) -> Option<&'a Message> {
+        self.run.last_reason(self.history, client_ref)
     }
 
     /// An event that has happened, unless a live run has discarded it.

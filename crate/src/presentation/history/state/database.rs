@@ -1,4 +1,4 @@
-//! The rows of the programs' database.
+//! The rows of the simulated database, in which an experiment's programs can store their results.
 
 use serde::Serialize;
 
@@ -8,7 +8,6 @@ use crate::simulator::runner::DatabaseWrite;
 /// One row of a table, or one uncommitted write to it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct RowView {
     pub table: String,
     pub key: String,

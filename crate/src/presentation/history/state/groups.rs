@@ -13,7 +13,6 @@ use crate::protocol::node::{GroupState, TopicPartition};
 /// A group's state at its coordinator, including changes that are not replicated yet.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct GroupView {
     pub id: String,
     pub coordinator: CoordinatorView,
@@ -28,7 +27,7 @@ pub struct GroupView {
     /// Every partition that is assigned or has an offset, sorted.
     pub offsets: Vec<OffsetView>,
     /// The partitions that have records and no committed offset, of the topics in which the group has committed one.
-    /// Their records are in no lag.
+    /// The lag does not count their records.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) uncommitted: Vec<TopicPartition>,
@@ -41,7 +40,6 @@ pub struct GroupView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct MemberView {
     pub id: String,
     /// The client's name in the experiment, unless it sets `client.id`.
@@ -52,14 +50,13 @@ pub struct MemberView {
     pub epoch: i32,
     /// Includes partitions that the member has yet to revoke.
     pub assignment: Vec<TopicPartition>,
-    /// What it will own after reconciliation. Equal to `assignment` in a classic group.
+    /// The partitions that the member will own after reconciliation. Equal to `assignment` in a classic group.
     pub target_assignment: Vec<TopicPartition>,
 }
 
 /// A group's progress in one partition.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct OffsetView {
     pub partition: TopicPartition,
     /// The committed offset. For a share group, it is the start offset.
@@ -81,7 +78,7 @@ impl GroupView {
         self.is_lag_partial = !self.uncommitted.is_empty() || self.offsets.iter().any(is_unknown);
     }
 
-    /// The sum of the lags of its partitions. It is `None` until the group has committed an offset.
+    /// The sum of the known lags of the group's partitions. It is `None` if none is known, as before the first commit.
     pub(crate) fn lag(&self) -> Option<i64> {
         self.offsets
             .iter()
@@ -123,8 +120,8 @@ fn member(member: MemberSnapshot) -> MemberView {
     MemberView { id, client_id, instance_id, epoch, assignment, target_assignment }
 }
 
-/// `None` while the partition's end is not known. A leader that has just restarted has not loaded its log, and then has
-/// an old high watermark until its followers have fetched.
+/// The lag in one partition, or `None` while the partition's end is not known. That is so right after its leader has
+/// restarted: first the log is not loaded, and then the high watermark is too low until the followers have fetched.
 fn lag(lab: &Lab, partition: &TopicPartition, committed: i64) -> Option<i64> {
     let (_, ends) = latest_leader(lab, &partition.topic, partition.partition)?;
     let is_outdated = ends.high_watermark < committed && committed <= ends.log_end_offset;
@@ -155,6 +152,7 @@ fn offsets(lab: &Lab, group: &GroupSnapshot) -> Vec<OffsetView> {
     partitions.into_iter().map(view).collect()
 }
 
+/// The partitions for [`GroupView::uncommitted`].
 fn uncommitted(lab: &Lab, group: &GroupSnapshot) -> Vec<TopicPartition> {
     let committed = BTreeSet::from_iter(group.offsets.iter().map(|(partition, _)| partition));
     let topics = BTreeSet::from_iter(committed.iter().map(|partition| &partition.topic));

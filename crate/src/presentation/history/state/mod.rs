@@ -1,4 +1,5 @@
-//! The state of a lab's groups, transactions, logs and database.
+//! Reads the current groups, transactions, logs and database from a [`Lab`], which is the whole simulation. Nothing
+//! here needs past events.
 
 mod database;
 mod groups;
@@ -26,12 +27,11 @@ use crate::simulator::sim::{ProcessId, ProcessState};
 /// The broker that coordinates a group or a transactional id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct CoordinatorView {
     pub node: i32,
     /// The partition of `__consumer_offsets` or `__transaction_state` that stores the id.
     pub partition: i32,
-    /// If the broker is down or paused, the view shows its last state until another broker takes over.
+    /// Whether the broker is running. If it is down or paused, the view has its last state until another takes over.
     pub running: bool,
 }
 
@@ -50,7 +50,8 @@ pub(crate) fn latest_leader<'a>(lab: &'a Lab, topic: &str, partition: i32) -> Op
         .max_by_key(|(_, ends)| ends.registration.leader_epoch)
 }
 
-/// Describes `node` as the coordinator of `id`, unless another broker has replaced it.
+/// Describes `node` as the coordinator of `id`, unless another broker has replaced it. `topic` is the coordinator's
+/// internal topic, and `partitions` is the setting that has its number of partitions.
 fn coordinator(lab: &Lab, node: i32, id: &str, topic: &str, partitions: BrokerKey<i32>) -> Option<CoordinatorView> {
     let process = *lab.servers().get(&node)?;
     let partition = partition_for(id, lab.world().machine(process)?.as_server()?.config().get(partitions));
@@ -59,10 +60,12 @@ fn coordinator(lab: &Lab, node: i32, id: &str, topic: &str, partitions: BrokerKe
     (leader == node).then_some(CoordinatorView { node, partition, running })
 }
 
+/// The index of a process among the experiment's clients, if it is one.
 pub(crate) fn client_of(lab: &Lab, process: ProcessId) -> Option<usize> {
     lab.clients().iter().position(|client| *client == process)
 }
 
+/// The node id of a process, if it is a broker or a controller.
 pub(crate) fn node_of(lab: &Lab, process: ProcessId) -> Option<i32> {
     lab.servers()
         .iter()

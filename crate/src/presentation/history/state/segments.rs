@@ -7,7 +7,8 @@ use crate::kafka::server::Server;
 use crate::protocol::disk::MemoryDisk;
 use crate::protocol::record::{Batch, Batches};
 
-/// The default of `index.interval.bytes`. With a smaller one, a read only starts earlier than it could.
+/// The default of `index.interval.bytes`, from which the size of an index is estimated. With a smaller setting only the
+/// start of the index is read, so a read of the log begins earlier than it could.
 const INDEX_INTERVAL_BYTES: u64 = 4_096;
 const INDEX_ENTRY_BYTES: usize = 8;
 
@@ -65,7 +66,8 @@ impl Segment<'_> {
         if is_index_wrong { read(0) } else { batches }
     }
 
-    /// The position in the last entry of the offset index that is not after `offset`, or 0.
+    /// The byte position in the segment at which to start reading for `offset`. It comes from the last entry of the
+    /// offset index that is not after `offset`, and is 0 without such an entry.
     fn position_before(&self, offset: i64) -> u64 {
         if offset <= self.base_offset || self.len < INDEX_INTERVAL_BYTES {
             return 0;

@@ -14,7 +14,6 @@ use crate::protocol::record::{Batch, EndTransactionMarker};
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct TransactionView {
     pub id: String,
     pub coordinator: CoordinatorView,
@@ -30,7 +29,6 @@ pub struct TransactionView {
 /// A COMMIT or ABORT control record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub(crate) struct MarkerView {
     pub offset: i64,
     pub committed: bool,

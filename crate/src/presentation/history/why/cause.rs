@@ -4,15 +4,18 @@ use serde::{Deserialize, Serialize};
 
 use crate::protocol::node::TopicPartition;
 
-/// A record of a scene. The fields that it shares with [`RecordView`](crate::presentation::view::scene::RecordView) mean the same.
+/// The record that the reader has asked about. A field that it shares with
+/// [`RecordView`](crate::presentation::view::scene::RecordView), the record as the page draws it, means the same.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(default)]
 pub struct WhyQuery {
+    /// The id of the `send` call that made the record.
     pub record: Option<usize>,
     pub partition: Option<TopicPartition>,
     pub offset: Option<i64>,
     pub value: Option<String>,
+    /// What is to be explained. Without one, the explanation tells what has become of the record.
     pub anomaly: Option<Anomaly>,
     /// The client that lists the record. Consumers can repeat or skip the same record for different reasons.
     pub client: Option<String>,
@@ -24,7 +27,6 @@ pub struct WhyQuery {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum Anomaly {
     Lost,
     Duplicate,
@@ -37,7 +39,6 @@ pub enum Anomaly {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(tag = "kind", rename_all = "kebab-case", rename_all_fields = "camelCase")]
-#[non_exhaustive]
 pub enum WhyReason {
     // --- lost ---
     /// The record was sent with acks=0, and no leader appended it.
@@ -48,7 +49,7 @@ pub enum WhyReason {
     AloneInIsr,
     /// The partition has one replica, whose disk lost the record.
     SingleReplica,
-    /// Every replica that had it lost it from its disk.
+    /// Every replica that had the record lost it from its disk.
     AllCopiesLost,
     /// The leader came from outside the ISR: by the topic's setting, or at an administrator's request. With
     /// `was_alone`, the previous leader had been the whole ISR when it acknowledged the record with acks=all.
@@ -64,18 +65,18 @@ pub enum WhyReason {
     // --- twice in a log, or out of order ---
     /// The broker appended a batch twice.
     BatchRepeated { is_idempotent: bool },
-    /// The application sent it again.
+    /// The application sent the record again.
     SentTwice,
-    /// The application sent it again, from a program that reads its input in a group and uses no transaction.
+    /// The application sent the record again, from a program that reads its input in a group and uses no transaction.
     SentTwiceWithoutTransaction,
-    /// A producer with another `transactional.id` had sent it before. `first` is that producer's name.
+    /// A producer with another `transactional.id` had sent the record before. `first` is that producer's name.
     NotFenced { first: String },
     /// A later batch was appended first.
     Overtaken { is_idempotent: bool, was_retried: bool },
     // --- repeated or skipped by a consumer ---
-    /// The group had not committed its offset.
+    /// The group had not committed the record's offset. `is_automatic` says that the consumer has auto-commit on.
     NotCommitted { is_automatic: bool },
-    /// Its offset was to be committed by a transaction.
+    /// The record's offset was to be committed by a transaction.
     TransactionNotCommitted,
     /// The consumer left its group, without a commit, because it polled too late.
     PollIntervalExceeded { interval_ms: i64 },
@@ -85,37 +86,37 @@ pub enum WhyReason {
     Sought,
     /// The group's committed offset was lowered or deleted.
     OffsetReset,
-    /// The program processed it twice without polling it twice, or selected it twice from its database.
+    /// The program processed the record twice without polling it twice, or selected it twice from its database.
     ProcessedTwice,
-    /// The group committed its offset although it was not processed. `is_auto_commit_on` is the consumer's setting.
-    /// `is_automatic` says that this commit was an automatic one, and not a call of the program.
+    /// The group committed the offset although the record was not processed. `is_auto_commit_on` is the consumer's
+    /// setting. `is_automatic` says that this commit was an automatic one, and not a call of the program.
     CommittedEarly { is_automatic: bool, is_auto_commit_on: bool },
-    /// The log start offset passed it before the consumer did: by retention, or at an administrator's request.
+    /// The log start offset passed the record before the consumer did: by retention, or at an administrator's request.
     DeletedUnread { is_retention: bool },
     // --- real clients ---
     /// The producer sent its retry to another partition, where idempotence cannot detect it.
     RetriedElsewhere,
-    /// The consumer fetched it twice.
+    /// The consumer fetched the record twice.
     FetchedAgain,
-    /// The producer retried it with other records, although it had been acknowledged.
+    /// The producer retried the record with other records, although it had been acknowledged.
     RetriedAfterAcknowledgement,
     // --- in a log, but not for `read_committed` ---
-    /// Its transaction was aborted.
+    /// The record's transaction was aborted.
     Aborted,
 
     // --- delivered again or archived in a share group ---
-    /// A member released it.
+    /// A member released the record.
     Released,
-    /// Its holder did not acknowledge it in time.
+    /// The member that held the record did not acknowledge it in time.
     LockExpired,
-    /// The leader released it when its holder's share session ended.
+    /// The leader released the record when its holder's share session ended.
     ShareSessionClosed,
-    /// The leader changed while it was acquired.
+    /// The leader changed while the record was acquired.
     LockNotStored,
     /// An administrator lowered the group's start offset.
     StartOffsetReset,
-    /// A member rejected it.
+    /// A member rejected the record.
     Rejected,
-    /// It was not accepted in as many deliveries as the group allows.
+    /// The record was not accepted in as many deliveries as the group allows.
     DeliveryLimit { deliveries: i16 },
 }

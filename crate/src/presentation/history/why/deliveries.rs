@@ -4,11 +4,12 @@
 //!   change of consumer without a commit.
 //! - A record is *skipped* if its offset was committed, and its consumer stopped before it processed the record.
 //!
-//! A [`Finding`] has the fault to blame, the reason, and further [`Link`]s, each of which is one step of the
-//! explanation. A *stop* is a close or a crash of a client. Events are given by their ordinals.
+//! A *stop* is a close or a crash of a client. A *step* is one event in the explanation, and the step that is blamed is
+//! called the *fault*, even if it is only a seek or a rebalance. Events are given by their ordinals, which are their
+//! numbers in the run. A `client` is an index into the experiment's clients.
 
-use super::past::Past;
-use super::{Finding, Link, LinkEvent, WhyQuery, WhyReason};
+use super::context::Context;
+use super::{CausalStep, Diagnosis, LinkEvent, WhyQuery, WhyReason};
 use crate::kafka::client::ConsumerConfig;
 use crate::presentation::history::observer::consumption::Consumed;
 use crate::presentation::history::state::client_of;
@@ -27,7 +28,7 @@ struct Delivery<'a> {
 
 /// The record in question, and the consumer that has polled it.
 struct PolledRecord<'b, 'a> {
-    past: &'b Past<'a>,
+    cx: &'b Context<'a>,
     client: usize,
     group: Option<String>,
     partition: &'b TopicPartition,
@@ -35,13 +36,14 @@ struct PolledRecord<'b, 'a> {
 }
 
 /// Explains a record that a client had twice, or that the client and another member of its group both had.
-pub(super) fn repeated(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
-    let polled_again = PolledRecord::new(past, client, query).and_then(|record| record.polled_again());
-    polled_again.or_else(|| processed_again(past, client, query))
+pub(super) fn repeated(cx: &Context<'_>, client: usize, query: &WhyQuery) -> Option<Diagnosis> {
+    let polled_again = PolledRecord::new(cx, client, query).and_then(|record| record.polled_again());
+    polled_again.or_else(|| processed_again(cx, client, query))
 }
 
-/// Explains a record that the real client of the query fetched twice. Its frames do not show why.
-pub(super) fn fetched_again(past: &Past<'_>, query: &WhyQuery) -> Option<Finding> {
+/// Explains a record that the query's real client, a program outside the simulation, fetched twice. Only its frames are
+/// known, and they do not show why.
+pub(super) fn fetched_again(cx: &Context<'_>, query: &WhyQuery) -> Option<Diagnosis> {
     let name = query.client.as_ref()?;
     let queried = query.partition.as_ref()?;
     let offset = query.offset?;
@@ -53,54 +55,54 @@ pub(super) fn fetched_again(past: &Past<'_>, query: &WhyQuery) -> Option<Finding
             };
             let fetcher = event
                 .process()
-                .and_then(|process| past.lab().real_client(process, *client));
+                .and_then(|process| cx.lab().real_client(process, *client));
             partition == queried
                 && (*fetch_offset..*next_offset).contains(&offset)
                 && fetcher.is_some_and(|fetcher| fetcher.name == *name)
         })
     };
-    let mut fetches = past
+    let mut fetches = cx
         .events()
         .rev()
         .filter(fetches_record)
-        .map(|event| past.link(event, LinkEvent::Polled));
+        .map(|event| cx.step(event, LinkEvent::Polled));
     let latest = fetches.next()?;
     let previous = fetches.next()?;
-    Some(Finding::new(latest, WhyReason::FetchedAgain, vec![previous]))
+    Some(Diagnosis::new(latest, WhyReason::FetchedAgain, vec![previous]))
 }
 
 /// Explains a record that a client has skipped.
-pub(super) fn skipped(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
-    let record = PolledRecord::new(past, client, query)?;
+pub(super) fn skipped(cx: &Context<'_>, client: usize, query: &WhyQuery) -> Option<Diagnosis> {
+    let record = PolledRecord::new(cx, client, query)?;
     let is_queried = |consumed: &Consumed<'_>| match consumed {
         Consumed::Skipped(skipped) => skipped.partition == *record.partition && skipped.offset == record.offset,
         Consumed::Processed(_) => false,
     };
-    if !past.observer.consumed(client)?.iter().any(is_queried) {
+    if !cx.observer.consumed(client)?.iter().any(is_queried) {
         return None;
     }
 
     // Find the client's last poll of the record, and the first commit beyond the record after that poll.
     let poll = record.polls().into_iter().rfind(|poll| poll.client == client)?;
     let polled_in = poll.event.id.ordinal;
-    let mut commits = between(past, polled_in, u64::MAX).filter_map(|event| record.commit_link(event));
+    let mut commits = between(cx, polled_in, u64::MAX).filter_map(|event| record.commit_step(event));
     let commit = commits.find(|commit| record.is_covered_by(commit))?;
 
     // The commit is automatic if the program has made no call that could have caused it.
     let is_auto_commit_on = record.is_auto_commit_on(client);
     let is_automatic =
-        is_auto_commit_on && !between(past, polled_in, commit.event).any(|event| is_commit_call(past, event, client));
+        is_auto_commit_on && !between(cx, polled_in, commit.event).any(|event| is_commit_call(cx, event, client));
 
-    let links = vec![past.link(poll.event, LinkEvent::Polled), commit];
+    let steps = vec![cx.step(poll.event, LinkEvent::Polled), commit];
     let reason = WhyReason::CommittedEarly { is_automatic, is_auto_commit_on };
-    Some(Finding::new(first_stop(past, poll, u64::MAX)?, reason, links))
+    Some(Diagnosis::new(first_close_or_crash(cx, poll, u64::MAX)?, reason, steps))
 }
 
-/// Whether, in this event, the program of the client `owner` makes a call that can commit offsets. The call may be to
-/// another client of that program, such as its transactional producer.
-fn is_commit_call(past: &Past<'_>, event: &Event, owner: usize) -> bool {
-    let Some(client) = event.process().and_then(|process| client_of(past.lab(), process)) else { return false };
-    past.lab().programs().owner_of(client) == owner
+/// Whether, in this event, the program of the client `owner` makes a commit call or any transaction call. The call may
+/// be to another client of that program, such as its transactional producer.
+fn is_commit_call(cx: &Context<'_>, event: &Event, owner: usize) -> bool {
+    let Some(client) = event.process().and_then(|process| client_of(cx.lab(), process)) else { return false };
+    cx.lab().programs().owner_of(client) == owner
         && matches!(
             command(event),
             Some(Command::CommitSync { .. } | Command::CommitAsync { .. } | Command::Transaction(_))
@@ -108,8 +110,8 @@ fn is_commit_call(past: &Past<'_>, event: &Event, owner: usize) -> bool {
 }
 
 /// The events from one ordinal to another, including both.
-fn between<'a>(past: &Past<'a>, from: u64, to: u64) -> impl DoubleEndedIterator<Item = &'a Event> {
-    past.events()
+fn between<'a>(cx: &Context<'a>, from: u64, to: u64) -> impl DoubleEndedIterator<Item = &'a Event> {
+    cx.events()
         .filter(move |event| (from..=to).contains(&event.id.ordinal))
 }
 
@@ -121,31 +123,32 @@ fn command(event: &Event) -> Option<&Command> {
 }
 
 /// The first close or crash of a client from a delivery to event `to`.
-fn first_stop(past: &Past<'_>, delivery: Delivery<'_>, to: u64) -> Option<Link> {
-    first_stop_of(past, delivery.process, delivery.event.id.ordinal, to)
+fn first_close_or_crash(cx: &Context<'_>, delivery: Delivery<'_>, to: u64) -> Option<CausalStep> {
+    first_close_or_crash_of(cx, delivery.process, delivery.event.id.ordinal, to)
 }
 
 /// The first close or crash of a process from event `from` to event `to`.
-pub(super) fn first_stop_of(past: &Past<'_>, process: ProcessId, from: u64, to: u64) -> Option<Link> {
-    let mut events = between(past, from, to).filter(|event| event.process() == Some(process));
-    events.find_map(|event| match (&event.what, command(event)) {
-        (EventKind::Fault(Fault::Kill(_)), _) => past.fault(event),
-        (_, Some(Command::Close { .. })) => Some(past.link(event, LinkEvent::Closed)),
+pub(super) fn first_close_or_crash_of(cx: &Context<'_>, process: ProcessId, from: u64, to: u64) -> Option<CausalStep> {
+    let stop_of_client = |event: &Event| match (&event.what, command(event)) {
+        _ if event.process() != Some(process) => None,
+        (EventKind::Fault(Fault::Kill(_)), _) => cx.fault_step(event),
+        (_, Some(Command::Close { .. })) => Some(cx.step(event, LinkEvent::Closed)),
         _ => None,
-    })
+    };
+    between(cx, from, to).find_map(|event| stop_of_client(event).or_else(|| cx.program_crash_step(process, event)))
 }
 
 /// Explains a second processing of a row of the program's database, or of a record that it polled once.
-fn processed_again(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<Finding> {
+fn processed_again(cx: &Context<'_>, client: usize, query: &WhyQuery) -> Option<Diagnosis> {
     // The query gives either the record's partition and offset, or only its value.
     let is_queried = |record: &&ProcessedRecord| match query.partition.as_ref().zip(query.offset) {
         Some(position) => position == (&record.partition, record.offset),
         None => record.value.as_deref().map(value_text) == query.value,
     };
 
-    let process = *past.lab().clients().get(client)?;
-    let mut latest_first = past.events().rev().flat_map(|event| {
-        let of_all_clients = past.run.processing(event.id.ordinal).iter();
+    let process = *cx.lab().clients().get(client)?;
+    let mut latest_first = cx.events().rev().flat_map(|event| {
+        let of_all_clients = cx.run.processing(event.id.ordinal).iter();
         let records = of_all_clients
             .filter(|processing| processing.client == client)
             .flat_map(|processing| &processing.records);
@@ -156,17 +159,17 @@ fn processed_again(past: &Past<'_>, client: usize, query: &WhyQuery) -> Option<F
 
     let second = latest_first.next()?;
     let first = latest_first.next()?;
-    let first_link = past.link_of(process, first.event, LinkEvent::Processed);
-    let second_link = past.link_of(process, second.event, LinkEvent::Processed);
+    let first_step = cx.step_in_lane_of(process, first.event, LinkEvent::Processed);
+    let second_step = cx.step_in_lane_of(process, second.event, LinkEvent::Processed);
     // Without a stop between the two, the second processing itself takes the place of the fault.
-    let fault = first_stop(past, first, second.event.id.ordinal).unwrap_or_else(|| second_link.clone());
-    Some(Finding::new(fault, WhyReason::ProcessedTwice, vec![second_link, first_link]))
+    let fault = first_close_or_crash(cx, first, second.event.id.ordinal).unwrap_or_else(|| second_step.clone());
+    Some(Diagnosis::new(fault, WhyReason::ProcessedTwice, vec![second_step, first_step]))
 }
 
 impl<'b, 'a> PolledRecord<'b, 'a> {
-    fn new(past: &'b Past<'a>, client: usize, query: &'b WhyQuery) -> Option<Self> {
-        let group = past.observer.config(client).remove("group.id");
-        Some(PolledRecord { past, client, group, partition: query.partition.as_ref()?, offset: query.offset? })
+    fn new(cx: &'b Context<'a>, client: usize, query: &'b WhyQuery) -> Option<Self> {
+        let group = cx.observer.config(client).remove("group.id");
+        Some(PolledRecord { cx, client, group, partition: query.partition.as_ref()?, offset: query.offset? })
     }
 
     /// A client's current setting, given or by default.
@@ -177,7 +180,7 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
                 .find(|known| known.name == key)?
                 .default
         };
-        self.past.observer.config(client).remove(key).or_else(default)
+        self.cx.observer.config(client).remove(key).or_else(default)
     }
 
     fn is_auto_commit_on(&self, client: usize) -> bool {
@@ -195,12 +198,12 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
         };
 
         let polls = self
-            .past
+            .cx
             .events()
             .filter(|event| event.effects().iter().any(|effect| has_record(&effect.kind)));
         let polls = polls.filter_map(|event| {
             let process = event.process()?;
-            Some(Delivery { client: client_of(self.past.lab(), process)?, process, event })
+            Some(Delivery { client: client_of(self.cx.lab(), process)?, process, event })
         });
 
         let is_in_group = |client| self.group.is_some() && self.setting(client, "group.id") == self.group;
@@ -209,19 +212,19 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
             .collect()
     }
 
-    /// The link of an event that commits an offset of the partition for the group, outside a transaction or in one.
-    fn commit_link(&self, event: &Event) -> Option<Link> {
+    /// The step for an event, if it commits an offset of the partition for the group, outside a transaction or in one.
+    fn commit_step(&self, event: &Event) -> Option<CausalStep> {
         event.notes().find_map(|note| match note {
             Note::OffsetCommitted { group, partition, offset, .. } if self.is_queried(group, partition) => Some(
-                self.past
-                    .link(event, LinkEvent::Committed { committed_offset: *offset }),
+                self.cx
+                    .step(event, LinkEvent::Committed { committed_offset: *offset }),
             ),
             _ => None,
         })
     }
 
     /// Whether a committed offset is beyond the record.
-    fn is_covered_by(&self, commit: &Link) -> bool {
+    fn is_covered_by(&self, commit: &CausalStep) -> bool {
         matches!(commit.what, LinkEvent::Committed { committed_offset } if committed_offset > self.offset)
     }
 
@@ -243,40 +246,40 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
     }
 
     /// Explains why two polls returned the record: a seek, a reset of the group's offset, or a missing commit.
-    fn polled_again(&self) -> Option<Finding> {
+    fn polled_again(&self) -> Option<Diagnosis> {
         let [first, second] = self.repeated_polls()?;
 
-        let past = self.past;
+        let cx = self.cx;
         let from = first.event.id.ordinal;
         let to = second.event.id.ordinal;
-        let mut links = vec![past.link(second.event, LinkEvent::Polled), past.link(first.event, LinkEvent::Polled)];
-        let stop = first_stop(past, first, to);
+        let mut steps = vec![cx.step(second.event, LinkEvent::Polled), cx.step(first.event, LinkEvent::Polled)];
+        let stop = first_close_or_crash(cx, first, to);
 
         if let Some(seek) = self.last_seek(second, from) {
-            links.push(seek.clone());
+            steps.push(seek.clone());
             // A close or a crash before the seek is why the application had to seek.
             let fault = stop.filter(|stop| stop.event < seek.event).unwrap_or(seek);
-            return Some(Finding::new(fault, WhyReason::Sought, links));
+            return Some(Diagnosis::new(fault, WhyReason::Sought, steps));
         }
         if let Some(reset) = self.last_reset(from, to) {
-            return Some(Finding::new(reset, WhyReason::OffsetReset, links));
+            return Some(Diagnosis::new(reset, WhyReason::OffsetReset, steps));
         }
 
         // The first consumer has stopped, or was removed from its group, or else a rebalance moved its partition.
         let fault = stop
             .or_else(|| self.removal(first, to))
-            .unwrap_or_else(|| past.link(second.event, LinkEvent::Rebalanced));
-        let last_commit = between(past, 0, to).rev().find_map(|event| self.commit_link(event));
+            .unwrap_or_else(|| cx.step(second.event, LinkEvent::Rebalanced));
+        let last_commit = between(cx, 0, to).rev().find_map(|event| self.commit_step(event));
         let reason = self.reason_for_missing_commit(first, &fault, last_commit.as_ref())?;
-        links.extend(last_commit);
-        Some(Finding::new(fault, reason, links))
+        steps.extend(last_commit);
+        Some(Diagnosis::new(fault, reason, steps))
     }
 
     /// The last seek in the partition from event `from` to a poll, by the process that made that poll, since that
     /// process last started.
-    fn last_seek(&self, poll: Delivery<'_>, from: u64) -> Option<Link> {
+    fn last_seek(&self, poll: Delivery<'_>, from: u64) -> Option<CausalStep> {
         let events =
-            between(self.past, from, poll.event.id.ordinal).filter(|event| event.process() == Some(poll.process));
+            between(self.cx, from, poll.event.id.ordinal).filter(|event| event.process() == Some(poll.process));
         let mut since_start = events
             .rev()
             .take_while(|event| !matches!(event.what, EventKind::Booted { .. }));
@@ -285,15 +288,15 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
             _ => false,
         };
         let seek = since_start.find(is_seek)?;
-        Some(self.past.link(seek, LinkEvent::Sought))
+        Some(self.cx.step(seek, LinkEvent::Sought))
     }
 
     /// The last event from `from` to `to` that reset the group's committed offset. Before a reset the offset is beyond
     /// the record. After it, the offset is not, or is deleted.
-    fn last_reset(&self, from: u64, to: u64) -> Option<Link> {
+    fn last_reset(&self, from: u64, to: u64) -> Option<CausalStep> {
         let mut is_beyond = false;
         let mut reset = None;
-        for event in between(self.past, from, to) {
+        for event in between(self.cx, from, to) {
             for note in event.notes() {
                 let offset = match note {
                     Note::OffsetCommitted { group, partition, offset, producer_id: None }
@@ -309,7 +312,7 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
                 is_beyond = offset > self.offset;
                 if was_beyond && !is_beyond {
                     let what = LinkEvent::OffsetReset { offset: (offset >= 0).then_some(offset) };
-                    reset = Some(self.past.link(event, what));
+                    reset = Some(self.cx.step(event, what));
                 }
             }
         }
@@ -318,10 +321,10 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
 
     /// The group and member id with which a client last joined before an event.
     fn membership(&self, client: usize, before: u64) -> Option<(&'a str, &'a str)> {
-        let configured_id = self.past.observer.config(client).remove("client.id");
-        let id = configured_id.as_deref().unwrap_or(self.past.client_name(client));
+        let configured_id = self.cx.observer.config(client).remove("client.id");
+        let id = configured_id.as_deref().unwrap_or(self.cx.client_name(client));
 
-        let mut notes = between(self.past, 0, before).rev().flat_map(Event::notes);
+        let mut notes = between(self.cx, 0, before).rev().flat_map(Event::notes);
         notes.find_map(|note| match note {
             Note::MemberJoined { group, member_id, client_id } if client_id == id => Some((&**group, &**member_id)),
             _ => None,
@@ -329,10 +332,10 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
     }
 
     /// How a running client lost its membership between a poll and event `to`.
-    fn removal(&self, poll: Delivery<'_>, to: u64) -> Option<Link> {
+    fn removal(&self, poll: Delivery<'_>, to: u64) -> Option<CausalStep> {
         let from = poll.event.id.ordinal;
         let (_, member) = self.membership(poll.client, from)?;
-        between(self.past, from, to).find_map(|event| {
+        between(self.cx, from, to).find_map(|event| {
             let kind = event.notes().find_map(|note| match note {
                 Note::MemberRemoved { member_id, reason, .. } if member_id == member => Some(match reason {
                     RemovalReason::SessionTimeout => LinkEvent::SessionExpired,
@@ -340,7 +343,7 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
                 }),
                 _ => None,
             })?;
-            Some(self.past.link_of(poll.process, event, kind))
+            Some(self.cx.step_in_lane_of(poll.process, event, kind))
         })
     }
 
@@ -352,8 +355,8 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
     fn reason_for_missing_commit(
         &self,
         poll: Delivery<'_>,
-        fault: &Link,
-        last_commit: Option<&Link>,
+        fault: &CausalStep,
+        last_commit: Option<&CausalStep>,
     ) -> Option<WhyReason> {
         if self.group.is_none() || self.was_in_other_group(poll) {
             return Some(WhyReason::NoCommittedOffset);
@@ -388,20 +391,19 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
 
     /// Whether the program of the client `owner` has a client with a `transactional.id`.
     fn has_transactional_producer(&self, owner: usize) -> bool {
-        let lab = self.past.lab();
+        let lab = self.cx.lab();
         (0..lab.clients().len()).any(|client| {
-            lab.programs().owner_of(client) == owner
-                && self.past.observer.config(client).contains_key("transactional.id")
+            lab.programs().owner_of(client) == owner && self.cx.observer.config(client).contains_key("transactional.id")
         })
     }
 
     /// For how long the process of `poll` had not returned from any poll when the fault happened.
-    fn us_since_last_poll(&self, poll: Delivery<'_>, fault: &Link) -> Option<i64> {
+    fn us_since_last_poll(&self, poll: Delivery<'_>, fault: &CausalStep) -> Option<i64> {
         let is_poll = |event: &&Event| {
             let polled = |effect: &EffectKind| matches!(effect, EffectKind::Reply(_, Reply::Polled { .. }));
             event.process() == Some(poll.process) && event.effects().iter().any(|effect| polled(&effect.kind))
         };
-        let last_poll = between(self.past, poll.event.id.ordinal, fault.event).rfind(is_poll)?;
-        Some(fault.at - self.past.at(last_poll))
+        let last_poll = between(self.cx, poll.event.id.ordinal, fault.event).rfind(is_poll)?;
+        Some(fault.at - self.cx.at(last_poll))
     }
 }

@@ -1,13 +1,14 @@
 //! A record that was never appended, or was appended twice or out of order: finds the request that failed.
 //!
 //! Each Produce request with the record is an [`Attempt`]. An explanation picks the attempt that went wrong, and blames
-//! the fault that affected it. A [`Link`] is one step of the explanation. Events are given by their ordinals.
+//! the fault that affected it. Events are given by their ordinals. A *send* is one call of a producer's `send`, and a
+//! *step* is one event in the explanation.
 
-use super::past::{Past, cuts};
-use super::{Finding, Link, LinkEvent, WhyReason};
-use crate::presentation::history::accumulated::{Append, Send, SendState, Sender};
+use super::context::{Context, cuts};
+use super::{CausalStep, Diagnosis, LinkEvent, WhyReason};
+use crate::presentation::history::accumulated::{Append, ClientRef, SendState, TrackedSend};
+use crate::presentation::history::diagram::{Diagram, FrameRow};
 use crate::presentation::history::fault::NamedError;
-use crate::presentation::history::story::{FrameRow, Story};
 use crate::protocol::node::{EffectKind, Note};
 use crate::protocol::wire::ErrorCode;
 use crate::simulator::sim::{Event, EventKind, Fault, FrameAction, ProcessId, WriteId};
@@ -15,8 +16,9 @@ use crate::simulator::sim::{Event, EventKind, Fault, FrameAction, ProcessId, Wri
 /// A Produce request with the record.
 struct Attempt<'a> {
     producer: ProcessId,
+    /// The effect that sent the request.
     write: WriteId,
-    /// The point at which the producer retried it or gave up.
+    /// When and why the producer retried the request or gave up.
     failed: Option<Failure<'a>>,
 }
 
@@ -28,12 +30,12 @@ struct Failure<'a> {
 }
 
 /// The requests that carried a record, oldest first.
-fn attempts<'a>(past: &Past<'a>, send: &Send) -> Option<Vec<Attempt<'a>>> {
-    let record = past.story().record(send.id)?;
-    let producer = past.story().lanes.get(record.lane)?.process;
-    let events = past
+fn attempts<'a>(cx: &Context<'a>, send: &TrackedSend) -> Option<Vec<Attempt<'a>>> {
+    let record = cx.diagram().record(send.id)?;
+    let producer = cx.diagram().lanes.get(record.lane)?.process;
+    let events = cx
         .events()
-        .filter(|event| event.id.ordinal >= record.sent && event.process() == Some(producer));
+        .filter(|event| event.id.ordinal >= record.sent_in && event.process() == Some(producer));
 
     let mut attempts = Vec::<Attempt>::new();
     let mut record_batch = None;
@@ -71,30 +73,31 @@ fn fail_last<'a>(attempts: &mut [Attempt<'a>], event: &'a Event, error_code: Opt
 }
 
 impl Attempt<'_> {
-    /// The fault that affected the request, up to event `end`. It is the last fault of a frame on the request's
-    /// connection. Without one, it is the last outage of the producer, the broker or the network between them.
-    fn fault(&self, past: &Past<'_>, end: u64) -> Option<Link> {
-        let story = past.story();
-        let request = story.frame(story.frame_of(self.write)?)?;
-        let broker = story.lanes.get(request.to)?.process;
+    /// The fault that affected the request, up to event `end`. It is the last frame fault that has held up, cut off,
+    /// repeated or failed the request. Without one, it is the last outage of the producer, the broker or the network
+    /// between them.
+    fn fault(&self, cx: &Context<'_>, end: u64) -> Option<CausalStep> {
+        let diagram = cx.diagram();
+        let request = diagram.frame(diagram.frame_of(self.write)?)?;
+        let broker = diagram.lanes.get(request.to)?.process;
 
-        let events = past.events().take_while(|event| event.id.ordinal <= end);
+        let events = cx.events().take_while(|event| event.id.ordinal <= end);
         let last_frame_fault = events
-            .filter(|event| self.is_affected_by_frame_fault(story, request, event))
+            .filter(|event| self.is_affected_by_frame_fault(diagram, request, event))
             .last();
-        past.fault(last_frame_fault.or_else(|| self.last_outage(past, broker, end))?)
+        cx.fault_step(last_frame_fault.or_else(|| self.last_endpoint_fault(cx, broker, end))?)
     }
 
     /// Whether `event` is a fault of a frame that affects this attempt. `request` is the attempt's own frame.
-    fn is_affected_by_frame_fault(&self, story: &Story, request: &FrameRow, event: &Event) -> bool {
+    fn is_affected_by_frame_fault(&self, diagram: &Diagram, request: &FrameRow, event: &Event) -> bool {
         let EventKind::Fault(Fault::Frame { write, action }) = event.what else { return false };
-        let Some(affected) = story.frame_of(write).and_then(|frame| story.frame(frame)) else { return false };
+        let Some(affected) = diagram.frame_of(write).and_then(|frame| diagram.frame(frame)) else { return false };
         if affected.conn != request.conn {
             return false;
         }
         match action {
             // A held frame delays the frames behind it, until it arrives.
-            FrameAction::Hold(_) => affected.end >= request.sent,
+            FrameAction::Hold(_) => affected.end_us >= request.sent_us,
             FrameAction::CutBefore(_) | FrameAction::CutAfter(_) => true,
             FrameAction::SendAgain | FrameAction::Error(_) => write == self.write,
         }
@@ -102,58 +105,58 @@ impl Attempt<'_> {
 
     /// The last fault of the producer, the broker or the network between them that was in effect at some time from the
     /// request to event `end`.
-    fn last_outage<'p>(&self, past: &Past<'p>, broker: ProcessId, end: u64) -> Option<&'p Event> {
+    fn last_endpoint_fault<'p>(&self, cx: &Context<'p>, broker: ProcessId, end: u64) -> Option<&'p Event> {
         let is_endpoint = |process| process == broker || process == self.producer;
         let affects_endpoints =
             |fault: &Fault| fault.process().is_some_and(is_endpoint) || cuts(fault, self.producer, broker);
-        let outages = past.outages(self.write.ordinal, end);
-        let (_, event) = outages.into_iter().rfind(|(fault, _)| affects_endpoints(fault))?;
+        let faults = cx.faults_in_effect(self.write.ordinal, end);
+        let (_, event) = faults.into_iter().rfind(|(fault, _)| affects_endpoints(fault))?;
         Some(event)
     }
 
-    /// Why the producer retried the request or gave up. If it did neither, returns the fault that affected the request
-    /// up to event `end`.
-    fn failure(&self, past: &Past<'_>, end: u64) -> Option<Link> {
-        let Some(Failure { event, error_code }) = self.failed else { return self.fault(past, end) };
+    /// The step to blame for this attempt. If the producer retried it or gave up, that is the fault before that moment,
+    /// or else the error itself. Otherwise it is the fault that affected the request up to event `end`.
+    fn failure(&self, cx: &Context<'_>, end: u64) -> Option<CausalStep> {
+        let Some(Failure { event, error_code }) = self.failed else { return self.fault(cx, end) };
         // An expired batch has no error code, and is reported as a timeout.
         let error = NamedError(error_code.unwrap_or(ErrorCode::REQUEST_TIMED_OUT.0));
-        let fault = self.fault(past, event.id.ordinal);
-        Some(fault.unwrap_or_else(|| past.link(event, LinkEvent::RequestFailed { error })))
+        let fault = self.fault(cx, event.id.ordinal);
+        Some(fault.unwrap_or_else(|| cx.step(event, LinkEvent::RequestFailed { error })))
     }
 }
 
 /// Explains a record that acks=0 reported as sent, and that no leader appended.
-pub(super) fn never_appended(past: &Past<'_>, send: &Send) -> Option<Finding> {
-    let attempt = attempts(past, send)?.pop()?;
-    let request = past.story().frame(past.story().frame_of(attempt.write)?)?;
+pub(super) fn never_appended(cx: &Context<'_>, send: &TrackedSend) -> Option<Diagnosis> {
+    let attempt = attempts(cx, send)?.pop()?;
+    let request = cx.diagram().frame(cx.diagram().frame_of(attempt.write)?)?;
     // The event in which the request arrived or was lost.
-    let end = past.event(request.ended?)?;
+    let end = cx.event(request.ended_in?)?;
 
     let rejection = end.notes().find_map(|note| match note {
         Note::Refused { partition, error_code } if Some(partition) == send.partition.as_ref() => {
-            Some(past.link(end, LinkEvent::RequestFailed { error: NamedError(*error_code) }))
+            Some(cx.step(end, LinkEvent::RequestFailed { error: NamedError(*error_code) }))
         }
         _ => None,
     });
     // The blame goes to the broker's rejection, or else to a fault, or else to the end of the connection.
     let fault = rejection
-        .or_else(|| attempt.fault(past, end.id.ordinal))
-        .unwrap_or_else(|| past.link_of(attempt.producer, end, LinkEvent::Disconnected));
-    Some(Finding::new(fault, WhyReason::NeverAppended, Vec::new()))
+        .or_else(|| attempt.fault(cx, end.id.ordinal))
+        .unwrap_or_else(|| cx.step_in_lane_of(attempt.producer, end, LinkEvent::Disconnected));
+    Some(Diagnosis::new(fault, WhyReason::NeverAppended, Vec::new()))
 }
 
 /// Explains the copy of a record at `offset`. Either the same send was appended earlier, because its batch was retried,
 /// or another send had the same record.
-pub(super) fn duplicate(past: &Past<'_>, send: &Send, offset: i64) -> Option<Finding> {
-    let log = past.observer.logs().partitions.get(send.partition.as_ref()?)?;
+pub(super) fn duplicate(cx: &Context<'_>, send: &TrackedSend, offset: i64) -> Option<Diagnosis> {
+    let log = cx.observer.logs().partitions.get(send.partition.as_ref()?)?;
     let is_in_log = |append: &&Append| log.entry(append.leader_epoch, append.offset).is_some();
     let copy = send.appends.iter().rfind(|append| append.offset == offset)?;
     let earlier_copy = send.appends.iter().find(is_in_log).filter(|first| *first < copy);
     let Some(earlier_copy) = earlier_copy else {
-        return sent_twice(past, send).or_else(|| retried_separately(past, send, copy));
+        return sent_twice(cx, send).or_else(|| retried_separately(cx, send, copy));
     };
 
-    let attempts = attempts(past, send)?;
+    let attempts = attempts(cx, send)?;
     // Of the attempts before the earlier copy, blame the last one that failed. That need not be the last one sent,
     // because a delayed request can be appended after its retry.
     let mut sent_before = attempts
@@ -162,82 +165,81 @@ pub(super) fn duplicate(past: &Past<'_>, send: &Send, offset: i64) -> Option<Fin
     let last_failed = sent_before.clone().rfind(|attempt| attempt.failed.is_some());
     let attempt = last_failed.or(sent_before.next_back())?;
 
-    let reason = WhyReason::BatchRepeated { is_idempotent: is_idempotent(past, send, offset)? };
-    Some(Finding::new(attempt.failure(past, copy.event)?, reason, Vec::new()))
+    let reason = WhyReason::BatchRepeated { is_idempotent: is_idempotent(cx, send, offset)? };
+    Some(Diagnosis::new(attempt.failure(cx, copy.event)?, reason, Vec::new()))
 }
 
 /// Whether the batch at `offset` has a producer id. The producer's settings may have changed since.
-fn is_idempotent(past: &Past<'_>, send: &Send, offset: i64) -> Option<bool> {
-    let log = past.observer.logs().partitions.get(send.partition.as_ref()?)?;
+fn is_idempotent(cx: &Context<'_>, send: &TrackedSend, offset: i64) -> Option<bool> {
+    let log = cx.observer.logs().partitions.get(send.partition.as_ref()?)?;
     Some(log.reference().batch_at(offset)?.producer_id() >= 0)
 }
 
 /// The earlier send that a send repeats, if there is one.
-fn original_of<'a>(past: &Past<'a>, send: &Send) -> Option<&'a Send> {
-    let original = past.observer.history.sends.get(send.original)?;
+fn original_of<'a>(cx: &Context<'a>, send: &TrackedSend) -> Option<&'a TrackedSend> {
+    let original = cx.observer.history.sends.get(send.original)?;
     (original.id != send.id).then_some(original)
 }
 
 /// Explains a record that a real client retried in another partition, or after its acknowledgement.
-fn retried_separately(past: &Past<'_>, send: &Send, copy: &Append) -> Option<Finding> {
-    let original = original_of(past, send)?;
+fn retried_separately(cx: &Context<'_>, send: &TrackedSend, copy: &Append) -> Option<Diagnosis> {
+    let original = original_of(cx, send)?;
     if send.observed_id.is_some() && original.state == SendState::Acknowledged {
-        let retry = past.link(past.event(past.story().record(send.id)?.sent)?, LinkEvent::SentByApplication);
-        return Some(Finding::new(retry, WhyReason::RetriedAfterAcknowledgement, Vec::new()));
+        let retry = cx.step(cx.event(cx.diagram().record(send.id)?.sent_in)?, LinkEvent::SentByApplication);
+        return Some(Diagnosis::new(retry, WhyReason::RetriedAfterAcknowledgement, Vec::new()));
     }
 
-    let fault = attempts(past, original)?.pop()?.failure(past, copy.event)?;
-    Some(Finding::new(fault, WhyReason::RetriedElsewhere, Vec::new()))
+    let fault = attempts(cx, original)?.pop()?.failure(cx, copy.event)?;
+    Some(Diagnosis::new(fault, WhyReason::RetriedElsewhere, Vec::new()))
 }
 
 /// Explains a send that equals an earlier one. Returns `None` unless both come from clients of the experiment.
-fn sent_twice(past: &Past<'_>, send: &Send) -> Option<Finding> {
-    let original = original_of(past, send)?;
-    let event_of_call = |send: &Send| past.event(past.story().record(send.id)?.sent);
+fn sent_twice(cx: &Context<'_>, send: &TrackedSend) -> Option<Diagnosis> {
+    let original = original_of(cx, send)?;
+    let event_of_call = |send: &TrackedSend| cx.event(cx.diagram().record(send.id)?.sent_in);
     let first_call = event_of_call(original)?;
     let second_call = event_of_call(send)?;
-    let (Sender::Client(first_client), Sender::Client(second_client)) = (original.sender?, send.sender?) else {
+    let (ClientRef::Declared(first_client), ClientRef::Declared(second_client)) = (original.sender?, send.sender?)
+    else {
         return None;
     };
-    let crash = if first_client == second_client { crash_between(past, first_call, second_call) } else { None };
+    let crash = if first_client == second_client { crash_between(cx, first_call, second_call) } else { None };
 
     // The client whose program has made the second send. That is a consumer if the program reads and writes.
-    let owner = past.lab().programs().owner_of(second_client);
-    let transactional_id = |client| past.observer.config(client).remove("transactional.id");
+    let owner = cx.lab().programs().owner_of(second_client);
+    let transactional_id = |client| cx.observer.config(client).remove("transactional.id");
     let reason = match (transactional_id(first_client), transactional_id(second_client)) {
         // Only a producer with the same `transactional.id` fences the first one.
         (Some(first_id), Some(second_id)) if first_id != second_id => {
-            WhyReason::NotFenced { first: past.client_name(first_client).to_owned() }
+            WhyReason::NotFenced { first: cx.client_name(first_client).to_owned() }
         }
         // A program that consumes in a group has crashed, and has then sent its output again, outside a transaction.
-        (_, None) if crash.is_some() && past.observer.group_of(owner).is_some() => {
-            WhyReason::SentTwiceWithoutTransaction
-        }
+        (_, None) if crash.is_some() && cx.observer.group_of(owner).is_some() => WhyReason::SentTwiceWithoutTransaction,
         _ => WhyReason::SentTwice,
     };
 
     let fault = match crash {
         // A producer that belongs to a consumer's program crashes with it.
-        Some(crash) => Link { lane: past.lane(*past.lab().clients().get(owner)?), ..crash },
-        None => past.link(second_call, LinkEvent::SentByApplication),
+        Some(crash) => CausalStep { lane: cx.lane(*cx.lab().clients().get(owner)?), ..crash },
+        None => cx.step(second_call, LinkEvent::SentByApplication),
     };
-    Some(Finding::new(fault, reason, vec![past.link(first_call, LinkEvent::SendCalled { record_id: None })]))
+    Some(Diagnosis::new(fault, reason, vec![cx.step(first_call, LinkEvent::SendCalled { record_id: None })]))
 }
 
 /// The last crash of a producer between two of its calls.
-fn crash_between(past: &Past<'_>, first_call: &Event, second_call: &Event) -> Option<Link> {
+fn crash_between(cx: &Context<'_>, first_call: &Event, second_call: &Event) -> Option<CausalStep> {
     let kill = Fault::Kill(second_call.process()?);
-    let outages = past.outages(first_call.id.ordinal, second_call.id.ordinal);
-    let (_, event) = outages.iter().rfind(|(fault, _)| *fault == kill)?;
-    past.fault(event)
+    let faults = cx.faults_in_effect(first_call.id.ordinal, second_call.id.ordinal);
+    let (_, event) = faults.iter().rfind(|(fault, _)| *fault == kill)?;
+    cx.fault_step(event)
 }
 
 /// Explains the record at `offset`, which follows one that was sent later.
-pub(super) fn reordered(past: &Past<'_>, send: &Send, offset: i64) -> Option<Finding> {
+pub(super) fn reordered(cx: &Context<'_>, send: &TrackedSend, offset: i64) -> Option<Diagnosis> {
     let append = send.appends.iter().rfind(|append| append.offset == offset)?;
-    let attempts = attempts(past, send)?;
-    let is_idempotent = is_idempotent(past, send, offset)?;
+    let attempts = attempts(cx, send)?;
+    let is_idempotent = is_idempotent(cx, send, offset)?;
     let was_retried = attempts.len() > 1;
-    let fault = attempts.first()?.failure(past, append.event)?;
-    Some(Finding::new(fault, WhyReason::Overtaken { is_idempotent, was_retried }, Vec::new()))
+    let fault = attempts.first()?.failure(cx, append.event)?;
+    Some(Diagnosis::new(fault, WhyReason::Overtaken { is_idempotent, was_retried }, Vec::new()))
 }

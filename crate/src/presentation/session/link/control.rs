@@ -1,4 +1,5 @@
-//! A [`Control`] as the text of a share link: its kind and its arguments, separated by `/`.
+//! A [`Control`] as the text of a share link. A control is an action on the running cluster, such as killing a node.
+//! Its text is its kind and its arguments, separated by `/`.
 //!
 //! | text | remark |
 //! |---|---|
@@ -26,9 +27,14 @@
 //!
 //! In an argument, `~` is written `~0` and `/` is written `~1`, as in a JSON pointer.
 //!
+//! `SETUP` is hidden Java code that runs before a file's `TEXT`. `SUPPLIED` is a declaration that steplog has added for
+//! a name that the file uses without declaring it. Each `COUNT` is the length of the list that follows it.
+//!
 //! `console` and `shell` both enter a line into a terminal. They differ only for a line that kills or starts a
-//! container, such as `docker kill`: that takes simulated time under `shell`, and none under `console`. So `shell` is
-//! written only for such a line. When such a line is read after `console`, it becomes `Control::ConsoleWithoutDelays`.
+//! container, such as `docker kill`. Such a line takes simulated time, except in the links of older releases, which
+//! must still replay as they did:
+//! - `shell` is read as `Control::Console`, in which the line takes time. It is written only for such a line.
+//! - `console` is read as `Control::ConsoleWithoutDelays` for such a line, and as `Control::Console` for any other.
 
 use std::fmt::Display;
 

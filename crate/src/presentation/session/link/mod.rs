@@ -1,8 +1,9 @@
 //! A reader's actions as the text of a share link, and back.
 //!
-//! An action names its frame by content and its position by time, never by event ordinal, so a link still applies after
-//! a release has added or reordered events. A position is `US_EVENTS`: microseconds since t = 0, and how many events of
-//! that microsecond have happened. For example, `do.2000000_3.node/1/kill` kills node 1 after the third event at 2 s.
+//! An action names its frame by content and its position by time, never by an event's number in the run, so a link
+//! still applies after a release has added or reordered events. A position is `US_EVENTS`: microseconds since t = 0,
+//! and how many events of that microsecond have happened. For example, `do.2000000_3.node/1/kill` kills node 1 after
+//! the third event at 2 s.
 //!
 //! | text | action |
 //! |---|---|
@@ -25,13 +26,13 @@ pub(crate) use version_1::Translation;
 use std::fmt;
 
 use crate::lab::simulation::Setting;
-use crate::presentation::history::action::{Entry, FrameFaultKind, Target, TimePosition, UserAction};
+use crate::presentation::history::action::{ActionEntry, FrameFaultKind, Target, TimePosition, UserAction};
 use crate::simulator::experiment::Experiment;
 
 /// The most actions of a link that apply from the start, such as settings. Each is costly to check.
 pub(crate) const ACTIONS_MAX: usize = 100;
 
-impl fmt::Display for Entry {
+impl fmt::Display for ActionEntry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let TimePosition { us, events } = self.position;
         match &self.action {
@@ -53,19 +54,19 @@ impl fmt::Display for Entry {
     }
 }
 
-impl Entry {
+impl ActionEntry {
     /// Reads an action of a link. It is `None` if the text is malformed, or names a client or topic that the experiment
     /// does not have.
-    pub(crate) fn parse(text: &str, experiment: &Experiment) -> Option<Entry> {
+    pub(crate) fn parse(text: &str, experiment: &Experiment) -> Option<ActionEntry> {
         let (kind, rest) = text.split_once('.')?;
         let setting = |target, text| {
             let (key, value) = assignment(text)?;
-            Some(Entry::from_start(UserAction::Setting { target, key, value }))
+            Some(ActionEntry::from_start(UserAction::Setting { target, key, value }))
         };
 
         match kind {
-            "knob" => assignment(rest).map(|(name, value)| Entry::from_start(UserAction::Knob { name, value })),
-            "rerun" => Some(Entry::from_start(UserAction::client_setting(client_setting(rest, experiment)?))),
+            "knob" => assignment(rest).map(|(name, value)| ActionEntry::from_start(UserAction::Knob { name, value })),
+            "rerun" => Some(ActionEntry::from_start(UserAction::client_setting(client_setting(rest, experiment)?))),
             "topic" => {
                 let (name, rest) = strip_name(rest, &mut experiment.topics.iter().map(|topic| &topic.name))?;
                 setting(Target::Topic { name }, rest)
@@ -76,12 +77,12 @@ impl Entry {
                 if !key.is_empty() {
                     return None;
                 }
-                Some(Entry::from_start(UserAction::Program { client, text }))
+                Some(ActionEntry::from_start(UserAction::Program { client, text }))
             }
             "error" => {
                 let (code, rest) = rest.split_once('.')?;
                 let (position, frame) = strip_position(rest)?;
-                Some(Entry {
+                Some(ActionEntry {
                     position,
                     action: UserAction::FrameError { frame: frame.to_owned(), code: code.parse().ok()? },
                 })
@@ -93,19 +94,19 @@ impl Entry {
             }
             "do" => {
                 let (position, rest) = strip_position(rest)?;
-                Some(Entry { position, action: UserAction::Control(control::parse(rest)?) })
+                Some(ActionEntry { position, action: UserAction::Control(control::parse(rest)?) })
             }
             "set" => {
                 let (position, rest) = strip_position(rest)?;
                 let Setting { client, key, value } = client_setting(rest, experiment)?;
-                Some(Entry { position, action: UserAction::Reconfigure { client, key, value } })
+                Some(ActionEntry { position, action: UserAction::Reconfigure { client, key, value } })
             }
             _ => {
                 let fault = FrameFaultKind::named(kind)?;
                 let (span, rest) = rest.split_once('.')?;
                 let (position, frame) = strip_position(rest)?;
                 let action = UserAction::FrameFault { frame: frame.to_owned(), fault, span_us: span.parse().ok()? };
-                Some(Entry { position, action })
+                Some(ActionEntry { position, action })
             }
         }
     }

@@ -1,8 +1,9 @@
-//! Share links of release 0.1.0, which name frames and positions by that release's event ordinals.
+//! Share links of release 0.1.0, which name frames and positions by that release's event ordinals. An *ordinal* is an
+//! event's number in the run.
 //!
-//! A [`Translation`] turns the actions of such a link into [`Placement`]s, which are actions with their positions.
+//! A [`Translation`] turns the actions of such a link into [`ScheduledAction`]s, which a replay can take.
 //!
-//! One table per experiment, generated from the release, translates them (`www/public/links-v1`). Its first line is
+//! For that, each experiment has a *table* of its run in the release, in `www/public/links-v1`. A table's first line is
 //! `HASH SEED ORDINAL`. One line per event follows, from that ordinal on: the microseconds since the previous event,
 //! then `EFFECT:NAME` for each frame that the event sent. `EFFECT` is the index of the sending effect among the event's
 //! effects. Together with the event's ordinal, it is the frame's [`WriteId`].
@@ -14,8 +15,8 @@
 //! first action, and only if the link has the table's seed, because the table lists a run without any action.
 
 use super::client_setting;
-use crate::presentation::history::action::{Entry, FrameFaultKind, JOURNAL_MAX, TimePosition};
-use crate::presentation::history::run::{Intervention, Placement, Run, WarmUp};
+use crate::presentation::history::action::{ActionEntry, FrameFaultKind, JOURNAL_MAX, TimePosition};
+use crate::presentation::history::run::{Intervention, Run, ScheduledAction, WarmUp};
 use crate::simulator::experiment::Experiment;
 use crate::simulator::sim::{TraceHash, WriteId};
 
@@ -81,21 +82,21 @@ impl Table {
         Some(name.clone())
     }
 
-    /// Replaces the ordinals of a placement with a time and a frame's name.
-    fn translate(&self, placement: &Placement) -> Option<Placement> {
-        let Placement::AtOrdinal(ordinal, intervention) = placement else { return None };
+    /// Replaces the ordinals of an action with a time and a frame's name.
+    fn translate(&self, scheduled: &ScheduledAction) -> Option<ScheduledAction> {
+        let ScheduledAction::AtOrdinal(ordinal, intervention) = scheduled else { return None };
         let action = intervention.user_action(|write| self.frame_name(write))?;
-        Some(Placement::Named(Entry { position: self.position(*ordinal)?, action }))
+        Some(ScheduledAction::AtTime(ActionEntry { position: self.position(*ordinal)?, action }))
     }
 }
 
 /// Parses `set.ORDINAL.CLIENT.KEY=VALUE` or `FAULT.SPAN_US.ORDINAL.WRITE_ORDINAL.WRITE_EFFECT`.
-fn parse_action(text: &str, experiment: &Experiment) -> Option<Placement> {
+fn parse_action(text: &str, experiment: &Experiment) -> Option<ScheduledAction> {
     let (kind, rest) = text.split_once('.')?;
     if kind == "set" {
         let (ordinal, setting) = rest.split_once('.')?;
         let setting = client_setting(setting, experiment)?;
-        return Some(Placement::AtOrdinal(ordinal.parse().ok()?, Intervention::Reconfigure(setting)));
+        return Some(ScheduledAction::AtOrdinal(ordinal.parse().ok()?, Intervention::Reconfigure(setting)));
     }
 
     let numbers: Vec<u64> = rest
@@ -105,7 +106,7 @@ fn parse_action(text: &str, experiment: &Experiment) -> Option<Placement> {
     let [span_us, ordinal, write_ordinal, write_effect] = numbers[..] else { return None };
     let write = WriteId { ordinal: write_ordinal, effect: write_effect.try_into().ok()? };
     let action = FrameFaultKind::named(kind)?.action(span_us)?;
-    Some(Placement::AtOrdinal(ordinal, Intervention::FrameFault(write, action)))
+    Some(ScheduledAction::AtOrdinal(ordinal, Intervention::FrameFault(write, action)))
 }
 
 /// The run of today's engine that is compared with a table.
@@ -120,7 +121,9 @@ struct Verification {
 enum Verdict {
     /// There are more events to compute.
     Undecided,
+    /// The cluster has failed to warm up.
     DoesNotStart,
+    /// Every frame of the table has the same ordinal today.
     Matches,
     Differs,
 }
@@ -135,7 +138,7 @@ impl Verification {
         };
 
         let last_frame_ordinal = self.table.frames.last().map_or(0, |(write, _)| write.ordinal);
-        if run.story().next_ordinal() <= last_frame_ordinal {
+        if run.diagram().next_ordinal() <= last_frame_ordinal {
             let has_advanced = run.advance();
             if has_advanced {
                 return Verdict::Undecided;
@@ -145,10 +148,10 @@ impl Verification {
     }
 }
 
-/// Turns a version 1 link into placements, one event of the verifying run at a time.
+/// Turns a version 1 link into scheduled actions, one event of the verifying run at a time.
 pub(crate) struct Translation {
     /// The link's actions by ordinal.
-    placements: Vec<Placement>,
+    scheduled: Vec<ScheduledAction>,
     /// The link's seed.
     seed: u64,
     /// The comparison with the table. It is `None` if no table has the link's hash, or its run cannot be created.
@@ -169,32 +172,32 @@ impl Translation {
         todays_hash.bytes(&experiment.to_bytes());
         let is_known = verification.is_some() || u64::from_str_radix(hash, 16) == Ok(todays_hash.value());
 
-        let mut placements = Vec::new();
+        let mut scheduled = Vec::new();
         if is_known {
-            placements.extend(
+            scheduled.extend(
                 actions
                     .iter()
                     .take(JOURNAL_MAX)
                     .map_while(|text| parse_action(text, experiment)),
             );
         }
-        Translation { placements, seed, verification }
+        Translation { scheduled, seed, verification }
     }
 
     /// Computes one event of the verifying run, and returns `None` while there is more to compute.
     ///
-    /// At the end, it returns the placements of the actions that apply, and must not be called again.
-    pub(crate) fn advance(&mut self) -> Option<Vec<Placement>> {
-        let Some(verification) = &mut self.verification else { return Some(std::mem::take(&mut self.placements)) };
+    /// At the end, it returns the actions that apply, and must not be called again.
+    pub(crate) fn advance(&mut self) -> Option<Vec<ScheduledAction>> {
+        let Some(verification) = &mut self.verification else { return Some(std::mem::take(&mut self.scheduled)) };
 
         let verdict = verification.advance();
         let table = &verification.table;
         match verdict {
             Verdict::Undecided => None,
-            Verdict::Matches => Some(std::mem::take(&mut self.placements)),
+            Verdict::Matches => Some(std::mem::take(&mut self.scheduled)),
             // The ordinals no longer apply. The table translates the first action, but only for its own seed.
             Verdict::Differs if self.seed == table.seed => {
-                let first = self.placements.first().and_then(|first| table.translate(first));
+                let first = self.scheduled.first().and_then(|first| table.translate(first));
                 Some(Vec::from_iter(first))
             }
             Verdict::Differs | Verdict::DoesNotStart => Some(Vec::new()),

@@ -1,12 +1,12 @@
 //! Finds the events of a narration step that change the scene, and rates how much each matters to the reader.
 //!
-//! The changes come from messages that arrive, from the controller's decisions on leaders, and from *marks*, which are
-//! the things that the run's history notes about one process, such as "appended" or "killed".
+//! The changes come from messages that arrive, from the controller's decisions on leaders, and from the marks of the
+//! sequence diagram, such as "appended" or "killed" (see `history::diagram`).
 
 use super::StepEvents;
 use super::messages::Arrival;
 use crate::basics::ordered::BTreeMap;
-use crate::presentation::history::story::MarkRow;
+use crate::presentation::history::diagram::MarkRow;
 use crate::protocol::node::Note;
 use crate::simulator::experiment::Detail;
 use crate::simulator::script::MarkKind;
@@ -14,7 +14,7 @@ use crate::simulator::script::MarkKind;
 /// How much a change matters to the reader, from least to most.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Importance {
-    /// The change explains a later one, or is easy to miss.
+    /// A minor change, such as a group's new state.
     Detail,
     /// A record or a group makes progress.
     Progress,
@@ -64,8 +64,8 @@ pub(super) fn of(events: &StepEvents<'_>, arrivals: &[Arrival]) -> Vec<Change> {
     }
 
     for Arrival { event, message, importance, sent, .. } in arrivals {
-        // When records leave the producer, that counts as a repeat of the `send()` call. The two changes are then
-        // merged, and the one scene for both shows the records in flight.
+        // Records that leave the producer are a change too. That change gets the kind of the `send()` call, so that it
+        // forms one series with the call (see `selection`). The one scene for both then shows the records in flight.
         let sends_records = !message.is_response && !message.records.is_empty() && message.acknowledgement.is_none();
         if sends_records && events.ordinals.contains(sent) {
             add(*sent, ChangeKind::Mark(MarkKind::SendCalled), Importance::Progress);
@@ -73,10 +73,10 @@ pub(super) fn of(events: &StepEvents<'_>, arrivals: &[Arrival]) -> Vec<Change> {
         add(*event, ChangeKind::Message { api: message.api, is_response: message.is_response }, *importance);
     }
 
-    // A decision is a change of a partition's leader or ISR.
-    for decision in &events.story.decisions {
+    // `decisions` are the controller's changes of a partition's leader or ISR.
+    for decision in &events.diagram.decisions {
         if events.ordinals.contains(&decision.event)
-            && let Some(partition) = events.story.partitions.get(decision.partition)
+            && let Some(partition) = events.diagram.partitions.get(decision.partition)
             && events.draws(&partition.topic)
         {
             add(decision.event, ChangeKind::Leadership, Importance::Disruption);
@@ -151,7 +151,7 @@ fn importance(mark: &MarkRow) -> Option<Importance> {
     })
 }
 
-/// Whether a process stops serving, or cannot be reached.
+/// Whether the mark says that a process stops serving, or cannot be reached. `Dying` includes a pause.
 pub(super) fn is_fault(kind: MarkKind) -> bool {
     use MarkKind::{DiskLost, Dying, Killed, LinkCut, LogDirFailed, PowerCut, ShuttingDown};
     matches!(kind, Dying | Killed | ShuttingDown | PowerCut | DiskLost | LinkCut | LogDirFailed)

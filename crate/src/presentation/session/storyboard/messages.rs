@@ -4,13 +4,11 @@
 //! [`arrivals`] turns each frame that is worth drawing into a message. [`rounds`] then groups the messages of one kind,
 //! such as all Produce requests, so that they are animated together.
 //!
-//! Whether a frame is worth drawing depends on what its arrival causes. The history notes that as *marks*, such as
-//! "appended", on the event of the arrival. It flags routine frames and marks as *background*. The lesson's *focus*
-//! lists the APIs that the lesson is about.
+//! Whether a frame is worth drawing depends on what its arrival causes. The sequence diagram (see `history::diagram`)
+//! shows that as *marks*, such as "appended", on the event of the arrival. It flags routine frames and marks as
+//! *background*. The lesson's *focus* lists the APIs that the lesson is about.
 //!
-//! A *send* is the history's entry for one record that a producer was given, and a *lane* is its index of a process. Of
-//! a [`FrameRow`], `event` is the event that sent it, `sent` is the time of that event, and `ended` is the event in
-//! which it arrived or was lost.
+//! A *send* is one record that a producer was given, and a *lane* is the diagram's column for one process.
 
 use std::ops::Range;
 
@@ -19,8 +17,8 @@ use serde::Serialize;
 use super::StepEvents;
 use super::changes::Importance;
 use crate::basics::sorting::SharedSort;
-use crate::presentation::history::accumulated::Send;
-use crate::presentation::history::story::{DELIVERED, FrameKind, FrameRow, MarkRow, ShareRecords};
+use crate::presentation::history::accumulated::TrackedSend;
+use crate::presentation::history::diagram::{FrameKind, FrameOutcome, FrameRow, MarkRow, ShareRecords};
 use crate::presentation::view::scene::RecordView;
 use crate::protocol::node::{EffectKind, Note, Reply};
 use crate::protocol::record::payload::{display_text, value_text};
@@ -36,11 +34,11 @@ const RECORDS_MAX: usize = 3;
 /// A frame that takes this long was held, or its receiver was paused.
 const DELAY_US_MIN: i64 = 1_000_000;
 
-/// One frame, or several of the same kind between the same two cards.
+/// One frame, or several of the same kind between the same two cards. A message for several frames lists the records of
+/// them all, and has the other fields of the first frame.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ShotMessage {
     /// The sender's card: a client's name or a node id. `to` names the receiver's in the same way.
     pub from: String,
@@ -65,12 +63,14 @@ pub struct ShotMessage {
     pub is_lost: bool,
     /// Whether the message has reached the socket of a paused broker.
     pub is_unread: bool,
-    /// Whether the message's API is outside the lesson's focus, and it has neither records nor an error.
+    /// Whether the message is drawn as routine traffic: its first frame is not lost, has neither records nor an error,
+    /// and has an API outside the lesson's focus.
     pub(crate) is_background: bool,
 }
 
 impl ShotMessage {
-    /// Whether both messages have the same sender, receiver and labels, so that they can be drawn as one.
+    /// Whether both messages have the same *route*, so that they can be drawn as one. A route is the sender, the
+    /// receiver, and what the message acknowledges or commits.
     fn has_route_of(&self, other: &ShotMessage) -> bool {
         self.from == other.from
             && self.to == other.to
@@ -116,6 +116,7 @@ struct MessageKind {
 pub(super) struct Round {
     kind: MessageKind,
     pub importance: Importance,
+    /// One message for each route.
     pub messages: Vec<ShotMessage>,
 }
 
@@ -130,7 +131,7 @@ impl Round {
 /// The messages of a step, in the order of the events in which they arrive.
 pub(super) fn arrivals(events: &StepEvents<'_>) -> Vec<Arrival> {
     let mut arrivals: Vec<Arrival> = events
-        .story
+        .diagram
         .frames
         .iter()
         .filter_map(|frame| arrival(events, frame))
@@ -156,10 +157,10 @@ impl<'a> ArrivingFrame<'a> {
     /// Returns `None` unless the frame arrives or is lost during the step. For a paused broker, the arrival is the
     /// event in which the frame reaches its socket.
     fn new(events: &'a StepEvents<'a>, frame: &'a FrameRow) -> Option<ArrivingFrame<'a>> {
-        let ends_in_step = frame.ended.is_some_and(|event| events.ordinals.contains(&event));
-        let is_lost = ends_in_step && frame.outcome != DELIVERED;
+        let ends_in_step = frame.ended_in.is_some_and(|event| events.ordinals.contains(&event));
+        let is_lost = ends_in_step && frame.outcome != FrameOutcome::Delivered;
         let buffered = if is_lost { None } else { buffered_while_paused(events, frame) };
-        let event = buffered.or(frame.ended)?;
+        let event = buffered.or(frame.ended_in)?;
         if !events.ordinals.contains(&event) || frame.write().is_none() {
             return None;
         }
@@ -189,7 +190,7 @@ impl<'a> ArrivingFrame<'a> {
     }
 
     fn is_in_focus(&self) -> bool {
-        let focus = &self.events.run.frontier().experiment().focus;
+        let focus = &self.events.run.latest_lab().experiment().focus;
         focus.apis.iter().any(|name| name == self.api.name())
     }
 
@@ -216,7 +217,8 @@ impl<'a> ArrivingFrame<'a> {
         if self.is_response && !self.is_lost { error_of(self.events, self.frame) } else { None }
     }
 
-    /// The importance of the frame's message. An error, records or a visible effect raise it above `base`.
+    /// The importance of the frame's message. It is at least `base`, and an error, records or a visible effect can
+    /// raise it.
     fn importance_of(&self, message: &ShotMessage, base: Importance) -> Importance {
         if message.error.is_some() {
             Importance::Disruption
@@ -232,7 +234,8 @@ impl<'a> ArrivingFrame<'a> {
     /// Most frames are routine traffic. Each case below says when a frame has a visible effect nevertheless.
     fn importance_of_other_frame(&self) -> Option<Importance> {
         let events = self.events;
-        // A lost heartbeat or fetch is simply repeated, so it is not drawn.
+        // A lost frame is drawn only if its API is in focus. A lost heartbeat or fetch never is, because it is simply
+        // repeated.
         if self.is_lost {
             return (self.is_in_focus() && !self.is_periodic()).then_some(Importance::Disruption);
         }
@@ -267,7 +270,7 @@ impl<'a> ArrivingFrame<'a> {
     /// The frame as a message between these cards, still without its records and its error.
     fn message(&self, from: &str, to: &str) -> ShotMessage {
         let ends_transaction = self.api == ApiKey::END_TXN && !self.is_response;
-        let delay_us = self.events.run.at_event(self.event) - self.frame.sent;
+        let delay_us = self.events.run.at_event(self.event) - self.frame.sent_us;
         let is_late = !self.is_lost && delay_us >= DELAY_US_MIN;
 
         ShotMessage {
@@ -321,7 +324,7 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
         (None, Some(share_records)) => events.run.sends_of(&share_records),
         (None, None) => produced_sends(events, frame),
     };
-    let history = events.run.frontier_snapshot().history;
+    let history = events.run.latest_snapshot().history;
     let sends = || send_ids.iter().filter_map(|id| history.sends.get(*id));
     for send in sends() {
         message.add_record(record_view(send));
@@ -330,10 +333,10 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
 
     let importance = arriving.importance_of(&message, base_importance);
     let is_success = is_response && !is_lost && error.is_none();
-    let appended = if is_success { sends().filter_map(|send| last_append(send, frame.event)).min() } else { None };
+    let appended = if is_success { sends().filter_map(|send| last_append(send, frame.sent_in)).min() } else { None };
     let is_between_brokers = !events.is_client(frame.from) && !events.is_client(frame.to);
     let kind = MessageKind { api, is_response, error, is_lost, is_between_brokers };
-    Some(Arrival { event, message, importance, kind, sent: frame.event, appended })
+    Some(Arrival { event, message, importance, kind, sent: frame.sent_in, appended })
 }
 
 /// Whether the error is part of normal operation, and so is not drawn. Every new member gets MEMBER_ID_REQUIRED, and a
@@ -342,7 +345,7 @@ fn is_routine_error(error: ErrorCode) -> bool {
     matches!(error, ErrorCode::MEMBER_ID_REQUIRED | ErrorCode::COORDINATOR_LOAD_IN_PROGRESS)
 }
 
-fn record_view(send: &Send) -> RecordView {
+fn record_view(send: &TrackedSend) -> RecordView {
     RecordView {
         record: Some(send.id),
         key: send.key.as_deref().map(display_text),
@@ -353,7 +356,7 @@ fn record_view(send: &Send) -> RecordView {
 }
 
 /// The last event up to `until` that appended the send's record.
-fn last_append(send: &Send, until: u64) -> Option<u64> {
+fn last_append(send: &TrackedSend, until: u64) -> Option<u64> {
     send.appends
         .iter()
         .map(|append| append.event)
@@ -367,7 +370,7 @@ fn buffered_while_paused(events: &StepEvents<'_>, frame: &FrameRow) -> Option<u6
         return None;
     }
     let write = frame.write()?;
-    let search_end = frame.ended.unwrap_or(u64::MAX).min(events.ordinals.end);
+    let search_end = frame.ended_in.unwrap_or(u64::MAX).min(events.ordinals.end);
     // A frame that has ended before the step is not drawn in it.
     if search_end < events.ordinals.start {
         return None;
@@ -377,7 +380,7 @@ fn buffered_while_paused(events: &StepEvents<'_>, frame: &FrameRow) -> Option<u6
         let what = events.run.event(*ordinal).map(|event| &event.what);
         matches!(what, Some(EventKind::Buffered { write: buffered, .. }) if *buffered == write)
     };
-    let event = (frame.event..search_end).find(is_buffered)?;
+    let event = (frame.sent_in..search_end).find(is_buffered)?;
     is_paused(events, frame.to, event).then_some(event)
 }
 
@@ -416,7 +419,7 @@ fn sends_fetched_in(events: &StepEvents<'_>, event: u64) -> Option<Vec<usize>> {
         return None;
     }
 
-    let history = events.run.frontier_snapshot().history;
+    let history = events.run.latest_snapshot().history;
     let sends = positions
         .iter()
         .filter_map(|(partition, epoch, offset)| history.send_at(partition, *epoch, *offset));
@@ -429,12 +432,12 @@ fn produced_sends(events: &StepEvents<'_>, frame: &FrameRow) -> Vec<usize> {
         return Vec::new();
     }
     let request = events
-        .story
+        .diagram
         .request_of(frame)
         .and_then(FrameRow::write)
         .and_then(WriteId::of);
     request
-        .map(|write| events.run.frontier_snapshot().history.sends.ids_in(write))
+        .map(|write| events.run.latest_snapshot().history.sends.ids_in(write))
         .unwrap_or_default()
 }
 
@@ -451,7 +454,8 @@ fn error_of(events: &StepEvents<'_>, response: &FrameRow) -> Option<ErrorCode> {
 }
 
 /// Groups the messages that arrive in these events into rounds, one for each kind. The rounds are in the order of their
-/// first messages. Within a round, messages with the same route are merged.
+/// first messages. Within a round, messages with the same route are merged. A round has the importance of its first
+/// message.
 pub(super) fn rounds(arrivals: &[Arrival], ordinals: Range<u64>) -> Vec<Round> {
     let mut rounds: Vec<Round> = Vec::new();
     for Arrival { event, message, importance, kind, appended, .. } in arrivals {
@@ -470,6 +474,7 @@ pub(super) fn rounds(arrivals: &[Arrival], ordinals: Range<u64>) -> Vec<Round> {
         };
 
         match round.messages.iter_mut().find(|other| other.has_route_of(message)) {
+            // Only the records are merged. The other fields, including `is_background`, stay those of the first.
             Some(same) => {
                 for record in &message.records {
                     same.add_record(record.clone());

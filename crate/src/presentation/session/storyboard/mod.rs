@@ -4,13 +4,11 @@
 //! that change the scene, [`selection`] chooses the few that get a scene, and [`messages`] and [`waits`] say what is
 //! animated between two scenes. A scene together with the animation that leads to it is a [`Shot`].
 //!
-//! The run's history, its [`Story`], has these terms:
+//! `history::diagram` defines a *lane* (the column of a process) and a *mark* (an event on a lane). The scene draws a
+//! client or a broker as a box, which is called its *card*.
 //!
-//! - A *lane* is the index of a process. The scene draws a client or a broker as a box, which is called its *card*.
-//! - A *mark* is something that happened to one process in one event, such as "appended" or "killed".
-//! - A *decision* is a change of a partition's leader or ISR.
-//!
-//! The messages of one kind that are animated together, such as all Produce requests, form a *round*.
+//! The messages of one kind that are animated together, such as all Produce requests, form a *round*. A *wait* is a
+//! span in which a timeout runs, such as `linger.ms`, or in which nothing happens.
 //!
 //! Nothing here reads the run beyond the step's event, so the result does not depend on how far the run is computed.
 
@@ -27,15 +25,15 @@ use self::changes::Importance;
 use self::messages::{Round, ShotMessage};
 use self::selection::Repeats;
 use self::waits::{Wait, WaitKind};
+use crate::presentation::history::diagram::{ControllerDecision, Diagram, MarkRow};
 use crate::presentation::history::run::Run;
 use crate::presentation::history::state::node_of;
-use crate::presentation::history::story::{Decision, MarkRow, Story};
 use crate::presentation::view::narration::StepView;
 use crate::presentation::view::scene::{Scene, SceneOptions};
 use crate::simulator::experiment::{Presentation, Role};
 use crate::simulator::sim::ReplayDiverged;
 
-/// The most cells of a log, and the most items of a list, that a shot can be drawn with.
+/// The most columns of a log, and the most *chips*, which are the items in a card's list of records.
 const COLUMNS_MAX: usize = 24;
 const CHIPS_MAX: usize = 12;
 
@@ -45,7 +43,6 @@ const ROUNDS_MAX: usize = 7;
 /// A state of the run, and what is shown on the way there from the previous shot.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct Shot {
     /// The last event that has happened.
     pub event: u64,
@@ -68,7 +65,7 @@ struct Transition {
 /// The events of one step, and what the lesson draws of them.
 struct StepEvents<'a> {
     run: &'a Run,
-    story: &'a Story,
+    diagram: &'a Diagram,
     presentation: &'a Presentation,
     /// The topics that are drawn. If there are none, all user topics are.
     topics: &'a [String],
@@ -82,8 +79,8 @@ impl StepEvents<'_> {
     /// A dedicated controller has no card, nor has a client that the lesson does not draw. A producer that a consumer's
     /// program uses is shown on that consumer's card.
     fn card(&self, lane_index: usize) -> Option<&str> {
-        let lab = self.run.frontier();
-        let lane = self.story.lanes.get(lane_index)?;
+        let lab = self.run.latest_lab();
+        let lane = self.diagram.lanes.get(lane_index)?;
         let Some(client) = lane.client else {
             let id = node_of(lab, lane.process)?;
             let node = lab.experiment().cluster.nodes.iter().find(|node| node.id == id)?;
@@ -98,7 +95,7 @@ impl StepEvents<'_> {
     }
 
     fn is_client(&self, lane: usize) -> bool {
-        self.story.lanes.get(lane).is_some_and(|lane| lane.client.is_some())
+        self.diagram.lanes.get(lane).is_some_and(|lane| lane.client.is_some())
     }
 
     fn draws(&self, topic: &str) -> bool {
@@ -107,11 +104,11 @@ impl StepEvents<'_> {
 
     /// The marks of these events that the scene can show: their process has a card, and their topic, if any, is drawn.
     fn marks(&self, ordinals: Range<u64>) -> impl DoubleEndedIterator<Item = &MarkRow> {
-        let index = |ordinal| self.story.marks.partition_point(|mark| mark.event < ordinal);
-        let marks = &self.story.marks[index(ordinals.start)..index(ordinals.end)];
+        let index = |ordinal| self.diagram.marks.partition_point(|mark| mark.event < ordinal);
+        let marks = &self.diagram.marks[index(ordinals.start)..index(ordinals.end)];
         marks.iter().filter(|mark| {
             let is_topic_drawn = self
-                .story
+                .diagram
                 .partition_of(mark)
                 .is_none_or(|shown| self.draws(&shown.topic));
             is_topic_drawn && self.card(mark.lane).is_some()
@@ -136,7 +133,7 @@ pub(super) fn shots(
 
     let topics = if step.topics.is_empty() { &presentation.topics } else { &step.topics };
     let ordinals = initial_event + 1..step.event + 1;
-    let events = StepEvents { run, story: run.story(), presentation, topics, ordinals };
+    let events = StepEvents { run, diagram: run.diagram(), presentation, topics, ordinals };
     let mut plan = plan_transitions(&events, &last_decisions, initial_event, step.event);
     plan.insert(0, Transition { event: initial_event, wait: None, rounds: Vec::new() });
 
@@ -178,7 +175,7 @@ fn push_shot(shots: &mut Vec<Shot>, shot: Shot) {
 /// The run's position must be at `initial_event`.
 fn plan_transitions(
     events: &StepEvents<'_>,
-    last_decisions: &[Decision],
+    last_decisions: &[ControllerDecision],
     initial_event: u64,
     last_event: u64,
 ) -> Vec<Transition> {
@@ -188,7 +185,8 @@ fn plan_transitions(
     let changes = changes::of(events, &arrivals);
     let waits = waits::of(events, &changes, last_decisions, start_us);
 
-    // A cut is an event after which a scene is shown. Each transition covers the events from one cut to the next.
+    // A `cut` is an event after which a scene is shown (see `selection`). Each transition covers the events from one
+    // cut to the next.
     let plan_with = |repeats| {
         let mut transitions = Vec::new();
         let mut previous_cut = initial_event;
@@ -219,7 +217,7 @@ fn plan_transitions(
     plan
 }
 
-/// Moves each wait for a broker's heartbeat back to the shot in which the leaders or ISRs change.
+/// Moves each wait for a broker's heartbeat back to the latest shot in which the leaders or ISRs change.
 ///
 /// The wait ends when a broker applies the fencing. A scene shows the fencing as soon as the controller has committed
 /// it, which is earlier if no broker is up. The wait would then be animated after its own result.

@@ -1,10 +1,12 @@
-//! Chooses the changes of a narration step that get a scene of their own. The event of such a change is a *cut*.
+//! Chooses the changes of a narration step that get a scene of their own. A *change* is an event that alters the scene,
+//! such as an append. A chosen event is called a *cut*, and the animation shows the state after it.
 //!
-//! Each change gets a [`Priority`], and the cuts are filled from the highest priority down. The first change of each
-//! kind ranks above its repeats.
+//! A step has room for only a few cuts. So each change gets a [`Priority`], and the cuts are filled from the highest
+//! priority down.
 //!
 //! Consecutive changes of one kind, such as five appends, form a *series*. Its last change represents it, because that
-//! scene shows the result of all five.
+//! scene shows the result of all five. The first series of a kind ranks above the later ones, which are *repeats*. In
+//! `append, append, poll, append`, the second append and the poll rank above the other two.
 
 use super::changes::{Change, ChangeKind, Importance, is_fault};
 use super::waits::Wait;
@@ -14,29 +16,31 @@ use crate::simulator::script::MarkKind;
 /// The most scenes of a step, besides its own last one. More do not fit into five seconds.
 const CUTS_MAX: usize = 8;
 
-/// Repeats get a scene only while a step has fewer than this.
+/// The two lowest priorities get a scene only while the step has fewer cuts than this.
 const CUTS_WITH_REPEATS_MAX: usize = 6;
 
-/// Repeats that follow each other within this time happen together.
+/// A change gets no scene if the next one has the same kind and follows within this time.
 const SIMULTANEOUS_US: i64 = 5_000;
 
-/// Whether a change that repeats an earlier one can get a scene of its own.
+/// Whether the changes of the two lowest priorities, which are mostly repeats, can get scenes of their own.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Repeats {
     Shown,
+    /// Their effects appear in the next scene that is shown.
     Merged,
 }
 
 /// How much a change deserves a scene, from least to most.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Priority {
-    /// A minor change, or a change in the middle of a series.
+    /// Any other change: one in the middle of a series, repeated progress, or one of the lowest importance.
     Repeat,
-    /// A result or a disruption of a kind that has already been shown.
+    /// A result or a disruption that ends a later series of its kind.
     RepeatedResult,
-    /// The first progress or result of its kind.
+    /// Progress or a result that ends the first series of its kind.
     First,
-    /// A disruption, a restart, or the state before a fault or a wait.
+    /// A disruption that ends the first series of its kind, any change of a leader or an ISR, or a change for which
+    /// [`is_starting_scene`] holds.
     Essential,
 }
 
@@ -61,7 +65,8 @@ pub(super) fn cuts(changes: &[Change], waits: &[Wait], last_event: u64, repeats:
         let matching = candidates.iter().filter(|candidate| candidate.priority == priority);
         let events: Vec<u64> = matching.map(|candidate| candidate.event).collect();
 
-        // If not all of them fit, divide them into `count` equal parts, and take the middle of each.
+        // If not all of them fit, divide them into `count` equal parts, and take the middle of each. With room for 2 of
+        // 10, that gives the indices 2 and 7.
         let count = limit.saturating_sub(cuts.len()).min(events.len());
         cuts.extend((0..count).map(|part| events[(2 * part + 1) * events.len() / (2 * count)]));
     }
@@ -108,8 +113,11 @@ fn candidates(changes: &[Change], waits: &[Wait], last_event: u64) -> Vec<Candid
     candidates
 }
 
-/// Whether what follows the change must be shown on the change's scene: a fault, a wait, or the messages of a process
-/// that has just restarted, whose sender must be drawn as running.
+/// Whether the change needs a scene because the next animation starts from it. That is so in three cases:
+///
+/// - The next change is a fault, so the reader must see the state before it.
+/// - A wait, such as a running timeout, begins before the next change. It is drawn on this scene.
+/// - The change starts a process, which must be drawn as running before it sends messages.
 fn is_starting_scene(change: &Change, next: Option<&Change>, waits: &[Wait]) -> bool {
     let precedes_fault = next.is_some_and(|next| matches!(next.kind, ChangeKind::Mark(kind) if is_fault(kind)));
     let until_next = change.us..next.map_or(i64::MAX, |next| next.us);

@@ -8,7 +8,6 @@ use crate::protocol::record::Batch;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct IndexEntry {
     /// The last offset of the batch at `position`.
     pub offset: i64,
@@ -17,7 +16,6 @@ pub struct IndexEntry {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct TimeIndexEntry {
     /// The segment's largest timestamp when the entry was written.
     pub timestamp: i64,
@@ -27,7 +25,6 @@ pub struct TimeIndexEntry {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Lookup {
     /// The name of the `.log` file.
     pub segment: String,
@@ -45,7 +42,6 @@ pub struct Lookup {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct Found {
     /// The position of the batch.
     pub position: usize,

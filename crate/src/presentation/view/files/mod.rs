@@ -23,7 +23,6 @@ const OFFSET_DIGITS: usize = 20;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum FileKind {
     Log,
     Index,
@@ -37,7 +36,6 @@ pub enum FileKind {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct FileInfo {
     /// A file of the broker's log directory, such as a checkpoint, starts with `../`.
     pub name: String,

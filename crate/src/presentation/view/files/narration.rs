@@ -1,4 +1,5 @@
-//! What narration reads from a replica's files. `docs/reference/narration.md` describes each function.
+//! The functions with which a lesson's narration reads a replica's files, such as its segments' sizes.
+//! `docs/reference/narration.md` describes each function.
 
 use super::segment::visit_records;
 use super::{Directory, File, replica};
@@ -9,12 +10,15 @@ use crate::protocol::node::TopicPartition;
 use crate::simulator::experiment::FilesFocus;
 use crate::simulator::script::expression::{Argument, FileObservation, Value};
 
-/// The files of the leader, or of this broker.
+/// The files of a partition on `broker`. Without a broker, they are those of the replica that decides which records
+/// count, which is usually the leader.
 pub(crate) fn directory(observer: &Observer<'_>, partition: &TopicPartition, broker: Option<i32>) -> Option<Directory> {
     let node = broker.or_else(|| Some(observer.logs().partitions.get(partition)?.reference().node))?;
     replica::read(observer.snapshot.lab, node, &log_directory_name(&partition.topic, partition.partition))
 }
 
+/// The value of the function `wanted`, or `None` if it has none. The first argument is the partition. The functions
+/// that look something up have a second one, which is an offset or a timestamp.
 pub(crate) fn observe(observer: &Observer<'_>, wanted: FileObservation, arguments: &[Argument]) -> Option<Value> {
     let [Argument::Partition(partition), rest @ ..] = arguments else { return None };
     let directory = directory(observer, partition, None)?;

@@ -1,4 +1,4 @@
-//! Cuts a file into the *parts* that the Files tab shows one at a time, and breaks a part down into named fields.
+//! Divides a file into the *parts* that the Files tab shows one at a time, and breaks a part down into named fields.
 //!
 //! | File                                  | One part is                 |
 //! |---------------------------------------|-----------------------------|
@@ -19,12 +19,11 @@ const PAGE_ENTRIES: usize = 16;
 const PAGE_BYTES: usize = 1024;
 /// How many records of a batch are broken down into fields.
 const RECORDS_MAX: i32 = 1000;
-/// How many characters of a field's text are shown. The part's `bytes` are never cut.
+/// How many characters of a field's text are shown. The part's `bytes` are never shortened.
 const VALUE_CHARS_MAX: usize = 120;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct FilePart {
     /// The position of `bytes` in the file.
     pub start: usize,
@@ -44,7 +43,6 @@ pub struct FilePart {
 /// What an entry of an index or a snapshot points to.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct LogLink {
     pub offset: i64,
     /// The position in an entry of the offset index.

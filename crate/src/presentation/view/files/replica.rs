@@ -20,7 +20,6 @@ const INDEX_BLOCK_BYTES: u64 = 24 * 64;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ReplicaDirectory {
     pub node: i32,
     /// The directory's name, such as `orders-0`.
@@ -29,7 +28,7 @@ pub struct ReplicaDirectory {
     pub is_leader: bool,
     /// Whether the topic's `cleanup.policy` includes `compact`.
     pub is_compacted: bool,
-    /// What recovery has cut from the end of the log, unless a batch was appended since.
+    /// How many bytes recovery has truncated from the end of the log. It is 0 again once a batch has been appended.
     pub truncated_bytes: u64,
     /// The limits of a segment, which are unknown while the node is down.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -98,7 +97,7 @@ fn describe(snapshot: &Snapshot<'_>, node: i32, server: &Server<MemoryDisk>, nam
 
 /// The time on a node's own clock.
 fn wall_clock_ms(snapshot: &Snapshot<'_>, node: i32) -> Option<i64> {
-    let mut processes = snapshot.story.lanes.iter().map(|lane| lane.process);
+    let mut processes = snapshot.diagram.lanes.iter().map(|lane| lane.process);
     let process = processes.find(|process| node_of(snapshot.lab, *process) == Some(node))?;
     Some(js_safe(snapshot.lab.world().clock(process).wall_ms))
 }

@@ -24,7 +24,6 @@ const MAGIC_POSITION: usize = 16;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct SegmentPage {
     pub batches: Vec<BatchInfo>,
     /// The number of whole batches in the file.
@@ -44,7 +43,6 @@ pub struct SegmentPage {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct BatchInfo {
     pub position: usize,
     pub size: usize,
@@ -65,7 +63,6 @@ pub struct BatchInfo {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct RecordInfo {
     pub offset: i64,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -78,7 +75,6 @@ pub struct RecordInfo {
 /// Bytes that are not a whole batch, up to the end of the file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct Damage {
     pub position: usize,
     pub kind: DamageKind,
@@ -87,7 +83,6 @@ pub struct Damage {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum DamageKind {
     /// The file ends inside the batch.
     Incomplete,

@@ -1,4 +1,4 @@
-//! The table of the newest records of the leaders' logs at one position, or of those that a search finds.
+//! The table of the newest records of the leaders' logs at one point of a run, or of those that a search finds.
 //!
 //! Making a row is costly, so a table is built in three steps:
 //!
@@ -16,10 +16,10 @@ use self::pattern::Pattern;
 use super::scene::{RecordView, batch_view};
 use crate::basics::sorting::SharedSort;
 use crate::presentation::history::accumulated::PartitionHistory;
+use crate::presentation::history::diagram::since;
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::observer::logs::{PartitionLog, ReplicaLog, visit_records};
 use crate::presentation::history::run::Snapshot;
-use crate::presentation::history::story::since;
 use crate::protocol::node::{Instant, TopicPartition};
 use crate::protocol::record::Record;
 use crate::protocol::record::payload::{Payload, display_text, value_text};
@@ -42,6 +42,7 @@ pub(crate) struct RecordQuery {
     /// The text to search for in keys, values and headers.
     text: String,
     is_whole_word: bool,
+    /// The most rows to return.
     rows: usize,
 }
 
@@ -71,7 +72,8 @@ pub(crate) struct RecordRow {
     headers: Vec<RowHeader>,
     /// The number of headers, including those that are left out.
     header_count: usize,
-    /// The record as a cell of the scene. It has a send id only while the run still has the events that explain it.
+    /// The record as the cluster view draws it. It has the id of its `send()` call only while the run still has the
+    /// events that explain it.
     view: RecordView,
 }
 
@@ -191,6 +193,7 @@ impl<'a> Matches<'a> {
     fn read(observer: &'a Observer<'_>, name: &'a TopicPartition, from: impl Fn(i64) -> i64) -> Option<Matches<'a>> {
         let partition = observer.logs().partitions.get(name)?;
         let history = observer.history.partitions.get(name)?;
+        // The reference log is the replica that decides which records count, which is usually the leader's.
         let ReplicaLog { node, end, .. } = *partition.reference();
         let log = ReplicaLog::read(observer.snapshot.lab, history, name, node, from(end))?;
         Some(Matches { name, partition, history, log, offsets: Vec::new() })
@@ -216,15 +219,16 @@ impl<'a> Matches<'a> {
                     return;
                 }
 
-                // Prefer the observer's entry, which also has marks such as `Duplicate`. It exists only for the part of
-                // the log that the observer has read.
+                // The observer has read a part of the log too. Its entry is preferred, because only that says whether
+                // the record is, for example, a duplicate.
                 let index = usize::try_from(offset - self.log.read_from).ok();
                 let read_entry = index.and_then(|index| entries.get(index));
                 let Some(entry) = self.partition.entry_at(offset).or(read_entry) else { return };
 
                 // The page offers to explain a record that has a send id, which needs the events of that send.
                 let can_be_explained = |send_id: &usize| {
-                    observer.history.sends.get(*send_id).is_some() && observer.snapshot.story.record(*send_id).is_some()
+                    observer.history.sends.get(*send_id).is_some()
+                        && observer.snapshot.diagram.record(*send_id).is_some()
                 };
                 let view = RecordView {
                     record: entry.send.filter(can_be_explained),

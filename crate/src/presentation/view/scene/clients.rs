@@ -1,13 +1,17 @@
 //! The clients of a scene. Each client is drawn as a *card*, with its state and with lists of its records.
 //!
 //! [`Card`] builds the part that every kind of client has, and [`client`] completes the card of one of the experiment's
-//! clients. [`super::record_lists`] makes the lists.
+//! clients. [`super::record_lists`] makes the lists. A list shows at most a given number of *chips*, each of which is
+//! one record or stands for several.
+//!
+//! A lesson turns optional parts of a card on by listing their [`Detail`]s. A *live* run has no fixed end, as in the
+//! playground.
 
 use super::network::network;
 use super::record_lists::{self, ListLimits};
 use super::types::{ClientView, RecordList, SceneOptions};
 use super::{TopicFilter, gauges, key_paths};
-use crate::presentation::history::accumulated::{ClientHistory, OlderRecords, Send, SendState, Sender, acks};
+use crate::presentation::history::accumulated::{ClientHistory, ClientRef, OlderRecords, SendState, TrackedSend, acks};
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::state;
 use crate::presentation::history::status::Status;
@@ -17,16 +21,16 @@ use crate::simulator::script::ClientKind;
 /// Builds the parts of a card that simulated clients, real clients and console tools have in common.
 pub(super) struct Card<'a, 'b> {
     pub observer: &'a Observer<'b>,
-    /// The client that the card shows. Despite the name, it may be a consumer.
-    pub sender: Sender,
+
+    pub client_ref: ClientRef,
     pub history: &'a ClientHistory,
     pub is_drawn: TopicFilter<'a>,
     pub options: &'a SceneOptions,
 }
 
 impl Card<'_, '_> {
-    /// The limits of one list. A long live run has only counts of each topic's older records, and `older_count` selects
-    /// the count that belongs to this list.
+    /// How many chips one list may have, and how many older records come before its first. A long live run has only
+    /// counts of each topic's older records, and `older_count` selects the count that belongs to this list.
     fn limits(&self, older_count: fn(&OlderRecords) -> usize) -> ListLimits {
         let older_by_topic = self.history.records.older.iter();
         let drawn = older_by_topic.filter(|(topic, _)| (self.is_drawn)(topic));
@@ -39,10 +43,11 @@ impl Card<'_, '_> {
 
     /// A card with the lists and counts from the client's history. The caller fills in the other fields.
     pub(crate) fn records(&self, name: &str, kind: ClientKind) -> ClientView {
-        let Card { observer, sender, history, is_drawn, .. } = *self;
+        let Card { observer, client_ref, history, is_drawn, .. } = *self;
         let send_list = |states: &[SendState], older_count| {
-            let is_listed =
-                |send: &Send| send.sender == Some(sender) && states.contains(&send.state) && is_drawn(&send.topic);
+            let is_listed = |send: &TrackedSend| {
+                send.sender == Some(client_ref) && states.contains(&send.state) && is_drawn(&send.topic)
+            };
             record_lists::sends(observer, &is_listed, self.limits(older_count))
         };
         let no_older_records = |_: &OlderRecords| 0;
@@ -72,7 +77,12 @@ impl Card<'_, '_> {
             in_flight: send_list(&[SendState::InFlight], no_older_records),
             acknowledged: send_list(&[SendState::Acknowledged], |older| older.acknowledged),
             failed: send_list(&[SendState::Failed, SendState::Abandoned], |older| older.failed),
-            received: record_lists::received(observer, sender, received.collect(), self.limits(|older| older.received)),
+            received: record_lists::received(
+                observer,
+                client_ref,
+                received.collect(),
+                self.limits(|older| older.received),
+            ),
             received_again: Some(history.records.received_again).filter(|count| *count > 0),
             abandoned: Some(history.records.abandoned).filter(|count| *count > 0),
             has_acks_zero: history.records.has_acks_zero,
@@ -86,7 +96,8 @@ impl Card<'_, '_> {
         }
     }
 
-    /// The list of the records that a client's program has processed. It is `None` for a program without `handle`.
+    /// The list of the records that a client's program has processed. It is `None` for a program that has no `handle`
+    /// statement, and so processes none.
     fn processed(&self, client: usize) -> Option<RecordList> {
         let mut records = self.observer.consumed(client)?;
         // A row that the program has selected from its database is in no topic, and is always listed.
@@ -111,15 +122,15 @@ pub(super) fn client(
     // A client that was just added has no history yet.
     let empty_history = ClientHistory::default();
     let history = observer.history.clients.get(index).unwrap_or(&empty_history);
-    let card = Card { observer, sender: Sender::Client(index), history, is_drawn, options };
+    let card = Card { observer, client_ref: ClientRef::Declared(index), history, is_drawn, options };
 
     let config = observer.config(index);
     let acks = (client.kind == ClientKind::Producer).then(|| acks(&config));
     let status = observer.client_status(index);
     let is_running = status == Status::Running;
 
-    // The producer id and epoch accompany sequence numbers. With epochs alone, only a transactional producer shows
-    // them, and not in a live run.
+    // Two details show the producer id and epoch. `Detail::SequenceNumbers` shows them for every producer.
+    // `Detail::Epochs` shows them only for a transactional producer, and not in a live run.
     let shows_epoch =
         presentation.shows(Detail::Epochs) && config.contains_key("transactional.id") && !observer.snapshot.is_live();
     let producer_id_and_epoch = if presentation.shows(Detail::SequenceNumbers) || shows_epoch {
@@ -140,7 +151,7 @@ pub(super) fn client(
         lab.programs().line_of(index)
     };
 
-    let lanes = &observer.snapshot.story.lanes;
+    let lanes = &observer.snapshot.diagram.lanes;
     let expects_no_response = acks == Some("0");
     let network = match lanes.iter().position(|lane| lane.client == Some(index)) {
         Some(lane) if is_running => network(observer, lane, expects_no_response),
@@ -178,8 +189,11 @@ pub(super) fn client(
 /// The line, from 0, at which a client's Java program last ended.
 fn last_java_line(observer: &Observer<'_>, client: usize) -> Option<u32> {
     let snapshot = &observer.snapshot;
+    // A restarted program has ended several times, and 0 selects the newest end.
     let later_ends = 0;
-    let line_from_one = snapshot.story.line_before_end(client, snapshot.ordinal, later_ends)?;
+    let line_from_one = snapshot
+        .diagram
+        .line_before_end(client, snapshot.ordinal, later_ends)?;
     Some(line_from_one - 1)
 }
 
@@ -189,11 +203,12 @@ pub(super) fn acks_text(acks: i16) -> String {
 
 /// Whether the last call of a client's program has not returned yet.
 pub(super) fn is_blocked(observer: &Observer<'_>, client: usize) -> bool {
-    let Some(calls) = observer.snapshot.story.calls.get(&client) else { return false };
+    let Some(calls) = observer.snapshot.diagram.calls.get(&client) else { return false };
 
-    // Each call has the events in which it began and returned. The list can reach beyond the scene's position.
+    // The list also has the calls after the scene's event. `ordinal` is the number of events so far.
     let has_happened = |event: u64| event < observer.snapshot.ordinal;
-    let calls_so_far = &calls[..calls.partition_point(|(began, _)| has_happened(*began))];
-    let Some((_, returned)) = calls_so_far.last() else { return false };
-    !returned.is_some_and(has_happened)
+    let calls_so_far = &calls[..calls.partition_point(|call| has_happened(call.began_in))];
+    calls_so_far
+        .last()
+        .is_some_and(|call| !call.returned_in.is_some_and(has_happened))
 }

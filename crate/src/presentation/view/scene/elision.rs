@@ -25,7 +25,7 @@ pub(super) struct Interest {
     pub opened: Option<i64>,
     /// The *runs*, each of which is a range of consecutive positions with the same mark.
     pub runs: Vec<(Range<i64>, RecordMark)>,
-    /// A column should start at each of these.
+    /// The positions at which a column should start, such as the high watermark. The most important is first.
     pub boundaries: Vec<i64>,
     /// The first position that may get a cell. The earlier ones form a gap, unless there is only one of them.
     pub first_cell: i64,

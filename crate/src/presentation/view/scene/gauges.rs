@@ -1,15 +1,18 @@
 //! Gauges, which show how near a client is to the limits that decide what it does next. For example, the gauge of an
 //! open batch has two *levels*: its bytes against `batch.size`, and its age against `linger.ms`.
+//!
+//! A lesson selects its gauges by listing their [`Detail`]s. They are drawn on the client's *card*, which is its box in
+//! the cluster view.
 
 use serde::Serialize;
 
 use super::clients::is_blocked;
 use crate::kafka::client::Timer;
-use crate::presentation::history::accumulated::{Send, Sender};
+use crate::presentation::history::accumulated::{ClientRef, TrackedSend};
+use crate::presentation::history::diagram::{FrameKind, FrameRow, since};
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::state::{node_of, servers};
 use crate::presentation::history::status::Status;
-use crate::presentation::history::story::{FrameKind, FrameRow, since};
 use crate::protocol::config::topic_key;
 use crate::protocol::node::{Instant, TopicPartition};
 use crate::protocol::record::Compression;
@@ -24,10 +27,12 @@ use crate::simulator::sim::ProcessId;
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub(crate) struct Gauge {
     kind: GaugeKind,
-    /// The sticky partition.
+    /// The partition that a `StickyPartition` gauge is about.
     #[serde(skip_serializing_if = "Option::is_none")]
     partition: Option<TopicPartition>,
+    /// The levels that compare a size with its limit.
     pub bytes: Vec<Level>,
+    /// The level that compares a time with its limit.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub ms: Option<Level>,
 }
@@ -36,19 +41,27 @@ pub(crate) struct Gauge {
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum GaugeKind {
+    /// The producer's batch is still collecting records.
     OpenBatch,
+    /// The producer's batch has been sent.
     SentBatch,
+    /// The bytes that have gone to the partition for keyless records, since the producer chose it.
     StickyPartition,
     /// The size of the last record that was sent.
     RecordSize,
+    /// The broker has not responded to the consumer's last Fetch yet.
     HeldFetch,
+    /// The broker has responded to that Fetch.
     CompletedFetch,
-    /// There are records to read, but the consumer is not in `poll()`.
+    /// The broker has responded, and has more records to read, but the consumer is not in `poll()`.
     UnpolledFetch,
     /// `poll()` commits once the interval has passed.
     AutoCommit,
+    /// An automatic commit in `poll()` has covered the last received record.
     CommittedByPoll,
+    /// The last received record is committed, and the consumer is closing or closed.
     CommittedByClose,
+    /// Automatic commits are off.
     ManualCommit,
 }
 
@@ -70,7 +83,7 @@ pub(super) fn level(setting: &'static str, value: i64, limit: impl Into<i64>) ->
 pub(super) fn of(observer: &Observer<'_>, client: usize, presentation: &Presentation) -> Vec<Gauge> {
     let shown = presentation.details.0.iter().filter_map(|detail| match detail {
         Detail::Partitioner | Detail::Batching | Detail::SizeLimits => {
-            of_producer(observer, Sender::Client(client), *detail)
+            of_producer(observer, ClientRef::Declared(client), *detail)
         }
         Detail::AutoCommit => commit(observer, client),
         Detail::FetchWait => fetch(observer, client),
@@ -89,7 +102,7 @@ pub(super) fn elapsed(setting: &'static str, Timer { due_ms, interval_ms }: Time
 
 /// Who commits the consumer's offsets, and when.
 fn commit(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
-    let consumer = observer.running(Sender::Client(client))?.consumer_state()?;
+    let consumer = observer.running(ClientRef::Declared(client))?.consumer_state()?;
     let history = observer.history.clients.get(client)?;
     let now = observer.snapshot.lab.world().now();
 
@@ -119,7 +132,7 @@ fn commit(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
 
 /// A producer's gauge of the sticky partition, of batching or of size limits, as `detail` selects. It is about the
 /// producer's last send.
-pub(super) fn of_producer(observer: &Observer<'_>, sender: Sender, detail: Detail) -> Option<Gauge> {
+pub(super) fn of_producer(observer: &Observer<'_>, sender: ClientRef, detail: Detail) -> Option<Gauge> {
     let lab = observer.snapshot.lab;
     let send = observer
         .history
@@ -130,7 +143,7 @@ pub(super) fn of_producer(observer: &Observer<'_>, sender: Sender, detail: Detai
 
     // Unlike `running`, `running_client` also finds a producer that has closed, whose last batch a lesson still shows.
     let client =
-        if let Sender::Client(client) = sender { lab.running_client(client) } else { observer.running(sender) };
+        if let ClientRef::Declared(client) = sender { lab.running_client(client) } else { observer.running(sender) };
     let producer = client?.producer_state(&send.topic, lab.world().now())?;
     let config = producer.config;
     let of_batch_size = |bytes: u64| vec![level("batch.size", bytes.cast_signed(), config.batch_size)];
@@ -161,7 +174,7 @@ pub(super) fn of_producer(observer: &Observer<'_>, sender: Sender, detail: Detai
 }
 
 /// The level of a record's size against its topic's limit, once the record has reached a batch.
-fn topic_size_level(observer: &Observer<'_>, send: &Send) -> Option<Level> {
+fn topic_size_level(observer: &Observer<'_>, send: &TrackedSend) -> Option<Level> {
     let topic = &send.partition.as_ref()?.topic;
     let mut servers = servers(observer.snapshot.lab);
     let configs = servers.find_map(|(_, server)| Some(server.metadata()?.topic_configs(topic, server.config())))?;
@@ -176,21 +189,21 @@ struct FetchExchange<'a> {
 
 /// Finds the consumer's last Fetch that has reached a broker.
 fn last_fetch<'a>(observer: &Observer<'a>, client: usize) -> Option<FetchExchange<'a>> {
-    let story = observer.snapshot.story;
+    let diagram = observer.snapshot.diagram;
     // A frame names its two ends by their lanes, which are the columns of the sequence view.
-    let lane = story.lanes.iter().position(|lane| lane.client == Some(client))?;
+    let lane = diagram.lanes.iter().position(|lane| lane.client == Some(client))?;
 
-    // The frames can reach beyond the scene's position.
+    // The diagram also has the frames after the scene's event. `ordinal` is the number of events so far.
     let has_happened = |event: u64| event < observer.snapshot.ordinal;
     let newest_first = || {
-        let frames = story.frames.iter().rev();
-        frames.filter(|frame| has_happened(frame.event) && ApiKey(frame.api_key) == ApiKey::FETCH)
+        let frames = diagram.frames.iter().rev();
+        frames.filter(|frame| has_happened(frame.sent_in) && ApiKey(frame.api_key) == ApiKey::FETCH)
     };
 
     let request = newest_first().find(|frame| {
         frame.kind == FrameKind::Request && frame.from == lane && frame.delivered_in().is_some_and(has_happened)
     })?;
-    let mut after_request = newest_first().take_while(|frame| frame.event > request.event);
+    let mut after_request = newest_first().take_while(|frame| frame.sent_in > request.sent_in);
     let response = after_request.find(|frame| {
         frame.kind == FrameKind::Response
             && frame.conn == request.conn
@@ -205,7 +218,7 @@ pub(super) fn fetch(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
     let snapshot = observer.snapshot;
     let lab = snapshot.lab;
     let FetchExchange { request, response } = last_fetch(observer, client)?;
-    let broker = snapshot.story.lanes.get(request.to)?.process;
+    let broker = snapshot.diagram.lanes.get(request.to)?.process;
     let unread = unread_bytes(observer, client, broker);
 
     let kind;
@@ -215,7 +228,7 @@ pub(super) fn fetch(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
         let is_unpolled = unread > 0 && !is_blocked(observer, client);
         kind = if is_unpolled { GaugeKind::UnpolledFetch } else { GaugeKind::CompletedFetch };
         bytes = fetched_bytes(observer, response)?;
-        waited_until_us = response.sent;
+        waited_until_us = response.sent_us;
     } else if observer.client_status(client) == Status::Running {
         kind = GaugeKind::HeldFetch;
         bytes = unread;
@@ -224,7 +237,7 @@ pub(super) fn fetch(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
         return None;
     }
 
-    let arrived_us = request.end;
+    let arrived_us = request.end_us;
     let waited_ms = (waited_until_us - arrived_us) / 1000;
     let payload = without_prefix(&snapshot.frame_bytes(request)?);
     let body: FetchRequest = RequestFrame::new(payload).ok()?.read()?;

@@ -1,9 +1,10 @@
-//! The rule by which a producer selects the partition of each key that it has sent.
+//! Shows on a producer's card how each of its keys selects a partition. A *key path* is a key, the rule that applies to
+//! it, and the resulting partition. A *script* is a client's program in the experiment file's own language.
 
 use serde::Serialize;
 
 use crate::kafka::client::{key_hash, partition_for_key};
-use crate::presentation::history::accumulated::{KEPT_BYTES_MAX, Send, Sender};
+use crate::presentation::history::accumulated::{ClientRef, KEPT_BYTES_MAX, TrackedSend};
 use crate::presentation::history::observer::Observer;
 use crate::protocol::node::TopicPartition;
 use crate::protocol::record::payload::display_text;
@@ -24,7 +25,7 @@ pub(crate) struct KeyPath {
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(tag = "kind", rename_all = "kebab-case")]
 pub(crate) enum KeyRule {
-    /// `count` is the number of partitions that the producer knows now.
+    /// Kafka's default: the key's hash modulo `count`, which is the number of partitions that the producer knows now.
     Hash {
         hash: i32,
         count: i32,
@@ -42,9 +43,9 @@ pub(crate) enum KeyRule {
 
 /// The path of each of a producer's first keys, taken from that key's latest send.
 pub(super) fn of(observer: &Observer<'_>, client: usize) -> Vec<KeyPath> {
-    let mut latest: Vec<&Send> = Vec::new();
+    let mut latest: Vec<&TrackedSend> = Vec::new();
     for send in observer.history.sends.recent() {
-        if send.sender != Some(Sender::Client(client)) || send.key.is_none() || send.partition.is_none() {
+        if send.sender != Some(ClientRef::Declared(client)) || send.key.is_none() || send.partition.is_none() {
             continue;
         }
         let index = latest
@@ -63,7 +64,7 @@ pub(super) fn of(observer: &Observer<'_>, client: usize) -> Vec<KeyPath> {
         .collect()
 }
 
-fn path(observer: &Observer<'_>, client: usize, send: &Send) -> Option<KeyPath> {
+fn path(observer: &Observer<'_>, client: usize, send: &TrackedSend) -> Option<KeyPath> {
     let lab = observer.snapshot.lab;
     // The history keeps only the start of a very long key, whose hash would be wrong, so such a key has no path.
     let key = send.key.as_deref().filter(|key| key.len() < KEPT_BYTES_MAX)?;
@@ -86,6 +87,7 @@ fn path(observer: &Observer<'_>, client: usize, send: &Send) -> Option<KeyPath> 
         None if producer.config.round_robin => KeyRule::RoundRobin,
         None if producer.config.ignore_keys => return None,
         None => {
+            // The path shows where the key goes now. That differs from its last send if partitions have been added.
             let count = producer.partition_count?;
             partition.partition = partition_for_key(key, count);
             KeyRule::Hash { hash: key_hash(key), count }

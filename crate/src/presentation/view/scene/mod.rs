@@ -1,4 +1,5 @@
-//! What the cluster view draws at one position. It is computed from the simulator's state alone, for any experiment.
+//! What the cluster view draws at one point of a run. It is computed from the simulator's state alone, for any
+//! experiment.
 //!
 //! [`Snapshot::scene`] decides what is drawn, and the submodules build the parts. They use these terms:
 //!
@@ -27,7 +28,7 @@ pub(super) use self::partitions::batch_view;
 use self::tools::DrawnTool;
 pub(crate) use self::types::*;
 use super::format::{format_value, with_labels};
-use crate::presentation::history::accumulated::Sender;
+use crate::presentation::history::accumulated::ClientRef;
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::run::Snapshot;
 use crate::presentation::history::state::{self, GroupView, client_of, node_of};
@@ -43,10 +44,10 @@ pub(super) const OUTPUT_LINES_MAX: usize = 200;
 /// How many samples a lag chart has, which is half a minute of them.
 const LAG_POINTS_MAX: usize = 60;
 
-/// A heartbeat that is later than this counts as overdue.
+/// A broker's heartbeat is overdue once its interval and this much more time have passed.
 const HEARTBEAT_DELAY_MAX: Duration = Duration::from_ms(500);
 
-/// How many of a program's ended clients of one kind a live run draws, besides the program's own.
+/// In a live run, an ended client is drawn only if it is among this many newest clients of its kind in its program.
 const ENDED_CLIENTS_MAX: usize = 3;
 
 /// Whether a topic is drawn.
@@ -61,10 +62,12 @@ impl Snapshot<'_> {
             .around
             .and_then(|around| Some((partition_names.get(around.partition)?.clone(), around.offset)));
 
+        // `is_drawn` selects the topics whose partitions are drawn. The options name them, or else the lesson does,
+        // except in a live run. If neither names any, all topics are drawn.
         let topics = if options.topics.is_empty() && !self.is_live() { &presentation.topics } else { &options.topics };
         let is_drawn = |topic: &str| topics.is_empty() || topics.iter().any(|drawn| drawn == topic);
-        // In a live run, the topics are a filter that the reader has set. That filter applies to the records on the
-        // cards only if it also selects clients.
+        // `is_on_cards` selects the topics whose records the cards list. Normally those are the drawn topics. But if
+        // the reader of a live run has filtered only the topics, and not the clients, the cards list all records.
         let cards_list_all_topics = self.is_live() && options.cards.is_none();
         let is_on_cards = |topic: &str| cards_list_all_topics || is_drawn(topic);
 
@@ -73,8 +76,9 @@ impl Snapshot<'_> {
         let tools = tools::drawn(&observer, options);
         let Outcome { counters, totals } = observer.outcome(presentation);
 
+        // A reason is a sentence that says what a client or a log is waiting for.
         let reasons = if self.is_live() {
-            reasons::all(&observer, &self.senders(&clients, &tools, options), &is_drawn)
+            reasons::all(&observer, &self.named_clients(&clients, &tools, options), &is_drawn)
         } else {
             Vec::new()
         };
@@ -124,17 +128,17 @@ impl Snapshot<'_> {
     }
 
     /// The name and the identity of each client and tool that has a card.
-    fn senders<'b>(
+    fn named_clients<'b>(
         &'b self,
         clients: &[usize],
         tools: &'b [DrawnTool<'_>],
         options: &SceneOptions,
-    ) -> Vec<(&'b String, Sender)> {
+    ) -> Vec<(&'b String, ClientRef)> {
         let declared = &self.lab.experiment().clients;
         let clients = clients
             .iter()
-            .map(|client| (&declared[*client].name, Sender::Client(*client)));
-        let tools = tools.iter().map(|drawn| (&drawn.name, drawn.tool.sender()));
+            .map(|client| (&declared[*client].name, ClientRef::Declared(*client)));
+        let tools = tools.iter().map(|drawn| (&drawn.name, drawn.tool.client_ref()));
         clients
             .chain(tools)
             .filter(|(name, _)| options.has_card(name))
@@ -185,16 +189,18 @@ impl Observer<'_> {
         found
     }
 
-    /// Whether a program has replaced this client: the client has ended, and the program has created others of the same
-    /// kind after it. Such a client is not drawn, because a program that creates a client for each record would
-    /// otherwise fill the scene. The program's own client, which is the owner of the others, is always drawn.
+    /// Whether a program has replaced this client: the client has ended, and the program has created enough others of
+    /// the same kind after it. Such a client is not drawn, because a program that creates a client for each record
+    /// would otherwise fill the scene. The program's own client, which is the owner of the others, is always drawn.
     fn is_replaced(&self, client: usize) -> bool {
         let clients = &self.snapshot.lab.experiment().clients;
         let programs = self.snapshot.lab.programs();
         let owner = programs.owner_of(client);
         let is_successor =
             |later: usize| programs.owner_of(later) == owner && clients[later].kind == clients[client].kind;
-        // The clients of a reader's program may have worked side by side, in threads.
+        // In a lesson, one successor replaces a client. A live run has the reader's own programs, whose clients may
+        // have worked side by side in threads, so it keeps the newest `ENDED_CLIENTS_MAX`. The oldest of those has
+        // `ENDED_CLIENTS_MAX - 1` successors.
         let successors_max = if self.snapshot.is_live() { ENDED_CLIENTS_MAX - 1 } else { 0 };
         owner != client
             && matches!(self.client_status(client), Status::Closed | Status::Crashed)
@@ -257,6 +263,7 @@ impl Observer<'_> {
         is_expiring.then_some(ExpiringSession { until_us, timeout_ms: timeout.as_ms() })
     }
 
+    /// The pairs of processes whose network link is cut, each process by its client's name or its node id.
     fn cut_links(&self) -> Vec<(String, String)> {
         let lab = self.snapshot.lab;
         let name = |process| match client_of(lab, process) {
@@ -276,7 +283,7 @@ impl Observer<'_> {
             .collect()
     }
 
-    /// The value of a counter or a bar, without an alarm.
+    /// The value of one of the lesson's counters, or of a bar in its chart. The caller decides on `alarm`.
     fn reading(&self, presentation: &Presentation, label: &Text, expression: &Expr, unit: &str) -> Reading {
         let value = expression.evaluate(self);
         let labeled = value

@@ -13,10 +13,11 @@
 //! This file uses these terms:
 //!
 //! - The *reference log* is the replica that decides which records count as present. It is usually the leader's.
-//! - An [`Entry`] is what is known about one offset of a replica, including its *mark*, such as lost or duplicate.
+//! - A [`LogEntry`] is what is known about one offset of a replica, including its *mark*, such as lost or duplicate.
 //! - A record is *missed* if it was deleted before a consumer that was reading the partition had received it.
 //!
-//! In a long live run, only the end of each log is read from the disk. The offsets before that part get no cells.
+//! In a long live run, as in the playground, only the end of each log is read from the disk. The offsets before that
+//! part get no cells.
 
 use std::ops::Range;
 
@@ -32,7 +33,9 @@ use super::{TopicFilter, shares};
 use crate::basics::ordered::BTreeMap;
 use crate::presentation::history::accumulated::PartitionHistory;
 use crate::presentation::history::observer::Observer;
-use crate::presentation::history::observer::logs::{Decoded, Entry, Metadata, PartitionLog, ReplicaLog, decode};
+use crate::presentation::history::observer::logs::{
+    DecodedRecord, LogEntry, Metadata, PartitionLog, ReplicaLog, decode,
+};
 use crate::presentation::history::run::Snapshot;
 use crate::presentation::history::state::servers;
 use crate::presentation::history::status::RecordMark;
@@ -43,12 +46,12 @@ use crate::protocol::record::{Batch, add_to_sequence};
 use crate::simulator::experiment::{Detail, Presentation};
 
 /// The decoded records of each batch that has a cell, by leader epoch and base offset. Replicas share them.
-type DecodedBatches = BTreeMap<(i32, i64), Vec<Decoded>>;
+type DecodedBatches = BTreeMap<(i32, i64), Vec<DecodedRecord>>;
 
 /// The names of all partitions, in the order of their indices in a scene. The partitions that the sequence view lists
-/// (`story.partitions`) come first, so that they have the same indices in both views.
+/// (`diagram.partitions`) come first, so that they have the same indices in both views.
 pub(super) fn names(snapshot: &Snapshot<'_>) -> Vec<TopicPartition> {
-    let listed = snapshot.story.partitions.iter();
+    let listed = snapshot.diagram.partitions.iter();
     let mut names: Vec<_> = listed
         .map(|partition| TopicPartition { topic: partition.topic.clone(), partition: partition.partition })
         .collect();
@@ -79,7 +82,7 @@ struct Partition<'a> {
     log: &'a PartitionLog,
     history: &'a PartitionHistory,
     /// The entries of each replica, in the order of `log.replicas`.
-    entries: Vec<Vec<Entry>>,
+    entries: Vec<Vec<LogEntry>>,
     /// The offsets that the drawn consumers have missed.
     missed: &'a [Range<i64>],
 }
@@ -99,7 +102,7 @@ impl Partitions<'_, '_> {
         views
     }
 
-    /// The positions of the drawn consumers and tools in each partition.
+    /// The offset that each drawn consumer and console tool reads next, in each partition.
     fn positions(&self) -> BTreeMap<TopicPartition, Vec<PositionView>> {
         let mut positions: BTreeMap<TopicPartition, Vec<PositionView>> = BTreeMap::new();
         for &index in self.clients {
@@ -303,11 +306,12 @@ impl Partition<'_> {
         (has_markers || !transactions.open.is_empty()).then_some(transactions.last_stable_offset)
     }
 
-    /// The row of one replica, whose entries are `entries`. It has a cell or a gap's mark for each column.
+    /// The row of one replica, whose entries are `entries`. It has a cell or a gap's mark for each column. `decoded`
+    /// caches the records of the batches.
     fn row(
         &self,
         replica: &ReplicaLog,
-        entries: &[Entry],
+        entries: &[LogEntry],
         columns: &[Range<i64>],
         decoded: &mut DecodedBatches,
     ) -> ReplicaView {
@@ -381,7 +385,7 @@ fn reassignment(metadata: &Metadata) -> Option<ReassignmentView> {
 }
 
 /// The cell that shows a replica's entry. The cell of an offset that compaction has removed has only its mark.
-fn cell(name: &TopicPartition, entry: &Entry, log: &ReplicaLog, decoded: &mut DecodedBatches) -> Option<RecordView> {
+fn cell(name: &TopicPartition, entry: &LogEntry, log: &ReplicaLog, decoded: &mut DecodedBatches) -> Option<RecordView> {
     let empty = RecordView {
         partition: Some(name.clone()),
         offset: Some(entry.offset),
@@ -396,18 +400,18 @@ fn cell(name: &TopicPartition, entry: &Entry, log: &ReplicaLog, decoded: &mut De
     let records = decoded
         .entry((entry.leader_epoch, batch.base_offset()))
         .or_insert_with(|| decode(batch));
-    let record = records.iter().find(|(offset, ..)| *offset == entry.offset);
+    let record = records.iter().find(|record| record.offset == entry.offset);
     Some(RecordView {
         record: entry.send,
-        key: record.and_then(|(_, key, _)| key.as_deref()).map(display_text),
-        value: record.and_then(|(.., value)| value.as_deref()).map(value_text),
+        key: record.and_then(|record| record.key.as_deref()).map(display_text),
+        value: record.and_then(|record| record.value.as_deref()).map(value_text),
         batch: Some(batch_view(batch, entry)),
         ..empty
     })
 }
 
 /// Describes a batch for one of its records, whose entry is `entry`.
-pub(in crate::presentation::view) fn batch_view(batch: &Batch<Bytes>, entry: &Entry) -> BatchView {
+pub(in crate::presentation::view) fn batch_view(batch: &Batch<Bytes>, entry: &LogEntry) -> BatchView {
     BatchView {
         base_offset: batch.base_offset(),
         count: batch.record_count(),

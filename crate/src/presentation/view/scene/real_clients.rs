@@ -1,4 +1,5 @@
-//! The cards of real clients. A real client's state is not visible, so a card has only what its frames show.
+//! The cards of *real* clients, which are Kafka clients outside the simulator. A *card* is the box that shows a client.
+//! A real client's state is not visible, so its card has only what its frames show.
 //!
 //! All clients with one `client.id` share a *lane*, which is a column of the sequence view. Each gets its own card.
 
@@ -7,10 +8,10 @@ use super::clients::{Card, acks_text};
 use super::network::network;
 use super::types::{ClientView, CommittedView, RealClientView, SceneOptions};
 use crate::lab::gateway::real_client::RealClient;
-use crate::presentation::history::accumulated::{ClientHistory, Sender};
+use crate::presentation::history::accumulated::{ClientHistory, ClientRef};
+use crate::presentation::history::diagram::Lane;
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::status::Status;
-use crate::presentation::history::story::Lane;
 use crate::simulator::script::ClientKind;
 
 /// How many disconnected clients get a card. They are the newest ones.
@@ -26,7 +27,8 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
     let mut disconnected = 0;
 
     // The loop goes from the newest client to the oldest, so that `DISCONNECTED_MAX` leaves out the oldest ones.
-    for (lane, &Lane { process, .. }) in observer.snapshot.story.lanes.iter().enumerate().rev() {
+    for (lane, &Lane { process, .. }) in observer.snapshot.diagram.lanes.iter().enumerate().rev() {
+        // Only a lane of real clients has a frame observer, which infers the clients from their traffic.
         let Some(frames) = lab.frame_observer(process) else { continue };
         // A `client.id` whose frames show no producer or consumer is drawn as an admin client.
         let admin = [RealClient::new(frames.client_id().to_owned(), ClientKind::Admin)];
@@ -46,8 +48,8 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
                 }
             }
 
-            let sender = Sender::Real(process, index);
-            let history = observer.history.undeclared.get(&sender).unwrap_or(&empty);
+            let client_ref = ClientRef::Real(process, index);
+            let history = observer.history.undeclared.get(&client_ref).unwrap_or(&empty);
             // The network state is that of a whole lane, so it is shown only for a client that has the lane to itself.
             let has_own_lane = is_connected && clients.len() == 1;
 
@@ -68,7 +70,7 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
                     committed: committed_views(client),
                     retries: history.retries,
                 }),
-                ..Card { observer, sender, history, is_drawn, options }.records(&client.name, client.kind)
+                ..Card { observer, client_ref, history, is_drawn, options }.records(&client.name, client.kind)
             });
         }
     }

@@ -1,7 +1,9 @@
-//! Explains what each client and log of a live run waits for, so that the reader can tell why nothing happens.
+//! Explains what each client and log waits for, so that the reader can tell why nothing happens. Only a *live* run,
+//! such as the playground's, shows these reasons.
 //!
-//! A [`Reason`] is one sentence on a client's card or on a topic. It can have *levels*, each of which compares a value
-//! with the setting that ends the wait, such as a batch's age with `linger.ms`. The first reason that applies is shown.
+//! A [`Reason`] is one sentence on a topic, or on a client's *card*, which is its box in the cluster view. It can have
+//! *levels*, each of which compares a value with the setting that ends the wait, such as a batch's age with
+//! `linger.ms`. The first reason that applies is shown.
 
 use serde::Serialize;
 
@@ -11,7 +13,7 @@ use crate::basics::message::{Message, message};
 use crate::kafka::broker::replica::CleanupWait;
 use crate::kafka::client::{ConsumerState, Stall, Timer, topics};
 use crate::kafka::tools::Tool;
-use crate::presentation::history::accumulated::{Send, Sender};
+use crate::presentation::history::accumulated::{ClientRef, TrackedSend};
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::state::{latest_leader, servers};
 use crate::presentation::history::status::Status;
@@ -40,12 +42,12 @@ pub(crate) struct Reason {
 
 /// These constructors leave the subject empty. [`all`] fills it in.
 impl Reason {
-    /// A reason with at most the level of a time.
+    /// A reason without levels of bytes. `ms` is its level of time, if it has one.
     fn timed(why: Message, ms: Option<Level>) -> Reason {
         Reason { subject: String::new(), is_topic: false, why, bytes: Vec::new(), ms }
     }
 
-    /// A reason with the levels of a gauge.
+    /// A reason that takes its levels from a gauge (see `gauges`). Without a gauge, it has none.
     fn gauged(why: Message, gauge: Option<Gauge>) -> Reason {
         match gauge {
             Some(gauge) => Reason { bytes: gauge.bytes, ..Reason::timed(why, gauge.ms) },
@@ -55,13 +57,16 @@ impl Reason {
 }
 
 /// The reasons of a scene, with at most one for each card and each topic.
-pub(super) fn all(observer: &Observer<'_>, cards: &[(&String, Sender)], is_drawn: TopicFilter<'_>) -> Vec<Reason> {
+pub(super) fn all(observer: &Observer<'_>, cards: &[(&String, ClientRef)], is_drawn: TopicFilter<'_>) -> Vec<Reason> {
     let finder = Finder { observer, is_drawn, now: observer.snapshot.lab.world().now() };
     let mut reasons = Vec::new();
-    for (name, sender) in cards {
-        let reason = match observer.why_before_end(*sender) {
+    for (name, client_ref) in cards {
+        // A client that has ended keeps the reason that it had last.
+        let reason = match observer.why_before_end(*client_ref) {
             Some(why) => Some(Reason::timed(why, None)),
-            None => finder.of_consumer(*sender).or_else(|| finder.of_producer(*sender)),
+            None => finder
+                .of_consumer(*client_ref)
+                .or_else(|| finder.of_producer(*client_ref)),
         };
         reasons.extend(reason.map(|reason| Reason { subject: name.to_string(), ..reason }));
     }
@@ -107,10 +112,10 @@ impl Finder<'_, '_> {
     }
 
     /// The reason why a consumer gets no records.
-    fn of_consumer(&self, sender: Sender) -> Option<Reason> {
+    fn of_consumer(&self, client_ref: ClientRef) -> Option<Reason> {
         let observer = self.observer;
         // A share consumer has no `consumer_state`, and only the reasons of `idle` apply to it.
-        let Some(consumer) = observer.running(sender)?.consumer_state() else { return self.idle(sender) };
+        let Some(consumer) = observer.running(client_ref)?.consumer_state() else { return self.idle(client_ref) };
         if consumer.is_leaving {
             return None;
         }
@@ -118,13 +123,13 @@ impl Finder<'_, '_> {
             return self.until_refresh(message!("idle-undiscovered", topic), consumer.metadata_refresh);
         }
         self.unassigned(&consumer)
-            .or_else(|| self.idle(sender))
-            .or_else(|| self.held_fetch(sender, &consumer))
+            .or_else(|| self.idle(client_ref))
+            .or_else(|| self.held_fetch(client_ref, &consumer))
     }
 
     /// The reason why a consumer has nothing to read, such as that it has no partition.
-    fn idle(&self, sender: Sender) -> Option<Reason> {
-        let idle = self.observer.why_idle(sender)?;
+    fn idle(&self, client_ref: ClientRef) -> Option<Reason> {
+        let idle = self.observer.why_idle(client_ref)?;
         Some(Reason::timed(idle.why, None))
     }
 
@@ -159,36 +164,37 @@ impl Finder<'_, '_> {
     }
 
     /// The reason of a consumer that has records to read, while `fetch.min.bytes` holds its fetch back.
-    fn held_fetch(&self, sender: Sender, consumer: &ConsumerState) -> Option<Reason> {
+    fn held_fetch(&self, client_ref: ClientRef, consumer: &ConsumerState) -> Option<Reason> {
         let is_behind = |(partition, position): &(TopicPartition, Option<i64>)| {
             let log = self.observer.logs().partitions.get(partition);
             let has_unread = log
                 .zip(*position)
                 .is_some_and(|(log, position)| position < log.reference().high_watermark);
-            has_unread && self.observer.why_unavailable(sender, partition).is_none()
+            has_unread && self.observer.why_unavailable(client_ref, partition).is_none()
         };
         let is_held = consumer.fetch_min_bytes > 1 && consumer.is_fetching && consumer.positions.iter().any(is_behind);
         if !is_held {
             return None;
         }
 
-        let gauge = if let Sender::Client(client) = sender { gauges::fetch(self.observer, client) } else { None };
+        let gauge =
+            if let ClientRef::Declared(client) = client_ref { gauges::fetch(self.observer, client) } else { None };
         Some(Reason::gauged(message!("reason-fetch-wait"), gauge))
     }
 
     /// The reason of a producer: its sends are stalled, or it does not know of new partitions yet, or the sticky
     /// partitioner keeps choosing one partition.
-    fn of_producer(&self, sender: Sender) -> Option<Reason> {
+    fn of_producer(&self, client_ref: ClientRef) -> Option<Reason> {
         let observer = self.observer;
-        let client = observer.running(sender);
-        if let Some(why) = observer.why_stalled(sender, self.now) {
+        let client = observer.running(client_ref);
+        if let Some(why) = observer.why_stalled(client_ref, self.now) {
             let lingers = matches!(client?.stall(self.now), Some(Stall::Linger { .. }));
-            let gauge = if lingers { gauges::of_producer(observer, sender, Detail::Batching) } else { None };
+            let gauge = if lingers { gauges::of_producer(observer, client_ref, Detail::Batching) } else { None };
             return Some(Reason::gauged(why, gauge));
         }
 
         let newest_first = observer.history.sends.recent().iter().rev();
-        let own_sends = newest_first.filter(|send| send.sender == Some(sender));
+        let own_sends = newest_first.filter(|send| send.sender == Some(client_ref));
         let newest_sends = Vec::from_iter(own_sends.take(STICKY_RECORDS_MIN));
         // The remaining reasons are about the partition of the producer's last send.
         let partition = newest_sends.first()?.partition.as_ref()?;
@@ -211,7 +217,7 @@ impl Finder<'_, '_> {
         let has_choice = partition_count > 1;
         let lacks_sticky_partition = producer.is_some_and(|producer| producer.sticky.is_none());
         // The real kcat changes its partition by time, and so the explanation would be false.
-        let is_kcat = observer.running_tool(sender).is_some_and(Tool::is_kcat);
+        let is_kcat = observer.running_tool(client_ref).is_some_and(Tool::is_kcat);
         if !has_choice || lacks_sticky_partition || is_kcat {
             return None;
         }
@@ -225,7 +231,7 @@ impl Finder<'_, '_> {
         }
 
         let why = message!("reason-sticky", partition = topics::display(partition));
-        Some(Reason::gauged(why, gauges::of_producer(observer, sender, Detail::Partitioner)))
+        Some(Reason::gauged(why, gauges::of_producer(observer, client_ref, Detail::Partitioner)))
     }
 
     /// The reason why retention or compaction has not yet removed records from a partition's log.
@@ -248,6 +254,7 @@ impl Finder<'_, '_> {
                 Reason::timed(message!("reason-retention-age"), Some(level("retention.ms", age_ms, retention_ms)))
             }
             CleanupWait::Size { bytes, excess_bytes } => Reason {
+                // The log's size without its excess is the value of `retention.bytes`.
                 bytes: vec![level("retention.bytes", bytes.cast_signed(), (bytes - excess_bytes).cast_signed())],
                 ..Reason::timed(message!("reason-retention-size"), None)
             },
@@ -258,6 +265,6 @@ impl Finder<'_, '_> {
 
 /// Whether the sticky partitioner has chosen `partition` for this send. It chooses for the sends that have neither a
 /// key nor an explicit partition.
-fn is_sticky_send(send: &Send, partition: &TopicPartition) -> bool {
+fn is_sticky_send(send: &TrackedSend, partition: &TopicPartition) -> bool {
     send.key.is_none() && !send.has_partition && send.partition.as_ref() == Some(partition)
 }

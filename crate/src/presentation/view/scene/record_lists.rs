@@ -12,7 +12,7 @@ use std::ops::Range;
 use super::elision::{Interest, elide, narrower, shared_mark};
 use super::types::{ListItem, RecordList, RecordView, ThreadView};
 use crate::basics::sorting::SharedSort;
-use crate::presentation::history::accumulated::{Processed, Received, Send, SendState, Sender};
+use crate::presentation::history::accumulated::{ClientRef, Processed, Received, SendState, TrackedSend};
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::observer::consumption::Consumed;
 use crate::presentation::history::observer::logs::Presence;
@@ -69,9 +69,13 @@ fn shorten<T>(
 
 /// The list of the sends that pass `is_listed`. The caller selects sends of one producer, in one stage of their
 /// delivery, such as those in flight.
-pub(super) fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, limits: ListLimits) -> RecordList {
+pub(super) fn sends(
+    observer: &Observer<'_>,
+    is_listed: &dyn Fn(&TrackedSend) -> bool,
+    limits: ListLimits,
+) -> RecordList {
     let recent = observer.history.sends.recent().iter();
-    // A real client's record can have several sends, of which only one represents it.
+    // Each retry by a real client, which is one outside the simulator, is seen as a send. Only one of them is listed.
     let listed = recent.filter(|send| !send.is_extra_attempt && is_listed(send));
     let mut marked: Vec<_> = listed.map(|send| (send, send_mark(observer, send))).collect();
 
@@ -95,15 +99,15 @@ pub(super) fn sends(observer: &Observer<'_>, is_listed: &dyn Fn(&Send) -> bool, 
 }
 
 /// Whether a send still awaits its callback, in a running producer of the experiment that has no producer id.
-fn is_pending_without_idempotence(observer: &Observer<'_>, send: &Send) -> bool {
-    let Some(Sender::Client(client)) = send.sender else { return false };
+fn is_pending_without_idempotence(observer: &Observer<'_>, send: &TrackedSend) -> bool {
+    let Some(ClientRef::Declared(client)) = send.sender else { return false };
     let is_pending = matches!(send.state, SendState::Buffered | SendState::InFlight);
     let producer = observer.snapshot.lab.running_client(client);
     is_pending && producer.is_some_and(|producer| producer.producer_id_and_epoch().is_none())
 }
 
 /// The mark of a send whose record is lost, is in the log although the send has failed, or is aborted.
-fn send_mark(observer: &Observer<'_>, send: &Send) -> Option<RecordMark> {
+fn send_mark(observer: &Observer<'_>, send: &TrackedSend) -> Option<RecordMark> {
     let logs = observer.logs();
     match logs.presence(send.id)? {
         Presence::Lost => Some(RecordMark::Lost),
@@ -123,14 +127,14 @@ fn send_mark(observer: &Observer<'_>, send: &Send) -> Option<RecordMark> {
 /// The list of the records that `consumer` has received.
 pub(super) fn received(
     observer: &Observer<'_>,
-    consumer: Sender,
+    consumer: ClientRef,
     records: Vec<&Received>,
     limits: ListLimits,
 ) -> RecordList {
     let mark = |record: &Received| {
         if !record.is_repeated {
             mark_in_log(observer, &record.partition, record.leader_epoch, record.offset)
-        } else if matches!(consumer, Sender::Real(..)) {
+        } else if matches!(consumer, ClientRef::Real(..)) {
             // Only the fetches of a real client are known, and not what its application gets.
             Some(RecordMark::FetchedAgain)
         } else {
@@ -141,7 +145,9 @@ pub(super) fn received(
     shorten(&marked, limits, |record| received_view(observer, record))
 }
 
-/// The mark that a received record has in the log now, or `Lost` if it has disappeared since it was read.
+/// The mark that a received record has in the log now, or `Lost` if it has disappeared since it was read. Two marks are
+/// left out, because they do not concern a consumer that has the record: `Written`, for a send that was reported as
+/// failed, and `Compacted`.
 fn mark_in_log(
     observer: &Observer<'_>,
     partition: &TopicPartition,

@@ -1,26 +1,25 @@
-//! The share groups of a scene: the state of each record.
+//! The share groups (KIP-932) of a scene: the delivery state of each record in a partition.
 
 use serde::Serialize;
 
 use crate::lab::simulation::Lab;
+use crate::presentation::history::diagram::{real_member, since};
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::state::servers;
-use crate::presentation::history::story::{real_member, since};
 use crate::protocol::node::{RecordState, TopicPartition};
 
 /// A share group's progress in one partition.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ShareView {
     pub group: String,
     pub start_offset: i64,
     /// The group's limit of deliveries, which is unknown while all nodes are down.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) delivery_count_limit: Option<i16>,
-    /// The ranges are ascending, and independent of the columns. They omit the offsets before the group's first start
-    /// offset, and in a long run also the oldest finished ones.
+    /// The ranges are ascending, and independent of the columns in which the log is drawn. They omit the offsets before
+    /// the group's first start offset, and in a long run also the oldest finished ones.
     pub ranges: Vec<ShareRange>,
 }
 
@@ -28,7 +27,6 @@ pub struct ShareView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ShareRange {
     pub from: i64,
     /// The offset after the last record.
@@ -42,9 +40,8 @@ pub struct ShareRange {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct LockView {
-    /// The name of a card, or else the member id.
+    /// The name under which the page shows the member that holds the lock, or else its member id.
     pub holder: String,
     pub until_us: i64,
 }
@@ -86,7 +83,7 @@ fn card_name<'a>(observer: &Observer<'a>, member_id: &str) -> Option<&'a String>
     }
 
     let process = observer.history.shares.process_of(member_id)?;
-    let lanes = &observer.snapshot.story.lanes;
+    let lanes = &observer.snapshot.diagram.lanes;
     Some(&lanes.iter().find(|lane| lane.process == process)?.name)
 }
 

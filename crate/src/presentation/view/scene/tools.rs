@@ -1,4 +1,5 @@
-//! The cards of console producers and consumers.
+//! The cards of *tools*, which are the producers and consumers that run in a terminal, such as
+//! `kafka-console-consumer`. A *card* is the box that shows a client in the cluster view.
 
 use super::TopicFilter;
 use super::clients::{Card, acks_text};
@@ -7,24 +8,25 @@ use super::types::{ClientView, SceneOptions};
 use crate::kafka::client::Client;
 use crate::kafka::client::ConsumerState;
 use crate::presentation::history::accumulated::ToolClient;
+use crate::presentation::history::diagram::since;
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::status::Status;
-use crate::presentation::history::story::since;
 
 pub(super) struct DrawnTool<'a> {
     pub name: String,
     pub tool: &'a ToolClient,
     /// The state of the tool's consumer, until the tool has ended.
     pub consumer: Option<ConsumerState>,
+    /// The column of the tool's terminal in the sequence view.
     lane: usize,
 }
 
-/// The tools that are running, or have started since the time in the options.
+/// The tools that are running, and the ended ones that started at or after `options.tools_since_us`.
 pub(super) fn drawn<'a>(observer: &Observer<'a>, options: &SceneOptions) -> Vec<DrawnTool<'a>> {
     let lab = observer.snapshot.lab;
-    let lanes = &observer.snapshot.story.lanes;
+    let lanes = &observer.snapshot.diagram.lanes;
     let draw = |tool: &'a ToolClient| {
-        let client = observer.running(tool.sender());
+        let client = observer.running(tool.client_ref());
         let started_us = since(lab.begun()?, tool.started);
         let is_recent = options.tools_since_us.is_some_and(|us| started_us >= us);
         let lane = lanes.iter().position(|lane| lane.process == tool.terminal)?;
@@ -35,7 +37,8 @@ pub(super) fn drawn<'a>(observer: &Observer<'a>, options: &SceneOptions) -> Vec<
     observer.history.tools.iter().filter_map(draw).collect()
 }
 
-/// The latest consumer has the name of its terminal, which is also the name of its lane in other views.
+/// The name of a tool's card. A terminal's latest consumer has the terminal's name, which is also its name in other
+/// views. `is_replaced` marks the earlier consumers.
 fn card_name(tool: &ToolClient, terminal: &str) -> String {
     if !tool.kind.is_consumer() {
         format!("{terminal}/producer")
@@ -54,8 +57,8 @@ impl DrawnTool<'_> {
         options: &SceneOptions,
     ) -> Option<ClientView> {
         let DrawnTool { name, tool, consumer, lane } = self;
-        let sender = tool.sender();
-        let is_running = observer.running(sender).is_some();
+        let client_ref = tool.client_ref();
+        let is_running = observer.running(client_ref).is_some();
         let member_id = consumer.as_ref().and_then(|consumer| consumer.member_id.as_ref());
         let group = tool.group.as_ref().and_then(|id| observer.group(id));
         let mut members = group.into_iter().flat_map(|group| &group.members);
@@ -74,7 +77,7 @@ impl DrawnTool<'_> {
             read_committed: tool.is_read_committed,
             assignment: member.map_or_else(|| assigned.collect(), |member| member.assignment.clone()),
             network: if is_running { network(observer, *lane, tool.acks == Some(0)) } else { None },
-            ..Card { observer, sender, history: observer.history_of(sender)?, is_drawn, options }
+            ..Card { observer, client_ref, history: observer.history_of(client_ref)?, is_drawn, options }
                 .records(name, tool.kind)
         })
     }

@@ -4,7 +4,7 @@
 //! both.
 
 use super::types::Totals;
-use crate::presentation::history::accumulated::{ClientHistory, OlderRecords, Sender};
+use crate::presentation::history::accumulated::{ClientHistory, ClientRef, OlderRecords};
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::observer::consumption::Consumed;
 use crate::presentation::history::state::GroupView;
@@ -19,10 +19,11 @@ struct Processing {
 }
 
 impl Observer<'_> {
-    /// The totals at this position. The counts of consumption cover only the `declared` clients and the real ones.
+    /// The totals so far. `declared` are indices of the experiment's clients. The counts of consumption cover only
+    /// those clients, and `received` also covers the real ones, which are Kafka clients outside the simulator.
     pub(in crate::presentation::view) fn totals(&self, declared: &[usize]) -> Totals {
         let sends = &self.history.sends;
-        let (acknowledged, failed) = sends.results();
+
         let logs = self.logs().totals(self.snapshot.lab);
 
         let clients = self.declared_and_real_clients(declared);
@@ -37,9 +38,9 @@ impl Observer<'_> {
 
         Totals {
             sent: sends.count(),
-            acknowledged,
+            acknowledged: sends.acknowledged(),
             has_acks_zero: sends.has_acks_zero,
-            failed,
+            failed: sends.failed(),
             in_log: logs.in_log,
             deleted: self.snapshot.lab.is_hosted().then_some(logs.deleted),
             lost: logs.lost,
@@ -60,8 +61,8 @@ impl Observer<'_> {
             .iter()
             .filter_map(|client| self.history.clients.get(*client))
             .collect();
-        for (sender, client) in &self.history.undeclared {
-            if matches!(sender, Sender::Real(..)) {
+        for (client_ref, client) in &self.history.undeclared {
+            if matches!(client_ref, ClientRef::Real(..)) {
                 clients.push(client);
             }
         }

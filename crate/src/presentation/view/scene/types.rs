@@ -1,7 +1,10 @@
 //! The data of a scene. The page's TypeScript types are generated from these.
 //!
 //! A client is drawn as a *card* with lists of records, whose items are *chips*. A log is drawn in *columns*, each of
-//! which is a *cell* with one record or a *gap* that stands for several.
+//! which is a *cell* with one record or a *gap* that stands for several. A record can have a *mark*, such as lost or
+//! duplicate.
+//!
+//! A *live* run has no fixed end, as in the playground. A *real* client is a Kafka client outside the simulator.
 
 use serde::{Deserialize, Serialize};
 
@@ -21,13 +24,12 @@ use crate::simulator::script::ClientKind;
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct SceneOptions {
     /// The most columns of a partition, including gaps.
     pub columns: usize,
     /// The most items of a [`RecordList`].
     pub chips: usize,
-    /// The topics to draw. An empty list means the lesson's.
+    /// The topics to draw. An empty list means the lesson's topics, or all topics in a live run.
     #[serde(default)]
     pub topics: Vec<String>,
     /// A gap that the reader has opened.
@@ -50,21 +52,20 @@ pub struct SceneOptions {
     pub(crate) is_narrowable: bool,
 }
 
+/// The first offset of an opened gap. The records from there on get cells.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Around {
     /// A [`PartitionView::index`].
     pub partition: usize,
     pub offset: i64,
 }
 
-/// Everything that the cluster view draws at one position.
+/// Everything that the cluster view draws at one point of a run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Scene {
     pub nodes: Vec<NodeView>,
     pub partitions: Vec<PartitionView>,
@@ -77,10 +78,12 @@ pub struct Scene {
     /// The transactional ids whose producer has begun its next transaction. `beginTransaction()` sends no request, so
     /// their state is still that of the previous one.
     pub(crate) begun_transactions: Vec<String>,
+    /// The rows of the simulated database that programs can write to.
     pub database: Vec<RowView>,
     /// The most recent lines that programs have printed.
     pub output: Vec<OutputLine>,
     pub counters: Vec<Reading>,
+    /// The bars of the Chart tab.
     pub bars: Vec<Reading>,
     pub totals: Totals,
     /// The quorum's voters. This list and `lag_charts` are empty unless the lesson shows them.
@@ -124,7 +127,6 @@ pub(crate) struct ThreadView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct OutputLine {
     pub us: u64,
     pub text: String,
@@ -134,7 +136,6 @@ pub struct OutputLine {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Outcome {
     pub counters: Vec<Reading>,
     pub totals: Totals,
@@ -144,7 +145,6 @@ pub struct Outcome {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Reading {
     pub label: Text,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -153,14 +153,13 @@ pub struct Reading {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub labeled: Option<Text>,
     pub unit: String,
-    /// Whether it is an alarm counter and above zero.
+    /// Whether to highlight the value as a problem: the lesson flags the counter with `alarm`, and it is above zero.
     pub alarm: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(untagged)]
-#[non_exhaustive]
 pub enum ReadingValue {
     Number(i64),
     Text(String),
@@ -170,7 +169,6 @@ pub enum ReadingValue {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Totals {
     pub sent: usize,
     pub acknowledged: usize,
@@ -179,15 +177,19 @@ pub struct Totals {
     pub failed: usize,
     /// The records in the leaders' logs, including duplicates but not transaction markers.
     pub in_log: usize,
-    /// The records that retention, compaction or DeleteRecords has removed. Only a host's cluster has this count.
+    /// The records that retention, compaction or DeleteRecords has removed. Only a cluster that serves real clients has
+    /// this count.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) deleted: Option<usize>,
+    /// The records that were acknowledged, but are not in the leader's log.
     pub lost: usize,
     pub lost_with_acks_all: usize,
     pub duplicates: usize,
     pub received: usize,
     pub processed: usize,
+    /// The records below a committed offset that were never processed.
     pub skipped: usize,
+    /// How many of the `processed` records had been processed before.
     pub repeated: usize,
     /// The records that were deleted before they were read.
     pub(crate) missed: usize,
@@ -203,19 +205,19 @@ pub struct Totals {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct NodeView {
     pub id: i32,
     pub broker: bool,
     pub controller: bool,
     pub active_controller: bool,
     pub status: Status,
-    /// Whether it is in a controlled shutdown, during which it still runs.
+    /// Whether the node is in a controlled shutdown, during which it still runs.
     pub is_shutting_down: bool,
-    /// How it last went down, once it serves again. A pause does not count.
+    /// How the node last went down, once it serves again. A pause does not count.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub recovered_from: Option<Status>,
-    /// Its session in a live run, while its heartbeats are overdue and it is not fenced yet.
+    /// The broker's session in a live run, while the broker is not running or its heartbeat is overdue, and it is not
+    /// fenced yet.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub expiring_session: Option<ExpiringSession>,
     /// How many of its next Produce responses the reader has chosen to lose.
@@ -227,7 +229,6 @@ pub struct NodeView {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ExpiringSession {
     /// When the controller fences the broker, unless a heartbeat arrives.
     pub until_us: u64,
@@ -238,9 +239,9 @@ pub struct ExpiringSession {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct PartitionView {
-    /// Its index in the story's partitions. A topic outside the experiment's focus gets one beyond them.
+    /// The partition's index, which is the same as in the sequence view. A partition that the sequence view does not
+    /// list gets a higher one.
     pub index: usize,
     pub topic: String,
     pub partition: i32,
@@ -259,19 +260,19 @@ pub struct PartitionView {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_stable_offset: Option<i64>,
     pub replicas: Vec<ReplicaView>,
-    /// The share groups that have fetched from it.
+    /// The share groups that have fetched from the partition.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub shares: Vec<ShareView>,
-    /// The positions of the drawn consumers that read it.
+    /// The positions of the drawn consumers that read the partition.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) positions: Vec<PositionView>,
     /// The last batch that the leader rejected for its sequence number, if the lesson shows sequence numbers.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) rejection: Option<Rejection>,
-    /// A storyboard's layouts with fewer columns. For each smaller number from 4 on, it lists the indices of the
-    /// columns that start a cell or a gap.
+    /// The layouts with fewer columns, which the page uses on a narrow screen without the engine. There is one for each
+    /// smaller number of columns, from 4 up. It lists the indices of the `columns` that then start a cell or a gap.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub narrower: Option<Vec<Vec<usize>>>,
 }
@@ -279,7 +280,6 @@ pub struct PartitionView {
 /// The brokers that join a partition, and those that leave it once the others are in sync.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct ReassignmentView {
     pub adding: Vec<i32>,
     pub removing: Vec<i32>,
@@ -289,7 +289,6 @@ pub struct ReassignmentView {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Column {
     pub from: i64,
     /// The offset after the column's last.
@@ -299,17 +298,16 @@ pub struct Column {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ReplicaView {
     pub node: i32,
     pub log_start: i64,
     pub log_end: i64,
     pub high_watermark: i64,
-    /// Whether it has deleted records from its end as a follower, and appended none since.
+    /// Whether the replica has deleted records from its end as a follower, and appended none since.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) is_truncated: bool,
-    /// Whether it has been replaced as the leader, and its broker has not learned that.
+    /// Whether the replica has been replaced as the leader, and its broker has not learned that.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) is_stale_leader: bool,
@@ -325,9 +323,8 @@ pub struct ReplicaView {
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct RecordView {
-    /// The send id.
+    /// The number of the `send()` call that has produced the record.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub record: Option<usize>,
     /// The key, without size padding and cut to 40 characters.
@@ -350,7 +347,6 @@ pub struct RecordView {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct BatchView {
     pub base_offset: i64,
     pub count: i32,
@@ -367,7 +363,6 @@ pub struct BatchView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct RecordList {
     /// How many records the items stand for.
     pub total: usize,
@@ -380,12 +375,12 @@ pub struct RecordList {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(untagged)]
-#[non_exhaustive]
 pub enum ListItem {
     Record {
         record: Box<RecordView>,
     },
     Gap {
+        /// How many records the item stands for.
         gap: usize,
         #[serde(skip_serializing_if = "Option::is_none")]
         mark: Option<RecordMark>,
@@ -395,7 +390,6 @@ pub enum ListItem {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum ClientRole {
     Producer,
     Consumer,
@@ -407,30 +401,30 @@ pub enum ClientRole {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ClientView {
     pub name: String,
     pub role: ClientRole,
     pub status: Status,
     pub restarts: u32,
-    /// The line of its program, from 0.
+    /// The line of the client's program, from 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub line: Option<u32>,
-    /// Whether its last call has not returned.
+    /// Whether the client's last call has not returned.
     pub blocked: bool,
-    /// The consumer whose program uses this producer.
+    /// The client whose program drives this one: a consumer that uses this producer, or the Java program that has
+    /// created this client.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub owner: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub acks: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
-    /// Whether it is a member of `group`. While the coordinator is down, a client that has joined and not closed counts
-    /// as one.
+    /// Whether the client is a member of `group`. While the coordinator is down, a client that has joined and not
+    /// closed counts as one.
     pub(crate) is_member: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub transactional_id: Option<String>,
-    /// Its producer id and epoch, if the lesson shows sequence numbers, or the epochs of a transactional producer.
+    /// The producer id and epoch, if the lesson shows sequence numbers, or the epochs of a transactional producer.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) producer_id_and_epoch: Option<(i64, i16)>,
     pub read_committed: bool,
@@ -448,18 +442,19 @@ pub struct ClientView {
     /// How many of the `failed` sends only had no result when the producer went down, if any.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) abandoned: Option<usize>,
-    /// Whether it has sent any record with `acks=0`, which no broker acknowledges.
+    /// Whether the client has sent any record with `acks=0`, which no broker acknowledges.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) has_acks_zero: bool,
-    /// The records that it has processed, if its program has `handle`. Skipped records are listed in place.
+    /// The records that the client has processed, if its program has a `handle` statement. Skipped records are listed
+    /// in place.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub processed: Option<RecordList>,
-    /// Its first worker threads.
+    /// The client's first worker threads.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) threads: Vec<ThreadView>,
-    /// Its gauges. This list and `key_paths` are empty unless the lesson shows them.
+    /// The client's gauges. This list and `key_paths` are empty unless the lesson shows them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) gauges: Vec<Gauge>,
@@ -467,6 +462,7 @@ pub struct ClientView {
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) key_paths: Vec<KeyPath>,
     pub assignment: Vec<TopicPartition>,
+    /// The database rows that the client's program has written but not committed.
     pub uncommitted_rows: Vec<RowView>,
     /// The last exception or retried error, until the next success.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -481,7 +477,6 @@ pub struct ClientView {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct RealClientView {
     pub client_id: String,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -489,13 +484,12 @@ pub struct RealClientView {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub member_id: Option<String>,
     pub committed: Vec<CommittedView>,
-    /// How many times it has retried a record.
+    /// How many times the client has retried a record.
     pub(crate) retries: usize,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[non_exhaustive]
 pub struct CommittedView {
     pub partition: TopicPartition,
     pub offset: i64,
@@ -505,7 +499,6 @@ pub struct CommittedView {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct NetworkView {
     pub fault: NetworkFault,
     pub api: &'static str,
@@ -515,7 +508,6 @@ pub struct NetworkView {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum NetworkFault {
     Held,
     Lost,

@@ -63,17 +63,17 @@ impl<'a> Clients<'a> {
             .map(|topic| (topic.name.as_str(), topic.partitions))
             .collect();
         // A script can create topics, and can label a line so that `reached(label)` refers to it.
-        let mut announced = program::Announced { topics, ..program::Announced::default() };
+        let mut declarations = program::Declarations { topics, ..program::Declarations::default() };
         for script in &self.scripts {
-            announced.read(script.text.value);
+            declarations.read(script.text.value);
         }
 
         let mut names = Names {
             clients: self.names.clone(),
-            topics: announced.topics,
+            topics: declarations.topics,
             nodes: nodes.iter().map(|node| node.id).collect(),
             faults: fault_count,
-            labels: announced.labels,
+            labels: declarations.labels,
             ..Names::default()
         };
         // A script also declares the names of the results that it keeps.

@@ -295,7 +295,7 @@ fn compile(
 /// Reports a name in `handle_as` that an expression cannot read, or that a script's query would overwrite.
 pub(super) fn check_result(source: Source<'_>, At { value: name, byte }: At<&str>, names: &Names<'_>) {
     let conflicts = names
-        .kept
+        .results
         .iter()
         .any(|(other, kind)| *other == name && *kind != QueryKind::Records);
     if !is_result_name(name) {

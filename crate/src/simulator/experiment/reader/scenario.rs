@@ -221,7 +221,7 @@ impl<'a> Reader<'a> {
 fn add_program_outputs<'n>(names: &mut Names<'n>, programs: &'n [Program], script_count: usize) {
     let java_programs = &programs[script_count..];
     for (name, kind) in java_programs.iter().flat_map(|program| &program.kept) {
-        names.kept.push((name, *kind));
+        names.results.push((name, *kind));
     }
 
     names.answers = programs

@@ -633,7 +633,7 @@ impl<'t, 'n> Parser<'t, 'n> {
 
     /// Reads the argument of a call such as `leader(t-0)`, for which `wait until` queries the cluster.
     fn cluster_field(&mut self, place: usize, name: &str, field: Field, query: QueryKind) -> Result<Expr, ParseError> {
-        let may_query_cluster = self.names.asks;
+        let may_query_cluster = self.names.may_query_cluster;
         if !may_query_cluster {
             let message = message!("expression-queries-cluster", name);
             return Err(self.cursor.parse_error_at(place, message));

@@ -34,7 +34,7 @@ mod template;
 
 pub use java::JavaListing;
 pub(crate) use java::{Surroundings, string_literal};
-pub(crate) use parse::Announced;
+pub(crate) use parse::Declarations;
 pub(crate) use parse::{HANDLED, STATEMENTS, parse_all};
 use plugins::{Interceptor, PartitionerRules};
 pub(crate) use source::JavaProgram;

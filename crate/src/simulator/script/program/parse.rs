@@ -20,10 +20,10 @@ use crate::simulator::script::syntax::{Cursor, ParseError, is_identifier, is_nam
 use crate::simulator::script::{ClientKind, Names};
 
 mod admin;
-mod announced;
 mod callback;
 mod consumer;
 mod control;
+mod declarations;
 mod plugins;
 mod query;
 mod raw;
@@ -33,8 +33,8 @@ mod share;
 mod template;
 mod workers;
 
-pub(crate) use announced::Announced;
 pub(crate) use consumer::HANDLED;
+pub(crate) use declarations::Declarations;
 use plugins::Plugin;
 
 type Read<T> = Result<T, ParseError>;

@@ -4,8 +4,8 @@
 //! the body ends without an exception, also by a jump or a `return`, whose value waits in `result_slot` meanwhile.
 //! After an exception it runs `handler` instead, which starts with the exception on the stack.
 //!
-//! `cx.thrown` lists the checked exceptions that the function's code can throw, in the order of that code. So the
-//! exceptions of a block are those from the index that was next when the block began.
+//! `cx.thrown` lists the checked exceptions that the function's code can throw, in source order. To find the exceptions
+//! of one block, take `next_index()` before compiling the block. Every entry from that index on is then the block's.
 
 use super::{CompiledStatement, Statements};
 use crate::basics::message::message;

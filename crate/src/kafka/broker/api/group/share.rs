@@ -17,11 +17,12 @@ use crate::protocol::wire::messages::share::offsets::{
 
 const DISABLED: ErrorCode = ErrorCode::UNSUPPORTED_VERSION;
 
-fn part(api: &GroupApi<'_>, shard: i32, operation: Operation) -> Part<GroupShard> {
+/// The part of a call that runs `operation` on one shard, or an error if share groups are disabled.
+fn part_if_enabled(api: &GroupApi<'_>, shard: i32, operation: Operation) -> Part<GroupShard> {
     if api.image.supports_share_groups() { api.part(shard, operation) } else { Err(DISABLED) }
 }
 
-/// The code of a failed operation, with its own message or else the code's default.
+/// The `error_code` and `error_message` of a failed operation. The message is its own, or else the code's default.
 fn failure(result: Result<GroupResponse, ErrorCode>) -> (i16, Option<String>) {
     let (error, message) = match result {
         Ok(GroupResponse::Rejected(error)) => error,
@@ -43,6 +44,8 @@ pub(crate) fn share_group_heartbeat(api: &GroupApi<'_>, body: ShareGroupHeartbea
     let failed =
         |error_code, error_message| ShareGroupHeartbeatResponse { error_code, error_message, ..Default::default() };
 
+    // Unlike the other requests, a heartbeat is validated before it reaches its shard, and its errors get no default
+    // message.
     let shard = api.shard_of(&body.group_id);
     let request = api.request(Operation::ShareHeartbeat(body));
     let checked =
@@ -59,7 +62,8 @@ pub(crate) fn share_group_heartbeat(api: &GroupApi<'_>, body: ShareGroupHeartbea
 }
 
 pub(crate) fn share_group_describe(api: &GroupApi<'_>, body: ShareGroupDescribeRequest) -> GroupCall {
-    let describe = |id: &String| part(api, api.shard_of(id), Operation::DescribeShareGroup { group_id: id.clone() });
+    let describe =
+        |id: &String| part_if_enabled(api, api.shard_of(id), Operation::DescribeShareGroup { group_id: id.clone() });
     Call::many(body.group_ids.iter().map(describe).collect(), move |results, _| {
         let groups = results
             .into_iter()
@@ -83,7 +87,7 @@ pub(crate) fn describe_share_group_offsets(api: &GroupApi<'_>, body: DescribeSha
     let parts = body
         .groups
         .into_iter()
-        .map(|group| part(api, api.shard_of(&group.group_id), Operation::DescribeShareOffsets(group)));
+        .map(|group| part_if_enabled(api, api.shard_of(&group.group_id), Operation::DescribeShareOffsets(group)));
     Call::many(parts.collect(), move |results, _| {
         let groups = results.into_iter().zip(&ids).map(|(result, id)| {
             let mut group = DescribeShareGroupOffsetsResponseGroup { group_id: id.clone(), ..Default::default() };
@@ -98,7 +102,7 @@ pub(crate) fn describe_share_group_offsets(api: &GroupApi<'_>, body: DescribeSha
 }
 
 pub(crate) fn alter_share_group_offsets(api: &GroupApi<'_>, body: AlterShareGroupOffsetsRequest) -> GroupCall {
-    Call::one(part(api, api.shard_of(&body.group_id), Operation::AlterShareOffsets(body)), |result| {
+    Call::one(part_if_enabled(api, api.shard_of(&body.group_id), Operation::AlterShareOffsets(body)), |result| {
         let mut response = AlterShareGroupOffsetsResponse::default();
         match result {
             Ok(GroupResponse::AlterShareOffsets(topics)) => response.responses = topics,
@@ -109,7 +113,7 @@ pub(crate) fn alter_share_group_offsets(api: &GroupApi<'_>, body: AlterShareGrou
 }
 
 pub(crate) fn delete_share_group_offsets(api: &GroupApi<'_>, body: DeleteShareGroupOffsetsRequest) -> GroupCall {
-    Call::one(part(api, api.shard_of(&body.group_id), Operation::DeleteShareOffsets(body)), |result| {
+    Call::one(part_if_enabled(api, api.shard_of(&body.group_id), Operation::DeleteShareOffsets(body)), |result| {
         let mut response = DeleteShareGroupOffsetsResponse::default();
         match result {
             Ok(GroupResponse::DeleteShareOffsets(topics)) => response.responses = topics,

@@ -1,7 +1,8 @@
 //! The newest committed metadata of a partition.
 //!
-//! It has two sources: the metadata image of the server that is furthest ahead, and the leadership that brokers have
-//! reported to the [`History`]. The history is needed while every server is down, or still replays the metadata log.
+//! The metadata has two sources: the metadata image of the server that is furthest ahead, and the leadership that
+//! brokers have reported to the [`History`]. The history is needed while every server is down, or still replays the
+//! metadata log.
 
 use crate::basics::sorting::SharedSort;
 use crate::kafka::metadata::PartitionRegistration;
@@ -29,7 +30,8 @@ impl Metadata {
         let registration = newest.and_then(|(image, _)| image.topic(&name.topic)?.partitions.get(&name.partition));
 
         // The newest image may lack the partition only because every node is down or still replaying the metadata log.
-        // The partition is deleted only if that image is newer than the metadata in which the history has seen it.
+        // The partition is deleted only if that image is newer than `listed_at`, the offset of the metadata log at
+        // which the history last saw the partition.
         let known = history.partitions.get(name);
         let is_image_newer =
             |known: &PartitionHistory| newest.is_some_and(|(image, _)| image.end_offset > known.listed_at);

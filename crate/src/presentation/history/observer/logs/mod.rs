@@ -2,7 +2,8 @@
 //!
 //! [`Logs::read`] reads each partition (`partition`, `replica`), looks up each send's record there, and marks the
 //! records that are duplicated, reordered, or written although their send failed. The replicas of a partition can
-//! differ, so all of this is judged by its *reference log*, which is usually the leader's.
+//! differ, so all of this is judged by its *reference log*, which is usually the leader's. A *send* is one call of a
+//! producer's `send`. A *mark* is the label that the page puts on a record.
 //!
 //! A long live run has a *summarized* history. Then only the end of each log is read, and only the *recent* sends are
 //! known one by one. The others are "only counted".
@@ -13,11 +14,11 @@ mod replica;
 
 pub(crate) use metadata::Metadata;
 pub(crate) use partition::PartitionLog;
-pub(crate) use replica::{Decoded, Entry, ReplicaLog, decode, visit_records};
+pub(crate) use replica::{DecodedRecord, LogEntry, ReplicaLog, decode, visit_records};
 
 use crate::basics::ordered::BTreeMap;
 use crate::lab::simulation::Lab;
-use crate::presentation::history::accumulated::{Append, History, Send, SendState};
+use crate::presentation::history::accumulated::{Append, History, SendState, TrackedSend};
 use crate::presentation::history::status::RecordMark;
 use crate::protocol::node::{TopicPartition, earliest};
 
@@ -25,7 +26,7 @@ use crate::protocol::node::{TopicPartition, earliest};
 pub(crate) struct Logs<'a> {
     history: &'a History,
     pub partitions: BTreeMap<TopicPartition, PartitionLog>,
-    /// Parallel to the history's recent sends.
+    /// The presence of each of the history's recent sends, in their order.
     presence: Vec<Presence>,
     /// How many records of the recent sends are later copies.
     duplicates: usize,
@@ -39,6 +40,7 @@ pub(crate) enum Presence {
     InLog(i64),
     /// Removed by retention or compaction, or with its topic.
     Deleted,
+    /// The record was acknowledged, and is not in the log.
     Lost,
 }
 
@@ -53,9 +55,9 @@ pub(crate) struct LogTotals {
     pub duplicates: usize,
 }
 
-/// One place where the reference log has a send's record.
+/// One append of a send's record that the reference log has.
 struct CopyInLog<'a> {
-    send: &'a Send,
+    send: &'a TrackedSend,
     append: &'a Append,
     /// The first send of the same record, as an index into the recent sends.
     original_index: usize,
@@ -80,7 +82,7 @@ impl<'a> Logs<'a> {
         logs
     }
 
-    fn log_of(&self, send: &Send) -> Option<&PartitionLog> {
+    fn log_of(&self, send: &TrackedSend) -> Option<&PartitionLog> {
         if send.is_obsolete {
             return None;
         }
@@ -93,7 +95,7 @@ impl<'a> Logs<'a> {
     /// 2. A copy has been deleted.
     /// 3. The partition has no decided leader, and a copy is in a replica that may still be elected.
     /// 4. The record is lost if its producer takes it as written. Otherwise it is only absent.
-    fn find(&self, send: &Send) -> Presence {
+    fn find(&self, send: &TrackedSend) -> Presence {
         let is_expected_in_log = send.state == SendState::Acknowledged && !send.in_network;
         let missing = if is_expected_in_log { Presence::Lost } else { Presence::Absent };
 
@@ -173,7 +175,7 @@ impl<'a> Logs<'a> {
         copies
     }
 
-    fn mark_duplicate(&mut self, send: &Send, offset: i64) {
+    fn mark_duplicate(&mut self, send: &TrackedSend, offset: i64) {
         self.duplicates += 1;
 
         let Some(log) = send.partition.as_ref().and_then(|name| self.partitions.get_mut(name)) else { return };
@@ -207,7 +209,7 @@ impl<'a> Logs<'a> {
     }
 
     /// The entries that were read of all reference logs, by partition and offset.
-    pub(crate) fn entries(&self) -> impl Iterator<Item = &Entry> {
+    pub(crate) fn entries(&self) -> impl Iterator<Item = &LogEntry> {
         self.partitions.values().flat_map(|log| &log.entries)
     }
 

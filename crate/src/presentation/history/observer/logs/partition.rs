@@ -5,9 +5,10 @@
 //! it. A log *has had* a record if it has it now, or if retention or compaction has removed it.
 //!
 //! A long live run has a *summarized* history. Then only the end of each log is read, and the older sends are "only
-//! counted": the history keeps just their offsets.
+//! counted": the history keeps just their offsets. A *send* is one call of a producer's `send`, and a *mark* is the
+//! label that the page puts on a record.
 
-use super::{Entry, LogTotals, Logs, Metadata, Presence, ReplicaLog};
+use super::{LogEntry, LogTotals, Logs, Metadata, Presence, ReplicaLog};
 use crate::lab::simulation::Lab;
 use crate::presentation::history::accumulated::{Append, History, Leadership, PartitionHistory, TAIL_OFFSETS};
 use crate::presentation::history::status::RecordMark;
@@ -19,12 +20,13 @@ pub(crate) struct PartitionLog {
     pub replicas: Vec<ReplicaLog>,
     /// The index of the reference log in `replicas`.
     reference: usize,
-    /// The last leader has lost data and has no successor yet, so any replica may still be elected.
+    /// Whether no leader's log can be the reference, usually because the last leader has lost data and has no successor
+    /// yet. Any replica may then still be elected.
     pub(super) is_undecided: bool,
     /// Offsets before this one are shown only as a gap. It is 0 unless the history is summarized.
     pub shown_from: i64,
     /// An entry for each offset that was read from the reference log.
-    pub entries: Vec<Entry>,
+    pub entries: Vec<LogEntry>,
 }
 
 /// The records of a log, without transaction markers.
@@ -89,7 +91,8 @@ impl PartitionLog {
         let shown_from = opened.map_or(tail_start, |opened| opened.min(tail_start)).max(0);
 
         let leader = reference_leader(&metadata.leadership, partition_history);
-        // One more offset is read than is shown, so that a gap never hides just a single offset.
+        // The page draws the offsets before `shown_from` as a gap. One more offset is read, so that the page can draw a
+        // single hidden offset instead of a gap in its place.
         let replicas = read_replicas(lab, partition_history, name, &metadata.replicas, leader, shown_from - 1);
 
         let leader_index = replicas.iter().position(|replica| Some(replica.node) == leader);
@@ -104,12 +107,12 @@ impl PartitionLog {
     }
 
     /// The entry of the reference log, if it has this offset from the leader of this epoch.
-    pub(crate) fn entry(&self, leader_epoch: i32, offset: i64) -> Option<&Entry> {
+    pub(crate) fn entry(&self, leader_epoch: i32, offset: i64) -> Option<&LogEntry> {
         self.entry_at(offset)
             .filter(|entry| entry.leader_epoch == leader_epoch)
     }
 
-    pub(crate) fn entry_at(&self, offset: i64) -> Option<&Entry> {
+    pub(crate) fn entry_at(&self, offset: i64) -> Option<&LogEntry> {
         self.entries
             .get(usize::try_from(offset - self.reference().read_from).ok()?)
     }
@@ -181,8 +184,14 @@ impl PartitionLog {
         }
     }
 
-    /// The entries of any replica. Those that the reference log lacks are lost or diverged.
-    pub(crate) fn entries_of(&self, logs: &Logs<'_>, replica: &ReplicaLog, history: &PartitionHistory) -> Vec<Entry> {
+    /// The entries of one of the replicas. Those that the reference log lacks are marked as lost if they were
+    /// acknowledged, and otherwise as diverged.
+    pub(crate) fn entries_of(
+        &self,
+        logs: &Logs<'_>,
+        replica: &ReplicaLog,
+        history: &PartitionHistory,
+    ) -> Vec<LogEntry> {
         if replica.is_prefix || replica.node == self.reference().node {
             return self.entries[..self.entries.partition_point(|entry| entry.offset < replica.end)].to_vec();
         }
@@ -197,8 +206,13 @@ impl PartitionLog {
     }
 
     /// The mark of another replica's entry, which depends on what the reference log has at its offset.
-    fn mark_against_reference(&self, entry: &Entry, logs: &Logs<'_>, history: &PartitionHistory) -> Option<RecordMark> {
-        let Entry { leader_epoch, offset, .. } = *entry;
+    fn mark_against_reference(
+        &self,
+        entry: &LogEntry,
+        logs: &Logs<'_>,
+        history: &PartitionHistory,
+    ) -> Option<RecordMark> {
+        let LogEntry { leader_epoch, offset, .. } = *entry;
         if let Some(same_record) = self.entry(leader_epoch, offset)
             && same_record.mark != Some(RecordMark::Compacted)
         {

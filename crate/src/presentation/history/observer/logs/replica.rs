@@ -1,6 +1,6 @@
 //! One replica's log as it is on its disk. In a summarized history (a long live run), only the log's end is read.
 //!
-//! An [`Entry`] describes one offset. Its *mark* says what is special about it, for example that its transaction was
+//! A [`LogEntry`] describes one offset. Its *mark* says what is special about it, for example that its transaction was
 //! aborted. A transaction's *marker* is something else: the control record that commits or aborts the transaction.
 
 use std::ops::Range;
@@ -28,23 +28,27 @@ pub(crate) struct ReplicaLog {
     pub read_from: i64,
     /// The batches from `read_from` on.
     pub batches: Vec<Batch<Bytes>>,
-    /// Whether it is the leader's log up to some offset, and was therefore not read from its own disk.
+    /// Whether this is the leader's log up to some offset, and was therefore not read from its own disk.
     pub(super) is_prefix: bool,
     history: ReplicaHistory,
 }
 
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Entry {
+pub(crate) struct LogEntry {
     pub offset: i64,
-    /// The epoch of the leader that wrote it, or −1 for a compacted offset that the replica never had.
+    /// The epoch of the leader that wrote the record, or −1 for a compacted offset that the replica never had.
     pub leader_epoch: i32,
-    /// The id of its send. A transaction marker, a compacted offset and a raw client's record have none.
+    /// The id of the producer's `send` call that made the record. A transaction marker and a compacted offset have
+    /// none, and neither has a record whose send the history does not have.
     pub send: Option<usize>,
     pub mark: Option<RecordMark>,
 }
 
-/// A record's offset, key and value.
-pub(crate) type Decoded = (i64, Option<Bytes>, Option<Bytes>);
+pub(crate) struct DecodedRecord {
+    pub offset: i64,
+    pub key: Option<Bytes>,
+    pub value: Option<Bytes>,
+}
 
 /// Visits the records of a batch, unless it is a control batch or cannot be read.
 pub(crate) fn visit_records(batch: &Batch<Bytes>, visit: &mut dyn FnMut(Record<'_>)) {
@@ -56,10 +60,12 @@ pub(crate) fn visit_records(batch: &Batch<Bytes>, visit: &mut dyn FnMut(Record<'
 }
 
 /// The records that [`visit_records`] visits.
-pub(crate) fn decode(batch: &Batch<Bytes>) -> Vec<Decoded> {
+pub(crate) fn decode(batch: &Batch<Bytes>) -> Vec<DecodedRecord> {
     let mut records = Vec::new();
     let copy = Bytes::copy_from_slice;
-    visit_records(batch, &mut |record| records.push((record.offset, record.key.map(copy), record.value.map(copy))));
+    visit_records(batch, &mut |record| {
+        records.push(DecodedRecord { offset: record.offset, key: record.key.map(copy), value: record.value.map(copy) })
+    });
     records
 }
 
@@ -70,7 +76,7 @@ fn remaining_offsets(batch: &Batch<Bytes>) -> Option<Vec<i64>> {
     if !is_compacted {
         return None;
     }
-    Some(decode(batch).into_iter().map(|(offset, ..)| offset).collect())
+    Some(decode(batch).into_iter().map(|record| record.offset).collect())
 }
 
 /// The mark that a batch's records get from their transaction.
@@ -92,7 +98,7 @@ fn transaction_mark(batch: &Batch<Bytes>, next_markers: &mut BTreeMap<i64, bool>
 }
 
 impl ReplicaLog {
-    /// Reads at least the batches from `offset` on.
+    /// Reads the log of the broker `node`, from the batch that has `offset` on.
     pub(crate) fn read(
         lab: &Lab,
         history: &PartitionHistory,
@@ -210,26 +216,26 @@ impl ReplicaLog {
         (offset >= batch.base_offset().max(self.start)).then_some(batch)
     }
 
-    pub(crate) fn records(&self) -> impl Iterator<Item = Decoded> {
+    pub(crate) fn records(&self) -> impl Iterator<Item = DecodedRecord> {
         self.batches
             .iter()
             .flat_map(decode)
-            .filter(|(offset, ..)| *offset >= self.start)
+            .filter(|record| record.offset >= self.start)
     }
 
-    /// The offsets that it has, or has had and deleted, from the leader of this epoch.
+    /// The offsets that the log has, or has had and deleted, from the leader of this epoch.
     pub(super) fn ranges_of(&self, leader_epoch: i32) -> impl Iterator<Item = Range<i64>> {
         self.history.ranges_of(leader_epoch, self.end)
     }
 
-    /// Whether it has, or has had and deleted, what the leader of this epoch wrote at this offset.
+    /// Whether the log has, or has had and deleted, what the leader of this epoch wrote at this offset.
     pub(super) fn has_had(&self, leader_epoch: i32, offset: i64) -> bool {
         self.ranges_of(leader_epoch).any(|range| range.contains(&offset))
     }
 
     /// An entry for each offset that was read, with the marks that come from transactions and compaction.
-    pub(crate) fn entries(&self, history: &PartitionHistory) -> Vec<Entry> {
-        let compacted = |offset| Entry {
+    pub(crate) fn entries(&self, history: &PartitionHistory) -> Vec<LogEntry> {
+        let compacted = |offset| LogEntry {
             offset,
             leader_epoch: self.history.epoch_at(offset).unwrap_or(-1),
             send: None,
@@ -256,7 +262,7 @@ impl ReplicaLog {
                     entries.push(compacted(offset));
                 } else {
                     let send = if batch.is_control_batch() { None } else { history.send_at(leader_epoch, offset) };
-                    entries.push(Entry { offset, leader_epoch, send, mark });
+                    entries.push(LogEntry { offset, leader_epoch, send, mark });
                 }
             }
         }
@@ -302,11 +308,11 @@ impl ReplicaLog {
         }
         decode(batch)
             .iter()
-            .filter(|(offset, ..)| *offset >= self.start)
+            .filter(|record| record.offset >= self.start)
             .count()
     }
 
-    /// How many transaction markers it has, or has had and deleted, at these offsets.
+    /// How many transaction markers the log has, or has had and deleted, at these offsets.
     pub(super) fn markers(&self, history: &PartitionHistory, Range { start, end }: Range<i64>) -> usize {
         let counts = history.epochs.iter().flat_map(|(epoch, offsets)| {
             self.ranges_of(*epoch)

@@ -1,14 +1,13 @@
 //! Recognizes the waits of producers, consumers and their coordinators, from the mark or the frame that ends each.
 //!
-//! A *mark* is something that the history notes about one process, and a *lane* is the history's index of that process.
-//! A *card* is the name under which the scene draws it. A frame's `sent` and `end` are the times at which it was sent
-//! and at which it arrived, and its `event` and `ended` are the corresponding events.
+//! `history::diagram` defines a *lane* (the column of a process) and a *mark* (an event on a lane). A *card* is the box
+//! in which the scene draws a process. A *background* mark or frame is routine traffic.
 //!
 //! A [`Limit`] is a timeout's setting with its value. It makes a [`Wait`] in two ways: `expired` for a wait that has
 //! lasted the whole timeout, and so needs only its end, and `wait` for one with a known start and end.
 
 use super::{Limit, StepEvents, WAIT_US_MIN, Wait, WaitKind};
-use crate::presentation::history::story::{DELIVERED, FrameKind, FrameRow, MarkEvent, MarkRow};
+use crate::presentation::history::diagram::{FrameKind, FrameOutcome, FrameRow, MarkEvent, MarkRow};
 use crate::presentation::history::why::{covers, transitions};
 use crate::protocol::node::{Command, GroupState, Input, TransitionCause};
 use crate::protocol::wire::{ApiKey, ErrorCode};
@@ -40,6 +39,7 @@ impl StepEvents<'_> {
                 let has_timed_out = (mark.at - blocked.at).abs_diff(limit.us()) <= TOLERANCE_US.unsigned_abs();
                 has_timed_out.then(|| limit.expired(WaitKind::Metadata, card, mark.at))
             }
+            // A paused node resumes.
             MarkEvent::Fault { kind: MarkKind::Continued, .. } if !self.is_client(mark.lane) => {
                 self.wait_for_resumed_follower(mark)
             }
@@ -78,14 +78,14 @@ impl StepEvents<'_> {
     /// The wait that ends when a member is removed, if it has made no call for `max.poll.interval.ms`.
     fn wait_for_poll(&self, mark: &MarkRow, member: &str) -> Option<Wait> {
         let lane = self.lane_named(member)?;
-        let client = self.story.lanes.get(lane)?.client?;
-        let calls = self.story.calls.get(&client)?;
-        let (last_call_event, _) = calls.iter().rfind(|(began, _returned)| *began < mark.event)?;
+        let client = self.diagram.lanes.get(lane)?.client?;
+        let calls = self.diagram.calls.get(&client)?;
+        let last_call = calls.iter().rfind(|call| call.began_in < mark.event)?;
 
         let limit = self.client_limit(lane, "max.poll.interval.ms")?;
         let wait = limit.expired(WaitKind::Poll, member, mark.at);
         // If the member has made a call since this wait would have begun, it was removed for another reason.
-        let has_timed_out = self.run.at_event(*last_call_event) <= wait.from_us + TOLERANCE_US;
+        let has_timed_out = self.run.at_event(last_call.began_in) <= wait.from_us + TOLERANCE_US;
         has_timed_out.then_some(wait)
     }
 
@@ -100,7 +100,8 @@ impl StepEvents<'_> {
         was_delayed.then(|| limit.wait(WaitKind::MoreMembers, no_subject, last_state_change.at, mark.at))
     }
 
-    /// The wait that ends when a lock expires. It begins with the acquisition of the records, or the last renewal.
+    /// The wait that ends when a share consumer's lock on some records expires. It begins with the acquisition of the
+    /// records, or the last renewal.
     fn wait_for_lock(&self, mark: &MarkRow, holder: &str) -> Option<Wait> {
         // A transition is a change of the delivery state of some records of a share partition.
         let transitions_at = |mark: &MarkRow| self.run.event(mark.event).into_iter().flat_map(transitions);
@@ -129,7 +130,7 @@ impl StepEvents<'_> {
         if !self.is_client(requester) {
             return self.wait_for_follower_fetch(frame);
         }
-        if frame.outcome != DELIVERED {
+        if frame.outcome != FrameOutcome::Delivered {
             return None;
         }
 
@@ -146,14 +147,13 @@ impl StepEvents<'_> {
 
     /// The wait before a Produce request, if it was sent `linger.ms` after its first record.
     fn wait_for_linger(&self, request: &FrameRow, name: &str) -> Option<Wait> {
-        let (first_record_id, _last) = request.records;
-        let first_record = self.story.record(usize::try_from(first_record_id).ok()?)?;
+        let first_record = self.diagram.record(request.records?.first)?;
         let limit = self.client_limit(request.from, "linger.ms")?;
-        let from_us = self.run.at_event(first_record.sent);
-        let lingered_us = request.sent - from_us;
+        let from_us = self.run.at_event(first_record.sent_in);
+        let lingered_us = request.sent_us - from_us;
         let is_long_enough_to_show = limit.us() >= WAIT_US_MIN;
         let has_lingered = is_long_enough_to_show && (lingered_us - limit.us()).abs() < TOLERANCE_US;
-        has_lingered.then(|| limit.wait(WaitKind::Linger, name, from_us, request.sent))
+        has_lingered.then(|| limit.wait(WaitKind::Linger, name, from_us, request.sent_us))
     }
 
     /// The wait before an automatic commit that changes an offset.
@@ -163,36 +163,37 @@ impl StepEvents<'_> {
         }
 
         // The commit is automatic if the client sent it on a timer or in a poll, and not in a call to commit.
-        let EventKind::Handled { input, .. } = &self.run.event(request.event)?.what else { return None };
+        let EventKind::Handled { input, .. } = &self.run.event(request.sent_in)?.what else { return None };
         let is_automatic = matches!(input, Input::Tick | Input::Command(_, Command::Poll { .. }));
-        let arrival = request.ended?;
+        let arrival = request.ended_in?;
         let changes_offset = self.marks(arrival..arrival + 1).any(|mark| !mark.background);
         if !is_automatic || !changes_offset {
             return None;
         }
 
         let limit = self.client_limit(request.from, "auto.commit.interval.ms")?;
-        Some(limit.expired(WaitKind::AutoCommit, name, request.sent))
+        Some(limit.expired(WaitKind::AutoCommit, name, request.sent_us))
     }
 
-    /// The time for which the broker has held a consumer's fetch. It is shown only if the experiment configures it.
+    /// The time for which the broker has held a consumer's fetch. It is shown only if the experiment sets one of the
+    /// two keys that decide that time.
     fn wait_for_long_poll(&self, response: &FrameRow, name: &str) -> Option<Wait> {
         if !self.configures(response.to, &["fetch.max.wait.ms", "fetch.min.bytes"]) {
             return None;
         }
 
-        let request = self.story.request_of(response)?;
+        let request = self.diagram.request_of(response)?;
         let limit = self.client_limit(response.to, "fetch.max.wait.ms")?;
-        Some(limit.wait(WaitKind::LongPoll, name, request.end, response.sent))
+        Some(limit.wait(WaitKind::LongPoll, name, request.end_us, response.sent_us))
     }
 
     /// The wait from a change of the group's state to the heartbeat response that tells a member of it.
     fn wait_for_next_heartbeat(&self, response: &FrameRow, name: &str) -> Option<Wait> {
         let last_state_change = self
-            .marks(0..response.event)
+            .marks(0..response.sent_in)
             .rfind(|mark| mark.what.kind() == MarkKind::GroupState)?;
         let limit = self.client_limit(response.to, "heartbeat.interval.ms")?;
-        let is_next_heartbeat = response.sent - last_state_change.at <= limit.us() + TOLERANCE_US;
-        is_next_heartbeat.then(|| limit.wait(WaitKind::NextHeartbeat, name, last_state_change.at, response.sent))
+        let is_next_heartbeat = response.sent_us - last_state_change.at <= limit.us() + TOLERANCE_US;
+        is_next_heartbeat.then(|| limit.wait(WaitKind::NextHeartbeat, name, last_state_change.at, response.sent_us))
     }
 }

@@ -1,6 +1,6 @@
 //! Looks up the setting that bounds a wait, in the config of a client or a node, or else among Kafka's defaults.
 //!
-//! A client is identified by its lane, which is the history's index of its process.
+//! A client is identified by its lane, which is its column in the sequence diagram (see `history::diagram`).
 
 use super::{StepEvents, Wait, WaitKind};
 use crate::presentation::session::{SettingKind, setting_keys};
@@ -32,10 +32,10 @@ impl Limit {
 impl StepEvents<'_> {
     pub(super) fn client(&self, lane: usize) -> Option<&Client> {
         self.run
-            .frontier()
+            .latest_lab()
             .experiment()
             .clients
-            .get(self.story.lanes.get(lane)?.client?)
+            .get(self.diagram.lanes.get(lane)?.client?)
     }
 
     /// Whether the experiment sets one of these keys for the lane's client.
@@ -47,7 +47,7 @@ impl StepEvents<'_> {
     /// The value that a client's key has at the start of the step.
     pub(super) fn client_value(&self, lane: usize, key: &str) -> Option<String> {
         let lab = self.run.lab();
-        let client = lab.experiment().clients.get(self.story.lanes.get(lane)?.client?)?;
+        let client = lab.experiment().clients.get(self.diagram.lanes.get(lane)?.client?)?;
         let kind = match client.kind {
             ClientKind::Consumer => SettingKind::Consumer,
             ClientKind::ShareConsumer => SettingKind::ShareConsumer,
@@ -62,7 +62,7 @@ impl StepEvents<'_> {
 
     /// A setting of the first node with this role.
     pub(super) fn node_limit(&self, role: Role, key: &'static str) -> Option<Limit> {
-        let nodes = &self.run.frontier().experiment().cluster.nodes;
+        let nodes = &self.run.latest_lab().experiment().cluster.nodes;
         let node = nodes.iter().find(|node| node.roles.contains(&role))?;
         let value = node
             .config

@@ -5,8 +5,8 @@
 //! kind of wait, and computes the start from the setting or from an earlier event. Most of those functions are in
 //! `replication` and `clients`. This file collects their results, and chooses the waits to show.
 //!
-//! A *decision* is a change of a partition's leader or ISR. A *mark* is something that the history notes about one
-//! process, and a *lane* is the history's index of that process.
+//! A *decision* is a change of a partition's leader or ISR. `history::diagram` defines a *lane* (the column of a
+//! process) and a *mark* (an event on a lane).
 
 mod clients;
 mod limits;
@@ -19,7 +19,7 @@ pub(super) use self::replication::committed_decisions;
 use super::StepEvents;
 use super::changes::{Change, is_fault};
 use crate::basics::sorting::SharedSort;
-use crate::presentation::history::story::{Decision, MarkEvent, MarkRow};
+use crate::presentation::history::diagram::{ControllerDecision, MarkEvent, MarkRow};
 use crate::protocol::node::{DeletionReason, Note};
 
 /// The shortest wait that is shown. It is also the tolerance when a duration is compared with a setting.
@@ -38,7 +38,6 @@ const PROPAGATION_US_MAX: i64 = 200_000;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-#[non_exhaustive]
 pub enum WaitKind {
     /// The controller waits for a broker's heartbeat.
     BrokerHeartbeat,
@@ -75,7 +74,6 @@ pub enum WaitKind {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct Wait {
     pub kind: WaitKind,
     /// The client, broker id, transactional id or topic that the wait is about. It is empty if there is none.
@@ -93,22 +91,28 @@ impl Wait {
         self.until_us.min(other.until_us) - self.from_us.max(other.from_us)
     }
 
-    /// The wait, but beginning no earlier than `fault`.
+    /// The wait, but beginning no earlier than the `fault` that has caused it, such as a kill.
     fn since_fault(self, fault: Option<&MarkRow>) -> Wait {
         Wait { from_us: self.from_us.max(fault.map_or(0, |fault| fault.at)), ..self }
     }
 }
 
-/// The waits to show in the step, which begins at `first_us`. They are the longest that end in it, longest first, and
-/// then its idle time. `last_decisions` are the leaders and ISRs at the end of the step.
-pub(super) fn of(events: &StepEvents<'_>, changes: &[Change], last_decisions: &[Decision], first_us: i64) -> Vec<Wait> {
+/// The waits to show in the step, which begins at `first_us`. The candidates are the timeouts that end in it, longest
+/// first, and then its longest idle time. `changes` are the step's events that alter the scene, and `last_decisions`
+/// are the leaders and ISRs at its end.
+pub(super) fn of(
+    events: &StepEvents<'_>,
+    changes: &[Change],
+    last_decisions: &[ControllerDecision],
+    first_us: i64,
+) -> Vec<Wait> {
     // Only the part of a wait that lies within the step counts.
     let shown_us = |wait: &Wait| wait.until_us - wait.from_us.max(first_us);
     let mut candidates = timeouts(events, last_decisions, first_us);
     candidates.retain(|wait| shown_us(wait) >= WAIT_US_MIN);
     candidates.shared_sort_by_key(|wait| std::cmp::Reverse(shown_us(wait)));
 
-    // Idle time comes last, so it is shown only if no timeout explains it.
+    // Idle time comes last, so a timeout that covers most of it makes it redundant.
     let longest_gap = gaps(events, changes, first_us).into_iter().max_by_key(shown_us);
     candidates.extend(longest_gap.filter(|wait| shown_us(wait) >= IDLE_US_MIN));
 
@@ -125,27 +129,31 @@ pub(super) fn of(events: &StepEvents<'_>, changes: &[Change], last_decisions: &[
 }
 
 /// Every wait with a setting that ends in the step.
-fn timeouts(events: &StepEvents<'_>, last_decisions: &[Decision], first_us: i64) -> Vec<Wait> {
+fn timeouts(events: &StepEvents<'_>, last_decisions: &[ControllerDecision], first_us: i64) -> Vec<Wait> {
     let ordinals = &events.ordinals;
     let mut waits = Vec::new();
 
-    // The history has a decision only once a broker has applied it, and the step may end before that. So the decisions
-    // that the controller has committed by the end of the step are examined too.
+    // A broker's removal ends a wait, and there are two sources of removals. `diagram.decisions` has a decision only
+    // once a broker has applied it, and the step may end before that. So `last_decisions` is examined too. It has each
+    // partition's state at the end of the step, which gives a wait only if it lacks a broker that the partition's
+    // previous decision had.
     let decisions = events
-        .story
+        .diagram
         .decisions
         .iter()
         .filter(|decision| ordinals.contains(&decision.event));
     for decision in decisions.chain(last_decisions) {
+        // A decision at the very start of the step had its wait in the step before.
         if decision.at - first_us > PROPAGATION_US_MAX {
             waits.extend(events.wait_for_decision(decision));
         }
     }
+    // The other waits end with a mark, with a frame, with a leader's request for a smaller ISR, or with a deletion.
     for mark in events.marks(ordinals.clone()) {
         waits.extend(events.wait_for_mark(mark));
     }
-    for frame in events.story.frames.iter() {
-        if frame.ended.is_some_and(|event| ordinals.contains(&event)) {
+    for frame in events.diagram.frames.iter() {
+        if frame.ended_in.is_some_and(|event| ordinals.contains(&event)) {
             waits.extend(events.wait_for_frame(frame));
         }
     }
@@ -178,20 +186,20 @@ impl StepEvents<'_> {
             _ => None,
         })?;
 
-        let topics = &self.run.frontier().experiment().topics;
+        let topics = &self.run.latest_lab().experiment().topics;
         let topic = topics.iter().find(|topic| topic.name == *name && self.draws(name))?;
         let limit = Limit { key: "retention.ms", ms: topic.config.get("retention.ms")?.parse().ok()? };
         Some(limit.expired(WaitKind::Retention, name, self.run.at_event(ordinal)))
     }
 
     fn lane_named(&self, name: &str) -> Option<usize> {
-        self.story.lanes.iter().position(|lane| lane.name == name)
+        self.diagram.lanes.iter().position(|lane| lane.name == name)
     }
 
     /// The lane's latest fault before an event. A fault between two lanes, such as a cut link, counts for both.
     fn last_fault(&self, lane: usize, before: u64) -> Option<&MarkRow> {
         let mut faults = self
-            .story
+            .diagram
             .marks
             .iter()
             .filter(|mark| mark.event < before && is_fault(mark.what.kind()));

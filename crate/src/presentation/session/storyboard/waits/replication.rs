@@ -1,15 +1,15 @@
 //! Recognizes the waits of replication: a controller waits for a broker's heartbeat, a leader waits for a follower, or
 //! a leader holds a follower's fetch.
 //!
-//! A *decision* is a change of a partition's leader or ISR, and a *proposal* is a leader's request for such a change. A
-//! *mark* is something that the history notes about one process, and a *lane* is the history's index of that process.
+//! A *decision* is a change of a partition's leader or ISR, and a *proposal* is a leader's request for such a change.
+//! `history::diagram` defines a *lane* (the column of a process) and a *mark* (an event on a lane).
 
 use super::{StepEvents, Wait, WaitKind};
 use crate::presentation::history::accumulated::Leadership;
+use crate::presentation::history::diagram::{ControllerDecision, FrameKind, FrameRow, MarkRow, ShownPartition};
 use crate::presentation::history::observer::logs::Metadata;
 use crate::presentation::history::run::Run;
 use crate::presentation::history::state::node_of;
-use crate::presentation::history::story::{Decision, FrameKind, FrameRow, MarkRow, ShownPartition};
 use crate::protocol::node::{Note, TopicPartition};
 use crate::protocol::wire::ApiKey;
 use crate::simulator::experiment::{Detail, Role};
@@ -21,8 +21,9 @@ const ALTER_PARTITION_US_MAX: i64 = 1_000_000;
 /// The leader of a partition that has none.
 const NO_LEADER: i32 = -1;
 
-/// Each partition's leader and ISR at the run's position. A step may end before any broker has applied them.
-pub(in crate::presentation::session::storyboard) fn committed_decisions(run: &Run) -> Vec<Decision> {
+/// Each partition's leader and ISR at the run's position, in the form of a decision at that time, even if nothing has
+/// changed. A step may end before any broker has applied the controller's last decisions, so the diagram can lack them.
+pub(in crate::presentation::session::storyboard) fn committed_decisions(run: &Run) -> Vec<ControllerDecision> {
     let snapshot = run.snapshot();
     let decision = |(partition, shown): (usize, &ShownPartition)| {
         let name = TopicPartition { topic: shown.topic.clone(), partition: shown.partition };
@@ -30,11 +31,11 @@ pub(in crate::presentation::session::storyboard) fn committed_decisions(run: &Ru
             Metadata::read(snapshot.lab, snapshot.history, &name)?.leadership;
         let event = snapshot.ordinal.saturating_sub(1);
         let leader = leader.unwrap_or(NO_LEADER);
-        Some(Decision { event, at: run.at(), partition, leader, leader_epoch, in_sync_replicas: isr })
+        Some(ControllerDecision { event, at: run.at(), partition, leader, leader_epoch, in_sync_replicas: isr })
     };
 
     snapshot
-        .story
+        .diagram
         .partitions
         .iter()
         .enumerate()
@@ -44,7 +45,7 @@ pub(in crate::presentation::session::storyboard) fn committed_decisions(run: &Ru
 
 /// The broker that the decision `after` removes. That is the old leader, if it has no successor or has left the ISR.
 /// Otherwise it is the first broker that has left the ISR.
-fn removed_broker(before: &Decision, after: &Decision) -> Option<i32> {
+fn removed_broker(before: &ControllerDecision, after: &ControllerDecision) -> Option<i32> {
     let had_leader = before.leader > NO_LEADER;
     let has_leader = after.leader > NO_LEADER;
     let is_outside_isr = |node: &i32| !after.in_sync_replicas.contains(node);
@@ -57,15 +58,15 @@ fn removed_broker(before: &Decision, after: &Decision) -> Option<i32> {
 
 impl StepEvents<'_> {
     /// A partition's last decision before an event.
-    fn decision_before(&self, partition: usize, event: u64) -> Option<&Decision> {
-        self.story
+    fn decision_before(&self, partition: usize, event: u64) -> Option<&ControllerDecision> {
+        self.diagram
             .decisions
             .iter()
             .rfind(|decision| decision.partition == partition && decision.event < event)
     }
 
     /// The wait that ends when a broker loses its leadership or is removed from the ISR.
-    pub(super) fn wait_for_decision(&self, decision: &Decision) -> Option<Wait> {
+    pub(super) fn wait_for_decision(&self, decision: &ControllerDecision) -> Option<Wait> {
         let before = self.decision_before(decision.partition, decision.event)?;
         let removed = removed_broker(before, decision)?;
         let name = removed.to_string();
@@ -95,7 +96,7 @@ impl StepEvents<'_> {
     }
 
     /// Whether a leader has requested an ISR without this broker shortly before the decision.
-    fn has_leader_requested_removal(&self, broker: i32, decision: &Decision) -> bool {
+    fn has_leader_requested_removal(&self, broker: i32, decision: &ControllerDecision) -> bool {
         let requests_removal = |note: &Note| match note {
             Note::IsrChangeAsked { in_sync_replicas, .. } => !in_sync_replicas.contains(&broker),
             _ => false,
@@ -115,23 +116,24 @@ impl StepEvents<'_> {
 
     /// The wait that ends when a leader requests a smaller ISR, if the step ends before the controller has decided.
     /// `last_decisions` are the leaders and ISRs at the end of the step.
-    pub(super) fn wait_for_proposal(&self, ordinal: u64, last_decisions: &[Decision]) -> Option<Wait> {
+    pub(super) fn wait_for_proposal(&self, ordinal: u64, last_decisions: &[ControllerDecision]) -> Option<Wait> {
         let mut notes = self.run.event(ordinal)?.notes();
         let removed = notes.find_map(|note| self.undecided_removal(note, ordinal, last_decisions))?;
         let limit = self.node_limit(Role::Broker, "replica.lag.time.max.ms")?;
         Some(limit.expired(WaitKind::Follower, &removed.to_string(), self.run.at_event(ordinal)))
     }
 
-    /// The follower that a note of this event proposes to remove, if the ISR stays the same until the step ends.
-    fn undecided_removal(&self, note: &Note, ordinal: u64, last_decisions: &[Decision]) -> Option<i32> {
+    /// The follower that `note` proposes to remove from the ISR. It is `None` if the note is no proposal, if any
+    /// partition has a decision in the rest of the step, or if this ISR is different at the step's end.
+    fn undecided_removal(&self, note: &Note, ordinal: u64, last_decisions: &[ControllerDecision]) -> Option<i32> {
         let Note::IsrChangeAsked { partition, in_sync_replicas: proposed } = note else { return None };
         let is_same = |shown: &ShownPartition| shown.topic == partition.topic && shown.partition == partition.partition;
-        let index = self.story.partitions.iter().position(is_same)?;
+        let index = self.diagram.partitions.iter().position(is_same)?;
         let isr = &self.decision_before(index, ordinal)?.in_sync_replicas;
 
         let rest_of_step = ordinal..self.ordinals.end;
         let is_decided = self
-            .story
+            .diagram
             .decisions
             .iter()
             .any(|decision| rest_of_step.contains(&decision.event));
@@ -148,9 +150,9 @@ impl StepEvents<'_> {
     /// The wait that ends when a follower resumes while it is still in the ISR, if a record that the leader has
     /// appended is not acknowledged yet.
     pub(super) fn wait_for_resumed_follower(&self, mark: &MarkRow) -> Option<Wait> {
-        let node = node_of(self.run.frontier(), self.story.lanes.get(mark.lane)?.process)?;
+        let node = node_of(self.run.latest_lab(), self.diagram.lanes.get(mark.lane)?.process)?;
         let decision = self
-            .story
+            .diagram
             .decisions
             .iter()
             .rfind(|decision| decision.event < mark.event)?;
@@ -159,13 +161,13 @@ impl StepEvents<'_> {
         }
 
         // Find the append of a record that was neither acknowledged nor failed when the follower resumed.
-        let mut waiting = self.story.records.iter().filter(|record| {
-            let acknowledged_in = record.ok.map(|(event, _offset)| event);
-            let failed_in = record.failed.as_ref().map(|(event, _exception)| *event);
+        let mut waiting = self.diagram.records.iter().filter(|record| {
+            let acknowledged_in = record.ok.map(|ok| ok.event);
+            let failed_in = record.failed.as_ref().map(|failed| failed.event);
             let is_pending = acknowledged_in.or(failed_in).is_none_or(|event| event > mark.event);
             record.partition == Some(decision.partition) && is_pending
         });
-        let appended = waiting.find_map(|record| record.landing(mark.event))?;
+        let appended = waiting.find_map(|record| record.copy_in_log(mark.event))?;
 
         let limit = self.node_limit(Role::Broker, "replica.lag.time.max.ms")?;
         Some(limit.wait(WaitKind::Follower, &node.to_string(), self.run.at_event(appended.event), mark.at))
@@ -185,7 +187,7 @@ impl StepEvents<'_> {
         }
 
         let limit = self.node_limit(Role::Broker, "replica.fetch.wait.max.ms")?;
-        let request = self.story.request_of(frame)?;
-        Some(limit.wait(WaitKind::LongPoll, self.card(frame.to)?, request.end, frame.sent))
+        let request = self.diagram.request_of(frame)?;
+        Some(limit.wait(WaitKind::LongPoll, self.card(frame.to)?, request.end_us, frame.sent_us))
     }
 }

@@ -50,7 +50,7 @@ impl Parser<'_, '_> {
             if self.names.answers.contains(&result) {
                 return response_field(result, field).map_err(error);
             }
-            if let Some((_, query)) = self.names.kept.iter().find(|(known, _)| *known == result) {
+            if let Some((_, query)) = self.names.results.iter().find(|(known, _)| *known == result) {
                 return result_field(result, *query, field).map_err(error);
             }
         }
@@ -64,7 +64,7 @@ impl Parser<'_, '_> {
         // A bare `leader` gets a hint on how to ask for a partition's leader in this context.
         if name == "leader" {
             let topic = self.names.topics.first().map_or("TOPIC", |(topic, _)| *topic);
-            return if self.may_read_simulator() || self.names.asks {
+            return if self.may_read_simulator() || self.names.may_query_cluster {
                 message!("expression-leader-needs-argument", topic)
             } else {
                 message!("expression-leader-needs-query", topic)

@@ -24,7 +24,7 @@ impl Parser<'_, '_> {
         // a record's fields.
         let is_header = matches!(name.split('.').next(), Some(HEADER | "headers"));
         let is_result = name.split_once('.').is_some_and(|(result, _)| {
-            self.names.answers.contains(&result) || self.names.kept.iter().any(|(kept, _)| *kept == result)
+            self.names.answers.contains(&result) || self.names.results.iter().any(|(kept, _)| *kept == result)
         });
         let is_hidden = is_result || self.names.counters.contains(&name);
 

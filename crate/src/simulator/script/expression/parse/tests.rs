@@ -12,9 +12,9 @@ fn error(text: &str) -> String {
         labels: vec!["alone"],
         counters: vec!["told_ok"],
         answers: vec!["gap"],
-        kept: vec![("held", QueryKind::Logs)],
+        results: vec![("held", QueryKind::Logs)],
         tables: vec!["orders"],
-        asks: false,
+        may_query_cluster: false,
     };
     parse_fact(text, &names).expect_err(text).to_string()
 }
@@ -65,7 +65,7 @@ fn errors_have_a_position_and_a_fix() {
 
 #[test]
 fn a_condition_is_boolean_and_may_query_the_cluster() {
-    let names = Names { topics: vec![("t", 2)], asks: true, ..Names::default() };
+    let names = Names { topics: vec![("t", 2)], may_query_cluster: true, ..Names::default() };
     let waits = parse_condition("isr(t-0) == [1, 2] and leader(t-0) != 3 and controller() == 1", &names).unwrap();
     let mut questions = Vec::new();
     waits.questions(&mut questions);

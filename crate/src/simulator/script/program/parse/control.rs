@@ -68,8 +68,8 @@ impl Parser<'_> {
     pub(super) fn condition_with(&self, cursor: &mut Cursor<'_>, queries_cluster: bool) -> Result<Expr, ParseError> {
         // This program's results come first, so they hide those of the same name in other programs.
         let local = self.program.kept.iter().map(|(name, query)| (name.as_str(), *query));
-        let kept = local.chain(self.names.kept.iter().copied()).collect();
-        let names = Names { asks: queries_cluster, kept, ..self.names.clone() };
+        let results = local.chain(self.names.results.iter().copied()).collect();
+        let names = Names { may_query_cluster: queries_cluster, results, ..self.names.clone() };
 
         let scope = if self.is_for_each_record() {
             Scope::Record { has_delivery_count: self.kind == ClientKind::ShareConsumer }

@@ -90,7 +90,7 @@ impl Parser<'_> {
         // that `handle` collects: a query that any program stores under that name would overwrite them.
         let is_query_in_any_program = self
             .names
-            .kept
+            .results
             .iter()
             .any(|(known, known_kind)| *known == name && *known_kind != QueryKind::Records);
         let would_be_overwritten = is_of_handle && is_query_in_any_program;

@@ -128,7 +128,7 @@ impl Parser<'_> {
             Some('.' | '[' | '/') if !rest.contains([':', '=', ',']) => {
                 let is_of_record =
                     self.is_for_each_record() && ["record", "header", "headers", "key", "value"].contains(&name);
-                name == "i" || is_of_record || self.names.kept.iter().any(|(result, _)| *result == name)
+                name == "i" || is_of_record || self.names.results.iter().any(|(result, _)| *result == name)
             }
             _ => false,
         }

@@ -215,9 +215,9 @@ fn errors_in_admin_statements_have_a_position_and_a_fix() {
 
 #[test]
 fn labels_and_new_topics_are_known_before_the_programs_are_read() {
-    let mut announced = Announced::default();
-    announced.read("reach alone\ncreate_topic(u, partitions 3, replication_factor 2)\nsend(t, reach)");
-    announced.read("  reach later # a comment\ncreate_topic(v, assignment [[1, 2], [2, 3]])\ncreate_topic(w)");
-    assert_eq!(announced.labels, ["alone", "later"]);
-    assert_eq!(announced.topics, [("u", 3), ("v", 2), ("w", 1)]);
+    let mut declarations = Declarations::default();
+    declarations.read("reach alone\ncreate_topic(u, partitions 3, replication_factor 2)\nsend(t, reach)");
+    declarations.read("  reach later # a comment\ncreate_topic(v, assignment [[1, 2], [2, 3]])\ncreate_topic(w)");
+    assert_eq!(declarations.labels, ["alone", "later"]);
+    assert_eq!(declarations.topics, [("u", 3), ("v", 2), ("w", 1)]);
 }

@@ -1,0 +1,290 @@
+//! Follows the copies of one record through the replicas of its partition, so that `loss` can tell why it was lost.
+//!
+//! [`CopyTracker`] replays the partition's events, and tracks which replicas have the record and who leads.
+//!
+//! For example, broker 1 appends the record, and crashes before broker 2 has fetched it. The controller elects broker
+//! 2, which is the *pending* election. When broker 2 becomes the leader without a copy, that election is the [`Loss`].
+//! Broker 1 truncates its own copy only later.
+
+use super::context::Context;
+use super::{CausalStep, LinkEvent};
+use crate::basics::ordered::BTreeMap;
+use crate::presentation::history::accumulated::{Append, Leadership};
+use crate::presentation::history::observer::logs::{PartitionLog, ReplicaLog};
+use crate::presentation::history::state::node_of;
+use crate::protocol::node::{Note, TopicPartition};
+use crate::protocol::wire::ApiKey;
+use crate::simulator::sim::{Event, EventKind, ProcessId};
+
+/// A replica's copy of the record.
+#[derive(Clone, Copy)]
+pub(super) enum RecordCopy<'a> {
+    /// The replica has the record.
+    Kept,
+    /// The replica had the record when this fault, a power cut or a lost disk, affected its disk. Its next load of the
+    /// log shows whether the copy has survived.
+    AtRisk { disk_fault: &'a Event },
+    /// This fault destroyed the copy.
+    Destroyed { disk_fault: &'a Event },
+    /// The replica removed the record from its log.
+    Truncated,
+}
+
+/// A change of leader, as the first broker applied it.
+#[derive(Clone)]
+pub(super) struct Election<'a> {
+    pub event: &'a Event,
+    pub leader: i32,
+    /// The last leader before the election.
+    pub previous: Option<i32>,
+    /// The leader was neither in the ISR nor an eligible leader replica.
+    was_ineligible: bool,
+    /// An ElectLeaders request arrived since the previous election.
+    pub is_requested: bool,
+    /// The last time before the election that the ISR shrank under a leader.
+    pub isr_shrank: Option<CausalStep>,
+}
+
+impl Election<'_> {
+    /// Whether an ineligible replica was elected. With ELR, the last known leader is elected again from outside the ISR
+    /// whatever the topic's setting. That does not count as unclean, unless an administrator requested the election.
+    pub(super) fn is_unclean(&self) -> bool {
+        let is_automatic_reelection = self.previous == Some(self.leader) && !self.is_requested;
+        self.was_ineligible && !is_automatic_reelection
+    }
+}
+
+/// The election of a leader that lacked the record.
+pub(super) struct Loss<'a> {
+    pub election: Election<'a>,
+    /// What had become of the new leader's copy. `None` if it had never received the record.
+    pub leader_copy: Option<RecordCopy<'a>>,
+}
+
+/// Follows the copies of one append through the events of its partition.
+pub(super) struct CopyTracker<'b, 'a> {
+    pub cx: &'b Context<'a>,
+    pub partition: &'b TopicPartition,
+    pub append: Append,
+    /// The copy of each node that ever had the record.
+    pub copies: BTreeMap<i32, RecordCopy<'a>>,
+    /// The partition's leader and ISR, as of the last replayed event.
+    leadership: Option<Leadership>,
+    /// The last leader. It stays here while the partition has none.
+    last_leader: Option<i32>,
+    /// The last shrink of the ISR under the current leader, unless the ISR has grown since.
+    pub isr_shrank: Option<CausalStep>,
+    /// An ElectLeaders request has arrived since the last election.
+    is_election_requested: bool,
+    /// An election that the new leader has not applied yet.
+    pending_election: Option<Election<'a>>,
+    /// The election that lost the record. No leader since has had the record.
+    pub loss: Option<Loss<'a>>,
+    /// The entries for the explanation that the replay has found: truncations, recoveries and new leaders.
+    pub steps: Vec<CausalStep>,
+}
+
+impl<'b, 'a> CopyTracker<'b, 'a> {
+    /// Follows `append` through all events up to the point that the reader looks at. `log` is its partition there.
+    pub(super) fn replay(
+        cx: &'b Context<'a>,
+        partition: &'b TopicPartition,
+        append: Append,
+        log: &PartitionLog,
+    ) -> Self {
+        // The replay begins with the leadership at the oldest event that the run still has.
+        let oldest = cx.run.oldest_history().partitions.get(partition);
+        let leadership = oldest.and_then(|known| known.leadership.clone());
+
+        let mut tracker = CopyTracker {
+            cx,
+            partition,
+            append,
+            copies: BTreeMap::new(),
+            last_leader: leadership.as_ref().and_then(|known| known.leader),
+            leadership,
+            isr_shrank: None,
+            is_election_requested: false,
+            pending_election: None,
+            loss: None,
+            steps: Vec::new(),
+        };
+
+        cx.events().for_each(|event| tracker.observe(event));
+        tracker.apply_unreported_disk_faults(log);
+        tracker.apply_unreported_election(log);
+
+        tracker
+    }
+
+    fn observe(&mut self, event: &'a Event) {
+        let Some(node) = event.process().and_then(|process| node_of(self.cx.lab(), process)) else { return };
+        let is_disk_fault = matches!(event.what, EventKind::Fault(fault) if fault.disk_loss().is_some());
+        if is_disk_fault && self.has_copy(node) {
+            self.copies.insert(node, RecordCopy::AtRisk { disk_fault: event });
+        }
+
+        for note in event.notes() {
+            self.observe_note(event, node, note);
+        }
+    }
+
+    fn observe_note(&mut self, event: &'a Event, node: i32, note: &Note) {
+        let tracked = self.partition;
+        match note {
+            Note::Appended { partition, base_offset, last_offset, leader_epoch, .. } if partition == tracked => {
+                let has_record = *leader_epoch == self.append.leader_epoch
+                    && (*base_offset..=*last_offset).contains(&self.append.offset);
+                if has_record {
+                    self.copies.insert(node, RecordCopy::Kept);
+                }
+            }
+            Note::LogLoaded { partition, log_end, truncated, .. } if partition == tracked => {
+                self.handle_log_loaded(event, node, *log_end, *truncated);
+            }
+            Note::LogCreated { partition } if partition == tracked => {
+                // A new log is handled like an empty one that was loaded intact.
+                self.handle_log_loaded(event, node, 0, 0);
+            }
+            Note::Truncated { partition, log_end, .. } if partition == tracked => {
+                self.handle_truncation(event, node, *log_end);
+            }
+            Note::PartitionChanged { partition, .. } if partition == tracked => {
+                if let Some(leadership) = Leadership::of(note) {
+                    self.handle_partition_change(event, leadership);
+                }
+            }
+            Note::BecameLeader { partition, leader_epoch, .. } if partition == tracked => {
+                let is_current = self
+                    .leadership
+                    .as_ref()
+                    .is_some_and(|known| known.leader_epoch == *leader_epoch);
+                if is_current && let Some(election) = self.pending_election.take_if(|election| election.leader == node)
+                {
+                    self.handle_new_leader(election, event, *leader_epoch);
+                }
+            }
+            Note::RequestReceived { api_key, .. } if ApiKey(*api_key) == ApiKey::ELECT_LEADERS => {
+                self.is_election_requested = true;
+            }
+            _ => {}
+        }
+    }
+
+    fn handle_truncation(&mut self, event: &Event, node: i32, log_end: i64) {
+        if log_end <= self.append.offset && self.has_copy(node) {
+            self.copies.insert(node, RecordCopy::Truncated);
+            self.steps
+                .push(self.cx.step(event, LinkEvent::Truncated { log_end_offset: log_end }));
+        }
+    }
+
+    pub(super) fn has_copy(&self, node: i32) -> bool {
+        matches!(self.copies.get(&node), Some(RecordCopy::Kept | RecordCopy::AtRisk { .. }))
+    }
+
+    /// Handles a node that loads its log. If the log now ends before the record, that node's copy is gone.
+    fn handle_log_loaded(&mut self, event: &Event, node: i32, log_end: i64, torn_bytes: u64) {
+        if !self.has_copy(node) {
+            return;
+        }
+        if log_end > self.append.offset {
+            self.copies.insert(node, RecordCopy::Kept);
+            return;
+        }
+
+        let lost_copy = match self.copies.get(&node) {
+            Some(&RecordCopy::AtRisk { disk_fault }) => RecordCopy::Destroyed { disk_fault },
+            _ => RecordCopy::Truncated,
+        };
+        self.copies.insert(node, lost_copy);
+
+        let what = LinkEvent::Recovered { log_end_offset: log_end, bytes: torn_bytes };
+        self.steps.push(self.cx.step(event, what));
+    }
+
+    /// Handles a change of the partition's leader or ISR. A change of leader becomes the pending election.
+    fn handle_partition_change(&mut self, event: &'a Event, new: Leadership) {
+        // Every broker reports the same change, and reports it again after a restart.
+        let is_known = self
+            .leadership
+            .as_ref()
+            .is_some_and(|known| known.partition_epoch >= new.partition_epoch);
+        if is_known {
+            return;
+        }
+
+        // The first known leadership is compared with itself, so it is no change.
+        let old = self.leadership.replace(new.clone()).unwrap_or_else(|| new.clone());
+        let Some(leader) = new.leader else { return };
+        if old.leader != new.leader {
+            self.pending_election = Some(Election {
+                event,
+                leader,
+                previous: self.last_leader,
+                was_ineligible: !old.isr.contains(&leader) && !old.elr.contains(&leader),
+                is_requested: std::mem::take(&mut self.is_election_requested),
+                isr_shrank: self.isr_shrank.take(),
+            });
+        } else if new.isr.len() < old.isr.len() {
+            let what = LinkEvent::IsrShrank { replicas: new.isr.len() };
+            self.isr_shrank = self
+                .process(leader)
+                .map(|leader| self.cx.step_in_lane_of(leader, event, what));
+        } else if new.isr.len() > old.isr.len() {
+            self.isr_shrank = None;
+        }
+        self.last_leader = Some(leader);
+    }
+
+    /// Handles a broker that takes up the leadership. If it is the first leader without the record, its election is the
+    /// loss. A leader that has the record, or that is no newer than the append, cancels an earlier loss.
+    ///
+    /// Epochs decide that, and not time: a leader that is cut off goes on appending after it has been replaced.
+    fn handle_new_leader(&mut self, election: Election<'a>, event: &Event, leader_epoch: i32) {
+        if leader_epoch <= self.append.leader_epoch || self.has_copy(election.leader) {
+            self.loss = None;
+        } else if self.loss.is_none()
+            && let Some(leader) = self.process(election.leader)
+        {
+            let step = self
+                .cx
+                .step_in_lane_of(leader, event, LinkEvent::NewLeader { leader_epoch });
+            self.steps.push(step);
+            let leader_copy = self.copies.get(&election.leader).copied();
+            self.loss = Some(Loss { election, leader_copy });
+        }
+    }
+
+    /// Marks the copies that a disk fault has destroyed on replicas that have not loaded their log again yet.
+    fn apply_unreported_disk_faults(&mut self, log: &PartitionLog) {
+        for (node, copy) in &mut self.copies {
+            let ends_before_record = |replica: &ReplicaLog| replica.node == *node && replica.end <= self.append.offset;
+            if let RecordCopy::AtRisk { disk_fault } = *copy
+                && log.replicas.iter().any(ends_before_record)
+            {
+                *copy = RecordCopy::Destroyed { disk_fault };
+            }
+        }
+    }
+
+    /// Completes an election that the controller has committed, but that its new leader has not applied yet.
+    fn apply_unreported_election(&mut self, log: &PartitionLog) {
+        // The metadata may have a leader that no broker has reported. If so, this makes it the pending election.
+        let is_commit = |note: &Note| matches!(note, Note::MetadataCommitted { .. });
+        let last_commit = self.cx.events().rfind(|event| event.notes().any(is_commit));
+        if let Some(event) = last_commit {
+            self.handle_partition_change(event, log.metadata.leadership.clone());
+        }
+
+        let Some(election) = self.pending_election.take() else { return };
+        let Some(leadership) = &self.leadership else { return };
+        let event = election.event;
+        let leader_epoch = leadership.leader_epoch;
+        self.handle_new_leader(election, event, leader_epoch);
+    }
+
+    pub(super) fn process(&self, node: i32) -> Option<ProcessId> {
+        self.cx.lab().servers().get(&node).copied()
+    }
+}

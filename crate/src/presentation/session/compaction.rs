@@ -1,0 +1,65 @@
+//! Finds a replica's last compaction, and reads its files before and after it, so that the Files tab can compare them.
+//!
+//! The *position* is the point of the run that the reader is viewing. As an *ordinal*, it is the number of events that
+//! have happened by then. An event's *notes* report the changes of state that it has made.
+
+use super::SessionError;
+use crate::kafka::log::parse_log_directory_name;
+use crate::presentation::history::run::Run;
+use crate::presentation::view::files::{Directory, replica};
+use crate::protocol::node::{Note, TopicPartition};
+
+/// A node's partition directory before and after its last compaction up to the position. It is `None` if there was no
+/// compaction, or if the run cannot be rewound that far. This replays parts of the run, and returns to the position.
+pub(super) fn before_and_after(run: &mut Run, node: i32, name: &str) -> Result<Option<[Directory; 2]>, SessionError> {
+    let Some(ordinals) = last_cleaning(run, node, name) else { return Ok(None) };
+
+    let position_ordinal = run.ordinal();
+    let position_us = run.at();
+    let mut states = Vec::new();
+    for ordinal in ordinals {
+        // The seek does not reach `ordinal` if the run has discarded that part of its history.
+        run.seek_ordinal(ordinal)?;
+        if run.ordinal() == ordinal {
+            states.extend(replica::read(run.lab(), node, name));
+        }
+    }
+
+    // Return to the position, whose time may be between two events.
+    run.seek_ordinal(position_ordinal)?;
+    if run.at() != position_us {
+        run.seek_unclamped(position_us)?;
+    }
+    Ok(states.try_into().ok())
+}
+
+/// The ordinals of the positions before and after a replica's last compaction. If the compaction is still running, the
+/// second is the run's position.
+fn last_cleaning(run: &Run, node: i32, name: &str) -> Option<[u64; 2]> {
+    let (topic, partition) = parse_log_directory_name(name)?;
+    let wanted = TopicPartition { topic: topic.to_owned(), partition };
+    let process = *run.lab().servers().get(&node)?;
+
+    // Search backwards, so the end of the compaction is found before its start.
+    let mut end = run.ordinal();
+    for ordinal in (0..run.ordinal()).rev() {
+        let event = run.event(ordinal)?;
+        if event.process() != Some(process) {
+            continue;
+        }
+
+        let mut has_started = false;
+        for note in event.notes() {
+            match note {
+                Note::LogCleaned { partition, .. } if *partition == wanted => end = ordinal + 1,
+                Note::CleaningStarted { partition, .. } if *partition == wanted => has_started = true,
+                _ => {}
+            }
+        }
+
+        if has_started {
+            return Some([ordinal, end]);
+        }
+    }
+    None
+}
