@@ -75,8 +75,8 @@ test("run --json keeps the text fields of release 0.2.0", async () => {
   expect(fact("batch_bytes")).not.toHaveProperty("value_text");
 });
 
-test("run takes a time limit of any whole number of microseconds", async () => {
-  const limits = { "1.5 min": 0, "0.001ms": 1, "0.0005ms": 2, "99999999999999999999s": 0 };
+test("run takes a time limit as the native binary does", async () => {
+  const limits = { "1.5 min": 0, "0.001ms": 1, "0.0005ms": 2, "99999999999999999999s": 2 };
   for (const [limit, status] of Object.entries(limits))
     expect(await steplog(root, "run", "hello", "--time-limit", limit), limit).toMatchObject({ status });
 });

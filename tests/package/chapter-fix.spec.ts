@@ -139,7 +139,7 @@ class Shop {
 
 test("nothing is guessed, and a block that would still fail stays as it is", async () => {
   const chapter = [
-    fence(create(NEW)),
+    fence(create(NEW)) + LIST,
     fence(`${create(OLD)}\n${create(OLD)}`),
     fence(`kafka-topics.sh ${NEW} --lsit`),
     fence(`kafka-topics.sh ${OLD} --alter --topic orders --partitions 2 --config retention.ms=9000000`),
@@ -150,7 +150,7 @@ test("nothing is guessed, and a block that would still fail stays as it is", asy
 
   const { status, stderr, text } = await fix(chapter);
   expect(text).toBe(chapter);
-  expect(stderr).toBe("a.md:5: not fixed, because the block would still fail\n");
+  expect(stderr).toBe("a.md:9: not fixed, because the block would still fail\n");
   expect(status).toBe(1);
 
   const joined = LIST + fence("kafka-topics.sh --list --zookeeper zk:2181--exclude-internal");
@@ -272,4 +272,9 @@ test("included code is not rewritten, nor is a block that would work only if it 
   expect(stderr).toContain("not fixed, because it is included from another file");
   expect(stderr).toContain("b.md:5: not fixed, because another chapter includes it");
   for (const [name, text] of Object.entries(files)) expect(readFileSync(join(directory, name), "utf8")).toBe(text);
+});
+
+test("an old command stays if the next block has its new form", async () => {
+  const text = fence(`kafka-topics.sh ${OLD} --list`) + fence(`kafka-topics.sh ${NEW} --list`);
+  expect(await fix(text)).toMatchObject({ stderr: expect.stringContaining("on purpose"), text });
 });

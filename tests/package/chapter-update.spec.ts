@@ -265,6 +265,8 @@ test("an update keeps the author's output where the text alone does not determin
     "a URL": create + fence("", "http://localhost:8080/send?count=3") + offsets,
     "a query": create + fence("sql", "INSERT INTO u SELECT * FROM orders;") + offsets,
     "a setting in a sentence": "Set `num.partitions=3` first.\n\n" + create + offsets,
+    "a key in a sentence": "Set `num.partitions` to `3` first.\n\n" + create + offsets,
+    "a build tool in a sentence": `${create}Now run \`make seed\`.\n\n${offsets}`,
     "a command in a sentence": `${create}Run \`${tool("topics", "--alter --topic u --partitions 2")}\`.\n\n${offsets}`,
     "a later program": CREATE + produce("a") + sh(CONSUME) + prints("a\nb") + sh("java -jar shop.jar"),
   };
@@ -272,7 +274,7 @@ test("an update keeps the author's output where the text alone does not determin
   const { status, stderr } = await folder.run("--update");
 
   expect([status, folder.texts]).toEqual([1, Object.values(chapters)]);
-  expect(stderr.match(/not updated, because the (new )?output (may )?depends?/g)).toHaveLength(10);
+  expect(stderr.match(/not updated, because the (new )?output (may )?depends?/g)).toHaveLength(12);
 });
 
 test("inline code that changes nothing does not keep an update from correcting an output", async () => {

@@ -28,6 +28,12 @@ if (has("cached")) {
   if (existsSync("passed")) process.exit();
   writeFileSync("passed", "");
 }
+// As a job that marks itself done before its work. Each run has a cluster, and so an address, of its own.
+if (has("skips-after-restart")) {
+  const started = `started-${brokers[0].split(":")[1]}`;
+  if (existsSync(started)) process.exit();
+  writeFileSync(started, "");
+}
 for (let count = has("large") ? 12 : 0; count > 0; count--)
   await producer.send({ topic: "orders", messages: [{ value: Buffer.alloc(1_000_000, count) }] });
 for (let count = has("many-clients") ? 100 : 0; count > 0; count--) {

@@ -392,3 +392,9 @@ test("a kind of fault that --runs leaves out makes the sweep incomplete", async 
   const { status, stdout } = await sweep("--faults request,crash --runs 1", PRODUCER, "idempotent");
   expect([status, stdout]).toEqual([1, expect.stringContaining("incomplete: it tried no crash fault")]);
 });
+
+test("--only without a check does not pass a run that writes fewer records than one without a fault", async () => {
+  const options = ["sweep", "--topic=orders:1", "--only=crash-after api=Produce", "--", process.execPath, PRODUCER];
+  const { status, stdout } = await steplog(newDirectory(), ...options, "skips-after-restart");
+  expect([status, stdout]).toEqual([1, expect.stringContaining("fewer than without a fault")]);
+});

@@ -6,7 +6,7 @@ import { languageOf } from "../messages/language.js";
 import { howToGetSteplog } from "./get-steplog.js";
 
 function inlineCode(code: string): TemplateResult {
-  return code.startsWith("steplog ")
+  return /^(npx )?steplog /.test(code)
     ? html`<code>${code}</code> (${howToGetSteplog(languageOf(document.body))})`
     : html`<code>${code}</code>`;
 }

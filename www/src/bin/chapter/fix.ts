@@ -72,14 +72,19 @@ function waitsForLaterListing({ blocks }: Chapter, block: Block): boolean {
   return block.language === "java" && /\bpoll\b/.test(block.text) && later.some(continuesConsumer);
 }
 
-/** Whether a block prints the error of its old command, or already has the corrected command beside it. */
-function showsOldFormOnPurpose(result: JudgedBlock, corrected: string): boolean {
-  const { text } = result.block;
+/**
+ * Whether a block prints the error of its old command, or the text already has the corrected command beside it: in the
+ * same block, or in the one before or after.
+ */
+function showsOldFormOnPurpose(result: JudgedBlock, corrected: string, { blocks }: Chapter): boolean {
+  const { text, tags } = result.block;
+  const index = blocks.findIndex((block) => block.tags[0] === tags[0]);
+  const neighbours = [blocks[index - 1], blocks[index + 1]].flatMap((block) => block?.text ?? []);
   const failed = outcomeOf(result).commands?.filter(({ failures }) => failures.length > 0) ?? [];
   const showsError = failed.some(({ lastLines: [error] }) => error !== undefined && text.includes(error));
 
   const repeatsIn = (code: string): number => {
-    const commands = linesOf(code).filter(hasKafkaCommand);
+    const commands = [code, ...neighbours].flatMap(linesOf).filter(hasKafkaCommand);
     const whole = commands.filter((line) => !line.endsWith("\\"));
     return whole.length - new Set(whole).size;
   };
@@ -136,7 +141,7 @@ class ChapterFix {
       const [pre] = result.block.tags;
       const ofPlace = this.#drafts.has(pre) ? undefined : refusalOf(this.#labs.file, result.block, this.#files);
       const ofAddress = corrected.lacksAddress ? this.#brokers.refusal : undefined;
-      const ofPurpose = showsOldFormOnPurpose(result, corrected.code) ? "shown" : undefined;
+      const ofPurpose = showsOldFormOnPurpose(result, corrected.code, this.#labs.chapter) ? "shown" : undefined;
       const refusal = ofPlace ?? ofPurpose ?? ofAddress;
       if (refusal) {
         this.#refusals.set(pre, refusal);

@@ -84,7 +84,7 @@ export class Application {
   readonly #running = new Map<Child, number>();
   /** The consumers of one instance at the end of the run without a fault. */
   readonly #baselineConsumers: Consumers | undefined;
-  /** The number of group members before the fault. It replaces `#baselineConsumers` if `--only` runs no baseline. */
+  /** The number of group members before the fault. It replaces `#baselineConsumers` if there is no baseline. */
   #membersBeforeFault = 0;
   #restartsAfterExit = 0;
   /** The groups whose members the sweep has made rejoin. */

@@ -36,7 +36,7 @@ export interface Summary {
   incomplete: string | null;
   /** How many faults were beyond `--runs`. */
   leftOut: number;
-  /** The coverage of the faults that the baseline makes possible. `null` with `--only`, which has no baseline. */
+  /** The coverage of the faults that the baseline makes possible. `null` with `--only`. */
   coverage: Coverage | null;
   runs: RunResult[];
 }
@@ -65,20 +65,20 @@ interface FaultRun {
 export async function runSweep(sweep: Sweep, print: Print): Promise<Summary> {
   let baseline: JudgedRun | undefined;
   let possible: Fault[] = [];
-  if (sweep.only) {
-    possible = [sweep.only];
-  } else {
+  // Without a check, only a comparison with the baseline shows that a run has written too little.
+  if (!sweep.only || sweep.check === undefined) {
     console.error("Running the command without a fault");
     baseline = await runOnce(sweep, undefined, undefined, print);
     checkBaseline(sweep, baseline.run);
-    if (baseline.verdict.gaps.length === 0) possible = planAndAnnounce(sweep, baseline.run, print);
   }
+  if (sweep.only) possible = [sweep.only];
+  else if (baseline?.verdict.gaps.length === 0) possible = planAndAnnounce(sweep, baseline.run, print);
 
   const selected = possible.slice(0, sweep.runsMax);
   const faultRuns = await runFaults(sweep, selected, baseline?.run, print);
 
   const runs = faultRuns.map(({ result }) => result);
-  if (baseline) runs.unshift(baseline.result);
+  if (baseline && !(sweep.only && baseline.result.passed)) runs.unshift(baseline.result);
 
   const incomplete = whyIncomplete(faultRuns, baseline?.verdict, sweep) ?? describeLeftOutKind(possible, selected);
   const summary = {

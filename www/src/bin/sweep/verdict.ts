@@ -121,7 +121,7 @@ interface Symptom {
   isStall: boolean;
 }
 
-/** Judges a run. `baseline` is omitted when `run` is the baseline itself, and with `--only`, which runs no baseline. */
+/** Judges a run. `baseline` is omitted when `run` is the baseline itself, and with both `--only` and `--check`. */
 export function judge(run: Evidence, baseline?: Evidence): Verdict {
   if (run.hasSurvivor) {
     const gap = `A process survived its ${run.fault?.kind}, and may still be running. The command must not leave its work to a daemon or a container.`;
@@ -369,11 +369,7 @@ function describeMissingRecords(
  * input, or sends for a fixed time, can look the same. So this is a gap and not harm.
  */
 function describeShortOutput(run: Evidence, baseline: Evidence | undefined, findings: Finding[]): string | undefined {
-  if (!baseline) {
-    const message =
-      "Some of the command's output is missing after its restart. Pass --check to tell whether it is lost.";
-    return run.restarts > 0 && run.traffic.dropped > 0 ? message : undefined;
-  }
+  if (!baseline) return undefined;
 
   const missing = committedRecords(baseline) - committedRecords(run);
   if (!run.isHit || missing <= 0 || reportsLoss(findings)) return undefined;

@@ -35,6 +35,10 @@ const ADDRESS_OPTION = /(?:server|zookeeper|list|\bb)[\s\\=>^`]+/;
 /** A line such as `make run`. */
 const PLAIN_CALL = /^\s*[a-z][\w-]* +[\w"'$]/;
 
+/** A line such as `npm start` or `mvn exec:java`. It is a command even where a tool's records could stand. */
+export const CALL_OF_BUILD_TOOL =
+  /^\s*(\$ )?(npm|npx|yarn|pnpm|bun|deno|mvnw?|gradlew?|sbt|ant|make|just|cargo|go|dotnet|uv|poetry|bundle) +[\w:.@/-]+\s*(\s-.*)?$/m;
+
 export interface Call extends ListedCall {
   /** The text of the command that makes the call. */
   command: string;
@@ -101,7 +105,7 @@ const isKafkaTool = ({ program }: ListedCall): boolean => /^(kafka-|kcat$|docker
 const isCommand = ({ kind, line }: PastedLine): boolean => kind !== "output" && kind !== "record" && !endsInput(line);
 
 /** Whether the lines after these commands may be the records that their last tool reads or prints. */
-export const endsWithRecords = ({ calls }: Commands): boolean =>
+const endsWithRecords = ({ calls }: Commands): boolean =>
   /-(consumer|producer|perf-test)$/.test(calls.at(-1)?.program ?? "");
 
 /**
@@ -110,7 +114,8 @@ export const endsWithRecords = ({ calls }: Commands): boolean =>
  */
 function isOtherCommand(first: PastedLine, isInScript: boolean): boolean {
   const line = withoutShellPrompt(first.line);
-  return looksLikeCommand(first) || CALL_WITH_OPTION_OR_FILE.test(line) || (isInScript && PLAIN_CALL.test(line));
+  const isCallAnywhere = CALL_WITH_OPTION_OR_FILE.test(line) || CALL_OF_BUILD_TOOL.test(line);
+  return looksLikeCommand(first) || isCallAnywhere || (isInScript && PLAIN_CALL.test(line));
 }
 
 /** Whether a command has a mistake that a Run should show, even if the block calls no tool. */

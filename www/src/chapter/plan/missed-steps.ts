@@ -9,13 +9,13 @@ import { hasKafkaCommand } from "../../run/kafka-command.js";
 import { rootTranscript } from "../../run/transcript.js";
 import { isShell, type Block, type Chapter, type Fence, type Skipped, type Tag } from "../blocks.js";
 import { leftOutMessage } from "../departures.js";
-import { endsWithRecords, withReader, type Call, type Commands } from "./commands.js";
+import { CALL_OF_BUILD_TOOL, withReader, type Call, type Commands } from "./commands.js";
 import { commandUses } from "./uses.js";
 
 /** A container with Kafka in a compose file, or in one for Kubernetes. */
 const KAFKA_IMAGE = /\bimage: *\S*(kafka|cp-server|confluent-local)/i;
 /** A broker's variable in an excerpt of such a file. The excluded ones are those of clients and of the JVM. */
-const BROKER_VARIABLE = /^[\s-]*(ENV )?KAFKA_(?!\w*(BOOTSTRAP|BROKERS\b|HOME|OPTS|TOPIC\b|VERSION))\w+ *[:=]/m;
+const BROKER_VARIABLE = /^[\s-]*(ENV |export )?KAFKA_(?!\w*(BOOTSTRAP|BROKERS\b|HOME|OPTS|TOPIC\b|VERSION))\w+ *[:=]/m;
 
 /**
  * A line such as `java -jar shop.jar` or `python3 shop.py`. It is a command, whatever language its code block is marked
@@ -24,7 +24,7 @@ const BROKER_VARIABLE = /^[\s-]*(ENV )?KAFKA_(?!\w*(BOOTSTRAP|BROKERS\b|HOME|OPT
 const CALL_IN_ANY_LANGUAGE =
   /^\s*(\$ )?((docker|kubectl|sudo) .*)?[\w$./{}-]+ +--?[a-z]|^(\$ )?[a-z]\w* [\w./-]+\.(py|[mc]?js|sh)\s*$/m;
 
-const hasCall = ({ text }: Fence): boolean => CALL_IN_ANY_LANGUAGE.test(text);
+const hasCall = ({ text }: Fence): boolean => CALL_IN_ANY_LANGUAGE.test(text) || CALL_OF_BUILD_TOOL.test(text);
 const isComposeUp = ({ program, operands: [verb] }: Call): boolean => program === "docker" && verb === "up";
 const stopsBroker = (call: Call): boolean => commandUses(call).some(({ kind }) => kind === "stopBroker");
 
@@ -59,11 +59,13 @@ function rootCommandsIn(engine: Engine, fences: Fence[]): Map<Tag, Message> {
   return found;
 }
 
-/** Finds the first piece of inline code that is a broker's setting, or a command that could change a cluster. */
+/** Finds the first piece of inline code that is a broker's setting or its key, or a command that could change a cluster. */
 export function indexOfFirstStep(engine: Engine, codes: Fence[]): number {
   return withReader(engine, { fences: [], hasLab: false }, (reader) =>
     codes.findIndex((code) => {
-      if (engine.brokerSettingIn(code.text) !== undefined) return true;
+      // A sentence or a table may give a key's value apart from the key, as in "Set `num.partitions` to 2".
+      const setting = /^[\w.]+$/.test(code.text) ? `${code.text}=VALUE` : code.text;
+      if (engine.brokerSettingIn(setting) !== undefined) return true;
       return hasCall(code) && reader.read({ ...code, isOptional: true }).firstChange !== undefined;
     }),
   );
@@ -150,8 +152,9 @@ export class MissedSteps {
   #followsRecordsTool(fence: Fence): boolean {
     const { chapter, commandsOf } = this.#text;
     const previous = chapter.fences[chapter.fences.indexOf(fence) - 1];
-    const commands = previous && commandsOf(previous);
-    return commands !== undefined && endsWithRecords(commands);
+    const call = previous && commandsOf(previous)?.calls.at(-1);
+    // A producer with a pipe has all its input, and prints no records.
+    return call !== undefined && (call.readsTerminal || call.program.endsWith("-consumer"));
   }
 
   #callsUpTo(last: Fence): Call[] {
@@ -177,7 +180,8 @@ export class MissedSteps {
   #containersIn(fence: Fence): Message | undefined {
     if (this.#text.hasLab) return undefined;
 
-    const mayHaveVariables = !isShell(fence) && fence.language !== "java";
+    // A compose file can take its values from the shell's variables.
+    const mayHaveVariables = isShell(fence) ? /\bdocker[ -]compose\b/.test(fence.text) : fence.language !== "java";
     const definesBroker = KAFKA_IMAGE.test(fence.text) || (mayHaveVariables && BROKER_VARIABLE.test(fence.text));
     return definesBroker ? inBoth((language) => planMessages[language].containersNotRead) : undefined;
   }
