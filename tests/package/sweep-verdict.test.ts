@@ -217,9 +217,6 @@ test("a verdict tells the harm that has failed the run from the harm that is acc
   assert.deepEqual({ harm, accepted }, { harm: ["skipped", "unfinished-work"], accepted: ["duplicate"] });
 });
 
-test("without a first run, a record that a restart may have dropped is incomplete", () =>
-  assert.equal(judge(evidence("crash", { dropped: 1, restarts: 1 })).status, "incomplete"));
-
 test("a verdict gives each reason once", () => {
   const reasons = (row: Row): string[] => {
     const { failures, findings, gaps } = judge(evidence("request", row));

@@ -215,7 +215,8 @@ test("a consumer that stops after a refused commit fails without a check", async
 
 test("a crash kills a child in another process group, and a daemon makes the sweep incomplete", async () => {
   test.skip(process.platform !== "linux", "It needs /proc, timeout and setsid");
-  const options = [...SETUP, "--only=crash-after api=OffsetCommit", "--", "sh", "-c"];
+  // With a check, there is no run without a fault, in which the daemon's command would not end.
+  const options = [...SETUP, "--check=true", "--only=crash-after api=OffsetCommit", "--", "sh", "-c"];
   const crash = (script: string) => steplog(newDirectory(), "sweep", ...options, script, process.execPath, BILLING);
   expect(await crash('timeout 60 "$0" "$1" correct; exit')).toMatchObject({ status: 0 });
   expect(await crash('setsid -f timeout 60 "$0" "$1" correct >/dev/null 2>&1; sleep 60')).toMatchObject({
