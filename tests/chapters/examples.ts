@@ -5,6 +5,7 @@ export const fence = (language: string, code: string): string => `\`\`\`${langua
 export const java = (code: string): string => fence("java", code);
 export const sh = (...lines: string[]): string => fence("sh", lines.join("\n"));
 export const marked = (name: string, blocks: string): string => `<div data-step-${name}>\n\n${blocks}</div>\n\n`;
+export const excluded = (blocks: string): string => marked('commands="off"', blocks);
 export const prints = (text: string): string => marked("output", fence("text", text));
 export const inLab = (code: string, client = "Ledger"): string =>
   `<step-lab src="crash.toml"></step-lab>\n\n<step-command for="crash" as="${client}">\n\n${java(code)}</step-command>\n\n`;

@@ -228,19 +228,3 @@ fn an_unused_fault_does_not_replace_the_panic_of_a_test() {
     });
     assert_eq!(test.join().unwrap_err().downcast_ref(), Some(&"the test's own failure"));
 }
-
-#[test]
-fn an_unused_fault_does_not_fail_a_test_under_a_sweep() {
-    const CONTROL: &str = "STEPLOG_CONTROL";
-    if std::env::var_os(CONTROL).is_some() {
-        start().inject(RequestFault::cut_after()).unwrap();
-        return;
-    }
-
-    let mut this_test = std::process::Command::new(std::env::current_exe().unwrap());
-    this_test
-        .arg("does_not_fail_a_test_under_a_sweep")
-        .env(CONTROL, "0:token");
-    let output = this_test.output().unwrap();
-    assert!(String::from_utf8_lossy(&output.stdout).contains("ok. 1 passed"), "{output:?}");
-}

@@ -3,7 +3,19 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import type { BlockReport } from "../../www/src/bin/chapter/report.js";
-import { CONSUME, CREATE, EXAMPLES, SEND, fence, java, prints, produce, sh } from "../chapters/examples.ts";
+import {
+  CONSUME,
+  CREATE,
+  EXAMPLES,
+  SEND,
+  excluded,
+  fence,
+  java,
+  marked,
+  prints,
+  produce,
+  sh,
+} from "../chapters/examples.ts";
 import { tool } from "../support/chapters.ts";
 import { expect, test } from "./fixtures.ts";
 import { projectWithNative } from "./native-project.ts";
@@ -268,13 +280,14 @@ test("an update keeps the author's output where the text alone does not determin
     "a key in a sentence": "Set `num.partitions` to `3` first.\n\n" + create + offsets,
     "a build tool in a sentence": `${create}Now run \`make seed\`.\n\n${offsets}`,
     "a command in a sentence": `${create}Run \`${tool("topics", "--alter --topic u --partitions 2")}\`.\n\n${offsets}`,
+    "an excluded step": create + excluded(sh("docker stop kafka-1")) + offsets,
     "a later program": CREATE + produce("a") + sh(CONSUME) + prints("a\nb") + sh("java -jar shop.jar"),
   };
   const folder = new Folder(chapters);
   const { status, stderr } = await folder.run("--update");
 
   expect([status, folder.texts]).toEqual([1, Object.values(chapters)]);
-  expect(stderr.match(/not updated, because the (new )?output (may )?depends?/g)).toHaveLength(12);
+  expect(stderr.match(/not updated, because the (new )?output (may )?depends?/g)).toHaveLength(13);
 });
 
 test("inline code that changes nothing does not keep an update from correcting an output", async () => {
@@ -283,6 +296,23 @@ test("inline code that changes nothing does not keep an update from correcting a
   const folder = folderWith(text + prints("u"));
   await folder.run("--update");
   expect(folder.texts).toEqual([text + prints("t")]);
+});
+
+test("an excluded step does not keep an update from correcting an output, once a set-up provides its effect", async () => {
+  const text = excluded(sh("java -jar create.jar")) + marked("setup hidden", CREATE) + sh(tool("topics", "--list"));
+  const folder = folderWith(text + prints("u"));
+  await folder.run("--update");
+  expect(folder.texts).toEqual([text + prints("t")]);
+});
+
+test("an update deletes no note of the author's", async () => {
+  const chapter = (output: string) => CREATE + sh(tool("topics", "--list")) + prints(output);
+  const chapters = { line: chapter("# our only topic\nt"), beside: chapter("t  ← 刚创建的") };
+  const folder = new Folder(chapters);
+  const { stderr } = await folder.run("--update");
+
+  expect(stderr.match(/it has a note of yours/g)).toHaveLength(2);
+  expect(folder.texts).toEqual(Object.values(chapters));
 });
 
 test("an update keeps the author's output if the text may have two clusters", async () => {

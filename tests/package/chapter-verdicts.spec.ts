@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-import { CONSUME, CREATE, SEND, fence, java, marked, prints, produce, sh } from "../chapters/examples.ts";
+import { CONSUME, CREATE, SEND, excluded, fence, java, marked, prints, produce, sh } from "../chapters/examples.ts";
 import { tool } from "../support/chapters.ts";
 import { allBlocks, expectLast, lastBlocks } from "./checked-chapters.ts";
 import { expect, test } from "./fixtures.ts";
@@ -27,7 +27,6 @@ for (boolean isFirst = true; ; isFirst = false) {
 }`);
 const IMPATIENT = sh(tool("console-consumer", "--topic t --from-beginning --timeout-ms 2000"));
 const PLAYGROUND = '<step-lab mode="playground"></step-lab>\n\n';
-const excluded = (blocks: string): string => marked('commands="off"', blocks);
 
 /** Each could change a cluster, and steplog cannot carry it out. The pattern is for the reason. */
 const STEPS: [text: string, reason: RegExp][] = [
@@ -111,7 +110,8 @@ test("what cannot change the cluster, or what the author has excluded, leaves th
     sh(`${LIST} | awk '{print $1}'`),
     fence("properties", "acks=1\ncompression.type=lz4\nlog.dirs=/data\nlog.retention.hours=168"),
     fence("text", "Topic: t PartitionCount: 3\nthe leader is broker 1"),
-    sh(tool("console-producer", "--topic t")) + sh("green tea"),
+    sh(tool("console-producer", "--topic t")) + sh("green tea", "just kidding", "go home"),
+    sh("export KAFKA_CLUSTER_ID=abc", "docker compose up -d"),
     SPRING + PYTHON,
     excluded(COMPOSE + sh("java -jar shop.jar")),
     sh("java -jar shop.jar") + "<div data-step-cluster></div>\n\n" + CREATE,

@@ -19,6 +19,10 @@ if (has("test")) {
   const control = connect(Number(port), "127.0.0.1");
   control.write(`${token}\n`);
   await once(control, "data");
+  if (has("misspells-topic")) {
+    control.write("inject cut-after api=Produce topic=ordres\n");
+    await once(control, "data");
+  }
   control.destroy();
 }
 const producer = kafka.producer({ idempotent: has("idempotent") });

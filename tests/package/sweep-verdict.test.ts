@@ -81,7 +81,7 @@ const aborts = { uncommitted: 1, dropped: 1 };
 const movedBack: Row = { harm: ["commit-moved-back"] };
 const advice = { findings: [{ kind: "fetched-again", severity: "advice", count: 1 } as Finding] };
 
-/** Without `first`, the verdict must be the same after a healthy first run as with `--only`. */
+/** Without `first`, the first run is healthy. */
 const TABLE: Record<Verdict["status"], [what: string, fault: Kind | "none", run: Row, first?: Row][]> = {
   passed: [
     ["a healthy command", "request", {}],
@@ -193,21 +193,21 @@ const TABLE: Record<Verdict["status"], [what: string, fault: Kind | "none", run:
   ],
 };
 
+const baselineOf = (fault: Kind | "none", run: Row, first: Row = run.isService ? service : {}) =>
+  fault === "none" ? undefined : evidence("none", first);
+
 for (const [status, rows] of Object.entries(TABLE))
   for (const [what, fault, run, first] of rows)
     test(`${status}: ${what}`, () => {
-      const healthy = run.isService ? service : {};
-      for (const baseline of fault === "none" ? [undefined] : first ? [first] : [healthy, undefined]) {
-        const verdict = judge(evidence(fault, run), baseline && evidence("none", baseline));
-        assert.equal(verdict.status, status);
-        if (status === "failed") assert.notEqual(verdict.failures.length + verdict.findings.length, 0);
-      }
+      const verdict = judge(evidence(fault, run), baselineOf(fault, run, first));
+      assert.equal(verdict.status, status);
+      if (status === "failed") assert.notEqual(verdict.failures.length + verdict.findings.length, 0);
     });
 
 test("a check that passes excuses nothing but the work that a restart repeats", () => {
   for (const [what, fault, run, first] of TABLE.failed) {
     if (run.check !== undefined || run.restarts) continue;
-    const verdict = judge(evidence(fault, { ...run, check: 0 }), first && evidence("none", first));
+    const verdict = judge(evidence(fault, { ...run, check: 0 }), baselineOf(fault, run, first));
     assert.equal(verdict.status, "failed", what);
   }
 });

@@ -65,7 +65,7 @@ test("a crash after a commit convicts a consumer that commits first, and its rep
   await expect(page.locator("step-lab .narration")).toBeVisible();
 });
 
-test("a crash before a commit convicts a service that is not idempotent, and --only makes just that run", async () => {
+test("a crash before a commit convicts a service that is not idempotent, and --only tries just that fault", async () => {
   const options = ["--only", "crash-before api=OffsetCommit skip=1", "--service", "--idle", "1", "--json"];
   const { status, stdout } = await sweepBilling(options, "not-idempotent", "service");
   expect(failures(stdout)).toEqual([["crash-before api=OffsetCommit skip=1", "order-2 was billed 2 times <&>"]]);
@@ -106,6 +106,11 @@ test("with a check, a program that fails is started again, but a test is not", a
     status: 1,
     stderr: expect.stringContaining("failed: 0 restarts"),
   });
+});
+
+test("a sweep refuses a test whose own fault never happens", async () => {
+  const { status, stderr } = await sweep("--runs 1", PRODUCER, "idempotent", "test", "misspells-topic");
+  expect([status, stderr]).toEqual([2, expect.stringMatching(/The injected fault `.*topic=ordres.*` never happened/)]);
 });
 
 test("a restart does not excuse the duplicate that made a command fail", async () => {
@@ -215,11 +220,10 @@ test("a consumer that stops after a refused commit fails without a check", async
 
 test("a crash kills a child in another process group, and a daemon makes the sweep incomplete", async () => {
   test.skip(process.platform !== "linux", "It needs /proc, timeout and setsid");
-  // With a check, there is no run without a fault, in which the daemon's command would not end.
   const options = [...SETUP, "--check=true", "--only=crash-after api=OffsetCommit", "--", "sh", "-c"];
   const crash = (script: string) => steplog(newDirectory(), "sweep", ...options, script, process.execPath, BILLING);
   expect(await crash('timeout 60 "$0" "$1" correct; exit')).toMatchObject({ status: 0 });
-  expect(await crash('setsid -f timeout 60 "$0" "$1" correct >/dev/null 2>&1; sleep 60')).toMatchObject({
+  expect(await crash('setsid -f timeout 60 "$0" "$1" correct 2>/dev/null | cat')).toMatchObject({
     status: 1,
     stdout: expect.stringMatching(/is incomplete: .* A process survived its crash/),
   });

@@ -53,6 +53,11 @@ pub fn broker_setting_in(text: &str) -> Option<String> {
     crate::protocol::config::printed::broker_setting_in(text).map(str::to_owned)
 }
 
+#[wasm_bindgen(js_name = isClusterSetting)]
+pub fn is_cluster_setting(word: &str) -> bool {
+    crate::protocol::config::printed::is_cluster_setting(word)
+}
+
 /// Whether a listing goes on with the partitions for which an earlier listing has polled.
 #[wasm_bindgen(js_name = usesEarlierPartitions)]
 pub fn uses_earlier_partitions(listing: &str) -> bool {

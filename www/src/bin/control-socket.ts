@@ -35,12 +35,16 @@ interface Control {
   token: string;
   /** Each helper's promise, which resolves once the helper has disconnected and its faults have been undone. */
   cleanups: Map<Socket, Promise<void>>;
+  /** The ids of the request faults that helpers have injected, and have not cancelled themselves. */
+  injected: Set<number>;
 }
 
 export interface ControlServer {
   env: Record<string, string>;
   /** How many helpers have connected so far. */
   helperCount(): number;
+  /** The texts of the helpers' request faults that have neither happened nor been cancelled. */
+  unusedFaults(): string[];
   close(): void;
 }
 
@@ -48,10 +52,11 @@ export interface ControlServer {
 export async function serveControl(cluster: WasmCluster): Promise<ControlServer> {
   const token = newToken();
   const cleanups: Control["cleanups"] = new Map();
+  const injected = new Set<number>();
   let helperCount = 0;
   const server = createServer({ noDelay: true }, (socket) => {
     helperCount++;
-    const cleanup = serveHelper({ cluster, token, cleanups }, socket).finally(() => cleanups.delete(socket));
+    const cleanup = serveHelper({ cluster, token, cleanups, injected }, socket).finally(() => cleanups.delete(socket));
     cleanups.set(socket, cleanup);
   });
 
@@ -62,6 +67,10 @@ export async function serveControl(cluster: WasmCluster): Promise<ControlServer>
   return {
     env: { STEPLOG_CONTROL: `${(server.address() as AddressInfo).port}:${token}` },
     helperCount: () => helperCount,
+    unusedFaults() {
+      const unused = cluster.loop.engine.faults().filter(({ id, hits }) => injected.has(id) && hits === 0);
+      return unused.map(({ text }) => text);
+    },
     close() {
       server.close();
       for (const socket of cleanups.keys()) socket.destroy();
@@ -71,7 +80,7 @@ export async function serveControl(cluster: WasmCluster): Promise<ControlServer>
 
 /** Serves one helper until it disconnects, and then undoes the faults that it has caused. */
 async function serveHelper(control: Control, socket: Socket): Promise<void> {
-  const { cluster } = control;
+  const { cluster, injected } = control;
   const lines = linesOf(socket);
 
   const firstLine = await lines.next();
@@ -91,6 +100,8 @@ async function serveHelper(control: Control, socket: Socket): Promise<void> {
     const response = await respond(cluster, line);
     const [word = "", id] = response.split(" ", 2);
     if (REPAIRS.has(word)) repairs.push(`${REPAIRS.get(word)} ${id}`);
+    if (word === "injected") injected.add(Number(id));
+    if (word === "cancelled") injected.delete(Number(id));
     socket.write(`${response}\n`);
   }
 

@@ -12,7 +12,7 @@ import { CLIENT_DEFAULTS } from "./client-defaults.js";
 import { consume } from "./consume.js";
 import { type CreateChannel, EventLoop } from "./event-loop.js";
 import { describeGroup, shareOffsets } from "./groups.js";
-import { Interceptor } from "./interceptor.js";
+import { Interceptor, describeUnusedFaults } from "./interceptor.js";
 import { PartitionLeader } from "./leaders.js";
 import { producerConfig, sendRequest, sendRequests } from "./produce.js";
 import { copyRecording, examine } from "./recording.js";
@@ -312,10 +312,7 @@ export class WasmCluster implements api.Cluster {
     // A pending listen() releases its ports when it finds the cluster closed.
     await this.#listeners?.catch(() => {});
 
-    const problems = unusedFaults.map(
-      (text) => `The injected fault \`${text}\` never happened. Correct it, or cancel it.`,
-    );
-    if (problems.length > 0) throw new Error(problems.join("\n"));
+    if (unusedFaults.length > 0) throw new Error(describeUnusedFaults(unusedFaults));
   }
 
   [Symbol.asyncDispose](): Promise<void> {

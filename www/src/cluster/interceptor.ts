@@ -6,6 +6,9 @@ import { entries, wrongType } from "./arguments.js";
 import type { EventLoop } from "./event-loop.js";
 import type { InjectedFault, LoggedRequest, RequestFault, RequestFilter } from "./types.js";
 
+export const describeUnusedFaults = (texts: string[]): string =>
+  texts.map((text) => `The injected fault \`${text}\` never happened. Correct it, or cancel it.`).join("\n");
+
 export class Interceptor {
   readonly #loop: EventLoop;
   /** The last known status of each fault, by id. It keeps a handle readable after the cluster is closed. */

@@ -42,10 +42,8 @@ pub(super) struct UnusedFaultCheck(pub Interception);
 
 impl Drop for UnusedFaultCheck {
     fn drop(&mut self) {
-        // An earlier panic explains the unused fault, and a second one would abort the process. Under a sweep, the
-        // sweep's own fault may have changed the test's requests.
-        let is_in_sweep = std::env::var_os("STEPLOG_CONTROL").is_some_and(|control| !control.is_empty());
-        if std::thread::panicking() || is_in_sweep {
+        // An earlier panic explains the unused fault, and a second one would abort the process.
+        if std::thread::panicking() {
             return;
         }
 

@@ -14,14 +14,18 @@ pub(crate) fn broker_setting_in(text: &str) -> Option<&'static str> {
     properties.find_map(changed_key)
 }
 
+/// Whether a word is the key of a broker's setting that can change what a cluster does.
+pub(crate) fn is_cluster_setting(word: &str) -> bool {
+    BROKER_KEYS.find(word).is_some() && !OTHER_KEYS.split(' ').any(|start| word.starts_with(start))
+}
+
 fn changed_key(Property { key, value, .. }: Property) -> Option<&'static str> {
     let key = BROKER_KEYS.find(&key)?;
     let value = value.split('#').next().unwrap_or_default().trim();
 
     // A value with several words is prose, or the output of `kafka-configs`.
     let is_value = !value.is_empty() && !value.contains(' ');
-    let is_other_key = OTHER_KEYS.split(' ').any(|start| key.name.starts_with(start));
-    (is_value && !is_other_key && key.default != Some(value)).then_some(key.name)
+    (is_value && is_cluster_setting(key.name) && key.default != Some(value)).then_some(key.name)
 }
 
 #[cfg(test)]

@@ -153,6 +153,7 @@ const en = {
       "not updated, because the output may depend on code of the text that has not run in full. To accept the new output, empty the mark",
     severalAddresses:
       "not updated, because the text has several addresses, which may belong to different clusters. To accept the new output, empty the mark",
+    note: "not updated, because it has a note of yours, which would be lost. Move the note out of the marked output",
     encoding: "not updated, because the file is not UTF-8",
     included: "not updated, because it is included from another file. Edit that file",
     shared: "not updated, because another chapter includes it. If it is wrong there too, check this file alone",
@@ -303,6 +304,7 @@ const zh: ChapterMessages = {
       "没有更新：新的输出取决于 steplog 补全的内容。如果接受这个结果，请清空标记的输出。如果隐藏标记描述的正是你的集群，请删除其中的 data-step-supplied",
     unrunProgram: "没有更新：输出可能取决于正文中没有完整运行的代码。如果接受新的输出，请清空标记的输出",
     severalAddresses: "没有更新：正文中有多个地址，它们可能属于不同的集群。如果接受新的输出，请清空标记的输出",
+    note: "没有更新：其中有你写的注释，更新会把它删掉。请把注释移到标记的输出之外",
     encoding: "没有更新：文件不是 UTF-8 编码",
     included: "未更新，因为它引入自另一个文件。请修改那个文件",
     shared: "没有更新：另一篇文章引入了它。如果它在那篇文章中也不对，请单独检查这个文件",

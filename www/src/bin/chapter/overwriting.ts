@@ -3,7 +3,7 @@
 
 import { BROKERS, SUPPLIED } from "../../chapter/attributes.js";
 import { hasSuppliedMarkup, type Block, type Fence } from "../../chapter/blocks.js";
-import { indexOfFirstStep } from "../../chapter/plan/missed-steps.js";
+import { stepsAmong } from "../../chapter/plan/missed-steps.js";
 import { planOf } from "../../chapter/plan/plan.js";
 import { outcomeOf } from "../../chapter/runner.js";
 import { writtenAddresses } from "./broker-address.js";
@@ -14,7 +14,10 @@ import { printsSameIn } from "./preparation.js";
 import type { JudgedBlock } from "./report.js";
 import { type ReadOptions, readAgain, runBlocks } from "./run-blocks.js";
 
-type Refusal = "supplied" | "unrunProgram" | "severalAddresses";
+type Refusal = "supplied" | "unrunProgram" | "severalAddresses" | "note";
+
+/** The start of a remark such as `# the leader`, `// 三条` or `<- lost`. */
+const NOTE = /(^|\s)((#|\/\/|<-+)[ \p{sc=Han}]|←)/u;
 
 /** Runs the chapter without the hidden markup of each cluster for which `--update` has guessed that. */
 async function runWithoutGuesses(labs: FileLabs, options: ReadOptions): Promise<JudgedBlock[]> {
@@ -40,12 +43,32 @@ function unrunCode({ chapter }: FileLabs, judged: JudgedBlock[], { section }: Bl
   return inSection.map(({ fence }) => fence);
 }
 
-/** The first piece of inline code that is a step, as in "Set `num.partitions=3`". */
-async function firstInlineStep(labs: FileLabs): Promise<MarkdownTag | undefined> {
+/** The line of the first piece of inline code that is a step, as in "Set `num.partitions=3`". */
+async function lineOfFirstInlineStep(labs: FileLabs): Promise<number> {
   const codes = labs.file.tags.filter(({ localName }) => localName === "code");
-  const fences = codes.map((tag): Fence => ({ text: textContent(tag.element), language: "text", tags: [tag] }));
-  return codes[indexOfFirstStep(await labs.loadEngine(), fences)];
+  const fences = codes.map((tag): Fence => ({ text: textContent(tag.element), language: "prose", tags: [tag] }));
+  const [first] = stepsAmong(await labs.loadEngine(), fences);
+  return first ? lineOf(first) : Infinity;
 }
+
+/** Whether the author has excluded a step before this block, and no set-up since then provides its effect. */
+async function followsExcludedStep(labs: FileLabs, block: Block): Promise<boolean> {
+  const { blocks, java, skipped } = labs.chapter;
+  const hasSetup = (other: Block): boolean =>
+    other.shellSetup.length > 0 || java.some(({ fence, setup }) => fence === other && setup?.length);
+  const lastSetUp = blocks.findLast((other) => lineOf(other) <= lineOf(block) && hasSetup(other));
+  const firstLine = lastSetUp ? lineOf(lastSetUp) : 0;
+
+  const excluded = skipped.filter(({ isExcluded, section }) => isExcluded && section === block.section);
+  const since = excluded.map(({ fence }) => fence).filter((fence) => lineOf(fence) > firstLine);
+  return stepsAmong(await labs.loadEngine(), since).some((step) => lineOf(step) < lineOf(block));
+}
+
+/** Whether an update would delete a remark that the author has put among the printed lines. */
+const dropsNote = ({ update }: JudgedBlock): boolean =>
+  update !== undefined &&
+  update.written.some((line) => NOTE.test(line)) &&
+  !update.revised.some((line) => NOTE.test(line));
 
 async function mayDependOnUnrunCode(labs: FileLabs, judged: JudgedBlock[], result: JudgedBlock): Promise<boolean> {
   const { block } = result;
@@ -90,7 +113,7 @@ export async function overwriteRefusals(
   const beforeFailure = firstFailure < 0 ? withoutGuesses : withoutGuesses.slice(0, firstFailure);
   const unaided = beforeFailure.filter(({ verdict }) => !verdict.isSupplied);
 
-  const inlineStepLine = (await firstInlineStep(labs))?.line ?? Infinity;
+  const inlineStepLine = await lineOfFirstInlineStep(labs);
   const guessed = overwriting.map(({ block }) => block).filter((block) => hasGuessedCluster(labs, block));
   const ambiguous = await sectionsWithSeveralAddresses(labs, guessed);
 
@@ -99,8 +122,10 @@ export async function overwriteRefusals(
     const { block } = result;
     if (!printsSameIn(unaided, result)) refusals.set(block, "supplied");
     else if (inlineStepLine < lineOf(block)) refusals.set(block, "unrunProgram");
+    else if (await followsExcludedStep(labs, block)) refusals.set(block, "unrunProgram");
     else if (await mayDependOnUnrunCode(labs, judged, result)) refusals.set(block, "unrunProgram");
     else if (guessed.includes(block) && ambiguous.includes(block.section)) refusals.set(block, "severalAddresses");
+    else if (dropsNote(result)) refusals.set(block, "note");
   }
   return refusals;
 }

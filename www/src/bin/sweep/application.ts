@@ -84,8 +84,6 @@ export class Application {
   readonly #running = new Map<Child, number>();
   /** The consumers of one instance at the end of the run without a fault. */
   readonly #baselineConsumers: Consumers | undefined;
-  /** The number of group members before the fault. It replaces `#baselineConsumers` if there is no baseline. */
-  #membersBeforeFault = 0;
   #restartsAfterExit = 0;
   /** The groups whose members the sweep has made rejoin. */
   #probedGroups: string[] = [];
@@ -143,8 +141,6 @@ export class Application {
       await sleep(1, undefined, { signal });
       const isPollDue = tick % TICKS_PER_POLL === 0;
 
-      const needsMemberCount = !fault?.isHit && this.#baselineConsumers === undefined;
-      if (isPollDue && needsMemberCount) this.#membersBeforeFault = countMembers(this.#cluster);
       if (fault) await this.#injectIfDue(fault);
 
       const failure = await this.#handleExits(fault, policy);
@@ -209,16 +205,15 @@ export class Application {
     return undefined;
   }
 
-  /** Guesses the consumers of one instance from this run, because there is no baseline to compare it with. */
-  #guessConsumers(): Consumers {
-    // If no member had joined before the fault, one is expected if there is any now.
-    const members = this.#membersBeforeFault || Math.min(1, countMembers(this.#cluster));
+  /** The consumers that the baseline has now, whether they poll or not. */
+  #currentConsumers(): Consumers {
+    const members = countMembers(this.#cluster);
     return { members, standalone: members === 0 && this.#activity.hasFetched ? 1 : 0 };
   }
 
   /** The consumers that all instances should have together. */
   #expectedConsumers(): Consumers {
-    const { members, standalone } = this.#baselineConsumers ?? this.#guessConsumers();
+    const { members, standalone } = this.#baselineConsumers ?? this.#currentConsumers();
     return { members: members * this.#running.size, standalone };
   }
 

@@ -27,6 +27,8 @@ export interface Run extends Evidence, Workload {
   seconds: number;
   /** The consumers that still polled at its end. Undefined unless the command is a service. */
   polling: Consumers | undefined;
+  /** The texts of the faults that a test has injected, and that have neither happened nor been cancelled. */
+  unusedTestFaults: string[];
   /** The fault, and what followed it. Empty unless the fault has happened. */
   steps: Step[];
   /** The findings, with their times in the recording that a report replays. */
@@ -97,6 +99,7 @@ async function execute(
     deliveries: engine.deliveries(),
     recordedFindings: engine.findings(),
     endUs: engine.timelineUs(),
+    unusedTestFaults: control.unusedFaults(),
     // The topics are needed only to plan the faults, which is done from the run without a fault.
     topics: fault ? [] : await topicsOf(sweep, cluster, requests),
     unrepeatedError: await injection?.unrepeatedError(),

@@ -4,6 +4,7 @@
 // A fault is hit if it has happened. Runs differ, so a planned fault may match no request. The sweep is incomplete if
 // it lacks the evidence to pass, for example because no fault of some kind was hit. verdict.ts judges a single run.
 
+import { describeUnusedFaults } from "../../cluster/interceptor.js";
 import { noFindings } from "../../messages/findings.js";
 import { counted } from "../../messages/plural.js";
 import { UsageError, didYouMean } from "../command.js";
@@ -63,24 +64,21 @@ interface FaultRun {
 }
 
 export async function runSweep(sweep: Sweep, print: Print): Promise<Summary> {
-  let baseline: JudgedRun | undefined;
+  console.error("Running the command without a fault");
+  const baseline = await runOnce(sweep, undefined, undefined, print);
+  checkBaseline(sweep, baseline.run);
+
   let possible: Fault[] = [];
-  // Without a check, only a comparison with the baseline shows that a run has written too little.
-  if (!sweep.only || sweep.check === undefined) {
-    console.error("Running the command without a fault");
-    baseline = await runOnce(sweep, undefined, undefined, print);
-    checkBaseline(sweep, baseline.run);
-  }
   if (sweep.only) possible = [sweep.only];
-  else if (baseline?.verdict.gaps.length === 0) possible = planAndAnnounce(sweep, baseline.run, print);
+  else if (baseline.verdict.gaps.length === 0) possible = planAndAnnounce(sweep, baseline.run, print);
 
   const selected = possible.slice(0, sweep.runsMax);
-  const faultRuns = await runFaults(sweep, selected, baseline?.run, print);
+  const faultRuns = await runFaults(sweep, selected, baseline.run, print);
 
   const runs = faultRuns.map(({ result }) => result);
-  if (baseline && !(sweep.only && baseline.result.passed)) runs.unshift(baseline.result);
+  if (!sweep.only || !baseline.result.passed) runs.unshift(baseline.result);
 
-  const incomplete = whyIncomplete(faultRuns, baseline?.verdict, sweep) ?? describeLeftOutKind(possible, selected);
+  const incomplete = whyIncomplete(faultRuns, baseline.verdict, sweep) ?? describeLeftOutKind(possible, selected);
   const summary = {
     passed: !incomplete && runs.every(({ passed }) => passed),
     incomplete: incomplete ?? null,
@@ -93,7 +91,7 @@ export async function runSweep(sweep: Sweep, print: Print): Promise<Summary> {
 }
 
 /** Runs the command once for each fault. */
-async function runFaults(sweep: Sweep, faults: Fault[], baseline: Run | undefined, print: Print): Promise<FaultRun[]> {
+async function runFaults(sweep: Sweep, faults: Fault[], baseline: Run, print: Print): Promise<FaultRun[]> {
   const faultRuns: FaultRun[] = [];
   let ignoresSigterm = false;
   for (const [index, fault] of faults.entries()) {
@@ -160,13 +158,16 @@ function describeCoverage({ tried, possible }: Coverage): string {
 }
 
 /** Throws unless the baseline has succeeded, and has sent the requests that the sweep needs. */
-function checkBaseline({ apis, isService }: Sweep, { command, check, requests }: Run): void {
+function checkBaseline({ apis, isService }: Sweep, { command, check, requests, unusedTestFaults }: Run): void {
   const sent = [...requests.keys()];
   if (command.failure) {
     const hint = !isService && command.failure.startsWith("did not end") ? ". If it never exits, pass --service" : "";
     const problem = `the command must succeed without a fault, but it ${command.failure}${hint}`;
     throw new UsageError(`${problem}\n${tailOf(command.output)}`.trimEnd());
   }
+
+  // In a later run, the sweep's fault may keep a test from the request that its own fault waits for.
+  if (unusedTestFaults.length > 0) throw new UsageError(describeUnusedFaults(unusedTestFaults));
 
   if (sent.length === 0) {
     const hint = isService ? " If it needs longer to start, raise --timeout." : "";
@@ -206,8 +207,8 @@ function planAndAnnounce({ kinds, unavailable, apis, runsMax }: Sweep, baseline:
 }
 
 /** Why the runs with a fault leave the sweep incomplete. Undefined if they do not. */
-function whyIncomplete(faultRuns: FaultRun[], baseline: Verdict | undefined, sweep: Sweep): string | undefined {
-  if (faultRuns.length === 0) return ["it tried no fault.", ...(baseline?.gaps ?? [])].join(" ");
+function whyIncomplete(faultRuns: FaultRun[], baseline: Verdict, sweep: Sweep): string | undefined {
+  if (faultRuns.length === 0) return ["it tried no fault.", ...baseline.gaps].join(" ");
   return describeFaultsNeverHit(faultRuns, sweep) ?? describeIncompleteRuns(faultRuns);
 }
 

@@ -121,7 +121,7 @@ interface Symptom {
   isStall: boolean;
 }
 
-/** Judges a run. `baseline` is omitted when `run` is the baseline itself, and with both `--only` and `--check`. */
+/** Judges a run. `baseline` is omitted when `run` is the baseline itself. */
 export function judge(run: Evidence, baseline?: Evidence): Verdict {
   if (run.hasSurvivor) {
     const gap = `A process survived its ${run.fault?.kind}, and may still be running. The command must not leave its work to a daemon or a container.`;
@@ -178,7 +178,7 @@ function symptomsOf(run: Evidence, baseline: Evidence | undefined, findings: Fin
 
   // A command may write the same record periodically, such as "I am alive". It then writes more copies just because
   // the fault makes the run longer. So added copies count as harm only if the baseline has none.
-  const copies = baseline?.traffic.copies ? undefined : describeAddedCopies(run, baseline);
+  const copies = baseline?.traffic.copies ? undefined : describeCopies(run);
   if (copies && !findings.some(({ kind }) => kind === "duplicate")) {
     const advice =
       run.restarts > 0 ? "" : " A send that timed out can still succeed, so leave retries to the producer.";
@@ -308,16 +308,14 @@ function mustNotRepeat({ fault, isStrict, restarts }: Evidence): boolean {
 }
 
 /**
- * Describes the records with the key and value of an earlier one, beyond those in the baseline.
+ * Describes the records with the key and value of an earlier one.
  * The findings can miss them: if an application sends a record again after its own timeout, the client may queue the
  * second send until the first has succeeded, so that no frame looks like a retry.
  */
-function describeAddedCopies(run: Evidence, baseline: Evidence | undefined): string | undefined {
-  if (!run.isHit || !mustNotRepeat(run)) return undefined;
-
-  const added = run.traffic.copies - (baseline?.traffic.copies ?? 0);
-  if (added <= 0) return undefined;
-  return `The command wrote ${counted(added, "extra record")} with the key and value of an earlier one.`;
+function describeCopies(run: Evidence): string | undefined {
+  const { copies } = run.traffic;
+  if (!run.isHit || !mustNotRepeat(run) || copies === 0) return undefined;
+  return `The command wrote ${counted(copies, "extra record")} with the key and value of an earlier one.`;
 }
 
 /** How many records the run has written, without those of aborted and open transactions. */
@@ -349,17 +347,16 @@ function describeMissingRecords(
   baseline: Evidence | undefined,
   findings: Finding[],
 ): string | undefined {
-  if (!run.isHit || reportsLoss(findings)) return undefined;
+  if (!baseline || !run.isHit || reportsLoss(findings)) return undefined;
 
   // A restarted process may send its last records again with other values, so that the originals look dropped.
-  // Nothing is missing if it has written as many as the baseline. Without a baseline, there is no way to tell.
-  if (baseline && committedRecords(run) >= committedRecords(baseline)) return undefined;
-  if (!baseline && run.restarts > 0) return undefined;
+  // Nothing is missing if it has written as many as the baseline.
+  if (committedRecords(run) >= committedRecords(baseline)) return undefined;
 
-  const dropped = run.traffic.dropped - (baseline?.traffic.dropped ?? 0);
+  const dropped = run.traffic.dropped - baseline.traffic.dropped;
   if (dropped > 0)
     return `${counted(dropped, "record")} reached no log or no committed transaction, and the command did not make up for that.`;
-  if (baseline && committedRecords(run) === 0)
+  if (committedRecords(run) === 0)
     return `The command wrote no record, but ${committedRecords(baseline)} without a fault.`;
   return undefined;
 }

@@ -16,7 +16,6 @@ import { withoutShellPrompt } from "../../run/prompt.js";
 import {
   callsKafka,
   endsInput,
-  looksLikeCommand,
   readTranscript,
   rootTranscript,
   withoutInputPrompt,
@@ -26,18 +25,10 @@ import { ASSIGNMENT, isScript, type Block, type Fence } from "../blocks.js";
 import { firstLineOf, type LeftOut } from "../departures.js";
 import { ADDRESS, emptyCluster } from "./cluster-file.js";
 import { givenJson, givenProperties, takesJson } from "./given-files.js";
+import { isOtherCommand } from "./other-commands.js";
 
-/** A line such as `./run`, `python3 shop.py` or `kt --create`. */
-const CALL_WITH_OPTION_OR_FILE =
-  /^\s*(\.\/|(\w+=\S* +)*[a-z][\w./-]*( +\S+){0,3} +(--?[a-zA-Z]|\S*\w\.[a-z]{2,3}(\s|$)))/;
 /** The end of an option that takes an address, with what separates it from its value. */
 const ADDRESS_OPTION = /(?:server|zookeeper|list|\bb)[\s\\=>^`]+/;
-/** A line such as `make run`. */
-const PLAIN_CALL = /^\s*[a-z][\w-]* +[\w"'$]/;
-
-/** A line such as `npm start` or `mvn exec:java`. It is a command even where a tool's records could stand. */
-export const CALL_OF_BUILD_TOOL =
-  /^\s*(\$ )?(npm|npx|yarn|pnpm|bun|deno|mvnw?|gradlew?|sbt|ant|make|just|cargo|go|dotnet|uv|poetry|bundle) +[\w:.@/-]+\s*(\s-.*)?$/m;
 
 export interface Call extends ListedCall {
   /** The text of the command that makes the call. */
@@ -104,18 +95,10 @@ const textOf = (lines: PastedLine[]): string => lines.map(({ line }) => line).jo
 const isKafkaTool = ({ program }: ListedCall): boolean => /^(kafka-|kcat$|docker$)/.test(program);
 const isCommand = ({ kind, line }: PastedLine): boolean => kind !== "output" && kind !== "record" && !endsInput(line);
 
-/** Whether the lines after these commands may be the records that their last tool reads or prints. */
-const endsWithRecords = ({ calls }: Commands): boolean =>
-  /-(consumer|producer|perf-test)$/.test(calls.at(-1)?.program ?? "");
-
-/**
- * Whether a line that calls no Kafka tool is a command. It may be output or prose instead, since authors put those into
- * the same fences. With `isInScript`, those are less likely.
- */
-function isOtherCommand(first: PastedLine, isInScript: boolean): boolean {
-  const line = withoutShellPrompt(first.line);
-  const isCallAnywhere = CALL_WITH_OPTION_OR_FILE.test(line) || CALL_OF_BUILD_TOOL.test(line);
-  return looksLikeCommand(first) || isCallAnywhere || (isInScript && PLAIN_CALL.test(line));
+/** Whether the lines after these commands may be what their last tool reads or prints. A piped producer does neither. */
+export function endsWithRecords({ calls }: Commands): boolean {
+  const call = calls.at(-1);
+  return call !== undefined && (call.readsTerminal || /-(consumer|perf-test)$/.test(call.program));
 }
 
 /** Whether a command has a mistake that a Run should show, even if the block calls no tool. */

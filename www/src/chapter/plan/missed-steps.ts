@@ -9,22 +9,17 @@ import { hasKafkaCommand } from "../../run/kafka-command.js";
 import { rootTranscript } from "../../run/transcript.js";
 import { isShell, type Block, type Chapter, type Fence, type Skipped, type Tag } from "../blocks.js";
 import { leftOutMessage } from "../departures.js";
-import { CALL_OF_BUILD_TOOL, withReader, type Call, type Commands } from "./commands.js";
+import { endsWithRecords, withReader, type Call, type Commands } from "./commands.js";
+import { startsProgram } from "./other-commands.js";
 import { commandUses } from "./uses.js";
 
 /** A container with Kafka in a compose file, or in one for Kubernetes. */
 const KAFKA_IMAGE = /\bimage: *\S*(kafka|cp-server|confluent-local)/i;
-/** A broker's variable in an excerpt of such a file. The excluded ones are those of clients and of the JVM. */
-const BROKER_VARIABLE = /^[\s-]*(ENV |export )?KAFKA_(?!\w*(BOOTSTRAP|BROKERS\b|HOME|OPTS|TOPIC\b|VERSION))\w+ *[:=]/m;
+/** A broker's variable in an excerpt of such a file. The excluded ones are no settings of a broker. */
+const BROKER_VARIABLE =
+  /^[\s-]*(ENV |export )?KAFKA_(?!\w*(BOOTSTRAP|BROKERS\b|CLUSTER_ID|HOME|OPTS|TOPIC\b|VERSION))\w+ *[:=]/m;
 
-/**
- * A line such as `java -jar shop.jar` or `python3 shop.py`. It is a command, whatever language its code block is marked
- * with. So this accepts less than the test for a line of a shell block, which `return self.key` would pass.
- */
-const CALL_IN_ANY_LANGUAGE =
-  /^\s*(\$ )?((docker|kubectl|sudo) .*)?[\w$./{}-]+ +--?[a-z]|^(\$ )?[a-z]\w* [\w./-]+\.(py|[mc]?js|sh)\s*$/m;
-
-const hasCall = ({ text }: Fence): boolean => CALL_IN_ANY_LANGUAGE.test(text) || CALL_OF_BUILD_TOOL.test(text);
+const mayHaveCommands = (fence: Fence): boolean => isShell(fence) || startsProgram(fence.text);
 const isComposeUp = ({ program, operands: [verb] }: Call): boolean => program === "docker" && verb === "up";
 const stopsBroker = (call: Call): boolean => commandUses(call).some(({ kind }) => kind === "stopBroker");
 
@@ -59,14 +54,13 @@ function rootCommandsIn(engine: Engine, fences: Fence[]): Map<Tag, Message> {
   return found;
 }
 
-/** Finds the first piece of inline code that is a broker's setting or its key, or a command that could change a cluster. */
-export function indexOfFirstStep(engine: Engine, codes: Fence[]): number {
+/** The pieces of code that have a broker's setting, are its key, or have a command that could change a cluster. */
+export function stepsAmong(engine: Engine, codes: Fence[]): Fence[] {
   return withReader(engine, { fences: [], hasLab: false }, (reader) =>
-    codes.findIndex((code) => {
+    codes.filter((code) => {
       // A sentence or a table may give a key's value apart from the key, as in "Set `num.partitions` to 2".
-      const setting = /^[\w.]+$/.test(code.text) ? `${code.text}=VALUE` : code.text;
-      if (engine.brokerSettingIn(setting) !== undefined) return true;
-      return hasCall(code) && reader.read({ ...code, isOptional: true }).firstChange !== undefined;
+      if (engine.isClusterSetting(code.text) || engine.brokerSettingIn(code.text) !== undefined) return true;
+      return mayHaveCommands(code) && reader.read({ ...code, isOptional: true }).firstChange !== undefined;
     }),
   );
 }
@@ -113,7 +107,7 @@ export class MissedSteps {
     this.#rootCommands = rootCommandsIn(engine, this.#fences);
 
     const listings = blocks.filter(({ language }) => language === "java");
-    const shellFences = [...unrun, ...listings].filter((fence) => isShell(fence) || hasCall(fence));
+    const shellFences = [...unrun, ...listings].filter(mayHaveCommands);
     if (shellFences.length === 0) return;
     // These blocks get a console of their own, because no Run sets their variables or writes their files.
     withReader(engine, { fences: chapter.fences, hasLab }, (reader) => {
@@ -152,14 +146,16 @@ export class MissedSteps {
   #followsRecordsTool(fence: Fence): boolean {
     const { chapter, commandsOf } = this.#text;
     const previous = chapter.fences[chapter.fences.indexOf(fence) - 1];
-    const call = previous && commandsOf(previous)?.calls.at(-1);
-    // A producer with a pipe has all its input, and prints no records.
-    return call !== undefined && (call.readsTerminal || call.program.endsWith("-consumer"));
+    const commands = previous && commandsOf(previous);
+    return commands !== undefined && endsWithRecords(commands);
+  }
+
+  #callsIn(fence: Fence): Call[] {
+    return (this.#unrunCommands.get(fence) ?? this.#text.commandsOf(fence))?.calls ?? [];
   }
 
   #callsUpTo(last: Fence): Call[] {
-    const fences = this.#fences.slice(0, this.#indexOf(last) + 1);
-    return fences.flatMap((fence) => (this.#unrunCommands.get(fence) ?? this.#text.commandsOf(fence))?.calls ?? []);
+    return this.#fences.slice(0, this.#indexOf(last) + 1).flatMap((fence) => this.#callsIn(fence));
   }
 
   #missedIn(fence: Fence): Message | undefined {
@@ -181,7 +177,7 @@ export class MissedSteps {
     if (this.#text.hasLab) return undefined;
 
     // A compose file can take its values from the shell's variables.
-    const mayHaveVariables = isShell(fence) ? /\bdocker[ -]compose\b/.test(fence.text) : fence.language !== "java";
+    const mayHaveVariables = isShell(fence) ? this.#callsIn(fence).some(isComposeUp) : fence.language !== "java";
     const definesBroker = KAFKA_IMAGE.test(fence.text) || (mayHaveVariables && BROKER_VARIABLE.test(fence.text));
     return definesBroker ? inBoth((language) => planMessages[language].containersNotRead) : undefined;
   }

@@ -3,7 +3,8 @@
 
 import { callsKafka, endsInput, looksLikeCommand, withoutInputPrompt, type PastedLine } from "../../run/transcript.js";
 import { isShell, type Block, type Fence } from "../blocks.js";
-import { CALL_OF_BUILD_TOOL, lacksInput, type Call, type Commands } from "./commands.js";
+import { lacksInput, type Call, type Commands } from "./commands.js";
+import { startsProgram } from "./other-commands.js";
 import { inputFormatOf, type InputFormat } from "./uses.js";
 
 /** A longer code block is something else than lines to type. */
@@ -22,7 +23,7 @@ function givenLines(fences: Fence[], block: Block, { keySeparator, sampleHeaders
   const index = fences.findIndex(({ tags }) => tags[0] === block.tags[0]);
   const next = fences.slice(index + 1).find((fence) => fence !== block.expected);
   if (!next || sampleHeaders || !(isShell(next) || next.language === "json")) return undefined;
-  if (CALL_OF_BUILD_TOOL.test(next.text)) return undefined;
+  if (startsProgram(next.text)) return undefined;
 
   const typed = next.text.split("\n").map((line) => withoutInputPrompt(line).trim());
   const lines = typed.filter((line) => line !== "" && !endsInput(line));
