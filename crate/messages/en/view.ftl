@@ -120,6 +120,7 @@ idle-deleted = The records in { $topics } have been deleted. Run a producer.
 idle-unreplicated = The records of `{ $partition }` are above the high watermark, so no consumer can read them yet.
 idle-unavailable = It cannot read `{ $partition }`: { $why }.
 idle-joining = It is waiting for the group `{ $group }` to assign partitions.
+idle-assignment-pending = The group `{ $group }` lists partitions for it, but it has not taken them yet.
 idle-cannot-join = It cannot join the group `{ $group }`: { $why }.
 idle-departed-member = A member of the group `{ $group }` has gone without leaving it. The group waits for that member until its session times out.
 idle-no-partition = The group `{ $group }` has given it no partition. Each partition has one reader in a group, so add partitions or use another `group.id`.

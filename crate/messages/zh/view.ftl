@@ -117,6 +117,7 @@ idle-deleted = { $topics } 中的消息已被删除。请先运行生产者。
 idle-unreplicated = `{ $partition }` 的消息还在高水位之上，消费者暂时读不到。
 idle-unavailable = 它无法读取 `{ $partition }`：{ $why }。
 idle-joining = 正在等待消费组 `{ $group }` 分配分区。
+idle-assignment-pending = 消费组 `{ $group }` 的记录中有分给它的分区，但它还没有接手。
 idle-cannot-join = 它无法加入消费组 `{ $group }`：{ $why }。
 idle-departed-member = 消费组 `{ $group }` 有一个成员已经消失，但没有退出消费组。消费组要等到它的会话超时。
 idle-no-partition = 消费组 `{ $group }` 没有给它分配分区。组内每个分区只有一个消费者，请增加分区，或换一个 `group.id`。

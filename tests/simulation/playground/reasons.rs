@@ -214,7 +214,11 @@ const CLAIMS: &[(&str, Predicate)] = &[
         state.actions.crashed_in.contains(&words[1]) && state.group().unwrap().members.len() > alive.count()
     }),
     (r"waiting for the group `(\S+)` to assign partitions\.$", |state, words| {
-        state.card.group.as_deref() == Some(&words[1]) && state.card.status == Status::Running
+        let is_running_member = state.card.group.as_deref() == Some(&words[1]) && state.card.status == Status::Running;
+        is_running_member && state.card.assignment.is_empty()
+    }),
+    (r"The group `(\S+)` lists partitions for it", |state, words| {
+        state.card.group.as_deref() == Some(&words[1]) && !state.card.assignment.is_empty()
     }),
     (r"has given it no partition", |state, _| {
         let assigned = state

@@ -131,3 +131,48 @@ fn a_long_run_forgets_the_states_of_old_records() {
     assert!(playground.processed("w1").min(playground.processed("w2")) > 300);
     assert!(playground.share_states("g").len() < 500, "{}", playground.share_states("g").len());
 }
+
+#[test]
+fn a_record_counts_as_processed_when_its_processing_time_has_passed() {
+    let mut playground = with_one_record("playground-single", 1);
+    playground.act(add_worker("w1", "g", Accept, 12_000)).wait(8_000);
+    assert_eq!((playground.client("w1").received.total, playground.processed("w1")), (1, 0));
+    playground.wait(12_000);
+    assert_eq!(playground.processed("w1"), 1);
+}
+
+#[test]
+fn the_lag_of_a_share_group_counts_every_record_or_says_that_it_is_partial() {
+    const RECORDS: i64 = 6;
+    let mut playground = Playground::open("playground");
+    playground
+        .act(create_topic("t", 3, 3))
+        .act(add_producer("p", &[]))
+        .wait(500);
+    for index in 0..RECORDS as i32 {
+        let value = Some("a".into());
+        playground.act(Control::Send {
+            client: "p".into(),
+            topic: "t".into(),
+            key: None,
+            value,
+            partition: Some(index % 3),
+        });
+    }
+    playground.wait(500).act(add_worker("w1", "g", Accept, 60_000));
+
+    let mut lags = Vec::new();
+    for _ in 0..100 {
+        let groups = serde_json::to_value(playground.wait(100).scene().groups).unwrap();
+        let Some(group) = groups.as_array().unwrap().iter().find(|group| group["id"] == "g") else { continue };
+        let offsets = group["offsets"].as_array().unwrap().iter();
+        if let Some(lag) = offsets
+            .filter_map(|offset| offset["lag"].as_i64())
+            .reduce(|a, b| a + b)
+        {
+            lags.push((lag, group["isLagPartial"] == true));
+        }
+    }
+    assert!(lags.iter().any(|(lag, _)| *lag < RECORDS), "every partition was fetched at once: {lags:?}");
+    assert!(lags.iter().all(|(lag, is_partial)| *lag == RECORDS || *is_partial), "{lags:?}");
+}

@@ -20,8 +20,6 @@ export class ProgramJob extends Job {
   readonly recordsLeft = undefined;
   /** The lab's facts and failures, as they were at the scenario's end. Later blocks may continue the run. */
   checks: Checks | undefined;
-  /** Whether the reader has crashed the program. The lab's facts are then measured at other moments than they name. */
-  wasCrashed = false;
   /** When `checks` were taken. */
   #endUs = 0;
   #program: ProgramOutcome | undefined;
@@ -126,7 +124,6 @@ export class ProgramJob extends Job {
     if (action?.kind !== "client") return;
     if (!belongsTo(action.name, this.name)) return;
 
-    this.wasCrashed ||= action.command === "crash";
     if (action.command !== "restart") {
       this.stop ??= { reason: "reader" };
       return;
@@ -135,6 +132,15 @@ export class ProgramJob extends Job {
     // A scenario whose last program the reader had crashed goes on.
     this.stop = undefined;
     this.checks = undefined;
+  }
+
+  /** Whether the reader has crashed the program. The lab's facts are then measured at other moments than they name. */
+  get wasCrashed(): boolean {
+    return this.run.journal
+      .slice(this.earlierActions)
+      .some(
+        ({ action }) => action.kind === "client" && action.command === "crash" && belongsTo(action.name, this.name),
+      );
   }
 
   override get exceededLimit(): Stop | undefined {

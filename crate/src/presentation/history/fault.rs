@@ -107,3 +107,24 @@ impl Serialize for NamedError {
         serializer.serialize_str(self.name())
     }
 }
+
+/// Whether the action `end` repairs `fault`, as a restart repairs a kill.
+pub(super) fn ends(end: &Fault, fault: &Fault) -> bool {
+    match (*end, *fault) {
+        (Fault::HealLink { between, one_way: true }, Fault::CutLink { between: cut, .. }) => between == cut,
+        (Fault::HealLink { between, .. }, Fault::CutLink { .. }) => cuts(fault, between.0, between.1),
+        (Fault::Reconnect(reconnected), Fault::Isolate(isolated)) => reconnected == isolated,
+        (Fault::Resume(resumed), Fault::Pause(paused)) => resumed == paused,
+        (Fault::Start { process, .. }, _) => fault.process() == Some(process),
+        _ => false,
+    }
+}
+
+/// Whether a fault cuts the network between two processes, in either direction.
+pub(super) fn cuts(fault: &Fault, one: ProcessId, other: ProcessId) -> bool {
+    match *fault {
+        Fault::CutLink { between, .. } => between == (one, other) || between == (other, one),
+        Fault::Isolate(process) => one != other && (process == one || process == other),
+        _ => false,
+    }
+}

@@ -9,12 +9,10 @@ use serde::Serialize;
 use crate::basics::message::{Message, message};
 use crate::presentation::history::run::Run;
 use crate::presentation::history::state::node_of;
+use crate::presentation::view::safe_integer::js_safe;
 use crate::simulator::experiment::{Expected, Fact, FactKind, Judged, RunMode, RunVerdict, Text, Variant};
 use crate::simulator::script::expression::Value;
 use crate::simulator::sim::{self, InvariantViolation};
-
-/// The smallest magnitude at which a JavaScript number no longer holds every integer.
-const UNSAFE_INTEGER_MIN: u64 = 1 << 53;
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -102,7 +100,7 @@ pub enum ViolationEvent {
 impl From<Value> for FactValue {
     fn from(value: Value) -> FactValue {
         match value {
-            Value::Int(int) if int.unsigned_abs() < UNSAFE_INTEGER_MIN => FactValue::Number(int),
+            Value::Int(int) if js_safe(int) == int => FactValue::Number(int),
             Value::Int(int) => FactValue::Text(int.to_string()),
             Value::Bool(bool) => FactValue::Bool(bool),
             Value::Text(text) => FactValue::Text(text),
@@ -170,7 +168,7 @@ fn fact_view(fact: &Fact, judged: Judged, has_ended: bool) -> FactView {
             _ => FactUnit::Count,
         },
         expected: match fact.expected {
-            Expected::Value(Value::Int(int)) if int.unsigned_abs() < UNSAFE_INTEGER_MIN => FactValue::Number(int),
+            Expected::Value(Value::Int(int)) if js_safe(int) == int => FactValue::Number(int),
             Expected::Value(Value::Bool(bool)) => FactValue::Bool(bool),
             _ => FactValue::Text(fact.expected.to_string()),
         },

@@ -11,6 +11,7 @@ pub(crate) mod java_editor;
 pub(crate) mod log_sizes;
 pub(crate) mod narration;
 pub(crate) mod record_table;
+pub(crate) mod safe_integer;
 pub(crate) mod scene;
 pub(crate) mod scope;
 pub(crate) mod sequence;

@@ -88,9 +88,7 @@ fn loop_lines(body: &[BodyLine], part: usize, processing_time: Option<Duration>)
             continue;
         }
 
-        lines.push(if *has_numeric_iteration { text.clone() } else { text.replace("{i}", &counter) });
-
-        // The reader's processing time becomes a `wait` after each `handle`.
+        // The reader's processing time becomes a `wait` before each `handle`.
         if *is_handle
             && let Some(time) = processing_time
             && time > Duration::ZERO
@@ -98,6 +96,7 @@ fn loop_lines(body: &[BodyLine], part: usize, processing_time: Option<Duration>)
             let indent = &text[..text.len() - text.trim_start().len()];
             lines.push(format!("{indent}wait {}", duration(time)));
         }
+        lines.push(if *has_numeric_iteration { text.clone() } else { text.replace("{i}", &counter) });
     }
     lines
 }

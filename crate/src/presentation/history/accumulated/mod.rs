@@ -38,7 +38,7 @@ use self::sends::Sends;
 use self::shares::Shares;
 use self::terminals::TerminalHistory;
 use super::event_log::{EventLog, JavaNote};
-use super::fault::Appearance;
+use super::fault::{Appearance, cuts, ends};
 use super::state::{self, GroupView, OffsetView, client_of, latest_leader, node_of};
 use super::status::Status;
 use crate::basics::ordered::{BTreeMap, BTreeSet};
@@ -85,10 +85,8 @@ pub(crate) struct History {
     pub consumed: u64,
     /// How each process last went down.
     pub went_down: BTreeMap<ProcessId, Status>,
-    /// The sender and the receiver of each direction that is cut.
-    cut_links: Vec<(ProcessId, ProcessId)>,
-    /// The nodes that are cut off from every other process.
-    isolated: Vec<ProcessId>,
+    /// The isolations and cut links that are in effect. Each direction of a link has an entry of its own.
+    network_faults: Vec<Fault>,
     /// The newest epoch of the metadata quorum.
     pub quorum_epoch: i32,
     pub quorum_leader: Option<i32>,
@@ -135,9 +133,7 @@ impl History {
 
     /// Whether the network between two processes is cut, in either direction.
     pub(crate) fn is_cut(&self, one: ProcessId, other: ProcessId) -> bool {
-        let is_isolated = self.isolated.contains(&one) || self.isolated.contains(&other);
-        one != other
-            && (is_isolated || self.cut_links.contains(&(one, other)) || self.cut_links.contains(&(other, one)))
+        self.network_faults.iter().any(|fault| cuts(fault, one, other))
     }
 
     /// Adds the next event. `lab` is at or after it.
@@ -200,7 +196,6 @@ impl History {
     }
 
     fn apply_fault(&mut self, event: &Event, fault: Fault, lab: &Lab, event_log: &EventLog) {
-        let directions = |(from, to), one_way| if one_way { vec![(from, to)] } else { vec![(from, to), (to, from)] };
         match fault {
             Fault::Start { process, .. } => {
                 // A client that has been down before is restarting.
@@ -210,12 +205,12 @@ impl History {
                     self.restart(client);
                 }
             }
-            Fault::CutLink { between, one_way } => self.cut_links.extend(directions(between, one_way)),
-            Fault::HealLink { between, one_way } => self
-                .cut_links
-                .retain(|link| !directions(between, one_way).contains(link)),
-            Fault::Isolate(process) => self.isolated.push(process),
-            Fault::Reconnect(process) => self.isolated.retain(|isolated| *isolated != process),
+            Fault::CutLink { between: (from, to), one_way: false } => {
+                let directions = [(from, to), (to, from)].map(|between| Fault::CutLink { between, one_way: true });
+                self.network_faults.extend(directions);
+            }
+            Fault::CutLink { .. } | Fault::Isolate(_) => self.network_faults.push(fault),
+            Fault::HealLink { .. } | Fault::Reconnect(_) => self.network_faults.retain(|cut| !ends(&fault, cut)),
             Fault::Frame { write, action: FrameAction::Hold(_) } => _ = self.frame_faults.insert(write),
             _ => {}
         }

@@ -314,6 +314,7 @@ impl Observer<'_> {
         Some(match self.group(group) {
             Some(view) if self.has_departed_member(view) => message!("idle-departed-member", group),
             Some(view) if is_left_out(view, consumer, subscribed) => message!("idle-no-partition", group),
+            Some(view) if is_assigned_at_coordinator(view, consumer) => message!("idle-assignment-pending", group),
             _ => message!("idle-joining", group),
         })
     }
@@ -407,4 +408,10 @@ fn is_left_out(group: &GroupView, consumer: &ConsumerState, subscribed: &[&Topic
             .any(|member| member.target_assignment.contains(partition))
     };
     group.state == GroupState::Stable && !own.is_empty() && subscribed.iter().all(is_taken)
+}
+
+/// Whether the coordinator lists partitions for this consumer. Its card shows those, even before it has taken them.
+fn is_assigned_at_coordinator(group: &GroupView, consumer: &ConsumerState) -> bool {
+    let mut members = group.members.iter();
+    members.any(|member| Some(&member.id) == consumer.member_id.as_ref() && !member.assignment.is_empty())
 }

@@ -31,7 +31,7 @@ pub struct GroupView {
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) uncommitted: Vec<TopicPartition>,
-    /// Whether the lag leaves out a partition: one of `uncommitted`, or one whose end is not known.
+    /// Whether the lag leaves out a partition: one of `uncommitted`, or one whose start or end is not known.
     #[serde(rename = "isLagPartial", skip_serializing_if = "std::ops::Not::not")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
     pub(crate) is_lag_partial: bool,
@@ -74,7 +74,9 @@ impl GroupView {
 
     /// Call this after any change to `offsets`.
     pub(crate) fn update_is_lag_partial(&mut self) {
-        let is_unknown = |offset: &OffsetView| offset.committed.is_some() && offset.lag.is_none();
+        // A share group has a start offset in a partition only once a member has fetched from it.
+        let is_unknown =
+            |offset: &OffsetView| offset.lag.is_none() && (offset.committed.is_some() || self.is_share_group());
         self.is_lag_partial = !self.uncommitted.is_empty() || self.offsets.iter().any(is_unknown);
     }
 

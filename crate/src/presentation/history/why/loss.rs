@@ -9,10 +9,11 @@
 //! A *step* is one event in the explanation. ELR is the set of eligible leader replicas (KIP-966). An experiment can
 //! switch off a [`Rule`] of Kafka's protocol to show its purpose, and that can be the reason too.
 
-use super::context::{Context, cuts};
+use super::context::Context;
 use super::copies::{CopyTracker, Election, Loss, RecordCopy};
 use super::{CausalStep, Diagnosis, LinkEvent, RootCause, WhyReason};
 use crate::presentation::history::accumulated::TrackedSend;
+use crate::presentation::history::fault::cuts;
 use crate::presentation::history::observer::logs::PartitionLog;
 use crate::presentation::history::state::{node_of, servers};
 use crate::protocol::config::topic_key;

@@ -4,11 +4,12 @@
 //! the fault that affected it. Events are given by their ordinals. A *send* is one call of a producer's `send`, and a
 //! *step* is one event in the explanation.
 
-use super::context::{Context, cuts};
+use super::context::Context;
 use super::{CausalStep, Diagnosis, LinkEvent, WhyReason};
 use crate::presentation::history::accumulated::{Append, ClientRef, SendState, TrackedSend};
 use crate::presentation::history::diagram::{Diagram, FrameRow};
 use crate::presentation::history::fault::NamedError;
+use crate::presentation::history::fault::cuts;
 use crate::protocol::node::{EffectKind, Note};
 use crate::protocol::wire::ErrorCode;
 use crate::simulator::sim::{Event, EventKind, Fault, FrameAction, ProcessId, WriteId};

@@ -474,12 +474,12 @@ pub(super) fn rounds(arrivals: &[Arrival], ordinals: Range<u64>) -> Vec<Round> {
         };
 
         match round.messages.iter_mut().find(|other| other.has_route_of(message)) {
-            // Only the records are merged. The other fields, including `is_background`, stay those of the first.
             Some(same) => {
                 for record in &message.records {
                     same.add_record(record.clone());
                 }
                 same.more_records += message.more_records;
+                same.is_background &= message.is_background;
             }
             None => round.messages.push(message.clone()),
         }

@@ -1,7 +1,8 @@
 //! The layouts of the files that consist of entries of a fixed size.
 
-use super::{File, FileKind, IndexEntry, TimeIndexEntry, js_safe};
+use super::{File, FileKind, IndexEntry, TimeIndexEntry};
 use crate::presentation::view::inspect::signed;
+use crate::presentation::view::safe_integer::js_safe;
 
 /// Consecutive big-endian integer fields, each with its name and its length in bytes.
 pub(super) type Integers = &'static [(&'static str, usize)];

@@ -3,7 +3,8 @@
 use serde::Serialize;
 
 use super::segment::visit_records;
-use super::{Directory, File, js_safe};
+use super::{Directory, File};
+use crate::presentation::view::safe_integer::js_safe;
 use crate::protocol::record::Batch;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]

@@ -14,6 +14,7 @@ pub(crate) use lookup::{IndexEntry, TimeIndexEntry};
 pub(crate) use replica::ReplicaDirectory;
 pub use segment::DamageKind;
 
+use crate::presentation::view::safe_integer::js_safe;
 use bytes::Bytes;
 use serde::Serialize;
 
@@ -146,10 +147,4 @@ impl FileInfo {
         let is_temporary = original.is_some();
         FileInfo { name: name.to_owned(), kind, base_offset, is_temporary, size, flushed }
     }
-}
-
-/// Clamps a number to those that JavaScript does not round. A damaged file can hold any number.
-fn js_safe(number: i64) -> i64 {
-    const MAX: i64 = (1 << 53) - 1;
-    number.clamp(-MAX, MAX)
 }

@@ -12,8 +12,9 @@ use bytes::Bytes;
 use serde::Serialize;
 
 use super::entries::{Integers, Layout, size_of};
-use super::{Directory, File, FileKind, js_safe};
+use super::{Directory, File, FileKind};
 use crate::presentation::view::inspect::{Field, add_batch, add_batch_header, signed};
+use crate::presentation::view::safe_integer::js_safe;
 
 const PAGE_ENTRIES: usize = 16;
 const PAGE_BYTES: usize = 1024;

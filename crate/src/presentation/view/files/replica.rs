@@ -3,12 +3,13 @@
 use bytes::Bytes;
 use serde::Serialize;
 
-use super::{Directory, File, FileInfo, FileKind, js_safe};
+use super::{Directory, File, FileInfo, FileKind};
 use crate::kafka::log::parse_log_directory_name;
 use crate::kafka::server::Server;
 use crate::lab::simulation::Lab;
 use crate::presentation::history::run::Snapshot;
 use crate::presentation::history::state::{node_of, servers};
+use crate::presentation::view::safe_integer::js_safe;
 use crate::protocol::config::topic_key;
 use crate::protocol::disk::{Disk, FileId, MemoryDisk};
 use crate::protocol::node::TopicPartition;

@@ -7,7 +7,8 @@ use std::num::NonZeroUsize;
 
 use serde::Serialize;
 
-use super::{Directory, File, js_safe};
+use super::{Directory, File};
+use crate::presentation::view::safe_integer::js_safe;
 use crate::protocol::record::payload::{as_text, display_text};
 use crate::protocol::record::{
     Batch, EndTransactionMarker, LOG_OVERHEAD, MAGIC_VALUE_V2, MIN_RECORD_OVERHEAD, RECORD_BATCH_OVERHEAD, Record,

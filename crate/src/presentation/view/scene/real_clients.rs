@@ -12,13 +12,11 @@ use crate::presentation::history::accumulated::{ClientHistory, ClientRef};
 use crate::presentation::history::diagram::Lane;
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::status::Status;
+use crate::presentation::view::safe_integer::js_safe;
 use crate::simulator::script::ClientKind;
 
 /// How many disconnected clients get a card. They are the newest ones.
 const DISCONNECTED_MAX: usize = 8;
-
-/// The largest number that can be passed to JavaScript. A client can send a larger one.
-const SAFE_INTEGER_MAX: i64 = (1 << 53) - 1;
 
 pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options: &SceneOptions) -> Vec<ClientView> {
     let lab = observer.snapshot.lab;
@@ -65,7 +63,7 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
                 network: if has_own_lane { network(observer, lane, client.acks == Some(0)) } else { None },
                 real: Some(RealClientView {
                     client_id: frames.client_id().to_owned(),
-                    producer_id: client.producer_id.map(|id| id.min(SAFE_INTEGER_MAX)),
+                    producer_id: client.producer_id.map(js_safe),
                     member_id: client.member_id.clone().filter(|id| !id.is_empty()),
                     committed: committed_views(client),
                     retries: history.retries,
@@ -92,9 +90,9 @@ fn is_member(observer: &Observer<'_>, client: &RealClient, is_connected: bool) -
 }
 
 fn committed_views(client: &RealClient) -> Vec<CommittedView> {
-    let views = client.committed.iter().map(|(partition, offset)| CommittedView {
-        partition: partition.clone(),
-        offset: (*offset).clamp(-1, SAFE_INTEGER_MAX),
-    });
+    let views = client
+        .committed
+        .iter()
+        .map(|(partition, offset)| CommittedView { partition: partition.clone(), offset: js_safe(*offset).max(-1) });
     views.collect()
 }

@@ -46,6 +46,10 @@ impl<'s, 'a> Interpreter<'s, 'a> {
 
     /// Starts the next statement. After the last one, the script waits for its worker threads, and then exits.
     pub(crate) fn run_line(&mut self) -> State {
+        if let State::Handling { all, .. } = self.script.state {
+            self.count_as_processed(all);
+        }
+
         if let Some(step) = self.script.scope.cursor.advance(self.source) {
             self.cx.enter_line(step.line);
             self.start(&step.what)
@@ -366,10 +370,21 @@ impl<'s, 'a> Interpreter<'s, 'a> {
 
     // --- processing records ---
 
-    /// Executes `handle`: counts the current record, or `all` polled records, as processed. The script then sleeps if
-    /// the reader has set a processing time.
+    /// Executes `handle` for the current record, or for `all` polled records.
     fn handle(&mut self, all: bool) -> State {
-        let Some(list) = self.result_name() else { return State::Ready };
+        let count = if all { self.script.scope.records().len() } else { 1 };
+        let per_record = self.cx.processing_time().unwrap_or_default();
+        let time = Duration(per_record.0.saturating_mul(count as u64));
+        if time > Duration::ZERO {
+            return State::Handling { until: self.cx.now + time, all };
+        }
+
+        self.count_as_processed(all);
+        sleep(Duration::ZERO, self.cx)
+    }
+
+    fn count_as_processed(&mut self, all: bool) {
+        let Some(list) = self.result_name() else { return };
         let scope = &self.script.scope;
         let deliveries = if all {
             (0..scope.records().len())
@@ -384,9 +399,6 @@ impl<'s, 'a> Interpreter<'s, 'a> {
         for &(record, delivery_count) in &deliveries {
             self.cx.add_processed(list, record.clone(), delivery_count);
         }
-
-        let per_record = self.cx.processing_time().unwrap_or_default();
-        sleep(Duration(per_record.0.saturating_mul(deliveries.len() as u64)), self.cx)
     }
 
     /// Executes a statement that starts the worker threads, gives them the current record, or waits for them.

@@ -46,6 +46,11 @@ enum State {
     Waiting {
         until: Instant,
     },
+    /// A `handle` that spends the reader's processing time. Its records count as processed once that has passed.
+    Handling {
+        until: Instant,
+        all: bool,
+    },
     /// A `wait for`, until the program of this client has ended.
     WaitingFor {
         client: usize,
@@ -127,7 +132,7 @@ impl Program for Script {
     fn is_ready(&self, cx: &Context<'_>) -> bool {
         match self.state {
             State::Ready => true,
-            State::Waiting { until } => until <= cx.now,
+            State::Waiting { until } | State::Handling { until, .. } => until <= cx.now,
             State::WaitingFor { client } => cx.has_ended(client),
             State::WaitingUntil => self.scope.is_wait_over(self.source(cx.experiment), cx),
             _ => false,
@@ -154,7 +159,7 @@ impl Program for Script {
 
     fn next_timeout(&self) -> Option<Instant> {
         match &self.state {
-            State::Waiting { until } | State::Down { until, .. } => Some(*until),
+            State::Waiting { until } | State::Handling { until, .. } | State::Down { until, .. } => Some(*until),
             State::Querying(query) => Some(query.next_timeout()),
             _ => None,
         }
@@ -192,7 +197,12 @@ impl Program for Script {
                 .is_some_and(|head| cursor.location().step != head),
             is_in_call: !matches!(
                 self.state,
-                State::Ready | State::Waiting { .. } | State::WaitingFor { .. } | State::WaitingUntil | State::Ended
+                State::Ready
+                    | State::Waiting { .. }
+                    | State::Handling { .. }
+                    | State::WaitingFor { .. }
+                    | State::WaitingUntil
+                    | State::Ended
             ),
         }
     }

@@ -57,6 +57,12 @@ fn removed_broker(before: &ControllerDecision, after: &ControllerDecision) -> Op
 }
 
 impl StepEvents<'_> {
+    /// A partition's index in the diagram.
+    fn index_of(&self, name: &TopicPartition) -> Option<usize> {
+        let is_same = |shown: &ShownPartition| shown.topic == name.topic && shown.partition == name.partition;
+        self.diagram.partitions.iter().position(is_same)
+    }
+
     /// A partition's last decision before an event.
     fn decision_before(&self, partition: usize, event: u64) -> Option<&ControllerDecision> {
         self.diagram
@@ -98,7 +104,9 @@ impl StepEvents<'_> {
     /// Whether a leader has requested an ISR without this broker shortly before the decision.
     fn has_leader_requested_removal(&self, broker: i32, decision: &ControllerDecision) -> bool {
         let requests_removal = |note: &Note| match note {
-            Note::IsrChangeAsked { in_sync_replicas, .. } => !in_sync_replicas.contains(&broker),
+            Note::IsrChangeAsked { partition, in_sync_replicas } => {
+                self.index_of(partition) == Some(decision.partition) && !in_sync_replicas.contains(&broker)
+            }
             _ => false,
         };
 
@@ -127,8 +135,7 @@ impl StepEvents<'_> {
     /// partition has a decision in the rest of the step, or if this ISR is different at the step's end.
     fn undecided_removal(&self, note: &Note, ordinal: u64, last_decisions: &[ControllerDecision]) -> Option<i32> {
         let Note::IsrChangeAsked { partition, in_sync_replicas: proposed } = note else { return None };
-        let is_same = |shown: &ShownPartition| shown.topic == partition.topic && shown.partition == partition.partition;
-        let index = self.diagram.partitions.iter().position(is_same)?;
+        let index = self.index_of(partition)?;
         let isr = &self.decision_before(index, ordinal)?.in_sync_replicas;
 
         let rest_of_step = ordinal..self.ordinals.end;
@@ -151,21 +158,17 @@ impl StepEvents<'_> {
     /// appended is not acknowledged yet.
     pub(super) fn wait_for_resumed_follower(&self, mark: &MarkRow) -> Option<Wait> {
         let node = node_of(self.run.latest_lab(), self.diagram.lanes.get(mark.lane)?.process)?;
-        let decision = self
-            .diagram
-            .decisions
-            .iter()
-            .rfind(|decision| decision.event < mark.event)?;
-        if decision.leader == node || !decision.in_sync_replicas.contains(&node) {
-            return None;
-        }
+        let is_in_sync_follower = |partition: usize| {
+            let decision = self.decision_before(partition, mark.event);
+            decision.is_some_and(|decision| decision.leader != node && decision.in_sync_replicas.contains(&node))
+        };
 
         // Find the append of a record that was neither acknowledged nor failed when the follower resumed.
         let mut waiting = self.diagram.records.iter().filter(|record| {
             let acknowledged_in = record.ok.map(|ok| ok.event);
             let failed_in = record.failed.as_ref().map(|failed| failed.event);
             let is_pending = acknowledged_in.or(failed_in).is_none_or(|event| event > mark.event);
-            record.partition == Some(decision.partition) && is_pending
+            is_pending && record.partition.is_some_and(is_in_sync_follower)
         });
         let appended = waiting.find_map(|record| record.copy_in_log(mark.event))?;
 
