@@ -140,7 +140,7 @@ export const CI: Parts = {
   wasm: [
     using(
       [install.chromium, install.chromedriver],
-      tests("wasm-pack test", `${typescript} tests/wasm/wasm-pack.ts`, site, wasmPack),
+      tests("wasm-pack test", `${typescript} tests/wasm/wasm-pack.ts`, wasmPack),
     ),
     nodeTests("wasm under Node", filesIn("tests/wasm"), site, native),
   ],

@@ -9,7 +9,7 @@ use serde_json::json;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
 
-use crate::engine::{EXPERIMENTS, Session, get, has_java, to_js};
+use crate::engine::{EXPERIMENTS, Session, get, to_js};
 
 // The WebDriver times out on a page whose main thread is busy for 30 s.
 wasm_bindgen_test_configure!(run_in_dedicated_worker);
@@ -43,31 +43,12 @@ fn check_facts(name: &str) -> usize {
     facts.len()
 }
 
-/// Checks the experiments with Java programs, or all others. Those of the book's output listings must have facts.
-fn check_experiments(with_java: bool) {
-    let listings = include_str!("../../book/listings.toml");
-    let mut listed = 0;
-    for (name, _) in EXPERIMENTS
-        .iter()
-        .filter(|(_, compiled)| has_java(compiled) == with_java)
-    {
-        let checked = check_facts(name);
-        if listings.contains(&format!("experiment = {name:?}")) {
-            assert!(checked > 0, "{name}: no fact was checked");
-            listed += 1;
-        }
+/// `native.test.ts` compares every experiment with the native build, in the wasm that is published.
+#[wasm_bindgen_test]
+fn experiments_with_a_script_a_codec_and_java_have_their_recorded_facts() {
+    for name in EXPERIMENTS.keys() {
+        assert!(check_facts(name) > 0, "{name}: no fact was checked");
     }
-    assert!(listed > 0, "book/listings.toml names none of these experiments");
-}
-
-#[wasm_bindgen_test]
-fn every_experiment_with_scripts_has_its_recorded_facts() {
-    check_experiments(false);
-}
-
-#[wasm_bindgen_test]
-fn every_experiment_with_a_java_program_has_its_recorded_facts() {
-    check_experiments(true);
 }
 
 #[wasm_bindgen_test]

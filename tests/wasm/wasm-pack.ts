@@ -9,6 +9,9 @@ import { chromedriver, chromium, wasmPack, wasmTestRunner } from "../support/ins
 import { findOnPath } from "../support/platform.mjs";
 import { temporaryDirectory } from "../support/processes.mjs";
 
+/** These tests simulate little, so the optimizing flags of .cargo/config.toml would cost more than they save. */
+const UNOPTIMIZED = "-Cdebug-assertions=off -Cdebuginfo=0 -Cstrip=debuginfo";
+
 const command = wasmPack();
 wasmTestRunner();
 if (process.argv.includes("--install")) process.exit(0);
@@ -18,8 +21,7 @@ writeFileSync(capabilities, JSON.stringify({ "goog:chromeOptions": { binary: chr
 const driver = chromedriver() === findOnPath("chromedriver") ? [] : ["--chromedriver", chromedriver()];
 const { status } = spawnSync(command, ["test", "--headless", "--chrome", ...driver], {
   cwd: root,
-  // Without RUSTFLAGS, like the site's build, whose library it links.
-  env: { ...process.env, RUSTFLAGS: undefined, WASM_BINDGEN_TEST_WEBDRIVER_JSON: capabilities },
+  env: { ...process.env, RUSTFLAGS: UNOPTIMIZED, WASM_BINDGEN_TEST_WEBDRIVER_JSON: capabilities },
   stdio: "inherit",
 });
 process.exitCode = status ?? 1;
