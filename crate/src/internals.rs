@@ -33,7 +33,8 @@ pub mod experiment {
     };
     pub use crate::simulator::runner::Programs;
     pub use crate::simulator::script::{
-        Acked, Client, ClientKind, Drained, Field, Names, Outcome, Party, QueryKind, QueryResult, Sent, Thrown, Topic,
+        Acked, Client, ClientKind, ClusterField, Drained, Names, Party, QueryKind, QueryResult, SendCompletion, Sent,
+        Thrown, Topic,
     };
 }
 
@@ -85,9 +86,9 @@ pub mod script {
 
 pub mod sim {
     pub use crate::simulator::sim::{
-        Cause, Change, DiskLoss, Event, EventKind, Events, Fault, FrameAction, Frames, Header, LinkSpec, LostIn,
-        LostWhy, Machine, Outcome, ProcessId, ProcessSpec, ProcessState, Replayable, Store, TraceHash, Trap, World,
-        WorldSetup, WriteId, causes,
+        Cause, Change, DiskLoss, Event, EventKind, Events, Fault, FrameAction, FrameDelivery, FrameId, FrameLossReason,
+        Frames, Header, LinkSpec, LostIn, Machine, ProcessId, ProcessSpec, ProcessState, Replayable, Store, TraceHash,
+        Trap, World, WorldSetup, causes,
     };
 }
 
@@ -100,7 +101,7 @@ pub mod session {
     pub use crate::presentation::history::action::{FrameFaultKind, UserAction};
     pub use crate::presentation::session::{
         ChallengeState, ClientControls, FactValue, JavaProcess, JavaState, LaneKind, Progress, Session, SessionError,
-        SettingKind, ViolationEvent, setting_keys,
+        SettingKind, ViolationKind, setting_keys,
     };
 }
 
@@ -111,15 +112,15 @@ pub mod view {
         Diagram, FrameKind, FrameOutcome, MarkEvent, RecordTrace, ShownTraffic, StepDirection, StepKind, StepRequest,
     };
     pub use crate::presentation::history::state::{GroupView, RowView};
-    pub use crate::presentation::history::status::{RecordMark, Status};
-    pub use crate::presentation::history::why::{Anomaly, LinkEvent, WhyQuery, WhyReason};
+    pub use crate::presentation::history::status::{ProcessStatus, RecordStatus};
+    pub use crate::presentation::history::why::{Anomaly, CausalEvent, WhyQuery, WhyReason};
     pub use crate::presentation::history::why_kind::WhyKind;
     pub use crate::presentation::view::files::{DamageKind, Directory, FileKind};
     pub use crate::presentation::view::inspect::frame_fields;
     pub use crate::presentation::view::java_editor::{JavaCheck, JavaCompletions};
     pub use crate::presentation::view::log_sizes::BatchSizes;
     pub use crate::presentation::view::scene::types::{
-        Around, ClientRole, ClientView, ListItem, NetworkFault, PartitionView, ReadingValue, RecordList, RecordView,
+        ClientRole, ClientView, ListItem, NetworkFault, OpenedGap, PartitionView, ReadingValue, RecordList, RecordView,
         ReplicaView, Scene, SceneOptions,
     };
     pub use crate::presentation::view::sequence::{FrameView, MarkView, SequenceView};

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 
-import { type Failure, Session, compile } from "../../www/pkg/steplog.js";
+import { type CheckFailure, Session, compile } from "../../www/pkg/steplog.js";
 import { type Exercise, type ExpectedFailure, assertReplays, check, exercises } from "./exercises.ts";
 
 const STARTERS: Record<string, ExpectedFailure> = {
@@ -35,7 +35,7 @@ const CAUSES: Record<string, RegExp> = {
   pause: /^The process stalled/,
 };
 
-const faultsOf = ({ causes }: Failure): string[] =>
+const faultsOf = ({ causes }: CheckFailure): string[] =>
   causes.flatMap(({ en }) =>
     Object.keys(CAUSES).filter((fault) => CAUSES[fault]?.test(en.replace("A second fault followed. ", ""))),
   );
@@ -60,7 +60,7 @@ test("a check ticks off the kinds of fault one by one, before its verdict", () =
 });
 
 describe("a verdict", () => {
-  function failureOf(name: string, edit: (exercise: Exercise) => string): Failure {
+  function failureOf(name: string, edit: (exercise: Exercise) => string): CheckFailure {
     const exercise = exercises.find((one) => one.name === name) ?? assert.fail(name);
     return check(exercise, edit(exercise)).failure ?? assert.fail("it passes");
   }
@@ -89,7 +89,7 @@ describe("a verdict", () => {
     assert.match(cause?.en ?? "", /line 15 passed #\?! to the producer at least \d+ times/);
   });
 
-  const historyOf = ({ history }: Failure): string[] => history.map(({ en }) => en);
+  const historyOf = ({ history }: CheckFailure): string[] => history.map(({ en }) => en);
 
   test("has the history of the lost record", () => {
     assert.deepEqual(historyOf(failureOf("lose-no-order", ({ starter }) => starter)), [

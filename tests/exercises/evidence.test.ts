@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 
-import { type Failure, compile } from "../../www/pkg/steplog.js";
+import { type CheckFailure, compile } from "../../www/pkg/steplog.js";
 import { assertReplays, check } from "./exercises.ts";
 
 interface Subject {
@@ -44,7 +44,7 @@ function assertPasses(subject: Subject, text: string): void {
   assert.equal(check(subject, text).failure?.problem.en, undefined);
 }
 
-function assertVerdict(subject: Subject, text: string, summary: RegExp, problem: RegExp): Failure {
+function assertVerdict(subject: Subject, text: string, summary: RegExp, problem: RegExp): CheckFailure {
   const verdict = check(subject, text);
   assert.match(verdict.summary.en, summary);
   const failure = verdict.failure ?? assert.fail("it passes");

@@ -7,7 +7,7 @@ import { join } from "node:path";
 
 import {
   type ExerciseView,
-  type Failure,
+  type CheckFailure,
   Session,
   type Verdict,
   compile,
@@ -92,7 +92,11 @@ export function check({ bytes }: { bytes: Uint8Array }, text: string): Verdict {
   return verdict ?? assert.fail("there is no verdict");
 }
 
-export function assertReplays(exercise: Pick<Exercise, "bytes" | "program">, text: string, failure: Failure): void {
+export function assertReplays(
+  exercise: Pick<Exercise, "bytes" | "program">,
+  text: string,
+  failure: CheckFailure,
+): void {
   const { actions, us, faults } = failure;
   const session = openProgram(exercise, text, actions);
   const { unapplied, stopped } = session.work(Infinity);
@@ -101,7 +105,7 @@ export function assertReplays(exercise: Pick<Exercise, "bytes" | "program">, tex
   session.work(Infinity);
   session.seek(us);
   assert.equal(session.position().us, us);
-  const linked = session.linkedFaults(actions);
+  const linked = session.faultKindsInLink(actions);
   for (const fault of faults) assert.ok(linked.includes(fault), `an earlier link would not tell ${fault}`);
   // A link has the data set apart from its actions.
   const interventions = actions.filter((action) => !action.startsWith("knob."));

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use steplog::internals::view::{Explanation, SceneOptions, Status};
+use steplog::internals::view::{Explanation, ProcessStatus, SceneOptions};
 use steplog::native::experiment::read_lesson;
 
 use crate::experiment_language::{TOPIC, client, experiment, measured};
@@ -193,7 +193,7 @@ fn a_client_whose_program_ends_with_a_crash_is_shown_as_crashed() {
     let end = Explanation::of(&lesson.variants[0], &SceneOptions::new(12, 10))
         .unwrap()
         .end;
-    assert_eq!(end.clients[0].status, Status::Crashed);
+    assert_eq!(end.clients[0].status, ProcessStatus::Crashed);
 }
 
 fn warnings(rest: &str) -> Vec<String> {

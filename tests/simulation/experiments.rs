@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use serde_json::{Value as Json, json};
 use steplog::experiment::{Expected, Experiment, FactKind, Lesson, Measures, RunMode};
 use steplog::internals::experiment::{
-    Acked, Client, ClientKind, Drained, Fact, Outcome, Sent, ServerNode, Source, Thrown,
+    Acked, Client, ClientKind, Drained, Fact, SendCompletion, Sent, ServerNode, Source, Thrown,
 };
 use steplog::internals::script::StatementKind;
 use steplog::internals::script::Value;
@@ -131,7 +131,7 @@ fn measures_of(experiment: &Experiment, run: &Json) -> Measures {
         threw: false,
         outcome: outcomes
             .get(&id)
-            .map(|result| Outcome { at: Duration::ZERO, result: result.clone() }),
+            .map(|result| SendCompletion { at: Duration::ZERO, result: result.clone() }),
     };
     Measures {
         sends: (0..run["sent"].as_i64().unwrap()).map(sent).collect(),
@@ -187,7 +187,7 @@ fn measures_of_cases(experiment: &Experiment, cases: &[&str], run: &Json) -> Mea
                 sent_at: Duration::ZERO,
                 returned_at: Some(Duration::ZERO),
                 threw: false,
-                outcome: Some(Outcome { at: Duration::ZERO, result }),
+                outcome: Some(SendCompletion { at: Duration::ZERO, result }),
             });
         }
         log.extend(ints(&run[case]["log"]).unwrap().iter().map(|id| id + first));

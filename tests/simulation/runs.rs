@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use serde_json::Value as Json;
 use steplog::experiment::{Experiment, Measures};
-use steplog::internals::experiment::{Acked, Drained, Outcome, QueryResult, Sent, Thrown};
+use steplog::internals::experiment::{Acked, Drained, QueryResult, SendCompletion, Sent, Thrown};
 use steplog::internals::node::RawResponse;
 use steplog::internals::script::StatementKind;
 use steplog::internals::script::{Type, Value};
@@ -143,7 +143,7 @@ fn sent(send: &Json) -> Sent {
         // It is −1 for a Java client, whose interceptor does not see `send` return.
         returned_at: (send["returned_ms"] != -1.0).then(|| duration(&send["returned_ms"])),
         threw: send["threw"] == true,
-        outcome: Some(Outcome { at: duration(&send["told_ms"]), result }),
+        outcome: Some(SendCompletion { at: duration(&send["told_ms"]), result }),
     }
 }
 

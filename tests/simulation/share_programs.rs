@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use steplog::experiment::{Expected, Lab};
-use steplog::internals::experiment::Field;
+use steplog::internals::experiment::ClusterField;
 use steplog::internals::script::Value;
 use steplog::native::experiment::read;
 use steplog::sim::NoTrace;
@@ -22,8 +22,8 @@ fn every_statement_prints_what_its_java_prints() {
     lab.run(None, &mut NoTrace);
     let measures = lab.programs().measures();
     assert_eq!(Expected::Value(Value::Texts(measures.printed.iter().map(ToString::to_string).collect())), expected);
-    assert!(measures.kept["handled"].contains(&(Field::DeliveryCounts, Value::List(vec![1, 2]))));
-    assert!(measures.kept["g"].contains(&(Field::Lag, Value::List(vec![0]))));
+    assert!(measures.kept["handled"].contains(&(ClusterField::DeliveryCounts, Value::List(vec![1, 2]))));
+    assert!(measures.kept["g"].contains(&(ClusterField::Lag, Value::List(vec![0]))));
 }
 
 #[test]
@@ -34,7 +34,7 @@ fn workers_keep_the_delivery_count_of_their_records() {
         + &client("P", "producer", "send(t, v)")
         + &client("C", SHARE, program)
         + GROUP;
-    assert!(measured(&clients).kept["handled"].contains(&(Field::DeliveryCounts, Value::List(vec![1, 2]))));
+    assert!(measured(&clients).kept["handled"].contains(&(ClusterField::DeliveryCounts, Value::List(vec![1, 2]))));
 }
 
 #[test]

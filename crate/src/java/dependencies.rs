@@ -11,14 +11,14 @@ use super::{Library, Source};
 use crate::basics::sorting::SharedSort;
 
 /// The listings of a page from which a program may take classes.
-pub(crate) struct OtherListings<'a> {
+pub(crate) struct DependencyResolver<'a> {
     pub sources: &'a [Source],
     outlines: Vec<Outline<'a>>,
 }
 
-impl<'a> OtherListings<'a> {
-    pub(crate) fn new(sources: &'a [Source]) -> OtherListings<'a> {
-        OtherListings {
+impl<'a> DependencyResolver<'a> {
+    pub(crate) fn new(sources: &'a [Source]) -> DependencyResolver<'a> {
+        DependencyResolver {
             sources,
             outlines: sources
                 .iter()

@@ -27,7 +27,7 @@ pub(crate) use self::completion::Completion;
 pub(crate) use self::correction::Correction;
 #[cfg(target_arch = "wasm32")]
 pub(crate) use self::correction::uses_earlier_partitions;
-pub(crate) use self::dependencies::{OtherListings, is_only_classes};
+pub(crate) use self::dependencies::{DependencyResolver, is_only_classes};
 pub(crate) use self::driver::{CompileError, Library, LibraryBuilder, Listings, offer_repair};
 pub(crate) use self::fragment::{Context, Inserted};
 pub(crate) use self::junit::{test_refusal, test_statements};

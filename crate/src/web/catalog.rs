@@ -14,7 +14,7 @@ use super::{Result, list_to_js, to_js};
 use crate::basics::message::Message;
 use crate::basics::ordered::BTreeMap;
 use crate::lab::simulation::Lab;
-use crate::presentation::commands::report::warmed_up;
+use crate::presentation::commands::report::warmed_up_lab;
 use crate::simulator::experiment::reader::{self, Catalog};
 use crate::simulator::experiment::{Lesson, Text};
 use crate::simulator::script::Names;
@@ -138,7 +138,7 @@ pub struct Measured(Vec<String>);
 impl FinishedRun {
     #[wasm_bindgen(constructor)]
     pub fn new(compiled: &[u8]) -> Result<FinishedRun> {
-        let mut lab = warmed_up(&Lesson::from_bytes(compiled)?.variant(&BTreeMap::new())?.experiment, None)?;
+        let mut lab = warmed_up_lab(&Lesson::from_bytes(compiled)?.variant(&BTreeMap::new())?.experiment, None)?;
         lab.run(None, &mut NoTrace);
         Ok(FinishedRun(lab))
     }

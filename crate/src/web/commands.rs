@@ -17,15 +17,15 @@ use crate::java::Stream;
 use crate::lab::embedded::fixed_keys;
 use crate::presentation::commands::cluster_command::{ClusterCommand, CommandParser};
 use crate::presentation::commands::explanation::explain;
-use crate::presentation::commands::grade::Grade;
+use crate::presentation::commands::grade::GradeCommand;
 use crate::presentation::commands::input_kind::InputKind;
 use crate::presentation::commands::java_files::{check_arguments, client_listings, compile_files, is_java_file};
-use crate::presentation::commands::java_run::{Conclusion, JavaOptions, JavaRun};
-use crate::presentation::commands::listing::{Listing, default_entry, is_path};
+use crate::presentation::commands::java_run::{JavaOptions, JavaRun, JavaRunOutcome};
+use crate::presentation::commands::listing::{ListCommand, default_entry, is_path};
 use crate::presentation::commands::new_lesson::NewLesson;
 use crate::presentation::commands::output::{ExitStatus, Output};
 use crate::presentation::commands::report::{self, RunOptions};
-use crate::presentation::commands::submissions::Submission;
+use crate::presentation::commands::submissions::SubmittedFile;
 use crate::presentation::commands::topic_option::parse_topic;
 use crate::protocol::node::Duration;
 use crate::simulator::experiment::java::ClientListing;
@@ -157,7 +157,7 @@ pub fn run_java_command(
     print(Stream::Error, &run.notes);
 
     match run.simulate(&mut print) {
-        Ok(Conclusion { stderr, status }) => {
+        Ok(JavaRunOutcome { stderr, status }) => {
             to_js(CommandOutput { stdout: String::new(), stderr, status: status.into() })
         }
         Err(why) => output_to_js(Output::error(ExitStatus::Failed, &why.to_message().text(language))),
@@ -189,7 +189,7 @@ pub fn explain_command(
 
 /// Each path of the command line, with its files.
 #[derive(Deserialize, Tsify)]
-pub struct GradedFiles(Vec<(String, Vec<Submission>)>);
+pub struct GradedFiles(Vec<(String, Vec<SubmittedFile>)>);
 
 /// Runs `steplog grade`. Without files or folders, it prints the starter or the solution.
 #[wasm_bindgen(js_name = gradeCommand)]
@@ -210,8 +210,8 @@ pub fn grade_command(
         Err(error) => return output_to_js(error),
     };
 
-    let grade = Grade { lesson: &lesson, variant, json, language };
-    output_to_js(if arguments.is_empty() { grade.listing(is_solution) } else { grade.check(arguments) })
+    let grade = GradeCommand { lesson: &lesson, variant, json, language };
+    output_to_js(if arguments.is_empty() { grade.starter_or_solution(is_solution) } else { grade.check(arguments) })
 }
 
 /// The name and text of each built-in experiment.
@@ -258,14 +258,14 @@ pub fn list_command(
     };
 
     let summaries = postcard::from_bytes(summaries).map_err(Message::verbatim)?;
-    let listing = Listing { summaries, compile, words_file, language: language(lang) };
+    let listing = ListCommand { summaries, compile, words_file, language: language(lang) };
     let is_built_in = listing.summaries.iter().any(|known| known.name == query);
     let built_in = if is_built_in { Some(compile(query)?) } else { None };
     let from_file = compiled.as_deref().map(Lesson::from_bytes).transpose()?;
 
     output_to_js(match built_in.or(from_file) {
-        Some(lesson) => listing.one(default_entry(&lesson)?),
-        None => listing.matches(query, is_terminal),
+        Some(lesson) => listing.list_one(default_entry(&lesson)?),
+        None => listing.list_matches(query, is_terminal),
     })
 }
 

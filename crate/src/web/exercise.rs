@@ -56,7 +56,7 @@ impl Checker {
     /// Makes the checker try these kinds of fault first. Call it before `work`. An unknown kind is ignored.
     #[wasm_bindgen(js_name = tryFirst)]
     pub fn try_first(&mut self, kinds: Vec<String>) {
-        self.0.first_faults = kinds.iter().filter_map(|kind| fault_named(kind)).collect();
+        self.0.priority_faults = kinds.iter().filter_map(|kind| fault_named(kind)).collect();
     }
 
     /// Simulates for about `budget_ms`. Do not call it after a verdict.

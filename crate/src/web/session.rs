@@ -21,20 +21,20 @@ use crate::presentation::history::action::UserAction;
 use crate::presentation::history::diagram::{ShownTraffic, StepDirection, StepKind, StepRequest};
 use crate::presentation::history::why::WhyQuery;
 use crate::presentation::session::{
-    self, BlockConsumer, BranchInfo, ChallengeView, Checks, CodeView, ConsumerOwner, Controls, ExerciseView, FoundStop,
-    JavaProcess, JournalEntry, LessonInfo, Position, ProgramOutcome, Progress, RealProgress, RecordingInfo, Series,
-    SettingKey, SettingKind, Shot, StopQuery, TimelineInfo,
+    self, ActionView, BlockConsumer, BranchInfo, ChallengeView, Checks, CodeView, ConsumerOwner, ControlsView,
+    ExerciseView, FoundStop, JavaProcess, LessonInfo, Position, ProgramOutcome, Progress, RealProgress, RecordingInfo,
+    Series, SettingKey, SettingKind, Shot, StopQuery, TimelineInfo,
 };
 use crate::presentation::view::files::ReplicaDirectory;
 use crate::presentation::view::flow::Flow;
-use crate::presentation::view::inspect::{Field, Inspected};
+use crate::presentation::view::inspect::{Field, InspectedFrame};
 use crate::presentation::view::record_table::{RecordQuery, RecordRow, RecordTable};
 use crate::presentation::view::scene::{Scene, SceneOptions};
 use crate::presentation::view::scope::Scope;
 use crate::presentation::view::sequence::{MarkView, SequenceView};
 use crate::presentation::view::why::Why;
 use crate::protocol::node::TopicPartition;
-use crate::simulator::experiment::java::{generate_scheduled, schedule_generation};
+use crate::simulator::experiment::java::{generate_scheduled_bytecode, schedule_generation};
 use crate::simulator::experiment::{Control, Lesson};
 
 /// The bytes of a frame or a segment, with their fields.
@@ -46,7 +46,7 @@ pub struct Bytes {
     fields: Vec<Field>,
 }
 
-fn bytes_to_js(Inspected { bytes, fields }: Inspected) -> Result<Ts<Bytes>> {
+fn bytes_to_js(InspectedFrame { bytes, fields }: InspectedFrame) -> Result<Ts<Bytes>> {
     to_js(Bytes { bytes, fields })
 }
 
@@ -110,7 +110,7 @@ impl Session {
         }
 
         let mut is_late = deadline_after(budget_ms);
-        while generate_scheduled() {
+        while generate_scheduled_bytecode() {
             if is_late() {
                 return Ok(false);
             }
@@ -249,11 +249,11 @@ impl Session {
         Ok(Some(to_js(ReturnedMessage(message.clone()))?))
     }
 
-    pub fn journal(&self) -> Result<Vec<Ts<JournalEntry>>> {
+    pub fn journal(&self) -> Result<Vec<Ts<ActionView>>> {
         list_to_js(self.0.actions())
     }
 
-    pub fn controls(&self) -> Result<Ts<Controls>> {
+    pub fn controls(&self) -> Result<Ts<ControlsView>> {
         to_js(self.0.controls()?)
     }
 
@@ -370,10 +370,10 @@ impl Session {
     }
 
     /// The kinds of fault that the actions of a link stand for.
-    #[wasm_bindgen(js_name = linkedFaults)]
-    pub fn linked_faults(&self, actions: Vec<String>) -> Vec<String> {
+    #[wasm_bindgen(js_name = faultKindsInLink)]
+    pub fn fault_kinds_in_link(&self, actions: Vec<String>) -> Vec<String> {
         self.0
-            .linked_faults(&actions)
+            .fault_kinds_in_link(&actions)
             .into_iter()
             .map(str::to_owned)
             .collect()
@@ -429,9 +429,9 @@ impl Session {
 
     // --- native nodes ---
 
-    #[wasm_bindgen(js_name = realObstacle)]
-    pub fn real_obstacle(&self) -> Result<Option<Ts<ReturnedMessage>>> {
-        self.0.real_obstacle().map(ReturnedMessage).map(to_js).transpose()
+    #[wasm_bindgen(js_name = whyNotNative)]
+    pub fn why_not_native(&self) -> Result<Option<Ts<ReturnedMessage>>> {
+        self.0.why_not_native().map(ReturnedMessage).map(to_js).transpose()
     }
 
     /// `changed_files` reports its own errors, and must not throw.

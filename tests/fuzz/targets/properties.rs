@@ -92,10 +92,10 @@ fn seeds() -> Vec<Vec<u8>> {
             .collect::<Vec<_>>()
     };
     let mut add = |mode, lines: Vec<String>| all.extend(lines.into_iter().map(|line| sampled(join(mode, [line]))));
-    for key in BROKER_KEYS.keys().filter(|key| key.is_acted_on()) {
+    for key in BROKER_KEYS.keys().filter(|key| key.has_effect()) {
         add(FILE, lines(key.name, key.default));
     }
-    let others = BROKER_KEYS.keys().filter(|key| !key.is_acted_on());
+    let others = BROKER_KEYS.keys().filter(|key| !key.has_effect());
     add(
         FILE,
         others
@@ -124,7 +124,7 @@ fn dictionary() -> Vec<Vec<u8>> {
     let server_keys = BROKER_KEYS
         .keys()
         .chain(TOPIC_KEYS.keys())
-        .filter(|key| key.is_acted_on());
+        .filter(|key| key.has_effect());
     let keys = server_keys
         .map(|key| key.name.to_owned())
         .chain(client_keys().map(|(key, _)| key));

@@ -4,7 +4,7 @@ use steplog::internals::experiment::ClientCommand::Restart;
 use steplog::internals::experiment::ClientCommand::{Close, Crash};
 use steplog::internals::experiment::NodeCommand::{CutPower, Isolate, Kill, Pause, Reconnect, Resume, ShutDown, Start};
 use steplog::internals::experiment::TransactionControl::{Abort, Begin, Commit};
-use steplog::internals::view::Status;
+use steplog::internals::view::ProcessStatus;
 
 use super::*;
 
@@ -147,7 +147,7 @@ fn a_crash_before_the_commit_repeats_records_and_a_close_does_not() {
         let status = playground.client("c").status;
         (status, playground.act(client("c", Restart)).wait(8_000).processed("c"))
     };
-    assert_eq!([after(Crash), after(Close)], [(Status::Crashed, 2), (Status::Closed, 1)]);
+    assert_eq!([after(Crash), after(Close)], [(ProcessStatus::Crashed, 2), (ProcessStatus::Closed, 1)]);
 }
 
 #[test]
@@ -170,7 +170,7 @@ fn an_exception_in_poll_ends_the_consumer_and_is_in_the_journal() {
     playground
         .act(add_consumer("c", "t", "g", &[("auto.offset.reset", "none")]))
         .wait(1_000);
-    assert_eq!(playground.client("c").status, Status::Crashed);
+    assert_eq!(playground.client("c").status, ProcessStatus::Crashed);
     assert!(playground.errors()[0].starts_with("NoOffsetForPartitionException"), "{:?}", playground.errors());
 }
 
@@ -211,11 +211,11 @@ fn read_committed_sees_only_the_committed_transactions() {
 #[test]
 fn a_failed_broker_loses_leadership_and_rejoins_the_isr_after_recovery() {
     let cases = [
-        (Kill, Status::Crashed, Start),
-        (ShutDown, Status::ShutDown, Start),
-        (CutPower, Status::PowerCut, Start),
-        (Pause, Status::Paused, Resume),
-        (Isolate, Status::Running, Reconnect),
+        (Kill, ProcessStatus::Crashed, Start),
+        (ShutDown, ProcessStatus::ShutDown, Start),
+        (CutPower, ProcessStatus::PowerCut, Start),
+        (Pause, ProcessStatus::Paused, Resume),
+        (Isolate, ProcessStatus::Running, Reconnect),
     ];
     for (command, status, remedy) in cases {
         let mut playground = running();
@@ -305,7 +305,7 @@ fn a_lesson_continues_under_direct_control() {
         .wait(500);
     assert_eq!(
         (playground.values("sales")[..].last().unwrap().as_str(), playground.client("Audit").status),
-        ("mine", Status::Crashed)
+        ("mine", ProcessStatus::Crashed)
     );
     playground
         .act(client("Audit", Restart))

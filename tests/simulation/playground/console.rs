@@ -1,7 +1,7 @@
 //! The console's terminals.
 
 use steplog::internals::experiment::{Signal, TerminalLineKind};
-use steplog::internals::view::Status;
+use steplog::internals::view::ProcessStatus;
 
 use super::*;
 
@@ -101,8 +101,8 @@ fn docker_controls_the_nodes() {
     let mut playground = Playground::open("playground");
     assert_eq!(playground.type_in(0, "docker kill broker-2"), ["broker-2"]);
     playground.type_in(0, "docker pause kafka3");
-    let statuses: Vec<Status> = playground.scene().nodes.iter().map(|node| node.status).collect();
-    assert_eq!(statuses, [Status::Running, Status::Crashed, Status::Paused]);
+    let statuses: Vec<ProcessStatus> = playground.scene().nodes.iter().map(|node| node.status).collect();
+    assert_eq!(statuses, [ProcessStatus::Running, ProcessStatus::Crashed, ProcessStatus::Paused]);
     let table = playground.type_in(0, "docker ps");
     assert!(table[2].contains("Exited (137)") && table[3].contains("(Paused)"), "{table:?}");
     // Docker prints the name of a container that has stopped already, and succeeds.

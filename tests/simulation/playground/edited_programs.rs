@@ -1,7 +1,7 @@
 //! A lesson's Java program: its effects, the fault that kills it, and the reader's own version of it.
 
 use steplog::experiment::Measures;
-use steplog::internals::experiment::Field;
+use steplog::internals::experiment::ClusterField;
 use steplog::internals::script::Value;
 
 use super::*;
@@ -51,7 +51,7 @@ impl Playground {
 
     fn handled(&mut self) -> String {
         let handled = self.measures_at_end().kept.remove("handled").unwrap();
-        let Some((_, Value::Texts(values))) = handled.iter().find(|(field, _)| *field == Field::Values) else {
+        let Some((_, Value::Texts(values))) = handled.iter().find(|(field, _)| *field == ClusterField::Values) else {
             panic!()
         };
         values.join(" ")

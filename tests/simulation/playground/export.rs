@@ -132,7 +132,7 @@ fn console_commands_become_statements_or_comments() {
     let (facts, copy) = run(&text);
     assert_eq!(copy.log("t"), [(Some("k".to_owned()), Some("docker ps".to_owned()))]);
     assert_eq!(facts["processed"], Some(Value::Int(1)));
-    assert_eq!(copy.scene().nodes[0].status, steplog::internals::view::Status::Paused);
+    assert_eq!(copy.scene().nodes[0].status, steplog::internals::view::ProcessStatus::Paused);
     assert!(
         text.lines()
             .any(|line| line.starts_with('#') && line.ends_with("--describe")),

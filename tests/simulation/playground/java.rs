@@ -6,7 +6,7 @@ use steplog::internals::experiment::ClientCommand::{Close, Crash};
 use steplog::internals::experiment::JavaSource;
 use steplog::internals::script::Value;
 use steplog::internals::session::{JavaProcess, JavaState};
-use steplog::internals::view::Status;
+use steplog::internals::view::ProcessStatus;
 use steplog::internals::view::{JavaCheck, JavaCompletions};
 
 use steplog::internals::view::{ShownTraffic, WhyQuery};
@@ -84,7 +84,7 @@ fn a_producer_and_a_consumer_run_together_and_equal_values_stay_different_record
         .iter()
         .map(|client| (client.name.as_str(), client.status))
         .collect();
-    assert_eq!(cards, [("c", Status::Running), ("p", Status::Closed)]);
+    assert_eq!(cards, [("c", ProcessStatus::Running), ("p", ProcessStatus::Closed)]);
     assert_eq!((totals.acknowledged, totals.received, totals.duplicates, totals.lost), (3, 3, 0, 0));
     playground.act(client("c", Close)).wait(2_000);
     assert_eq!(playground.process("c").state, JavaState::Exited { code: 130 });
@@ -126,7 +126,7 @@ fn a_crash_loses_unsent_records_and_runs_no_hook() {
         .act(client("p", Crash))
         .wait(70_000);
     assert_eq!((playground.process("p").state, playground.printed("p").len()), (JavaState::Killed, 0));
-    assert_eq!((playground.client("p").status, playground.values("t").len()), (Status::Crashed, 0));
+    assert_eq!((playground.client("p").status, playground.values("t").len()), (ProcessStatus::Crashed, 0));
     assert_eq!(playground.menu("p").commands, [Restart]);
 }
 

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 
 use regex_lite::{Captures, Regex};
 use serde_json::{Value as Json, json};
-use steplog::internals::view::{GroupView, PartitionView, ReplicaView, Status};
+use steplog::internals::view::{GroupView, PartitionView, ProcessStatus, ReplicaView};
 use steplog::node::Rng;
 
 use super::random::{pick, setting};
@@ -126,8 +126,8 @@ impl State<'_> {
         let Actions { killed, restarted, paused, isolated, .. } = self.actions;
         let status = self.scene.nodes.iter().find(|view| view.id == node).unwrap().status;
         match words {
-            "down" => killed.contains(&node) || (restarted.contains(&node) && status == Status::Crashed),
-            "still starting" => restarted.contains(&node) && status == Status::Starting,
+            "down" => killed.contains(&node) || (restarted.contains(&node) && status == ProcessStatus::Crashed),
+            "still starting" => restarted.contains(&node) && status == ProcessStatus::Starting,
             "paused" => paused.contains(&node),
             "unreachable" => isolated.contains(&node),
             _ => false,
@@ -209,12 +209,13 @@ const CLAIMS: &[(&str, Predicate)] = &[
             .is_none_or(|group| state.has_fault(group.coordinator.node))
     }),
     (r"A member of the group `(\S+)` has gone without leaving", |state, words| {
-        let is_alive = |card: &&ClientView| card.group == state.card.group && card.status == Status::Running;
+        let is_alive = |card: &&ClientView| card.group == state.card.group && card.status == ProcessStatus::Running;
         let alive = state.scene.clients.iter().filter(is_alive);
         state.actions.crashed_in.contains(&words[1]) && state.group().unwrap().members.len() > alive.count()
     }),
     (r"waiting for the group `(\S+)` to assign partitions\.$", |state, words| {
-        let is_running_member = state.card.group.as_deref() == Some(&words[1]) && state.card.status == Status::Running;
+        let is_running_member =
+            state.card.group.as_deref() == Some(&words[1]) && state.card.status == ProcessStatus::Running;
         is_running_member && state.card.assignment.is_empty()
     }),
     (r"The group `(\S+)` lists partitions for it", |state, words| {
@@ -425,7 +426,7 @@ fn a_consumer_that_has_ended_keeps_its_reason() {
     let mut playground = Playground::with_loans(&["atlas"]);
     let read = line(0, &format!("{CONSUME} --group desk --timeout-ms 5000"));
     playground.act(read.clone()).wait(8_000);
-    assert_eq!(playground.block_scene().clients.last().unwrap().status, Status::Closed);
+    assert_eq!(playground.block_scene().clients.last().unwrap().status, ProcessStatus::Closed);
     playground.assert_reason("terminal-0", "A new group starts at the end of the log");
 
     // The reason is the one at its end, whatever has happened since.

@@ -1,7 +1,7 @@
 //! The kinds of commands that tutorials print for older versions of Kafka and for other machines.
 
 use steplog::internals::experiment::TerminalLineKind::{Hint, Offer, Stdout};
-use steplog::internals::view::Status::{Crashed, Running, ShutDown};
+use steplog::internals::view::ProcessStatus::{Crashed, Running, ShutDown};
 
 use super::*;
 
@@ -18,7 +18,7 @@ impl Playground {
         offer
     }
 
-    fn statuses(&self) -> Vec<steplog::internals::view::Status> {
+    fn statuses(&self) -> Vec<steplog::internals::view::ProcessStatus> {
         self.scene().nodes.iter().map(|node| node.status).collect()
     }
 

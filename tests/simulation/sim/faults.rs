@@ -12,7 +12,7 @@ fn a_kill_loses_inbound_frames_and_resets_connections() {
     lab.fault_at(20_500, Fault::Kill(lab.server));
     let events = lab.run_until(100_000);
     assert_eq!(lab.stored(), ["lands"]);
-    assert_eq!(lost(&events), [(LostIn::Flight, LostWhy::ReceiverDied)]);
+    assert_eq!(lost(&events), [(LostIn::Flight, FrameLossReason::ReceiverDied)]);
     assert_eq!(lab.client().closes, [(CloseReason::Reset, Instant(21_500))]);
     assert_eq!(lab.world.runs(lab.server)[0].dead_at, Some(Instant(20_500)));
 }
@@ -45,7 +45,7 @@ fn a_crashing_process_buffers_bytes_but_never_handles_them() {
     assert_eq!(lab.done_at(late), None);
     assert_eq!(
         lost(&events),
-        [(LostIn::ReceiveBuffer, LostWhy::ReceiverDied), (LostIn::Flight, LostWhy::ReceiverDied)]
+        [(LostIn::ReceiveBuffer, FrameLossReason::ReceiverDied), (LostIn::Flight, FrameLossReason::ReceiverDied)]
     );
     assert_eq!(lab.client().closes, [(CloseReason::Reset, Instant(121_000)), (CloseReason::Refused, Instant(132_000))]);
     assert_eq!(lab.world.runs(lab.server)[0].dead_at, Some(Instant(120_000)));

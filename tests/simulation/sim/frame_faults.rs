@@ -83,7 +83,7 @@ fn a_cut_before_a_request_loses_it_and_all_later_ones_and_both_ends_see_the_conn
     lab.send_at(50 * MS, b"on a new connection");
     let events = lab.run_until(100 * MS);
     assert_eq!(lab.stored(), ["first", "on a new connection"]);
-    assert_eq!(lost(&events), [(LostIn::Flight, LostWhy::Cut); 2]);
+    assert_eq!(lost(&events), [(LostIn::Flight, FrameLossReason::Cut); 2]);
     assert_eq!(lab.client().closes, [(CloseReason::Finished, Instant(22 * MS))]);
     let closed = |input: &Input| matches!(input, Input::Closed { why: CloseReason::Finished, .. });
     assert_eq!(inputs_at(&events, lab.server, closed), [22 * MS]);
@@ -100,7 +100,7 @@ fn a_cut_can_delay_the_close() {
     }
     let events = lab.run_until(600 * MS);
     assert_eq!(lab.stored(), ["first"]);
-    assert_eq!(lost(&events), [(LostIn::Flight, LostWhy::Cut); 3]);
+    assert_eq!(lost(&events), [(LostIn::Flight, FrameLossReason::Cut); 3]);
     assert_eq!(lab.client().closes, [(CloseReason::Finished, Instant(322 * MS))]);
 }
 
@@ -112,7 +112,7 @@ fn a_cut_after_a_request_delivers_it_and_loses_its_response() {
     let events = lab.run_until(100 * MS);
     assert_eq!(lab.stored(), ["first", "lands"]);
     assert_eq!(received_at(&events, &lab), [14 * MS]);
-    assert_eq!(lost(&events), [(LostIn::Flight, LostWhy::Cut)]);
+    assert_eq!(lost(&events), [(LostIn::Flight, FrameLossReason::Cut)]);
     assert_eq!(lab.client().closes, [(CloseReason::Finished, Instant(22 * MS))]);
 }
 
@@ -152,7 +152,7 @@ fn a_repeated_request_is_handled_twice_and_the_client_gets_one_response() {
     let events = lab.run_until(100 * MS);
     assert_eq!(lab.stored(), ["first", "twice", "twice", "after"]);
     assert_eq!(received_at(&events, &lab), [14 * MS, 22 * MS, 32 * MS]);
-    assert_eq!(lost(&events), [(LostIn::Flight, LostWhy::Swallowed)]);
+    assert_eq!(lost(&events), [(LostIn::Flight, FrameLossReason::Swallowed)]);
     assert_eq!(lab.client().closes, []);
 
     let frames = Frames::of(&events);
@@ -160,11 +160,12 @@ fn a_repeated_request_is_handled_twice_and_the_client_gets_one_response() {
     let copy = frames
         .by_write(fault.id.into())
         .expect("a frame of its own for the copy");
-    assert!(matches!(copy.outcome, Outcome::Delivered { at: Instant(21_000), .. }), "{copy:?}");
-    let responses = frames
-        .all()
-        .iter()
-        .filter(|frame| frame.header.is_some_and(|header| header.answers == Some(copy.write)));
+    assert!(matches!(copy.outcome, FrameDelivery::Delivered { at: Instant(21_000), .. }), "{copy:?}");
+    let responses = frames.all().iter().filter(|frame| {
+        frame
+            .header
+            .is_some_and(|header| header.request_write == Some(copy.write))
+    });
     assert_eq!(responses.count(), 1, "the copy gets a response, which is the lost frame");
     let Some(Cause { event, .. }) = fault.cause else { panic!("{fault:?}") };
     let original = frames
@@ -223,7 +224,7 @@ fn a_fault_affects_a_frame_only_while_it_is_in_flight() {
     let sent = Frames::of(&events)
         .all()
         .last()
-        .and_then(|frame| WriteId::of(frame.write))
+        .and_then(|frame| FrameId::of(frame.write))
         .expect("a message");
     assert!(lab.world.is_in_flight(sent));
     let mut untouched = lab.clone();

@@ -121,7 +121,7 @@ fn a_frame_to_a_closed_socket_is_lost() {
     // The request arrives at 13 ms, and its response would arrive at 14 ms.
     lab.command_at(13_500, lab.client, Command::Close { timeout: Duration::ZERO });
     let events = lab.run_until(100_000);
-    assert_eq!(lost(&events), [(LostIn::Flight, LostWhy::Closed(CloseReason::Finished))]);
+    assert_eq!(lost(&events), [(LostIn::Flight, FrameLossReason::Closed(CloseReason::Finished))]);
 }
 
 #[test]
@@ -134,10 +134,10 @@ fn every_frame_is_matched_with_its_delivery_and_its_response() {
     let [request, response, in_flight] = frames.all() else { panic!("{:?}", frames.all()) };
     assert_eq!((request.from, request.to, request.sent_at), (lab.client, lab.server, Instant(12_000)));
     assert_eq!(request.size, 4 + 8 + 5);
-    assert!(matches!(request.outcome, Outcome::Delivered { at: Instant(13_000), .. }));
-    let header = Header { api_key: 0, api_version: 9, correlation_id: 0, answers: None };
+    assert!(matches!(request.outcome, FrameDelivery::Delivered { at: Instant(13_000), .. }));
+    let header = Header { api_key: 0, api_version: 9, correlation_id: 0, request_write: None };
     assert_eq!(request.header, Some(header));
     assert_eq!((response.from, response.to), (lab.server, lab.client));
-    assert_eq!(response.header, Some(Header { answers: Some(request.write), ..header }));
-    assert_eq!(in_flight.outcome, Outcome::Pending);
+    assert_eq!(response.header, Some(Header { request_write: Some(request.write), ..header }));
+    assert_eq!(in_flight.outcome, FrameDelivery::Pending);
 }

@@ -67,7 +67,7 @@ fn a_power_cut_loses_unflushed_data_and_sends_no_reset() {
     assert!(lab.client().closes.is_empty() && lost(&events).is_empty());
     lab.send_at(10_000_000, b"in vain");
     let events = lab.run_until(10_100_000);
-    assert_eq!(lost(&events), [(LostIn::Flight, LostWhy::ReceiverDied)]);
+    assert_eq!(lost(&events), [(LostIn::Flight, FrameLossReason::ReceiverDied)]);
     assert!(lab.client().closes.is_empty());
     lab.fault_at(10_100_000, Fault::Start { process: lab.server, boot: Duration::ZERO });
     lab.run_until(20_000_000);
@@ -88,7 +88,7 @@ fn a_host_without_power_does_not_retransmit() {
     lab.fault_at(250_000, Fault::HealLink { between: (lab.server, lab.client), one_way: true });
     let events = lab.run_until(10_000_000);
     assert_eq!(lab.client().received.len(), 1);
-    assert_eq!(lost(&events), [(LostIn::SendBuffer, LostWhy::SenderDied)]);
+    assert_eq!(lost(&events), [(LostIn::SendBuffer, FrameLossReason::SenderDied)]);
 }
 
 #[test]

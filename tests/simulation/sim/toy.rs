@@ -320,7 +320,7 @@ pub fn inputs_at(events: &[Event], of: ProcessId, wanted: impl Fn(&Input) -> boo
     events.iter().filter(wanted).map(|event| event.at.0).collect()
 }
 
-pub fn lost(events: &[Event]) -> Vec<(LostIn, LostWhy)> {
+pub fn lost(events: &[Event]) -> Vec<(LostIn, FrameLossReason)> {
     let of = |event: &Event| match event.what {
         EventKind::Lost { place, why, .. } => Some((place, why)),
         _ => None,

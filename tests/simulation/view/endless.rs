@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use steplog::internals::session::{FrameFaultKind, UserAction};
 use steplog::internals::session::{Progress, Session};
 use steplog::internals::view::ShownTraffic;
-use steplog::internals::view::{Around, ListItem, RecordMark, Scene, SceneOptions, WhyKind};
+use steplog::internals::view::{ListItem, OpenedGap, RecordStatus, Scene, SceneOptions, WhyKind};
 use steplog::native::experiment;
 
 use super::session::finish;
@@ -257,7 +257,7 @@ fn records_that_are_only_counted_can_still_be_lost() {
 
     // An old gap can be opened.
     let mut options = SceneOptions::new(12, 6);
-    options.around = Some(Around::new(0, 100));
+    options.around = Some(OpenedGap::new(0, 100));
     let opened = session.scene(&options).unwrap();
     let mut cells = opened.partitions[0].replicas[0].cells.iter().flatten();
     assert_eq!((cells.next().unwrap().value.as_deref(), opened.totals), (Some("a100"), before.totals));
@@ -333,7 +333,7 @@ fn compacted_offsets_are_marked_and_not_lost() {
         run_for(&mut session, 2 * SECOND);
         let totals = session.scene(&SceneOptions::new(columns, 6)).unwrap().totals;
         let mut options = SceneOptions::new(10_000, 6);
-        options.around = Some(Around::new(0, 0));
+        options.around = Some(OpenedGap::new(0, 0));
         let all = session
             .scene(&options)
             .unwrap()
@@ -345,7 +345,7 @@ fn compacted_offsets_are_marked_and_not_lost() {
             .cells
             .into_iter()
             .map(Option::unwrap)
-            .partition(|cell| cell.mark == Some(RecordMark::Compacted));
+            .partition(|cell| cell.mark == Some(RecordStatus::Compacted));
         assert!(removed.len() > kept.len() && removed.iter().all(|cell| cell.value.is_none()));
         assert!(kept.iter().all(|cell| cell.value.is_some()));
         assert_eq!((totals.lost, totals.in_log, totals.acknowledged), (0, kept.len(), removed.len() + kept.len()));

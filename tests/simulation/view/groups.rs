@@ -2,7 +2,7 @@
 
 use serde_json::json;
 use steplog::internals::view::ShownTraffic;
-use steplog::internals::view::{FrameKind, MarkKind, RecordMark};
+use steplog::internals::view::{FrameKind, MarkKind, RecordStatus};
 use steplog::native::experiment;
 use steplog::node::GroupState;
 use steplog::wire::ApiKey;
@@ -24,7 +24,7 @@ fn at_most_once_has_committed_five_and_processed_three_when_it_crashes() {
     assert_eq!((member.client_id.as_str(), &member.assignment[0]), ("Consumer", &offset.partition));
     assert_eq!((offset.committed, offset.lag), (Some(5), Some(0)));
     let listed = records(client(&crashed, "Consumer").processed.as_ref().unwrap());
-    let processed = listed.filter(|record| record.mark != Some(RecordMark::Skipped));
+    let processed = listed.filter(|record| record.mark != Some(RecordStatus::Skipped));
     assert_eq!(processed.map(|record| record.offset.unwrap()).collect::<Vec<_>>(), [0, 1, 2]);
     assert_eq!(fields_of(&session, MarkKind::SessionTimedOut, &["/member"]), json!([["Consumer"]]));
     assert!(session.timeline().unwrap().outages[0].serving_us.is_some(), "the restart ends the consumer's outage");
@@ -36,7 +36,7 @@ fn at_least_once_processes_two_records_again_after_the_restart() {
     let end = final_scene(&mut session);
     let offset = &end.groups[0].offsets[0];
     assert_eq!((end.groups[0].state, offset.committed, offset.lag), (GroupState::Empty, Some(3), Some(2)));
-    assert_eq!(offsets(records(client(&end, "Consumer").processed.as_ref().unwrap()), RecordMark::Duplicate), [3, 4]);
+    assert_eq!(offsets(records(client(&end, "Consumer").processed.as_ref().unwrap()), RecordStatus::Duplicate), [3, 4]);
 }
 
 #[test]
@@ -68,7 +68,7 @@ fn a_script_processes_a_whole_poll_in_one_mark_and_stays_at_its_crash() {
 fn a_branch_keeps_what_was_processed_before_it_forked() {
     let mut session = open("read-committed-still-repeats");
     session
-        .seek(session.timeline().unwrap().outages[0].dead_us + 1_000_000)
+        .seek(session.timeline().unwrap().outages[0].down_us + 1_000_000)
         .unwrap();
     apply(&mut session, reconfigure("Consumer", "fetch.max.bytes", "99999"));
     let scenes = scenes_at_visible(&mut session, MarkKind::Processed);

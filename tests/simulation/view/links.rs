@@ -51,9 +51,9 @@ fn without_positions(actions: &[String]) -> Vec<Vec<&str>> {
 
 /// A record's state at the end of its run, by the name that the fixture has for it.
 fn final_state(record: &RecordTrace) -> &'static str {
-    let is_in_log = record.copy_in_log(u64::MAX).is_some();
+    let is_in_log = record.append_in_log(u64::MAX).is_some();
     // A record that never reaches a log can only be lost on its way. Any other is lost when a log drops it.
-    let is_lost = record.lost.is_some() || !record.appends.is_empty();
+    let is_lost = record.frame_lost_in.is_some() || !record.appends.is_empty();
     match (record.failed.is_some(), record.ok.is_some(), is_in_log) {
         (true, _, true) => "FailedButInLog",
         (true, _, false) => "Failed",

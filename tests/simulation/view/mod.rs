@@ -21,7 +21,7 @@ use steplog::experiment::Experiment;
 use steplog::internals::session::UserAction;
 use steplog::internals::session::{FactValue, Session};
 use steplog::internals::view::{
-    ClientView, ListItem, MarkKind, RecordList, RecordMark, RecordView, ReplicaView, Scene, SceneOptions,
+    ClientView, ListItem, MarkKind, RecordList, RecordStatus, RecordView, ReplicaView, Scene, SceneOptions,
 };
 use steplog::internals::view::{WhyQuery, WhyStep};
 use steplog::native::experiment;
@@ -124,7 +124,7 @@ fn cells(replica: &ReplicaView) -> impl Iterator<Item = &RecordView> {
     replica.cells.iter().flatten()
 }
 
-fn offsets<'a>(records: impl Iterator<Item = &'a RecordView>, mark: RecordMark) -> Vec<i64> {
+fn offsets<'a>(records: impl Iterator<Item = &'a RecordView>, mark: RecordStatus) -> Vec<i64> {
     records
         .filter(|record| record.mark == Some(mark))
         .filter_map(|record| record.offset)
@@ -132,7 +132,7 @@ fn offsets<'a>(records: impl Iterator<Item = &'a RecordView>, mark: RecordMark) 
 }
 
 /// The ids of a producer's acknowledged records that have this mark.
-fn acknowledged(scene: &Scene, producer: &str, mark: Option<RecordMark>) -> Vec<usize> {
+fn acknowledged(scene: &Scene, producer: &str, mark: Option<RecordStatus>) -> Vec<usize> {
     let marked = records(&client(scene, producer).acknowledged).filter(|record| record.mark == mark);
     marked.map(|record| record.record.unwrap()).collect()
 }

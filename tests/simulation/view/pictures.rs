@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 use steplog::internals::session::Session;
 use steplog::internals::view::{Anomaly, WhyQuery, WhyReason};
-use steplog::internals::view::{RecordMark, WhyKind};
+use steplog::internals::view::{RecordStatus, WhyKind};
 use steplog::native::experiment;
 
 use super::{cells, final_scene, scene, session};
@@ -73,7 +73,7 @@ fn the_records_that_retention_deleted_unread_are_missed_and_have_a_cause() {
         .iter()
         .flat_map(|partition| cells(&partition.replicas[0]));
     let missed: Vec<_> = in_logs
-        .filter(|record| record.mark == Some(RecordMark::Missed))
+        .filter(|record| record.mark == Some(RecordStatus::Missed))
         .collect();
     // Of twelve orders, Kafka's consumer got a0 to a5, and b0: tests/oracle/facts/consumer-lag+retention=short.json.
     let values: Vec<_> = missed.iter().map(|record| record.value.as_deref().unwrap()).collect();

@@ -4,14 +4,14 @@ use serde_json::{Value, json};
 use steplog::internals::session::Session;
 use steplog::internals::session::{FrameFaultKind, UserAction};
 use steplog::internals::view::{FrameOutcome, MarkView};
-use steplog::internals::view::{MarkKind, RecordMark, StepKind, WhyKind};
+use steplog::internals::view::{MarkKind, RecordStatus, StepKind, WhyKind};
 use steplog::internals::view::{ShownTraffic, StepDirection, StepRequest};
 
 use super::session::{apply, final_hash, finish, frame_fault, produce_requests};
 use super::{acknowledged, at_end, cells, fact, final_scene, open, reconfigure, scene, why_of};
 
 fn lost(session: &Session) -> Vec<usize> {
-    acknowledged(&scene(session), "AcksLab", Some(RecordMark::Lost))
+    acknowledged(&scene(session), "AcksLab", Some(RecordStatus::Lost))
 }
 
 #[test]
@@ -29,11 +29,11 @@ fn a_lost_record_is_traced_to_its_lost_frame_and_the_kill() {
     let session = at_end("acks-0");
     let steps = why_of(&session, lost(&session)[0]);
     let kinds: Vec<WhyKind> = steps.iter().map(|step| step.kind).collect();
-    use WhyKind::{Dying, FrameLost, FrameSent, Killed, Ok, SendCalled, Written};
-    assert_eq!(kinds, [FrameLost, Killed, Dying, FrameSent, SendCalled, Ok, Written]);
+    use WhyKind::{FrameLost, FrameSent, Killed, Ok, SendCalled, Unresponsive, Written};
+    assert_eq!(kinds, [FrameLost, Killed, Unresponsive, FrameSent, SendCalled, Ok, Written]);
     let at = |kind: WhyKind| steps.iter().find(|step| step.kind == kind).unwrap().us;
     assert!(at(Ok) < at(FrameLost), "the record was reported as sent before it was lost");
-    assert_eq!((at(Dying), at(Killed)), (3_000_000, 3_100_000));
+    assert_eq!((at(Unresponsive), at(Killed)), (3_000_000, 3_100_000));
 }
 
 #[test]
@@ -124,7 +124,7 @@ fn a_fault_on_a_past_frame_starts_a_branch_and_keeps_the_original() {
 
     // The chain continues into the events before the fork.
     let kinds: Vec<WhyKind> = why_of(&session, 10).iter().map(|step| step.kind).collect();
-    assert!(kinds.starts_with(&[WhyKind::FrameCut, WhyKind::Cut]), "{kinds:?}");
+    assert!(kinds.starts_with(&[WhyKind::FrameCut, WhyKind::ConnectionCut]), "{kinds:?}");
     assert!(kinds.contains(&WhyKind::SendCalled), "{kinds:?}");
     let link = session.link_actions();
     let branch_hash = final_hash(&mut session);

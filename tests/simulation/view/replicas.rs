@@ -1,8 +1,8 @@
 //! Replication in a session: replica logs, elections, ISR changes and invariant violations.
 
-use steplog::internals::session::ViolationEvent::AcknowledgedLost;
+use steplog::internals::session::ViolationKind::AcknowledgedLost;
 use steplog::internals::session::{LaneKind, Session};
-use steplog::internals::view::{RecordMark, ReplicaView, Scene, WhyKind};
+use steplog::internals::view::{RecordStatus, ReplicaView, Scene, WhyKind};
 use steplog::native::experiment;
 
 use super::session::{apply, finish};
@@ -32,14 +32,14 @@ fn an_acks_1_record_is_lost_when_a_replica_without_it_is_elected() {
         .iter()
         .position(|record| record.ok.is_some_and(|ok| ok.offset == lost_offset))
         .unwrap();
-    assert!(acknowledged(&scene(&session), "AcksLab", Some(RecordMark::Lost)).contains(&record));
+    assert!(acknowledged(&scene(&session), "AcksLab", Some(RecordStatus::Lost)).contains(&record));
     let why: Vec<WhyKind> = why_of(&session, record).iter().map(|step| step.kind).collect();
     assert!(why.starts_with(&[WhyKind::Truncated, WhyKind::NewLeader]), "{why:?}");
     assert!(why.contains(&WhyKind::Killed) && why.contains(&WhyKind::SendCalled), "{why:?}");
 
     // Until that event, the record is in the log of the leader that acknowledged it.
-    assert!(records[record].copy_in_log(violation.event).is_some());
-    assert_eq!(records[record].copy_in_log(violation.event + 1), None);
+    assert!(records[record].append_in_log(violation.event).is_some());
+    assert_eq!(records[record].append_in_log(violation.event + 1), None);
 }
 
 #[test]
@@ -68,11 +68,11 @@ fn elections_and_isr_changes_are_listed_once_and_in_order() {
     let session = open("acks-1-loss");
     let decisions = &session.diagram().unwrap().decisions;
     assert_eq!((decisions[0].leader, &decisions[0].in_sync_replicas[..]), (1, &[1, 2, 3][..]));
-    assert!(decisions[0].at < 0, "the first election is during the warm-up");
+    assert!(decisions[0].at_us < 0, "the first election is during the warm-up");
     assert!(
         decisions
             .windows(2)
-            .all(|two| two[0].at <= two[1].at && two[0].event < two[1].event)
+            .all(|two| two[0].at_us <= two[1].at_us && two[0].event < two[1].event)
     );
     assert!(
         decisions

@@ -6,7 +6,7 @@ use steplog::internals::script::Value;
 use steplog::internals::script::{parse_fact, parse_narration};
 use steplog::internals::session::Session;
 use steplog::internals::view::MarkEvent;
-use steplog::internals::view::{Around, MarkKind, NetworkFault, RecordMark, Scene, SceneOptions, Status};
+use steplog::internals::view::{MarkKind, NetworkFault, OpenedGap, ProcessStatus, RecordStatus, Scene, SceneOptions};
 use steplog::node::Duration;
 
 use super::{at_end, cells, client, offsets, open, open_experiment, records, scene, scenes_after};
@@ -108,7 +108,7 @@ fn a_lost_disk_loses_acks_all_records_too() {
     assert_eq!((client(&of_two, "Shop").acknowledged.total, of_two.totals), (10, totals));
     // The followers still have the first ten records of each topic.
     let scene = scenes_at(&mut session, &[MarkKind::DiskLost]).remove(0);
-    assert_eq!((scene.nodes[0].status, scene.totals.lost), (Status::DiskLost, 20));
+    assert_eq!((scene.nodes[0].status, scene.totals.lost), (ProcessStatus::DiskLost, 20));
     assert_eq!(
         scene.partitions[0]
             .replicas
@@ -134,12 +134,12 @@ fn nothing_is_lost_while_other_replicas_have_what_the_leader_lost() {
 fn a_crashed_leader_shows_its_lost_records_once_another_is_elected() {
     let mut session = open("leader-epoch-truncation");
     let scenes = scenes_at(&mut session, &[MarkKind::Killed, MarkKind::BecameLeader, MarkKind::Truncated]);
-    let lost = |scene: &Scene| offsets(cells(&scene.partitions[0].replicas[0]), RecordMark::Lost);
+    let lost = |scene: &Scene| offsets(cells(&scene.partitions[0].replicas[0]), RecordStatus::Lost);
     let [killed, elected, .., truncated] = &scenes[..] else { panic!("too few scenes") };
-    assert_eq!((killed.nodes[0].status, killed.totals.lost), (Status::Crashed, 0));
+    assert_eq!((killed.nodes[0].status, killed.totals.lost), (ProcessStatus::Crashed, 0));
     assert_eq!(Value::List(lost(elected)), recorded(&session, "offsets_alone"));
     assert!(lost(truncated).is_empty());
-    assert_eq!(offsets(records(&client(truncated, "Hasty").acknowledged), RecordMark::Lost), lost(elected));
+    assert_eq!(offsets(records(&client(truncated, "Hasty").acknowledged), RecordStatus::Lost), lost(elected));
     session.seek(i64::MAX).unwrap();
     assert_eq!(evaluate(&session, "epochs(orders-0)"), recorded(&session, "epochs"));
     assert_eq!(evaluate(&session, "log_end(orders-0)"), recorded(&session, "log_ends"));
@@ -157,16 +157,16 @@ fn an_unacknowledged_record_of_the_old_leader_is_diverged_not_lost() {
     experiment.faults.last_mut().unwrap().begins = When::At(Duration::from_ms(1500));
     let mut session = open_experiment(experiment);
     let elected = scenes_at(&mut session, &[MarkKind::BecameLeader]).remove(0);
-    assert_eq!(offsets(cells(&elected.partitions[0].replicas[0]), RecordMark::Diverged), [5]);
+    assert_eq!(offsets(cells(&elected.partitions[0].replicas[0]), RecordStatus::Diverged), [5]);
     assert_eq!(elected.totals.lost, 0);
 }
 
 #[test]
 fn acks_0_records_are_lost_only_once_their_request_is() {
     let mut session = open("acks-0");
-    let scenes = scenes_at(&mut session, &[MarkKind::Dying, MarkKind::Killed]);
+    let scenes = scenes_at(&mut session, &[MarkKind::Unresponsive, MarkKind::Killed]);
     let [dying, killed] = &scenes[..] else { panic!("the broker hangs and is killed once") };
-    assert_eq!((dying.nodes[0].status, killed.nodes[0].status), (Status::Paused, Status::Crashed));
+    assert_eq!((dying.nodes[0].status, killed.nodes[0].status), (ProcessStatus::Paused, ProcessStatus::Crashed));
     assert!(killed.totals.acknowledged > killed.totals.in_log);
     assert_eq!(killed.totals.lost, 0);
     session.seek(i64::MAX).unwrap();
@@ -188,7 +188,7 @@ fn a_power_cut_of_the_only_broker_loses_what_was_not_flushed() {
     let scenes = scenes_at(&mut session, &[MarkKind::PowerCut, MarkKind::Started, MarkKind::LogLoaded]);
     assert_eq!(
         scenes.iter().map(|scene| scene.nodes[0].status).collect::<Vec<_>>(),
-        [Status::PowerCut, Status::Starting, Status::Starting]
+        [ProcessStatus::PowerCut, ProcessStatus::Starting, ProcessStatus::Starting]
     );
     for scene in scenes {
         assert_eq!((scene.totals.lost, scene.partitions[0].replicas[0].log_end), (1, 0));
@@ -208,7 +208,7 @@ fn a_lost_response_shows_until_the_retry_which_is_a_duplicate() {
     assert_eq!(records(&shop.buffered).next().and_then(|record| record.record), Some(4));
     let last = scenes_at(&mut session, &[MarkKind::Ok]).pop().unwrap();
     assert_eq!((client(&last, "shop").network, client(&last, "shop").error), (None, None));
-    let duplicates = offsets(cells(&last.partitions[0].replicas[0]), RecordMark::Duplicate);
+    let duplicates = offsets(cells(&last.partitions[0].replicas[0]), RecordStatus::Duplicate);
     assert_eq!(duplicates.into_iter().map(Value::Int).collect::<Vec<_>>(), [recorded(&session, "told_offset")]);
 }
 
@@ -227,7 +227,7 @@ fn every_record_after_a_later_one_is_reordered() {
         .map(|n| n as i64)
         .collect();
     assert!(!late.is_empty());
-    assert_eq!(offsets(cells(&scene(&session).partitions[0].replicas[0]), RecordMark::Reordered), late);
+    assert_eq!(offsets(cells(&scene(&session).partitions[0].replicas[0]), RecordStatus::Reordered), late);
 }
 
 #[test]
@@ -235,9 +235,9 @@ fn transactions_show_their_markers_and_aborted_records() {
     let session = at_end("transaction-visibility");
     let scene = scene(&session);
     let marked = |mark| offsets(cells(&scene.partitions[0].replicas[0]), mark);
-    let markers = [marked(RecordMark::CommitMarker), marked(RecordMark::AbortMarker)].concat();
+    let markers = [marked(RecordStatus::CommitMarker), marked(RecordStatus::AbortMarker)].concat();
     assert_eq!(Value::List(markers), recorded(&session, "markers"));
-    assert_eq!(marked(RecordMark::Aborted), [3]);
+    assert_eq!(marked(RecordStatus::Aborted), [3]);
     assert_eq!(evaluate(&session, "first(log_offsets(aborted()))"), recorded(&session, "aborted_offset"));
     holds(&session, r#"transaction_state(transfer-writer) == "CompleteAbort" and open() == []"#);
 }
@@ -262,9 +262,9 @@ fn a_commit_before_processing_skips_records_from_the_crash_on() {
     holds(&session, "position(Consumer, orders-0) == 5 and committed(shipping, orders-0) == 5");
     let crashed = scenes_at(&mut session, &[MarkKind::Killed]).remove(0);
     let consumer = client(&crashed, "Consumer");
-    let skipped = offsets(records(consumer.processed.as_ref().unwrap()), RecordMark::Skipped);
+    let skipped = offsets(records(consumer.processed.as_ref().unwrap()), RecordStatus::Skipped);
     assert_eq!(Value::List(skipped), recorded(&session, "skipped"));
-    assert_eq!(consumer.status, Status::Crashed);
+    assert_eq!(consumer.status, ProcessStatus::Crashed);
 }
 
 #[test]
@@ -318,7 +318,7 @@ fn a_gap_in_a_compressed_batch_can_be_opened() {
     assert_eq!(evaluate(&session, "log_bytes(sizes.none-0)"), recorded(&session, "none"));
     let mut options = SceneOptions::new(8, 8);
     options.topics = vec!["sizes.zstd".into()];
-    options.around = Some(Around::new(4, 100));
+    options.around = Some(OpenedGap::new(4, 100));
     let scene = session.scene(&options).unwrap();
     let [partition] = &scene.partitions[..] else { panic!("only one topic is drawn") };
     assert!(partition.columns.len() <= 8 && partition.columns.windows(2).all(|pair| pair[0].to == pair[1].from));

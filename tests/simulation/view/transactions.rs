@@ -2,7 +2,7 @@
 
 use serde_json::json;
 use steplog::internals::view::ShownTraffic;
-use steplog::internals::view::{MarkKind, RecordMark, RowView, Scene, WhyKind};
+use steplog::internals::view::{MarkKind, RecordStatus, RowView, Scene, WhyKind};
 use steplog::internals::view::{WhyQuery, WhyReason};
 
 use super::{cells, fields_of, final_scene, offsets, open, scene, scenes_at_visible};
@@ -16,16 +16,16 @@ fn a_log_shows_its_markers_aborted_records_and_last_stable_offset() {
     let scenes = scenes_at_visible(&mut session, MarkKind::Appended);
     let written = scenes
         .iter()
-        .map(|scene| (last_stable_offset(scene).unwrap(), marked(scene, RecordMark::Open)));
+        .map(|scene| (last_stable_offset(scene).unwrap(), marked(scene, RecordStatus::Open)));
     assert_eq!(written.collect::<Vec<_>>(), [(0, vec![0]), (0, vec![0, 1]), (3, vec![3])]);
     let end = final_scene(&mut session);
-    assert_eq!((marked(&end, RecordMark::CommitMarker), marked(&end, RecordMark::AbortMarker)), (vec![2], vec![4]));
-    assert_eq!((marked(&end, RecordMark::Aborted), marked(&end, RecordMark::Open)), (vec![3], vec![]));
+    assert_eq!((marked(&end, RecordStatus::CommitMarker), marked(&end, RecordStatus::AbortMarker)), (vec![2], vec![4]));
+    assert_eq!((marked(&end, RecordStatus::Aborted), marked(&end, RecordStatus::Open)), (vec![3], vec![]));
     assert_eq!(last_stable_offset(&end), Some(5));
     let records = session.diagram().unwrap().records.iter();
     assert_eq!(
         records
-            .map(|record| record.copy_in_log(u64::MAX).unwrap().offset)
+            .map(|record| record.append_in_log(u64::MAX).unwrap().offset)
             .collect::<Vec<_>>(),
         [0, 1, 3]
     );
@@ -99,7 +99,7 @@ fn a_restarted_producers_records_are_shown_at_their_acknowledged_offsets() {
         .collect();
     assert!(!acknowledged.is_empty());
     for record in acknowledged {
-        assert_eq!(record.copy_in_log(u64::MAX).map(|append| append.offset), record.ok.map(|ok| ok.offset));
+        assert_eq!(record.append_in_log(u64::MAX).map(|append| append.offset), record.ok.map(|ok| ok.offset));
     }
 }
 

@@ -4,7 +4,7 @@ import { isUtf8 } from "node:buffer";
 import { lstatSync, readdirSync } from "node:fs";
 import { join, sep } from "node:path";
 
-import { type GradedFiles, type Submission, gradeCommand } from "../../pkg/steplog.js";
+import { type GradedFiles, type SubmittedFile, gradeCommand } from "../../pkg/steplog.js";
 import { messageOf } from "../messages/error-message.js";
 import type { Language } from "../messages/language.js";
 import { type Command, UsageError, oneOf } from "./command.js";
@@ -37,7 +37,7 @@ export const grade: Command = {
  * as Java. `folder` is the path for display, and `bytes` is the same path for the system. They can differ, because a
  * ZIP file from Windows can leave names that are not UTF-8.
  */
-function submissions(folder: string, bytes: Buffer, language: Language): Submission[] {
+function submissions(folder: string, bytes: Buffer, language: Language): SubmittedFile[] {
   let names;
   try {
     names = readdirSync(bytes, "buffer");
@@ -64,7 +64,7 @@ function isFolder(path: Buffer): boolean {
   }
 }
 
-function read(path: string, bytes: Buffer, language: Language): Submission {
+function read(path: string, bytes: Buffer, language: Language): SubmittedFile {
   try {
     requireKind(path, "java");
     return { path, content: { java: readTextFile(isUtf8(bytes) ? path : bytes) } };

@@ -2,7 +2,7 @@
 // blocks, so the facts are kept as they were when this one ended. A "job" is one run of a block.
 
 import { Memo } from "../basics/memo.js";
-import type { JournalEntry, TopicSummary } from "../engine/index.js";
+import type { ActionView, TopicSummary } from "../engine/index.js";
 import { withToolLabels } from "../messages/client-labels.js";
 import type { Language } from "../messages/language.js";
 import { RunEvents } from "../run/closing/events.js";
@@ -88,7 +88,7 @@ export class JobClosing implements Watcher {
   }
 
   /** Whether an action that is not the job's own can create a topic, as another block or a supply of samples can. */
-  #mayChangeTopics({ action }: JournalEntry): boolean {
+  #mayChangeTopics({ action }: ActionView): boolean {
     if (action.kind === "console") return !(this.#job instanceof ShellJob && this.#job.terminal === action.terminal);
     return ["run-java", "create-topic", "add-partitions"].includes(action.kind);
   }

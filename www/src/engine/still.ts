@@ -1,6 +1,6 @@
 // A cluster at one instant, as data that outlives its session. A playground and a report open with a stored one.
 
-import type { Controls, LessonInfo, Session, Shot } from "./index.js";
+import type { ControlsView, LessonInfo, Session, Shot } from "./index.js";
 
 /** The width of a stored scene. It cannot be narrowed later, so it must fit a phone. */
 const WIDTH = { columns: 6, chips: 4 };
@@ -12,7 +12,7 @@ export interface Still {
 
 /** A playground's opening picture, which is stored as gzipped JSON. */
 export interface StoredOpening extends Still {
-  controls: Controls;
+  controls: ControlsView;
   /** The version of the site's storyboards. */
   version: string;
 }

@@ -4,7 +4,7 @@
 // them, neighbours are merged into a gap, which stands for several records. The engine has chosen in advance which
 // neighbours to merge for each width, and has stored that in the field `narrower`.
 
-import type { ListItem, PartitionView, RecordList, RecordMark, Scene, SceneOptions } from "../engine/index.js";
+import type { ListItem, PartitionView, RecordList, RecordStatus, Scene, SceneOptions } from "../engine/index.js";
 
 export type Width = Pick<SceneOptions, "columns" | "chips" | "withoutCells">;
 
@@ -42,7 +42,7 @@ function groups<T>(items: T[], narrower: number[][] | undefined, width: number):
 }
 
 /** The mark, such as "lost", that all of some records have. If they differ, their gap has no mark. */
-function sharedMark([first, ...others]: (RecordMark | undefined)[]): RecordMark | undefined {
+function sharedMark([first, ...others]: (RecordStatus | undefined)[]): RecordStatus | undefined {
   return others.every((mark) => mark === first) ? first : undefined;
 }
 
@@ -65,10 +65,10 @@ function isCell([first, ...others]: Group<Column>): boolean {
 function narrowReplica(replica: Replica, columns: Group<Column>[]): Replica {
   // `?? undefined` is needed because JSON has turned a stored storyboard's undefined items into null.
   const cellOf = ({ index }: Column): Replica["cells"][number] => replica.cells[index] ?? undefined;
-  const markOf = (column: Column): RecordMark | undefined =>
+  const markOf = (column: Column): RecordStatus | undefined =>
     cellOf(column)?.mark ?? replica.gapMarks[column.index] ?? undefined;
 
-  const gapMark = (group: Group<Column>): RecordMark | undefined => {
+  const gapMark = (group: Group<Column>): RecordStatus | undefined => {
     const isInLog = ({ from, to }: Column): boolean => from < replica.logEnd && to > replica.logStart;
     // A column that lies outside this replica's log and has no mark does not affect the gap's mark.
     const relevant = group.filter((column) => markOf(column) !== undefined || isInLog(column));

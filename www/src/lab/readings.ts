@@ -2,7 +2,7 @@
 // An experiment can define its own counters. Otherwise they are chosen from the run's "totals", which the engine always
 // keeps, such as the number of acknowledged or lost records.
 
-import type { Outcome as EngineOutcome, Reading } from "../engine/index.js";
+import type { RunSummary as EngineOutcome, CounterView } from "../engine/index.js";
 import { clusterMessages } from "../messages/cluster.js";
 import { labMessages, type LabMessages } from "../messages/lab.js";
 import type { Language } from "../messages/language.js";
@@ -11,7 +11,7 @@ const COUNTERS_MAX = 4;
 
 interface LabeledReading {
   label: string;
-  value: Reading["value"];
+  value: CounterView["value"];
   alarm: boolean;
 }
 

@@ -9,7 +9,7 @@
 // A gap is the part of a long log that is left out of the picture, until the reader opens it.
 
 import { Memo } from "../basics/memo.js";
-import type { Around, LessonInfo, Scene, SceneOptions, Shot } from "../engine/index.js";
+import type { OpenedGap, LessonInfo, Scene, SceneOptions, Shot } from "../engine/index.js";
 import type { OpenRun, StepShots } from "../run/run-state.js";
 import type { RunKind } from "../views/cluster/cards.js";
 import { withKeysOf } from "../views/cluster/keys.js";
@@ -46,7 +46,7 @@ type SceneOf = (width: Width) => Scene;
 export class SceneFitter {
   readonly #runKind: RunKind;
   /** The offset around which the reader has opened a gap in a log. */
-  #around: Around | undefined;
+  #around: OpenedGap | undefined;
   /** The groups that the latest filter wants drawn even without a client. */
   #groups: string[] | undefined;
   /** The keys that have a colour, and the widest labels, of all scenes that `#addLabels` has been given. */
@@ -69,7 +69,7 @@ export class SceneFitter {
     return this.#around !== undefined;
   }
 
-  openGap({ partition, offset }: Around): void {
+  openGap({ partition, offset }: OpenedGap): void {
     this.#around = { partition, offset };
   }
 

@@ -2,7 +2,7 @@
 // A storyboard has the scenes ("shots") of every step, so that the lesson can play before the engine has loaded.
 
 import { fetchGzippedText, gunzip } from "../engine/assets.js";
-import type { LessonInfo, Outcome, Position, SequenceView, Shot, TimelineInfo } from "../engine/index.js";
+import type { LessonInfo, RunSummary, Position, SequenceView, Shot, TimelineInfo } from "../engine/index.js";
 import { fetchFile } from "../engine/load.js";
 import { loadShares } from "../views/cluster/load-shares.js";
 import { comparable } from "./comparable.js";
@@ -34,7 +34,7 @@ export interface StoryboardsHeader {
 export interface Storyboard {
   lesson: LessonInfo;
   timeline: TimelineInfo;
-  outcome: Outcome | undefined;
+  outcome: RunSummary | undefined;
   /** The lines of each client that processes records. The cluster view quotes them. */
   programs: Partial<Record<string, string[]>>;
   steps: { position: Position; shots: Shot[]; sequence?: SequenceView }[];

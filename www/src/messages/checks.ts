@@ -1,11 +1,11 @@
 // The text of "How this is checked".
 
-import type { Violation, ViolationEvent } from "../../pkg/steplog.js";
+import type { ViolationView, ViolationKind } from "../../pkg/steplog.js";
 import type { Language } from "./language.js";
 import type { TextsByType } from "./marks.js";
 import { nounFor } from "./plural.js";
 
-type ViolationTexts = TextsByType<ViolationEvent, Violation>;
+type ViolationTexts = TextsByType<ViolationKind, ViolationView>;
 
 const en = {
   heading: "How this is checked",

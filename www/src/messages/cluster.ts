@@ -1,6 +1,6 @@
 // The text of the cluster view.
 
-import type { GaugeKind, RecordMark, Status, VoterRole } from "../../pkg/steplog.js";
+import type { GaugeKind, RecordStatus, ProcessStatus, VoterRole } from "../../pkg/steplog.js";
 import type { Language } from "./language.js";
 
 const en = {
@@ -65,9 +65,9 @@ const en = {
     "shut-down": "shut down",
     starting: "starting",
     closed: "closed",
-  } satisfies Record<Status, string>,
+  } satisfies Record<ProcessStatus, string>,
   restarted: "restarted",
-  recovered: (from: Status): string => {
+  recovered: (from: ProcessStatus): string => {
     if (from === "power-cut") return "back after power loss";
     return from === "disk-lost" ? "back with an empty disk" : "restarted";
   },
@@ -129,7 +129,7 @@ const en = {
     unflushed: "not flushed to disk",
     unread: "waits for a consumer",
     missing: "not copied yet",
-  } satisfies Record<RecordMark | "unreplicated" | "unread" | "unflushed" | "missing", string>,
+  } satisfies Record<RecordStatus | "unreplicated" | "unread" | "unflushed" | "missing", string>,
   lists: {
     buffered: "waiting to be sent",
     inFlight: "in flight",

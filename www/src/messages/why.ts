@@ -1,7 +1,7 @@
 // The text that explains why a record was lost, duplicated or the like. An explanation has one sentence that gives the
 // reason. Below it is the chain of events that led there, with a clause for each event, which is called a "link".
 
-import type { LinkEvent, WhyReason, WhyStep } from "../../pkg/steplog.js";
+import type { CausalEvent, WhyReason, WhyStep } from "../../pkg/steplog.js";
 import type { Language } from "./language.js";
 import { durationOf, type TextsByType } from "./marks.js";
 
@@ -33,7 +33,7 @@ interface WhyMessages {
   requests: string;
   /** The clause for the injection of a "cut-after" fault, which precedes the frame's arrival and the cut. */
   cutScheduled: string;
-  link: TextsByType<LinkEvent, Link>;
+  link: TextsByType<CausalEvent, Link>;
   /** Replaces `link` for a real client, of which only the frames are known. */
   realLink: Partial<WhyMessages["link"]>;
 }

@@ -4,7 +4,7 @@ import { css, html, nothing, type TemplateResult } from "lit";
 
 import type { Button } from "../dom/button.js";
 import { withInlineCode } from "../dom/inline-code.js";
-import type { CheckProgress, ExerciseView, Failure } from "../engine/index.js";
+import type { CheckProgress, ExerciseView, CheckFailure } from "../engine/index.js";
 import { exerciseMessages } from "../messages/exercise.js";
 import type { Language } from "../messages/language.js";
 import type { Exercise } from "./exercise.js";
@@ -16,7 +16,7 @@ interface Editing {
   /** The code of the run in the picture. */
   runCode: string | undefined;
   button: Button;
-  showRun(code: string, failure: Failure): unknown;
+  showRun(code: string, failure: CheckFailure): unknown;
 }
 
 type CheckResult = NonNullable<Exercise["result"]>;
@@ -62,7 +62,7 @@ function passView(exercise: Exercise, result: CheckResult, editing: Editing, lan
 function failureView(
   exercise: Exercise,
   result: CheckResult,
-  failure: Failure,
+  failure: CheckFailure,
   editing: Editing,
   language: Language,
 ): TemplateResult {

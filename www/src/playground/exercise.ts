@@ -214,7 +214,7 @@ export class Exercise {
     // An old link does not say whether it fails, so its injected faults are taken as a failure. Saved work is not
     // treated that way, because the check would replace faults of which the reader has no other copy.
     const isOrigin = link.text === origin?.text;
-    const injected = isOrigin ? this.#run.session.linkedFaults(link.actions) : [];
+    const injected = isOrigin ? this.#run.session.faultKindsInLink(link.actions) : [];
     return injected.length > 0 ? injected : undefined;
   }
 

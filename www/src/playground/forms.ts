@@ -2,7 +2,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { Acknowledgement, Controls, UserAction } from "../engine/index.js";
+import type { Acknowledgement, ControlsView, UserAction } from "../engine/index.js";
 import { fixSpacing } from "../messages/client-labels.js";
 import type { PlaygroundMessages } from "../messages/playground.js";
 import { command } from "../views/commands.js";
@@ -10,7 +10,7 @@ import type { FormName } from "../views/playground-commands.js";
 
 /** Returns what was entered in the field with this name. */
 type Values = (name: string) => string;
-type ClientControls = Controls["clients"][number];
+type ClientControls = ControlsView["clients"][number];
 
 const REPLICATION_FACTOR = 3;
 /** A new consumer's settings. With Kafka's defaults, a group would notice a crash only after 45 s. */
@@ -126,7 +126,7 @@ export function freeName(prefix: string, taken: { name: string }[]): string {
 }
 
 /** The choice of a topic. Without any topic it is a text field, since a broker creates a topic on first use. */
-function topicField(text: PlaygroundMessages, { topics }: Controls, chosen = topics[0]?.name): TemplateResult {
+function topicField(text: PlaygroundMessages, { topics }: ControlsView, chosen = topics[0]?.name): TemplateResult {
   if (topics.length === 0) return textField(text.fields.topic, "topic", "orders");
   const names = topics.map(({ name }) => name);
   return choiceField(text.fields.topic, "topic", names, chosen);
@@ -134,7 +134,7 @@ function topicField(text: PlaygroundMessages, { topics }: Controls, chosen = top
 
 export function addForm(
   name: FormName,
-  controls: Controls,
+  controls: ControlsView,
   groups: string[],
   text: PlaygroundMessages,
 ): TemplateResult {
@@ -156,7 +156,7 @@ function nameField(text: PlaygroundMessages, prefix: string, taken: { name: stri
   return textField(text.fields.name, "name", freeName(prefix, taken), { first: true });
 }
 
-function topicForm({ topics, nodes }: Controls, text: PlaygroundMessages): TemplateResult {
+function topicForm({ topics, nodes }: ControlsView, text: PlaygroundMessages): TemplateResult {
   const brokers = nodes.filter(({ broker }) => broker).length;
   const fields = [
     nameField(text, "topic-", topics),
@@ -174,7 +174,7 @@ function topicForm({ topics, nodes }: Controls, text: PlaygroundMessages): Templ
   }));
 }
 
-function partitionsForm(controls: Controls, text: PlaygroundMessages): TemplateResult {
+function partitionsForm(controls: ControlsView, text: PlaygroundMessages): TemplateResult {
   const fields = [
     topicField(text, controls),
     numberField(text.fields.total, "total", (controls.topics[0]?.partitions ?? 0) + 1, 1, 1000),
@@ -188,7 +188,7 @@ function partitionsForm(controls: Controls, text: PlaygroundMessages): TemplateR
   }));
 }
 
-function producerForm({ clients }: Controls, text: PlaygroundMessages): TemplateResult {
+function producerForm({ clients }: ControlsView, text: PlaygroundMessages): TemplateResult {
   const fields = [
     nameField(text, text.namePrefixes.producer, clients),
     choiceField("acks", "acks", ["all", "1", "0"]),
@@ -210,7 +210,7 @@ function producerForm({ clients }: Controls, text: PlaygroundMessages): Template
   });
 }
 
-function consumerForm(controls: Controls, groups: string[], text: PlaygroundMessages): TemplateResult {
+function consumerForm(controls: ControlsView, groups: string[], text: PlaygroundMessages): TemplateResult {
   const fields = [
     nameField(text, text.namePrefixes.consumer, controls.clients),
     topicField(text, controls),
@@ -228,7 +228,7 @@ function consumerForm(controls: Controls, groups: string[], text: PlaygroundMess
   }));
 }
 
-function shareConsumerForm(controls: Controls, groups: string[], text: PlaygroundMessages): TemplateResult {
+function shareConsumerForm(controls: ControlsView, groups: string[], text: PlaygroundMessages): TemplateResult {
   const { acknowledgements } = text;
   const fields = [
     nameField(text, text.namePrefixes.shareConsumer, controls.clients),
@@ -266,7 +266,7 @@ function shareConsumerForm(controls: Controls, groups: string[], text: Playgroun
 export function sendForm(
   { name, topics }: ClientControls,
   label: string,
-  controls: Controls,
+  controls: ControlsView,
   text: PlaygroundMessages,
 ): TemplateResult {
   const fields = [
@@ -290,7 +290,7 @@ export function sendForm(
 export function streamForm(
   client: ClientControls,
   label: string,
-  controls: Controls,
+  controls: ControlsView,
   text: PlaygroundMessages,
 ): TemplateResult {
   const { name, stream, topics } = client;
@@ -323,7 +323,7 @@ export function processingForm(
 }
 
 /** The field on a producer's card. Text before the first colon is the key, except in JSON or a URL. */
-export function quickSend(client: ClientControls, controls: Controls, text: PlaygroundMessages): unknown {
+export function quickSend(client: ClientControls, controls: ControlsView, text: PlaygroundMessages): unknown {
   const topic = client.topics.at(-1) ?? controls.topics[0]?.name;
   if (!client.canSend || !topic) return nothing;
 

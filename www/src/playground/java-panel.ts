@@ -22,7 +22,7 @@ import type { Button } from "../dom/button.js";
 import { customElement } from "../dom/custom-element.js";
 import { withInlineCode } from "../dom/inline-code.js";
 import { shared } from "../dom/theme.js";
-import type { CompileError, Failure, JavaCheck, Source } from "../engine/index.js";
+import type { CompileError, CheckFailure, JavaCheck, Source } from "../engine/index.js";
 import { nextTask } from "../engine/scheduler.js";
 import { checkJava, completeJava, jvmFiles } from "../engine/vocabulary.js";
 import type { SavedWork } from "../lab/saved-work.js";
@@ -263,7 +263,7 @@ export class StepJavaPanel extends LitElement {
   }
 
   /** Opens the run in which a check has found `code` to fail. */
-  async #showFailure(code: string, failure: Failure): Promise<void> {
+  async #showFailure(code: string, failure: CheckFailure): Promise<void> {
     await this.programs.showFailure(this.name, code, failure);
     this.files = undefined;
     this.scrollIntoView({ block: "nearest" });

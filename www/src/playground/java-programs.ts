@@ -15,7 +15,7 @@ import { html, nothing, type TemplateResult } from "lit";
 
 import type { Button } from "../dom/button.js";
 import { icon } from "../dom/icons.js";
-import type { Failure, JavaProcess, Location, Source, WaitingConsumer } from "../engine/index.js";
+import type { CheckFailure, JavaProcess, Location, Source, WaitingConsumer } from "../engine/index.js";
 import { SAMPLES_PROGRAM } from "../messages/client-labels.js";
 import { javaMessages } from "../messages/java.js";
 import type { Language } from "../messages/language.js";
@@ -126,7 +126,7 @@ export class JavaPrograms {
   }
 
   /** Pauses right before the last fault of a run that a check has found. */
-  async showFailure(name: string, code: string, { actions, program, us, event }: Failure): Promise<void> {
+  async showFailure(name: string, code: string, { actions, program, us, event }: CheckFailure): Promise<void> {
     await this.load(name, code, actions, us);
     if (event !== undefined) await this.#run.seekEvent(event);
     this.showSteps(program);

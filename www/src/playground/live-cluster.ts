@@ -2,7 +2,7 @@
 
 import { nothing, render, type TemplateResult } from "lit";
 
-import type { Controls, LessonInfo } from "../engine/index.js";
+import type { ControlsView, LessonInfo } from "../engine/index.js";
 import { DEFAULT_SPACE } from "../lab/room.js";
 import { SceneFitter, type FittedScene } from "../lab/scene-fitter.js";
 import type { Language } from "../messages/language.js";
@@ -17,7 +17,7 @@ export type ClientBody = NonNullable<Picture["live"]>["clientBody"];
 export function liveCluster(
   fitted: FittedScene,
   lesson: LessonInfo,
-  controls: Controls | undefined,
+  controls: ControlsView | undefined,
   language: Language,
   clientBody?: ClientBody,
 ): TemplateResult {

@@ -2,7 +2,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { ClientView, Controls, Target, UserAction } from "../engine/index.js";
+import type { ClientView, ControlsView, Target, UserAction } from "../engine/index.js";
 import { labelWithName, type LabelOf } from "../messages/client-labels.js";
 import { clusterMessages } from "../messages/cluster.js";
 import { javaMessages } from "../messages/java.js";
@@ -44,7 +44,7 @@ function settingsItem(target: Target, language: Language): TemplateResult {
 /** The menu of a node or a client. If `hasPanels` is false, it lacks the items that open a panel. */
 export function cardMenu(
   card: Card,
-  controls: Controls,
+  controls: ControlsView,
   labelOf: LabelOf,
   language: Language,
   { hasPanels = true } = {},
@@ -57,7 +57,7 @@ export function cardMenu(
   return itemList(title, clientItems(client, language, hasPanels));
 }
 
-function nodeMenu(node: number, controls: Controls, language: Language, hasPanels: boolean): TemplateResult {
+function nodeMenu(node: number, controls: ControlsView, language: Language, hasPanels: boolean): TemplateResult {
   const text = playgroundMessages[language];
   const { broker = true, commands = [], reassignment } = controls.nodes.find(({ id }) => id === node) ?? {};
   const title = clusterMessages[language][broker ? "broker" : "controller"](node);
@@ -78,7 +78,7 @@ function nodeMenu(node: number, controls: Controls, language: Language, hasPanel
   ]);
 }
 
-function clientItems(client: Controls["clients"][number], language: Language, hasPanels: boolean): unknown[] {
+function clientItems(client: ControlsView["clients"][number], language: Language, hasPanels: boolean): unknown[] {
   const text = playgroundMessages[language];
   const { name, stream, javaProgram, acknowledgement: current = "implicit" } = client;
   const opens = (menu: "send" | "stream" | "processing"): ((event: Event) => void) =>
@@ -111,7 +111,7 @@ function clientItems(client: Controls["clients"][number], language: Language, ha
 }
 
 /** A stream's rate: in records a second if that is a whole number, and otherwise as an interval. */
-function rateText({ stream, streamIntervalUs = 0 }: Controls["clients"][number], language: Language): string {
+function rateText({ stream, streamIntervalUs = 0 }: ControlsView["clients"][number], language: Language): string {
   if (!stream) return "";
 
   const text = playgroundMessages[language];
@@ -122,7 +122,7 @@ function rateText({ stream, streamIntervalUs = 0 }: Controls["clients"][number],
 }
 
 /** The notes and controls that are drawn on a client's card itself, outside its menu. */
-export function clientControls({ name }: ClientView, controls: Controls, language: Language): unknown {
+export function clientControls({ name }: ClientView, controls: ControlsView, language: Language): unknown {
   const text = playgroundMessages[language];
   const client = controls.clients.find((candidate) => candidate.name === name);
   if (!client) return nothing;

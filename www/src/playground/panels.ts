@@ -5,8 +5,8 @@ import { html, nothing, type TemplateResult } from "lit";
 import { guard } from "lit/directives/guard.js";
 
 import {
-  type Controls,
-  type JournalEntry,
+  type ControlsView,
+  type ActionView,
   type LessonInfo,
   loadJava,
   type Scene,
@@ -44,7 +44,7 @@ export interface Panels {
 }
 
 /** Whether a run opens with its console unfolded: it suggests commands, has run some, or has no client to act on. */
-export function needsConsole({ commands }: LessonInfo, { clients }: Controls, journal: JournalEntry[] = []): boolean {
+export function needsConsole({ commands }: LessonInfo, { clients }: ControlsView, journal: ActionView[] = []): boolean {
   const hasRunCommands = journal.some(({ action }) => action.kind.startsWith("console"));
   return commands.length > 0 || clients.length === 0 || hasRunCommands;
 }

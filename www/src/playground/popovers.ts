@@ -2,7 +2,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { Controls, Scene } from "../engine/index.js";
+import type { ControlsView, Scene } from "../engine/index.js";
 import { DetailsView } from "../lab/details.js";
 import { clientLabels } from "../messages/client-labels.js";
 import type { Language } from "../messages/language.js";
@@ -78,7 +78,7 @@ function menuBody(menu: Menu, context: Context): unknown {
 }
 
 /** The ids of the share groups or of the consumer groups, including those whose consumers have not joined yet. */
-function groupIds({ groups }: Scene, { clients }: Controls, isShare: boolean): string[] {
+function groupIds({ groups }: Scene, { clients }: ControlsView, isShare: boolean): string[] {
   const existing = groups.filter(({ protocol }) => (protocol === "share") === isShare).map(({ id }) => id);
   const members = clients.filter(({ kind }) => kind === (isShare ? "share-consumer" : "consumer"));
   const configured = members.flatMap(({ config }) => config.find(([key]) => key === "group.id")?.[1] ?? []);

@@ -3,7 +3,7 @@
 import { css, html, nothing, type TemplateResult } from "lit";
 
 import { withInlineCode } from "../dom/inline-code.js";
-import type { Reason, Scene } from "../engine/index.js";
+import type { WaitReason, Scene } from "../engine/index.js";
 import { blankHeight } from "../lab/room.js";
 import type { LabelOf } from "../messages/client-labels.js";
 import { PUNCTUATION, type Language } from "../messages/language.js";
@@ -17,11 +17,11 @@ export class LastingReasons {
   #sinceUs = new Map<string, number>();
 
   /** The scene's reasons that have lasted long enough. In a paused run, that is all of them. */
-  lasting({ reasons = [] }: Scene, us: number, isPlaying: boolean): Reason[] {
+  lasting({ reasons = [] }: Scene, us: number, isPlaying: boolean): WaitReason[] {
     const previous = this.#sinceUs;
     this.#sinceUs = new Map();
 
-    const lasting: Reason[] = [];
+    const lasting: WaitReason[] = [];
     for (const reason of reasons) {
       const key = `${reason.subject} ${reason.why.en}`;
       // In a paused run every reason counts as having lasted forever.
@@ -34,12 +34,12 @@ export class LastingReasons {
 }
 
 /** Lists the reasons. Subjects that wait for the same reason share a row. */
-export function reasonsView(reasons: Reason[], labelOf: LabelOf, language: Language): unknown {
+export function reasonsView(reasons: WaitReason[], labelOf: LabelOf, language: Language): unknown {
   if (reasons.length === 0) return nothing;
 
   const { colon, enumeration } = PUNCTUATION[language];
-  const sameAs = (reason: Reason): Reason[] => reasons.filter(({ why }) => why.en === reason.why.en);
-  const row = (reason: Reason): TemplateResult => {
+  const sameAs = (reason: WaitReason): WaitReason[] => reasons.filter(({ why }) => why.en === reason.why.en);
+  const row = (reason: WaitReason): TemplateResult => {
     const names = sameAs(reason).map(({ subject, isTopic }) => (isTopic ? subject : labelOf(subject)));
     return html`<div class="reason">
       <p><b>${names.join(enumeration)}</b>${colon}${withInlineCode(reason.why[language])}</p>

@@ -3,7 +3,7 @@
 
 import { html, nothing, type TemplateResult } from "lit";
 
-import type { JournalEntry } from "../engine/index.js";
+import type { ActionView } from "../engine/index.js";
 import type { SavedTexts } from "../lab/saved-texts.js";
 import { clientLabels } from "../messages/client-labels.js";
 import { labMessages } from "../messages/lab.js";
@@ -15,7 +15,7 @@ import { requests } from "../views/playground-commands.js";
 import { actionText } from "./history.js";
 
 /** The last action before the position, and all later ones. */
-function removedByUndo({ journal, state }: LiveRun): JournalEntry[] {
+function removedByUndo({ journal, state }: LiveRun): ActionView[] {
   const first = journal.findLastIndex(({ us }) => us <= state.position.us);
   return first < 0 ? [] : journal.slice(first);
 }
@@ -33,7 +33,7 @@ export function keepUndoneJava(run: LiveRun, saved: SavedTexts): void {
   }
 }
 
-function removedText([first, ...later]: JournalEntry[], { state }: LiveRun, language: Language): string | undefined {
+function removedText([first, ...later]: ActionView[], { state }: LiveRun, language: Language): string | undefined {
   const labelOf = clientLabels(state.lesson.clients, language);
   return first && playgroundMessages[language].undoScope(actionText(first.action, labelOf, language), later.length);
 }
@@ -55,7 +55,7 @@ export function undoButton(run: LiveRun, language: Language): TemplateResult {
 
 /** Several actions that one Undo has removed. The session keeps their branch. */
 export class UndoneWork {
-  readonly #removed: JournalEntry[];
+  readonly #removed: ActionView[];
   readonly #branch: number;
   readonly #endUs: number;
 
@@ -66,7 +66,7 @@ export class UndoneWork {
     return branch && removed.length > 1 ? new UndoneWork(removed, branch.id, run.range.toUs) : undefined;
   }
 
-  private constructor(removed: JournalEntry[], branch: number, endUs: number) {
+  private constructor(removed: ActionView[], branch: number, endUs: number) {
     this.#removed = removed;
     this.#branch = branch;
     this.#endUs = endUs;

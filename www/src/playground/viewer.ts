@@ -16,7 +16,7 @@ import { LitElement, html, nothing, type CSSResultGroup, type PropertyValues, ty
 import { property, state } from "lit/decorators.js";
 
 import { shared } from "../dom/theme.js";
-import type { Reason, Scene, Scope, ShownTraffic, UserAction } from "../engine/index.js";
+import type { WaitReason, Scene, Scope, ShownTraffic, UserAction } from "../engine/index.js";
 import { counters, countersOf } from "../lab/counters.js";
 import { DetailsView } from "../lab/details.js";
 import { labFrame } from "../lab/lab-frame.js";
@@ -66,7 +66,7 @@ export interface Parts {
   /** The text below the picture, unless the cluster's state needs one. */
   activity: string | TemplateResult;
   /** A reason for waiting that replaces those of the scene. */
-  reason?: Reason | undefined;
+  reason?: WaitReason | undefined;
   panels?: Panels;
   clock: TemplateResult;
   popover: OwnContent;

@@ -13,7 +13,7 @@
 // A Java program is "stepped" while the reader steps through its lines, and a "stop" is an instant at which it is about
 // to execute a line. Times that end in `Us` are simulated microseconds, and those in `Ms` are real time.
 
-import type { Controls, FoundStop, JournalEntry, Location, Message, Session, UserAction } from "../engine/index.js";
+import type { ControlsView, FoundStop, ActionView, Location, Message, Session, UserAction } from "../engine/index.js";
 import { freeAfterRender, nextTask } from "../engine/scheduler.js";
 import { textsOf } from "../messages/error-message.js";
 import { isAlive } from "./processes.js";
@@ -73,9 +73,9 @@ export class LiveRun implements OpenRun {
   /** The state at the position that the picture shows. Like `controls`, it is set once the first `seek` resolves. */
   state!: RunState;
   /** The nodes, clients and topics, with the commands that each accepts. */
-  controls!: Controls;
+  controls!: ControlsView;
   /** The actions of the current branch. */
-  journal: JournalEntry[] = [];
+  journal: ActionView[] = [];
   /** Actions of a link that have no counterpart in this run. */
   unapplied: string[] = [];
   /** While a long move is being computed: how far it is, from 0 to 1. The session cannot be read meanwhile. */

@@ -1,11 +1,11 @@
 // What a run's Java programs are doing.
 
-import type { Controls, JavaProcess, Source, UserAction } from "../engine/index.js";
+import type { ControlsView, JavaProcess, Source, UserAction } from "../engine/index.js";
 
 export const isAlive = (process: Pick<JavaProcess, "state"> | undefined): boolean =>
   process?.state.kind === "running" || process?.state.kind === "stopping";
 
-export const hasConsumer = ({ clients }: Controls, program: string): boolean =>
+export const hasConsumer = ({ clients }: ControlsView, program: string): boolean =>
   clients.some(({ javaProgram, kind }) => javaProgram === program && kind !== "producer");
 
 export const hasFiles = (process: JavaProcess | undefined, files: Source[]): boolean =>

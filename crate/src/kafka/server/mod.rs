@@ -23,7 +23,7 @@ use self::router::Router;
 
 pub(crate) use crate::kafka::coordinator::group::GroupSnapshot;
 pub(crate) use crate::kafka::coordinator::transaction::TransactionSnapshot;
-pub(crate) use state::{PartitionEnds, ServerState};
+pub(crate) use state::{LocalPartitionState, ServerState};
 
 #[derive(Clone)]
 enum Stage {
@@ -85,8 +85,8 @@ impl<D: Disk> Server<D> {
     }
 
     /// This node's view of one partition. `None` if no broker is running or the partition is not in its metadata.
-    pub fn partition_ends(&self, topic: &str, partition: i32) -> Option<PartitionEnds<'_>> {
-        PartitionEnds::of(self.broker()?, topic, partition)
+    pub fn partition_ends(&self, topic: &str, partition: i32) -> Option<LocalPartitionState<'_>> {
+        LocalPartitionState::of(self.broker()?, topic, partition)
     }
 
     /// The latest committed metadata on this node; `None` if it is not running.

@@ -73,11 +73,11 @@ pub struct BatchState {
 /// A node's metadata for a partition and the bounds of its local log. Cheap to compute, because the UI reads it for
 /// every frame.
 #[derive(Debug, Clone, Copy)]
-pub struct PartitionEnds<'a> {
+pub struct LocalPartitionState<'a> {
     /// The partition's metadata on this node.
     pub registration: &'a PartitionRegistration,
     /// The offset up to which this node has applied the metadata log.
-    pub heard: i64,
+    pub metadata_offset: i64,
     /// The start offset of each leader epoch.
     pub epochs: &'a [EpochEntry],
     pub log_start_offset: i64,
@@ -87,15 +87,15 @@ pub struct PartitionEnds<'a> {
     pub active_segment: Option<i64>,
 }
 
-impl PartitionEnds<'_> {
-    pub(super) fn of<'a>(broker: &'a Broker, topic: &str, partition: i32) -> Option<PartitionEnds<'a>> {
+impl LocalPartitionState<'_> {
+    pub(super) fn of<'a>(broker: &'a Broker, topic: &str, partition: i32) -> Option<LocalPartitionState<'a>> {
         let topic = broker.metadata.image.topic(topic)?;
         let registration = topic.partitions.get(&partition)?;
         let replica = broker.replicas.partition((topic.id, partition)).ok();
         let log = replica.map(|partition| &partition.log);
-        Some(PartitionEnds {
+        Some(LocalPartitionState {
             registration,
-            heard: broker.metadata.image.end_offset,
+            metadata_offset: broker.metadata.image.end_offset,
             epochs: log.map_or(&[][..], |log| log.leader_epochs().entries()),
             log_start_offset: log.map_or(0, Log::log_start_offset),
             high_watermark: replica.map_or(0, Partition::high_watermark),

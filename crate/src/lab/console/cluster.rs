@@ -13,7 +13,7 @@ use crate::simulator::sim::{ProcessId, ProcessRun, ProcessState, Stepped};
 pub(crate) trait ClusterAccess {
     fn experiment(&self) -> &Experiment;
     /// Whether the cluster serves real clients.
-    fn is_hosted(&self) -> bool;
+    fn serves_real_clients(&self) -> bool;
     fn now(&self) -> Instant;
     /// The time since t = 0.
     fn elapsed(&self) -> Duration;

@@ -188,7 +188,7 @@ impl Shell<'_> {
                 Outcome::refusal(message!("console-no-command", name)).offer(format!("vi {}", quote(file)))
             }
             // These commands belong to the standard input of `steplog cluster` and `steplog broker`.
-            "inject" | "cancel" | "faults" if self.cluster.is_hosted() => {
+            "inject" | "cancel" | "faults" if self.cluster.serves_real_clients() => {
                 Outcome::refusal(message!("console-request-faults"))
             }
             _ if call.is_one_of(INTERPRETERS) => Outcome::refusal(message!("console-no-programs")).offer("help"),

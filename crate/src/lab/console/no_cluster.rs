@@ -16,7 +16,7 @@ impl ClusterAccess for NoCluster {
         &self.0
     }
 
-    fn is_hosted(&self) -> bool {
+    fn serves_real_clients(&self) -> bool {
         false
     }
 

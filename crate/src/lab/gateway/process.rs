@@ -28,7 +28,7 @@ use crate::protocol::node::{
 use crate::protocol::wire::RequestFrame;
 use crate::protocol::wire::frame::without_prefix;
 use crate::simulator::intercept::Action;
-use crate::simulator::sim::WriteId;
+use crate::simulator::sim::FrameId;
 
 /// A broker's second listener, which only gateways connect to.
 pub(crate) const GATEWAY_LISTENER: ListenerId = ListenerId(1);
@@ -89,7 +89,7 @@ enum Socket {
 #[derive(Clone)]
 pub(crate) struct FaultedRequest {
     pub conn: ConnId,
-    pub write: WriteId,
+    pub write: FrameId,
     pub correlation_id: i32,
     pub action: Action,
 }
@@ -161,7 +161,7 @@ impl Gateway {
             .observer
             .as_mut()
             .and_then(|observer| observer.on_request(conn, &frame, out));
-        let write = WriteId { ordinal: out.at().event.ordinal, effect: out.next_index() };
+        let write = FrameId { ordinal: out.at().event.ordinal, effect: out.next_index() };
         out.emit(EffectKind::Send { conn, chunks: vec![Slice::Bytes(frame.clone())] });
         for note in after_send.unwrap_or_default() {
             out.note(note);

@@ -358,7 +358,7 @@ impl<'a> Checks<'a> {
     }
 
     fn check_java(&self, name: &str, files: &[Source]) -> Check {
-        ensure(!self.scenario.is_hosted, || message!("control-hosted-java"))?;
+        ensure(!self.scenario.serves_real_clients, || message!("control-hosted-java"))?;
 
         let size = |file: &Source| {
             let text_bytes: usize = file.texts().map(String::len).sum();
@@ -434,7 +434,7 @@ impl<'a> Checks<'a> {
         let name = self.check_open_producer(client)?;
         ensure(self.scenario.programs.is_transactional(client), || message!("control-not-transactional", name))?;
         // A program that is still running begins and ends its transactions itself.
-        ensure(!self.scenario.programs.is_scripted(client), || message!("control-scripted-transactions", name))?;
+        ensure(!self.scenario.programs.has_pending_calls(client), || message!("control-scripted-transactions", name))?;
 
         let is_open = self.scenario.programs.is_in_transaction(client);
         match command {

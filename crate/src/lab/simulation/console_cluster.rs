@@ -15,8 +15,8 @@ impl console::ClusterAccess for Scenario {
         self.programs.experiment()
     }
 
-    fn is_hosted(&self) -> bool {
-        self.is_hosted
+    fn serves_real_clients(&self) -> bool {
+        self.serves_real_clients
     }
 
     fn now(&self) -> Instant {

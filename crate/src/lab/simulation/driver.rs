@@ -136,7 +136,7 @@ impl Driver {
             }
             // The remaining wake-ups start the experiment's faults. If another program hosts the lab, there are no such
             // faults, and that host uses their tokens.
-            Some(Change::Woke(token)) if token != CONTROL_TOKEN && !scenario.is_hosted => {
+            Some(Change::Woke(token)) if token != CONTROL_TOKEN && !scenario.serves_real_clients => {
                 let index = (token - FIRST_FAULT_TOKEN) as usize;
                 self.schedule_faults(scenario, Some(event), |programs, ids| programs.start_fault(index, at, ids));
             }

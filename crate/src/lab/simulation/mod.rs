@@ -280,7 +280,7 @@ impl Lab {
         }
         self.console.follow(&mut self.scenario, &stepped);
 
-        if self.is_hosted() {
+        if self.serves_real_clients() {
             self.host.follow_gateways(&mut self.scenario.cluster, &stepped);
         }
         if !stepped.replies.is_empty() && self.may_forget_records() {
@@ -325,7 +325,7 @@ impl Lab {
     }
 
     /// Stops the run if the events that the caller keeps take too many `bytes`.
-    pub(crate) fn limit_history(&mut self, bytes: usize) {
+    pub(crate) fn enforce_memory_limit(&mut self, bytes: usize) {
         limits::enforce_history(&mut self.scenario.programs, bytes);
     }
 
@@ -422,13 +422,13 @@ impl Lab {
 
     /// Makes the lab accept a host's inputs. A replay takes them from a journal, starting at the given byte.
     pub(crate) fn hosted(mut self, journal: Option<(SharedJournal, usize)>) -> Lab {
-        self.scenario.is_hosted = true;
+        self.scenario.serves_real_clients = true;
         self.host = HostInputs::new(journal);
         self
     }
 
-    pub(crate) fn is_hosted(&self) -> bool {
-        self.scenario.is_hosted
+    pub(crate) fn serves_real_clients(&self) -> bool {
+        self.scenario.serves_real_clients
     }
 
     /// Stops computing the trace hash, which a host that does not record has no use for.
@@ -463,7 +463,7 @@ impl Lab {
     /// The call of the [`HostInput::Wake`] that has this token. Faults use the same tokens, but a hosted experiment has
     /// none.
     pub(crate) fn woken_call(&self, token: u64) -> Option<CallId> {
-        if !self.is_hosted() || token == CONTROL_TOKEN {
+        if !self.serves_real_clients() || token == CONTROL_TOKEN {
             return None;
         }
 

@@ -62,7 +62,7 @@ pub(super) struct Scenario {
     /// The programs hold the experiment, with the nodes and clients that the reader has added.
     pub programs: Programs,
     /// Whether it is an embedded cluster or its replay.
-    pub is_hosted: bool,
+    pub serves_real_clients: bool,
     /// The reader's settings, oldest first.
     settings: Arc<Vec<Setting>>,
     /// The reader's settings of [`START_KEYS`], which wait until their client starts again.
@@ -71,7 +71,7 @@ pub(super) struct Scenario {
 
 impl Scenario {
     pub(crate) fn new(cluster: SimulatedCluster, programs: Programs) -> Scenario {
-        Scenario { cluster, programs, is_hosted: false, settings: Arc::default(), deferred: Vec::new() }
+        Scenario { cluster, programs, serves_real_clients: false, settings: Arc::default(), deferred: Vec::new() }
     }
 
     pub(crate) fn experiment(&self) -> &Arc<Experiment> {
@@ -87,7 +87,7 @@ impl Scenario {
 
     /// The broker that would be added: it has the settings that all brokers share.
     pub(crate) fn next_broker(&self) -> Check<ServerNode> {
-        if self.is_hosted {
+        if self.serves_real_clients {
             return Err(message!("control-hosted-broker"));
         }
 

@@ -7,9 +7,9 @@ use super::knobs::Knobs;
 use super::{Outcome, print_output};
 use crate::basics::message::{Argument, Language, Message, message};
 use crate::native::experiment::{File, load};
-use crate::presentation::commands::grade::Grade;
+use crate::presentation::commands::grade::GradeCommand;
 use crate::presentation::commands::input_kind::InputKind;
-use crate::presentation::commands::submissions::{Submission, SubmissionContent};
+use crate::presentation::commands::submissions::{SubmittedContent, SubmittedFile};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
@@ -35,9 +35,9 @@ pub(crate) fn execute(Arguments { exercise, file, knobs, json, solution, lang, .
 
     let wrong = |error: Message| Outcome::Wrong(error.text(lang));
     let lesson = load(&exercise, &[], lang).map_err(wrong)?;
-    let grade = Grade { lesson: &lesson, variant: knobs.choose(&lesson).map_err(wrong)?, json, language: lang };
+    let grade = GradeCommand { lesson: &lesson, variant: knobs.choose(&lesson).map_err(wrong)?, json, language: lang };
     if file.is_empty() {
-        return print_output(grade.listing(solution));
+        return print_output(grade.starter_or_solution(solution));
     }
 
     let submitted = file
@@ -48,11 +48,11 @@ pub(crate) fn execute(Arguments { exercise, file, knobs, json, solution, lang, .
 
 /// One submission for every entry below the folder `path`, at any depth. If `path` is not a folder that can be listed,
 /// it is read as a Java file.
-fn submissions(path: &Path, language: Language) -> Vec<Submission> {
+fn submissions(path: &Path, language: Language) -> Vec<SubmittedFile> {
     let listed: std::io::Result<Vec<DirEntry>> = path.read_dir().and_then(Iterator::collect);
     let Ok(mut entries) = listed else { return vec![submission(path, read_java(path, language))] };
     if entries.is_empty() {
-        return vec![submission(path, SubmissionContent::EmptyFolder)];
+        return vec![submission(path, SubmittedContent::EmptyFolder)];
     }
 
     entries.sort_by_key(DirEntry::file_name);
@@ -63,29 +63,29 @@ fn submissions(path: &Path, language: Language) -> Vec<Submission> {
             .extension()
             .is_some_and(|extension| extension.eq_ignore_ascii_case("java"));
         if entry.file_name().as_encoded_bytes().starts_with(b".") {
-            found.push(submission(&child, SubmissionContent::Hidden));
+            found.push(submission(&child, SubmittedContent::Hidden));
         } else if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
             found.extend(submissions(&child, language));
         } else if is_java {
             found.push(submission(&child, read_java(&child, language)));
         } else {
-            found.push(submission(&child, SubmissionContent::Other));
+            found.push(submission(&child, SubmittedContent::Other));
         }
     }
     found
 }
 
-fn submission(path: &Path, content: SubmissionContent) -> Submission {
-    Submission { path: path.display().to_string(), content }
+fn submission(path: &Path, content: SubmittedContent) -> SubmittedFile {
+    SubmittedFile { path: path.display().to_string(), content }
 }
 
-fn read_java(path: &Path, language: Language) -> SubmissionContent {
+fn read_java(path: &Path, language: Language) -> SubmittedContent {
     if let Err(error) = InputKind::Java.check(&path.to_string_lossy()) {
-        return SubmissionContent::Unreadable(error.text(language));
+        return SubmittedContent::Unreadable(error.text(language));
     }
 
     match File::java(path) {
-        Ok(file) => SubmissionContent::Java(file.text),
-        Err(error) => SubmissionContent::Unreadable(error.to_message().text(language)),
+        Ok(file) => SubmittedContent::Java(file.text),
+        Err(error) => SubmittedContent::Unreadable(error.to_message().text(language)),
     }
 }

@@ -9,7 +9,7 @@ use super::knobs::Knobs;
 use super::{Outcome, print, print_output};
 use crate::basics::message::{Argument, Language, Message};
 use crate::native::experiment;
-use crate::presentation::commands::listing::{Entry, Listing, default_entries, is_path, run_modes};
+use crate::presentation::commands::listing::{Entry, ListCommand, default_entries, is_path, run_modes};
 use crate::simulator::experiment::{Experiment, Knob, Role, ServerNode};
 use crate::simulator::script::{Client, Topic};
 
@@ -36,7 +36,7 @@ pub(crate) fn execute(Arguments { words, knobs, lang, json }: Arguments) -> Resu
     let catalog = experiment::built_in();
     let compile = &|name: &str| catalog.lesson(name);
     let listing = || match catalog.summaries() {
-        Ok(summaries) => Ok(Listing { summaries, compile, words_file: WORDS_FILE, language: lang }),
+        Ok(summaries) => Ok(ListCommand { summaries, compile, words_file: WORDS_FILE, language: lang }),
         Err(error) => Err(wrong(error.to_message())),
     };
 
@@ -44,7 +44,7 @@ pub(crate) fn execute(Arguments { words, knobs, lang, json }: Arguments) -> Resu
         let lesson = experiment::load(&query, &[], lang).map_err(wrong)?;
         let entry = (&lesson, &knobs.choose(&lesson).map_err(wrong)?.experiment);
         if !json {
-            return print_output(listing()?.one(entry));
+            return print_output(listing()?.list_one(entry));
         }
         print(&json_text(&[entry]));
         return Ok(());
@@ -52,9 +52,9 @@ pub(crate) fn execute(Arguments { words, knobs, lang, json }: Arguments) -> Resu
 
     let listing = listing()?;
     if !json {
-        return print_output(listing.matches(&query, std::io::stdout().is_terminal()));
+        return print_output(listing.list_matches(&query, std::io::stdout().is_terminal()));
     }
-    let lessons = listing.lessons(&query).map_err(wrong)?;
+    let lessons = listing.compile_matches(&query).map_err(wrong)?;
     print(&json_text(&default_entries(&lessons).map_err(wrong)?));
     Ok(())
 }

@@ -222,7 +222,7 @@ fn fields_text(batches: &[(u64, BatchSizes)]) -> String {
         table.add_row(["records, compressed", "", "", &compressed.to_string(), ""]);
     }
     let bytes = sum(|batch| batch.bytes);
-    let data = sum(BatchSizes::data);
+    let data = sum(BatchSizes::payload_bytes);
     table.add_row(["total", "", "", &bytes.to_string(), ""]);
 
     let overhead = (header + uncompressed).saturating_sub(data);
@@ -237,7 +237,7 @@ fn all_fields(batches: &[(u64, BatchSizes)]) -> [FieldSize; RECORD_FIELDS.len()]
     let mut fields = [FieldSize::default(); RECORD_FIELDS.len()];
     for (_, batch) in batches {
         for (total, field) in fields.iter_mut().zip(batch.fields) {
-            total.join(field);
+            total.merge(field);
         }
     }
     fields

@@ -150,7 +150,7 @@ pub(super) fn own_executable(language: Language) -> Result<PathBuf, Outcome> {
 /// Runs the experiment on our nodes as processes, or on an existing cluster.
 fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> Result<(), Outcome> {
     let language = arguments.lang;
-    if let Some(error) = report::unsupported(&variant.experiment, mode, language) {
+    if let Some(error) = report::unsupported_mode_error(&variant.experiment, mode, language) {
         return print_output(error);
     }
 
@@ -161,7 +161,7 @@ fn run_in_real_time(arguments: &Arguments, variant: &Variant, mode: RunMode) -> 
 
     let ran = if let Some(address) = &arguments.bootstrap {
         experiment
-            .check_own_topics()
+            .check_consumer_topics()
             .map_err(|why| Outcome::Wrong(why.text(language)))?;
         let hooks = Hooks::parse(&arguments.on).map_err(|error| Outcome::Wrong(error.to_message().text(language)))?;
         run_mode::run_on_cluster(Arc::clone(&experiment), seed, limit, address, hooks)

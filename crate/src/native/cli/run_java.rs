@@ -11,7 +11,7 @@ use crate::java::Stream;
 use crate::native::experiment::compile_java;
 use crate::native::{random_seed, run_mode};
 use crate::presentation::commands::java_files::{self, check_arguments};
-use crate::presentation::commands::java_run::{Conclusion, JavaOptions, JavaRun};
+use crate::presentation::commands::java_run::{JavaOptions, JavaRun, JavaRunOutcome};
 use crate::simulator::experiment::RunMode;
 
 pub(crate) fn is_java_file(path: &str) -> bool {
@@ -20,7 +20,7 @@ pub(crate) fn is_java_file(path: &str) -> bool {
 
 pub(crate) fn execute(arguments: &Arguments) -> ExitCode {
     match run(arguments) {
-        Ok(Conclusion { stderr, status }) => {
+        Ok(JavaRunOutcome { stderr, status }) => {
             print(Stream::Error, &stderr);
             ExitCode::from(status)
         }
@@ -28,7 +28,7 @@ pub(crate) fn execute(arguments: &Arguments) -> ExitCode {
     }
 }
 
-fn run(arguments: &Arguments) -> Result<Conclusion, Outcome> {
+fn run(arguments: &Arguments) -> Result<JavaRunOutcome, Outcome> {
     let wrong = |error: Message| Outcome::Wrong(error.text(arguments.lang));
     let failed = |error: &dyn Argument| Outcome::Failed(error.to_message().text(arguments.lang));
 

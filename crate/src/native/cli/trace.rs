@@ -14,7 +14,7 @@ use crate::basics::message::Language;
 use crate::lab::simulation::Lab;
 use crate::protocol::node::{CallId, Command, ConnId, Duration, EffectKind, Input, Instant, Note, Reply};
 use crate::protocol::wire::ApiKey;
-use crate::simulator::sim::{self, Cause, Event, EventKind, Fault, Frame, Frames, ProcessId, Store, WriteId};
+use crate::simulator::sim::{self, Cause, Event, EventKind, Fault, Frame, FrameId, Frames, ProcessId, Store};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
@@ -49,7 +49,7 @@ pub(crate) fn execute(arguments: Arguments) -> Result<(), Outcome> {
         let mut bytes = 0;
         while lab.step_within_limits(limit, &mut store) {
             bytes += store.events().last().map_or(0, Event::estimated_bytes);
-            lab.limit_history(bytes);
+            lab.enforce_memory_limit(bytes);
         }
     }
 
@@ -194,19 +194,19 @@ impl Describer<'_> {
     }
 
     /// Describes the frame that a write has sent.
-    fn written(&self, write: WriteId) -> Json {
+    fn written(&self, write: FrameId) -> Json {
         let frame = self
             .frames
             .all()
             .iter()
-            .find(|frame| WriteId::of(frame.write) == Some(write));
+            .find(|frame| FrameId::of(frame.write) == Some(write));
         frame.map_or(Json::Null, |frame| self.frame(frame))
     }
 
     /// Describes a frame: its header, its endpoints, and the event that sent it.
     fn frame(&self, frame: &Frame) -> Json {
         let header = frame.header;
-        let direction = header.map(|header| if header.answers.is_some() { "response" } else { "request" });
+        let direction = header.map(|header| if header.request_write.is_some() { "response" } else { "request" });
         json!({
             "sent_by": frame.write.event.ordinal,
             "from": self.name(frame.from),

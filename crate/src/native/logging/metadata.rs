@@ -65,7 +65,7 @@ impl MetadataLog {
                 }
 
                 let has_effect =
-                    !STATIC_ONLY.contains(&key.as_str()) && table.find(key).is_some_and(|entry| entry.is_acted_on());
+                    !STATIC_ONLY.contains(&key.as_str()) && table.find(key).is_some_and(|entry| entry.has_effect());
                 if !has_effect {
                     let shown_name = if name.is_empty() { "<default>" } else { name };
                     ignored.entry((label, key)).or_default().push(shown_name);

@@ -17,7 +17,7 @@ pub(crate) fn on_processes(run: &JavaRun, steplog: &Path, print: Print<'_>) -> R
     let progress = Progress::start("starting the nodes");
     block_on(async {
         let clock = Clock::starting_now();
-        let programs = run.load(clock.epoch_ms());
+        let programs = run.create_programs(clock.epoch_ms());
         let experiment = programs.experiment().clone();
         let ports = processes::ports(&experiment)?;
         let proxies = proxies(&experiment, |node, role| Some(ports.address(node, role)), clock).await?;
@@ -41,7 +41,7 @@ pub(crate) fn on_cluster(run: &JavaRun, address: &str, print: Print<'_>) -> Resu
     let progress = Progress::start("connecting to the cluster");
     block_on(async {
         let clock = Clock::starting_now();
-        let programs = run.load(clock.epoch_ms());
+        let programs = run.create_programs(clock.epoch_ms());
         let experiment = programs.experiment().clone();
         let (mut cluster, mut events) =
             unless_interrupted(ExternalCluster::reach(clock, address, Hooks::default())).await?;

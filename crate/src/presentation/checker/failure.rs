@@ -15,14 +15,14 @@ use super::requirements::{Unmet, find_record};
 use super::round::Round;
 use super::step::{Call, Step, StepKind};
 use super::trace::{STEPS_MAX, UncaughtException};
-use super::trial::{AppliedIntervention, CoverageGap, DURATION_MAX, Problem, Trial};
+use super::trial::{AppliedAction, CoverageGap, DURATION_MAX, Problem, Trial};
 use crate::basics::message::{Message, message};
 use crate::basics::spelling::excerpt;
 use crate::java::Race;
 use crate::presentation::history::action::{ActionEntry, TimePosition, UserAction};
-use crate::presentation::history::diagram::since;
+use crate::presentation::history::diagram::us_between;
 use crate::presentation::history::error::RunError;
-use crate::presentation::history::run::{Intervention, ScheduledAction, WarmUp};
+use crate::presentation::history::run::{ResolvedAction, ScheduledAction, WarmUp};
 use crate::protocol::node::Instant;
 use crate::simulator::experiment::Experiment;
 use crate::simulator::experiment::exercise::{ExerciseFault, FAILURES_MAX, ITEM};
@@ -37,7 +37,7 @@ const QUOTED_LINES_MAX: usize = 6;
 
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-pub(crate) struct Failure {
+pub(crate) struct CheckFailure {
     /// What went wrong.
     pub(crate) problem: Message,
     /// The run's faults, one sentence each.
@@ -61,8 +61,8 @@ pub(crate) struct Failure {
     event: Option<u64>,
 }
 
-impl Failure {
-    pub(super) fn of(round: &Round, problem: &Problem) -> Result<Failure, RunError> {
+impl CheckFailure {
+    pub(super) fn of(round: &Round, problem: &Problem) -> Result<CheckFailure, RunError> {
         let trial = &round.trial;
         let items = items_of(problem);
         let item = items.first().map(String::as_str);
@@ -89,7 +89,7 @@ impl Failure {
             None => trial.trace.owners().next().unwrap_or(0),
         };
 
-        Ok(Failure {
+        Ok(CheckFailure {
             problem: description,
             causes,
             history: history(round, items),
@@ -101,7 +101,7 @@ impl Failure {
             },
             actions: link_actions(round)?,
             program: trial.name_of(shown_owner).clone(),
-            us: since(trial.lab.begun().unwrap_or_default(), shown_at),
+            us: us_between(trial.lab.begun().unwrap_or_default(), shown_at),
             event: trial.before_fault.map(|before_fault| before_fault.ordinal),
         })
     }
@@ -285,7 +285,7 @@ pub(super) fn uncaught(trial: &Trial) -> Option<Message> {
     Some(Message::joined(exceptions.iter().map(quote).collect(), "\n"))
 }
 
-/// The message for [`Failure::exception`].
+/// The message for [`CheckFailure::exception`].
 fn exception(trial: &Trial) -> Option<Message> {
     if let Some(uncaught) = uncaught(trial) {
         return Some(uncaught);
@@ -340,13 +340,13 @@ fn journal(trial: &Trial, experiment: &Arc<Experiment>) -> Result<Vec<ActionEntr
     }
 
     let mut run = WarmUp::new(Arc::clone(experiment), None)?.finish()?;
-    for AppliedIntervention { at, ordinal, trace_hash, intervention } in trial.interventions.iter().cloned() {
-        let us = since(trial.lab.begun().unwrap_or_default(), at);
+    for AppliedAction { at, ordinal, trace_hash, intervention } in trial.interventions.iter().cloned() {
+        let us = us_between(trial.lab.begun().unwrap_or_default(), at);
         // The replay is computed up to `horizon`. A control, which is a command such as "kill this broker", comes
         // before all events of its instant. A frame fault is located by its ordinal, so the replay may run all events
         // of the instant first.
         let (horizon, scheduled) = match intervention {
-            Intervention::Control(control) => {
+            ResolvedAction::Control(control) => {
                 let position = TimePosition { us, events: 0 };
                 (position, ScheduledAction::AtTime(ActionEntry { position, action: UserAction::Control(control) }))
             }
@@ -357,10 +357,10 @@ fn journal(trial: &Trial, experiment: &Arc<Experiment>) -> Result<Vec<ActionEntr
         while run.advance() {}
 
         // The replay must have reached the same state as the trial had at this intervention.
-        match run.locate(&scheduled) {
+        match run.seek_to_action(&scheduled) {
             Some(located) if run.lab().world().trace_hash().value() == trace_hash => run.act(located),
             _ => return Err(ReplayDiverged { ordinal }.into()),
         };
     }
-    Ok(run.entries())
+    Ok(run.journal_entries())
 }

@@ -8,8 +8,8 @@ use super::points::{FaultPoint, Variation};
 use super::step::{Request, Step, StepKind};
 use crate::protocol::node::{Duration, EffectKind, Instant};
 use crate::protocol::wire::{ErrorCode, Uuid, without_size};
-use crate::simulator::experiment::exercise::{ExerciseFault, FAILURES_MAX, LONG_FAULT};
-use crate::simulator::sim::{Event, FrameAction, WriteId};
+use crate::simulator::experiment::exercise::{ExerciseFault, FAILURES_MAX, LONG_FAULT_DURATION};
+use crate::simulator::sim::{Event, FrameAction, FrameId};
 
 /// The time from the cut that loses a response until both ends notice it.
 pub(super) const CONNECTION_CLOSES_AFTER: Duration = Duration::from_ms(10);
@@ -63,7 +63,7 @@ impl Refusal {
 
 /// A frame that was sent in the last event, and the fault to apply to it.
 pub(super) struct AffectedFrame {
-    pub write: WriteId,
+    pub write: FrameId,
     pub action: FrameAction,
     /// An earlier frame has had the same fault.
     pub is_repeat: bool,
@@ -82,7 +82,7 @@ impl FrameFaults {
             ExerciseFault::LostResponse | ExerciseFault::Expiry => self.lost.extend(step.request),
             ExerciseFault::Slow => self.slow.extend(step.request),
             ExerciseFault::Reject => {
-                let until = if restarts_after_error { Some(point.at + LONG_FAULT) } else { None };
+                let until = if restarts_after_error { Some(point.at + LONG_FAULT_DURATION) } else { None };
                 self.refuse(step, ErrorCode::INVALID_RECORD, until, starts);
             }
             // The only other fault of frames is `RetriableError`.
@@ -156,7 +156,7 @@ impl FrameFaults {
 
             if self.slow.iter().any(is_answered) {
                 self.slow.retain(|request| !is_answered(request));
-                let write = WriteId { ordinal: event.id.ordinal, effect };
+                let write = FrameId { ordinal: event.id.ordinal, effect };
                 affected.push(AffectedFrame { write, action: FrameAction::Hold(RESPONSE_DELAY), is_repeat: false });
             }
         }
@@ -165,7 +165,7 @@ impl FrameFaults {
 
 /// How long the point's retriable error lasts.
 ///
-/// The usual form lasts twice as long as the program takes from the point to its last send, but at most `LONG_FAULT`.
+/// The usual form lasts twice as long as the program takes from the point to its last send, but at most `LONG_FAULT_DURATION`.
 /// So the batch is still being retried when a program that sleeps between its sends makes the next one.
 fn retriable_error_duration(point: &FaultPoint) -> Duration {
     if point.is(Variation::LongRetriableError) {
@@ -175,5 +175,5 @@ fn retriable_error_duration(point: &FaultPoint) -> Duration {
     let last_send = point.run.iter().rfind(|step| step.kind == StepKind::Send);
     let last_send_at = last_send.map_or(point.at, |send| send.at);
     let until_last_send = last_send_at.max(point.at).since(point.at);
-    LONG_FAULT.min(until_last_send + until_last_send)
+    LONG_FAULT_DURATION.min(until_last_send + until_last_send)
 }

@@ -14,17 +14,17 @@
 //! | `history`, `history_text` | what has happened to a record, as a log and in sentences |
 //! | `requirements` | which requirement a run does not meet |
 //! | `failure`, `fault_text` | a failing run, in words and as a journal |
-//! | `linked_faults` | the kinds of fault in a share link that does not list them |
+//! | `fault_kinds` | the kinds of fault in a share link that does not list them |
 //! | `verdict` | what was tried, and the result |
 
 mod backlog;
 mod failure;
+#[cfg(target_arch = "wasm32")]
+pub(crate) mod fault_kinds;
 mod fault_text;
 mod frame_faults;
 mod history;
 mod history_text;
-#[cfg(target_arch = "wasm32")]
-pub(crate) mod linked_faults;
 mod numbering;
 mod pairs;
 mod points;
@@ -36,16 +36,16 @@ mod trace;
 mod trial;
 mod verdict;
 
-pub(crate) use self::failure::Failure;
+pub(crate) use self::failure::CheckFailure;
 use self::round::{Round, RoundKind};
 use self::trial::{Problem, TrialStatus};
 use self::verdict::RunCounts;
-pub(crate) use self::verdict::{Verdict, checked_with, faults};
+pub(crate) use self::verdict::{Verdict, configured_faults, describe_coverage};
 use crate::basics::message::Message;
 use crate::java::CompileError;
 use crate::presentation::history::error::RunError;
 use crate::simulator::experiment::exercise::{DataSet, ExerciseFault};
-use crate::simulator::experiment::java::generate_scheduled;
+use crate::simulator::experiment::java::generate_scheduled_bytecode;
 
 #[derive(Debug)]
 pub(crate) enum CheckError {
@@ -80,7 +80,7 @@ pub(crate) struct Checker {
     /// The round with a backlog, which runs last. It is prepared during the round of the last data set.
     backlog: Option<Round>,
     /// The kinds of fault that each round tries first, in this order. This affects only the order of the runs.
-    pub first_faults: Vec<ExerciseFault>,
+    pub priority_faults: Vec<ExerciseFault>,
     /// How many rounds have begun.
     rounds: usize,
     runs: RunCounts,
@@ -90,7 +90,7 @@ pub(crate) struct Checker {
     /// fault that ends a process between a commit and the processing of its records.
     auto_commit_round: Option<RoundKind>,
     /// The first run that has made the check incomplete.
-    incomplete: Option<Failure>,
+    incomplete: Option<CheckFailure>,
     /// The uncaught exceptions of a run without faults that has passed all the same.
     uncaught: Option<Message>,
 }
@@ -110,7 +110,7 @@ impl Checker {
             data_sets,
             round,
             backlog: None,
-            first_faults: Vec::new(),
+            priority_faults: Vec::new(),
             rounds: 1,
             runs: RunCounts::default(),
             is_threaded: false,
@@ -148,7 +148,7 @@ impl Checker {
     pub(crate) fn work(&mut self, should_pause: &mut dyn FnMut() -> bool) -> Result<Option<Verdict>, RunError> {
         while !should_pause() {
             // The program's bytecode is generated first, in short slices. Each counts as a unit of work.
-            if generate_scheduled() {
+            if generate_scheduled_bytecode() {
                 continue;
             }
 
@@ -166,11 +166,11 @@ impl Checker {
             match &problem {
                 // The check continues, because a later run may still prove a mistake.
                 Some(gap @ Problem::Incomplete(_)) if self.incomplete.is_none() => {
-                    self.incomplete = Some(Failure::of(&self.round, gap)?);
+                    self.incomplete = Some(CheckFailure::of(&self.round, gap)?);
                 }
                 Some(Problem::Incomplete(_)) | None => {}
                 Some(problem) => {
-                    return Ok(Some(Verdict::failed(&self.runs, &self.round, Failure::of(&self.round, problem)?)));
+                    return Ok(Some(Verdict::failed(&self.runs, &self.round, CheckFailure::of(&self.round, problem)?)));
                 }
             }
 
@@ -178,7 +178,7 @@ impl Checker {
                 self.plan_later_rounds();
             }
 
-            if self.round.start_next_run(&self.first_faults) {
+            if self.round.start_next_run(&self.priority_faults) {
                 continue;
             }
 

@@ -159,7 +159,7 @@ impl Pairs {
     ) {
         let is_repeatable = !first.fault.is_once_in_a_run();
         let follows = |next: &FaultPoint| next.begins() > first.at && (is_repeatable || next.fault != first.fault);
-        let seconds = points.filter(FaultPoint::is_paired).filter(follows).map(|next| {
+        let seconds = points.filter(FaultPoint::can_be_paired).filter(follows).map(|next| {
             let situation = Situation::of(first, &next, has_larger_poll);
             SecondFault { point: next, situation }
         });

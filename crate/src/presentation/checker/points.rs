@@ -13,7 +13,7 @@ use super::step::{Step, StepKind};
 use super::trace::ProgramTrace;
 use crate::basics::ordered::BTreeSet;
 use crate::protocol::node::{Duration, Instant};
-use crate::simulator::experiment::exercise::{ExerciseFault, LONG_FAULT};
+use crate::simulator::experiment::exercise::{ExerciseFault, LONG_FAULT_DURATION};
 use crate::simulator::experiment::fault_points::spread;
 
 /// How many points one kind of fault has in one run.
@@ -43,7 +43,7 @@ pub(super) enum Variation {
     /// The second instance of the program, which causes the rebalance, starts with the first. An instance that starts
     /// later would get no record that was waiting at the start.
     InstanceAtStart,
-    /// The retriable error lasts for `LONG_FAULT`, which is a little over a minute.
+    /// The retriable error lasts for `LONG_FAULT_DURATION`, which is a little over a minute.
     LongRetriableError,
     /// The followers are cut off until a send expires, so this also counts as an `Expiry`.
     LongFailover,
@@ -72,7 +72,7 @@ impl Variation {
     /// How long the variation lasts, if it is the long form of a short fault.
     fn long_duration(self) -> Option<Duration> {
         match self {
-            Variation::LongRetriableError => Some(LONG_FAULT),
+            Variation::LongRetriableError => Some(LONG_FAULT_DURATION),
             Variation::LongFailover => Some(ExerciseFault::Expiry.duration_max()),
             Variation::UntilExpiry(duration) => Some(duration),
             _ => None,
@@ -179,8 +179,8 @@ impl FaultPoint {
 
     /// Whether the point may be in a pair. The long form of a short fault may not, because a second fault could then
     /// make a send expire.
-    pub(crate) fn is_paired(&self) -> bool {
-        self.fault.is_paired() && self.variation.and_then(Variation::long_duration).is_none()
+    pub(crate) fn can_be_paired(&self) -> bool {
+        self.fault.can_be_paired() && self.variation.and_then(Variation::long_duration).is_none()
     }
 }
 

@@ -9,7 +9,7 @@ use super::history::Record;
 use super::step::{Step, StepKind, text_of};
 use crate::protocol::node::{CallId, Instant, TopicPartition};
 use crate::protocol::wire::{ApiKey, RequestFrame};
-use crate::simulator::runner::Effect;
+use crate::simulator::runner::ProgramEffect;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Process {
@@ -113,11 +113,13 @@ impl Process {
     }
 
     /// The step for a call of `handle`, or of the database.
-    pub(crate) fn effect_step(&self, effect: &Effect, now: Instant, line: Option<u32>) -> Step {
+    pub(crate) fn effect_step(&self, effect: &ProgramEffect, now: Instant, line: Option<u32>) -> Step {
         let (kind, items) = match effect.clone() {
-            Effect::Handle(record) => (StepKind::Handle { called_at: now }, vec![text_of(record.value.as_deref())]),
-            Effect::Write { table, key, value } => (StepKind::Write { table, value }, vec![key]),
-            Effect::CommitDatabase => (StepKind::CommitDatabase, self.in_database_transaction.clone()),
+            ProgramEffect::Handle(record) => {
+                (StepKind::Handle { called_at: now }, vec![text_of(record.value.as_deref())])
+            }
+            ProgramEffect::Write { table, key, value } => (StepKind::Write { table, value }, vec![key]),
+            ProgramEffect::CommitDatabase => (StepKind::CommitDatabase, self.in_database_transaction.clone()),
         };
         self.step(now, line, kind, items)
     }

@@ -190,7 +190,7 @@ impl RunState<'_> {
             let Some(leader) = self.running_leader(&name) else { return Err(name) };
 
             let mut add = |record: crate::protocol::record::Record<'_>| all.push(StoredRecord::new(&name, &record));
-            ReplicaLog::read_committed(self.lab, &name, leader, &mut add).ok_or(name)?;
+            ReplicaLog::visit_committed_records(self.lab, &name, leader, &mut add).ok_or(name)?;
         }
         Ok(all)
     }

@@ -148,7 +148,7 @@ pub(super) struct Round {
 
 impl Round {
     pub(crate) fn new(
-        DataSet { experiment, mut exercise, choice }: DataSet,
+        DataSet { experiment, mut exercise, knob_setting: choice }: DataSet,
         kind: RoundKind,
     ) -> Result<Round, RunError> {
         if kind == RoundKind::Races {
@@ -281,10 +281,10 @@ impl Round {
     }
 
     /// Starts the run with the next fault, or pair of faults, after the current run has passed. Returns false if that
-    /// run was the last. `first_faults` are the kinds of fault to try before the others.
-    pub(crate) fn start_next_run(&mut self, first_faults: &[ExerciseFault]) -> bool {
+    /// run was the last. `priority_faults` are the kinds of fault to try before the others.
+    pub(crate) fn start_next_run(&mut self, priority_faults: &[ExerciseFault]) -> bool {
         match self.phase() {
-            Phase::WithoutFaults => self.plan_single_faults(first_faults),
+            Phase::WithoutFaults => self.plan_single_faults(priority_faults),
             Phase::SingleFaults => self.plan_pairs(),
             Phase::Pairs => {}
         }
@@ -323,13 +323,13 @@ impl Round {
 
     /// Lists the faults to try, after the run without faults has passed. It also keeps what later runs are compared
     /// with.
-    fn plan_single_faults(&mut self, first_faults: &[ExerciseFault]) {
+    fn plan_single_faults(&mut self, priority_faults: &[ExerciseFault]) {
         let steps = self.trial.trace.steps.as_slice().into();
         let mut points = self.injectable_points(&steps);
         if self.kind == RoundKind::First {
             points.extend(points_for_settings(&points, &self.trial.trace));
         }
-        self.untried = in_order_of_runs(points, first_faults);
+        self.untried = in_order_of_runs(points, priority_faults);
         self.untried.reverse();
 
         if self.kind == RoundKind::Backlog {
@@ -348,7 +348,7 @@ impl Round {
         let first = &self.trial.points[0];
         let steps = self.trial.trace.steps.as_slice().into();
 
-        if self.kind == RoundKind::First && first.is_paired() {
+        if self.kind == RoundKind::First && first.can_be_paired() {
             let points = self.injectable_points(&steps);
             let has_larger_poll = self.trial.trace.largest_poll > self.largest_poll;
             self.pairs.add_single(first, points.into_iter(), has_larger_poll);
@@ -362,17 +362,17 @@ impl Round {
 
 /// Sorts the points into the order in which they are tried. `points` are grouped by their kind of fault.
 ///
-/// The kinds in `first_faults` come first, in that order. Of the other kinds, the first `EARLY_POINTS` of each come
+/// The kinds in `priority_faults` come first, in that order. Of the other kinds, the first `EARLY_POINTS` of each come
 /// before the rest. Crashes find most mistakes, so all of them count as early.
-fn in_order_of_runs(points: Vec<FaultPoint>, first_faults: &[ExerciseFault]) -> Vec<FaultPoint> {
+fn in_order_of_runs(points: Vec<FaultPoint>, priority_faults: &[ExerciseFault]) -> Vec<FaultPoint> {
     let kinds = points.chunk_by(|one, other| one.fault == other.fault);
     let mut numbered = Vec::from_iter(kinds.flat_map(|kind| kind.iter().enumerate()));
 
     numbered.shared_sort_by_key(|(index_in_kind, point)| {
-        let rank = first_faults
+        let rank = priority_faults
             .iter()
             .position(|fault| *fault == point.fault)
-            .unwrap_or(first_faults.len());
+            .unwrap_or(priority_faults.len());
         // The extended faults come last, so that the plain form is reported for a program that fails with both.
         let is_last = point.is_extended_to_expiry();
         let is_late = *index_in_kind >= EARLY_POINTS && point.fault != ExerciseFault::Crash;

@@ -14,7 +14,7 @@ use crate::protocol::node::{ConnId, Instant};
 use crate::protocol::record::Batch;
 use crate::protocol::wire::messages::produce::ProduceRequest;
 use crate::protocol::wire::{ApiKey, RequestFrame, Uuid};
-use crate::simulator::sim::WriteId;
+use crate::simulator::sim::FrameId;
 
 #[derive(Debug, Clone)]
 pub(super) struct Step {
@@ -38,7 +38,7 @@ pub(super) struct Step {
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Request {
     /// The effect that sent the request.
-    pub write: WriteId,
+    pub write: FrameId,
     /// The broker's end of the connection.
     pub conn: ConnId,
     pub correlation_id: i32,

@@ -20,8 +20,8 @@ use crate::lab::simulation::Lab;
 use crate::presentation::history::state::client_of;
 use crate::protocol::node::{CallId, ConsumerRecord, Duration, EffectKind, Input, Instant, Note, TopicPartition};
 use crate::protocol::wire::{RequestFrame, without_size};
-use crate::simulator::runner::{ClientCall, Effect, Lifecycle, Operation, ProgramNote};
-use crate::simulator::sim::{Event, EventKind, WriteId, peer_of};
+use crate::simulator::runner::{ClientCall, Operation, ProgramEffect, ProgramNote, ProgramStatus};
+use crate::simulator::sim::{Event, EventKind, FrameId, peer_of};
 
 /// How many steps a run records. It also limits a process's polled records and pending calls.
 pub(super) const STEPS_MAX: usize = 1_000;
@@ -207,9 +207,9 @@ impl ProgramTrace {
         requests
     }
 
-    fn update_lifecycle(&mut self, process: &mut Process, lifecycle: &Lifecycle<'_>, now: Instant) {
+    fn update_lifecycle(&mut self, process: &mut Process, lifecycle: &ProgramStatus<'_>, now: Instant) {
         self.is_threaded |= lifecycle.is_threaded;
-        process.is_stopping |= lifecycle.is_interrupted;
+        process.is_stopping |= lifecycle.is_shutting_down;
         if !process.has_failed && !process.is_stopping {
             self.measure_poll_gap(process, now);
         }
@@ -273,7 +273,7 @@ impl ProgramTrace {
             Operation::Polled(records) => self.add_polled(process, records, now),
             Operation::Effect(effect, takes_effect_at) => {
                 let step = Step { at: *takes_effect_at, ..process.effect_step(effect, now, line) };
-                if let Effect::Handle(record) = effect {
+                if let ProgramEffect::Handle(record) = effect {
                     // The step is recorded when the call returns, in `finish_handling`.
                     self.parallel.raise(process.handling.len() as u64 + 1, now, line);
                     process.handling.push((Record::of(record), step));
@@ -321,7 +321,7 @@ impl ProgramTrace {
     }
 
     /// Records a call of `handle` or `db` that throws an injected exception.
-    fn add_thrown(&mut self, process: &mut Process, effect: &Effect, now: Instant, line: Option<u32>) {
+    fn add_thrown(&mut self, process: &mut Process, effect: &ProgramEffect, now: Instant, line: Option<u32>) {
         self.note_activity(process, now);
 
         let step = process.effect_step(effect, now, line);
@@ -425,7 +425,7 @@ impl ProgramTrace {
             let Some(frame) = frame.and_then(|frame| RequestFrame::new(frame).ok()) else { continue };
             let Some(mut step) = process.request_step(&frame, event.at) else { continue };
 
-            let write = WriteId { ordinal: event.id.ordinal, effect };
+            let write = FrameId { ordinal: event.id.ordinal, effect };
             step.request = Some(Request { write, conn: peer_of(conn), correlation_id: frame.correlation_id() });
             if step.kind.commits_offsets() {
                 self.commits_in_flight.push(step.clone());

@@ -6,7 +6,7 @@
 
 use serde::Serialize;
 
-use super::failure::Failure;
+use super::failure::CheckFailure;
 use super::points::{FaultPoint, can_last_long};
 use super::round::{Round, RoundKind};
 use crate::basics::message::{Message, message};
@@ -24,7 +24,7 @@ pub(crate) struct Verdict {
     survived: Vec<ExerciseFault>,
     /// The failing run, or the one that has made the check incomplete. It is absent if the program has passed.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) failure: Option<Failure>,
+    pub(crate) failure: Option<CheckFailure>,
     #[serde(skip)]
     pub(crate) is_incomplete: bool,
 }
@@ -76,7 +76,7 @@ impl RunCounts {
 }
 
 impl Verdict {
-    pub(super) fn failed(runs: &RunCounts, round: &Round, failure: Failure) -> Verdict {
+    pub(super) fn failed(runs: &RunCounts, round: &Round, failure: CheckFailure) -> Verdict {
         let number = runs.total();
         let is_only_cause = |fault: &ExerciseFault| failure.faults == [*fault];
         let survived: Vec<_> = runs.survived(round).filter(|fault| !is_only_cause(fault)).collect();
@@ -99,7 +99,7 @@ impl Verdict {
         Verdict { summary, runs: runs.clone(), survived, failure: Some(failure), is_incomplete: false }
     }
 
-    pub(super) fn incomplete(runs: &RunCounts, failure: Failure) -> Verdict {
+    pub(super) fn incomplete(runs: &RunCounts, failure: CheckFailure) -> Verdict {
         let summary = message!("check-incomplete", count = runs.total());
         Verdict { summary, runs: runs.clone(), survived: Vec::new(), failure: Some(failure), is_incomplete: true }
     }
@@ -109,7 +109,7 @@ impl Verdict {
 
         // A kind of fault has had no run if the program has no step that it can affect.
         let has_no_run = |fault: &ExerciseFault| runs.single.iter().all(|(tried, _)| tried != fault);
-        let untried: Vec<_> = faults(data_sets)
+        let untried: Vec<_> = configured_faults(data_sets)
             .filter(has_no_run)
             .map(|fault| Message::verbatim(format!("`{}`", fault.name())))
             .collect();
@@ -131,17 +131,19 @@ impl Verdict {
 }
 
 /// The sentence that the page shows after an exercise's task. It names every kind of fault and every further data set.
-pub(crate) fn checked_with(data_sets: &[DataSet]) -> Message {
-    let kinds = faults(data_sets).map(noun).chain([message!("check-delayed-threads")]);
+pub(crate) fn describe_coverage(data_sets: &[DataSet]) -> Message {
+    let kinds = configured_faults(data_sets)
+        .map(noun)
+        .chain([message!("check-delayed-threads")]);
     let mut sentence = message!("check-with", faults = Message::list(kinds.collect()));
-    if faults(data_sets).any(can_last_long) {
+    if configured_faults(data_sets).any(can_last_long) {
         sentence = message!("check-with-long", sentence);
     }
 
     let further_choices = data_sets
         .iter()
         .skip(1)
-        .filter_map(|data_set| data_set.choice.as_ref());
+        .filter_map(|data_set| data_set.knob_setting.as_ref());
     for (_knob, value) in further_choices {
         sentence = message!("check-with-data", sentence, data = label(value));
     }
@@ -149,7 +151,7 @@ pub(crate) fn checked_with(data_sets: &[DataSet]) -> Message {
 }
 
 /// The kinds of fault that any of the data sets has.
-pub(crate) fn faults(data_sets: &[DataSet]) -> impl Iterator<Item = ExerciseFault> {
+pub(crate) fn configured_faults(data_sets: &[DataSet]) -> impl Iterator<Item = ExerciseFault> {
     let all = ExerciseFault::ALL.into_iter().map(|(_, fault)| fault);
     all.filter(|fault| {
         data_sets

@@ -10,12 +10,12 @@
 use serde_json::{Value, json};
 
 use super::output::{ExitStatus, Output, escape_controls};
-use super::submissions::{Answer, Submission, answers};
+use super::submissions::{Answer, SubmittedFile, answers};
 use super::table;
 use crate::basics::message::{Argument, Language, Message, message};
 use crate::basics::sh::file_name;
 use crate::java::{CompileError, ItemKind, Outline, Source};
-use crate::presentation::checker::{CheckError, Checker, Failure, Verdict, checked_with};
+use crate::presentation::checker::{CheckError, CheckFailure, Checker, Verdict, describe_coverage};
 use crate::simulator::experiment::exercise::DataSet;
 use crate::simulator::experiment::reader::{FileError, with_pasted_hint};
 use crate::simulator::experiment::{Lesson, Variant};
@@ -50,7 +50,7 @@ fn as_java_comment(text: &str) -> String {
 }
 
 #[derive(Clone, Copy)]
-pub(crate) struct Grade<'a> {
+pub(crate) struct GradeCommand<'a> {
     pub lesson: &'a Lesson,
     pub variant: &'a Variant,
     pub json: bool,
@@ -78,7 +78,7 @@ struct Skipped<'a> {
     why: Message,
 }
 
-impl Grade<'_> {
+impl GradeCommand<'_> {
     /// Checks one answer, whose first file is the program. The error says why there is no verdict.
     fn verdict(self, files: &[Source]) -> Result<Verdict, Message> {
         let program = &files[0];
@@ -133,7 +133,7 @@ impl Grade<'_> {
     /// Grades the submissions. `arguments` has each path of the command line, with the files that were found there.
     ///
     /// A single file gets its full verdict. Otherwise the output is a table with a row for each file.
-    pub(crate) fn check(self, arguments: Vec<(String, Vec<Submission>)>) -> Output {
+    pub(crate) fn check(self, arguments: Vec<(String, Vec<SubmittedFile>)>) -> Output {
         if self.variant.presentation.exercise.is_none() {
             return self.invalid(&self.no_exercise());
         }
@@ -145,7 +145,7 @@ impl Grade<'_> {
 
         // The command line names exactly one file, and not a directory.
         if let [(given, files)] = &arguments[..]
-            && let [Submission { path, .. }] = &files[..]
+            && let [SubmittedFile { path, .. }] = &files[..]
             && path == given
             && let [answer] = &answers(files)[..]
         {
@@ -155,7 +155,7 @@ impl Grade<'_> {
             };
         }
 
-        let submissions: Vec<Submission> = arguments.into_iter().flat_map(|(_, files)| files).collect();
+        let submissions: Vec<SubmittedFile> = arguments.into_iter().flat_map(|(_, files)| files).collect();
         self.check_each(&submissions)
     }
 
@@ -167,7 +167,7 @@ impl Grade<'_> {
         }
     }
 
-    fn check_each(self, submissions: &[Submission]) -> Output {
+    fn check_each(self, submissions: &[SubmittedFile]) -> Output {
         let graded: Vec<Graded<'_>> = answers(submissions)
             .into_iter()
             .map(|answer| self.grade(answer))
@@ -203,7 +203,7 @@ impl Grade<'_> {
         for Graded { path, used_paths, verdict } in graded {
             let (result, reason) = match verdict {
                 Ok(Verdict { failure: None, .. }) => (message!("grade-passed"), String::new()),
-                Ok(Verdict { failure: Some(Failure { problem, causes, .. }), is_incomplete, .. }) => {
+                Ok(Verdict { failure: Some(CheckFailure { problem, causes, .. }), is_incomplete, .. }) => {
                     let reason: Vec<_> = std::iter::once(problem).chain(causes.first()).map(cell).collect();
                     let result = if *is_incomplete { message!("grade-incomplete") } else { message!("grade-failed") };
                     (result, reason.join(" "))
@@ -252,7 +252,7 @@ impl Grade<'_> {
     }
 
     /// Prints the starter below its task, or the solution below its explanation. The prose becomes a Java comment.
-    pub(crate) fn listing(self, is_solution: bool) -> Output {
+    pub(crate) fn starter_or_solution(self, is_solution: bool) -> Output {
         let Variant { experiment, presentation, .. } = self.variant;
         let Some(exercise) = &presentation.exercise else { return self.invalid(&self.no_exercise()) };
         let starter = experiment
@@ -271,7 +271,7 @@ impl Grade<'_> {
         let mut comment = as_java_comment(self.language.of(about));
         if !is_solution {
             // The task is followed by the faults and the data sets that an answer is checked with.
-            let conditions = checked_with(&self.lesson.data_sets(self.variant));
+            let conditions = describe_coverage(&self.lesson.data_sets(self.variant));
             comment += &as_java_comment(&conditions.text(self.language));
         }
 

@@ -107,7 +107,7 @@ fn check_file(all_sources: &[Source], index: usize, arguments: &[String]) -> Jav
     ordered[0].arguments = arguments.to_vec();
 
     let earlier_count = index;
-    JavaCheck::in_text(ordered, Some(earlier_count))
+    JavaCheck::with_context(ordered, Some(earlier_count))
 }
 
 fn notes(check: &JavaCheck, file: &str) -> Vec<Message> {

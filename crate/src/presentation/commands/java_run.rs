@@ -20,7 +20,7 @@ use crate::simulator::experiment::{
     ADMIN, Cluster, Experiment, Focus, INITIAL_REBALANCE_DELAY_KEY, KAFKA_INITIAL_REBALANCE_DELAY, Links, Opening,
     Role, RunMode, ServerNode, Text,
 };
-use crate::simulator::runner::{Activity, Ending, HOOKS_MAX, JavaSetup, Programs};
+use crate::simulator::runner::{Activity, JavaSetup, ProcessExit, Programs, SHUTDOWN_HOOK_TIMEOUT};
 use crate::simulator::script::program::{JavaProgram, Program};
 use crate::simulator::script::{Client, ClientKind, Topic};
 use crate::simulator::sim::{EPOCH_MS, LinkSpec, NoTrace};
@@ -129,7 +129,7 @@ impl JavaOptions {
 
 /// How the command ends, after the programs' own output.
 #[derive(Debug)]
-pub(crate) struct Conclusion {
+pub(crate) struct JavaRunOutcome {
     /// The text for standard error: whole lines, or nothing.
     pub stderr: String,
     pub status: u8,
@@ -193,7 +193,7 @@ impl JavaRun {
         // Without `brokers`, the programs run on an existing cluster, whose other data they must not touch.
         if options.brokers.is_none() {
             refuse_invented_data(&files)?;
-            experiment.check_own_topics()?;
+            experiment.check_consumer_topics()?;
         }
 
         let notes = steplog_lines(&Vec::from_iter(files.into_iter().flat_map(|file| file.notes)), options.language);
@@ -201,20 +201,20 @@ impl JavaRun {
     }
 
     /// The programs before their start. `epoch_ms` is the wall clock at [`Instant::ZERO`].
-    pub(crate) fn load(&self, epoch_ms: i64) -> Programs {
+    pub(crate) fn create_programs(&self, epoch_ms: i64) -> Programs {
         let setup = JavaSetup {
             seed: self.options.seed,
             epoch_ms,
             stops_at_lines: false,
-            is_command: true,
+            is_from_command_line: true,
             is_external: self.options.brokers.is_none(),
         };
         Programs::with_java_setup(Arc::clone(&self.experiment), setup)
     }
 
     /// Runs the programs in the simulator until they have ended, and passes on what they print.
-    pub(crate) fn simulate(&self, print: Print<'_>) -> Result<Conclusion, RunError> {
-        let mut lab = Lab::for_programs(self.load(EPOCH_MS), self.options.seed).map_err(RunError::Config)?;
+    pub(crate) fn simulate(&self, print: Print<'_>) -> Result<JavaRunOutcome, RunError> {
+        let mut lab = Lab::for_programs(self.create_programs(EPOCH_MS), self.options.seed).map_err(RunError::Config)?;
         lab.warm_up(&mut NoTrace).map_err(RunError::WarmUp)?;
 
         loop {
@@ -239,11 +239,11 @@ impl JavaRun {
         }
     }
 
-    fn conclude_at_event_limit(&self, lab: &Lab) -> Conclusion {
+    fn conclude_at_event_limit(&self, lab: &Lab) -> JavaRunOutcome {
         let time = seconds(lab.elapsed());
         let millions = DEFAULT_EVENTS_MAX / 1_000_000;
         let why = message!("run-java-too-many-events", time, millions).text(self.options.language);
-        Conclusion { stderr: format!("steplog: {why}\n"), status: 1 }
+        JavaRunOutcome { stderr: format!("steplog: {why}\n"), status: 1 }
     }
 
     fn report_progress(&self, lab: &Lab, print: Print<'_>) {
@@ -260,11 +260,11 @@ impl JavaRun {
     /// The name and the activity of each program.
     fn activities<'a>(&'a self, programs: &'a Programs) -> impl Iterator<Item = (&'a String, &'a Activity)> {
         let clients = self.experiment.clients.iter().enumerate();
-        clients.filter_map(move |(index, client)| Some((&client.name, programs.inspect(index)?.activity)))
+        clients.filter_map(move |(index, client)| Some((&client.name, programs.inspect_java(index)?.activity)))
     }
 
     /// The notices to print after the programs have ended, and the command's exit status.
-    pub(crate) fn conclude(&self, programs: &Programs, mode: RunMode) -> Conclusion {
+    pub(crate) fn conclude(&self, programs: &Programs, mode: RunMode) -> JavaRunOutcome {
         let mut lines = Vec::new();
         for (name, activity) in self.activities(programs) {
             for notice in [activity.problems(), activity.notices()].concat() {
@@ -287,19 +287,19 @@ impl JavaRun {
         }
 
         for exit in exits.iter().filter(|exit| exit.code.is_none()) {
-            lines.push(message!("run-java-hooks-unfinished", name = exit.name, time = seconds(HOOKS_MAX)));
+            lines.push(message!("run-java-hooks-unfinished", name = exit.name, time = seconds(SHUTDOWN_HOOK_TIMEOUT)));
         }
         lines.extend_from_slice(programs.failure_messages());
 
         // An exit status has only one byte, and the operating system would truncate the code in the same way.
         let status = self.exit_code(programs, &exits) as u8;
-        Conclusion { stderr: steplog_lines(&lines, self.options.language), status }
+        JavaRunOutcome { stderr: steplog_lines(&lines, self.options.language), status }
     }
 
     fn exits(&self, programs: &Programs) -> Vec<Exit<'_>> {
         let mut exits = Vec::new();
         for (index, client) in self.experiment.clients.iter().enumerate() {
-            if let Some(&Ending::Exited { code, is_timed }) = programs.lifecycle(index).ending {
+            if let Some(&ProcessExit::Exited { code, is_timed }) = programs.lifecycle(index).ending {
                 exits.push(Exit { name: &client.name, code, is_stopped_by_until: is_timed });
             }
         }

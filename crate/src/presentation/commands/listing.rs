@@ -33,7 +33,7 @@ pub(crate) fn is_path(query: &str, exists: bool) -> bool {
     exists || query.ends_with(".toml") || query.starts_with(['.', '/'])
 }
 
-pub(crate) struct Listing<'a> {
+pub(crate) struct ListCommand<'a> {
     /// The built-in experiments.
     pub summaries: Vec<Summary>,
     /// Compiles one of them by its name, which takes much longer than a search.
@@ -43,7 +43,7 @@ pub(crate) struct Listing<'a> {
     pub language: Language,
 }
 
-impl Listing<'_> {
+impl ListCommand<'_> {
     /// The experiments that match, best first. An empty query matches all of them.
     fn find(&self, query: &str) -> Result<Vec<&Summary>, Message> {
         let all = &self.summaries;
@@ -56,7 +56,7 @@ impl Listing<'_> {
         Ok(found)
     }
 
-    pub(crate) fn lessons(&self, query: &str) -> Result<Vec<Lesson>, Message> {
+    pub(crate) fn compile_matches(&self, query: &str) -> Result<Vec<Lesson>, Message> {
         self.find(query)?
             .iter()
             .map(|found| (self.compile)(&found.name))
@@ -64,13 +64,13 @@ impl Listing<'_> {
     }
 
     /// Lists the experiments that match. In a pipe, the full list has one line for each experiment, however long.
-    pub(crate) fn matches(&self, query: &str, is_terminal: bool) -> Output {
+    pub(crate) fn list_matches(&self, query: &str, is_terminal: bool) -> Output {
         let output = if query.is_empty() && !is_terminal { self.whole_table() } else { self.paragraphs(query) };
         output.unwrap_or_else(|error| Output::error(ExitStatus::Invalid, &error.text(self.language)))
     }
 
     fn whole_table(&self) -> Result<Output, Message> {
-        Ok(self.output(&self.table(&default_entries(&self.lessons("")?)?), None))
+        Ok(self.output(&self.table(&default_entries(&self.compile_matches("")?)?), None))
     }
 
     fn paragraphs(&self, query: &str) -> Result<Output, Message> {
@@ -93,7 +93,7 @@ impl Listing<'_> {
 
     /// Lists one experiment, which the query has named exactly. A name such as `rebalance` may have been meant as a
     /// word to search for, so a note names other matches.
-    pub(crate) fn one(&self, entry: Entry<'_>) -> Output {
+    pub(crate) fn list_one(&self, entry: Entry<'_>) -> Output {
         let (lesson, _) = entry;
         let name = &lesson.name;
         let others = search(&self.summaries, name, self.words_file)

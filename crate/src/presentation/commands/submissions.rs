@@ -5,21 +5,21 @@ use serde::Deserialize;
 
 use crate::basics::message::{Message, message};
 use crate::basics::sorting::SharedSort;
-use crate::java::{OtherListings, Outline, Source};
+use crate::java::{DependencyResolver, Outline, Source};
 use crate::simulator::experiment::reader::normalize;
 
 /// A path of the command line, or an entry below one.
 #[derive(Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-pub(crate) struct Submission {
+pub(crate) struct SubmittedFile {
     pub path: String,
-    pub content: SubmissionContent,
+    pub content: SubmittedContent,
 }
 
 #[derive(Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub(crate) enum SubmissionContent {
+pub(crate) enum SubmittedContent {
     /// The text of a Java file.
     Java(String),
     /// The file cannot be read, for this reason.
@@ -37,14 +37,14 @@ pub(super) struct Answer<'a> {
     pub files: Result<Vec<Source>, &'a str>,
 }
 
-impl Submission {
+impl SubmittedFile {
     /// Why the file is skipped, or `None` if it is graded.
     pub(super) fn why_skipped(&self) -> Option<Message> {
         match self.content {
-            SubmissionContent::Java(_) | SubmissionContent::Unreadable(_) => None,
-            SubmissionContent::Hidden => Some(message!("grade-hidden")),
-            SubmissionContent::EmptyFolder => Some(message!("grade-empty-folder")),
-            SubmissionContent::Other => Some(message!("grade-not-java")),
+            SubmittedContent::Java(_) | SubmittedContent::Unreadable(_) => None,
+            SubmittedContent::Hidden => Some(message!("grade-hidden")),
+            SubmittedContent::EmptyFolder => Some(message!("grade-empty-folder")),
+            SubmittedContent::Other => Some(message!("grade-not-java")),
         }
     }
 }
@@ -62,8 +62,8 @@ struct JavaFile<'a> {
 }
 
 impl JavaFile<'_> {
-    fn of(Submission { path, content }: &Submission) -> Option<JavaFile<'_>> {
-        let SubmissionContent::Java(text) = content else { return None };
+    fn of(SubmittedFile { path, content }: &SubmittedFile) -> Option<JavaFile<'_>> {
+        let SubmittedContent::Java(text) = content else { return None };
         let text = normalize(text);
         let outline = Outline::of_text(&text);
 
@@ -113,12 +113,12 @@ fn with_dependencies(file: &JavaFile<'_>, all: &[Option<JavaFile<'_>>]) -> Vec<S
     });
 
     let sources = Vec::from_iter(candidates.iter().map(|other| other.source.clone()));
-    OtherListings::new(&sources).with_dependencies(&file.source)
+    DependencyResolver::new(&sources).with_dependencies(&file.source)
 }
 
 /// The answers among the submissions. A file with only classes is part of each program that uses it. If no program uses
 /// it, it is an answer itself.
-pub(super) fn answers(submissions: &[Submission]) -> Vec<Answer<'_>> {
+pub(super) fn answers(submissions: &[SubmittedFile]) -> Vec<Answer<'_>> {
     // Both lists have one entry for each submission. One that is no readable Java file has `None`, and no sources.
     let files = Vec::from_iter(submissions.iter().map(JavaFile::of));
     let source_lists = Vec::from_iter(files.iter().map(|file| match file {
@@ -132,8 +132,8 @@ pub(super) fn answers(submissions: &[Submission]) -> Vec<Answer<'_>> {
     };
 
     let mut answers = Vec::new();
-    for ((Submission { path, content }, file), sources) in submissions.iter().zip(&files).zip(&source_lists) {
-        if let SubmissionContent::Unreadable(why) = content {
+    for ((SubmittedFile { path, content }, file), sources) in submissions.iter().zip(&files).zip(&source_lists) {
+        if let SubmittedContent::Unreadable(why) = content {
             answers.push(Answer { path, files: Err(why) });
         } else if file.as_ref().is_some_and(|file| file.is_program || !is_used(path)) {
             answers.push(Answer { path, files: Ok(sources.clone()) });

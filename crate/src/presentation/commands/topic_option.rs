@@ -4,7 +4,7 @@ use crate::basics::message::{Message, message};
 use crate::protocol::node::NewTopic;
 
 /// Selects the broker's `default.replication.factor`.
-pub(crate) const DEFAULT_REPLICAS: i16 = -1;
+pub(crate) const USE_DEFAULT_REPLICATION_FACTOR: i16 = -1;
 
 /// Parses `NAME[:PARTITIONS[:REPLICAS]]`.
 pub(crate) fn parse_topic(text: &str) -> Result<NewTopic, Message> {
@@ -15,8 +15,8 @@ pub(crate) fn parse_topic(text: &str) -> Result<NewTopic, Message> {
         .collect();
 
     let (partitions, replication_factor) = match counts.as_deref() {
-        Some([]) => (1, DEFAULT_REPLICAS),
-        Some([partitions]) => (*partitions, DEFAULT_REPLICAS),
+        Some([]) => (1, USE_DEFAULT_REPLICATION_FACTOR),
+        Some([partitions]) => (*partitions, USE_DEFAULT_REPLICATION_FACTOR),
         Some([partitions, replicas]) => (*partitions, i16::try_from(*replicas).unwrap_or(i16::MAX)),
         _ => return Err(message!("cli-expected-topic")),
     };

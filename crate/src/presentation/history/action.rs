@@ -16,7 +16,7 @@ use crate::simulator::sim::{FrameAction, Verb};
 pub(crate) const SPAN_US_MAX: u64 = 3_600_000_000;
 
 /// The most actions during one run.
-pub(crate) const JOURNAL_MAX: usize = 2_000;
+pub(crate) const TIMED_ACTIONS_MAX: usize = 2_000;
 
 /// The latest time of an action: six hours. Opening a link simulates everything up to its last action.
 pub(crate) const ACTION_US_MAX: i64 = 6 * 3_600_000_000;
@@ -122,7 +122,7 @@ impl ActionEntry {
 
 impl UserAction {
     /// Whether the action reruns the experiment, instead of acting at a position.
-    pub(crate) fn is_from_start(&self) -> bool {
+    pub(crate) fn is_initial(&self) -> bool {
         matches!(self, UserAction::Knob { .. } | UserAction::Setting { .. } | UserAction::Program { .. })
     }
 

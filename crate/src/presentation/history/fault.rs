@@ -6,7 +6,7 @@
 
 use serde::{Serialize, Serializer};
 
-use super::status::Status;
+use super::status::ProcessStatus;
 use super::why_kind::WhyKind;
 use crate::protocol::wire::ErrorCode;
 use crate::simulator::script::MarkKind;
@@ -17,33 +17,35 @@ pub(crate) struct Appearance {
     /// The kind of its mark, which is the symbol on a process's column in the sequence diagram.
     pub mark: MarkKind,
     /// The kind of its step in the explanation of what happened to a record. A repair, such as a restart, has none.
-    pub why: Option<WhyKind>,
+    pub why_kind: Option<WhyKind>,
     /// The status of its process once that is down. `None` if the fault does not end the process.
-    pub status: Option<Status>,
+    pub status: Option<ProcessStatus>,
 }
 
 impl Appearance {
     pub(crate) fn of(fault: &Fault) -> Appearance {
         let (mark, why, status) = match fault.verb() {
-            Verb::Kill => (MarkKind::Killed, Some(WhyKind::Killed), Some(Status::Crashed)),
-            Verb::Shutdown => (MarkKind::ShuttingDown, Some(WhyKind::ShutDown), Some(Status::ShutDown)),
-            Verb::PowerCut => (MarkKind::PowerCut, Some(WhyKind::PowerCut), Some(Status::PowerCut)),
-            Verb::DiskLost => (MarkKind::DiskLost, Some(WhyKind::DiskLost), Some(Status::DiskLost)),
+            Verb::Kill => (MarkKind::Killed, Some(WhyKind::Killed), Some(ProcessStatus::Crashed)),
+            Verb::Shutdown => (MarkKind::ShuttingDown, Some(WhyKind::ShutDown), Some(ProcessStatus::ShutDown)),
+            Verb::PowerCut => (MarkKind::PowerCut, Some(WhyKind::PowerCut), Some(ProcessStatus::PowerCut)),
+            Verb::DiskLost => (MarkKind::DiskLost, Some(WhyKind::DiskLost), Some(ProcessStatus::DiskLost)),
             Verb::Restart => (MarkKind::Started, None, None),
             // `Die` is a pause that ends in a kill.
-            Verb::Pause if matches!(fault, Fault::Die { .. }) => (MarkKind::Dying, Some(WhyKind::Dying), None),
-            Verb::Pause => (MarkKind::Dying, Some(WhyKind::Paused), None),
-            Verb::Resume => (MarkKind::Continued, None, None),
+            Verb::Pause if matches!(fault, Fault::Die { .. }) => {
+                (MarkKind::Unresponsive, Some(WhyKind::Unresponsive), None)
+            }
+            Verb::Pause => (MarkKind::Unresponsive, Some(WhyKind::Paused), None),
+            Verb::Resume => (MarkKind::Resumed, None, None),
             Verb::LogDirFails => (MarkKind::LogDirFailed, Some(WhyKind::LogDirFailed), None),
             Verb::Isolate | Verb::CutLink => (MarkKind::LinkCut, Some(WhyKind::LinkCut), None),
-            Verb::Heal => (MarkKind::LinkMended, None, None),
+            Verb::Heal => (MarkKind::LinkHealed, None, None),
             Verb::Hold => (MarkKind::Held, Some(WhyKind::Held), None),
-            Verb::CutBefore => (MarkKind::CutBefore, Some(WhyKind::Cut), None),
-            Verb::CutAfter => (MarkKind::CutAfter, Some(WhyKind::Cut), None),
+            Verb::CutBefore => (MarkKind::CutBefore, Some(WhyKind::ConnectionCut), None),
+            Verb::CutAfter => (MarkKind::CutAfter, Some(WhyKind::ConnectionCut), None),
             Verb::SendAgain => (MarkKind::SentAgain, Some(WhyKind::SentAgain), None),
             Verb::Error => (MarkKind::Refused, Some(WhyKind::RequestFailed), None),
         };
-        Appearance { mark, why, status }
+        Appearance { mark, why_kind: why, status }
     }
 }
 
@@ -109,10 +111,10 @@ impl Serialize for NamedError {
 }
 
 /// Whether the action `end` repairs `fault`, as a restart repairs a kill.
-pub(super) fn ends(end: &Fault, fault: &Fault) -> bool {
+pub(super) fn is_repair_of(end: &Fault, fault: &Fault) -> bool {
     match (*end, *fault) {
         (Fault::HealLink { between, one_way: true }, Fault::CutLink { between: cut, .. }) => between == cut,
-        (Fault::HealLink { between, .. }, Fault::CutLink { .. }) => cuts(fault, between.0, between.1),
+        (Fault::HealLink { between, .. }, Fault::CutLink { .. }) => cuts_link_between(fault, between.0, between.1),
         (Fault::Reconnect(reconnected), Fault::Isolate(isolated)) => reconnected == isolated,
         (Fault::Resume(resumed), Fault::Pause(paused)) => resumed == paused,
         (Fault::Start { process, .. }, _) => fault.process() == Some(process),
@@ -121,7 +123,7 @@ pub(super) fn ends(end: &Fault, fault: &Fault) -> bool {
 }
 
 /// Whether a fault cuts the network between two processes, in either direction.
-pub(super) fn cuts(fault: &Fault, one: ProcessId, other: ProcessId) -> bool {
+pub(super) fn cuts_link_between(fault: &Fault, one: ProcessId, other: ProcessId) -> bool {
     match *fault {
         Fault::CutLink { between, .. } => between == (one, other) || between == (other, one),
         Fault::Isolate(process) => one != other && (process == one || process == other),

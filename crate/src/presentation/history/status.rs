@@ -5,7 +5,7 @@ use serde::Serialize;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-pub enum Status {
+pub enum ProcessStatus {
     /// A client that has made no call yet.
     Idle,
     Running,
@@ -24,19 +24,19 @@ pub enum Status {
     Closed,
 }
 
-impl Status {
+impl ProcessStatus {
     /// The name in the page, and the value of `status()` in the expressions of a lesson's text.
     pub const fn name(self) -> &'static str {
         match self {
-            Status::Idle => "idle",
-            Status::Running => "running",
-            Status::Paused => "paused",
-            Status::Crashed => "crashed",
-            Status::PowerCut => "power-cut",
-            Status::DiskLost => "disk-lost",
-            Status::ShutDown => "shut-down",
-            Status::Starting => "starting",
-            Status::Closed => "closed",
+            ProcessStatus::Idle => "idle",
+            ProcessStatus::Running => "running",
+            ProcessStatus::Paused => "paused",
+            ProcessStatus::Crashed => "crashed",
+            ProcessStatus::PowerCut => "power-cut",
+            ProcessStatus::DiskLost => "disk-lost",
+            ProcessStatus::ShutDown => "shut-down",
+            ProcessStatus::Starting => "starting",
+            ProcessStatus::Closed => "closed",
         }
     }
 }
@@ -44,7 +44,7 @@ impl Status {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
-pub enum RecordMark {
+pub enum RecordStatus {
     /// The record was acknowledged, and is not in the leader's log.
     Lost,
     /// The record is in this replica but not in the leader's log, and is not lost.

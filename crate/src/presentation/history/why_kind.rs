@@ -1,6 +1,6 @@
 //! The kinds of step in an explanation of what has happened to a record.
 //!
-//! A *step* is one event in the chain of causes. Its details are in `why::LinkEvent`. "The record" is the one that is
+//! A *step* is one event in the chain of causes. Its details are in `why::CausalEvent`. "The record" is the one that is
 //! being explained.
 
 /// Declares [`WhyKind`] with the name of each variant.
@@ -9,9 +9,8 @@ macro_rules! why_kinds {
         /// What happened at a step.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, serde::Serialize)]
         #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-        #[serde(rename_all = "kebab-case")]
         pub enum WhyKind {
-            $($(#[$doc])* $variant,)*
+            $($(#[$doc])* #[serde(rename = $name)] $variant,)*
         }
 
         impl WhyKind {
@@ -36,20 +35,20 @@ why_kinds! {
     FrameDelivered = "frame-delivered",
     /// The frame was lost for another reason than a cut, for example because its receiver was down.
     FrameLost = "frame-lost",
-    /// The frame was lost because its connection was cut. This is the effect, and `Cut` is a fault that causes it.
+    /// The frame was lost because its connection was cut. This is the effect, and `ConnectionCut` is a fault that causes it.
     FrameCut = "frame-cut",
     /// A broker appended the record to its log.
     Appended = "appended",
     /// A replica without the record became the leader.
     NewLeader = "new-leader",
     /// A fault froze a process, which is killed shortly after. `Paused` is a freeze without the kill.
-    Dying = "dying",
+    Unresponsive = "dying",
     /// A process crashed, as with SIGKILL.
     Killed = "killed",
     /// A fault delayed a frame.
     Held = "held",
     /// A fault cut one connection, right before or after a frame.
-    Cut = "cut",
+    ConnectionCut = "cut",
     /// A fault delivered a frame twice.
     SentAgain = "sent-again",
     /// A batch expired in the producer.

@@ -30,12 +30,12 @@ use super::{Session, SessionError};
 use crate::basics::message::message;
 use crate::basics::ordered::BTreeMap;
 use crate::lab::simulation::Setting;
-use crate::presentation::history::action::{ACTION_US_MAX, ActionEntry, JOURNAL_MAX, Target, UserAction};
+use crate::presentation::history::action::{ACTION_US_MAX, ActionEntry, TIMED_ACTIONS_MAX, Target, UserAction};
 use crate::presentation::history::error::RunError;
-use crate::presentation::history::run::{Intervention, ScheduledAction};
-use crate::presentation::view::scene::Outcome;
+use crate::presentation::history::run::{ResolvedAction, ScheduledAction};
+use crate::presentation::view::scene::RunSummary;
 use crate::simulator::experiment::ControlError;
-use crate::simulator::sim::{FrameAction, WriteId};
+use crate::simulator::sim::{FrameAction, FrameId};
 
 /// The most branches of a session. A new branch beyond that makes [`Session::discard_oldest_branch`] remove one.
 const BRANCHES_MAX: usize = 20;
@@ -47,7 +47,7 @@ const US_PER_HOUR: i64 = 3_600_000_000;
 pub(super) struct Branch {
     pub id: u32,
     pub journal: Journal,
-    pub outcome: Option<Outcome>,
+    pub outcome: Option<RunSummary>,
 }
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
@@ -64,13 +64,13 @@ pub struct BranchInfo {
     pub actions: Vec<UserAction>,
     /// How the branch ends, once that has been computed.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub outcome: Option<Outcome>,
+    pub outcome: Option<RunSummary>,
 }
 
 /// Checks that a journal with `earlier_actions` timed actions has room for one more, at the time `us`.
 pub(super) fn check_limits(earlier_actions: usize, us: i64) -> Result<(), ControlError> {
-    if earlier_actions >= JOURNAL_MAX {
-        return Err(message!("session-too-many-actions", limit = JOURNAL_MAX).into());
+    if earlier_actions >= TIMED_ACTIONS_MAX {
+        return Err(message!("session-too-many-actions", limit = TIMED_ACTIONS_MAX).into());
     }
     if us > ACTION_US_MAX {
         let hours = ACTION_US_MAX / US_PER_HOUR;
@@ -140,8 +140,8 @@ impl Session {
     /// event, or in a live run to after all events of that instant.
     pub fn apply(&mut self, action: UserAction) -> Result<(), SessionError> {
         self.check_not_read_only()?;
-        if !action.is_from_start() {
-            check_limits(self.journal().timed.len(), self.run()?.at())?;
+        if !action.is_initial() {
+            check_limits(self.journal().timed.len(), self.run()?.position_us())?;
         }
 
         let intervention = match action {
@@ -162,19 +162,19 @@ impl Session {
             UserAction::Reconfigure { client, key, value } => {
                 let setting = Setting { client, key, value };
                 self.run()?.lab().check_setting(&setting).map_err(RunError::Config)?;
-                Intervention::Reconfigure(setting)
+                ResolvedAction::Reconfigure(setting)
             }
             UserAction::FrameFault { frame, fault, span_us } => {
                 let action = fault.action(span_us).ok_or(SessionError::SpanTooLong { span_us })?;
-                Intervention::FrameFault(self.seek_frame(frame)?, action)
+                ResolvedAction::FrameFault(self.seek_frame(frame)?, action)
             }
             UserAction::FrameError { frame, code } => {
-                Intervention::FrameFault(self.seek_frame(frame)?, FrameAction::Error(code))
+                ResolvedAction::FrameFault(self.seek_frame(frame)?, FrameAction::Error(code))
             }
             UserAction::Program { client, text } => return self.show(self.journal().with_program(client, text)),
             UserAction::Control(control) => {
                 self.run()?.lab().check_control(&control)?;
-                Intervention::Control(control)
+                ResolvedAction::Control(control)
             }
         };
 
@@ -182,12 +182,12 @@ impl Session {
     }
 
     /// Takes an action at the position, and records it in the current branch or in a new one.
-    fn intervene(&mut self, intervention: Intervention) -> Result<(), SessionError> {
+    fn intervene(&mut self, intervention: ResolvedAction) -> Result<(), SessionError> {
         let run = self.run()?;
-        let is_live = run.is_live() || matches!(intervention, Intervention::Control(_));
-        let us = run.at();
+        let is_live = run.is_live() || matches!(intervention, ResolvedAction::Control(_));
+        let us = run.position_us();
         // An ordinal counts events, so this asks whether the position is after the last computed one.
-        let is_at_newest_instant = is_live && run.ordinal() >= run.diagram().next_ordinal();
+        let is_at_newest_instant = is_live && run.events_at_position() >= run.diagram().next_ordinal();
 
         let entries = self.replay.act(intervention);
         let timed: Vec<ScheduledAction> = entries.into_iter().map(ScheduledAction::AtTime).collect();
@@ -209,15 +209,15 @@ impl Session {
 
     /// Moves to a position at which the frame with this name is in flight, and returns the id of the socket write that
     /// sent it. A frame of the warm-up, which starts the cluster before t = 0, is refused.
-    fn seek_frame(&mut self, frame: String) -> Result<WriteId, SessionError> {
+    fn seek_frame(&mut self, frame: String) -> Result<FrameId, SessionError> {
         let run = self.run_mut()?;
         let write = run
-            .frame_named(&frame)
-            .filter(|write| run.at_event(write.ordinal) >= 0);
+            .find_frame_by_name(&frame)
+            .filter(|write| run.event_time_us(write.ordinal) >= 0);
         let write = write.ok_or(SessionError::UnknownFrame(frame.clone()))?;
 
         // A failed search may have moved the position, which is then restored.
-        let original_position = run.ordinal();
+        let original_position = run.events_at_position();
         if !run.seek_in_flight(write)? {
             run.seek_ordinal(original_position)?;
             return Err(SessionError::UnknownFrame(frame));
@@ -253,7 +253,7 @@ impl Session {
     /// instead. Returns false if there is nothing to undo.
     pub fn undo(&mut self) -> Result<bool, SessionError> {
         let mut journal = self.journal().clone();
-        let taken = self.run()?.actions_taken().min(journal.timed.len());
+        let taken = self.run()?.action_count_at_position().min(journal.timed.len());
         let Some(index) = taken.checked_sub(1) else { return self.undo_initial_action() };
 
         let has_later_actions = index + 1 < journal.timed.len();

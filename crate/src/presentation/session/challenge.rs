@@ -82,14 +82,14 @@ impl Discarded {
         let mut summaries = history
             .clients
             .iter()
-            .flat_map(|client| client.records.older.values());
+            .flat_map(|client| client.records.older_counts.values());
         Discarded {
             records: history.is_summarized,
             processed_records: summaries.any(|counts| counts.processed > 0),
             // The run can be rewound as far as its oldest history, whose `events` is the number of events that it sums
             // up. `first_event` is the number of events before t = 0. If the first is larger, some later events are
             // gone.
-            events: run.oldest_history().events > history.first_event,
+            events: run.oldest_history().event_count > history.warm_up_events,
         }
     }
 
@@ -106,7 +106,7 @@ impl ChallengeView {
     pub(super) fn new(challenge: &Challenge, run: &Run, solved_at: Option<u64>) -> ChallengeView {
         let observer = Observer::new(run.snapshot());
 
-        let was_solved = solved_at.is_some_and(|ordinal| ordinal <= run.ordinal());
+        let was_solved = solved_at.is_some_and(|ordinal| ordinal <= run.events_at_position());
         let state = if was_solved { ChallengeState::Solved } else { state_of(challenge, run, &observer) };
         let failure = challenge
             .failures
@@ -173,7 +173,7 @@ impl SolutionWatch {
     pub(crate) fn observe(&mut self, run: &Run) {
         // `interval_of(1)` is the interval of the newest event, and `interval_of(2)` is that of the event before it.
         let ordinal = run.diagram().next_ordinal();
-        let interval_of = |events_back: u64| run.at_event(ordinal.saturating_sub(events_back)) / WATCH_EVERY_US;
+        let interval_of = |events_back: u64| run.event_time_us(ordinal.saturating_sub(events_back)) / WATCH_EVERY_US;
         if self.solved_at.is_none() && interval_of(1) != interval_of(2) {
             let state = state_of(&self.challenge, run, &Observer::new(run.latest_snapshot()));
             self.solved_at = (state == ChallengeState::Solved).then_some(ordinal);
@@ -182,6 +182,6 @@ impl SolutionWatch {
 
     /// Call this when the run has discarded what followed its position.
     pub(crate) fn discard_future(&mut self, run: &Run) {
-        self.solved_at.take_if(|ordinal| *ordinal > run.ordinal());
+        self.solved_at.take_if(|ordinal| *ordinal > run.events_at_position());
     }
 }

@@ -23,7 +23,7 @@ pub struct Checks {
     pub verdict: Option<RunVerdict>,
     pub facts: Vec<FactView>,
     /// The violations in the events computed so far. `failures` covers the same events.
-    pub violations: Vec<Violation>,
+    pub violations: Vec<ViolationView>,
     /// The programs that could not continue, or did not finish in time. At the end of a scripted run, also the
     /// faults that never began.
     pub failures: Vec<Message>,
@@ -79,11 +79,11 @@ pub enum FactUnit {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub struct Violation {
+pub struct ViolationView {
     pub event: u64,
     pub us: i64,
     pub partition: String,
-    pub what: ViolationEvent,
+    pub what: ViolationKind,
     /// The leader that lacks the records, the replica that differs, or the second leader.
     pub node: i32,
 }
@@ -91,7 +91,7 @@ pub struct Violation {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(tag = "type", rename_all = "kebab-case", rename_all_fields = "camelCase")]
-pub enum ViolationEvent {
+pub enum ViolationKind {
     AcknowledgedLost { offset: i64, records: i64 },
     LogsDiffer { offset: i64 },
     TwoLeaders { leader_epoch: i32 },
@@ -178,18 +178,16 @@ fn fact_view(fact: &Fact, judged: Judged, has_ended: bool) -> FactView {
     }
 }
 
-fn violation(run: &Run, us: i64, violated: &InvariantViolation) -> Violation {
+fn violation(run: &Run, us: i64, violated: &InvariantViolation) -> ViolationView {
     let (what, process) = match violated.how {
         sim::Violation::AcknowledgedLost { offset, records, leader, .. } => {
-            (ViolationEvent::AcknowledgedLost { offset, records: records.into() }, leader)
+            (ViolationKind::AcknowledgedLost { offset, records: records.into() }, leader)
         }
-        sim::Violation::LogsDiffer { offset, node } => (ViolationEvent::LogsDiffer { offset }, node),
-        sim::Violation::TwoLeaders { leader_epoch, second, .. } => {
-            (ViolationEvent::TwoLeaders { leader_epoch }, second)
-        }
+        sim::Violation::LogsDiffer { offset, node } => (ViolationKind::LogsDiffer { offset }, node),
+        sim::Violation::TwoLeaders { leader_epoch, second, .. } => (ViolationKind::TwoLeaders { leader_epoch }, second),
     };
 
-    Violation {
+    ViolationView {
         event: violated.event.ordinal,
         us,
         partition: format!("{}-{}", violated.partition.topic, violated.partition.partition),

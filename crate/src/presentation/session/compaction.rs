@@ -14,20 +14,20 @@ use crate::protocol::node::{Note, TopicPartition};
 pub(super) fn before_and_after(run: &mut Run, node: i32, name: &str) -> Result<Option<[Directory; 2]>, SessionError> {
     let Some(ordinals) = last_cleaning(run, node, name) else { return Ok(None) };
 
-    let position_ordinal = run.ordinal();
-    let position_us = run.at();
+    let position_ordinal = run.events_at_position();
+    let position_us = run.position_us();
     let mut states = Vec::new();
     for ordinal in ordinals {
         // The seek does not reach `ordinal` if the run has discarded that part of its history.
         run.seek_ordinal(ordinal)?;
-        if run.ordinal() == ordinal {
+        if run.events_at_position() == ordinal {
             states.extend(replica::read(run.lab(), node, name));
         }
     }
 
     // Return to the position, whose time may be between two events.
     run.seek_ordinal(position_ordinal)?;
-    if run.at() != position_us {
+    if run.position_us() != position_us {
         run.seek_unclamped(position_us)?;
     }
     Ok(states.try_into().ok())
@@ -41,8 +41,8 @@ fn last_cleaning(run: &Run, node: i32, name: &str) -> Option<[u64; 2]> {
     let process = *run.lab().servers().get(&node)?;
 
     // Search backwards, so the end of the compaction is found before its start.
-    let mut end = run.ordinal();
-    for ordinal in (0..run.ordinal()).rev() {
+    let mut end = run.events_at_position();
+    for ordinal in (0..run.events_at_position()).rev() {
         let event = run.event(ordinal)?;
         if event.process() != Some(process) {
             continue;

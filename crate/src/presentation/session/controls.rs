@@ -2,7 +2,7 @@
 //! client at the point of the run that the reader is viewing.
 //!
 //! A [`Control`] is an action that changes the running cluster directly, such as killing a node. The reader takes such
-//! actions, and so does the *host* of a recording, which is the process that served real clients. [`Controls`], in
+//! actions, and so does the *host* of a recording, which is the process that served real clients. [`ControlsView`], in
 //! contrast, describes the buttons for those actions.
 
 use serde::Serialize;
@@ -13,7 +13,7 @@ use crate::basics::message::Message;
 use crate::lab::console::Reassignments;
 use crate::lab::simulation::{Lab, TopicSummary};
 use crate::presentation::history::action::UserAction;
-use crate::presentation::history::diagram::since;
+use crate::presentation::history::diagram::us_between;
 use crate::presentation::history::run::Run;
 use crate::simulator::experiment::{
     Acknowledgement, ClientCommand, NodeCommand, Role, ServerNode, Stream, TransactionControl,
@@ -22,7 +22,7 @@ use crate::simulator::script::{Client, ClientKind};
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-pub struct JournalEntry {
+pub struct ActionView {
     /// Microseconds since t = 0.
     pub us: i64,
     pub action: UserAction,
@@ -34,7 +34,7 @@ pub struct JournalEntry {
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub struct Controls {
+pub struct ControlsView {
     pub nodes: Vec<NodeControls>,
     pub clients: Vec<ClientControls>,
     pub topics: Vec<TopicSummary>,
@@ -111,11 +111,11 @@ pub(super) struct BranchActions<'a> {
 
 impl BranchActions<'_> {
     /// The actions, oldest first. The choice of a knob, which selects a variant of the lesson, is not listed.
-    pub(super) fn entries(self) -> Vec<JournalEntry> {
+    pub(super) fn entries(self) -> Vec<ActionView> {
         let programs = self.run.map(|run| run.latest_lab().programs());
         let entries = self.numbered().map(|NumberedAction { us, action, number }| {
             let error = number.and_then(|number| programs?.action_error(number));
-            JournalEntry { us, action, error: error.cloned() }
+            ActionView { us, action, error: error.cloned() }
         });
         entries.collect()
     }
@@ -134,7 +134,8 @@ impl BranchActions<'_> {
             .and_then(|run| run.latest_lab().programs().begun())
             .unwrap_or_default();
         let host_controls = self.recorded.into_iter().flat_map(|recorded| &recorded.controls);
-        let of_host = host_controls.map(move |(at, control)| (since(start, *at), UserAction::Control(control.clone())));
+        let of_host =
+            host_controls.map(move |(at, control)| (us_between(start, *at), UserAction::Control(control.clone())));
 
         let mut numbers = 0..;
         of_reader.chain(of_host).map(move |(us, action)| {
@@ -150,14 +151,14 @@ impl BranchActions<'_> {
     }
 }
 
-impl Controls {
-    pub(super) fn new(lab: &Lab, actions: BranchActions<'_>) -> Controls {
+impl ControlsView {
+    pub(super) fn new(lab: &Lab, actions: BranchActions<'_>) -> ControlsView {
         let experiment = lab.experiment();
         let reassignments = lab.reassignments();
         let nodes = experiment.cluster.nodes.iter();
         let clients = experiment.clients.iter().enumerate();
 
-        Controls {
+        ControlsView {
             nodes: nodes.map(|node| node_controls(lab, node, &reassignments)).collect(),
             clients: clients
                 .filter_map(|(index, client)| client_controls(lab, index, client))

@@ -4,7 +4,7 @@
 use serde::Serialize;
 
 use crate::basics::message::Message;
-use crate::presentation::checker::{checked_with, faults};
+use crate::presentation::checker::{configured_faults, describe_coverage};
 use crate::simulator::experiment::exercise::ExerciseFault;
 use crate::simulator::experiment::{Lesson, Text, Variant};
 
@@ -37,8 +37,8 @@ impl ExerciseView {
         Some(ExerciseView {
             program: exercise.client,
             task: exercise.task,
-            checked_with: checked_with(&data_sets),
-            faults: faults(&data_sets).collect(),
+            checked_with: describe_coverage(&data_sets),
+            faults: configured_faults(&data_sets).collect(),
             hints: exercise.hints,
             starter,
             solution: exercise.solution,

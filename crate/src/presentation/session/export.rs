@@ -23,8 +23,8 @@ pub(super) fn to_toml(lesson: &Lesson, journal: &Journal, run: &Run) -> Result<S
     experiment.seed = run.lab().seed();
 
     // These are only the actions during the run, without those that apply from its start.
-    let mut entries = run.entries();
-    entries.retain(|entry| entry.position.us <= run.at());
+    let mut entries = run.journal_entries();
+    entries.retain(|entry| entry.position.us <= run.position_us());
 
     // After a changed setting or program, no fact applies. Otherwise all do, except the `unjudged` ones, whose expected
     // value is for other knob values.
@@ -39,7 +39,7 @@ pub(super) fn to_toml(lesson: &Lesson, journal: &Journal, run: &Run) -> Result<S
 
     // Without actions during the run, an experiment that was written with facts needs no further change. One without
     // facts still needs the export below once time has passed, so that the file runs for as long.
-    if entries.is_empty() && (has_facts || run.at() == 0) {
+    if entries.is_empty() && (has_facts || run.position_us() == 0) {
         return Ok(experiment.to_labeled_toml(presentation) + &console);
     }
 
@@ -59,5 +59,5 @@ pub(super) fn to_toml(lesson: &Lesson, journal: &Journal, run: &Run) -> Result<S
             UserAction::Knob { .. } | UserAction::Setting { .. } | UserAction::Program { .. } => {}
         }
     }
-    Ok(export.finish(since_start(run.at()), presentation) + &console)
+    Ok(export.finish(since_start(run.position_us()), presentation) + &console)
 }

@@ -15,7 +15,7 @@ use super::{Session, SessionError};
 use crate::basics::message::{Argument, Message, message};
 use crate::basics::ordered::BTreeMap;
 use crate::lab::simulation::Lab;
-use crate::lab::simulation::real::{ReadChangedFiles, RealEffect, RealInput, node_addresses, real_obstacle};
+use crate::lab::simulation::real::{ReadChangedFiles, RealEffect, RealInput, node_addresses, why_not_native};
 use crate::presentation::history::error::RunError;
 use crate::presentation::history::run::WarmUp;
 use crate::protocol::node::Duration;
@@ -37,18 +37,18 @@ impl Session {
     // --- native nodes ---
 
     /// Why the session's nodes cannot be native processes, or `None` if they can.
-    pub fn real_obstacle(&self) -> Option<Message> {
+    pub fn why_not_native(&self) -> Option<Message> {
         // The actions of a share link cannot be replayed on native nodes. `translation` is an old link being opened.
         let has_actions = self.translation.is_some() || !self.journal().timed.is_empty();
         if has_actions {
             return Some(message!("real-link-actions"));
         }
-        real_obstacle(self.replay.experiment())
+        why_not_native(self.replay.experiment())
     }
 
     /// Starts over, with native nodes. Returns the addresses for which the host needs a port.
     pub fn use_real_nodes(&mut self, epoch_ms: i64, files: ReadChangedFiles) -> Result<Vec<String>, Message> {
-        if let Some(obstacle) = self.real_obstacle() {
+        if let Some(obstacle) = self.why_not_native() {
             return Err(obstacle);
         }
 
@@ -67,7 +67,9 @@ impl Session {
         // At least 1 µs must pass, because the events at the position have already been computed.
         let span = Duration::from_us(span_us.max(1));
         // `target_us` and `until` are the same time. The first counts from t = 0, and the second includes the warm-up.
-        let target_us = self.run().map_or(0, |run| run.at().saturating_add_unsigned(span.0));
+        let target_us = self
+            .run()
+            .map_or(0, |run| run.position_us().saturating_add_unsigned(span.0));
         let (lab, reached) = self.replay.latest_lab_mut();
         let until = reached + span;
 
@@ -85,7 +87,7 @@ impl Session {
             self.seek(target_us).map_err(|error| error.to_message())?;
         }
 
-        let us = self.run().ok().map(|run| run.at());
+        let us = self.run().ok().map(|run| run.position_us());
         let (lab, reached) = self.replay.latest_lab_mut();
         let effects = lab
             .take_real_effects()
@@ -133,7 +135,7 @@ impl Session {
     /// recording.
     pub(super) fn prepare_recorded_horizon(&mut self, us: i64) -> Option<i64> {
         let recorded = self.recorded.as_ref()?;
-        if self.replay.run().is_some_and(|run| us.max(0) < run.start()) {
+        if self.replay.run().is_some_and(|run| us.max(0) < run.start_us()) {
             self.replay = recorded.replay().ok()?;
         }
         Some(us.min(recorded.info.end_us))

@@ -15,11 +15,11 @@ use crate::presentation::history::accumulated::ClientRef;
 use crate::presentation::history::action::{ActionEntry, UserAction};
 use crate::presentation::history::diagram::DebuggerStop;
 use crate::presentation::history::observer::Observer;
-use crate::presentation::history::observer::idle::{Idle, Subscription};
+use crate::presentation::history::observer::idle::{IdleReason, Subscription};
 use crate::presentation::history::run::{Run, ScheduledAction};
 use crate::protocol::node::Instant;
 use crate::simulator::experiment::{ClientCommand, Control};
-use crate::simulator::runner::{Activity, ClientLogLine, Deserializers, Ending, Lifecycle};
+use crate::simulator::runner::{Activity, ClientLogLine, Deserializers, ProcessExit, ProgramStatus};
 
 #[derive(Debug, Clone, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -88,13 +88,13 @@ pub enum JavaState {
 }
 
 impl JavaState {
-    pub(super) fn of(lifecycle: &Lifecycle<'_>) -> JavaState {
+    pub(super) fn of(lifecycle: &ProgramStatus<'_>) -> JavaState {
         match lifecycle.ending.cloned() {
-            None if lifecycle.is_interrupted => JavaState::Stopping,
+            None if lifecycle.is_shutting_down => JavaState::Stopping,
             None => JavaState::Running,
-            Some(Ending::Exited { code: Some(code), .. }) => JavaState::Exited { code },
-            Some(Ending::Exited { code: None, .. } | Ending::Killed) => JavaState::Killed,
-            Some(Ending::Stopped { why, at }) => JavaState::Stopped { why, at },
+            Some(ProcessExit::Exited { code: Some(code), .. }) => JavaState::Exited { code },
+            Some(ProcessExit::Exited { code: None, .. } | ProcessExit::Killed) => JavaState::Killed,
+            Some(ProcessExit::Stopped { why, at }) => JavaState::Stopped { why, at },
         }
     }
 }
@@ -129,18 +129,18 @@ impl JavaProcess {
         let programs = run.lab().programs();
         let clients = &run.lab().experiment().clients;
         let index = clients.iter().position(|client| client.name == name)?;
-        let java = programs.inspect(index)?;
+        let java = programs.inspect_java(index)?;
 
         let lifecycle = programs.lifecycle(index);
         let observer = Observer::new(run.snapshot());
         let printed = |(stream, text): (_, &str)| PrintedLine { text: text.into(), is_error: stream == Stream::Error };
         let start_us = programs.begun().map_or(0, |begun| begun.0);
-        let clock_us = start_us.saturating_add_signed(run.at());
+        let clock_us = start_us.saturating_add_signed(run.position_us());
 
         let Idleness { reasons, waiting_consumers } = idleness(run, &observer, index, java.activity, Instant(clock_us));
 
         let has_ended = lifecycle.ending.is_some();
-        let is_silent = matches!(lifecycle.ending, Some(Ending::Exited { .. } | Ending::Killed))
+        let is_silent = matches!(lifecycle.ending, Some(ProcessExit::Exited { .. } | ProcessExit::Killed))
             && java.output.is_empty()
             && java.earlier_output.iter().all(Vec::is_empty);
         let state = JavaState::of(&lifecycle);
@@ -149,7 +149,7 @@ impl JavaProcess {
         Some(JavaProcess {
             crash_line,
             // `is_scripted` means that the experiment still has calls to make on this client.
-            will_restart: has_ended && (programs.is_scripted(index) || is_started_later(run, journal, index)),
+            will_restart: has_ended && (programs.has_pending_calls(index) || is_started_later(run, journal, index)),
             files: java.files.to_vec(),
             state,
             line: programs.line_of(index).map(|line| line + 1),
@@ -183,7 +183,7 @@ impl FoundStop {
             .position(|client| client.name == query.program);
 
         let is_wanted = |stop: &&DebuggerStop| {
-            let is_breakpoint = |lines: &Vec<Location>| stop.at.is_some_and(|at| lines.contains(&at));
+            let is_breakpoint = |lines: &Vec<Location>| stop.location.is_some_and(|at| lines.contains(&at));
             Some(stop.client) == client && query.breakpoints.as_ref().is_none_or(is_breakpoint)
         };
 
@@ -196,7 +196,7 @@ impl FoundStop {
             let later = &stops[stops.partition_point(|stop| stop.event <= from)..];
             later.iter().find(is_wanted)
         };
-        found.map(|stop| FoundStop { event: stop.event, us: run.at_event(stop.event) })
+        found.map(|stop| FoundStop { event: stop.event, us: run.event_time_us(stop.event) })
     }
 }
 
@@ -215,7 +215,7 @@ fn idleness(run: &Run, observer: &Observer<'_>, program: usize, activity: &Activ
         let client_ref = ClientRef::Declared(client);
         reasons.extend(
             observer
-                .why_before_end(client_ref)
+                .last_reason_if_ended(client_ref)
                 .or_else(|| observer.why_stalled(client_ref, now)),
         );
     }
@@ -223,7 +223,10 @@ fn idleness(run: &Run, observer: &Observer<'_>, program: usize, activity: &Activ
 
     let mut waiting_consumers = Vec::new();
     for (client, deserializers) in activity.consumers.iter().cloned() {
-        let Some(Idle { why, reads }) = observer.why_idle(ClientRef::Declared(client)) else { continue };
+        let Some(IdleReason { why, subscription: reads }) = observer.why_unexpectedly_idle(ClientRef::Declared(client))
+        else {
+            continue;
+        };
         if !reasons.contains(&why) {
             reasons.push(why);
         }
@@ -235,7 +238,7 @@ fn idleness(run: &Run, observer: &Observer<'_>, program: usize, activity: &Activ
 }
 
 /// The line at which the program with this index was last killed, in its current start or in an earlier one.
-fn crash_line(run: &Run, program: usize, lifecycle: &Lifecycle<'_>, has_crashed_before: bool) -> Option<u32> {
+fn crash_line(run: &Run, program: usize, lifecycle: &ProgramStatus<'_>, has_crashed_before: bool) -> Option<u32> {
     let is_killed = JavaState::of(lifecycle) == JavaState::Killed;
     if !is_killed && !has_crashed_before {
         return None;
@@ -251,7 +254,7 @@ fn crash_line(run: &Run, program: usize, lifecycle: &Lifecycle<'_>, has_crashed_
 /// Whether an action after the position starts the program with this index again.
 fn is_started_later(run: &Run, journal: &Journal, program: usize) -> bool {
     let lab = run.lab();
-    let mut later = journal.timed.iter().skip(run.actions_taken());
+    let mut later = journal.timed.iter().skip(run.action_count_at_position());
     later.any(|scheduled| {
         let Some(name) = started_client(scheduled) else { return false };
         let mut clients = lab.programs().clients_of(program);

@@ -8,7 +8,7 @@ use super::link::ACTIONS_MAX;
 use crate::basics::message::{Argument, message};
 use crate::basics::ordered::BTreeMap;
 use crate::lab::simulation::check_partition_count;
-use crate::presentation::history::action::{ACTION_US_MAX, ActionEntry, JOURNAL_MAX, Target, UserAction};
+use crate::presentation::history::action::{ACTION_US_MAX, ActionEntry, TIMED_ACTIONS_MAX, Target, UserAction};
 use crate::presentation::history::run::ScheduledAction;
 use crate::protocol::config::{BrokerConfigs, check_topic_configs};
 use crate::simulator::experiment::{BadConfig, Experiment, Lesson, Role, UnknownChoice, Variant};
@@ -171,7 +171,7 @@ impl Journal {
         for (index, text) in actions.iter().enumerate() {
             let Some(entry) = ActionEntry::parse(text, &tentative.variant(lesson).experiment) else { break };
 
-            if entry.action.is_from_start() {
+            if entry.action.is_initial() {
                 // Each initial action is checked by building the experiment. That is costly, so there is a limit.
                 if initial_count == ACTIONS_MAX {
                     break;
@@ -187,7 +187,7 @@ impl Journal {
             } else {
                 // Only the limits of a timed action are checked here. The replay finds out whether it applies.
                 let has_tentative_actions = accepted_count < index;
-                let exceeds_limits = accepted.timed.len() == JOURNAL_MAX || entry.position.us > ACTION_US_MAX;
+                let exceeds_limits = accepted.timed.len() == TIMED_ACTIONS_MAX || entry.position.us > ACTION_US_MAX;
                 if has_tentative_actions || exceeds_limits {
                     break;
                 }
@@ -247,7 +247,7 @@ impl InitialSetting {
 
         // A Java program sets its client's keys in code, so the reader's value is stored as an override of the program.
         if let Target::Client { name } = target
-            && let Some(java) = experiment.java_creating_mut(name)
+            && let Some(java) = experiment.java_program_of_client_mut(name)
         {
             java.fixed.insert(key.clone(), value.clone());
             return Ok(());

@@ -39,7 +39,7 @@ pub(crate) use self::{
     branches::BranchInfo,
     challenge::ChallengeView,
     checks::Checks,
-    controls::{Controls, JournalEntry},
+    controls::{ActionView, Controls},
     exercise::ExerciseView,
     java::{FoundStop, StopQuery},
     lesson_info::{CodeView, LessonInfo},
@@ -50,7 +50,7 @@ pub(crate) use self::{
 };
 pub use challenge::ChallengeState;
 pub use checks::FactValue;
-pub use checks::ViolationEvent;
+pub use checks::ViolationKind;
 #[cfg(target_arch = "wasm32")]
 pub(crate) use consumers::{BlockConsumer, ConsumerOwner};
 pub use controls::ClientControls;
@@ -75,7 +75,7 @@ use crate::basics::message::Message;
 use crate::basics::ordered::BTreeMap;
 use crate::presentation::history::diagram::StepRequest;
 use crate::presentation::history::run::Run;
-use crate::simulator::experiment::java::generate_scheduled;
+use crate::simulator::experiment::java::generate_scheduled_bytecode;
 use crate::simulator::experiment::{Lesson, Variant};
 
 /// A lesson, the reader's actions on it, and the run that results from them.
@@ -187,7 +187,7 @@ impl Session {
     pub fn work(&mut self, should_pause: &mut dyn FnMut() -> bool) -> Result<Progress, SessionError> {
         while !self.is_done() && !should_pause() {
             // Generating the code of a Java program is a unit of work too, and comes before the next event.
-            if generate_scheduled() {
+            if generate_scheduled_bytecode() {
                 continue;
             }
             if let Err(error) = self.advance() {
@@ -204,11 +204,11 @@ impl Session {
         }
 
         let run = self.run().ok();
-        let limit = run.and_then(Run::limit);
+        let limit = run.and_then(Run::stop_reason);
         Ok(Progress {
             ready: run.is_some(),
             done: self.is_done(),
-            computed_us: run.map_or(0, Run::end),
+            computed_us: run.map_or(0, Run::end_us),
             stopped: limit.cloned(),
             unapplied: if run.is_some() { self.unapplied.clone() } else { Vec::new() },
         })
@@ -248,7 +248,7 @@ impl Session {
         let was_ready = self.replay.run().is_some();
         self.replay.advance()?;
         if !was_ready && let Some(run) = self.replay.run() {
-            self.keep_taken_actions(run.entries())?;
+            self.keep_taken_actions(run.journal_entries())?;
         }
 
         let branch = &mut self.branches[self.current];
@@ -284,7 +284,7 @@ impl Session {
 
     pub fn position(&self) -> Result<Position, SessionError> {
         let run = self.run()?;
-        Ok(Position { us: run.at(), event: run.last_event(), at_end: run.at_end() })
+        Ok(Position { us: run.position_us(), event: run.last_event(), at_end: run.at_end() })
     }
 
     /// Moves to just after the last event at or before `us`. Like every seek, it goes no further than what has been

@@ -44,7 +44,7 @@ impl ProgramOutcome {
     pub(super) fn new(lab: &Lab, name: &str) -> Option<ProgramOutcome> {
         let clients = &lab.experiment().clients;
         let index = clients.iter().position(|client| client.name == name)?;
-        let activity = lab.programs().inspect(index)?.activity;
+        let activity = lab.programs().inspect_java(index)?.activity;
 
         let group_of = |client: usize| lab.config_of(clients.get(client)?).remove("group.id");
         let state = JavaState::of(&lab.programs().lifecycle(index));

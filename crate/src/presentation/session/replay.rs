@@ -19,9 +19,9 @@ use crate::lab::simulation::Lab;
 use crate::presentation::history::action::{ActionEntry, TimePosition, UserAction};
 use crate::presentation::history::error::RunError;
 use crate::presentation::history::observer::current_reason;
-use crate::presentation::history::run::{Intervention, Run, ScheduledAction, WarmUp};
+use crate::presentation::history::run::{ResolvedAction, Run, ScheduledAction, WarmUp};
 use crate::presentation::view::narration::{Narrator, StepView};
-use crate::presentation::view::scene::Outcome;
+use crate::presentation::view::scene::RunSummary;
 use crate::protocol::node::Instant;
 use crate::simulator::experiment::{Experiment, Lesson, Presentation};
 
@@ -78,7 +78,7 @@ fn horizon_for(scheduled: &ScheduledAction, run: &Run) -> TimePosition {
 fn is_due(scheduled: &ScheduledAction, run: &Run) -> bool {
     match scheduled {
         // A live run has its horizon at the next action, so that action is due once the run is computed.
-        ScheduledAction::AtTime(_) if run.is_live() => run.is_computed(),
+        ScheduledAction::AtTime(_) if run.is_live() => run.is_fully_computed(),
         _ => run.has_reached(scheduled),
     }
 }
@@ -167,7 +167,7 @@ impl Replay {
         };
         run.set_horizon(horizon);
         // A live run also remembers why each client made no progress, to explain that after the client has ended.
-        run.keep_reasons(current_reason);
+        run.track_stall_reasons(current_reason);
     }
 
     /// The newest state, and the instant up to which it has been computed. A change to it cannot be replayed.
@@ -198,7 +198,7 @@ impl Replay {
                 // horizon.
                 if let Some(next) = self.remaining.last()
                     && run.is_live()
-                    && run.is_computed()
+                    && run.is_fully_computed()
                 {
                     run.set_horizon(horizon_for(next, run));
                 }
@@ -217,8 +217,8 @@ impl Replay {
 
         // A live run does not reach its horizon if it exceeds a limit first.
         let is_out_of_reach =
-            matches!(scheduled, ScheduledAction::AtTime(entry) if run.is_live() && run.end() < entry.position.us);
-        let located = if is_out_of_reach { None } else { run.locate(scheduled) };
+            matches!(scheduled, ScheduledAction::AtTime(entry) if run.is_live() && run.end_us() < entry.position.us);
+        let located = if is_out_of_reach { None } else { run.seek_to_action(scheduled) };
         match located {
             Some(intervention) => run.act(intervention),
             // The action does not apply. The later actions depend on it, so they are dropped too.
@@ -260,8 +260,8 @@ impl Replay {
 
     /// Acts at the position of a run that is ready, and returns the actions that it now has. A live run stays ready,
     /// with its horizon at the position.
-    pub(crate) fn act(&mut self, intervention: Intervention) -> Vec<ActionEntry> {
-        if matches!(intervention, Intervention::Control(_)) {
+    pub(crate) fn act(&mut self, intervention: ResolvedAction) -> Vec<ActionEntry> {
+        if matches!(intervention, ResolvedAction::Control(_)) {
             self.make_live();
         }
 
@@ -272,8 +272,8 @@ impl Replay {
         }
         self.is_ready = run.is_live();
         self.narrator = None;
-        self.horizon_us = run.is_live().then(|| run.at());
-        run.entries()
+        self.horizon_us = run.is_live().then(|| run.position_us());
+        run.journal_entries()
     }
 
     /// Removes an action of a live run that is ready, with everything after it, and moves to where it was taken.
@@ -287,8 +287,8 @@ impl Replay {
             solution.discard_future(run);
         }
 
-        let us = run.at();
-        let entries = run.entries();
+        let us = run.position_us();
+        let entries = run.journal_entries();
         self.horizon_us = Some(us);
         Ok(Some(entries))
     }
@@ -309,7 +309,7 @@ impl Replay {
     }
 
     pub(crate) fn is_done(&self) -> bool {
-        self.run().is_some_and(Run::is_computed)
+        self.run().is_some_and(Run::is_fully_computed)
     }
 
     /// How many events had happened when the lesson's challenge was first found solved.
@@ -333,7 +333,7 @@ impl Replay {
     }
 
     /// The outcome at the last narration step, or else at the end. It is `None` until the run has got there.
-    pub(crate) fn outcome(&self, presentation: &Presentation) -> Option<Outcome> {
+    pub(crate) fn outcome(&self, presentation: &Presentation) -> Option<RunSummary> {
         if let Some(narrator) = &self.narrator
             && let Some(outcome) = narrator.outcome()
         {

@@ -53,7 +53,7 @@ impl Series {
 
         let mut series = Series::default();
         let mut lag: BTreeMap<&str, Vec<i64>> = BTreeMap::new();
-        for us in instants.filter(|us| (0..=run.end()).contains(us)) {
+        for us in instants.filter(|us| (0..=run.end_us()).contains(us)) {
             // `sample` returns the last sample at or before an instant, or else the oldest that is still kept. So it
             // returns `None` only if the run has no sample at all, and then no instant has a value.
             let Some(now) = run.sample(us) else { break };

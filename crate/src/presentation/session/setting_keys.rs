@@ -49,7 +49,7 @@ fn server_keys(table: Table) -> Vec<SettingKey> {
     };
     table
         .keys()
-        .filter(|key| key.is_acted_on() && !key.is_internal())
+        .filter(|key| key.has_effect() && !key.is_internal())
         .map(setting)
         .collect()
 }
@@ -63,7 +63,7 @@ fn client_keys(kind: ClientKind) -> Vec<SettingKey> {
     // `acts` means that the key has an effect. The simulator sets `bootstrap.servers` itself.
     kind.known_keys()
         .into_iter()
-        .filter(|key| key.acts && key.name != "bootstrap.servers")
+        .filter(|key| key.has_effect && key.name != "bootstrap.servers")
         .map(setting)
         .collect()
 }

@@ -10,7 +10,7 @@ use super::link::Translation;
 use super::{Session, SessionError};
 use crate::basics::message::{Argument, Message, message};
 #[cfg(target_arch = "wasm32")]
-use crate::presentation::checker::linked_faults::kinds_of;
+use crate::presentation::checker::fault_kinds::kinds_of;
 use crate::presentation::history::action::{ActionEntry, UserAction};
 use crate::presentation::history::error::RunError;
 
@@ -34,7 +34,7 @@ impl Session {
 
     /// The names of the kinds of fault that a share link's actions inject, without duplicates.
     #[cfg(target_arch = "wasm32")]
-    pub(crate) fn linked_faults(&self, actions: &[String]) -> Vec<&'static str> {
+    pub(crate) fn fault_kinds_in_link(&self, actions: &[String]) -> Vec<&'static str> {
         let entries = actions
             .iter()
             .filter_map(|text| ActionEntry::parse(text, &self.variant().experiment));

@@ -72,10 +72,10 @@ pub enum LaneKind {
 #[serde(rename_all = "camelCase")]
 pub struct OutageInfo {
     pub lane: usize,
-    /// When the process stopped responding. It equals `dead_us` if the process was killed at once.
-    pub dying_us: i64,
+    /// When the process stopped responding. It equals `down_us` if the process was killed at once.
+    pub unresponsive_us: i64,
     /// When the process went down. For a pause, it is the end of the pause so far.
-    pub dead_us: i64,
+    pub down_us: i64,
     /// When the process was restarted or resumed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub start_us: Option<i64>,
@@ -135,18 +135,18 @@ impl TimelineInfo {
         let outages = diagram
             .outages
             .iter()
-            .filter(|outage| outage.serving_us.is_none_or(|end| end >= run.start()));
+            .filter(|outage| outage.serving_us.is_none_or(|end| end >= run.start_us()));
         let outages = outages.map(|outage| OutageInfo {
             lane: outage.lane,
-            dying_us: outage.unresponsive_us,
-            dead_us: outage.down_us,
+            unresponsive_us: outage.unresponsive_us,
+            down_us: outage.down_us,
             start_us: outage.restarted_us,
             serving_us: outage.serving_us,
         });
 
         TimelineInfo {
-            rewind_from_us: run.start(),
-            end_us: run.end(),
+            rewind_from_us: run.start_us(),
+            end_us: run.end_us(),
             steps: replay.steps().to_vec(),
             answer: replay.answer(),
             problems: replay.problems().to_vec(),

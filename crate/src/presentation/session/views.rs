@@ -11,7 +11,7 @@ use super::challenge::ChallengeView;
 use super::checks::Checks;
 #[cfg(target_arch = "wasm32")]
 use super::consumers::{self, BlockConsumer, ConsumerOwner};
-use super::controls::{BranchActions, Controls, JournalEntry};
+use super::controls::{ActionView, BranchActions, ControlsView};
 use super::exercise::ExerciseView;
 use super::java::{FoundStop, JavaProcess, StopQuery};
 use super::lesson_info::{CodeView, LessonInfo};
@@ -30,7 +30,7 @@ use crate::presentation::history::run::Run;
 use crate::presentation::history::why::WhyQuery;
 use crate::presentation::view::files::{Directory, ReplicaDirectory, replica};
 use crate::presentation::view::flow::Flow;
-use crate::presentation::view::inspect::{self, Inspected};
+use crate::presentation::view::inspect::{self, InspectedFrame};
 use crate::presentation::view::record_table::{RecordQuery, RecordRow, RecordTable};
 use crate::presentation::view::scene::{Scene, SceneOptions};
 use crate::presentation::view::scope::Scope;
@@ -124,8 +124,8 @@ impl Session {
     }
 
     /// The bytes of a frame of the sequence view, with their fields.
-    pub fn frame(&self, id: usize) -> Result<Inspected, SessionError> {
-        inspect::frame_of(self.run()?, id).ok_or(SessionError::NoBytes)
+    pub fn frame(&self, id: usize) -> Result<InspectedFrame, SessionError> {
+        inspect::inspect_frame_by_id(self.run()?, id).ok_or(SessionError::NoBytes)
     }
 
     /// The trace hash of the events up to the position.
@@ -146,13 +146,13 @@ impl Session {
     // --- the playground ---
 
     /// The actions of the current branch other than knobs, oldest first.
-    pub fn actions(&self) -> Vec<JournalEntry> {
+    pub fn actions(&self) -> Vec<ActionView> {
         self.branch_actions().entries()
     }
 
     /// The nodes, clients and topics at the position, with the commands that apply to each.
-    pub fn controls(&self) -> Result<Controls, SessionError> {
-        Ok(Controls::new(self.run()?.lab(), self.branch_actions()))
+    pub fn controls(&self) -> Result<ControlsView, SessionError> {
+        Ok(ControlsView::new(self.run()?.lab(), self.branch_actions()))
     }
 
     fn branch_actions(&self) -> BranchActions<'_> {
@@ -242,7 +242,7 @@ impl Session {
     pub fn program_scrollback(&self, name: &str) -> Result<ScrolledLines, SessionError> {
         let lab = self.run()?.lab();
         let index = lab.experiment().clients.iter().position(|client| client.name == name);
-        let java = index.and_then(|index| lab.programs().inspect(index));
+        let java = index.and_then(|index| lab.programs().inspect_java(index));
         Ok(java.map(|java| java.scrollback.lines()).unwrap_or_default())
     }
 

@@ -9,7 +9,7 @@
 //! - An *id* is the number of a send. A record has *landed* if it is in a log.
 //! - A partition's *reference log* is the replica that decides which records count. It is usually the leader's.
 //! - A *summarized* history is that of a long live run. It keeps only the recent sends, and counts the older ones.
-//! - In the sequence view, each process has a *lane*, and a *mark* is an event on a lane. A [`RecordMark`] is something
+//! - In the sequence view, each process has a *lane*, and a *mark* is an event on a lane. A [`RecordStatus`] is something
 //!   else: the state of a record, such as lost or duplicate.
 
 use bytes::Bytes;
@@ -19,9 +19,9 @@ use crate::presentation::history::accumulated::{ClientRef, SendState, TrackedSen
 use crate::presentation::history::diagram::FrameKind;
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::observer::consumption::Consumed;
-use crate::presentation::history::observer::logs::{LogTotals, Metadata, Presence, ReplicaLog};
+use crate::presentation::history::observer::logs::{CommittedPartition, LogTotals, Presence, ReplicaLog};
 use crate::presentation::history::state;
-use crate::presentation::history::status::RecordMark;
+use crate::presentation::history::status::RecordStatus;
 use crate::protocol::node::{FetchedBatch, TopicPartition};
 use crate::protocol::record::Batch;
 use crate::protocol::record::payload::display_text;
@@ -31,7 +31,7 @@ use crate::simulator::script::expression::{
     Argument, ClientObservation, Context, GroupObservation, Ids, LogObservation, Observation, SendObservation,
     ShareObservation, Texts, TotalObservation, TransactionObservation, Value,
 };
-use crate::simulator::script::{Field, Measures};
+use crate::simulator::script::{ClusterField, Measures};
 
 impl Context for Observer<'_> {
     fn measures(&self) -> &Measures {
@@ -57,7 +57,7 @@ impl Context for Observer<'_> {
     fn texts(&self, texts: Texts) -> Option<Vec<String>> {
         let records = || {
             let logs = self.whole_logs()?.partitions.values();
-            Some(logs.flat_map(|log| log.reference().records()))
+            Some(logs.flat_map(|log| log.reference_replica().records()))
         };
         match texts {
             Texts::Printed => Context::texts(self.measures(), texts),
@@ -94,7 +94,9 @@ impl Context for Observer<'_> {
                 let node = node.node_id(self)?;
                 log_value(wanted, log.replicas.iter().find(|replica| replica.node == node)?)
             }
-            (Observation::Log(wanted), _) => log_value(wanted, self.logs().partitions.get(partition?)?.reference()),
+            (Observation::Log(wanted), _) => {
+                log_value(wanted, self.logs().partitions.get(partition?)?.reference_replica())
+            }
             (Observation::Files(wanted), _) => {
                 crate::presentation::view::files::narration::observe(self, wanted, arguments)
             }
@@ -147,13 +149,13 @@ impl Observer<'_> {
         let duplicates = self
             .logs()
             .entries()
-            .filter(|entry| entry.mark == Some(RecordMark::Duplicate));
+            .filter(|entry| entry.mark == Some(RecordStatus::Duplicate));
         let sends = duplicates.filter_map(|entry| self.history.sends.get(entry.send?));
-        sends.map(|send| send.original as i64).collect()
+        sends.map(|send| send.original_id as i64).collect()
     }
 
     fn ids_of_sends(&self, is_wanted: &dyn Fn(&TrackedSend) -> bool) -> Vec<i64> {
-        let sends = self.history.sends.recent().iter();
+        let sends = self.history.sends.retained().iter();
         sends
             .filter(|send| is_wanted(send))
             .map(|send| send.id as i64)
@@ -201,35 +203,35 @@ impl Observer<'_> {
         })
     }
 
-    fn quorum_field(&self, field: Field) -> Option<Value> {
+    fn quorum_field(&self, field: ClusterField) -> Option<Value> {
         let nodes = &self.snapshot.lab.experiment().cluster.nodes;
         let voters = nodes.iter().filter(|node| node.roles.contains(&Role::Controller));
         let observers = nodes.iter().filter(|node| !node.roles.contains(&Role::Controller));
         match field {
-            Field::Controller => number(self.active_controller().unwrap_or(-1)),
-            Field::ControllerEpoch => number(self.history.quorum_epoch),
-            Field::Voters => list(voters.map(|node| node.id)),
-            Field::Observers => list(observers.map(|node| node.id).filter(|node| self.is_up(*node))),
+            ClusterField::Controller => number(self.active_controller().unwrap_or(-1)),
+            ClusterField::ControllerEpoch => number(self.history.quorum_epoch),
+            ClusterField::Voters => list(voters.map(|node| node.id)),
+            ClusterField::Observers => list(observers.map(|node| node.id).filter(|node| self.is_up(*node))),
             _ => None,
         }
     }
 
-    fn partition_field(&self, field: Field, partition: &TopicPartition) -> Option<Value> {
-        let metadata = || Metadata::read(self.snapshot.lab, self.history, partition);
+    fn partition_field(&self, field: ClusterField, partition: &TopicPartition) -> Option<Value> {
+        let metadata = || CommittedPartition::read(self.snapshot.lab, self.history, partition);
         let log = || self.logs().partitions.get(partition);
         match field {
-            Field::Leader => number(metadata()?.leadership.leader.unwrap_or(-1)),
-            Field::LeaderEpoch => number(metadata()?.leadership.leader_epoch),
-            Field::Replicas => list(metadata()?.replicas),
-            Field::Isr => list(metadata()?.leadership.isr),
-            Field::Elr => list(metadata()?.leadership.elr),
-            Field::LastKnownElr => list(metadata()?.last_known_elr),
-            Field::Earliest => number(log()?.reference().start),
-            Field::Latest => number(log()?.reference().high_watermark),
-            Field::LogStart => list(log()?.replicas.iter().map(|replica| replica.start)),
-            Field::LogEnd => list(log()?.replicas.iter().map(|replica| replica.end)),
-            Field::HighWatermark => list(log()?.replicas.iter().map(|replica| replica.high_watermark)),
-            Field::Epochs => Some(Value::Texts(log()?.replicas.iter().map(epochs).collect())),
+            ClusterField::Leader => number(metadata()?.leadership.leader.unwrap_or(-1)),
+            ClusterField::LeaderEpoch => number(metadata()?.leadership.leader_epoch),
+            ClusterField::Replicas => list(metadata()?.replicas),
+            ClusterField::Isr => list(metadata()?.leadership.isr),
+            ClusterField::Elr => list(metadata()?.leadership.elr),
+            ClusterField::LastKnownElr => list(metadata()?.last_known_elr),
+            ClusterField::Earliest => number(log()?.reference_replica().start),
+            ClusterField::Latest => number(log()?.reference_replica().high_watermark),
+            ClusterField::LogStart => list(log()?.replicas.iter().map(|replica| replica.start)),
+            ClusterField::LogEnd => list(log()?.replicas.iter().map(|replica| replica.end)),
+            ClusterField::HighWatermark => list(log()?.replicas.iter().map(|replica| replica.high_watermark)),
+            ClusterField::Epochs => Some(Value::Texts(log()?.replicas.iter().map(epochs).collect())),
             _ => None,
         }
     }
@@ -267,7 +269,7 @@ impl Observer<'_> {
         let share = self.history.shares.partition(id, partition);
         let log = self.logs().partitions.get(partition)?;
         let mut states = share
-            .map(|share| share.states(log.reference().high_watermark))
+            .map(|share| share.states(log.reference_replica().high_watermark))
             .unwrap_or_default()
             .into_iter();
         match (wanted, last_argument) {
@@ -306,7 +308,7 @@ impl Observer<'_> {
 
         // `recent` has every send, except those that a summarized history has only counted.
         let values_in_state = |state: SendState| {
-            let recent = self.history.sends.recent().iter();
+            let recent = self.history.sends.retained().iter();
             let matching =
                 recent.filter(|send| send.sender == Some(ClientRef::Declared(client)) && send.state == state);
             matching.map(|send| text(&send.value)).collect()
@@ -340,7 +342,7 @@ impl Observer<'_> {
     }
 
     /// A property of each of the sends with these ids. `reordered()`, `aborted()` and `open()` take no ids, and list
-    /// the ids of the records with that [`RecordMark`].
+    /// the ids of the records with that [`RecordStatus`].
     fn sends_value(&self, wanted: SendObservation, ids: &[i64]) -> Option<Value> {
         // This drops each −1 that `padded` has added for a send that is only counted.
         let known_ids = || ids.iter().filter_map(|id| usize::try_from(*id).ok());
@@ -358,9 +360,9 @@ impl Observer<'_> {
                 Presence::InLog(offset) => Some(offset),
                 _ => None,
             })),
-            SendObservation::Reordered => ids_with_mark(RecordMark::Reordered),
-            SendObservation::Aborted => ids_with_mark(RecordMark::Aborted),
-            SendObservation::Open => ids_with_mark(RecordMark::Open),
+            SendObservation::Reordered => ids_with_mark(RecordStatus::Reordered),
+            SendObservation::Aborted => ids_with_mark(RecordStatus::Aborted),
+            SendObservation::Open => ids_with_mark(RecordStatus::Open),
         }
     }
 
@@ -392,7 +394,7 @@ impl Observer<'_> {
 
     /// Whether the event with this ordinal lies between t = 0 and the observer's position.
     fn has_happened_since_start(&self, event: u64) -> bool {
-        (self.history.first_event..self.snapshot.ordinal).contains(&event)
+        (self.history.warm_up_events..self.snapshot.event_count).contains(&event)
     }
 
     /// Counts the marks of one kind since t = 0, on a party's lane or on all lanes.

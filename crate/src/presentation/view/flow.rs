@@ -1,7 +1,7 @@
 //! The data flow of an application at one point of a run: which clients write and read each topic, how much and how
 //! fast.
 //!
-//! The flow is a graph. Its vertices are the topics and the *client sets* ([`FlowClients`]), such as all members of one
+//! The flow is a graph. Its vertices are the topics and the *client sets* ([`FlowClientSet`]), such as all members of one
 //! group. A *link* is an edge between a client set and a topic.
 //!
 //! A set also says where the other views show its clients: on which *cards* of the cluster view, and in which *lanes*,
@@ -10,10 +10,10 @@
 use serde::Serialize;
 
 use crate::presentation::history::accumulated::{ClientHistory, ClientRef};
-use crate::presentation::history::diagram::{Lane, since};
+use crate::presentation::history::diagram::{Lane, us_between};
 use crate::presentation::history::observer::Observer;
-use crate::presentation::history::run::Snapshot;
-use crate::presentation::history::status::Status;
+use crate::presentation::history::run::RunSnapshot;
+use crate::presentation::history::status::ProcessStatus;
 use crate::protocol::node::{GroupState, Instant, TopicPartition, earliest};
 use crate::simulator::script::ClientKind;
 
@@ -22,7 +22,7 @@ use crate::simulator::script::ClientKind;
 pub(crate) struct Flow {
     /// The topics by name, without the internal ones.
     topics: Vec<FlowTopic>,
-    clients: Vec<FlowClients>,
+    clients: Vec<FlowClientSet>,
 }
 
 #[derive(Default, Serialize)]
@@ -57,7 +57,7 @@ pub(crate) enum FlowKind {
 #[derive(Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct FlowClients {
+pub(crate) struct FlowClientSet {
     kind: FlowKind,
     name: String,
     /// A group's members now, or the clients that are connected.
@@ -68,13 +68,13 @@ pub(crate) struct FlowClients {
     /// The names of the clients' cards, including those of former members.
     cards: Vec<String>,
     lanes: Vec<usize>,
-    links: Vec<FlowLink>,
+    links: Vec<FlowEdge>,
 }
 
 /// What some clients have sent to a topic, or fetched from it.
 #[derive(Default, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-pub(crate) struct FlowLink {
+pub(crate) struct FlowEdge {
     topic: String,
     records: u64,
     /// Records per second.
@@ -95,9 +95,9 @@ struct Client<'a> {
     history: Option<&'a ClientHistory>,
 }
 
-impl FlowClients {
-    fn new(kind: FlowKind, name: String) -> FlowClients {
-        FlowClients {
+impl FlowClientSet {
+    fn new(kind: FlowKind, name: String) -> FlowClientSet {
+        FlowClientSet {
             kind,
             name,
             active: 0,
@@ -110,14 +110,14 @@ impl FlowClients {
     }
 
     /// The link to a topic, which is added if it is new.
-    fn link(&mut self, topic: &str) -> &mut FlowLink {
+    fn link(&mut self, topic: &str) -> &mut FlowEdge {
         if let Some(index) = self.links.iter().position(|link| link.topic == topic) {
             return &mut self.links[index];
         }
 
         let index = self.links.len();
         self.links
-            .push(FlowLink { topic: topic.to_owned(), ..FlowLink::default() });
+            .push(FlowEdge { topic: topic.to_owned(), ..FlowEdge::default() });
         &mut self.links[index]
     }
 
@@ -146,7 +146,7 @@ impl FlowClients {
     }
 }
 
-impl Snapshot<'_> {
+impl RunSnapshot<'_> {
     pub(crate) fn flow(&self) -> Flow {
         let observer = Observer::new(*self);
         let now = self.lab.world().now();
@@ -163,7 +163,7 @@ impl Snapshot<'_> {
             match sets.iter_mut().find(|set| set.kind == kind && set.name == *name) {
                 Some(set) => set.add(&client, now),
                 None => {
-                    let mut set = FlowClients::new(kind, name.clone());
+                    let mut set = FlowClientSet::new(kind, name.clone());
                     set.add(&client, now);
                     sets.push(set);
                 }
@@ -175,10 +175,10 @@ impl Snapshot<'_> {
 }
 
 /// A client set for each group, with what its coordinator knows. The group's clients are not added yet.
-fn group_sets(observer: &Observer<'_>) -> Vec<FlowClients> {
+fn group_sets(observer: &Observer<'_>) -> Vec<FlowClientSet> {
     let mut sets = Vec::new();
     for group in observer.groups() {
-        let mut set = FlowClients::new(FlowKind::Group, group.id.clone());
+        let mut set = FlowClientSet::new(FlowKind::Group, group.id.clone());
         set.active = group.members.len();
         set.state = Some(group.state);
         for offset in &group.offsets {
@@ -194,7 +194,7 @@ fn group_sets(observer: &Observer<'_>) -> Vec<FlowClients> {
 
 /// All clients, in the order of their lanes. A lane has the real clients with one `client.id`, or one simulated client.
 fn clients<'a>(observer: &Observer<'a>) -> Vec<Client<'a>> {
-    let Snapshot { lab, diagram, .. } = observer.snapshot;
+    let RunSnapshot { lab, diagram, .. } = observer.snapshot;
     let mut clients = Vec::new();
     for (lane, &Lane { process, client: simulated_client, .. }) in diagram.lanes.iter().enumerate() {
         let real_clients = lab.frame_observer(process).map_or(&[][..], |frames| frames.clients());
@@ -207,7 +207,10 @@ fn clients<'a>(observer: &Observer<'a>) -> Vec<Client<'a>> {
                 is_connected: !client.connections.is_empty(),
                 error: client.error.map(|(_, error)| error.name()),
                 assignment: client.assignment.iter().collect(),
-                history: observer.history.undeclared.get(&ClientRef::Real(process, index)),
+                history: observer
+                    .history
+                    .undeclared_clients
+                    .get(&ClientRef::Real(process, index)),
             });
         }
 
@@ -219,7 +222,7 @@ fn clients<'a>(observer: &Observer<'a>) -> Vec<Client<'a>> {
             card: &client.name,
             kind: client.kind,
             group: observer.config(index).remove("group.id"),
-            is_connected: matches!(observer.client_status(index), Status::Idle | Status::Running),
+            is_connected: matches!(observer.client_status(index), ProcessStatus::Idle | ProcessStatus::Running),
             error: history.and_then(|history| history.error),
             assignment: history
                 .map(|history| history.assigned.iter().collect())
@@ -248,8 +251,8 @@ fn topics(observer: &Observer<'_>, now: Instant) -> Vec<FlowTopic> {
         topic.deleted += log.count(lab, history, name).deleted;
         let first_us = history
             .meter
-            .since
-            .map(|at| since(lab.begun().unwrap_or_default(), at));
+            .first_at
+            .map(|at| us_between(lab.begun().unwrap_or_default(), at));
         topic.first_us = earliest(&[first_us, topic.first_us]);
 
         topics.push(topic);

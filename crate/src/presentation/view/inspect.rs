@@ -25,7 +25,7 @@ pub struct Field {
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Inspected {
+pub struct InspectedFrame {
     pub bytes: Bytes,
     pub fields: Vec<Field>,
 }
@@ -97,12 +97,12 @@ pub(super) fn leaf<'a>(tree: &'a Tree, field: &Field) -> Option<&'a Leaf> {
 }
 
 /// The bytes of the frame that has this id in the sequence view, with their fields.
-pub(crate) fn frame_of(run: &Run, id: usize) -> Option<Inspected> {
+pub(crate) fn inspect_frame_by_id(run: &Run, id: usize) -> Option<InspectedFrame> {
     let row = run.diagram().frame(id)?;
     Some(frame(run.frame_bytes(row)?, row))
 }
 
-pub(super) fn frame(bytes: Bytes, row: &FrameRow) -> Inspected {
+pub(super) fn frame(bytes: Bytes, row: &FrameRow) -> InspectedFrame {
     let tree = tree(&bytes, row);
     let mut fields = vec![Field {
         name: "size".to_owned(),
@@ -112,7 +112,7 @@ pub(super) fn frame(bytes: Bytes, row: &FrameRow) -> Inspected {
         depth: 0,
     }];
     add_tree(&mut fields, &bytes, &tree, SIZE_PREFIX_BYTES);
-    Inspected { bytes, fields }
+    InspectedFrame { bytes, fields }
 }
 
 /// The fields of a frame without its size prefix, as far as `tree` was read, and of the batches in it.

@@ -6,7 +6,7 @@ use serde::Serialize;
 
 use crate::java::{Completion, Source};
 pub use crate::simulator::experiment::java::JavaCheck;
-use crate::simulator::experiment::java::{completions, needed};
+use crate::simulator::experiment::java::{completions, used_sources};
 
 #[derive(Debug, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -15,6 +15,6 @@ pub struct JavaCompletions(Vec<Completion>);
 impl JavaCompletions {
     /// The completions at `offset`, which counts UTF-16 code units in the program's text.
     pub fn at(mut sources: Vec<Source>, offset: usize) -> JavaCompletions {
-        JavaCompletions(completions(&needed(&mut sources), offset))
+        JavaCompletions(completions(&used_sources(&mut sources), offset))
     }
 }

@@ -23,11 +23,11 @@ pub struct FieldSize {
 
 impl FieldSize {
     fn add(&mut self, size: u64) {
-        self.join(FieldSize { times: 1, bytes: size, least: size, most: size });
+        self.merge(FieldSize { times: 1, bytes: size, least: size, most: size });
     }
 
     /// Merges the statistics of another batch.
-    pub fn join(&mut self, other: FieldSize) {
+    pub fn merge(&mut self, other: FieldSize) {
         if other.times > 0 {
             self.least = if self.times == 0 { other.least } else { self.least.min(other.least) };
             self.most = self.most.max(other.most);
@@ -85,7 +85,7 @@ impl BatchSizes {
     }
 
     /// The payload size: the keys and values of the records and their headers.
-    pub fn data(&self) -> u64 {
+    pub fn payload_bytes(&self) -> u64 {
         [KEY, VALUE, HEADER_KEY, HEADER_VALUE]
             .iter()
             .map(|&field| self.fields[field].bytes)

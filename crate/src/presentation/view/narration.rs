@@ -11,12 +11,12 @@ use serde::Serialize;
 
 use super::files;
 use super::format::{format_value, with_labels};
-use super::scene::{OUTPUT_LINES_MAX, Outcome};
+use super::scene::{OUTPUT_LINES_MAX, RunSummary};
 use super::step_action::{self, StepAction};
 use super::step_frame::{self, StepFrame};
 use crate::basics::message::{Message, message};
 use crate::presentation::history::observer::Observer;
-use crate::presentation::history::run::Snapshot;
+use crate::presentation::history::run::RunSnapshot;
 use crate::presentation::history::state::servers;
 use crate::protocol::node::{EffectKind, Input, Note};
 use crate::simulator::experiment::writer::expression_text;
@@ -74,7 +74,7 @@ pub(crate) struct Narrator {
     steps: Vec<StepView>,
     /// The index of the right choice of the lesson's question.
     answer: Option<usize>,
-    outcome: Option<Outcome>,
+    outcome: Option<RunSummary>,
     problems: Vec<Message>,
 }
 
@@ -84,7 +84,7 @@ impl Narrator {
     }
 
     /// Records the next step if the run has reached it. Call this at t = 0 and after each event.
-    pub(crate) fn observe(&mut self, snapshot: &Snapshot<'_>) {
+    pub(crate) fn observe(&mut self, snapshot: &RunSnapshot<'_>) {
         let is_reached = match self.next_step().map(|step| &step.when) {
             Some(Anchor::Start) => true,
             Some(Anchor::When(condition)) => {
@@ -108,7 +108,7 @@ impl Narrator {
     }
 
     /// Records the steps that are anchored at the end. Call this after the last event has been observed.
-    pub(crate) fn finish(&mut self, snapshot: &Snapshot<'_>) {
+    pub(crate) fn finish(&mut self, snapshot: &RunSnapshot<'_>) {
         while self.next_step().is_some_and(|step| step.when == Anchor::End) {
             self.reach(snapshot);
         }
@@ -135,7 +135,7 @@ impl Narrator {
     }
 
     /// The lesson's counters and record totals at the last step, or at the end of a run that does not reach that step.
-    pub(crate) fn outcome(&self) -> Option<&Outcome> {
+    pub(crate) fn outcome(&self) -> Option<&RunSummary> {
         self.outcome.as_ref()
     }
 
@@ -149,7 +149,7 @@ impl Narrator {
     }
 
     /// Records the next step at this snapshot, with the problems that it shows.
-    fn reach(&mut self, snapshot: &Snapshot<'_>) {
+    fn reach(&mut self, snapshot: &RunSnapshot<'_>) {
         let observer = Observer::new(*snapshot);
         let Some(step) = self.next_step() else { return };
 
@@ -201,9 +201,9 @@ impl Narrator {
             Some(previous) if step.topics.is_empty() => &previous.topics,
             _ => &step.topics,
         };
-        let first_event = previous.map_or(snapshot.history.first_event, |previous| previous.event + 1);
+        let first_event = previous.map_or(snapshot.history.warm_up_events, |previous| previous.event + 1);
         StepView {
-            event: snapshot.ordinal.saturating_sub(1),
+            event: snapshot.event_count.saturating_sub(1),
             us: snapshot.lab.elapsed().0,
             text: Text { en, zh },
             view: step.view,
@@ -237,23 +237,23 @@ impl Narrator {
 
 /// Describes the first of a step's `lines` that the scene does not show. A scene keeps only the last
 /// [`OUTPUT_LINES_MAX`] lines, so in a longer output every line number is a problem.
-fn lines_problem(lines: &[u32], snapshot: &Snapshot<'_>) -> Option<Message> {
+fn lines_problem(lines: &[u32], snapshot: &RunSnapshot<'_>) -> Option<Message> {
     let count = snapshot.lab.programs().output().len();
     let is_printed = |line: &&u32| count <= OUTPUT_LINES_MAX && (1..=count).contains(&(**line as usize));
     let line = lines.iter().find(|line| !is_printed(line))?;
     Some(message!("narration-no-line", line, count, max = OUTPUT_LINES_MAX))
 }
 
-fn newest_metadata_end(snapshot: &Snapshot<'_>) -> Option<i64> {
+fn newest_metadata_end(snapshot: &RunSnapshot<'_>) -> Option<i64> {
     servers(snapshot.lab)
         .filter_map(|(_, server)| Some(server.metadata()?.end_offset))
         .max()
 }
 
 /// Whether the last event has only moved frames or the clock, and the condition reads neither of those.
-fn is_unaffected_by_last_event(condition: &Expr, snapshot: &Snapshot<'_>) -> bool {
+fn is_unaffected_by_last_event(condition: &Expr, snapshot: &RunSnapshot<'_>) -> bool {
     let last_event = snapshot
-        .ordinal
+        .event_count
         .checked_sub(1)
         .and_then(|ordinal| snapshot.event(ordinal));
     let traffic_functions = [Observation::Now, Observation::Requests, Observation::Responses, Observation::Events];

@@ -19,7 +19,7 @@ use crate::protocol::node::{Command, Input, Note, Observation};
 use crate::protocol::record::payload::display_text;
 use crate::protocol::wire::ApiKey;
 use crate::simulator::script::MarkKind;
-use crate::simulator::sim::{EventKind, WriteId};
+use crate::simulator::sim::{EventKind, FrameId};
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -113,11 +113,11 @@ fn frame_view(run: &Run, id: usize, frame: &FrameRow) -> FrameView {
     // A frame is named after the socket write that sent it. No fault can affect a frame of the warm-up, which starts
     // the cluster before t = 0, so such a frame has no name.
     let is_warm_up = frame.sent_us < 0;
-    let write = if is_warm_up { None } else { frame.write().and_then(WriteId::of) };
+    let write = if is_warm_up { None } else { frame.write().and_then(FrameId::of) };
 
     // A share consumer's frame names its records by their offsets. Any other frame has their ids in its row.
     let share_records = run.share_records(frame).unwrap_or_default();
-    let sends = run.sends_of(&share_records);
+    let sends = run.send_ids_of(&share_records);
     let ids = match (sends.first(), sends.last()) {
         (Some(&first), Some(&last)) => Some(RecordIds { first, last }),
         _ => frame.records,
@@ -207,7 +207,9 @@ fn mark_view(run: &Run, index: usize) -> MarkView {
 
 /// How many marks have happened at the position.
 fn mark_count(run: &Run) -> usize {
-    run.diagram().marks.partition_point(|mark| mark.event < run.ordinal())
+    run.diagram()
+        .marks
+        .partition_point(|mark| mark.event < run.events_at_position())
 }
 
 /// The frames and marks in a span of time, as far as the position. A `scope` limits them to some topics, groups and
@@ -225,12 +227,13 @@ pub(crate) fn sequence(
     let (from_us, until_us) = span_us.into_inner();
     let diagram = run.diagram();
     let is_selected_by_step = |frame: &FrameRow| {
-        let reached_steps = steps.iter().filter(|step| step.event < run.ordinal());
+        let reached_steps = steps.iter().filter(|step| step.event < run.events_at_position());
         let mut selected = reached_steps.filter_map(|step| diagram.frame(step.frame.as_ref()?.id));
         selected.any(|other| other.conn == frame.conn && other.correlation_id == frame.correlation_id)
     };
     let is_frame_shown = |frame: &FrameRow| {
-        let is_in_time_span = frame.sent_in < run.ordinal() && frame.end_us >= from_us && frame.sent_us <= until_us;
+        let is_in_time_span =
+            frame.sent_in < run.events_at_position() && frame.end_us >= from_us && frame.sent_us <= until_us;
         is_in_time_span && (traffic.includes(frame.background) || is_selected_by_step(frame))
     };
     let shown_frames = diagram.numbered_frames().filter(|(_, frame)| is_frame_shown(frame));
@@ -247,7 +250,7 @@ pub(crate) fn sequence(
         (first_mark..end_mark.min(mark_count(run))).filter(|index| is_mark_shown(&diagram.marks[*index]));
 
     SequenceView {
-        us: run.at().min(until_us),
+        us: run.position_us().min(until_us),
         event: run.last_event(),
         frames: diagram
             .in_sending_order(frame_ids)

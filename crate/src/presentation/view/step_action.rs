@@ -12,7 +12,7 @@ use super::scene::RecordView;
 use crate::basics::ordered::BTreeSet;
 use crate::presentation::history::diagram::{MarkEvent, MarkRow};
 use crate::presentation::history::fault::FaultEvent;
-use crate::presentation::history::run::Snapshot;
+use crate::presentation::history::run::RunSnapshot;
 use crate::presentation::history::state::node_of;
 use crate::protocol::record::payload::{display_text, value_text};
 use crate::simulator::experiment::{Fault, FaultKind, Presentation, Role};
@@ -46,15 +46,18 @@ pub(crate) enum StepAction {
 
 /// The action of the step that has the events from `first_event` to the snapshot. A send counts only if the step begins
 /// with it. A fault or a new member counts anywhere in the step, because it is then what the step is about.
-pub(crate) fn of(snapshot: &Snapshot<'_>, presentation: &Presentation, first_event: u64) -> Option<StepAction> {
+pub(crate) fn of(snapshot: &RunSnapshot<'_>, presentation: &Presentation, first_event: u64) -> Option<StepAction> {
     let first_mark_from = |ordinal| snapshot.diagram.marks.partition_point(|mark| mark.event < ordinal);
-    let step =
-        Step { snapshot, presentation, mark_indices: first_mark_from(first_event)..first_mark_from(snapshot.ordinal) };
+    let step = Step {
+        snapshot,
+        presentation,
+        mark_indices: first_mark_from(first_event)..first_mark_from(snapshot.event_count),
+    };
     step.fault().or_else(|| step.send()).or_else(|| step.join())
 }
 
 struct Step<'a, 'b> {
-    snapshot: &'a Snapshot<'b>,
+    snapshot: &'a RunSnapshot<'b>,
     presentation: &'a Presentation,
     /// The indices of the step's marks among those of the whole run.
     mark_indices: Range<usize>,

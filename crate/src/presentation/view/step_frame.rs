@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::inspect::{self, Field, Inspected};
+use super::inspect::{self, Field, InspectedFrame};
 use crate::basics::message::{Message, message};
 use crate::presentation::history::diagram::{FrameKind, FrameRow};
 use crate::presentation::history::observer::Observer;
@@ -37,7 +37,7 @@ pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<Step
     };
 
     let matching = snapshot.diagram.numbered_frames().filter(|(_, frame)| {
-        let has_happened = (observer.history.first_event..snapshot.ordinal).contains(&frame.sent_in);
+        let has_happened = (observer.history.warm_up_events..snapshot.event_count).contains(&frame.sent_in);
         frame.api_key == api.0 && frame.kind == kind && has_happened && involves_named_parties(observer, frame, focus)
     });
     let (id, frame) = matching.last().ok_or_else(|| message!("narration-no-frame", name))?;
@@ -100,7 +100,7 @@ fn has_path(fields: &[Field], index: usize, path: &str) -> bool {
 }
 
 /// The value of the field with this index, as text. An array is written as `[1, 2]`, and a struct as `{name: 1}`.
-fn field_text(inspected: &Inspected, tree: &Tree, index: usize, api: ApiKey) -> String {
+fn field_text(inspected: &InspectedFrame, tree: &Tree, index: usize, api: ApiKey) -> String {
     let field = &inspected.fields[index];
     let is_array = match inspect::leaf(tree, field) {
         Some(Leaf::Array(_)) => true,
@@ -123,7 +123,7 @@ fn field_text(inspected: &Inspected, tree: &Tree, index: usize, api: ApiKey) -> 
 
 /// A more readable form of a value, if it has one: the name of an error code, or the topics or partitions in a payload
 /// of the consumer protocol.
-fn decoded(inspected: &Inspected, field: &Field, leaf: &Leaf, api: ApiKey) -> Option<String> {
+fn decoded(inspected: &InspectedFrame, field: &Field, leaf: &Leaf, api: ApiKey) -> Option<String> {
     let length = match *leaf {
         Leaf::Int(code) if field.name.ends_with("error_code") => return Some(ErrorCode(code as i16).name().to_owned()),
         Leaf::Bytes { length } => length as usize,

@@ -9,10 +9,10 @@
 use serde::Serialize;
 
 use crate::presentation::history::accumulated::ClientRef;
-use crate::presentation::history::diagram::real_member;
+use crate::presentation::history::diagram::real_member_name;
 use crate::presentation::history::run::Run;
 use crate::presentation::history::why::{
-    CausalStep, LinkEvent, RootCause, WhyQuery, WhyReason, covers, explain, transitions,
+    CausalEvent, CausalStep, RootCause, WhyQuery, WhyReason, explain, share_transitions, transition_covers,
 };
 use crate::presentation::history::why_kind::WhyKind;
 use crate::simulator::sim::EventKind;
@@ -45,7 +45,7 @@ pub struct WhyStep {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub lane: Option<usize>,
     pub kind: WhyKind,
-    pub what: LinkEvent,
+    pub what: CausalEvent,
     /// The id of the step's request or response in the sequence view.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub frame: Option<usize>,
@@ -75,7 +75,7 @@ fn java_line(run: &Run, event: u64) -> Option<(String, u32)> {
 /// The page's form of a step, without the name of a real client.
 fn why_step(run: &Run, CausalStep { event, at, lane, what, frame }: CausalStep) -> WhyStep {
     let partition = match what {
-        LinkEvent::Appended { partition_index, .. } => run.diagram().partitions.get(partition_index),
+        CausalEvent::Appended { partition_index, .. } => run.diagram().partitions.get(partition_index),
         _ => None,
     };
     WhyStep {
@@ -97,13 +97,13 @@ fn real_client(run: &Run, step: &CausalStep, query: &WhyQuery) -> Option<String>
     // Only a lane of real clients has a frame observer.
     let clients = run.lab().frame_observer(process)?.clients();
     match step.what {
-        LinkEvent::Polled => query.client.clone(),
-        LinkEvent::Acquired { .. }
-        | LinkEvent::Accepted { .. }
-        | LinkEvent::Released { .. }
-        | LinkEvent::Rejected { .. }
-        | LinkEvent::LockExpired { .. }
-        | LinkEvent::ShareSessionClosed { .. } => share_member(run, step, query),
+        CausalEvent::Polled => query.client.clone(),
+        CausalEvent::Acquired { .. }
+        | CausalEvent::Accepted { .. }
+        | CausalEvent::Released { .. }
+        | CausalEvent::Rejected { .. }
+        | CausalEvent::LockExpired { .. }
+        | CausalEvent::ShareSessionClosed { .. } => share_member(run, step, query),
         // Any other step is attributed to the record's producer, if that is in this lane.
         _ => match run.snapshot().history.sends.get(query.record?)?.sender? {
             ClientRef::Real(gateway, client) if gateway == process => Some(clients.get(client)?.name.clone()),
@@ -117,15 +117,15 @@ fn share_member(run: &Run, step: &CausalStep, query: &WhyQuery) -> Option<String
     let partition = query.partition.as_ref()?;
     let offset = query.offset?;
     // A transition is a change of the delivery state of some records in a share group.
-    let mut of_record = transitions(run.event(step.event)?).filter(|transition| {
+    let mut of_record = share_transitions(run.event(step.event)?).filter(|transition| {
         let group = query.group.as_ref().unwrap_or(&transition.group);
-        covers(transition, group, partition, offset)
+        transition_covers(transition, group, partition, offset)
     });
 
     // One event can release a record and then give it to another member. Only the acquisition has a lock.
-    let is_acquisition = matches!(step.what, LinkEvent::Acquired { .. });
+    let is_acquisition = matches!(step.what, CausalEvent::Acquired { .. });
     let transition = of_record.find(|transition| transition.lock.is_some() == is_acquisition)?;
-    real_member(run.lab(), &transition.member_id).cloned()
+    real_member_name(run.lab(), &transition.member_id).cloned()
 }
 
 impl Why {
@@ -136,7 +136,7 @@ impl Why {
         Why {
             cause: diagnosis
                 .cause
-                .map(|RootCause { fault, reason }| WhyCause { fault: named(fault), reason }),
+                .map(|RootCause { step: fault, reason }| WhyCause { fault: named(fault), reason }),
             steps: diagnosis.steps.into_iter().map(named).collect(),
         }
     }

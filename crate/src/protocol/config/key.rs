@@ -84,7 +84,7 @@ impl Key {
     }
 
     /// Whether the key has an effect in this implementation.
-    pub fn is_acted_on(&self) -> bool {
+    pub fn has_effect(&self) -> bool {
         self.flags.contains('a')
     }
 
@@ -221,7 +221,7 @@ mod tests {
     fn a_line_is_read_column_by_column() {
         let key = BROKER_KEYS.find("log.cleanup.policy").expect("known");
         assert_eq!((key.kind, key.default, key.valid), (Type::List, Some("delete"), "in:compact,delete"));
-        assert!(key.is_dynamic() && key.is_acted_on() && !key.is_per_broker() && !key.is_internal());
+        assert!(key.is_dynamic() && key.has_effect() && !key.is_per_broker() && !key.is_internal());
         assert_eq!(BROKER_KEYS.find("log.dirs").and_then(|key| key.default), None);
         assert_eq!(BROKER_KEYS.find("config.providers").and_then(|key| key.default), Some(""));
         assert_eq!(BROKER_KEYS.find("log.cleanup"), None);

@@ -211,7 +211,7 @@ impl ServerConfig {
 
     /// The configured keys that Kafka defines and that have no effect here, sorted.
     pub fn without_effect(&self) -> Vec<&'static str> {
-        let changes_nothing = |name: &&&'static str| BROKER_KEYS.find(name).is_some_and(|key| !key.is_acted_on());
+        let changes_nothing = |name: &&&'static str| BROKER_KEYS.find(name).is_some_and(|key| !key.has_effect());
         self.given.keys().filter(changes_nothing).copied().collect()
     }
 

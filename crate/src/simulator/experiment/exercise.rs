@@ -8,7 +8,7 @@ use crate::protocol::node::Duration;
 
 /// How long a long fault lasts. It outlasts a program that waits for a minute, but ends before a producer's default
 /// `delivery.timeout.ms` expires.
-pub(crate) const LONG_FAULT: Duration = Duration::from_ms(65_000);
+pub(crate) const LONG_FAULT_DURATION: Duration = Duration::from_ms(65_000);
 /// The most times that a fault makes the same call or request fail. A program with a retry limit gives up earlier.
 pub(crate) const FAILURES_MAX: u32 = 120;
 
@@ -35,7 +35,7 @@ pub(crate) struct DataSet {
     pub experiment: Experiment,
     pub exercise: Exercise,
     /// The knob and the value that select this data set. `None` if the exercise has no other data set.
-    pub choice: Option<(String, KnobValue)>,
+    pub knob_setting: Option<(String, KnobValue)>,
 }
 
 impl Lesson {
@@ -61,7 +61,7 @@ impl Variant {
     /// This variant as a data set that `choice` selects. `None` if it has no exercise.
     fn data_set(&self, choice: Option<(String, KnobValue)>) -> Option<DataSet> {
         let exercise = self.presentation.exercise.clone()?;
-        Some(DataSet { experiment: self.experiment.clone(), exercise, choice })
+        Some(DataSet { experiment: self.experiment.clone(), exercise, knob_setting: choice })
     }
 
     pub(crate) fn selects_data_set(&self, knob: &str) -> bool {
@@ -118,15 +118,15 @@ impl ExerciseFault {
     ///
     /// A hang ends in a crash and a pause starts a second instance, so each is two faults already. An expiry takes too
     /// long.
-    pub(crate) fn is_paired(self) -> bool {
+    pub(crate) fn can_be_paired(self) -> bool {
         !matches!(self, Self::Hang | Self::Pause | Self::Expiry)
     }
 
     /// The longest time that the fault lasts, or zero if it is over at once.
     pub(crate) fn duration_max(self) -> Duration {
         match self {
-            Self::Reject | Self::Outage | Self::Hang | Self::Slow | Self::Throw | Self::Pause => LONG_FAULT,
-            Self::Expiry => LONG_FAULT + LONG_FAULT,
+            Self::Reject | Self::Outage | Self::Hang | Self::Slow | Self::Throw | Self::Pause => LONG_FAULT_DURATION,
+            Self::Expiry => LONG_FAULT_DURATION + LONG_FAULT_DURATION,
             _ => Duration::ZERO,
         }
     }

@@ -39,7 +39,7 @@ impl Programs {
         if self.is_started_by_program(owner) {
             // For a Java program, closing means Ctrl-C, which it can get only once.
             can_crash = self.processes[owner].is_running();
-            can_close = can_crash && !self.lifecycle(owner).is_interrupted;
+            can_close = can_crash && !self.lifecycle(owner).is_shutting_down;
         } else {
             // A client can still crash while its close is only requested or queued.
             can_close = self.is_open(client);
@@ -66,7 +66,7 @@ impl Programs {
     }
 
     /// Whether a program may still make calls on the client.
-    pub(crate) fn is_scripted(&self, client: usize) -> bool {
+    pub(crate) fn has_pending_calls(&self, client: usize) -> bool {
         self.processes.owner(client).is_some_and(Process::may_call)
     }
 

@@ -51,13 +51,13 @@ use self::direct::Actions;
 use self::faults::FaultSchedule;
 pub(crate) use self::faults::{FaultStep, FaultStepKind, ProcessIds};
 pub(crate) use self::java::{
-    Activity, ClientCall, ClientLogLine, Deserializers, Effect, HOOKS_MAX, JavaSetup, Operation,
+    Activity, ClientCall, ClientLogLine, Deserializers, JavaSetup, Operation, ProgramEffect, SHUTDOWN_HOOK_TIMEOUT,
 };
 use self::limits::{ITEM_BYTES, Limits, Usage};
 use self::process::{Process, Processes};
 pub(crate) use self::processed::ProcessedRecord;
 use self::program::Program;
-pub(crate) use self::program::{Ending, Lifecycle};
+pub(crate) use self::program::{ProcessExit, ProgramStatus};
 pub(crate) use self::recorder::ProgramNote;
 use self::recorder::Recorder;
 use self::warm_up::WarmUp;

@@ -9,7 +9,7 @@ use crate::protocol::node::{ConsumerRecord, Duration, TopicPartition};
 use crate::simulator::experiment::Experiment;
 use crate::simulator::script::ClientKind;
 use crate::simulator::script::expression::Value;
-use crate::simulator::script::{Field, QueryResult};
+use crate::simulator::script::{ClusterField, QueryResult};
 
 /// A record that a program has processed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -60,10 +60,10 @@ impl Processed {
 /// The result of `handle` before the first record.
 pub(super) fn no_records(experiment: &Experiment) -> QueryResult {
     let mut result = vec![
-        (Field::Count, Value::Int(0)),
-        (Field::Offsets, Value::List(Vec::new())),
-        (Field::Partitions, Value::List(Vec::new())),
-        (Field::Values, Value::Texts(Vec::new())),
+        (ClusterField::Count, Value::Int(0)),
+        (ClusterField::Offsets, Value::List(Vec::new())),
+        (ClusterField::Partitions, Value::List(Vec::new())),
+        (ClusterField::Values, Value::Texts(Vec::new())),
     ];
 
     let has_share_consumer = experiment
@@ -71,7 +71,7 @@ pub(super) fn no_records(experiment: &Experiment) -> QueryResult {
         .iter()
         .any(|client| client.kind == ClientKind::ShareConsumer);
     if has_share_consumer {
-        result.push((Field::DeliveryCounts, Value::List(Vec::new())));
+        result.push((ClusterField::DeliveryCounts, Value::List(Vec::new())));
     }
     result
 }
@@ -80,11 +80,11 @@ pub(super) fn no_records(experiment: &Experiment) -> QueryResult {
 pub(super) fn add_record(result: &mut QueryResult, record: &ConsumerRecord, delivery_count: i16) {
     for field in result {
         match field {
-            (Field::Count, Value::Int(count)) => *count += 1,
-            (Field::Offsets, Value::List(offsets)) => offsets.push(record.offset),
-            (Field::Partitions, Value::List(partitions)) => partitions.push(record.partition.partition.into()),
-            (Field::DeliveryCounts, Value::List(counts)) => counts.push(delivery_count.into()),
-            (Field::Values, Value::Texts(values)) => {
+            (ClusterField::Count, Value::Int(count)) => *count += 1,
+            (ClusterField::Offsets, Value::List(offsets)) => offsets.push(record.offset),
+            (ClusterField::Partitions, Value::List(partitions)) => partitions.push(record.partition.partition.into()),
+            (ClusterField::DeliveryCounts, Value::List(counts)) => counts.push(delivery_count.into()),
+            (ClusterField::Values, Value::Texts(values)) => {
                 values.push(String::from_utf8_lossy(record.value.as_deref().unwrap_or(b"null")).into_owned());
             }
             _ => {}

@@ -61,8 +61,8 @@ pub(super) trait Program: Debug + Send + Sync + UnwindSafe + RefUnwindSafe {
         false
     }
 
-    fn lifecycle(&self) -> Lifecycle<'_> {
-        Lifecycle::default()
+    fn lifecycle(&self) -> ProgramStatus<'_> {
+        ProgramStatus::default()
     }
 
     /// Why it has ended, if that is a failure of its process.
@@ -117,10 +117,10 @@ pub(super) struct Outline<'a> {
 
 /// The state of a Java program's process. A script has the default value.
 #[derive(Default)]
-pub(crate) struct Lifecycle<'a> {
+pub(crate) struct ProgramStatus<'a> {
     pub is_running: bool,
     /// It is running its shutdown hooks.
-    pub is_interrupted: bool,
+    pub is_shutting_down: bool,
     /// It has run its own code in a thread other than `main`.
     pub is_threaded: bool,
     /// One of its threads is held inside a collection, in the search for data races.
@@ -128,7 +128,7 @@ pub(crate) struct Lifecycle<'a> {
     /// The data race that has stopped it.
     pub race: Option<&'a Race>,
     /// `None` while it runs, or waits for its start.
-    pub ending: Option<&'a Ending>,
+    pub ending: Option<&'a ProcessExit>,
     /// Why it last exited with an error, even if it has restarted since.
     pub last_error: Option<&'a Message>,
     /// The notice for the reader, if the program is only computing.
@@ -137,7 +137,7 @@ pub(crate) struct Lifecycle<'a> {
 
 /// How a process has ended.
 #[derive(Debug, Clone)]
-pub(crate) enum Ending {
+pub(crate) enum ProcessExit {
     Exited {
         /// `None` if it was killed, because its shutdown hooks did not finish.
         code: Option<i32>,

@@ -4,7 +4,7 @@
 //! a client without a program, the results about its program are empty.
 
 use super::process::Process;
-use super::program::{Inspection, Lifecycle, Outline, Position, Program};
+use super::program::{Inspection, Outline, Position, Program, ProgramStatus};
 use super::{DatabaseWrite, ProcessedRecord, Programs, Thread, Unfinished, client_name};
 use crate::basics::message::Message;
 use crate::java::ThreadState;
@@ -96,16 +96,16 @@ impl Programs {
         self.program(client).is_some_and(Program::calls_handle)
     }
 
-    pub(crate) fn lifecycle(&self, client: usize) -> Lifecycle<'_> {
+    pub(crate) fn lifecycle(&self, client: usize) -> ProgramStatus<'_> {
         self.program(client)
-            .map_or_else(Lifecycle::default, Program::lifecycle)
+            .map_or_else(ProgramStatus::default, Program::lifecycle)
     }
 
     pub(crate) fn failure(&self, client: usize) -> Option<Message> {
         self.program(client)?.failure()
     }
 
-    pub(crate) fn inspect(&self, client: usize) -> Option<Inspection<'_>> {
+    pub(crate) fn inspect_java(&self, client: usize) -> Option<Inspection<'_>> {
         self.program(client)?.inspect()
     }
 

@@ -27,7 +27,7 @@ use crate::simulator::script::expression::{Expr, Function, Texts, Value};
 use crate::simulator::script::identity::identifying_value;
 use crate::simulator::script::suffix::Suffix;
 use crate::simulator::script::{
-    Acked, Drained, Failure, Measures, Outcome, QueryKind, QueryResult, Question, Sent, Thrown,
+    Acked, Drained, Failure, Measures, QueryKind, QueryResult, Question, SendCompletion, Sent, Thrown,
 };
 
 /// Send ids by topic and value.
@@ -232,7 +232,7 @@ impl Recorder {
         let at = self.since_begin(now);
         let sent = &mut self.edit().sends[id];
         sent.threw = threw;
-        sent.outcome = Some(Outcome { at, result });
+        sent.outcome = Some(SendCompletion { at, result });
         self.tally.completed(&self.measures.sends[id]);
     }
 

@@ -17,7 +17,7 @@ use crate::simulator::experiment::{
 use crate::simulator::script::expression::Value;
 use crate::simulator::script::program::Program;
 use crate::simulator::script::{ClientKind, Topic};
-use crate::simulator::script::{Field, Names};
+use crate::simulator::script::{ClusterField, Names};
 
 fn experiment(program: &str) -> Arc<Experiment> {
     let text = || Text { en: String::new(), zh: String::new() };
@@ -388,7 +388,7 @@ fn wait_until_queries_the_cluster_until_its_condition_holds() {
 
     let (call, _) = take_admin_call(&mut out);
     programs.reply(Instant(1_108 * MS), 2, call, &led_by(1, &[2, 1]), &mut out);
-    assert_eq!(programs.measures().kept["x"][3], (Field::Isr, Value::List(vec![1, 2])));
+    assert_eq!(programs.measures().kept["x"][3], (ClusterField::Isr, Value::List(vec![1, 2])));
     assert!(programs.ended());
 }
 
@@ -429,7 +429,11 @@ fn logs_reads_each_replica_and_tolerates_an_unavailable_one() {
     let kept = &programs.measures().kept["x"];
     assert_eq!(
         kept[..3],
-        [(Field::LogStart, list([3, -1])), (Field::LogEnd, list([5, -1])), (Field::HighWatermark, list([4, -1])),]
+        [
+            (ClusterField::LogStart, list([3, -1])),
+            (ClusterField::LogEnd, list([5, -1])),
+            (ClusterField::HighWatermark, list([4, -1])),
+        ]
     );
 }
 

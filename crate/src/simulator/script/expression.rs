@@ -13,7 +13,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use super::question::{Field, Question};
+use super::question::{ClusterField, Question};
 
 mod evaluate;
 mod function;
@@ -66,9 +66,9 @@ pub enum Expr {
     Answers(String, AnswerField),
     Counter(String),
     /// A field of the result that a program has stored under this name.
-    Kept(String, Field),
+    Kept(String, ClusterField),
     /// A field of the latest result of a query that `wait until` repeats.
-    Asked(Question, Field),
+    Asked(Question, ClusterField),
     /// The number of rows in a table.
     Rows(String),
     /// Whether a client's n-th send, from 0, has reached this state, as in `acked(Producer, 3)`.

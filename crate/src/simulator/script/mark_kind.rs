@@ -5,9 +5,8 @@ macro_rules! mark_kinds {
     ($($(#[$doc:meta])* $variant:ident = $name:literal,)*) => {
         #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
         #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-        #[serde(rename_all = "kebab-case")]
         pub enum MarkKind {
-            $($(#[$doc])* $variant,)*
+            $($(#[$doc])* #[serde(rename = $name)] $variant,)*
         }
 
         impl MarkKind {
@@ -43,15 +42,15 @@ mark_kinds! {
     ProducerIdAssigned = "producer-id-assigned",
     Truncated = "truncated",
     /// The process is paused, or stops responding before it is killed.
-    Dying = "dying",
+    Unresponsive = "dying",
     Killed = "killed",
     Started = "started",
-    Continued = "continued",
+    Resumed = "continued",
     ShuttingDown = "shutting-down",
     PowerCut = "power-cut",
     DiskLost = "disk-lost",
     LinkCut = "link-cut",
-    LinkMended = "link-mended",
+    LinkHealed = "link-mended",
     LogDirFailed = "log-dir-failed",
     Held = "held",
     CutBefore = "cut-before",

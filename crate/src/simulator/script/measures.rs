@@ -60,7 +60,7 @@ pub struct Sent {
     pub returned_at: Option<Duration>,
     /// Whether `send()` itself threw.
     pub threw: bool,
-    pub outcome: Option<Outcome>,
+    pub outcome: Option<SendCompletion>,
 }
 
 impl Sent {
@@ -105,7 +105,7 @@ impl Sent {
 
 /// The result of a send, and when it completed.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Outcome {
+pub struct SendCompletion {
     pub at: Duration,
     pub result: Result<Acked, Thrown>,
 }

@@ -12,8 +12,8 @@ pub(crate) mod syntax;
 
 pub use self::declarations::{Client, ClientKind, Party, Topic};
 pub use self::mark_kind::MarkKind;
-pub use self::measures::{Acked, Drained, Failure, Measures, Outcome, Sent, Thrown};
+pub use self::measures::{Acked, Drained, Failure, Measures, SendCompletion, Sent, Thrown};
 pub use self::names::Names;
-pub use self::question::{Field, QueryKind, QueryResult, Question};
+pub use self::question::{ClusterField, QueryKind, QueryResult, Question};
 
 mod mark_kind;

@@ -53,8 +53,8 @@ impl QueryKind {
     }
 
     /// The name, identifier and type of each field of this result.
-    pub fn fields(self) -> impl Iterator<Item = (&'static str, Field, Type)> {
-        let all = Field::ALL.iter().chain(STORED_FIELDS);
+    pub fn fields(self) -> impl Iterator<Item = (&'static str, ClusterField, Type)> {
+        let all = ClusterField::ALL.iter().chain(STORED_FIELDS);
         all.filter(move |(_, _, asks, _)| *asks == self)
             .map(|(name, field, _, kind)| (*name, *field, *kind))
     }
@@ -71,7 +71,7 @@ pub struct Question {
 
 /// A field of a query's result.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Field {
+pub enum ClusterField {
     Leader,
     LeaderEpoch,
     Replicas,
@@ -113,9 +113,9 @@ pub enum Field {
     DeliveryCounts,
 }
 
-impl Field {
+impl ClusterField {
     pub(crate) fn name(self) -> &'static str {
-        Field::ALL
+        ClusterField::ALL
             .iter()
             .chain(STORED_FIELDS)
             .find(|(_, field, ..)| *field == self)
@@ -124,60 +124,60 @@ impl Field {
 
     /// The name, identifier, query and type of each field that `wait until` can call as a function.
     #[rustfmt::skip]
-    pub const ALL: [(&'static str, Field, QueryKind, Type); 17] = [
-        ("leader", Field::Leader, QueryKind::Describe, Type::Number),
-        ("leader_epoch", Field::LeaderEpoch, QueryKind::Describe, Type::Number),
-        ("replicas", Field::Replicas, QueryKind::Describe, Type::List),
-        ("isr", Field::Isr, QueryKind::Describe, Type::List),
-        ("elr", Field::Elr, QueryKind::Describe, Type::List),
-        ("last_known_elr", Field::LastKnownElr, QueryKind::Describe, Type::List),
-        ("earliest", Field::Earliest, QueryKind::Offsets, Type::Number),
-        ("latest", Field::Latest, QueryKind::Offsets, Type::Number),
-        ("log_start", Field::LogStart, QueryKind::Logs, Type::List),
-        ("log_end", Field::LogEnd, QueryKind::Logs, Type::List),
-        ("high_watermark", Field::HighWatermark, QueryKind::Logs, Type::List),
-        ("digest", Field::Digest, QueryKind::Logs, Type::List),
-        ("epochs", Field::Epochs, QueryKind::Logs, Type::Texts),
-        ("controller", Field::Controller, QueryKind::Quorum, Type::Number),
-        ("controller_epoch", Field::ControllerEpoch, QueryKind::Quorum, Type::Number),
-        ("voters", Field::Voters, QueryKind::Quorum, Type::List),
-        ("observers", Field::Observers, QueryKind::Quorum, Type::List),
+    pub const ALL: [(&'static str, ClusterField, QueryKind, Type); 17] = [
+        ("leader", ClusterField::Leader, QueryKind::Describe, Type::Number),
+        ("leader_epoch", ClusterField::LeaderEpoch, QueryKind::Describe, Type::Number),
+        ("replicas", ClusterField::Replicas, QueryKind::Describe, Type::List),
+        ("isr", ClusterField::Isr, QueryKind::Describe, Type::List),
+        ("elr", ClusterField::Elr, QueryKind::Describe, Type::List),
+        ("last_known_elr", ClusterField::LastKnownElr, QueryKind::Describe, Type::List),
+        ("earliest", ClusterField::Earliest, QueryKind::Offsets, Type::Number),
+        ("latest", ClusterField::Latest, QueryKind::Offsets, Type::Number),
+        ("log_start", ClusterField::LogStart, QueryKind::Logs, Type::List),
+        ("log_end", ClusterField::LogEnd, QueryKind::Logs, Type::List),
+        ("high_watermark", ClusterField::HighWatermark, QueryKind::Logs, Type::List),
+        ("digest", ClusterField::Digest, QueryKind::Logs, Type::List),
+        ("epochs", ClusterField::Epochs, QueryKind::Logs, Type::Texts),
+        ("controller", ClusterField::Controller, QueryKind::Quorum, Type::Number),
+        ("controller_epoch", ClusterField::ControllerEpoch, QueryKind::Quorum, Type::Number),
+        ("voters", ClusterField::Voters, QueryKind::Quorum, Type::List),
+        ("observers", ClusterField::Observers, QueryKind::Quorum, Type::List),
     ];
 }
 
-/// The fields that can be read only from a stored result, as in `g.state`. The fields of [`Field::ALL`] can also be
+/// The fields that can be read only from a stored result, as in `g.state`. The fields of [`ClusterField::ALL`] can also be
 /// called as functions in `wait until`, as in `leader(t-0)`.
-const STORED_FIELDS: &[(&str, Field, QueryKind, Type)] = &[
-    ("count", Field::Count, QueryKind::Records, Type::Number),
-    ("offsets", Field::Offsets, QueryKind::Records, Type::List),
-    ("partitions", Field::Partitions, QueryKind::Records, Type::List),
-    ("values", Field::Values, QueryKind::Records, Type::Texts),
-    ("delivery_counts", Field::DeliveryCounts, QueryKind::Records, Type::List),
-    ("state", Field::State, QueryKind::Group, Type::Text),
-    ("protocol", Field::Protocol, QueryKind::Group, Type::Text),
-    ("assignor", Field::Assignor, QueryKind::Group, Type::Text),
-    ("coordinator", Field::Coordinator, QueryKind::Group, Type::Number),
-    ("members", Field::Members, QueryKind::Group, Type::Texts),
-    ("assignment", Field::Assignment, QueryKind::Group, Type::Texts),
-    ("partition_counts", Field::PartitionCounts, QueryKind::Group, Type::List),
-    ("committed", Field::Committed, QueryKind::Group, Type::List),
-    ("lag", Field::Lag, QueryKind::Group, Type::List),
-    ("state", Field::State, QueryKind::Transaction, Type::Text),
-    ("coordinator", Field::Coordinator, QueryKind::Transaction, Type::Number),
-    ("producer_id", Field::ProducerId, QueryKind::Transaction, Type::Number),
-    ("producer_epoch", Field::ProducerEpoch, QueryKind::Transaction, Type::Number),
-    ("partitions", Field::Partitions, QueryKind::Transaction, Type::Texts),
-    ("states", Field::States, QueryKind::TransactionLog, Type::Texts),
-    ("count", Field::Count, QueryKind::Markers, Type::Number),
-    ("offsets", Field::Offsets, QueryKind::Markers, Type::List),
-    ("types", Field::Types, QueryKind::Markers, Type::Texts),
-    ("producer_epochs", Field::ProducerEpochs, QueryKind::Markers, Type::List),
-    ("last_stable_offset", Field::LastStableOffset, QueryKind::Markers, Type::Number),
-    ("high_watermark", Field::HighWatermark, QueryKind::Markers, Type::Number),
-    ("offset", Field::Offset, QueryKind::Position, Type::Number),
-    ("offsets", Field::Offsets, QueryKind::EndOffsets, Type::List),
-    ("generation", Field::Generation, QueryKind::GroupMetadata, Type::Number),
+const STORED_FIELDS: &[(&str, ClusterField, QueryKind, Type)] = &[
+    ("count", ClusterField::Count, QueryKind::Records, Type::Number),
+    ("offsets", ClusterField::Offsets, QueryKind::Records, Type::List),
+    ("partitions", ClusterField::Partitions, QueryKind::Records, Type::List),
+    ("values", ClusterField::Values, QueryKind::Records, Type::Texts),
+    ("delivery_counts", ClusterField::DeliveryCounts, QueryKind::Records, Type::List),
+    ("state", ClusterField::State, QueryKind::Group, Type::Text),
+    ("protocol", ClusterField::Protocol, QueryKind::Group, Type::Text),
+    ("assignor", ClusterField::Assignor, QueryKind::Group, Type::Text),
+    ("coordinator", ClusterField::Coordinator, QueryKind::Group, Type::Number),
+    ("members", ClusterField::Members, QueryKind::Group, Type::Texts),
+    ("assignment", ClusterField::Assignment, QueryKind::Group, Type::Texts),
+    ("partition_counts", ClusterField::PartitionCounts, QueryKind::Group, Type::List),
+    ("committed", ClusterField::Committed, QueryKind::Group, Type::List),
+    ("lag", ClusterField::Lag, QueryKind::Group, Type::List),
+    ("state", ClusterField::State, QueryKind::Transaction, Type::Text),
+    ("coordinator", ClusterField::Coordinator, QueryKind::Transaction, Type::Number),
+    ("producer_id", ClusterField::ProducerId, QueryKind::Transaction, Type::Number),
+    ("producer_epoch", ClusterField::ProducerEpoch, QueryKind::Transaction, Type::Number),
+    ("partitions", ClusterField::Partitions, QueryKind::Transaction, Type::Texts),
+    ("states", ClusterField::States, QueryKind::TransactionLog, Type::Texts),
+    ("count", ClusterField::Count, QueryKind::Markers, Type::Number),
+    ("offsets", ClusterField::Offsets, QueryKind::Markers, Type::List),
+    ("types", ClusterField::Types, QueryKind::Markers, Type::Texts),
+    ("producer_epochs", ClusterField::ProducerEpochs, QueryKind::Markers, Type::List),
+    ("last_stable_offset", ClusterField::LastStableOffset, QueryKind::Markers, Type::Number),
+    ("high_watermark", ClusterField::HighWatermark, QueryKind::Markers, Type::Number),
+    ("offset", ClusterField::Offset, QueryKind::Position, Type::Number),
+    ("offsets", ClusterField::Offsets, QueryKind::EndOffsets, Type::List),
+    ("generation", ClusterField::Generation, QueryKind::GroupMetadata, Type::Number),
 ];
 
 /// The result of a query.
-pub type QueryResult = Vec<(Field, Value)>;
+pub type QueryResult = Vec<(ClusterField, Value)>;

@@ -14,7 +14,7 @@ use super::fault::Fault;
 use super::link::{CONNECTING, Connection, End, conn_of, opposite, split};
 use super::process::{ProcessId, ProcessState, link_rng};
 use super::queue::Item;
-use super::trace::{Cause, LostIn, LostWhy};
+use super::trace::{Cause, FrameLossReason, LostIn};
 use super::world::{Change, Stepped, World};
 use crate::protocol::disk::{DiskError, Slice};
 use crate::protocol::node::{Address, CloseReason, ConnId, ConnectToken, EffectKind, Input, Instant, ListenerId, Note};
@@ -150,7 +150,7 @@ impl<M: Machine> World<M> {
             }
             // The file range could not be read. As after a failed sendfile, the connection is reset.
             Err(_) => {
-                let why = LostWhy::Closed(CloseReason::Reset);
+                let why = FrameLossReason::Closed(CloseReason::Reset);
                 self.abort_end(connection, side, why, cause);
                 let input = Box::new(Input::Closed { conn, why: CloseReason::Reset });
                 self.queue
@@ -163,10 +163,10 @@ impl<M: Machine> World<M> {
     pub(super) fn close(&mut self, process: ProcessId, conn: ConnId, cause: Cause) {
         let Some(end) = self.own_end(process, conn) else { return };
         end.open = false;
-        end.loss_reason = LostWhy::Closed(CloseReason::Finished);
+        end.loss_reason = FrameLossReason::Closed(CloseReason::Finished);
 
         let (connection, side) = split(conn);
-        self.discard_unread(connection, opposite(side), LostWhy::Closed(CloseReason::Finished), cause);
+        self.discard_unread(connection, opposite(side), FrameLossReason::Closed(CloseReason::Finished), cause);
 
         if let Some(tcp) = self.connections.get_mut(&connection) {
             tcp.pipes[side].write_fin(cause);
@@ -204,7 +204,15 @@ impl<M: Machine> World<M> {
     }
 
     /// Schedules the event that records a lost write.
-    pub(super) fn lose(&mut self, conn: ConnId, write: Cause, len: u64, place: LostIn, why: LostWhy, cause: Cause) {
+    pub(super) fn lose(
+        &mut self,
+        conn: ConnId,
+        write: Cause,
+        len: u64,
+        place: LostIn,
+        why: FrameLossReason,
+        cause: Cause,
+    ) {
         self.queue
             .push(self.now, Some(cause), Item::Lost { conn, write, len, place, why });
     }

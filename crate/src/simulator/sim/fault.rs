@@ -9,11 +9,11 @@
 //!
 //! `kill` leads from any state to `Down`. Faults on frames are in `frame_fault`, and those on links in `partition`.
 
-use super::frame_fault::{FrameAction, WriteId};
+use super::frame_fault::{FrameAction, FrameId};
 use super::machine::{DiskLoss, Machine};
 use super::process::{ProcessId, ProcessRun, ProcessState};
 use super::queue::{Item, QueuedCommand};
-use super::trace::{Cause, EventKind, LostWhy, Trace};
+use super::trace::{Cause, EventKind, FrameLossReason, Trace};
 use super::world::{Change, Stepped, World};
 use crate::protocol::node::{CallId, Command, Duration, EventId, Input};
 
@@ -32,7 +32,7 @@ pub enum Fault {
     /// SIGCONT. The process handles its pending inputs, and overdue timers fire.
     Resume(ProcessId),
     /// Applies `action` to one frame in flight. Has no effect if the frame has already arrived.
-    Frame { write: WriteId, action: FrameAction },
+    Frame { write: FrameId, action: FrameAction },
     /// SIGTERM: requests a controlled shutdown. A `Start` during the shutdown is deferred until the process exits.
     Shutdown(ProcessId),
     /// The host loses power. Its peers receive nothing, not even RST, until it restarts. Unflushed data is lost; see
@@ -188,7 +188,7 @@ impl<M: Machine> World<M> {
             if let Some(tcp) = self.connections.get_mut(&connection) {
                 tcp.ends[side].has_lost_power = powered_off;
             }
-            self.abort_end(connection, side, LostWhy::ReceiverDied, cause);
+            self.abort_end(connection, side, FrameLossReason::ReceiverDied, cause);
         }
     }
 

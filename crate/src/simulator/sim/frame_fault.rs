@@ -12,7 +12,7 @@ use super::Machine;
 use super::link::{ACCEPTING, CONNECTING, Write, conn_of, opposite};
 use super::process::ProcessId;
 use super::queue::Item;
-use super::trace::{Cause, EventKind, LostIn, LostWhy, Trace};
+use super::trace::{Cause, EventKind, FrameLossReason, LostIn, Trace};
 use super::world::{Stepped, World};
 use crate::protocol::node::{Duration, EventId, Instant};
 
@@ -49,17 +49,17 @@ impl FrameAction {
 /// Identifies a frame by the effect that wrote it. It uses the ordinal rather than the event id, so that it is valid on
 /// all branches that share the history up to that event.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, serde::Serialize, serde::Deserialize)]
-pub struct WriteId {
+pub struct FrameId {
     /// The ordinal of the event.
     pub ordinal: u64,
     /// The index of the effect within that event.
     pub effect: u32,
 }
 
-impl WriteId {
+impl FrameId {
     /// The id of a write, or `None` if the cause is not an effect of a node.
-    pub fn of(write: Cause) -> Option<WriteId> {
-        Some(WriteId { ordinal: write.event.ordinal, effect: write.effect? })
+    pub fn of(write: Cause) -> Option<FrameId> {
+        Some(FrameId { ordinal: write.event.ordinal, effect: write.effect? })
     }
 }
 
@@ -120,26 +120,26 @@ pub(super) const RESPONSE_CORRELATION_ID_AT: usize = 4;
 
 impl<M: Machine> World<M> {
     /// Whether the frame is still in transit, so that a fault can affect it.
-    pub fn is_in_flight(&self, write: WriteId) -> bool {
+    pub fn is_in_flight(&self, write: FrameId) -> bool {
         self.in_transit(write).is_some()
     }
 
-    pub(super) fn in_transit(&self, write: WriteId) -> Option<&Write> {
+    pub(super) fn in_transit(&self, write: FrameId) -> Option<&Write> {
         let pipes = self.connections.values().flat_map(|connection| &connection.pipes);
         pipes
             .flat_map(|pipe| pipe.in_transit())
-            .find(|candidate| WriteId::of(candidate.cause) == Some(write))
+            .find(|candidate| FrameId::of(candidate.cause) == Some(write))
     }
 
     /// Marks a frame in transit with the action to apply when it arrives.
-    pub(super) fn mark_frame_for_fault(&mut self, write: WriteId, action: FrameAction, by: EventId) {
+    pub(super) fn mark_frame_for_fault(&mut self, write: FrameId, action: FrameAction, by: EventId) {
         let pipes = self
             .connections
             .values_mut()
             .flat_map(|connection| &mut connection.pipes);
         let found = pipes
             .flat_map(|pipe| pipe.in_transit_mut())
-            .find(|candidate| WriteId::of(candidate.cause) == Some(write));
+            .find(|candidate| FrameId::of(candidate.cause) == Some(write));
         if let Some(found) = found {
             found.marked = Some((action, by));
         }
@@ -199,9 +199,9 @@ impl<M: Machine> World<M> {
         let Some(tcp) = self.connections.get_mut(&connection) else { return Arrival::Dropped(None) };
         let pipe = &mut tcp.pipes[side];
         let (by, why) = if let Some(cut) = pipe.cut.filter(|cut| cut.loses(&write)) {
-            (cut.by, LostWhy::Cut)
+            (cut.by, FrameLossReason::Cut)
         } else if let Some(by) = track_duplicate_response(&mut pipe.duplicate_responses, &write) {
-            (by, LostWhy::Swallowed)
+            (by, FrameLossReason::Swallowed)
         } else {
             return Arrival::Passed(write);
         };

@@ -10,9 +10,9 @@
 
 use super::ProcessId;
 use super::fault::Fault;
-use super::frame_fault::{FrameAction, WriteId};
+use super::frame_fault::{FrameAction, FrameId};
 use super::link::{CONNECTING, peer_of, split};
-use super::trace::{Cause, Event, EventKind, LostIn, LostWhy};
+use super::trace::{Cause, Event, EventKind, FrameLossReason, LostIn};
 use crate::basics::numbered;
 use crate::basics::ordered::BTreeMap;
 use crate::protocol::disk::Slice;
@@ -40,15 +40,15 @@ pub struct Frame {
     pub size: u64,
     /// When the receiver's kernel buffered it, if the process did not read it immediately.
     pub buffered: Option<(EventId, Instant)>,
-    pub outcome: Outcome,
+    pub outcome: FrameDelivery,
     pub header: Option<Header>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Outcome {
+pub enum FrameDelivery {
     Pending,
     Delivered { event: EventId, at: Instant },
-    Lost { event: EventId, at: Instant, place: LostIn, why: LostWhy },
+    Lost { event: EventId, at: Instant, place: LostIn, why: FrameLossReason },
 }
 
 /// The header fields of a Kafka frame.
@@ -58,7 +58,7 @@ pub struct Header {
     pub api_version: i16,
     pub correlation_id: i32,
     /// The write of the request, if this frame is a response.
-    pub answers: Option<Cause>,
+    pub request_write: Option<Cause>,
 }
 
 /// The lifecycle of one connection.
@@ -201,12 +201,13 @@ impl Frames {
     /// A frame that is pending or recent is *current*. It is kept along with the frames that it refers to, which are
     /// the original of a duplicate and the request of a response. The requests without a response are kept too.
     fn needed_frames(&self, first_recent: u64) -> Vec<bool> {
-        let is_current = |frame: &Frame| frame.outcome == Outcome::Pending || frame.write.event.ordinal >= first_recent;
+        let is_current =
+            |frame: &Frame| frame.outcome == FrameDelivery::Pending || frame.write.event.ordinal >= first_recent;
         let mut is_needed: Vec<bool> = self.frames.iter().map(is_current).collect();
 
         let mut referred_numbers: Vec<usize> = self.open_requests.values().copied().collect();
         for frame in self.frames.iter().filter(|frame| is_current(frame)) {
-            let request = frame.header.and_then(|header| header.answers);
+            let request = frame.header.and_then(|header| header.request_write);
             for write in [frame.copy_of, request].into_iter().flatten() {
                 referred_numbers.extend(self.by_write.get(&write));
             }
@@ -259,7 +260,10 @@ impl Frames {
                 }
             }
             EventKind::Lost { write, place, why, .. } => {
-                self.record_loss(write, Outcome::Lost { event: event.id, at: event.at, place: *place, why: *why });
+                self.record_loss(
+                    write,
+                    FrameDelivery::Lost { event: event.id, at: event.at, place: *place, why: *why },
+                );
             }
             _ => {}
         }
@@ -270,7 +274,7 @@ impl Frames {
     }
 
     /// Records a lost frame. If it is lost before it reaches the point of duplication, its duplicate is lost too.
-    fn record_loss(&mut self, write: &Cause, lost: Outcome) {
+    fn record_loss(&mut self, write: &Cause, lost: FrameDelivery) {
         let Some(original) = self.by_write.get(write).copied() else { return };
         let copy = self.copies.get(&original).copied();
         for number in [Some(original), copy].into_iter().flatten() {
@@ -289,7 +293,7 @@ impl Frames {
             Input::Opened { conn, by, peer, .. } => self.record_open(event, process, *conn, by, peer),
             Input::Bytes { .. } => {
                 if let Some(frame) = event.cause.and_then(|write| self.frame_mut(&write)) {
-                    frame.outcome = Outcome::Delivered { event: event.id, at: event.at };
+                    frame.outcome = FrameDelivery::Delivered { event: event.id, at: event.at };
                 }
             }
             Input::Closed { conn, .. } => self.record_end(event, *conn),
@@ -344,20 +348,20 @@ impl Frames {
             sent_at: at,
             size: Slice::total_size(chunks),
             buffered: None,
-            outcome: Outcome::Pending,
+            outcome: FrameDelivery::Pending,
             header,
         });
     }
 
     /// Records a duplicate of a frame that is still in flight.
-    fn record_duplicate(&mut self, event: &Event, write: WriteId) {
+    fn record_duplicate(&mut self, event: &Event, write: FrameId) {
         let original = self
             .frames
             .iter()
-            .rposition(|frame| WriteId::of(frame.write) == Some(write));
+            .rposition(|frame| FrameId::of(frame.write) == Some(write));
         let Some(index) = original else { return };
         let frame = &self.frames[index];
-        if frame.outcome != Outcome::Pending {
+        if frame.outcome != FrameDelivery::Pending {
             return;
         }
 
@@ -392,7 +396,7 @@ impl Frames {
             self.open_requests.insert((requester, correlation_id), *copy);
         }
         let request = self.get(request_number)?;
-        Some(Header { answers: Some(request.write), ..request.header? })
+        Some(Header { request_write: Some(request.write), ..request.header? })
     }
 }
 
@@ -427,6 +431,6 @@ fn request_header(start: FrameStart) -> Option<Header> {
         api_key: i16::from_be_bytes([start[4], start[5]]),
         api_version: i16::from_be_bytes([start[6], start[7]]),
         correlation_id: i32::from_be_bytes([start[8], start[9], start[10], start[11]]),
-        answers: None,
+        request_write: None,
     })
 }

@@ -19,7 +19,7 @@ use bytes::Bytes;
 
 use super::ProcessId;
 use super::frame_fault::{Cut, DuplicateResponse, FrameAction, Hold};
-use super::trace::{Cause, LostWhy};
+use super::trace::{Cause, FrameLossReason};
 use crate::protocol::node::{Address, CloseReason, ConnId, ConnectToken, Duration, EventId, Instant, Rng};
 use crate::protocol::wire::ApiKey;
 
@@ -239,7 +239,7 @@ pub(super) struct End {
     /// Whether the process may use this end.
     pub open: bool,
     /// The loss reason for data that arrives after this end has closed.
-    pub loss_reason: LostWhy,
+    pub loss_reason: FrameLossReason,
     pub reads_paused: bool,
     /// Whether an [`super::queue::Item::Read`] is queued for this end.
     pub reading: bool,
@@ -255,7 +255,7 @@ impl End {
             process,
             run,
             open: false,
-            loss_reason: LostWhy::Closed(CloseReason::Finished),
+            loss_reason: FrameLossReason::Closed(CloseReason::Finished),
             reads_paused: false,
             reading: false,
             has_lost_power: false,

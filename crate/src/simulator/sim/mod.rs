@@ -51,7 +51,7 @@ pub(crate) use link::peer_of;
 pub use trace::{NoTrace, Trace};
 
 pub use self::fault::*;
-pub use self::frame_fault::{FrameAction, WriteId};
+pub use self::frame_fault::{FrameAction, FrameId};
 pub use self::frames::*;
 pub use self::hash::TraceHash;
 pub(crate) use self::invariants::Invariants;

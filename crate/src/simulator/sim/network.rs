@@ -20,7 +20,7 @@ use super::frame_fault::Arrival;
 use super::link::{ACCEPTING, CONNECTING, Connection, End, Write, conn_of, opposite, split};
 use super::process::{ProcessId, ProcessState, link_rng};
 use super::queue::Item;
-use super::trace::{Cause, EventKind, LostIn, LostWhy, Trace};
+use super::trace::{Cause, EventKind, FrameLossReason, LostIn, Trace};
 use super::world::{Stepped, World};
 use crate::protocol::node::{Address, CloseReason, ConnId, Input, ListenerId, OpenedBy};
 
@@ -279,7 +279,8 @@ impl<M: Machine> World<M> {
         // The write is a FIN, which closes the receiving end. That end's own unsent writes are lost. If a fault has cut
         // the connection, the FIN comes from the network, and the cut is the reason for such losses.
         let why = CloseReason::Finished;
-        let loss_reason = if tcp.pipes[side].cut.is_some() { LostWhy::Cut } else { LostWhy::Closed(why) };
+        let loss_reason =
+            if tcp.pipes[side].cut.is_some() { FrameLossReason::Cut } else { FrameLossReason::Closed(why) };
         end.open = false;
         end.loss_reason = loss_reason;
         self.discard_unsent(connection, opposite(side), loss_reason, write.cause);
@@ -308,7 +309,14 @@ impl<M: Machine> World<M> {
         let Some(tcp) = self.connections.get_mut(&connection) else { return };
         let pipe = mem::take(&mut tcp.pipes[opposite(side)]);
         for write in pipe.unread.iter().chain(pipe.in_transit()).filter(|write| !write.fin) {
-            self.lose(conn, write.cause, write.len(), LostIn::Flight, LostWhy::Closed(CloseReason::Reset), write.cause);
+            self.lose(
+                conn,
+                write.cause,
+                write.len(),
+                LostIn::Flight,
+                FrameLossReason::Closed(CloseReason::Reset),
+                write.cause,
+            );
         }
         for receiver in [CONNECTING, ACCEPTING] {
             self.queue
@@ -338,21 +346,21 @@ impl<M: Machine> World<M> {
 
         end.open = false;
         let why = CloseReason::Reset;
-        end.loss_reason = LostWhy::Closed(why);
+        end.loss_reason = FrameLossReason::Closed(why);
         let process = end.process;
         let input = Input::Closed { conn: conn_of(connection, side), why };
         let stepped = self.feed(process, input, cause, Vec::new(), trace);
 
         let reset_cause = Cause::from(stepped.event);
-        self.discard_unsent(connection, side, LostWhy::Closed(why), reset_cause);
-        self.discard_unread(connection, opposite(side), LostWhy::Closed(why), reset_cause);
+        self.discard_unsent(connection, side, FrameLossReason::Closed(why), reset_cause);
+        self.discard_unread(connection, opposite(side), FrameLossReason::Closed(why), reset_cause);
         self.remove_if_finished(connection);
         Some(stepped)
     }
 
     /// Aborts the end `side` without a FIN. Its buffers are discarded, and its peer receives RST unless the host lost
     /// power.
-    pub(super) fn abort_end(&mut self, connection: u64, side: usize, why: LostWhy, cause: Cause) {
+    pub(super) fn abort_end(&mut self, connection: u64, side: usize, why: FrameLossReason, cause: Cause) {
         let Some(tcp) = self.connections.get_mut(&connection) else { return };
         tcp.ends[side].open = false;
         tcp.ends[side].loss_reason = why;
@@ -361,7 +369,7 @@ impl<M: Machine> World<M> {
         let peer_needs_reset = tcp.ends[opposite(side)].open || (side == ACCEPTING && !tcp.established);
         let is_silent = tcp.ends[side].has_lost_power;
         // `why` describes the data sent to this end. For the data that it was sending, the dead process is the sender.
-        let unsent_why = if why == LostWhy::ReceiverDied { LostWhy::SenderDied } else { why };
+        let unsent_why = if why == FrameLossReason::ReceiverDied { FrameLossReason::SenderDied } else { why };
         self.discard_unsent(connection, side, unsent_why, cause);
         self.discard_unread(connection, opposite(side), why, cause);
 
@@ -378,7 +386,7 @@ impl<M: Machine> World<M> {
     }
 
     /// Discards the writes of `side` that have not been transmitted.
-    fn discard_unsent(&mut self, connection: u64, side: usize, why: LostWhy, cause: Cause) {
+    fn discard_unsent(&mut self, connection: u64, side: usize, why: FrameLossReason, cause: Cause) {
         let Some(tcp) = self.connections.get_mut(&connection) else { return };
         let pipe = &mut tcp.pipes[side];
         let unsent = [mem::take(&mut pipe.unsent), mem::take(&mut pipe.waiting)]
@@ -400,13 +408,13 @@ impl<M: Machine> World<M> {
         }
         for write in lost.into_iter().filter(|write| !write.fin) {
             let conn = conn_of(connection, opposite(side));
-            self.lose(conn, write.cause, write.len(), LostIn::SendBuffer, LostWhy::SenderDied, cause);
+            self.lose(conn, write.cause, write.len(), LostIn::SendBuffer, FrameLossReason::SenderDied, cause);
         }
         self.remove_if_finished(connection);
     }
 
     /// Discards the writes of `side` that are unread in the receiver's kernel.
-    pub(super) fn discard_unread(&mut self, connection: u64, side: usize, why: LostWhy, cause: Cause) {
+    pub(super) fn discard_unread(&mut self, connection: u64, side: usize, why: FrameLossReason, cause: Cause) {
         let Some(tcp) = self.connections.get_mut(&connection) else { return };
         let pipe = &mut tcp.pipes[side];
         let lost = Vec::from(mem::take(&mut pipe.unread));

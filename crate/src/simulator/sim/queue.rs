@@ -3,7 +3,7 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use super::trace::{Cause, LostIn, LostWhy};
+use super::trace::{Cause, FrameLossReason, LostIn};
 use super::{Fault, ProcessId};
 use crate::protocol::node::{CallId, Command, ConnId, EventId, Input, Instant, SliceToken};
 
@@ -89,7 +89,7 @@ pub(super) enum Item {
         write: Cause,
         len: u64,
         place: LostIn,
-        why: LostWhy,
+        why: FrameLossReason,
     },
     /// A fault is injected.
     Fault {

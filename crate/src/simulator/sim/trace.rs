@@ -50,7 +50,7 @@ pub enum EventKind {
         write: Cause,
         len: u64,
         place: LostIn,
-        why: LostWhy,
+        why: FrameLossReason,
     },
     /// A timer set with [`super::World::wake`] fired.
     Woke { token: u64 },
@@ -72,7 +72,7 @@ pub enum LostIn {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
-pub enum LostWhy {
+pub enum FrameLossReason {
     SenderDied,
     ReceiverDied,
     /// The receiving end had closed the connection, or the connection had been reset.

@@ -7,7 +7,7 @@
 
 use super::Machine;
 use super::fault::Fault;
-use super::frame_fault::{FrameAction, REQUEST_CORRELATION_ID_AT, RESPONSE_CORRELATION_ID_AT, WriteId, int_at};
+use super::frame_fault::{FrameAction, FrameId, REQUEST_CORRELATION_ID_AT, RESPONSE_CORRELATION_ID_AT, int_at};
 use super::link::ACCEPTING;
 use super::process::ProcessId;
 use super::queue::Item;
@@ -42,7 +42,7 @@ struct TrapState {
     /// The number of matching frames since the trap was armed.
     matching_frames: u64,
     /// The frame that has triggered the trap.
-    triggered_by: Option<WriteId>,
+    triggered_by: Option<FrameId>,
 }
 
 impl TrapState {
@@ -67,7 +67,7 @@ impl TrapState {
             return None;
         }
 
-        let write_id = WriteId::of(write)?;
+        let write_id = FrameId::of(write)?;
         self.triggered_by = Some(write_id);
         Some(Fault::Frame { write: write_id, action: self.trap.action })
     }
@@ -152,7 +152,7 @@ impl<M: Machine> World<M> {
     }
 
     /// The index of the trap that this frame triggered.
-    pub fn trap_of(&self, write: WriteId) -> Option<usize> {
+    pub fn trap_of(&self, write: FrameId) -> Option<usize> {
         self.traps
             .set
             .iter()

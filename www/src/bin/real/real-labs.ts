@@ -55,7 +55,7 @@ export class RealLabs<L extends Lab> implements Host<L>, RunOwner {
   /** Returns the lab if it can run for real. Otherwise it frees the lab's session, and throws the reason. */
   #accept(opened: Opened): Opened {
     const { session } = opened.kind === "shown" ? opened.run : opened;
-    const obstacle = session.realObstacle();
+    const obstacle = session.whyNotNative();
     if (obstacle) {
       session.free();
       throw this.refusal((_, language) => obstacle[language]);

@@ -1,13 +1,13 @@
 // The second rank of closing sentences: why something that the reader expected did not happen.
 
-import type { ClientView, NodeView, Status } from "../../engine/index.js";
+import type { ClientView, NodeView, ProcessStatus } from "../../engine/index.js";
 import { captionMessages } from "../../messages/captions.js";
 import { isConsumer, readSentence, receivedBy, topicOf } from "./effects.js";
 import type { Account, Sentence } from "./facts.js";
 
 /** A consumer gets this exception when its program asks it to stop, which is no failure. */
 const WAKEUP = "WakeupException";
-const UP: Status[] = ["running", "starting", "paused"];
+const UP: ProcessStatus[] = ["running", "starting", "paused"];
 
 /** The sends that have failed, and the first write that a broker has rejected. */
 export function failedSends(account: Account): Sentence[] {

@@ -1,7 +1,7 @@
 // The closing sentences of a playground: what has come of the reader's last action. The time since that action is a
 // "stretch". The sentences depend only on the journal and the position, so a rewind, a reload and a link give the same.
 
-import type { JournalEntry, Scene, Session, UserAction } from "../../engine/index.js";
+import type { ActionView, Scene, Session, UserAction } from "../../engine/index.js";
 import { belongsTo, isConsoleTool, withToolLabels } from "../../messages/client-labels.js";
 import type { Language } from "../../messages/language.js";
 import type { LiveRun } from "../live-run.js";
@@ -22,7 +22,7 @@ interface Stretch {
 }
 
 /** Whether an action only ends what an earlier one has begun, whose results must still be told. */
-function continuesEarlier({ action }: JournalEntry, previous: UserAction | undefined): boolean {
+function continuesEarlier({ action }: ActionView, previous: UserAction | undefined): boolean {
   if (action.kind === "node") return ["start", "resume", "reconnect"].includes(action.command);
   if (action.kind !== "client") return action.kind === "signal";
 

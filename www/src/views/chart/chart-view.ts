@@ -3,16 +3,16 @@
 import { css, html, nothing, type TemplateResult } from "lit";
 
 import { valueText } from "../../basics/format.js";
-import type { LessonInfo, Reading, Scene } from "../../engine/index.js";
+import type { LessonInfo, CounterView, Scene } from "../../engine/index.js";
 import { clusterMessages } from "../../messages/cluster.js";
 import type { Language } from "../../messages/language.js";
 import { repeatedText } from "./repeated-text.js";
 
-const amount = ({ value }: Reading): number => (typeof value === "number" ? Math.max(0, value) : 0);
+const amount = ({ value }: CounterView): number => (typeof value === "number" ? Math.max(0, value) : 0);
 
 export function chartView(scene: Scene, { details }: LessonInfo, language: Language): TemplateResult {
   const { bars } = scene;
-  const row = (bar: Reading): TemplateResult => {
+  const row = (bar: CounterView): TemplateResult => {
     const scaleMax = Math.max(1, ...bars.filter(({ unit }) => unit === bar.unit).map(amount));
     return html`<dt>${bar.label[language]}</dt>
       <dd>

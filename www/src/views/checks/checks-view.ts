@@ -11,7 +11,7 @@ import type { TextFile } from "../../chapter/listing-files.js";
 import { customElement } from "../../dom/custom-element.js";
 import { shared } from "../../dom/theme.js";
 import { loadEngine } from "../../engine/index.js";
-import type { Checks, LessonInfo, Session, Violation, ViolationEvent } from "../../engine/index.js";
+import type { Checks, LessonInfo, Session, ViolationView, ViolationKind } from "../../engine/index.js";
 import { loadChunk } from "../../engine/load.js";
 import { checksMessages } from "../../messages/checks.js";
 import { clientLabels, fixSpacing } from "../../messages/client-labels.js";
@@ -145,12 +145,12 @@ export class StepChecks extends LitElement {
       </ul>`;
   }
 
-  #violation(violation: Violation): TemplateResult {
+  #violation(violation: ViolationView): TemplateResult {
     const text = checksMessages[this.language];
     return html`<button class="link" @click=${() => command(this, { do: "seek-event", event: violation.event })}>
         ${seconds(violation.us)}
       </button>
-      ${textOf<ViolationEvent, Violation>(text.violation, violation.what, violation)}`;
+      ${textOf<ViolationKind, ViolationView>(text.violation, violation.what, violation)}`;
   }
 
   /** Loads and draws the instructions for repeating this run on the reader's own machine. */

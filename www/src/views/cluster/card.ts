@@ -5,7 +5,7 @@ import { html, nothing, type TemplateResult } from "lit";
 
 import { icon } from "../../dom/icons.js";
 import { shortNamesIn } from "../../dom/short-name.js";
-import type { PartitionView, Scene, Status, Target } from "../../engine/index.js";
+import type { PartitionView, Scene, ProcessStatus, Target } from "../../engine/index.js";
 import { fixSpacing, labelWithName } from "../../messages/client-labels.js";
 import { PUNCTUATION } from "../../messages/language.js";
 import { command, opens } from "../commands.js";
@@ -31,7 +31,7 @@ export function pill(label: string, tone: Tone, hint?: string): TemplateResult {
 export const hasLeader = ({ leader }: PartitionView, { nodes }: Scene): boolean =>
   nodes.some(({ id, status }) => id === leader && troubleOf(status) !== "down");
 
-export function statusPill(status: Status, { text }: Picture): TemplateResult | typeof nothing {
+export function statusPill(status: ProcessStatus, { text }: Picture): TemplateResult | typeof nothing {
   const trouble = troubleOf(status);
   return trouble ? pill(text.status[status], trouble === "down" ? "bad" : "warn") : nothing;
 }

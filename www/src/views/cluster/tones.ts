@@ -1,6 +1,6 @@
 // The colours (tones) of nodes, replicas and consumers. A caption writes their names in the same colours.
 
-import type { ClientView, NodeView, PartitionView, Scene, Status } from "../../engine/index.js";
+import type { ClientView, NodeView, PartitionView, Scene, ProcessStatus } from "../../engine/index.js";
 
 export type Tone = "plain" | "accent" | "good" | "warn" | "bad" | "violet";
 
@@ -17,7 +17,7 @@ export function memberTone(member: ClientView, { clients }: Scene): Tone {
 }
 
 /** The class of a card whose process does not run normally. */
-export function troubleOf(status: Status): "down" | "stalled" | "" {
+export function troubleOf(status: ProcessStatus): "down" | "stalled" | "" {
   if (status === "paused" || status === "starting") return "stalled";
   return status === "running" || status === "idle" || status === "closed" ? "" : "down";
 }

@@ -10,7 +10,7 @@ import { sum } from "../../basics/sum.js";
 import { customElement } from "../../dom/custom-element.js";
 import { shortName } from "../../dom/short-name.js";
 import { shared } from "../../dom/theme.js";
-import type { Flow, FlowClients, FlowLink, FlowTopic } from "../../engine/index.js";
+import type { Flow, FlowClientSet, FlowEdge, FlowTopic } from "../../engine/index.js";
 import { applicationMessages } from "../../messages/application.js";
 import { clusterMessages } from "../../messages/cluster.js";
 import type { Language } from "../../messages/language.js";
@@ -23,7 +23,7 @@ import { columnsOf, isSameNode, type NodeId } from "./graph.js";
 /** How many characters a shortened name keeps of its end: enough for `-repartition` or `-retry-1000`. */
 const NAME_END_CHARACTERS = 12;
 /** A group in any other state is rebalancing. A node that is not a group has no state. */
-const SETTLED_STATES: FlowClients["state"][] = [undefined, "Stable", "Empty", "Dead"];
+const SETTLED_STATES: FlowClientSet["state"][] = [undefined, "Stable", "Empty", "Dead"];
 
 interface NodeContent {
   /** Short phrases below the node's name, such as its number of records. */
@@ -49,7 +49,7 @@ export class StepFlow extends LitElement {
     const { columns } = applicationMessages[this.language].flow;
     const { producers, topics, consumers } = columnsOf(this.flow);
 
-    const clients = (column: FlowClients[]): unknown =>
+    const clients = (column: FlowClientSet[]): unknown =>
       repeat(
         column,
         ({ kind, name }) => `${kind} ${name}`,
@@ -82,9 +82,9 @@ export class StepFlow extends LitElement {
    * Draws the links between a column of clients and the topics. A column's nodes share its height equally, so a node's
    * middle follows from its index. Coordinates are fractions from 0 to 1, and the SVG is stretched to fit.
    */
-  #links(clients: FlowClients[], topics: FlowTopic[]): TemplateResult {
+  #links(clients: FlowClientSet[], topics: FlowTopic[]): TemplateResult {
     const { pointed } = this;
-    const link = (node: FlowClients, index: number, { topic, records, rate }: FlowLink): unknown => {
+    const link = (node: FlowClientSet, index: number, { topic, records, rate }: FlowEdge): unknown => {
       const row = topics.findIndex(({ name }) => name === topic);
       if (row < 0) return nothing;
 
@@ -119,7 +119,7 @@ export class StepFlow extends LitElement {
     return this.#node({ kind: "topic", name }, { facts, pills, details: [text.partitions(partitions)] });
   }
 
-  #clients(node: FlowClients): TemplateResult {
+  #clients(node: FlowClientSet): TemplateResult {
     const text = applicationMessages[this.language].flow;
     const cluster = clusterMessages[this.language];
     const { kind, active, state, error, links } = node;
@@ -146,7 +146,7 @@ export class StepFlow extends LitElement {
     return this.#node(node, { facts, pills, details: byTopic, lag: this.#lag(node, records) });
   }
 
-  #lag({ kind, links }: FlowClients, records: number): unknown {
+  #lag({ kind, links }: FlowClientSet, records: number): unknown {
     const cluster = clusterMessages[this.language];
     const lags = links.flatMap(({ lag }) => lag ?? []);
     const total = sum(lags);

@@ -2,7 +2,7 @@
 // Every link joins a topic to a client, so the columns are fixed and need no layout library.
 
 import { sum } from "../../basics/sum.js";
-import type { Flow, FlowClients, FlowKind, FlowTopic, Scope } from "../../engine/index.js";
+import type { Flow, FlowClientSet, FlowKind, FlowTopic, Scope } from "../../engine/index.js";
 
 export interface NodeId {
   kind: FlowKind | "topic";
@@ -10,9 +10,9 @@ export interface NodeId {
 }
 
 export interface Columns {
-  producers: FlowClients[];
+  producers: FlowClientSet[];
   topics: FlowTopic[];
-  consumers: FlowClients[];
+  consumers: FlowClientSet[];
 }
 
 export const isSameNode = (a: NodeId, b: NodeId | undefined): boolean => a.kind === b?.kind && a.name === b.name;
@@ -31,7 +31,7 @@ export function columnsOf(flow: Flow): Columns {
   const topics = flow.topics.toSorted((a, b) => rank(a) - rank(b));
 
   const rows = new Map(topics.map(({ name }, row) => [name, row]));
-  const meanRow = ({ links }: FlowClients): number => {
+  const meanRow = ({ links }: FlowClientSet): number => {
     const linkedRows = links.flatMap(({ topic }) => rows.get(topic) ?? []);
     return linkedRows.length > 0 ? sum(linkedRows) / linkedRows.length : topics.length;
   };

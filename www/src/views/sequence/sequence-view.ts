@@ -389,7 +389,7 @@ export class StepSequence extends LitElement {
   /** Draws a column's line, with the outages that have begun on it. */
   #lane({ x, lanes }: Column, layout: Layout): SVGTemplateResult {
     const outages = this.timeline.outages.filter(
-      ({ lane, dyingUs }) => lanes.includes(lane) && dyingUs <= this.position.us,
+      ({ lane, unresponsiveUs }) => lanes.includes(lane) && unresponsiveUs <= this.position.us,
     );
     return svg`<line class="lane" x1=${x} x2=${x} y2=${layout.nowY} />
       <line class="lane future" x1=${x} x2=${x} y1=${layout.nowY} y2=${this.#contentHeight} />

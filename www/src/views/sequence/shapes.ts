@@ -68,8 +68,8 @@ export function outageShape(outage: TimelineInfo["outages"][number], x: number, 
     return (onLane ?? points.find((point) => point.us >= us))?.y ?? nowY;
   };
 
-  const paused = yAt(outage.dyingUs);
-  const down = yAt(outage.deadUs);
+  const paused = yAt(outage.unresponsiveUs);
+  const down = yAt(outage.downUs);
   const starting = yAt(outage.startUs);
   const up = yAt(outage.servingUs);
   return svg`<line class="erased" x1=${x} x2=${x} y1=${paused} y2=${up} />

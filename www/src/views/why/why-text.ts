@@ -1,7 +1,7 @@
 // The texts for why-chain.ts: the sentence that names the cause of a record's state, and a clause for each step (link)
 // in the chain of events.
 
-import type { LinkEvent, TimelineInfo, WhyCause, WhyStep } from "../../engine/index.js";
+import type { CausalEvent, TimelineInfo, WhyCause, WhyStep } from "../../engine/index.js";
 import { clientLabels, fixSpacing } from "../../messages/client-labels.js";
 import { faultMessages } from "../../messages/faults.js";
 import type { Language } from "../../messages/language.js";
@@ -42,7 +42,7 @@ function clauseOf(step: WhyStep, { timeline, label, language }: Context): string
   // Some clauses are worded differently for a real client.
   const text = whyMessages[language];
   const clauses = timeline.lanes[lane]?.real ? { ...text.link, ...text.realLink } : text.link;
-  return fixSpacing(textOf<LinkEvent, Link>(clauses, what, link));
+  return fixSpacing(textOf<CausalEvent, Link>(clauses, what, link));
 }
 
 const escapeMarkup = (text: string): string => text.replace(/[\\*`]/g, "\\$&");

@@ -13,7 +13,7 @@ pub struct KnownKey {
     pub name: &'static str,
     pub default: Option<String>,
     /// False if Kafka's client uses the key but this client only validates it.
-    pub acts: bool,
+    pub has_effect: bool,
 }
 
 /// Reads the `given` properties one key at a time. Reading a key also adds it to `known`, so the code that reads a
@@ -39,7 +39,7 @@ impl<'a> Reader<'a> {
 
     /// Records the key as known, and returns its value if it was given.
     fn take(&mut self, name: &'static str, default: Option<String>) -> Option<&'a str> {
-        self.known.push(KnownKey { name, default, acts: true });
+        self.known.push(KnownKey { name, default, has_effect: true });
         self.given.get(name).map(String::as_str)
     }
 
@@ -133,7 +133,7 @@ impl<'a> Reader<'a> {
         let mut given_without_effect = Vec::new();
         for key in without_effect.iter().copied().flatten() {
             self.known
-                .push(KnownKey { name: key.name, default: key.default.map(str::to_owned), acts: false });
+                .push(KnownKey { name: key.name, default: key.default.map(str::to_owned), has_effect: false });
             if let Some(value) = self.given.get(key.name) {
                 key.check.validate(key.name, value)?;
                 given_without_effect.push(key.name);

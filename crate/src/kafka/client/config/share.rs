@@ -81,9 +81,9 @@ impl ShareConsumerConfig {
         keys.retain(|key| !UNSUPPORTED.contains(&key.name));
         for key in &mut keys {
             if [ACKNOWLEDGEMENT_MODE, ACQUIRE_MODE].contains(&key.name) {
-                key.acts = true;
+                key.has_effect = true;
             } else if UNUSED.contains(&key.name) {
-                key.acts = false;
+                key.has_effect = false;
             }
         }
         keys

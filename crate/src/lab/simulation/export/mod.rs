@@ -31,7 +31,7 @@ use crate::simulator::experiment::{
     ClientCommand, Control, Expected, Experiment, Fact, FactKind, Focus, INTERNAL_TOPIC_KEYS, NodeCommand, Opening,
     Presentation, Source, Stream, Target, Text,
 };
-use crate::simulator::script::Field;
+use crate::simulator::script::ClusterField;
 use crate::simulator::script::expression::{Expr, Function, Ids};
 use crate::simulator::script::program::Program;
 use crate::simulator::script::{Client, ClientKind, Topic};
@@ -107,7 +107,7 @@ fn count_facts(experiment: &Experiment) -> Vec<Fact> {
     // A `handle` statement counts its records in the result named `handled`.
     let mut lines = experiment.programs.iter().flat_map(|program| &program.lines);
     if lines.any(|line| matches!(line.trim(), "handle" | "handle all")) {
-        let handled = Expr::Kept("handled".to_owned(), Field::Count);
+        let handled = Expr::Kept("handled".to_owned(), ClusterField::Count);
         facts.push(fact("processed", "records processed", "处理的消息数", handled));
     }
     facts

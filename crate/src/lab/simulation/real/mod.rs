@@ -55,7 +55,7 @@ impl ChangedFile {
 }
 
 /// Why the experiment's nodes cannot be native processes, or `None` if they can.
-pub(crate) fn real_obstacle(experiment: &Experiment) -> Option<Message> {
+pub(crate) fn why_not_native(experiment: &Experiment) -> Option<Message> {
     if let Some(left) = experiment.left_out.iter().find(|left| left.place == RunMode::Real) {
         let reason = Message::translated(left.reason.en.clone(), left.reason.zh.clone());
         return Some(message!("real-left-out", reason));

@@ -19,7 +19,7 @@ use crate::lab::gateway::AddressOptions;
 use crate::native::nodes::{ClientAccess, TemporaryDirectory, check_data_directory, topology};
 use crate::native::os::{Signal, StopSignals};
 use crate::native::{file_disk, logging, text};
-use crate::presentation::commands::topic_option::DEFAULT_REPLICAS;
+use crate::presentation::commands::topic_option::USE_DEFAULT_REPLICATION_FACTOR;
 use crate::protocol::disk::DiskError;
 use crate::protocol::node::NewTopic;
 
@@ -111,7 +111,7 @@ async fn start_and_run(arguments: Arguments) -> Result<(), Outcome> {
     set.extend(arguments.memory_limit.setting());
 
     for topic in &mut topics {
-        if topic.replication_factor == DEFAULT_REPLICAS {
+        if topic.replication_factor == USE_DEFAULT_REPLICATION_FACTOR {
             topic.replication_factor = i16::try_from(brokers).unwrap_or(REPLICAS).min(REPLICAS);
         }
     }

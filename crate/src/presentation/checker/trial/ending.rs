@@ -18,7 +18,7 @@ use crate::presentation::checker::requirements::{Unmet, first_unmet};
 use crate::presentation::history::state::groups;
 use crate::protocol::node::{Duration, GroupState, Instant};
 use crate::simulator::experiment::exercise::Requirement;
-use crate::simulator::runner::{Ending, Lifecycle};
+use crate::simulator::runner::{ProcessExit, ProgramStatus};
 use crate::simulator::sim::Replayable;
 
 /// The program is quiet once it has done nothing for this long.
@@ -56,9 +56,9 @@ impl Trial {
     fn stop_reason(&self) -> Option<Message> {
         let programs = self.lab.programs();
         let reason_of_instance = self.trace.owners().find_map(|owner| match programs.lifecycle(owner) {
-            Lifecycle { ending: Some(Ending::Stopped { why, at: None }), .. } => Some(why.clone()),
-            Lifecycle { ending: Some(Ending::Stopped { .. }), .. } => programs.failure(owner),
-            Lifecycle { busy_notice: Some(_), .. } => Some(message!("check-busy")),
+            ProgramStatus { ending: Some(ProcessExit::Stopped { why, at: None }), .. } => Some(why.clone()),
+            ProgramStatus { ending: Some(ProcessExit::Stopped { .. }), .. } => programs.failure(owner),
+            ProgramStatus { busy_notice: Some(_), .. } => Some(message!("check-busy")),
             _ => None,
         });
 

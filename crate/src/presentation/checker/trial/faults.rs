@@ -28,7 +28,7 @@ use crate::presentation::checker::step::{Step, StepKind};
 use crate::presentation::history::state::{groups, servers};
 use crate::protocol::node::{Duration, GroupState, Instant};
 use crate::protocol::wire::Uuid;
-use crate::simulator::experiment::exercise::{ExerciseFault, LONG_FAULT};
+use crate::simulator::experiment::exercise::{ExerciseFault, LONG_FAULT_DURATION};
 use crate::simulator::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
 use crate::simulator::sim::Replayable;
 
@@ -124,18 +124,18 @@ impl Trial {
     fn plan_hang(&mut self, at: Instant, point: &FaultPoint) {
         let name = self.name_of(point.owner).clone();
         let usual_time = self.lab.programs().processing_time(point.owner).unwrap_or_default();
-        // The crash comes after `LONG_FAULT`. The call either returns right before that, or would last well beyond it.
+        // The crash comes after `LONG_FAULT_DURATION`. The call either returns right before that, or would last well beyond it.
         let hanging_time = if point.is(Variation::HangThatReturns) {
-            Duration(LONG_FAULT.0 - RETURNS_BEFORE_CRASH.0)
+            Duration(LONG_FAULT_DURATION.0 - RETURNS_BEFORE_CRASH.0)
         } else {
-            LONG_FAULT + LONG_FAULT
+            LONG_FAULT_DURATION + LONG_FAULT_DURATION
         };
 
         let processing_time =
             |time: Duration| Control::ProcessingTime { client: name.clone(), ms: time.as_ms() as u32 };
         self.plan(at, processing_time(hanging_time));
         self.plan(Instant(point.at.0 + 1), processing_time(usual_time));
-        self.plan(point.at + LONG_FAULT, Control::Client { name, command: ClientCommand::Crash });
+        self.plan(point.at + LONG_FAULT_DURATION, Control::Client { name, command: ClientCommand::Crash });
     }
 
     /// Starts a further instance of the program under test.
@@ -242,7 +242,7 @@ impl Trial {
     /// Whether a process that got a shutdown signal has started again: it is running, and no longer has that signal.
     fn has_restarted_itself(&self, owner: usize) -> bool {
         let lifecycle = self.lab.programs().lifecycle(owner);
-        lifecycle.ending.is_none() && !lifecycle.is_interrupted
+        lifecycle.ending.is_none() && !lifecycle.is_shutting_down
     }
 
     fn plan_recovery(&mut self, recovery: Recovery, point: &FaultPoint) {
@@ -265,7 +265,7 @@ impl Trial {
 
     fn is_due(&self, recovery: Recovery, point: &FaultPoint) -> bool {
         let has_ended = self.lab.programs().lifecycle(point.owner).ending.is_some();
-        let is_fault_over = self.reached >= point.at + LONG_FAULT;
+        let is_fault_over = self.reached >= point.at + LONG_FAULT_DURATION;
         let is_stuck = || self.is_quiet() && self.unmet().is_some();
 
         match recovery {

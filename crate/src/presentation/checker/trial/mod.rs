@@ -28,11 +28,11 @@ use crate::basics::ordered::BTreeMap;
 use crate::java::Race;
 use crate::kafka::client::ConsumerState;
 use crate::lab::simulation::{Action, Lab};
-use crate::presentation::history::run::Intervention;
+use crate::presentation::history::run::ResolvedAction;
 use crate::protocol::node::{Duration, Instant};
 use crate::simulator::experiment::exercise::Exercise;
 use crate::simulator::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
-use crate::simulator::runner::Lifecycle;
+use crate::simulator::runner::ProgramStatus;
 use crate::simulator::sim::{Event, Fault, Replayable};
 
 /// The simulated time between two reviews.
@@ -97,12 +97,12 @@ struct PlannedBacklog {
 
 /// A control or a frame fault that was applied when `ordinal` events had happened.
 #[derive(Clone)]
-pub(super) struct AppliedIntervention {
+pub(super) struct AppliedAction {
     pub at: Instant,
     pub ordinal: u64,
     /// The hash of the events before it, which a replay must reproduce.
     pub trace_hash: u64,
-    pub intervention: Intervention,
+    pub intervention: ResolvedAction,
 }
 
 /// The moment right before a fault takes effect.
@@ -120,7 +120,7 @@ pub(super) struct Trial {
     /// The run's faults, in order.
     pub points: Vec<FaultPoint>,
     /// The interventions that have been made so far.
-    pub interventions: Vec<AppliedIntervention>,
+    pub interventions: Vec<AppliedAction>,
     /// The moment before the latest fault, at which the page opens a failed run.
     pub before_fault: Option<BeforeFault>,
     exercise: Arc<Exercise>,
@@ -203,7 +203,7 @@ impl Trial {
         expects_handle && !self.trace.owners().any(calls_handle)
     }
 
-    pub(crate) fn instances(&self) -> impl Iterator<Item = Lifecycle<'_>> {
+    pub(crate) fn instances(&self) -> impl Iterator<Item = ProgramStatus<'_>> {
         self.trace.owners().map(|owner| self.lab.programs().lifecycle(owner))
     }
 
@@ -341,7 +341,7 @@ impl Trial {
             self.trace.history.add(owner, None, incident);
         }
 
-        self.intervene(at, Intervention::Control(control.clone()), &Action::Control(control));
+        self.intervene(at, ResolvedAction::Control(control.clone()), &Action::Control(control));
     }
 
     /// The name of the program instance in whose history a control appears, and the incident that it appears as.
@@ -360,11 +360,11 @@ impl Trial {
     }
 
     /// Applies an action to the lab, and records it so that the run can be replayed.
-    fn intervene(&mut self, at: Instant, intervention: Intervention, action: &Action) {
+    fn intervene(&mut self, at: Instant, intervention: ResolvedAction, action: &Action) {
         let ordinal = self.lab.next_ordinal();
         let trace_hash = self.lab.world().trace_hash().value();
         self.interventions
-            .push(AppliedIntervention { at, ordinal, trace_hash, intervention });
+            .push(AppliedAction { at, ordinal, trace_hash, intervention });
 
         self.trace.active_at = self.trace.active_at.max(at);
         self.lab.act(at, action);
@@ -383,7 +383,7 @@ impl Trial {
     /// Starts to trace the instance of the program that the last control has added, if it has added one.
     fn follow_added_instance(&mut self) {
         if let Some(last) = self.interventions.last()
-            && let Intervention::Control(Control::AddInstance { name, .. }) = &last.intervention
+            && let ResolvedAction::Control(Control::AddInstance { name, .. }) = &last.intervention
             && let Some(owner) = self.client_named(name)
             && self.trace.owners().all(|known| known != owner)
         {
@@ -406,7 +406,7 @@ impl Trial {
             self.trace.active_at = self.trace.active_at.max(event.at + action.span());
             self.intervene(
                 event.at,
-                Intervention::FrameFault(write, action),
+                ResolvedAction::FrameFault(write, action),
                 &Action::Fault(Fault::Frame { write, action }),
             );
         }

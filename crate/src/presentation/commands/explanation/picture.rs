@@ -6,10 +6,10 @@ use unicode_width::UnicodeWidthStr;
 
 use crate::basics::message::Language;
 use crate::presentation::history::state::{GroupView, RowView};
-use crate::presentation::history::status::{RecordMark, Status};
+use crate::presentation::history::status::{ProcessStatus, RecordStatus};
 use crate::presentation::view::scene::shares::ShareView;
 use crate::presentation::view::scene::{
-    ClientView, Column, ListItem, NetworkFault, PartitionView, Reading, ReadingValue, RecordList, RecordView,
+    ClientView, Column, CounterView, ListItem, NetworkFault, PartitionView, ReadingValue, RecordList, RecordView,
     ReplicaView, Scene,
 };
 use crate::protocol::node::{RecordState, TopicPartition};
@@ -167,7 +167,7 @@ fn cell(replica: &ReplicaView, index: usize, column: &Column, cell_text: CellTex
 }
 
 fn record(view: &RecordView, cell_text: CellText) -> String {
-    if matches!(view.mark, Some(RecordMark::CommitMarker | RecordMark::AbortMarker | RecordMark::Compacted)) {
+    if matches!(view.mark, Some(RecordStatus::CommitMarker | RecordStatus::AbortMarker | RecordStatus::Compacted)) {
         return marked(String::new(), view.mark);
     }
 
@@ -182,7 +182,7 @@ fn record(view: &RecordView, cell_text: CellText) -> String {
 }
 
 /// The text followed by the mark's serialized name in brackets, such as `[compacted]`.
-fn marked(text: String, mark: Option<RecordMark>) -> String {
+fn marked(text: String, mark: Option<RecordStatus>) -> String {
     match mark.and_then(|mark| serde_json::to_value(mark).ok()) {
         Some(serde_json::Value::String(name)) => format!("{text}[{name}]"),
         _ => text,
@@ -223,7 +223,7 @@ fn client_state(view: &ClientView) -> String {
         parts.push(format!("restarts {}", view.restarts));
     }
     if let Some(line) = view.line
-        && view.status != Status::Closed
+        && view.status != ProcessStatus::Closed
     {
         parts.push(format!("line {}", line + 1));
     }
@@ -291,7 +291,7 @@ fn rows(rows: &[RowView]) -> String {
 }
 
 /// A counter or a bar as `label = value`, with `(!)` if it is alarming.
-fn reading(reading: &Reading, language: Language) -> String {
+fn reading(reading: &CounterView, language: Language) -> String {
     let value = match &reading.value {
         Some(ReadingValue::Number(number)) => format!("{number} {}", reading.unit).trim_end().to_string(),
         Some(ReadingValue::Text(text)) => match &reading.labeled {

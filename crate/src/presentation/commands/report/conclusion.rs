@@ -2,7 +2,7 @@
 //! A *counter* is a value that the lesson shows beside its views, such as the number of lost records.
 
 use crate::presentation::commands::explanation::Explanation;
-use crate::presentation::view::scene::{Reading, ReadingValue, SceneOptions};
+use crate::presentation::view::scene::{CounterView, ReadingValue, SceneOptions};
 use crate::simulator::experiment::Variant;
 use crate::simulator::script::Measures;
 
@@ -48,7 +48,7 @@ impl LessonConclusion {
     }
 }
 
-fn counter(Reading { label, value, .. }: &Reading) -> String {
+fn counter(CounterView { label, value, .. }: &CounterView) -> String {
     match value {
         Some(ReadingValue::Number(number)) => format!("{}: {number}", label.en),
         Some(ReadingValue::Text(text)) => format!("{}: {text}", label.en),

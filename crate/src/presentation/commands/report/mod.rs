@@ -73,7 +73,7 @@ pub(crate) struct RunResults<'a> {
 }
 
 /// The error, if the experiment does not support this run mode.
-pub(crate) fn unsupported(experiment: &Experiment, mode: RunMode, language: Language) -> Option<Output> {
+pub(crate) fn unsupported_mode_error(experiment: &Experiment, mode: RunMode, language: Language) -> Option<Output> {
     // `left_out` lists the unsupported run modes, each with its reason.
     let reason = language.of(&experiment.left_out.iter().find(|left| left.place == mode)?.reason);
     let error = message!("report-unsupported-mode", name = experiment.name, mode = mode.name(), reason);
@@ -81,7 +81,7 @@ pub(crate) fn unsupported(experiment: &Experiment, mode: RunMode, language: Lang
 }
 
 /// The cluster at t = 0, without a trace. `seed` replaces the experiment's own.
-pub(crate) fn warmed_up(experiment: &Experiment, seed: Option<u64>) -> Result<Lab, RunError> {
+pub(crate) fn warmed_up_lab(experiment: &Experiment, seed: Option<u64>) -> Result<Lab, RunError> {
     let mut lab = Lab::new(Arc::new(experiment.clone()), seed).map_err(RunError::Config)?;
     lab.warm_up(&mut NoTrace).map_err(RunError::WarmUp)?;
     Ok(lab)
@@ -89,11 +89,11 @@ pub(crate) fn warmed_up(experiment: &Experiment, seed: Option<u64>) -> Result<La
 
 /// Runs the variant in the simulator, with the same trace as in the page.
 pub(crate) fn simulate(variant: &Variant, options: &RunOptions) -> Output {
-    if let Some(error) = unsupported(&variant.experiment, RunMode::Run, options.language) {
+    if let Some(error) = unsupported_mode_error(&variant.experiment, RunMode::Run, options.language) {
         return error;
     }
 
-    let mut lab = match warmed_up(&variant.experiment, options.seed) {
+    let mut lab = match warmed_up_lab(&variant.experiment, options.seed) {
         Ok(lab) => lab,
         Err(error) => {
             let status = if matches!(error, RunError::Config(_)) { ExitStatus::Invalid } else { ExitStatus::Failed };

@@ -16,7 +16,7 @@ use super::partitions::is_user_topic;
 use super::{ClientHistory, History, kept_prefix};
 use crate::basics::ordered::BTreeMap;
 use crate::lab::simulation::Lab;
-use crate::presentation::history::event_log::Processing;
+use crate::presentation::history::event_log::ProcessedRecords;
 use crate::protocol::node::{ConsumerRecord, TopicPartition};
 use crate::simulator::runner::ProcessedRecord;
 
@@ -34,14 +34,14 @@ pub(super) type OffsetsByPartition = BTreeMap<TopicPartition, OffsetSet>;
 /// A client's records, across restarts.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ClientRecords {
-    pub received: Vec<Received>,
+    pub received: Vec<ReceivedRecord>,
     pub processed: Vec<Processed>,
     /// Records that are too old for `received`, and were not processed. The program has perhaps skipped them.
-    pub unprocessed: Vec<Received>,
+    pub unprocessed: Vec<ReceivedRecord>,
     /// The records that are only counted, by topic.
-    pub older: BTreeMap<String, OlderRecords>,
+    pub older_counts: BTreeMap<String, OlderRecordCounts>,
     /// The newest ranges of offsets that were deleted before the client had read them.
-    pub missed: Vec<Missed>,
+    pub missed: Vec<MissedRange>,
     /// A producer's sent records, or a consumer's received ones.
     pub meters: TopicMeters,
     /// How many of the received records an earlier poll of this client had returned too.
@@ -59,7 +59,7 @@ pub(crate) struct ClientRecords {
 }
 
 #[derive(Debug, Clone)]
-pub(crate) struct Missed {
+pub(crate) struct MissedRange {
     pub partition: TopicPartition,
     pub offsets: Range<i64>,
     /// The event in which the consumer's position moved past them.
@@ -68,7 +68,7 @@ pub(crate) struct Missed {
 
 /// Counts of the records that a summarized history no longer keeps one by one.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct OlderRecords {
+pub(crate) struct OlderRecordCounts {
     pub acknowledged: usize,
     /// The sends that failed or were abandoned.
     pub failed: usize,
@@ -80,7 +80,7 @@ pub(crate) struct OlderRecords {
 
 /// A record that a poll returned.
 #[derive(Debug, Clone)]
-pub(crate) struct Received {
+pub(crate) struct ReceivedRecord {
     pub partition: TopicPartition,
     pub offset: i64,
     pub leader_epoch: i32,
@@ -109,9 +109,9 @@ fn insert_offset(offsets: &mut OffsetsByPartition, record: &ProcessedRecord) -> 
         .insert(record.offset)
 }
 
-impl Received {
-    pub(crate) fn new(record: &ConsumerRecord) -> Received {
-        Received {
+impl ReceivedRecord {
+    pub(crate) fn new(record: &ConsumerRecord) -> ReceivedRecord {
+        ReceivedRecord {
             partition: record.partition.clone(),
             offset: record.offset,
             leader_epoch: record.leader_epoch,
@@ -141,7 +141,7 @@ impl ClientRecords {
             .insert(record.offset);
         self.received_again += usize::from(!is_new);
         self.received
-            .push(Received { is_repeated: !is_new, restarts, ..Received::new(record) });
+            .push(ReceivedRecord { is_repeated: !is_new, restarts, ..ReceivedRecord::new(record) });
     }
 
     /// Removes the records of the last poll that the program has not got, because a deserializer failed after the first
@@ -159,7 +159,7 @@ impl ClientRecords {
     }
 
     /// Remembers a range of missed offsets, and forgets the oldest range beyond [`MISSED_MAX`].
-    pub(super) fn add_missed(&mut self, missed: Missed) {
+    pub(super) fn add_missed(&mut self, missed: MissedRange) {
         self.missed.drain(..self.missed.len().saturating_sub(MISSED_MAX - 1));
         self.missed.push(missed);
     }
@@ -196,7 +196,7 @@ impl ClientRecords {
     fn count_older_processed(&mut self) {
         let older_count = self.processed.len().saturating_sub(RECENT_RECORDS);
         for Processed { record, is_repeated, .. } in self.processed.drain(..older_count) {
-            let older = self.older.entry(record.partition.topic).or_default();
+            let older = self.older_counts.entry(record.partition.topic).or_default();
             older.processed += 1;
             if is_repeated {
                 older.repeated += 1;
@@ -205,11 +205,14 @@ impl ClientRecords {
     }
 
     /// Replaces all but the newest received records with counts, and returns the records that it has removed.
-    fn take_older_received(&mut self) -> Vec<Received> {
+    fn take_older_received(&mut self) -> Vec<ReceivedRecord> {
         let older_count = self.received.len().saturating_sub(RECENT_RECORDS);
         let older: Vec<_> = self.received.drain(..older_count).collect();
         for record in &older {
-            self.older.entry(record.partition.topic.clone()).or_default().received += 1;
+            self.older_counts
+                .entry(record.partition.topic.clone())
+                .or_default()
+                .received += 1;
         }
         older
     }
@@ -217,7 +220,7 @@ impl ClientRecords {
 
 impl History {
     /// Whether a client or a member of its group has processed an offset.
-    pub(crate) fn is_processed(&self, client: usize, group: Option<&str>, record: &Received) -> bool {
+    pub(crate) fn is_processed(&self, client: usize, group: Option<&str>, record: &ReceivedRecord) -> bool {
         let has_record = |processed: &OffsetsByPartition| {
             processed
                 .get(&record.partition)
@@ -232,7 +235,7 @@ impl History {
     }
 
     /// Adds the records that a program has processed, and marks those that it or its group had processed before.
-    pub(super) fn add_processed(&mut self, processing: &Processing) {
+    pub(super) fn add_processed(&mut self, processing: &ProcessedRecords) {
         let Some(ClientHistory { records, .. }) = self.clients.get_mut(processing.client) else { return };
         let mut group_offsets = processing
             .group
@@ -267,7 +270,7 @@ impl History {
 
     /// Replaces each client's older received and processed records with counts.
     pub(super) fn summarize_clients(&mut self, lab: &Lab) {
-        for client in self.undeclared.values_mut() {
+        for client in self.undeclared_clients.values_mut() {
             client.records.take_older_received();
         }
 

@@ -8,7 +8,7 @@
 //! client's own state. A *send* is one record on its way to a log. A *summarized* history, which a long run has, keeps
 //! only its newest records one by one.
 
-use super::client_records::{ClientRecords, Missed};
+use super::client_records::{ClientRecords, MissedRange};
 use super::sends::{ProducerBatch, SendOptions};
 use super::{ClientRef, History, PartitionHistory, SendState, TrackedSend};
 use crate::basics::ordered::BTreeMap;
@@ -19,7 +19,7 @@ use crate::protocol::node::{
     TopicPartition, TransactionCommand,
 };
 use crate::protocol::wire::ErrorCode;
-use crate::simulator::sim::{Event, EventKind, WriteId};
+use crate::simulator::sim::{Event, EventKind, FrameId};
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ClientHistory {
@@ -72,7 +72,7 @@ pub(crate) fn acks(config: &BTreeMap<String, String>) -> &str {
 impl ClientHistory {
     /// Counts a send that a summarized history no longer keeps one by one.
     pub(super) fn add_older_send(&mut self, send: &TrackedSend) {
-        let older = self.records.older.entry(send.topic.clone()).or_default();
+        let older = self.records.older_counts.entry(send.topic.clone()).or_default();
         match send.state {
             SendState::Acknowledged => older.acknowledged += 1,
             _ => older.failed += 1,
@@ -85,7 +85,11 @@ impl ClientHistory {
 
     /// Adds `count` received records. Only the `newest` are kept, and the others are counted.
     pub(super) fn receive_newest(&mut self, topic: &str, count: usize, newest: &[ConsumerRecord]) {
-        self.records.older.entry(topic.to_owned()).or_default().received += count.saturating_sub(newest.len());
+        self.records
+            .older_counts
+            .entry(topic.to_owned())
+            .or_default()
+            .received += count.saturating_sub(newest.len());
         newest.iter().for_each(|record| self.receive(record));
     }
 
@@ -106,7 +110,7 @@ impl ClientHistory {
         let offsets = previous..log_start.min(offset);
         if !offsets.is_empty() {
             self.records
-                .add_missed(Missed { partition: partition.clone(), offsets, event });
+                .add_missed(MissedRange { partition: partition.clone(), offsets, event });
         }
     }
 }
@@ -150,7 +154,7 @@ impl History {
     /// Adds an event that the client with this index has handled.
     pub(super) fn client_event(&mut self, index: usize, event: &Event, event_log: &EventLog) {
         let ordinal = event.id.ordinal;
-        let is_after_warm_up = ordinal >= self.first_event;
+        let is_after_warm_up = ordinal >= self.warm_up_events;
         if let EventKind::Handled { input: Input::Command(call, command), .. } = &event.what
             && is_after_warm_up
         {
@@ -161,7 +165,7 @@ impl History {
         for (effect_index, effect) in (0..).zip(event.effects()) {
             match &effect.kind {
                 EffectKind::Note(note) => {
-                    self.apply_client_note(index, note, event, WriteId { ordinal, effect: effect_index + 1 });
+                    self.apply_client_note(index, note, event, FrameId { ordinal, effect: effect_index + 1 });
                 }
                 EffectKind::Reply(call, reply) => self.apply_reply(index, *call, reply, event.at),
                 _ => {}
@@ -201,7 +205,7 @@ impl History {
 
     /// Applies a client's note. `next_effect` is the effect after the note in `event`. After a `RequestSent`, that
     /// effect sends the request's bytes, so it identifies the request.
-    fn apply_client_note(&mut self, index: usize, note: &Note, event: &Event, next_effect: WriteId) {
+    fn apply_client_note(&mut self, index: usize, note: &Note, event: &Event, next_effect: FrameId) {
         let Some(client) = self.clients.get_mut(index) else { return };
         match note {
             Note::BatchCreated { batch, partition } => {
@@ -226,7 +230,7 @@ impl History {
                     self.sends.set_pending_state(&batch.sends, SendState::Buffered);
                     client.retries += 1;
                     self.sends
-                        .update(&batch.sends, |send| send.last_retry = client.retries);
+                        .update(&batch.sends, |send| send.last_retry_number = client.retries);
                 }
             }
             Note::PositionSet { partition, offset } => {

@@ -12,7 +12,7 @@ const SECONDS: u64 = 5;
 pub(crate) struct Meter {
     pub total: u64,
     /// When the first record was counted.
-    pub since: Option<Instant>,
+    pub first_at: Option<Instant>,
     /// The second in which the last record was counted.
     last_second: u64,
     /// The count of each recent second, at the index that [`slot`] gives.
@@ -38,7 +38,7 @@ impl Meter {
         self.recent[slot(second)] += records;
         self.total += records;
         self.last_second = second;
-        self.since = self.since.or(Some(at));
+        self.first_at = self.first_at.or(Some(at));
     }
 
     /// Records per second, averaged over at least one second. `now` must not be before the last record.

@@ -23,10 +23,10 @@ mod shares;
 mod terminals;
 mod tools;
 
-pub(crate) use client_records::{Missed, OlderRecords, Processed, Received};
+pub(crate) use client_records::{MissedRange, OlderRecordCounts, Processed, ReceivedRecord};
 pub(crate) use clients::{ClientHistory, acks};
 pub(crate) use partitions::{Leadership, PartitionHistory, TAIL_OFFSETS};
-pub(crate) use rejection::Rejection;
+pub(crate) use rejection::SequenceRejection;
 pub(crate) use replicas::ReplicaHistory;
 pub(crate) use sends::{Append, ClientRef, SendState, TrackedSend};
 pub(crate) use tools::ToolClient;
@@ -38,14 +38,14 @@ use self::sends::Sends;
 use self::shares::Shares;
 use self::terminals::TerminalHistory;
 use super::event_log::{EventLog, JavaNote};
-use super::fault::{Appearance, cuts, ends};
+use super::fault::{Appearance, cuts_link_between, is_repair_of};
 use super::state::{self, GroupView, OffsetView, client_of, latest_leader, node_of};
-use super::status::Status;
+use super::status::ProcessStatus;
 use crate::basics::ordered::{BTreeMap, BTreeSet};
 use crate::lab::simulation::Lab;
 use crate::protocol::node::{EffectKind, Input, Note, TopicPartition};
 use crate::simulator::runner::ProgramNote;
-use crate::simulator::sim::{Event, EventKind, Fault, FrameAction, LostWhy, ProcessId, WriteId};
+use crate::simulator::sim::{Event, EventKind, Fault, FrameAction, FrameId, FrameLossReason, ProcessId};
 
 /// A live run is summarized once it has sent, appended and received more records than this in all.
 const DETAILED_RECORDS_MAX: u64 = 2_000;
@@ -64,9 +64,9 @@ pub(crate) const KEPT_BYTES_MAX: usize = 1_024;
 #[derive(Debug, Clone, Default)]
 pub(crate) struct History {
     /// How many events have been added.
-    pub events: u64,
+    pub event_count: u64,
     /// The first event after the warm-up.
-    pub first_event: u64,
+    pub warm_up_events: u64,
     /// Whether older records are only counted.
     pub is_summarized: bool,
     pub sends: Sends,
@@ -76,7 +76,7 @@ pub(crate) struct History {
     /// The experiment's clients by index, up to the last one that has had an event.
     pub clients: Vec<ClientHistory>,
     /// The clients that the experiment does not declare: real clients, and those of console tools.
-    pub undeclared: BTreeMap<ClientRef, ClientHistory>,
+    pub undeclared_clients: BTreeMap<ClientRef, ClientHistory>,
     /// The clients of console tools, in the order in which they have started.
     pub tools: Vec<ToolClient>,
     /// How many records leaders have appended to user topics, without transaction markers.
@@ -84,14 +84,14 @@ pub(crate) struct History {
     /// How many records polls have returned.
     pub consumed: u64,
     /// How each process last went down.
-    pub went_down: BTreeMap<ProcessId, Status>,
+    pub went_down: BTreeMap<ProcessId, ProcessStatus>,
     /// The isolations and cut links that are in effect. Each direction of a link has an entry of its own.
     network_faults: Vec<Fault>,
     /// The newest epoch of the metadata quorum.
     pub quorum_epoch: i32,
     pub quorum_leader: Option<i32>,
     /// The frames that a fault has delayed, the frames that a cut connection has lost, and all lost Produce requests.
-    pub frame_faults: BTreeSet<WriteId>,
+    pub faulted_frames: BTreeSet<FrameId>,
     /// The transactional ids whose producer has begun a transaction that the coordinator does not know of yet.
     pub begun_transactions: BTreeSet<String>,
     /// The pending sends of each console's process, and of each real client's gateway.
@@ -107,7 +107,7 @@ pub(crate) struct History {
 impl History {
     /// The history before the warm-up, which has `first_event` events.
     pub(crate) fn new(first_event: u64) -> History {
-        History { first_event, ..History::default() }
+        History { warm_up_events: first_event, ..History::default() }
     }
 
     /// The groups of [`state::groups`], with the progress of share groups, which a group coordinator does not have.
@@ -133,12 +133,14 @@ impl History {
 
     /// Whether the network between two processes is cut, in either direction.
     pub(crate) fn is_cut(&self, one: ProcessId, other: ProcessId) -> bool {
-        self.network_faults.iter().any(|fault| cuts(fault, one, other))
+        self.network_faults
+            .iter()
+            .any(|fault| cuts_link_between(fault, one, other))
     }
 
     /// Adds the next event. `lab` is at or after it.
     pub(crate) fn add(&mut self, event: &Event, lab: &Lab, event_log: &EventLog) {
-        self.events = event.id.ordinal + 1;
+        self.event_count = event.id.ordinal + 1;
         let client = event.process().and_then(|process| client_of(lab, process));
         if let Some(client) = client {
             self.add_clients(lab, client);
@@ -146,7 +148,7 @@ impl History {
 
         match (&event.what, client) {
             (EventKind::Fault(fault), _) => self.apply_fault(event, *fault, lab, event_log),
-            (EventKind::Lost { write, why, .. }, _) => self.apply_lost_frame(WriteId::of(*write), why),
+            (EventKind::Lost { write, why, .. }, _) => self.apply_lost_frame(FrameId::of(*write), why),
             (EventKind::Handled { process, .. }, Some(client)) => {
                 self.shares.client_event(*process, event);
                 self.client_event(client, event, event_log);
@@ -181,17 +183,17 @@ impl History {
             self.summarize_sends();
             self.summarize_clients(lab);
             self.shares.summarize();
-            self.frame_faults
-                .retain(|write| write.ordinal + FRAME_FAULT_EVENTS >= self.events);
+            self.faulted_frames
+                .retain(|write| write.ordinal + FRAME_FAULT_EVENTS >= self.event_count);
         }
     }
 
     /// Applies the loss of a frame. It joins `frame_faults` if it is a Produce request, or if its connection was cut.
-    fn apply_lost_frame(&mut self, write: Option<WriteId>, why: &LostWhy) {
+    fn apply_lost_frame(&mut self, write: Option<FrameId>, why: &FrameLossReason) {
         let Some(write) = write else { return };
         let is_produce = self.sends.leave_network(write);
-        if is_produce || *why == LostWhy::Cut {
-            self.frame_faults.insert(write);
+        if is_produce || *why == FrameLossReason::Cut {
+            self.faulted_frames.insert(write);
         }
     }
 
@@ -210,8 +212,10 @@ impl History {
                 self.network_faults.extend(directions);
             }
             Fault::CutLink { .. } | Fault::Isolate(_) => self.network_faults.push(fault),
-            Fault::HealLink { .. } | Fault::Reconnect(_) => self.network_faults.retain(|cut| !ends(&fault, cut)),
-            Fault::Frame { write, action: FrameAction::Hold(_) } => _ = self.frame_faults.insert(write),
+            Fault::HealLink { .. } | Fault::Reconnect(_) => {
+                self.network_faults.retain(|cut| !is_repair_of(&fault, cut))
+            }
+            Fault::Frame { write, action: FrameAction::Hold(_) } => _ = self.faulted_frames.insert(write),
             _ => {}
         }
 
@@ -271,7 +275,7 @@ impl History {
                 Note::Appended { .. } => self.append(node, event, effect, event_log),
                 Note::DuplicateBatch { partition, .. } | Note::Refused { partition, .. } => {
                     if let Some(partition) = self.partitions.get_mut(partition) {
-                        partition.rejection = Rejection::of(note, event, event_log).or(partition.rejection);
+                        partition.rejection = SequenceRejection::of(note, event, event_log).or(partition.rejection);
                     }
                 }
                 Note::QuorumLeader { leader, epoch } => self.update_quorum(node, *epoch, *leader),
@@ -297,10 +301,10 @@ fn kept_prefix(bytes: &Option<Bytes>) -> Option<Bytes> {
 }
 
 /// The frame that a process reads in this event. If a fault has resent the frame, this returns the original one.
-fn frame_read(event: &Event, event_log: &EventLog) -> Option<WriteId> {
+fn frame_read(event: &Event, event_log: &EventLog) -> Option<FrameId> {
     let EventKind::Handled { input: Input::Bytes { .. }, .. } = event.what else { return None };
     let cause = event.cause?;
-    WriteId::of(cause).or_else(|| match event_log.event(cause.event.ordinal)?.what {
+    FrameId::of(cause).or_else(|| match event_log.event(cause.event.ordinal)?.what {
         EventKind::Fault(Fault::Frame { write, .. }) => Some(write),
         _ => None,
     })

@@ -9,10 +9,10 @@ use super::append_times::AppendTimes;
 use super::meter::Meter;
 use super::offset_set::OffsetSet;
 use super::sends::Sends;
-use super::{Append, History, Rejection, ReplicaHistory, SendState, TrackedSend, frame_read};
+use super::{Append, History, ReplicaHistory, SendState, SequenceRejection, TrackedSend, frame_read};
 use crate::basics::ordered::BTreeMap;
 use crate::presentation::history::event_log::EventLog;
-use crate::presentation::history::status::RecordMark;
+use crate::presentation::history::status::RecordStatus;
 use crate::protocol::node::{Effect, EffectKind, Note, TopicPartition};
 use crate::protocol::record::MARKER_BYTES;
 use crate::protocol::wire::ApiKey;
@@ -35,14 +35,14 @@ pub(crate) struct PartitionHistory {
     /// Whether any replica has been compacted.
     pub is_compacted: bool,
     /// The last batch that a leader did not append because of its sequence number.
-    pub rejection: Option<Rejection>,
+    pub rejection: Option<SequenceRejection>,
     /// What leaders have appended, without transaction markers.
     pub meter: Meter,
     pub append_times: AppendTimes,
     /// The replica on each node.
     pub replicas: BTreeMap<i32, ReplicaHistory>,
     /// The markers and the older sends that were written in each leader epoch.
-    pub epochs: BTreeMap<i32, EpochOffsets>,
+    pub offsets_by_epoch: BTreeMap<i32, EpochOffsets>,
     /// The ids of the sends in each batch that a leader appended, by leader epoch and base offset.
     pub(super) appends: BTreeMap<(i32, i64), Arc<[usize]>>,
 }
@@ -115,10 +115,10 @@ impl PartitionHistory {
         batch_sends.get(usize::try_from(offset - base_offset).ok()?).copied()
     }
 
-    /// The label that the page puts on a record whose send is only counted. It can only be [`RecordMark::Duplicate`].
-    pub(crate) fn older_mark(&self, leader_epoch: i32, offset: i64) -> Option<RecordMark> {
-        let is_duplicate = self.epochs.get(&leader_epoch)?.duplicates.contains(offset);
-        is_duplicate.then_some(RecordMark::Duplicate)
+    /// The label that the page puts on a record whose send is only counted. It can only be [`RecordStatus::Duplicate`].
+    pub(crate) fn older_send_status(&self, leader_epoch: i32, offset: i64) -> Option<RecordStatus> {
+        let is_duplicate = self.offsets_by_epoch.get(&leader_epoch)?.duplicates.contains(offset);
+        is_duplicate.then_some(RecordStatus::Duplicate)
     }
 
     /// Records that a leader has appended a batch with these sends. `first` is the append of its first record.
@@ -144,7 +144,7 @@ impl PartitionHistory {
         if send.state == SendState::Acknowledged
             && let Some(first) = first
         {
-            let offsets = self.epochs.entry(first.leader_epoch).or_default();
+            let offsets = self.offsets_by_epoch.entry(first.leader_epoch).or_default();
             offsets.acknowledged.insert(first.offset);
             if send.acks_all {
                 offsets.acknowledged_by_all.insert(first.offset);
@@ -152,7 +152,7 @@ impl PartitionHistory {
         }
 
         for copy in copies_in_log {
-            let offsets = self.epochs.entry(copy.leader_epoch).or_default();
+            let offsets = self.offsets_by_epoch.entry(copy.leader_epoch).or_default();
             offsets.duplicates.insert(copy.offset);
         }
     }
@@ -198,7 +198,7 @@ impl History {
             }
             None if !is_leader => return,
             None if *size == MARKER_BYTES && !is_caused_by_produce(event, effect, event_log) => {
-                let epoch = partition.epochs.entry(leader_epoch).or_default();
+                let epoch = partition.offsets_by_epoch.entry(leader_epoch).or_default();
                 epoch.markers.insert(offsets.start);
                 return;
             }
@@ -299,7 +299,7 @@ impl History {
         for processed in self.group_processed.values_mut() {
             processed.retain(|name, _| name.topic != topic);
         }
-        for client in self.clients.iter_mut().chain(self.undeclared.values_mut()) {
+        for client in self.clients.iter_mut().chain(self.undeclared_clients.values_mut()) {
             client.records.forget_offsets(topic);
         }
     }

@@ -15,7 +15,7 @@ use crate::simulator::sim::{Cause, Event};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct Rejection {
+pub(crate) struct SequenceRejection {
     /// The sequence number of the batch's first record.
     pub sequence: i32,
     /// The offset of the batch that it repeats. `None` if it was out of order.
@@ -23,13 +23,13 @@ pub(crate) struct Rejection {
     pub duplicate_of: Option<i64>,
 }
 
-impl Rejection {
+impl SequenceRejection {
     /// The rejection that a broker's note reports in `event`, or `None` if the note is about something else.
     ///
     /// The note has no sequence number, so that is read from the Produce request that has arrived in the event. The
     /// batch is found there by its partition index alone. So the result is also `None` if the request has that index in
     /// several topics, such as `orders-0` and `invoices-0`.
-    pub(super) fn of(note: &Note, event: &Event, event_log: &EventLog) -> Option<Rejection> {
+    pub(super) fn of(note: &Note, event: &Event, event_log: &EventLog) -> Option<SequenceRejection> {
         let (partition, duplicate_of) = match note {
             Note::DuplicateBatch { partition, base_offset } => (partition, Some(*base_offset)),
             Note::Refused { partition, error_code }
@@ -53,6 +53,6 @@ impl Rejection {
         }
 
         let records = data.records?.to_bytes().ok()?;
-        Some(Rejection { sequence: Batch::new(records).ok()?.base_sequence(), duplicate_of })
+        Some(SequenceRejection { sequence: Batch::new(records).ok()?.base_sequence(), duplicate_of })
     }
 }

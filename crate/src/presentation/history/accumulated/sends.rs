@@ -20,7 +20,7 @@ use crate::protocol::record::one_record_size_upper_bound;
 use crate::protocol::wire::RequestFrame;
 use crate::protocol::wire::frame::without_prefix;
 use crate::protocol::wire::messages::produce::ProduceRequest;
-use crate::simulator::sim::{Cause, Event, ProcessId, WriteId};
+use crate::simulator::sim::{Cause, Event, FrameId, ProcessId};
 
 /// How many of the newest sends a summarized history keeps, besides the pending ones and those at the end of each log.
 const RECENT_SENDS: usize = 128;
@@ -43,7 +43,7 @@ pub(crate) struct Sends {
     /// The id of the first send of each value, key and topic, among the sends with [`SendOptions::match_by_value`].
     originals: BTreeMap<(Option<Bytes>, Option<Bytes>, String), usize>,
     /// The batches of each Produce request. Shared with checkpoints.
-    requests: BTreeMap<WriteId, Arc<[ProducerBatch]>>,
+    requests: BTreeMap<FrameId, Arc<[ProducerBatch]>>,
 }
 
 /// Counts the acknowledged sends that never reached a log, among those that are only counted.
@@ -66,14 +66,14 @@ pub(crate) struct TrackedSend {
     /// The size that the producer compares with `max.request.size`.
     pub bytes: usize,
     /// Whether the record names its partition.
-    pub has_partition: bool,
+    pub has_explicit_partition: bool,
     /// The number of the last retry that included this send, among all retries of its client. For example, it is 3 if
     /// the client's third retry was the last to carry the record. It is 0 if the send was never retried.
-    pub last_retry: usize,
+    pub last_retry_number: usize,
     /// The id of the first send of this record. That is the send's own id, with two exceptions. A program of the
     /// experiment may have sent an equal record before. Or a real client may have retried the record in another
     /// partition or after its acknowledgement.
-    pub original: usize,
+    pub original_id: usize,
     /// A real client's number for the record, which its retries share.
     pub observed_id: Option<u64>,
     /// Whether lists and totals leave this send out, because another send stands for the same record of a real client.
@@ -88,7 +88,7 @@ pub(crate) struct TrackedSend {
     /// The last request that carried it has neither arrived nor been lost.
     pub in_network: bool,
     /// Whether the record's topic was deleted and created again.
-    pub is_obsolete: bool,
+    pub is_topic_recreated: bool,
 }
 
 /// Identifies a producer or a consumer. A *terminal* is a console's process, in which one tool runs after another.
@@ -142,7 +142,7 @@ pub(super) struct ProducerBatch {
 impl TrackedSend {
     /// The partition to which a leader has appended the record, unless its topic has since been created again.
     fn appended_to(&self) -> Option<&TopicPartition> {
-        if self.is_obsolete || self.appends.is_empty() {
+        if self.is_topic_recreated || self.appends.is_empty() {
             return None;
         }
         self.partition.as_ref()
@@ -156,7 +156,7 @@ impl TrackedSend {
 
 impl Sends {
     /// The sends that are kept one by one. That is all of them, unless the history is summarized.
-    pub(crate) fn recent(&self) -> &[Arc<TrackedSend>] {
+    pub(crate) fn retained(&self) -> &[Arc<TrackedSend>] {
         &self.recent
     }
 
@@ -233,9 +233,9 @@ impl Sends {
             key: kept_prefix(key),
             value: kept_prefix(value),
             bytes: one_record_size_upper_bound(key.as_deref(), value.as_deref(), headers),
-            has_partition: record.partition.is_some(),
-            last_retry: 0,
-            original,
+            has_explicit_partition: record.partition.is_some(),
+            last_retry_number: 0,
+            original_id: original,
             observed_id: None,
             is_extra_attempt: false,
             acks_all: false,
@@ -243,7 +243,7 @@ impl Sends {
             partition: None,
             appends: Vec::new(),
             in_network: false,
-            is_obsolete: false,
+            is_topic_recreated: false,
         }));
         id
     }
@@ -269,12 +269,12 @@ impl Sends {
     /// totals. That is the retry, unless the earlier attempt was acknowledged or is only counted.
     fn link_to_earlier_attempt(&mut self, retry: usize, gateway: ProcessId, observed_id: u64) {
         let earlier = self.observed(gateway, observed_id);
-        let original = earlier.map_or(retry, |send| send.original);
+        let original = earlier.map_or(retry, |send| send.original_id);
         let extra_attempt = match earlier {
             Some(earlier) if earlier.state != SendState::Acknowledged => earlier.id,
             _ => retry,
         };
-        self.update(&[retry], |send| send.original = original);
+        self.update(&[retry], |send| send.original_id = original);
         self.update(&[extra_attempt], |send| send.is_extra_attempt = true);
         self.extra_attempts += 1;
     }
@@ -311,7 +311,7 @@ impl Sends {
     pub(super) fn enter_network(
         &mut self,
         event: &Event,
-        request: WriteId,
+        request: FrameId,
         batches: Vec<ProducerBatch>,
     ) -> Option<i16> {
         let acks = requested_acks(event, request.effect);
@@ -328,17 +328,17 @@ impl Sends {
     }
 
     /// Records that a frame has arrived or is lost. Returns whether it is a Produce request.
-    pub(super) fn leave_network(&mut self, request: WriteId) -> bool {
-        self.update(&self.ids_in(request), |send| send.in_network = false);
+    pub(super) fn leave_network(&mut self, request: FrameId) -> bool {
+        self.update(&self.ids_in_request(request), |send| send.in_network = false);
         self.requests.contains_key(&request)
     }
 
-    pub(super) fn batches_in(&self, request: WriteId) -> &[ProducerBatch] {
+    pub(super) fn batches_in(&self, request: FrameId) -> &[ProducerBatch] {
         self.requests.get(&request).map_or(&[], Arc::as_ref)
     }
 
     /// The sends in a Produce request.
-    pub(crate) fn ids_in(&self, request: WriteId) -> Vec<usize> {
+    pub(crate) fn ids_in_request(&self, request: FrameId) -> Vec<usize> {
         self.batches_in(request)
             .iter()
             .flat_map(|batch| &batch.sends)
@@ -350,7 +350,7 @@ impl Sends {
     pub(super) fn make_obsolete(&mut self, topic: &str) {
         for send in &mut self.recent {
             if send.topic == topic && !send.appends.is_empty() {
-                Arc::make_mut(send).is_obsolete = true;
+                Arc::make_mut(send).is_topic_recreated = true;
             }
         }
     }
@@ -420,7 +420,7 @@ impl History {
 
         let client = match send.sender {
             Some(ClientRef::Declared(client)) => self.clients.get_mut(client),
-            Some(sender) => Some(self.undeclared.entry(sender).or_default()),
+            Some(sender) => Some(self.undeclared_clients.entry(sender).or_default()),
             None => None,
         };
         if let Some(client) = client {

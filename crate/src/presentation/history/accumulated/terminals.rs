@@ -12,7 +12,7 @@ use super::sends::{ProducerBatch, SendOptions, Sends};
 use super::{ClientRef, History, SendState};
 use crate::basics::ordered::BTreeMap;
 use crate::protocol::node::{CallId, EffectKind, Input, Note, Observation, ProducerRecord};
-use crate::simulator::sim::{Event, EventKind, ProcessId, WriteId};
+use crate::simulator::sim::{Event, EventKind, FrameId, ProcessId};
 
 /// The pending sends of the tool that runs in a terminal.
 #[derive(Debug, Clone, Default)]
@@ -57,7 +57,7 @@ impl TerminalHistory {
     }
 
     /// Records a Produce request with these batches.
-    fn send_request(&self, sends: &mut Sends, event: &Event, request: WriteId, batch_ids: &[u64]) {
+    fn send_request(&self, sends: &mut Sends, event: &Event, request: FrameId, batch_ids: &[u64]) {
         let known = batch_ids.iter().filter_map(|id| self.batches.get(id));
         sends.enter_network(event, request, known.map(|entry| entry.batch.clone()).collect());
     }
@@ -96,7 +96,7 @@ impl History {
                 Note::RecordBatched { call, batch } => terminal.add_to_batch(&mut self.sends, process, *call, *batch),
                 Note::RequestSent { batches, .. } if !batches.is_empty() => {
                     // A request's bytes are the effect after its note.
-                    let request = WriteId { ordinal: event.id.ordinal, effect: index + 1 };
+                    let request = FrameId { ordinal: event.id.ordinal, effect: index + 1 };
                     terminal.send_request(&mut self.sends, event, request, batches);
                 }
                 Note::BatchCompleted { batch, .. } => {
@@ -116,7 +116,7 @@ impl History {
                     }
 
                     let producer = self
-                        .undeclared
+                        .undeclared_clients
                         .entry(ClientRef::Real(process, *client_index))
                         .or_default();
                     let retries = records.iter().filter(|record| record.is_retry).count();
@@ -133,7 +133,7 @@ impl History {
                 ) if *count > 0 => {
                     self.consumed += u64::from(*count);
                     let consumer = self
-                        .undeclared
+                        .undeclared_clients
                         .entry(ClientRef::Real(process, *client_index))
                         .or_default();
                     consumer

@@ -68,7 +68,7 @@ impl History {
     }
 
     fn set_tool_error(&mut self, terminal: ProcessId, error: Option<&'static str>) {
-        if let Some(producer) = self.undeclared.get_mut(&ClientRef::ToolProducer(terminal)) {
+        if let Some(producer) = self.undeclared_clients.get_mut(&ClientRef::ToolProducer(terminal)) {
             producer.error = error;
         }
     }
@@ -80,27 +80,28 @@ impl History {
         self.tools.retain(|earlier| earlier.client_ref() != client_ref);
         self.tools.push(tool);
         self.sends.replace_sender(client_ref, ClientRef::EarlierTool);
-        self.undeclared.insert(client_ref, ClientHistory::default());
+        self.undeclared_clients.insert(client_ref, ClientHistory::default());
     }
 
     /// Adds a consumer. Its terminal's previous one keeps its records, as a [`ClientRef::EarlierConsumer`].
     fn add_consumer(&mut self, tool: ToolClient) {
         let client_ref = tool.client_ref();
-        let previous_history = self.undeclared.insert(client_ref, ClientHistory::default());
+        let previous_history = self.undeclared_clients.insert(client_ref, ClientHistory::default());
         let previous = self
             .tools
             .iter_mut()
             .find(|earlier| earlier.client_ref() == client_ref);
         if let Some((previous, history)) = previous.zip(previous_history) {
             previous.is_replaced = true;
-            self.undeclared.insert(previous.client_ref(), history);
+            self.undeclared_clients.insert(previous.client_ref(), history);
         }
 
         let is_earlier = |other: &ToolClient| other.is_replaced && other.terminal == tool.terminal;
         if self.tools.iter().filter(|other| is_earlier(other)).count() > EARLIER_CONSUMERS_MAX
             && let Some(oldest) = self.tools.iter().position(is_earlier)
         {
-            self.undeclared.remove(&self.tools.remove(oldest).client_ref());
+            self.undeclared_clients
+                .remove(&self.tools.remove(oldest).client_ref());
         }
         self.tools.push(tool);
     }
@@ -142,7 +143,9 @@ impl History {
             }
             ToolNote::Polled(newest) => {
                 let client_ref = ClientRef::ToolConsumer(terminal);
-                let Some((consumer, first)) = self.undeclared.get_mut(&client_ref).zip(newest.first()) else { return };
+                let Some((consumer, first)) = self.undeclared_clients.get_mut(&client_ref).zip(newest.first()) else {
+                    return;
+                };
                 consumer.receive_newest(&first.partition.topic, polled, &newest);
             }
         }

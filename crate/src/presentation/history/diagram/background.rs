@@ -15,7 +15,7 @@ use crate::protocol::wire::messages::heartbeat::HeartbeatResponse;
 use crate::protocol::wire::messages::share::fetch::ShareFetchResponse;
 use crate::protocol::wire::messages::share::heartbeat::{ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse};
 use crate::protocol::wire::{self, ApiKey, Message, RequestFrame};
-use crate::simulator::sim::{Events, Frame, Outcome};
+use crate::simulator::sim::{Events, Frame, FrameDelivery};
 
 impl DiagramBuilder {
     /// Whether an exchange is background traffic. `response` is `None` until the response has been sent.
@@ -93,7 +93,9 @@ enum AppendedTopics {
 }
 
 fn appended_topics(response: Option<&Frame>, events: &dyn Events) -> AppendedTopics {
-    let Some(&Frame { outcome: Outcome::Delivered { event, .. }, .. }) = response else { return AppendedTopics::None };
+    let Some(&Frame { outcome: FrameDelivery::Delivered { event, .. }, .. }) = response else {
+        return AppendedTopics::None;
+    };
     let Some(arrival) = events.get(event) else { return AppendedTopics::None };
 
     let mut appended = AppendedTopics::None;

@@ -11,10 +11,10 @@ use super::coordination::Labeler;
 use super::frames::FrameState;
 use super::records::RecordIndex;
 use super::topology::PartitionState;
-use super::{DebuggerStop, Diagram, LineChange, ViolationRow, since};
+use super::{DebuggerStop, Diagram, LineChange, ViolationRow, us_between};
 use crate::basics::ordered::BTreeMap;
 use crate::lab::simulation::Lab;
-use crate::presentation::history::event_log::{JavaNote, Processing};
+use crate::presentation::history::event_log::{JavaNote, ProcessedRecords};
 use crate::protocol::node::{Instant, TopicPartition};
 use crate::simulator::experiment::Experiment;
 use crate::simulator::runner::ProgramNote;
@@ -87,7 +87,7 @@ impl DiagramBuilder {
 
     /// Adds the next event. `lab` is the simulation at or after it, and `events` has the earlier ones. `processing` has
     /// the records that programs processed during the event.
-    pub(crate) fn observe(&mut self, event: &Event, lab: &Lab, events: &dyn Events, processing: &[Processing]) {
+    pub(crate) fn observe(&mut self, event: &Event, lab: &Lab, events: &dyn Events, processing: &[ProcessedRecords]) {
         let ordinal = event.id.ordinal;
         let at = self.at(event);
         let is_first_event = self.diagram.events.end == 0;
@@ -116,7 +116,7 @@ impl DiagramBuilder {
         self.observe_frames(event, events);
         // With real clients, thousands of frames can be in flight, which is too many to extend after every event.
         // `Session::work` extends them once instead, before the diagram is read.
-        if !lab.is_hosted() {
+        if !lab.serves_real_clients() {
             self.extend_frames_in_flight();
         }
 
@@ -132,10 +132,11 @@ impl DiagramBuilder {
             match note {
                 ProgramNote::Operation { .. } => {}
                 ProgramNote::Killed => self.mark_killed_program(owner, lab),
-                ProgramNote::Stopped(at) => self
-                    .diagram
-                    .debugger_stops
-                    .push(DebuggerStop { event, client: owner, at }),
+                ProgramNote::Stopped(at) => {
+                    self.diagram
+                        .debugger_stops
+                        .push(DebuggerStop { event, client: owner, location: at })
+                }
                 ProgramNote::Created { client, config } => _ = self.created_configs.insert(client, config),
             }
         }
@@ -143,7 +144,7 @@ impl DiagramBuilder {
 
     /// The event's time, in microseconds since t = 0.
     pub(super) fn at(&self, event: &Event) -> i64 {
-        since(self.begun, event.at)
+        us_between(self.begun, event.at)
     }
 
     pub(super) fn lane(&self, process: ProcessId) -> Option<usize> {

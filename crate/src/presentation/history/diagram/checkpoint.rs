@@ -42,7 +42,7 @@ impl DiagramBuilder {
             .sim_frames
             .all()
             .iter()
-            .filter_map(|frame| diagram.frame_written(frame.write));
+            .filter_map(|frame| diagram.frame_id_by_cause(frame.write));
         let open_frames = open.filter_map(|id| Some((id, *diagram.frame(id)?))).collect();
 
         let checkpoint = DiagramCheckpoint { builder, counts: diagram.counts(), open_frames };
@@ -118,7 +118,7 @@ impl Diagram {
         for record in &mut self.records {
             record.ok.take_if(|ok| ok.event >= ordinal);
             record.failed.take_if(|failed| failed.event >= ordinal);
-            record.lost.take_if(|event| *event >= ordinal);
+            record.frame_lost_in.take_if(|event| *event >= ordinal);
             record.carried_by.retain(|frame| *frame < frames);
             if record.carried_by.is_empty() {
                 record.partition = None;

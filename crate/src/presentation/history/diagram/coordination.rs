@@ -7,7 +7,7 @@
 use super::{DiagramBuilder, MarkEvent, RecordSpan, ShareDelivery};
 use crate::basics::ordered::BTreeMap;
 use crate::lab::simulation::Lab;
-use crate::presentation::history::event_log::Processing;
+use crate::presentation::history::event_log::ProcessedRecords;
 use crate::protocol::node::{
     AcknowledgeType, CallId, Command, EffectKind, Note, OffsetAndMetadata, RecordState, RemovalReason, Reply, SeekTo,
     ShareTransition, SubscribeTo, TopicPartition, TransactionCommand, TransitionCause,
@@ -101,7 +101,7 @@ impl Labeler {
     }
 
     fn member_name<'a>(&'a self, id: &'a String, lab: &'a Lab) -> &'a String {
-        real_member(lab, id).or(self.member_names.get(id)).unwrap_or(id)
+        real_member_name(lab, id).or(self.member_names.get(id)).unwrap_or(id)
     }
 
     fn label_note(&mut self, note: &Note, lab: &Lab) -> Option<Label> {
@@ -112,7 +112,7 @@ impl Labeler {
                 MarkEvent::GroupState { group: group.clone(), state: *state, generation: *generation }
             }
             Note::MemberJoined { member_id, client_id, .. } => {
-                let name = real_member(lab, member_id).unwrap_or(client_id);
+                let name = real_member_name(lab, member_id).unwrap_or(client_id);
                 self.member_names.insert(member_id.clone(), name.clone());
                 MarkEvent::MemberJoined { member: name.clone() }
             }
@@ -159,7 +159,7 @@ impl Labeler {
 }
 
 /// The name of the real client that uses this member id.
-pub(crate) fn real_member<'a>(lab: &'a Lab, member_id: &str) -> Option<&'a String> {
+pub(crate) fn real_member_name<'a>(lab: &'a Lab, member_id: &str) -> Option<&'a String> {
     Some(&lab.real_member(member_id)?.name)
 }
 
@@ -253,8 +253,8 @@ impl DiagramBuilder {
     }
 
     /// Adds a mark for each range of consecutive offsets that a program processes in the latest event.
-    pub(super) fn mark_processed(&mut self, processing: &[Processing]) {
-        for Processing { client, records, .. } in processing {
+    pub(super) fn mark_processed(&mut self, processing: &[ProcessedRecords]) {
+        for ProcessedRecords { client, records, .. } in processing {
             let Some(lane) = self
                 .diagram
                 .lanes

@@ -10,12 +10,12 @@
 
 use bytes::Bytes;
 
-use super::{DiagramBuilder, since};
+use super::{DiagramBuilder, us_between};
 use crate::basics::ordered::BTreeMap;
 use crate::protocol::disk::Slice;
 use crate::protocol::node::{CloseReason, ConnId, EffectKind, Input, OpenedBy};
 use crate::protocol::wire::frame::without_prefix;
-use crate::simulator::sim::{Cause, Event, EventKind, Events, Frame, Frames, Outcome, ProcessId, peer_of};
+use crate::simulator::sim::{Cause, Event, EventKind, Events, Frame, FrameDelivery, Frames, ProcessId, peer_of};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -230,7 +230,7 @@ impl DiagramBuilder {
         let to = self.lane(frame.to)?;
         let id = self.diagram.counts().frames;
         let (sender_conn, _) = frame.conns;
-        let is_response = frame.header.is_some_and(|header| header.answers.is_some());
+        let is_response = frame.header.is_some_and(|header| header.request_write.is_some());
         // A frame that a fault has duplicated carries the records of the original.
         let original = frame
             .copy_of
@@ -245,7 +245,7 @@ impl DiagramBuilder {
             conn: connection_number(sender_conn),
             from,
             to,
-            sent_us: since(self.begun, frame.sent_at),
+            sent_us: us_between(self.begun, frame.sent_at),
             end_us: self.diagram.end,
             outcome: FrameOutcome::InFlight,
             kind: if is_response { FrameKind::Response } else { FrameKind::Request },
@@ -264,9 +264,9 @@ impl DiagramBuilder {
     /// marked, even if the frame has no row. The `Option` only lets `?` return early.
     fn complete(&mut self, index: usize, events: &dyn Events) -> Option<()> {
         let (outcome, ended) = match self.sim_frames.get(index)?.outcome {
-            Outcome::Pending => return None,
-            Outcome::Delivered { event, .. } => (FrameOutcome::Delivered, event.ordinal),
-            Outcome::Lost { event, .. } => (FrameOutcome::Lost, event.ordinal),
+            FrameDelivery::Pending => return None,
+            FrameDelivery::Delivered { event, .. } => (FrameOutcome::Delivered, event.ordinal),
+            FrameDelivery::Lost { event, .. } => (FrameOutcome::Lost, event.ordinal),
         };
 
         let now = self.diagram.end;
@@ -287,17 +287,17 @@ impl DiagramBuilder {
     /// Decides again whether a frame's row is background. For a response, it also updates the row of its request.
     fn update_background(&mut self, index: usize, events: &dyn Events) {
         let Some(frame) = self.sim_frames.get(index) else { return };
-        let Some(own_id) = self.diagram.frame_written(frame.write) else { return };
+        let Some(own_id) = self.diagram.frame_id_by_cause(frame.write) else { return };
         // Only a response has a request that it answers.
         let request = frame
             .header
-            .and_then(|header| self.sim_frames.by_write(header.answers?));
+            .and_then(|header| self.sim_frames.by_write(header.request_write?));
         let is_background_exchange = match request {
             Some(request) => self.is_background(request, Some(frame), events),
             None => self.is_background(frame, None, events),
         };
 
-        let request_id = request.and_then(|request| self.diagram.frame_written(request.write));
+        let request_id = request.and_then(|request| self.diagram.frame_id_by_cause(request.write));
         for id in std::iter::once(own_id).chain(request_id) {
             let has_unused_client = self.diagram.frame(id).is_some_and(|row| self.has_unused_client(row));
             if let Some(row) = self.diagram.frame_mut(id) {

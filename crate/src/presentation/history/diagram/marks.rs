@@ -12,7 +12,7 @@ use crate::presentation::history::state::MarkerView;
 use crate::protocol::node::{CallId, Command, Effect, EffectKind, Input, Note, Reply, TopicPartition};
 use crate::protocol::wire::ApiKey;
 use crate::simulator::script::MarkKind;
-use crate::simulator::sim::{Event, EventKind, Fault, WriteId};
+use crate::simulator::sim::{Event, EventKind, Fault, FrameId};
 
 impl DiagramBuilder {
     pub(super) fn observe_marks(&mut self, event: &Event, lab: &Lab) {
@@ -63,12 +63,12 @@ impl DiagramBuilder {
     }
 
     /// Marks a fault that affects the frame `write`, in the lane of the frame's sender.
-    fn mark_frame_fault(&mut self, fault: &Fault, write: WriteId, lab: &Lab) {
+    fn mark_frame_fault(&mut self, fault: &Fault, write: FrameId, lab: &Lab) {
         let Some(frame) = self
             .sim_frames
             .all()
             .iter()
-            .rfind(|frame| WriteId::of(frame.write) == Some(write))
+            .rfind(|frame| FrameId::of(frame.write) == Some(write))
         else {
             return;
         };

@@ -23,7 +23,7 @@ mod topology;
 
 pub(crate) use builder::DiagramBuilder;
 pub(crate) use checkpoint::DiagramCheckpoint;
-pub(crate) use coordination::real_member;
+pub(crate) use coordination::real_member_name;
 pub(crate) use frames::sent_bytes;
 pub use frames::{FrameKind, FrameOutcome, FrameRow, FrameSource, RecordIds};
 pub use mark_event::{MarkEvent, MarkRow, RecordSpan, ShareDelivery};
@@ -38,7 +38,7 @@ use std::ops::Range;
 use crate::basics::ordered::BTreeMap;
 use crate::java::Location;
 use crate::protocol::node::Instant;
-use crate::simulator::sim::{Cause, InvariantViolation, ProcessId, WriteId};
+use crate::simulator::sim::{Cause, FrameId, InvariantViolation, ProcessId};
 
 /// One participant of the diagram.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -98,9 +98,9 @@ pub struct ShownPartition {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ControllerDecision {
     pub event: u64,
-    pub at: i64,
+    pub at_us: i64,
     /// Index into the shown partitions.
-    pub partition: usize,
+    pub partition_index: usize,
     /// The leader's node id, or −1 while there is none.
     pub leader: i32,
     pub leader_epoch: i32,
@@ -134,7 +134,7 @@ pub(crate) struct DebuggerStop {
     /// The program's client.
     pub client: usize,
     /// The line that a thread is about to execute. `None` at the program's end.
-    pub at: Option<Location>,
+    pub location: Option<Location>,
 }
 
 /// The rows of a run's sequence diagram, from its warm-up to its last computed event.
@@ -189,7 +189,7 @@ struct RowCounts {
 }
 
 /// Microseconds from `begun` to `at`; negative in the warm-up.
-pub(crate) fn since(begun: Instant, at: Instant) -> i64 {
+pub(crate) fn us_between(begun: Instant, at: Instant) -> i64 {
     at.0 as i64 - begun.0 as i64
 }
 
@@ -207,7 +207,7 @@ impl Diagram {
         let mut ends_passed = 0;
         for stop in past.iter().rev().filter(|stop| stop.client == client) {
             let is_in_wanted_run = ends_passed > later_ends;
-            match stop.at {
+            match stop.location {
                 // This is the end of a still earlier run, so the wanted run has executed no such line.
                 None if is_in_wanted_run => return None,
                 None => ends_passed += 1,
@@ -305,14 +305,14 @@ impl Diagram {
     }
 
     /// The id of the frame that an effect sent.
-    pub fn frame_written(&self, write: Cause) -> Option<usize> {
+    pub fn frame_id_by_cause(&self, write: Cause) -> Option<usize> {
         let index = self.writes.binary_search_by_key(&write, |(write, _)| *write).ok()?;
         let (_, id) = self.writes[index];
         Some(id)
     }
 
-    /// Like [`Diagram::frame_written`], for an effect that is given as a [`WriteId`].
-    pub(crate) fn frame_of(&self, write: WriteId) -> Option<usize> {
+    /// Like [`Diagram::frame_id_by_cause`], for an effect that is given as a [`FrameId`].
+    pub(crate) fn frame_id_by_write(&self, write: FrameId) -> Option<usize> {
         let key = |(cause, _): &(Cause, usize)| (cause.event.ordinal, cause.effect);
         let index = self
             .writes
@@ -329,13 +329,13 @@ impl Diagram {
             other.kind == FrameKind::Request && (other.conn, other.correlation_id) == (frame.conn, frame.correlation_id)
         };
         let index = self
-            .frame_written(frame.write()?)?
+            .frame_id_by_cause(frame.write()?)?
             .checked_sub(self.discarded.frames)?;
         let nearest_request = self.frames.get(..=index)?.iter().rfind(is_request)?;
 
         // The bytes of a duplicated request were written by the original.
         let FrameSource::Written { bytes: original_write, .. } = nearest_request.source else { return None };
-        let original = self.frame_written(original_write).and_then(|id| self.frame(id));
+        let original = self.frame_id_by_cause(original_write).and_then(|id| self.frame(id));
         Some(original.filter(is_request).unwrap_or(nearest_request))
     }
 

@@ -63,14 +63,14 @@ pub struct RecordTrace {
     pub appends: Vec<AppendRow>,
     /// The event in which the last frame that carried the record was lost. A retry resets it. It does not mean that the
     /// record is missing from the log.
-    pub lost: Option<u64>,
+    pub frame_lost_in: Option<u64>,
     /// Every frame that carried the record, by index into the simulator's frames.
     pub carried_by: Vec<usize>,
 }
 
 impl RecordTrace {
     /// The first of the record's appends that the leader's log has when `ordinal` events have happened.
-    pub fn copy_in_log(&self, ordinal: u64) -> Option<&AppendRow> {
+    pub fn append_in_log(&self, ordinal: u64) -> Option<&AppendRow> {
         let is_there =
             |append: &&AppendRow| append.event < ordinal && append.dropped_in.is_none_or(|event| event >= ordinal);
         self.appends.iter().find(is_there)
@@ -302,7 +302,7 @@ impl DiagramBuilder {
             for record_id in &batch.records {
                 let Some(record) = self.diagram.record_mut(*record_id) else { continue };
                 record.partition = batch.partition;
-                record.lost = None;
+                record.frame_lost_in = None;
                 record.carried_by.push(frame);
             }
         }
@@ -349,7 +349,7 @@ impl DiagramBuilder {
         for record_id in self.records.records_in(frame) {
             let Some(record) = self.diagram.record_mut(record_id) else { continue };
             if record.carried_by.last() == Some(&frame) {
-                record.lost = Some(ordinal);
+                record.frame_lost_in = Some(ordinal);
             }
         }
     }
@@ -421,7 +421,7 @@ impl DiagramBuilder {
             .iter()
             .rev()
             .take_while(|frame| frame.write.event == event);
-        let is_request = |header: Header| header.correlation_id == correlation_id && header.answers.is_none();
+        let is_request = |header: Header| header.correlation_id == correlation_id && header.request_write.is_none();
         let request = sent.find(|frame| {
             let (sender_conn, _) = frame.conns;
             sender_conn == conn && frame.header.is_some_and(is_request)

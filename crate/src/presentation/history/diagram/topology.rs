@@ -131,8 +131,8 @@ impl DiagramBuilder {
                         state.partition_epoch = Some(*partition_epoch);
                         self.diagram.decisions.push(ControllerDecision {
                             event: event.id.ordinal,
-                            at: self.at(event),
-                            partition: index,
+                            at_us: self.at(event),
+                            partition_index: index,
                             leader: *leader,
                             leader_epoch: *leader_epoch,
                             in_sync_replicas: in_sync_replicas.clone(),

@@ -32,7 +32,7 @@ const CHECK_EVERY: u64 = 32;
 
 /// The records that a program processed during an event. Processing has no event of its own.
 #[derive(Debug, Clone)]
-pub(crate) struct Processing {
+pub(crate) struct ProcessedRecords {
     pub event: u64,
     pub client: usize,
     pub group: Option<String>,
@@ -78,7 +78,7 @@ struct RecordedAction {
 pub(crate) struct EventLog {
     /// The stored events. They are consecutive, and reach up to the latest state.
     events: VecDeque<Event>,
-    processing: Vec<Processing>,
+    processing: Vec<ProcessedRecords>,
     java_notes: Vec<JavaNote>,
     /// How many records each client's program has processed at the latest state.
     processed_counts: Vec<usize>,
@@ -199,7 +199,7 @@ impl EventLog {
     }
 
     /// What the programs have processed during this event.
-    pub(crate) fn processing(&self, ordinal: u64) -> &[Processing] {
+    pub(crate) fn processing(&self, ordinal: u64) -> &[ProcessedRecords] {
         let start = self
             .processing
             .partition_point(|processing| processing.event < ordinal);
@@ -248,8 +248,8 @@ impl EventLog {
     }
 
     /// Stops the programs if `bytes`, the estimated memory of the stored run, is over the lab's limit.
-    pub(crate) fn limit_history(&mut self, bytes: usize) {
-        self.latest.limit_history(bytes);
+    pub(crate) fn enforce_memory_limit(&mut self, bytes: usize) {
+        self.latest.enforce_memory_limit(bytes);
     }
 
     /// Records what the newest event has changed.
@@ -280,7 +280,7 @@ impl EventLog {
             if new_count > 0 {
                 let records = lab.programs().processed(client);
                 let declared = lab.experiment().clients.get(client);
-                self.processing.push(Processing {
+                self.processing.push(ProcessedRecords {
                     event,
                     client,
                     group: declared.and_then(|client| lab.config_of(client).remove("group.id")),

@@ -8,9 +8,9 @@ use std::ops::Range;
 
 use super::Observer;
 use crate::basics::ordered::{BTreeMap, BTreeSet};
-use crate::presentation::history::accumulated::{ClientHistory, Missed, Processed, Received};
+use crate::presentation::history::accumulated::{ClientHistory, MissedRange, Processed, ReceivedRecord};
 use crate::presentation::history::state::{GroupView, MemberView};
-use crate::presentation::history::status::Status;
+use crate::presentation::history::status::ProcessStatus;
 use crate::protocol::node::TopicPartition;
 use crate::simulator::script::ClientKind;
 
@@ -19,7 +19,7 @@ pub(crate) enum Consumed<'a> {
     Processed(&'a Processed),
     /// A record that a poll returned before a crash or a close, that no member processed, and that is now below the
     /// committed offset.
-    Skipped(&'a Received),
+    Skipped(&'a ReceivedRecord),
 }
 
 impl Consumed<'_> {
@@ -73,7 +73,7 @@ impl<'a> Observer<'a> {
     pub(crate) fn positions(&self, client: usize) -> Vec<(TopicPartition, i64)> {
         let declared = self.snapshot.lab.experiment().clients.get(client);
         let is_consumer = declared.is_some_and(|declared| declared.kind == ClientKind::Consumer);
-        if !is_consumer || self.client_status(client) == Status::Crashed {
+        if !is_consumer || self.client_status(client) == ProcessStatus::Crashed {
             return Vec::new();
         }
 
@@ -83,7 +83,7 @@ impl<'a> Observer<'a> {
     }
 
     /// The deleted offsets that a client's position has passed, and that no member of its group has received.
-    pub(crate) fn missed(&self, client: usize) -> &[Missed] {
+    pub(crate) fn missed(&self, client: usize) -> &[MissedRange] {
         let clients = 0..self.history.clients.len();
         let by_client = self
             .missed
@@ -91,7 +91,7 @@ impl<'a> Observer<'a> {
         by_client.get(client).map_or(&[], Vec::as_slice)
     }
 
-    fn find_missed(&self, client: usize) -> Vec<Missed> {
+    fn find_missed(&self, client: usize) -> Vec<MissedRange> {
         let passed = &self.history.clients[client].records.missed;
         if passed.is_empty() {
             return Vec::new();
@@ -108,7 +108,7 @@ impl<'a> Observer<'a> {
                 .max();
             let first_missed = last_received.map_or(range.offsets.start, |last| last + 1);
             if first_missed < range.offsets.end {
-                missed.push(Missed { offsets: first_missed..range.offsets.end, ..range.clone() });
+                missed.push(MissedRange { offsets: first_missed..range.offsets.end, ..range.clone() });
             }
         }
         missed
@@ -134,7 +134,7 @@ impl<'a> Observer<'a> {
         missed.sort_by_key(|missed| missed.offsets.start);
 
         let mut merged: BTreeMap<TopicPartition, Vec<Range<i64>>> = BTreeMap::new();
-        for Missed { partition, offsets, .. } in missed {
+        for MissedRange { partition, offsets, .. } in missed {
             let ranges = merged.entry(partition.clone()).or_default();
             match ranges.last_mut().filter(|last| offsets.start <= last.end) {
                 Some(last) => last.end = last.end.max(offsets.end),
@@ -172,15 +172,15 @@ impl<'a> Observer<'a> {
     }
 
     /// The records that are [`Consumed::Skipped`], each once.
-    fn skipped(&self, client: usize, history: &'a ClientHistory) -> Vec<&'a Received> {
+    fn skipped(&self, client: usize, history: &'a ClientHistory) -> Vec<&'a ReceivedRecord> {
         let group_id = self.config(client).remove("group.id");
-        let has_ended = matches!(self.client_status(client), Status::Crashed | Status::Closed);
+        let has_ended = matches!(self.client_status(client), ProcessStatus::Crashed | ProcessStatus::Closed);
         // A share group skips nothing: it delivers a record until a member acknowledges it or it is archived.
         let offsets = match self.group_of(client) {
             Some(group) if !group.is_share_group() => group.offsets.as_slice(),
             _ => &[],
         };
-        let is_committed = |record: &Received| {
+        let is_committed = |record: &ReceivedRecord| {
             offsets
                 .iter()
                 .any(|known| known.partition == record.partition && known.committed > Some(record.offset))

@@ -15,15 +15,15 @@ use crate::presentation::history::state::{self, GroupView};
 use crate::protocol::node::pattern::whole_name_regex;
 use crate::protocol::node::{GroupState, TopicPartition, re2};
 
-pub(crate) struct Idle {
+pub(crate) struct IdleReason {
     pub why: Message,
     /// Where the consumer waits for records. `None` if new records would not reach it.
-    pub reads: Option<Subscription>,
+    pub subscription: Option<Subscription>,
 }
 
-impl From<Message> for Idle {
-    fn from(why: Message) -> Idle {
-        Idle { why, reads: None }
+impl From<Message> for IdleReason {
+    fn from(why: Message) -> IdleReason {
+        IdleReason { why, subscription: None }
     }
 }
 
@@ -86,13 +86,13 @@ impl Observer<'_> {
     ///
     /// A consumer that has already received records is expected to reach the end of the log. For such a consumer, only
     /// two reasons are returned: that it has no partition, and that an open transaction blocks it.
-    pub(crate) fn why_idle(&self, client_ref: ClientRef) -> Option<Idle> {
+    pub(crate) fn why_unexpectedly_idle(&self, client_ref: ClientRef) -> Option<IdleReason> {
         if !self.has_received(client_ref) {
             return self.why_without_records(client_ref);
         }
 
         // This runs after each event of a consumer, so the common case, which has neither reason, ends early.
-        let consumer = self.running(client_ref)?.consumer_state()?;
+        let consumer = self.running_client(client_ref)?.consumer_state()?;
         if !consumer.positions.is_empty() && !consumer.is_read_committed {
             return None;
         }
@@ -103,8 +103,8 @@ impl Observer<'_> {
     }
 
     /// Why no record is available to a running consumer now, whether or not it has received some before.
-    pub(crate) fn why_without_records(&self, client_ref: ClientRef) -> Option<Idle> {
-        let client = self.running(client_ref)?;
+    pub(crate) fn why_without_records(&self, client_ref: ClientRef) -> Option<IdleReason> {
+        let client = self.running_client(client_ref)?;
         let consumer = client.any_consumer_state()?;
         if !consumer.is_subscribed() || consumer.is_leaving {
             return None;
@@ -159,10 +159,10 @@ impl Observer<'_> {
     }
 
     /// Why a consumer that is not a share consumer is idle. The reasons are tried from the most basic one on.
-    fn why_consumer_idle(&self, client_ref: ClientRef, consumer: &ConsumerState) -> Option<Idle> {
+    fn why_consumer_idle(&self, client_ref: ClientRef, consumer: &ConsumerState) -> Option<IdleReason> {
         let reads = Some(Subscription::of(consumer));
         if let Some(topic) = self.undiscovered_topic(consumer) {
-            return Some(Idle { why: message!("idle-undiscovered", topic), reads });
+            return Some(IdleReason { why: message!("idle-undiscovered", topic), subscription: reads });
         }
 
         let mut topics = self.other_matching_topics(consumer);
@@ -173,7 +173,7 @@ impl Observer<'_> {
 
         if assigned.is_empty() {
             if let Some(why) = self.why_empty(&topics, &subscribed) {
-                return Some(Idle { why, reads });
+                return Some(IdleReason { why, subscription: reads });
             }
             return Some(self.why_unassigned(client_ref, consumer, &subscribed)?.into());
         }
@@ -184,13 +184,15 @@ impl Observer<'_> {
             return Some(why.into());
         }
         if let Some(why) = self.why_empty(&topics, &subscribed) {
-            return Some(Idle { why, reads });
+            return Some(IdleReason { why, subscription: reads });
         }
 
         Some(match self.reached_end(consumer)? {
             ReachedEnd::BeforeOpenTransaction => message!("idle-open-transaction").into(),
-            ReachedEnd::OfEmptyPartitions => Idle { why: message!("idle-empty-partitions"), reads },
-            ReachedEnd::AfterRecords => Idle { why: self.why_past_records(client_ref, consumer), reads },
+            ReachedEnd::OfEmptyPartitions => IdleReason { why: message!("idle-empty-partitions"), subscription: reads },
+            ReachedEnd::AfterRecords => {
+                IdleReason { why: self.why_past_records(client_ref, consumer), subscription: reads }
+            }
         })
     }
 
@@ -331,14 +333,14 @@ impl Observer<'_> {
         let tools = self.history.tools.iter().map(|tool| tool.client_ref());
         let consumers = declared
             .chain(tools)
-            .filter_map(|client_ref| self.running(client_ref)?.consumer_state());
+            .filter_map(|client_ref| self.running_client(client_ref)?.consumer_state());
         let subscribers =
             consumers.filter(|consumer| consumer.member_id.is_some() && consumer.group.as_ref() == Some(&group.id));
         group.members.len() > subscribers.count()
     }
 
     /// Why a share consumer is idle. Returns `None` unless its group's start offset is at the end of every partition.
-    fn why_share_consumer_idle(&self, client_ref: ClientRef, group: &str) -> Option<Idle> {
+    fn why_share_consumer_idle(&self, client_ref: ClientRef, group: &str) -> Option<IdleReason> {
         let offsets = &self.group(group)?.offsets;
         let partitions: Vec<_> = offsets.iter().map(|offset| &offset.partition).collect();
         if partitions.is_empty() {
@@ -365,7 +367,7 @@ impl Observer<'_> {
         };
 
         let topics = topics::indexes_by_topic(partitions, |name, all| (name, all));
-        Some(Idle { why, reads: Some(Subscription { topics, pattern: None, has_positions: true }) })
+        Some(IdleReason { why, subscription: Some(Subscription { topics, pattern: None, has_positions: true }) })
     }
 
     /// The offsets of a partition on its current leader, if that has loaded its log.

@@ -1,7 +1,7 @@
 //! Why a producer cannot send (it is *stalled*). The producer knows what it waits for, and the cluster says why.
 
 use super::Observer;
-use super::logs::Metadata;
+use super::logs::CommittedPartition;
 use crate::basics::message::{Message, message};
 use crate::kafka::client::{BatchStage, Stall, UnacknowledgedBatch, topics};
 use crate::presentation::history::accumulated::ClientRef;
@@ -17,7 +17,7 @@ impl Observer<'_> {
                 .is_some()
         };
 
-        Some(match self.running(client_ref)?.stall(now)? {
+        Some(match self.running_client(client_ref)?.stall(now)? {
             Stall::Callback => message!("stall-callback"),
             Stall::UnknownTopic { topic, limit_ms } if !exists(topic, 0) => {
                 blocked(message!("stall-topic", topic), limit_ms)
@@ -71,7 +71,7 @@ impl Observer<'_> {
 
     /// Why a leader that the producer could reach does not acknowledge a batch.
     fn why_leader_does_not_acknowledge(&self, batch: &UnacknowledgedBatch<'_>) -> Option<Message> {
-        let Metadata { leadership, replicas, min_isr, .. } = self.metadata(batch.partition)?;
+        let CommittedPartition { leadership, replicas, min_isr, .. } = self.metadata(batch.partition)?;
         let leader = leadership.leader?;
         // A producer forgets the leader when it loses its connection. That loss is then the cause, and not an election.
         let has_forgotten_leader = batch.known_leader.is_none() && batch.stage == BatchStage::AwaitsRetry;

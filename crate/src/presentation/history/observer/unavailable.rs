@@ -2,12 +2,12 @@
 //! which `idle` and `stalled` make their sentences.
 
 use super::Observer;
-use super::logs::Metadata;
+use super::logs::CommittedPartition;
 use crate::basics::message::{Message, message};
 use crate::kafka::coordinator::partition_for;
 use crate::presentation::history::accumulated::ClientRef;
 use crate::presentation::history::state::servers;
-use crate::presentation::history::status::Status;
+use crate::presentation::history::status::ProcessStatus;
 use crate::protocol::config::broker_key;
 use crate::protocol::node::TopicPartition;
 use crate::simulator::experiment::Role;
@@ -35,8 +35,8 @@ impl Unavailability {
 
 impl Observer<'_> {
     /// The newest metadata of a partition, if it exists.
-    pub(super) fn metadata(&self, partition: &TopicPartition) -> Option<Metadata> {
-        Metadata::read(self.snapshot.lab, self.history, partition)
+    pub(super) fn metadata(&self, partition: &TopicPartition) -> Option<CommittedPartition> {
+        CommittedPartition::read(self.snapshot.lab, self.history, partition)
     }
 
     /// Why a broker does not respond to `peer`. Returns `None` if it does, or if it is a real process and not a
@@ -48,9 +48,9 @@ impl Observer<'_> {
 
         let is_cut_off = self.history.is_cut(process, peer);
         match self.node_status(node)? {
-            Status::Running => is_cut_off.then_some(Unavailability::Unreachable),
-            Status::Starting => Some(Unavailability::Starting),
-            Status::Paused => Some(Unavailability::Paused),
+            ProcessStatus::Running => is_cut_off.then_some(Unavailability::Unreachable),
+            ProcessStatus::Starting => Some(Unavailability::Starting),
+            ProcessStatus::Paused => Some(Unavailability::Paused),
             _ => Some(Unavailability::Down),
         }
     }
@@ -81,7 +81,7 @@ impl Observer<'_> {
 
     /// Why a client can neither read nor write a partition.
     pub(crate) fn why_unavailable(&self, client_ref: ClientRef, partition: &TopicPartition) -> Option<Message> {
-        let Metadata { leadership, replicas, .. } = self.metadata(partition)?;
+        let CommittedPartition { leadership, replicas, .. } = self.metadata(partition)?;
         if let Some(node) = leadership.leader {
             return Some(message!("outage-leader", node, state = self.unavailability_for(node, client_ref)?.message()));
         }

@@ -1,7 +1,7 @@
 //! The reader's actions during a run: finding their position, taking them, and listing them for a journal.
 //!
 //! An action has three forms. A journal stores it by names and times, as a [`UserAction`] in an [`ActionEntry`]. A
-//! [`ScheduledAction`] is an action that waits to be replayed. [`Run::locate`] resolves that to an [`Intervention`],
+//! [`ScheduledAction`] is an action that waits to be replayed. [`Run::locate`] resolves that to an [`ResolvedAction`],
 //! which names the frames of this particular run, and which [`Run::act`] can take.
 //!
 //! The *position* is the point of the run that the reader looks at. An *ordinal* is an event's number, or the number of
@@ -13,30 +13,32 @@ use crate::presentation::history::action::{ActionEntry, FrameFaultKind, TimePosi
 use crate::protocol::node::{CallId, Command, Input};
 use crate::simulator::experiment::java::schedule_generation;
 use crate::simulator::experiment::{CONTROL_TOKEN, Control};
-use crate::simulator::sim::{Event, EventKind, Fault, FrameAction, ReplayDiverged, WriteId};
+use crate::simulator::sim::{Event, EventKind, Fault, FrameAction, FrameId, ReplayDiverged};
 
 /// An action whose frame, if it has one, is resolved to a write of this particular run.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Intervention {
+pub(crate) enum ResolvedAction {
     Reconfigure(Setting),
-    FrameFault(WriteId, FrameAction),
+    FrameFault(FrameId, FrameAction),
     Control(Control),
 }
 
-impl Intervention {
+impl ResolvedAction {
     /// The same action as a journal stores it. A fault of a frame without a name has no such form.
-    pub(crate) fn user_action(&self, frame_name: impl FnOnce(WriteId) -> Option<String>) -> Option<UserAction> {
+    pub(crate) fn user_action(&self, frame_name: impl FnOnce(FrameId) -> Option<String>) -> Option<UserAction> {
         Some(match self.clone() {
-            Intervention::Reconfigure(Setting { client, key, value }) => UserAction::Reconfigure { client, key, value },
-            Intervention::FrameFault(write, FrameAction::Error(code)) => {
+            ResolvedAction::Reconfigure(Setting { client, key, value }) => {
+                UserAction::Reconfigure { client, key, value }
+            }
+            ResolvedAction::FrameFault(write, FrameAction::Error(code)) => {
                 UserAction::FrameError { frame: frame_name(write)?, code }
             }
-            Intervention::FrameFault(write, action) => UserAction::FrameFault {
+            ResolvedAction::FrameFault(write, action) => UserAction::FrameFault {
                 frame: frame_name(write)?,
                 fault: FrameFaultKind::named(action.name())?,
                 span_us: action.span().0,
             },
-            Intervention::Control(control) => UserAction::Control(control),
+            ResolvedAction::Control(control) => UserAction::Control(control),
         })
     }
 }
@@ -48,7 +50,7 @@ pub(crate) enum ScheduledAction {
     AtTime(ActionEntry),
     /// An action that is taken when this many events have happened. Version 1 share links and the checker use this
     /// form.
-    AtOrdinal(u64, Intervention),
+    AtOrdinal(u64, ResolvedAction),
 }
 
 /// An action that has been taken in this run.
@@ -56,7 +58,7 @@ pub(crate) enum ScheduledAction {
 pub(super) struct TakenAction {
     /// How many events had happened.
     ordinal: u64,
-    intervention: Intervention,
+    intervention: ResolvedAction,
     /// The action's entry in the journal. A fault of a frame without a name has none.
     entry: Option<ActionEntry>,
     /// The event in which the action takes effect, once that has been computed.
@@ -67,15 +69,15 @@ impl TakenAction {
     /// Remembers the first event in which the action takes effect.
     pub(super) fn observe(&mut self, event: &Event) {
         let is_effect = match (&self.intervention, &event.what) {
-            (Intervention::FrameFault(write, _), EventKind::Fault(Fault::Frame { write: affected, .. })) => {
+            (ResolvedAction::FrameFault(write, _), EventKind::Fault(Fault::Frame { write: affected, .. })) => {
                 write == affected
             }
-            (Intervention::Reconfigure(_), EventKind::Handled { input: Input::Command(_, command), .. }) => {
+            (ResolvedAction::Reconfigure(_), EventKind::Handled { input: Input::Command(_, command), .. }) => {
                 matches!(command, Command::Configure { .. })
             }
             // The client was down, so it did not get the command. That command is no program's call, so it has no id.
-            (Intervention::Reconfigure(_), EventKind::CommandLost { call, .. }) => *call == CallId::NONE,
-            (Intervention::Control(_), EventKind::Woke { token }) => *token == CONTROL_TOKEN,
+            (ResolvedAction::Reconfigure(_), EventKind::CommandLost { call, .. }) => *call == CallId::NONE,
+            (ResolvedAction::Control(_), EventKind::Woke { token }) => *token == CONTROL_TOKEN,
             _ => false,
         };
         if is_effect && event.id.ordinal >= self.ordinal {
@@ -86,32 +88,32 @@ impl TakenAction {
 
 impl Run {
     /// Acts at the position. Later events and actions are discarded.
-    pub(crate) fn act(&mut self, intervention: Intervention) {
-        let ordinal = self.ordinal();
-        let us = self.at();
+    pub(crate) fn act(&mut self, intervention: ResolvedAction) {
+        let ordinal = self.events_at_position();
+        let us = self.position_us();
         let position = TimePosition { us, events: self.events_at(us, ordinal) };
         let entry = intervention
             .user_action(|write| self.frame_name(write))
             .map(|action| ActionEntry { position, action });
 
-        self.taken.truncate(self.actions_taken());
+        self.taken.truncate(self.action_count_at_position());
         self.discard_future();
         // The program's bytecode is generated before it starts, in short slices, so that the page stays responsive.
-        if let Intervention::Control(Control::RunJava { name, files }) = &intervention {
+        if let ResolvedAction::Control(Control::RunJava { name, files }) = &intervention {
             schedule_generation(files, &self.lab().experiment().java_config(name));
         }
 
         self.event_log.act(match intervention.clone() {
-            Intervention::Reconfigure(setting) => Action::Set(setting),
-            Intervention::FrameFault(write, action) => Action::Fault(Fault::Frame { write, action }),
-            Intervention::Control(control) => Action::Control(control),
+            ResolvedAction::Reconfigure(setting) => Action::Set(setting),
+            ResolvedAction::FrameFault(write, action) => Action::Fault(Fault::Frame { write, action }),
+            ResolvedAction::Control(control) => Action::Control(control),
         });
         self.taken
             .push(TakenAction { ordinal, intervention, entry, event: None });
     }
 
     /// The actions taken, oldest first.
-    pub(crate) fn entries(&self) -> Vec<ActionEntry> {
+    pub(crate) fn journal_entries(&self) -> Vec<ActionEntry> {
         self.taken.iter().filter_map(|taken| taken.entry.clone()).collect()
     }
 
@@ -125,12 +127,12 @@ impl Run {
         !self.has_ended() && self.taken.last().is_some_and(|taken| taken.event.is_none())
     }
 
-    pub(crate) fn is_in_flight(&self, write: WriteId) -> bool {
+    pub(crate) fn is_in_flight(&self, write: FrameId) -> bool {
         self.lab().world().is_in_flight(write)
     }
 
     /// Moves to just after a frame was sent, unless it is in flight at the position. False if no fault can affect it.
-    pub(crate) fn seek_in_flight(&mut self, write: WriteId) -> Result<bool, ReplayDiverged> {
+    pub(crate) fn seek_in_flight(&mut self, write: FrameId) -> Result<bool, ReplayDiverged> {
         if !self.is_in_flight(write) {
             self.seek_event(write.ordinal)?;
         }
@@ -139,7 +141,7 @@ impl Run {
 
     /// Whether enough has been computed for [`Run::locate`].
     pub(crate) fn has_reached(&self, scheduled: &ScheduledAction) -> bool {
-        if self.is_computed() {
+        if self.is_fully_computed() {
             return true;
         }
         if !self.is_diagram_current() {
@@ -157,7 +159,7 @@ impl Run {
                 // The frame of a fault may be sent later in this run than in the one that the journal comes from.
                 match action {
                     UserAction::FrameFault { frame, .. } | UserAction::FrameError { frame, .. } => {
-                        self.frame_named(frame).is_some()
+                        self.find_frame_by_name(frame).is_some()
                     }
                     _ => true,
                 }
@@ -166,7 +168,7 @@ impl Run {
     }
 
     /// Moves to where an action is to be taken. `None` if it has no counterpart in this run, or is refused.
-    pub(crate) fn locate(&mut self, scheduled: &ScheduledAction) -> Option<Intervention> {
+    pub(crate) fn seek_to_action(&mut self, scheduled: &ScheduledAction) -> Option<ResolvedAction> {
         // Acting before this ordinal would discard the previous action.
         let earliest = self.taken.last().map_or(0, |taken| taken.ordinal);
         let intervention = match scheduled {
@@ -179,7 +181,7 @@ impl Run {
                 self.seek_position(*position, earliest).ok()?;
                 // If the frame is not in flight at that position, the fault is injected right after the frame was sent,
                 // which has the same effect.
-                if let Intervention::FrameFault(write, _) = intervention
+                if let ResolvedAction::FrameFault(write, _) = intervention
                     && !self.is_in_flight(write)
                 {
                     self.seek_ordinal(earliest.max(write.ordinal + 1)).ok()?;
@@ -189,26 +191,26 @@ impl Run {
         };
 
         let is_possible = match &intervention {
-            Intervention::Reconfigure(setting) => self.lab().check_setting(setting).is_ok(),
-            Intervention::FrameFault(write, _) => self.is_in_flight(*write),
-            Intervention::Control(control) => self.lab().check_control(control).is_ok(),
+            ResolvedAction::Reconfigure(setting) => self.lab().check_setting(setting).is_ok(),
+            ResolvedAction::FrameFault(write, _) => self.is_in_flight(*write),
+            ResolvedAction::Control(control) => self.lab().check_control(control).is_ok(),
         };
         is_possible.then_some(intervention)
     }
 
     /// The form of a journal's action for this run. Returns `None` if its frame is not in this run, if its span is too
     /// long, or if it applies from the start.
-    fn resolve(&self, action: &UserAction) -> Option<Intervention> {
+    fn resolve(&self, action: &UserAction) -> Option<ResolvedAction> {
         match action.clone() {
             UserAction::Reconfigure { client, key, value } => {
-                Some(Intervention::Reconfigure(Setting { client, key, value }))
+                Some(ResolvedAction::Reconfigure(Setting { client, key, value }))
             }
             UserAction::FrameFault { frame, fault, span_us } => {
-                Some(Intervention::FrameFault(self.frame_named(&frame)?, fault.action(span_us)?))
+                Some(ResolvedAction::FrameFault(self.find_frame_by_name(&frame)?, fault.action(span_us)?))
             }
-            UserAction::Control(control) => Some(Intervention::Control(control)),
+            UserAction::Control(control) => Some(ResolvedAction::Control(control)),
             UserAction::FrameError { frame, code } => {
-                Some(Intervention::FrameFault(self.frame_named(&frame)?, FrameAction::Error(code)))
+                Some(ResolvedAction::FrameFault(self.find_frame_by_name(&frame)?, FrameAction::Error(code)))
             }
             UserAction::Knob { .. } | UserAction::Setting { .. } | UserAction::Program { .. } => None,
         }
@@ -222,16 +224,16 @@ impl Run {
     ) -> Result<(), ReplayDiverged> {
         self.seek(us)?;
         // The seek has passed all events of that microsecond, so step back over those that come after the position.
-        let surplus = self.events_at(us, self.ordinal()).saturating_sub(events);
-        let ordinal = earliest.max(self.ordinal() - surplus as u64);
-        if ordinal == self.ordinal() { Ok(()) } else { self.seek_ordinal(ordinal) }
+        let surplus = self.events_at(us, self.events_at_position()).saturating_sub(events);
+        let ordinal = earliest.max(self.events_at_position() - surplus as u64);
+        if ordinal == self.events_at_position() { Ok(()) } else { self.seek_ordinal(ordinal) }
     }
 
     /// How many of the first `ordinal` events happen at the instant `us`. None of those events may be later than `us`.
     fn events_at(&self, us: i64, ordinal: u64) -> usize {
         (0..ordinal)
             .rev()
-            .take_while(|event| self.at_event(*event) == us)
+            .take_while(|event| self.event_time_us(*event) == us)
             .count()
     }
 }

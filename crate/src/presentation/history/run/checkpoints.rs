@@ -84,14 +84,14 @@ impl Checkpoint {
     }
 
     fn ordinal(&self) -> u64 {
-        self.history.events
+        self.history.event_count
     }
 }
 
 impl Run {
     /// Adds a keyframe or a checkpoint if one is due. Call this after each event that is added to the diagram.
     pub(super) fn update_checkpoints(&mut self) {
-        let ordinal = self.history.events;
+        let ordinal = self.history.event_count;
         let event_bytes = self.event(ordinal - 1).map_or(0, Event::estimated_bytes);
         self.bytes_since_keyframe += event_bytes;
 
@@ -111,7 +111,7 @@ impl Run {
             self.scripted_bytes += files * KEYFRAME_BYTES_PER_FILE + lab.programs().clone_bytes();
         }
         if self.is_diagram_current() {
-            self.event_log.limit_history(self.scripted_bytes);
+            self.event_log.enforce_memory_limit(self.scripted_bytes);
         }
 
         // Checkpoints grow with the run, so their distance does too.
@@ -137,10 +137,10 @@ impl Run {
     /// Whether a checkpoint would copy too much for the events since the last one. That concerns only real clients,
     /// which can have thousands of sends in flight, each of which a checkpoint copies.
     fn is_checkpoint_too_costly(&self) -> bool {
-        if !self.latest_lab().is_hosted() {
+        if !self.latest_lab().serves_real_clients() {
             return false;
         }
-        let copied_bytes = self.history.sends.recent().len() * CHECKPOINT_BYTES_PER_SEND;
+        let copied_bytes = self.history.sends.retained().len() * CHECKPOINT_BYTES_PER_SEND;
         let event_bytes_min = if self.is_far_from_horizon() {
             (copied_bytes * FAR_DISTANCE_FACTOR).min(FAR_CHECKPOINT_BYTES_MAX)
         } else {
@@ -151,7 +151,7 @@ impl Run {
 
     /// Whether the time left to the horizon is longer than the time since the last checkpoint.
     fn is_far_from_horizon(&self) -> bool {
-        let ordinal = self.history.events;
+        let ordinal = self.history.event_count;
         let Some(horizon) = self.horizon else { return false };
         let Some(at_checkpoint) = self.event(self.checkpoint_at(ordinal).ordinal()) else { return false };
         let Some(latest) = self.event(ordinal - 1) else { return false };
@@ -162,7 +162,7 @@ impl Run {
     /// Whether the number of events so far is a multiple of `every`, and the events since the last keyframe are large
     /// enough to justify another copy of the programs (see [`PROGRAM_BYTES_PER_EVENT_BYTE`]).
     fn is_keyframe_due(&self, every: u64) -> bool {
-        self.history.events.is_multiple_of(every)
+        self.history.event_count.is_multiple_of(every)
             && self.bytes_since_keyframe * PROGRAM_BYTES_PER_EVENT_BYTE >= self.latest_lab().programs().clone_bytes()
     }
 
@@ -182,7 +182,7 @@ impl Run {
             + lab.programs().clone_bytes()
             + files * KEYFRAME_BYTES_PER_FILE
             + replicas * KEYFRAME_BYTES_PER_REPLICA
-            + self.history.sends.recent().len() * CHECKPOINT_BYTES_PER_SEND;
+            + self.history.sends.retained().len() * CHECKPOINT_BYTES_PER_SEND;
 
         self.checkpoints.push(Checkpoint {
             history: self.history.clone(),
@@ -191,8 +191,11 @@ impl Run {
         });
 
         // The host of real clients stops capturing at limits of its own.
-        self.limit =
-            if lab.is_hosted() { None } else { exceeded_limit(files, disk_bytes, self.history.sends.pending()) };
+        self.limit = if lab.serves_real_clients() {
+            None
+        } else {
+            exceeded_limit(files, disk_bytes, self.history.sends.pending())
+        };
     }
 
     /// Discards the oldest checkpoints and their events until the rest fit into the window.
@@ -207,7 +210,7 @@ impl Run {
         self.builder.diagram.discard_before(diagram);
         // The events since the last discarded checkpoint stay, as the causes of later ones.
         self.event_log
-            .discard_before(history.events, self.checkpoints[first_kept - 1].ordinal());
+            .discard_before(history.event_count, self.checkpoints[first_kept - 1].ordinal());
         self.checkpoints.drain(..first_kept);
         self.history_at_position.take();
         self.names.take();
@@ -217,7 +220,7 @@ impl Run {
     fn checkpoints_in_window(&self) -> usize {
         let lab = self.latest_lab();
         let mut bytes = 0;
-        if lab.is_hosted() {
+        if lab.serves_real_clients() {
             // Twice the logs are set aside, to allow for the journal and for the deleted segments that keyframes keep.
             let (_, disk_bytes) = lab.disk_usage();
             bytes = (2 * disk_bytes).min(HOSTED_BYTES_MAX) as usize;
@@ -234,7 +237,7 @@ impl Run {
 
     /// Takes the diagram and the history back to the last checkpoint that has both, at or before the reader's position.
     pub(super) fn restore_checkpoint(&mut self) {
-        let ordinal = self.ordinal();
+        let ordinal = self.events_at_position();
         let is_usable = |checkpoint: &Checkpoint| checkpoint.ordinal() <= ordinal && checkpoint.diagram.is_some();
         let index = self.checkpoints.iter().rposition(is_usable).unwrap_or(0);
         self.checkpoints.truncate(index + 1);
@@ -264,27 +267,27 @@ impl Run {
 
     /// The history at the position that the reader looks at. It is computed from the nearest checkpoint, and cached.
     pub(super) fn position_history(&self) -> &History {
-        if self.ordinal() == self.history.events {
+        if self.events_at_position() == self.history.event_count {
             return &self.history;
         }
         self.history_at_position
-            .get_or_init(|| self.extend_to_position(self.checkpoint_at(self.ordinal()).history.clone()))
+            .get_or_init(|| self.extend_to_position(self.checkpoint_at(self.events_at_position()).history.clone()))
     }
 
     /// Updates the cached history after a seek. The history of the previous position is extended if it lies between
     /// the nearest checkpoint and the new position. Otherwise it is dropped, and is computed again on demand.
     pub(super) fn move_history(&mut self) {
-        let since_checkpoint = self.checkpoint_at(self.ordinal()).ordinal()..=self.ordinal();
+        let since_checkpoint = self.checkpoint_at(self.events_at_position()).ordinal()..=self.events_at_position();
         if let Some(history) = self.history_at_position.take()
-            && since_checkpoint.contains(&history.events)
-            && self.ordinal() != self.history.events
+            && since_checkpoint.contains(&history.event_count)
+            && self.events_at_position() != self.history.event_count
         {
             self.history_at_position = self.extend_to_position(history).into();
         }
     }
 
     fn extend_to_position(&self, mut history: History) -> History {
-        for event in (history.events..self.ordinal()).filter_map(|ordinal| self.event(ordinal)) {
+        for event in (history.event_count..self.events_at_position()).filter_map(|ordinal| self.event(ordinal)) {
             history.add(event, self.latest_lab(), &self.event_log);
         }
         history

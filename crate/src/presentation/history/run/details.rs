@@ -5,7 +5,7 @@ use bytes::Bytes;
 
 use super::Run;
 use crate::presentation::history::diagram::{FrameRow, ShareRecords};
-use crate::presentation::history::event_log::Processing;
+use crate::presentation::history::event_log::ProcessedRecords;
 use crate::protocol::node::TopicPartition;
 
 /// The most offsets whose sends are looked up for one frame. A real client's request can name a range of any size.
@@ -29,7 +29,7 @@ impl Run {
 
     /// For each of these offsets, the id of the producer's `send` call that made its record. Offsets whose send the
     /// history does not have are left out.
-    pub(crate) fn sends_of(&self, records: &ShareRecords) -> Vec<usize> {
+    pub(crate) fn send_ids_of(&self, records: &ShareRecords) -> Vec<usize> {
         let snapshot = self.latest_snapshot();
         let ranges = records.ranges.iter().filter_map(|range| {
             let topic = snapshot.lab.metadata()?.topic_by_id(range.topic_id)?.name.clone();
@@ -48,7 +48,7 @@ impl Run {
     }
 
     /// The records that programs processed during an event.
-    pub(crate) fn processing(&self, ordinal: u64) -> &[Processing] {
+    pub(crate) fn processing(&self, ordinal: u64) -> &[ProcessedRecords] {
         self.event_log.processing(ordinal)
     }
 }

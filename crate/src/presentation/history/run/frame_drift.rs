@@ -12,7 +12,7 @@ use super::Run;
 use super::frame_names::{has_same_route, timed_name};
 use crate::presentation::history::diagram::{Diagram, FrameKind, FrameRow};
 use crate::protocol::wire::ApiKey;
-use crate::simulator::sim::WriteId;
+use crate::simulator::sim::FrameId;
 
 /// Java's instructions take virtual time, so its frames move slightly when a release changes the class library. The
 /// same margin covers the jitter of a validation's round trip.
@@ -62,7 +62,7 @@ fn validation_delay_us(validations: &[&FrameRow], frame: &FrameRow) -> i64 {
 
 /// The frame that a timed name meant before its time drifted. It must be the only frame with the name's lanes and API
 /// that was sent within [`DRIFT_US_MAX`] of the name's time, with or without the delay of validations.
-pub(super) fn drifted_write(diagram: &Diagram, name: &str) -> Option<WriteId> {
+pub(super) fn drifted_write(diagram: &Diagram, name: &str) -> Option<FrameId> {
     // The route is the `FROM.TO.API` of the name. Only the first frame of a microsecond, with N = 1, can be found.
     let (route, sent) = name.strip_suffix(".1")?.rsplit_once(".at")?;
     let sent: i64 = sent.parse().ok()?;
@@ -86,7 +86,7 @@ pub(super) fn drifted_write(diagram: &Diagram, name: &str) -> Option<WriteId> {
     if near.next().is_some() || may_be_neighbour(diagram, frame) {
         return None;
     }
-    WriteId::of(frame.write()?)
+    FrameId::of(frame.write()?)
 }
 
 /// Whether a name that is close to this frame's time may have meant a neighbour of the frame.

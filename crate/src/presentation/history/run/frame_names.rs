@@ -18,7 +18,7 @@ use crate::basics::ordered::BTreeMap;
 use crate::presentation::history::diagram::{Diagram, FrameKind, FrameRow, RecordIds};
 use crate::protocol::wire::messages::fetch::FetchRequest;
 use crate::protocol::wire::{ApiKey, RequestFrame, Uuid};
-use crate::simulator::sim::{Events, WriteId};
+use crate::simulator::sim::{Events, FrameId};
 
 /// The counted name of every frame that a fault can affect.
 #[derive(Clone, Default)]
@@ -39,7 +39,7 @@ pub(super) struct FrameNames {
 
 #[derive(Debug, Clone)]
 struct NamedFrame {
-    write: WriteId,
+    write: FrameId,
     name: String,
 }
 
@@ -48,7 +48,7 @@ impl FrameNames {
     fn update(&mut self, diagram: &Diagram, events: &dyn Events) {
         let first_new = std::mem::replace(&mut self.considered_count, diagram.frames.len());
         for frame in &diagram.frames[first_new..] {
-            let Some(write) = frame.write().and_then(WriteId::of) else { continue };
+            let Some(write) = frame.write().and_then(FrameId::of) else { continue };
             let exchange = (frame.conn, frame.correlation_id);
             let name = match (frame.kind, self.exchanges.get(&exchange)) {
                 // A request that was sent twice has two responses; the second gets the suffix twice.
@@ -102,7 +102,7 @@ fn fetch_subject(frame: &FrameRow, events: &dyn Events) -> Option<String> {
 /// A frame's name in a live run. A TCP control segment, and a frame that no process wrote, have none.
 pub(super) fn timed_name(diagram: &Diagram, id: usize) -> Option<String> {
     let frame = diagram.frame(id)?;
-    frame.write().and_then(WriteId::of)?;
+    frame.write().and_then(FrameId::of)?;
 
     let earlier_frames = (0..id)
         .rev()
@@ -117,13 +117,13 @@ pub(super) fn timed_name(diagram: &Diagram, id: usize) -> Option<String> {
 }
 
 /// The frame that has exactly this timed name.
-fn timed_write(diagram: &Diagram, name: &str) -> Option<WriteId> {
+fn timed_write(diagram: &Diagram, name: &str) -> Option<FrameId> {
     // The time is the last part but one of `FROM.TO.API.atUS.N`.
     let sent: i64 = name.rsplit('.').nth(1)?.strip_prefix("at")?.parse().ok()?;
     let (_, frame) = diagram
         .numbered_frames()
         .find(|(id, frame)| frame.sent_us == sent && timed_name(diagram, *id).as_deref() == Some(name))?;
-    WriteId::of(frame.write()?)
+    FrameId::of(frame.write()?)
 }
 
 /// Whether two frames have the same sender, receiver and API.
@@ -139,9 +139,9 @@ impl Run {
         }
     }
 
-    pub(crate) fn frame_name(&self, write: WriteId) -> Option<String> {
+    pub(crate) fn frame_name(&self, write: FrameId) -> Option<String> {
         if self.is_live() {
-            return timed_name(self.diagram(), self.diagram().frame_of(write)?);
+            return timed_name(self.diagram(), self.diagram().frame_id_by_write(write)?);
         }
 
         self.update_names();
@@ -151,7 +151,7 @@ impl Run {
     }
 
     /// Finds a frame by its exact timed name, or else by a timed name that has drifted, or else by its counted name.
-    pub(crate) fn frame_named(&self, name: &str) -> Option<WriteId> {
+    pub(crate) fn find_frame_by_name(&self, name: &str) -> Option<FrameId> {
         if let Some(write) = timed_write(self.diagram(), name) {
             return Some(write);
         }

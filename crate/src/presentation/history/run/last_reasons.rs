@@ -6,7 +6,7 @@
 
 use std::collections::VecDeque;
 
-use super::{Run, Snapshot};
+use super::{Run, RunSnapshot};
 use crate::basics::message::Message;
 use crate::presentation::history::accumulated::{ClientRef, History};
 use crate::presentation::history::state::client_of;
@@ -17,7 +17,7 @@ use crate::simulator::sim::Event;
 const CHANGES_MAX: usize = 512;
 
 /// What the state says about a client's reason.
-pub(crate) enum CurrentReason {
+pub(crate) enum StallStatus {
     /// The client has yet to begin its work, or is ending. It keeps the reason that it had.
     Inactive,
     /// The client is at work. It has no reason if it makes progress, or if the state shows no cause.
@@ -26,7 +26,7 @@ pub(crate) enum CurrentReason {
 
 /// Reads a client's reason from the state. It is passed in as a function, because the code for that is in `observer`,
 /// which imports this module.
-pub(crate) type ReadReason = fn(Snapshot<'_>, ClientRef, Instant) -> CurrentReason;
+pub(crate) type ReadReason = fn(RunSnapshot<'_>, ClientRef, Instant) -> StallStatus;
 
 /// One client from a start of its process to the end: a client of the experiment after so many restarts, or the client
 /// of a console tool.
@@ -85,7 +85,7 @@ impl LastReasons {
 
 impl Run {
     /// From now on, keeps the reasons that `read` finds.
-    pub(crate) fn keep_reasons(&mut self, read: ReadReason) {
+    pub(crate) fn track_stall_reasons(&mut self, read: ReadReason) {
         self.last_reasons.read = Some(read);
     }
 
@@ -100,8 +100,8 @@ impl Run {
             None
         } else {
             match read(self.latest_snapshot(), client_ref, event.at) {
-                CurrentReason::Inactive => return None,
-                CurrentReason::Active(why) => why,
+                StallStatus::Inactive => return None,
+                StallStatus::Active(why) => why,
             }
         };
 
@@ -127,6 +127,6 @@ impl Run {
     /// The last reason that a client has had in the events of `history`.
     pub(super) fn last_reason(&self, history: &History, client_ref: ClientRef) -> Option<&Message> {
         self.last_reasons
-            .before(ClientRun::of(history, client_ref)?, history.events)
+            .before(ClientRun::of(history, client_ref)?, history.event_count)
     }
 }

@@ -18,10 +18,10 @@ mod last_reasons;
 mod samples;
 mod snapshot;
 
-pub(crate) use actions::{Intervention, ScheduledAction};
-pub(crate) use last_reasons::CurrentReason;
+pub(crate) use actions::{ResolvedAction, ScheduledAction};
+pub(crate) use last_reasons::StallStatus;
 pub(crate) use samples::Sample;
-pub(crate) use snapshot::Snapshot;
+pub(crate) use snapshot::RunSnapshot;
 
 use std::cell::{OnceCell, RefCell};
 use std::sync::Arc;
@@ -33,7 +33,7 @@ use self::last_reasons::LastReasons;
 use self::samples::Samples;
 use super::accumulated::History;
 use super::action::TimePosition;
-use super::diagram::{Diagram, DiagramBuilder, StepRequest, since};
+use super::diagram::{Diagram, DiagramBuilder, StepRequest, us_between};
 use super::error::RunError;
 use super::event_log::EventLog;
 use crate::basics::message::{Message, message};
@@ -116,7 +116,7 @@ impl WarmUp {
             last_reasons: LastReasons::default(),
             taken: Vec::new(),
             horizon: None,
-            is_computed: false,
+            is_fully_computed: false,
             limit: None,
         }))
     }
@@ -165,7 +165,7 @@ pub(crate) struct Run {
     /// How far a live run is to be computed. Any other run has none.
     horizon: Option<TimePosition>,
     /// Whether the run has reached its end or its horizon.
-    is_computed: bool,
+    is_fully_computed: bool,
     /// Why a live run cannot continue.
     limit: Option<Message>,
 }
@@ -205,7 +205,7 @@ impl Run {
             Some(TimePosition { us, events }) => self.event_log.compute_until(self.instant(us), events),
             None => self.event_log.compute(),
         };
-        self.is_computed = !has_advanced;
+        self.is_fully_computed = !has_advanced;
         if !has_advanced {
             return false;
         }
@@ -224,7 +224,7 @@ impl Run {
     pub(crate) fn set_horizon(&mut self, horizon: TimePosition) {
         let horizon = Some(TimePosition { us: horizon.us.clamp(0, HORIZON_US_MAX), ..horizon });
         // A run that had reached its horizon has not reached a different one.
-        self.is_computed &= self.horizon == horizon;
+        self.is_fully_computed &= self.horizon == horizon;
         self.horizon = horizon;
     }
 
@@ -239,13 +239,13 @@ impl Run {
     }
 
     /// Whether [`Run::advance`] has reached the end, the horizon or a limit.
-    pub(crate) fn is_computed(&self) -> bool {
-        self.is_computed
+    pub(crate) fn is_fully_computed(&self) -> bool {
+        self.is_fully_computed
     }
 
     /// Whether the run has reached its end. A live run never does.
     pub(crate) fn has_ended(&self) -> bool {
-        self.is_computed && !self.is_live()
+        self.is_fully_computed && !self.is_live()
     }
 
     /// The clients whose programs have failed so far or were cut off at the time limit, each with the reason.
@@ -270,7 +270,7 @@ impl Run {
     }
 
     /// Why a live run has stopped before its horizon.
-    pub(crate) fn limit(&self) -> Option<&Message> {
+    pub(crate) fn stop_reason(&self) -> Option<&Message> {
         self.limit.as_ref()
     }
 
@@ -292,13 +292,13 @@ impl Run {
         self.event_log.latest_lab_mut()
     }
 
-    pub(crate) fn snapshot(&self) -> Snapshot<'_> {
-        Snapshot::new(self, self.lab(), self.position_history())
+    pub(crate) fn snapshot(&self) -> RunSnapshot<'_> {
+        RunSnapshot::new(self, self.lab(), self.position_history())
     }
 
     /// The snapshot after the last simulated event. The diagram must be current.
-    pub(crate) fn latest_snapshot(&self) -> Snapshot<'_> {
-        Snapshot::new(self, self.latest_lab(), &self.history)
+    pub(crate) fn latest_snapshot(&self) -> RunSnapshot<'_> {
+        RunSnapshot::new(self, self.latest_lab(), &self.history)
     }
 
     /// An event, unless it has not been computed yet or has been discarded.
@@ -307,37 +307,38 @@ impl Run {
     }
 
     /// The time of the position, in microseconds since t = 0.
-    pub(crate) fn at(&self) -> i64 {
-        since(self.begun, self.event_log.position().at)
+    pub(crate) fn position_us(&self) -> i64 {
+        us_between(self.begun, self.event_log.position().at)
     }
 
     /// The earliest instant that a seek can reach.
-    pub(crate) fn start(&self) -> i64 {
-        since(self.begun, self.event_log.earliest().at)
+    pub(crate) fn start_us(&self) -> i64 {
+        us_between(self.begun, self.event_log.earliest().at)
     }
 
     /// The latest instant that a seek can reach.
-    pub(crate) fn end(&self) -> i64 {
-        if self.is_live() { since(self.begun, self.event_log.reached()) } else { self.diagram().end }
+    pub(crate) fn end_us(&self) -> i64 {
+        if self.is_live() { us_between(self.begun, self.event_log.reached()) } else { self.diagram().end }
     }
 
     /// When an event happens; 0 if there is none.
-    pub(crate) fn at_event(&self, ordinal: u64) -> i64 {
-        self.event(ordinal).map_or(0, |event| since(self.begun, event.at))
+    pub(crate) fn event_time_us(&self, ordinal: u64) -> i64 {
+        self.event(ordinal)
+            .map_or(0, |event| us_between(self.begun, event.at))
     }
 
     /// How many events have happened at the position.
-    pub(crate) fn ordinal(&self) -> u64 {
+    pub(crate) fn events_at_position(&self) -> u64 {
         self.event_log.position().ordinal
     }
 
     /// The ordinal of the event that has just happened.
     pub(crate) fn last_event(&self) -> u64 {
-        self.ordinal().saturating_sub(1)
+        self.events_at_position().saturating_sub(1)
     }
 
     pub(crate) fn at_end(&self) -> bool {
-        self.has_ended() && self.ordinal() >= self.diagram().next_ordinal()
+        self.has_ended() && self.events_at_position() >= self.diagram().next_ordinal()
     }
 
     fn instant(&self, us: i64) -> Instant {
@@ -346,7 +347,7 @@ impl Run {
 
     /// Moves to just after the last event at or before `at`.
     pub(crate) fn seek(&mut self, at: i64) -> Result<(), ReplayDiverged> {
-        self.seek_unclamped(at.min(self.end()))
+        self.seek_unclamped(at.min(self.end_us()))
     }
 
     /// Moves as [`Run::seek`] does, but the clock may pass the last event.
@@ -372,14 +373,14 @@ impl Run {
 
     /// Moves as one press of a step button does. The position stays if there is nothing to step to.
     pub(crate) fn step(&mut self, request: StepRequest) -> Result<(), ReplayDiverged> {
-        match self.diagram().step_target(self.ordinal(), request) {
+        match self.diagram().step_target(self.events_at_position(), request) {
             Some(ordinal) => self.seek_ordinal(ordinal),
             None => Ok(()),
         }
     }
 
     /// How many actions are at or before the position.
-    pub(crate) fn actions_taken(&self) -> usize {
+    pub(crate) fn action_count_at_position(&self) -> usize {
         self.event_log.position().actions
     }
 
@@ -399,18 +400,18 @@ impl Run {
     /// rebuilt here; for any other run, the caller must advance until the diagram is current.
     fn discard_future(&mut self) {
         self.event_log.discard_future();
-        self.samples.truncate(self.ordinal());
-        self.last_reasons.truncate(self.ordinal());
-        if self.diagram().next_ordinal() > self.ordinal() {
+        self.samples.truncate(self.events_at_position());
+        self.last_reasons.truncate(self.events_at_position());
+        if self.diagram().next_ordinal() > self.events_at_position() {
             self.restore_checkpoint();
         }
 
         if self.is_live() {
-            self.horizon = Some(TimePosition { us: self.at(), events: 0 });
+            self.horizon = Some(TimePosition { us: self.position_us(), events: 0 });
             while !self.is_diagram_current() && self.advance() {}
         }
 
-        self.is_computed = false;
+        self.is_fully_computed = false;
         self.limit = None;
     }
 }

@@ -10,22 +10,22 @@ use crate::presentation::history::diagram::{Diagram, FrameRow};
 use crate::simulator::sim::Event;
 
 #[derive(Clone, Copy)]
-pub(crate) struct Snapshot<'a> {
+pub(crate) struct RunSnapshot<'a> {
     /// The whole simulation.
     pub lab: &'a Lab,
     /// The diagram, which may reach beyond `ordinal`. Users of a snapshot must ignore the rows of later events.
     pub diagram: &'a Diagram,
     /// How many events have happened.
-    pub ordinal: u64,
+    pub event_count: u64,
     /// What only past events tell, such as the result of each send.
     pub(crate) history: &'a History,
     run: &'a Run,
 }
 
-impl<'a> Snapshot<'a> {
+impl<'a> RunSnapshot<'a> {
     /// `lab` and `history` are both at the run's position, or both at its latest state.
-    pub(super) fn new(run: &'a Run, lab: &'a Lab, history: &'a History) -> Snapshot<'a> {
-        Snapshot { lab, diagram: run.diagram(), ordinal: lab.world().next_ordinal(), history, run }
+    pub(super) fn new(run: &'a Run, lab: &'a Lab, history: &'a History) -> RunSnapshot<'a> {
+        RunSnapshot { lab, diagram: run.diagram(), event_count: lab.world().next_ordinal(), history, run }
     }
 
     /// Whether the run has no end, as in the playground.
@@ -40,11 +40,11 @@ impl<'a> Snapshot<'a> {
 
     /// A group's lag so far, sampled twice a second. Each sample is the microseconds since t = 0, and the lag.
     pub(crate) fn lag_samples(&self, group: &str) -> impl DoubleEndedIterator<Item = (i64, i64)> {
-        self.run.lag_samples(group, self.ordinal)
+        self.run.lag_samples(group, self.event_count)
     }
 
     pub(crate) fn peak_lag(&self, group: &str) -> Option<i64> {
-        self.run.peak_lag(group, self.ordinal)
+        self.run.peak_lag(group, self.event_count)
     }
 
     /// Why a client of a live run last made no progress, before it ended.
@@ -54,6 +54,6 @@ impl<'a> Snapshot<'a> {
 
     /// An event that has happened, unless a live run has discarded it.
     pub(crate) fn event(&self, ordinal: u64) -> Option<&'a Event> {
-        if ordinal < self.ordinal { self.run.event(ordinal) } else { None }
+        if ordinal < self.event_count { self.run.event(ordinal) } else { None }
     }
 }

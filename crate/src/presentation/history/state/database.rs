@@ -27,7 +27,7 @@ pub(crate) fn uncommitted_rows(lab: &Lab, client: usize) -> Vec<RowView> {
 }
 
 /// The committed rows of all tables.
-pub(crate) fn database(lab: &Lab) -> Vec<RowView> {
+pub(crate) fn committed_rows(lab: &Lab) -> Vec<RowView> {
     let rows = lab.programs().measures().tables.iter().flat_map(|(table, rows)| {
         rows.iter()
             .cloned()

@@ -7,7 +7,7 @@ mod segments;
 mod transactions;
 
 pub use database::RowView;
-pub(crate) use database::{database, uncommitted_rows};
+pub(crate) use database::{committed_rows, uncommitted_rows};
 pub(crate) use groups::groups;
 pub use groups::{GroupView, MemberView, OffsetView};
 pub(crate) use segments::{batches_from, segments};
@@ -18,7 +18,7 @@ pub(crate) use transactions::{MarkerView, TransactionView};
 use serde::Serialize;
 
 use crate::kafka::coordinator::partition_for;
-use crate::kafka::server::{PartitionEnds, Server};
+use crate::kafka::server::{LocalPartitionState, Server};
 use crate::lab::simulation::Lab;
 use crate::protocol::config::BrokerKey;
 use crate::protocol::disk::MemoryDisk;
@@ -43,7 +43,7 @@ pub(crate) fn servers(lab: &Lab) -> impl Iterator<Item = (i32, &Server<MemoryDis
 }
 
 /// The broker with the highest leader epoch among those that consider themselves the partition's leader.
-pub(crate) fn latest_leader<'a>(lab: &'a Lab, topic: &str, partition: i32) -> Option<(i32, PartitionEnds<'a>)> {
+pub(crate) fn latest_leader<'a>(lab: &'a Lab, topic: &str, partition: i32) -> Option<(i32, LocalPartitionState<'a>)> {
     servers(lab)
         .filter_map(|(node, server)| Some((node, server.partition_ends(topic, partition)?)))
         .filter(|(node, ends)| ends.registration.leader == *node)

@@ -23,7 +23,7 @@ pub struct WhyQuery {
     pub group: Option<String>,
 }
 
-/// The values of [`RecordMark`](crate::presentation::history::status::RecordMark) that have a cause.
+/// The values of [`RecordStatus`](crate::presentation::history::status::RecordStatus) that have a cause.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]

@@ -4,10 +4,10 @@
 //! [`Context`] also makes a [`CausalStep`], one entry of an explanation, from an event. A step is drawn in a *lane*,
 //! which is the column of one process in the sequence diagram.
 
-use super::{CausalStep, LinkEvent};
+use super::{CausalEvent, CausalStep};
 use crate::lab::simulation::Lab;
 use crate::presentation::history::diagram::{Diagram, MarkEvent};
-use crate::presentation::history::fault::{Appearance, FaultEvent, ends, lane_process};
+use crate::presentation::history::fault::{Appearance, FaultEvent, is_repair_of, lane_process};
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::run::Run;
 use crate::presentation::history::state::client_of;
@@ -46,12 +46,12 @@ impl<'a> Context<'a> {
 
     /// The events up to the reader's position. A run without an end discards its oldest, so they may not begin at 0.
     pub(crate) fn events(&self) -> impl DoubleEndedIterator<Item = &'a Event> {
-        (self.run.oldest_history().events..self.run.ordinal()).filter_map(|ordinal| self.event(ordinal))
+        (self.run.oldest_history().event_count..self.run.events_at_position()).filter_map(|ordinal| self.event(ordinal))
     }
 
     /// Microseconds since t = 0.
     pub(crate) fn at(&self, event: &Event) -> i64 {
-        self.run.at_event(event.id.ordinal)
+        self.run.event_time_us(event.id.ordinal)
     }
 
     pub(crate) fn lane(&self, process: ProcessId) -> Option<usize> {
@@ -67,14 +67,14 @@ impl<'a> Context<'a> {
     }
 
     /// A step in the lane of the event's own process.
-    pub(crate) fn step(&self, event: &Event, what: LinkEvent) -> CausalStep {
+    pub(crate) fn step(&self, event: &Event, what: CausalEvent) -> CausalStep {
         let lane = event.process().and_then(|process| self.lane(process));
         CausalStep { event: event.id.ordinal, at: self.at(event), lane, what, frame: None }
     }
 
     /// A step in the lane of `process`, for an event that another process has handled. For example, a coordinator
     /// removes a member, and the step is drawn in that member's lane.
-    pub(crate) fn step_in_lane_of(&self, process: ProcessId, event: &Event, what: LinkEvent) -> CausalStep {
+    pub(crate) fn step_in_lane_of(&self, process: ProcessId, event: &Event, what: CausalEvent) -> CausalStep {
         CausalStep { lane: self.lane(process), ..self.step(event, what) }
     }
 
@@ -82,12 +82,12 @@ impl<'a> Context<'a> {
     /// frame's fault is in the lane of the frame's receiver.
     pub(crate) fn fault_step(&self, event: &Event) -> Option<CausalStep> {
         let EventKind::Fault(fault) = &event.what else { return None };
-        let kind = Appearance::of(fault).why?;
+        let kind = Appearance::of(fault).why_kind?;
         let step =
-            self.step(event, LinkEvent::Fault { fault: FaultEvent::of(fault, |process| self.lane(process)), kind });
+            self.step(event, CausalEvent::Fault { fault: FaultEvent::of(fault, |process| self.lane(process)), kind });
         let (lane, frame) = match *fault {
             Fault::Frame { write, .. } => {
-                let frame = self.diagram().frame_of(write);
+                let frame = self.diagram().frame_id_by_write(write);
                 (frame.and_then(|frame| Some(self.diagram().frame(frame)?.to)), frame)
             }
             _ => (lane_process(fault).and_then(|process| self.lane(process)), None),
@@ -115,7 +115,7 @@ impl<'a> Context<'a> {
         of_event.find_map(|mark| {
             let MarkEvent::Fault { fault, kind: MarkKind::Killed, .. } = &mark.what else { return None };
             let program = *program()?;
-            let what = LinkEvent::Fault { fault: fault.clone(), kind: WhyKind::Killed };
+            let what = CausalEvent::Fault { fault: fault.clone(), kind: WhyKind::Killed };
             (self.lane(program) == Some(mark.lane)).then(|| self.step_in_lane_of(program, event, what))
         })
     }
@@ -129,9 +129,11 @@ impl<'a> Context<'a> {
             match event.what {
                 EventKind::Fault(Fault::Frame { .. }) => {}
                 // The simulator's `Fault` also covers repairs, such as a restart. Only a real fault has a `why`.
-                EventKind::Fault(fault) if Appearance::of(&fault).why.is_some() => faults.push((fault, event)),
+                EventKind::Fault(fault) if Appearance::of(&fault).why_kind.is_some() => faults.push((fault, event)),
                 // A repair before `from` cancels the faults that it ends.
-                EventKind::Fault(end) if event.id.ordinal < from => faults.retain(|(fault, _)| !ends(&end, fault)),
+                EventKind::Fault(end) if event.id.ordinal < from => {
+                    faults.retain(|(fault, _)| !is_repair_of(&end, fault))
+                }
                 _ => {}
             }
         }

@@ -7,10 +7,10 @@
 //! Broker 1 truncates its own copy only later.
 
 use super::context::Context;
-use super::{CausalStep, LinkEvent};
+use super::{CausalEvent, CausalStep};
 use crate::basics::ordered::BTreeMap;
 use crate::presentation::history::accumulated::{Append, Leadership};
-use crate::presentation::history::observer::logs::{PartitionLog, ReplicaLog};
+use crate::presentation::history::observer::logs::{PartitionLogs, ReplicaLog};
 use crate::presentation::history::state::node_of;
 use crate::protocol::node::{Note, TopicPartition};
 use crate::protocol::wire::ApiKey;
@@ -90,7 +90,7 @@ impl<'b, 'a> CopyTracker<'b, 'a> {
         cx: &'b Context<'a>,
         partition: &'b TopicPartition,
         append: Append,
-        log: &PartitionLog,
+        log: &PartitionLogs,
     ) -> Self {
         // The replay begins with the leadership at the oldest event that the run still has.
         let oldest = cx.run.oldest_history().partitions.get(partition);
@@ -174,8 +174,10 @@ impl<'b, 'a> CopyTracker<'b, 'a> {
     fn handle_truncation(&mut self, event: &Event, node: i32, log_end: i64) {
         if log_end <= self.append.offset && self.has_copy(node) {
             self.copies.insert(node, RecordCopy::Truncated);
-            self.steps
-                .push(self.cx.step(event, LinkEvent::Truncated { log_end_offset: log_end }));
+            self.steps.push(
+                self.cx
+                    .step(event, CausalEvent::Truncated { log_end_offset: log_end }),
+            );
         }
     }
 
@@ -199,7 +201,7 @@ impl<'b, 'a> CopyTracker<'b, 'a> {
         };
         self.copies.insert(node, lost_copy);
 
-        let what = LinkEvent::Recovered { log_end_offset: log_end, bytes: torn_bytes };
+        let what = CausalEvent::Recovered { log_end_offset: log_end, bytes: torn_bytes };
         self.steps.push(self.cx.step(event, what));
     }
 
@@ -227,7 +229,7 @@ impl<'b, 'a> CopyTracker<'b, 'a> {
                 isr_shrank: self.isr_shrank.take(),
             });
         } else if new.isr.len() < old.isr.len() {
-            let what = LinkEvent::IsrShrank { replicas: new.isr.len() };
+            let what = CausalEvent::IsrShrank { replicas: new.isr.len() };
             self.isr_shrank = self
                 .process(leader)
                 .map(|leader| self.cx.step_in_lane_of(leader, event, what));
@@ -249,7 +251,7 @@ impl<'b, 'a> CopyTracker<'b, 'a> {
         {
             let step = self
                 .cx
-                .step_in_lane_of(leader, event, LinkEvent::NewLeader { leader_epoch });
+                .step_in_lane_of(leader, event, CausalEvent::NewLeader { leader_epoch });
             self.steps.push(step);
             let leader_copy = self.copies.get(&election.leader).copied();
             self.loss = Some(Loss { election, leader_copy });
@@ -257,7 +259,7 @@ impl<'b, 'a> CopyTracker<'b, 'a> {
     }
 
     /// Marks the copies that a disk fault has destroyed on replicas that have not loaded their log again yet.
-    fn apply_unreported_disk_faults(&mut self, log: &PartitionLog) {
+    fn apply_unreported_disk_faults(&mut self, log: &PartitionLogs) {
         for (node, copy) in &mut self.copies {
             let ends_before_record = |replica: &ReplicaLog| replica.node == *node && replica.end <= self.append.offset;
             if let RecordCopy::AtRisk { disk_fault } = *copy
@@ -269,7 +271,7 @@ impl<'b, 'a> CopyTracker<'b, 'a> {
     }
 
     /// Completes an election that the controller has committed, but that its new leader has not applied yet.
-    fn apply_unreported_election(&mut self, log: &PartitionLog) {
+    fn apply_unreported_election(&mut self, log: &PartitionLogs) {
         // The metadata may have a leader that no broker has reported. If so, this makes it the pending election.
         let is_commit = |note: &Note| matches!(note, Note::MetadataCommitted { .. });
         let last_commit = self.cx.events().rfind(|event| event.notes().any(is_commit));

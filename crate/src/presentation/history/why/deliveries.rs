@@ -9,7 +9,7 @@
 //! numbers in the run. A `client` is an index into the experiment's clients.
 
 use super::context::Context;
-use super::{CausalStep, Diagnosis, LinkEvent, WhyQuery, WhyReason};
+use super::{CausalEvent, CausalStep, Diagnosis, WhyQuery, WhyReason};
 use crate::kafka::client::ConsumerConfig;
 use crate::presentation::history::observer::consumption::Consumed;
 use crate::presentation::history::state::client_of;
@@ -65,7 +65,7 @@ pub(super) fn fetched_again(cx: &Context<'_>, query: &WhyQuery) -> Option<Diagno
         .events()
         .rev()
         .filter(fetches_record)
-        .map(|event| cx.step(event, LinkEvent::Polled));
+        .map(|event| cx.step(event, CausalEvent::Polled));
     let latest = fetches.next()?;
     let previous = fetches.next()?;
     Some(Diagnosis::new(latest, WhyReason::FetchedAgain, vec![previous]))
@@ -93,7 +93,7 @@ pub(super) fn skipped(cx: &Context<'_>, client: usize, query: &WhyQuery) -> Opti
     let is_automatic =
         is_auto_commit_on && !between(cx, polled_in, commit.event).any(|event| is_commit_call(cx, event, client));
 
-    let steps = vec![cx.step(poll.event, LinkEvent::Polled), commit];
+    let steps = vec![cx.step(poll.event, CausalEvent::Polled), commit];
     let reason = WhyReason::CommittedEarly { is_automatic, is_auto_commit_on };
     Some(Diagnosis::new(first_close_or_crash(cx, poll, u64::MAX)?, reason, steps))
 }
@@ -132,7 +132,7 @@ pub(super) fn first_close_or_crash_of(cx: &Context<'_>, process: ProcessId, from
     let stop_of_client = |event: &Event| match (&event.what, command(event)) {
         _ if event.process() != Some(process) => None,
         (EventKind::Fault(Fault::Kill(_)), _) => cx.fault_step(event),
-        (_, Some(Command::Close { .. })) => Some(cx.step(event, LinkEvent::Closed)),
+        (_, Some(Command::Close { .. })) => Some(cx.step(event, CausalEvent::Closed)),
         _ => None,
     };
     between(cx, from, to).find_map(|event| stop_of_client(event).or_else(|| cx.program_crash_step(process, event)))
@@ -159,8 +159,8 @@ fn processed_again(cx: &Context<'_>, client: usize, query: &WhyQuery) -> Option<
 
     let second = latest_first.next()?;
     let first = latest_first.next()?;
-    let first_step = cx.step_in_lane_of(process, first.event, LinkEvent::Processed);
-    let second_step = cx.step_in_lane_of(process, second.event, LinkEvent::Processed);
+    let first_step = cx.step_in_lane_of(process, first.event, CausalEvent::Processed);
+    let second_step = cx.step_in_lane_of(process, second.event, CausalEvent::Processed);
     // Without a stop between the two, the second processing itself takes the place of the fault.
     let fault = first_close_or_crash(cx, first, second.event.id.ordinal).unwrap_or_else(|| second_step.clone());
     Some(Diagnosis::new(fault, WhyReason::ProcessedTwice, vec![second_step, first_step]))
@@ -217,7 +217,7 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
         event.notes().find_map(|note| match note {
             Note::OffsetCommitted { group, partition, offset, .. } if self.is_queried(group, partition) => Some(
                 self.cx
-                    .step(event, LinkEvent::Committed { committed_offset: *offset }),
+                    .step(event, CausalEvent::Committed { committed_offset: *offset }),
             ),
             _ => None,
         })
@@ -225,7 +225,7 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
 
     /// Whether a committed offset is beyond the record.
     fn is_covered_by(&self, commit: &CausalStep) -> bool {
-        matches!(commit.what, LinkEvent::Committed { committed_offset } if committed_offset > self.offset)
+        matches!(commit.what, CausalEvent::Committed { committed_offset } if committed_offset > self.offset)
     }
 
     /// Whether these are the consumer's group and the record's partition.
@@ -252,7 +252,7 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
         let cx = self.cx;
         let from = first.event.id.ordinal;
         let to = second.event.id.ordinal;
-        let mut steps = vec![cx.step(second.event, LinkEvent::Polled), cx.step(first.event, LinkEvent::Polled)];
+        let mut steps = vec![cx.step(second.event, CausalEvent::Polled), cx.step(first.event, CausalEvent::Polled)];
         let stop = first_close_or_crash(cx, first, to);
 
         if let Some(seek) = self.last_seek(second, from) {
@@ -268,7 +268,7 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
         // The first consumer has stopped, or was removed from its group, or else a rebalance moved its partition.
         let fault = stop
             .or_else(|| self.removal(first, to))
-            .unwrap_or_else(|| cx.step(second.event, LinkEvent::Rebalanced));
+            .unwrap_or_else(|| cx.step(second.event, CausalEvent::Rebalanced));
         let last_commit = between(cx, 0, to).rev().find_map(|event| self.commit_step(event));
         let reason = self.reason_for_missing_commit(first, &fault, last_commit.as_ref())?;
         steps.extend(last_commit);
@@ -288,7 +288,7 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
             _ => false,
         };
         let seek = since_start.find(is_seek)?;
-        Some(self.cx.step(seek, LinkEvent::Sought))
+        Some(self.cx.step(seek, CausalEvent::Sought))
     }
 
     /// The last event from `from` to `to` that reset the group's committed offset. Before a reset the offset is beyond
@@ -311,7 +311,7 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
                 let was_beyond = is_beyond;
                 is_beyond = offset > self.offset;
                 if was_beyond && !is_beyond {
-                    let what = LinkEvent::OffsetReset { offset: (offset >= 0).then_some(offset) };
+                    let what = CausalEvent::OffsetReset { offset: (offset >= 0).then_some(offset) };
                     reset = Some(self.cx.step(event, what));
                 }
             }
@@ -338,8 +338,8 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
         between(self.cx, from, to).find_map(|event| {
             let kind = event.notes().find_map(|note| match note {
                 Note::MemberRemoved { member_id, reason, .. } if member_id == member => Some(match reason {
-                    RemovalReason::SessionTimeout => LinkEvent::SessionExpired,
-                    _ => LinkEvent::LeftGroup,
+                    RemovalReason::SessionTimeout => CausalEvent::SessionExpired,
+                    _ => CausalEvent::LeftGroup,
                 }),
                 _ => None,
             })?;
@@ -377,7 +377,7 @@ impl<'b, 'a> PolledRecord<'b, 'a> {
             .trim()
             .parse()
             .ok()?;
-        if fault.what == LinkEvent::LeftGroup && idle_ms >= interval_ms {
+        if fault.what == CausalEvent::LeftGroup && idle_ms >= interval_ms {
             return Some(WhyReason::PollIntervalExceeded { interval_ms });
         }
         Some(WhyReason::NotCommitted { is_automatic: self.is_auto_commit_on(poll.client) })

@@ -11,10 +11,10 @@
 
 use super::context::Context;
 use super::copies::{CopyTracker, Election, Loss, RecordCopy};
-use super::{CausalStep, Diagnosis, LinkEvent, RootCause, WhyReason};
+use super::{CausalEvent, CausalStep, Diagnosis, RootCause, WhyReason};
 use crate::presentation::history::accumulated::TrackedSend;
-use crate::presentation::history::fault::cuts;
-use crate::presentation::history::observer::logs::PartitionLog;
+use crate::presentation::history::fault::cuts_link_between;
+use crate::presentation::history::observer::logs::PartitionLogs;
 use crate::presentation::history::state::{node_of, servers};
 use crate::protocol::config::topic_key;
 use crate::protocol::node::{Note, Rule};
@@ -32,7 +32,7 @@ pub(super) fn explain(cx: &Context<'_>, send: &TrackedSend) -> Option<Diagnosis>
     steps.extend(tracker.upcoming_truncations());
     steps.extend(tracker.steps);
     Some(match cause {
-        Some(RootCause { fault, reason }) => Diagnosis::new(fault, reason, steps),
+        Some(RootCause { step: fault, reason }) => Diagnosis::new(fault, reason, steps),
         None => Diagnosis { cause: None, steps },
     })
 }
@@ -51,7 +51,7 @@ impl<'a> CopyTracker<'_, 'a> {
     fn affects(&self, fault: &Fault, node: i32) -> bool {
         let Some(process) = self.process(node) else { return false };
         let mut peers = self.cx.lab().servers().values();
-        fault.process() == Some(process) || peers.any(|peer| cuts(fault, process, *peer))
+        fault.process() == Some(process) || peers.any(|peer| cuts_link_between(fault, process, *peer))
     }
 
     /// The steps that give the background of the loss: the last fault of each replica, and the last shrink of the ISR.
@@ -86,7 +86,7 @@ impl<'a> CopyTracker<'_, 'a> {
 
         let run = self.cx.run;
         let mut steps = Vec::new();
-        for event in (run.ordinal()..).map_while(|ordinal| run.event(ordinal)) {
+        for event in (run.events_at_position()..).map_while(|ordinal| run.event(ordinal)) {
             let node = event.process().and_then(|process| node_of(self.cx.lab(), process));
             for note in event.notes() {
                 if let Note::Truncated { partition, log_end, .. } = note
@@ -95,7 +95,7 @@ impl<'a> CopyTracker<'_, 'a> {
                     && let Some(index) = holders.iter().position(|holder| Some(*holder) == node)
                 {
                     holders.remove(index);
-                    let what = LinkEvent::WillTruncate { log_end_offset: *log_end };
+                    let what = CausalEvent::WillTruncate { log_end_offset: *log_end };
                     steps.push(self.cx.step(event, what));
                 }
             }
@@ -104,7 +104,7 @@ impl<'a> CopyTracker<'_, 'a> {
     }
 
     /// The fault that lost the record, and what allowed it to.
-    fn cause(&self, send: &TrackedSend, log: &PartitionLog) -> Option<RootCause> {
+    fn cause(&self, send: &TrackedSend, log: &PartitionLogs) -> Option<RootCause> {
         let mut disk_faults = Vec::new();
         for copy in self.copies.values() {
             match *copy {
@@ -116,11 +116,11 @@ impl<'a> CopyTracker<'_, 'a> {
 
         // If the replayed events show no copy at all, there is no fault, and the cause is unknown.
         let last_fault = disk_faults.into_iter().max_by_key(|fault| fault.id.ordinal)?;
-        Some(RootCause { fault: self.cx.fault_step(last_fault)?, reason: self.destruction_reason(send, log) })
+        Some(RootCause { step: self.cx.fault_step(last_fault)?, reason: self.destruction_reason(send, log) })
     }
 
     /// Why disk faults could destroy every copy.
-    fn destruction_reason(&self, send: &TrackedSend, log: &PartitionLog) -> WhyReason {
+    fn destruction_reason(&self, send: &TrackedSend, log: &PartitionLogs) -> WhyReason {
         if log.metadata.replicas.len() == 1 {
             WhyReason::SingleReplica
         } else if self.copies.len() != 1 {
@@ -133,7 +133,7 @@ impl<'a> CopyTracker<'_, 'a> {
     }
 
     /// The fault that led to the election of a leader without the record, and what allowed that election.
-    fn election_cause(&self, send: &TrackedSend, log: &PartitionLog) -> Option<RootCause> {
+    fn election_cause(&self, send: &TrackedSend, log: &PartitionLogs) -> Option<RootCause> {
         let loss = self.loss.as_ref()?;
         let reason = self.election_reason(loss, send, log)?;
 
@@ -143,11 +143,11 @@ impl<'a> CopyTracker<'_, 'a> {
             Some(RecordCopy::Destroyed { disk_fault }) if !loss.election.is_unclean() => self.cx.fault_step(disk_fault),
             _ => self.failover_fault(&loss.election),
         };
-        Some(RootCause { fault: fault?, reason })
+        Some(RootCause { step: fault?, reason })
     }
 
     /// What allowed the election of a leader without the record.
-    fn election_reason(&self, loss: &Loss<'_>, send: &TrackedSend, log: &PartitionLog) -> Option<WhyReason> {
+    fn election_reason(&self, loss: &Loss<'_>, send: &TrackedSend, log: &PartitionLogs) -> Option<WhyReason> {
         let leader = loss.election.leader;
         let disabled_rules = &self.cx.lab().experiment().cluster.rules_off;
         let (image, config) = servers(self.cx.lab())
@@ -197,13 +197,13 @@ impl<'a> CopyTracker<'_, 'a> {
         let fault_of_process = faults.iter().rfind(|(fault, _)| fault.process() == process);
         let cut_from_successor = faults
             .iter()
-            .rfind(|(fault, _)| ends.is_some_and(|(old, new)| cuts(fault, old, new)));
+            .rfind(|(fault, _)| ends.is_some_and(|(old, new)| cuts_link_between(fault, old, new)));
         let any_cut = faults.iter().rfind(|(fault, _)| self.affects(fault, previous));
         match fault_of_process.or(cut_from_successor).or(any_cut) {
             Some((_, event)) => self.cx.fault_step(event),
             None => Some(
                 self.cx
-                    .step_in_lane_of(process?, election.event, LinkEvent::LeaderMoved),
+                    .step_in_lane_of(process?, election.event, CausalEvent::LeaderMoved),
             ),
         }
     }

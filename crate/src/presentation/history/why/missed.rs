@@ -1,7 +1,7 @@
 //! Explains a record that retention or DeleteRecords has removed, perhaps before a consumer had read it.
 
 use super::context::Context;
-use super::{CausalStep, Diagnosis, LinkEvent, WhyQuery, WhyReason};
+use super::{CausalEvent, CausalStep, Diagnosis, WhyQuery, WhyReason};
 use crate::protocol::node::{DeletionReason, Note, TopicPartition};
 use crate::simulator::sim::Event;
 
@@ -25,7 +25,7 @@ pub(super) fn explain(cx: &Context<'_>, client: usize, query: &WhyQuery) -> Opti
         Note::PositionSet { partition, offset } if partition == queried => Some(*offset),
         _ => None,
     })?;
-    let reset = cx.step(reset, LinkEvent::PositionReset { offset: position });
+    let reset = cx.step(reset, CausalEvent::PositionReset { offset: position });
     Some(Diagnosis::new(deleted, WhyReason::DeletedUnread { is_retention }, vec![reset]))
 }
 
@@ -38,5 +38,5 @@ pub(super) fn deletion<'a>(cx: &Context<'a>, queried: &TopicPartition, offset: i
         })
     };
     let (event, log_start_offset) = cx.events().find_map(|event| Some((event, log_start(event)?)))?;
-    Some((event, cx.step(event, LinkEvent::Deleted { log_start_offset })))
+    Some((event, cx.step(event, CausalEvent::Deleted { log_start_offset })))
 }

@@ -24,15 +24,15 @@ mod step;
 mod walk;
 
 pub use cause::{Anomaly, WhyQuery, WhyReason};
-pub(crate) use shares::{covers, transitions};
+pub(crate) use shares::{share_transitions, transition_covers};
+pub use step::CausalEvent;
 pub(crate) use step::CausalStep;
-pub use step::LinkEvent;
 
 use self::context::Context;
 use super::accumulated::TrackedSend;
 use super::observer::logs::Presence;
 use super::run::Run;
-use super::status::RecordMark;
+use super::status::RecordStatus;
 use crate::basics::sorting::SharedSort;
 use crate::protocol::node::Note;
 
@@ -48,14 +48,14 @@ pub(crate) struct Diagnosis {
 pub(crate) struct RootCause {
     /// The step to blame, which is also in [`Diagnosis::steps`]. It need not be an injected fault: it can be a seek,
     /// for example.
-    pub fault: CausalStep,
+    pub step: CausalStep,
     pub reason: WhyReason,
 }
 
 impl Diagnosis {
     fn new(fault: CausalStep, reason: WhyReason, mut steps: Vec<CausalStep>) -> Diagnosis {
         steps.push(fault.clone());
-        Diagnosis { cause: Some(RootCause { fault, reason }), steps }
+        Diagnosis { cause: Some(RootCause { step: fault, reason }), steps }
     }
 }
 
@@ -69,8 +69,9 @@ pub(crate) fn explain(run: &Run, query: &WhyQuery) -> Diagnosis {
         .map(|record| walk::of_record(&cx, record))
         .unwrap_or_default();
     // If the cause is that the application sent the record again, it replaces the plain step of that `send` call.
-    if let Some(RootCause { fault: CausalStep { what: LinkEvent::SentByApplication, event, .. }, .. }) = cause {
-        let is_replaced = |step: &CausalStep| step.event == event && matches!(step.what, LinkEvent::SendCalled { .. });
+    if let Some(RootCause { step: CausalStep { what: CausalEvent::SentByApplication, event, .. }, .. }) = cause {
+        let is_replaced =
+            |step: &CausalStep| step.event == event && matches!(step.what, CausalEvent::SendCalled { .. });
         steps.retain(|step| !is_replaced(step));
     }
 
@@ -78,7 +79,7 @@ pub(crate) fn explain(run: &Run, query: &WhyQuery) -> Diagnosis {
     // causes leads to the lost request, and another to the successful callback. Sorting would interleave the two.
     // `walk` begins with a lost request if there is one, so the first step tells.
     let is_lost_request =
-        matches!(steps.first(), Some(CausalStep { what: LinkEvent::FrameLost | LinkEvent::FrameCut, .. }));
+        matches!(steps.first(), Some(CausalStep { what: CausalEvent::FrameLost | CausalEvent::FrameCut, .. }));
     for step in anomaly_steps {
         if !steps.contains(&step) {
             steps.push(step);
@@ -107,7 +108,7 @@ fn find_cause(cx: &Context<'_>, query: &WhyQuery) -> Diagnosis {
 
     if let Some(marker) = abort_marker(cx, query) {
         steps.push(marker.clone());
-        cause.get_or_insert(RootCause { fault: marker, reason: WhyReason::Aborted });
+        cause.get_or_insert(RootCause { step: marker, reason: WhyReason::Aborted });
     }
     Diagnosis { cause, steps }
 }
@@ -118,13 +119,13 @@ fn abort_marker(cx: &Context<'_>, query: &WhyQuery) -> Option<CausalStep> {
     let offset = query.offset?;
     let log = cx.observer.logs().partitions.get(queried)?;
     let entry = log.entry_at(offset)?;
-    if entry.mark != Some(RecordMark::Aborted) || entry.send != query.record {
+    if entry.mark != Some(RecordStatus::Aborted) || entry.send != query.record {
         return None;
     }
 
-    let producer_id = log.reference().batch_at(offset)?.producer_id();
+    let producer_id = log.reference_replica().batch_at(offset)?.producer_id();
     let mut later = log
-        .reference()
+        .reference_replica()
         .batches
         .iter()
         .filter(|batch| batch.base_offset() > offset);
@@ -135,7 +136,7 @@ fn abort_marker(cx: &Context<'_>, query: &WhyQuery) -> Option<CausalStep> {
         partition == queried && *base_offset == marker.base_offset() && *leader_epoch == marker.partition_leader_epoch()
     };
     let event = cx.events().find(|event| event.notes().any(appends_marker))?;
-    Some(cx.step(event, LinkEvent::AbortMarker { offset: marker.base_offset() }))
+    Some(cx.step(event, CausalEvent::AbortMarker { offset: marker.base_offset() }))
 }
 
 /// Finds the cause of the query's anomaly. Without an anomaly, it tells what has become of the record.

@@ -5,20 +5,20 @@
 //! *step* is one event in the explanation.
 
 use super::context::Context;
-use super::{CausalStep, Diagnosis, LinkEvent, WhyReason};
+use super::{CausalEvent, CausalStep, Diagnosis, WhyReason};
 use crate::presentation::history::accumulated::{Append, ClientRef, SendState, TrackedSend};
 use crate::presentation::history::diagram::{Diagram, FrameRow};
 use crate::presentation::history::fault::NamedError;
-use crate::presentation::history::fault::cuts;
+use crate::presentation::history::fault::cuts_link_between;
 use crate::protocol::node::{EffectKind, Note};
 use crate::protocol::wire::ErrorCode;
-use crate::simulator::sim::{Event, EventKind, Fault, FrameAction, ProcessId, WriteId};
+use crate::simulator::sim::{Event, EventKind, Fault, FrameAction, FrameId, ProcessId};
 
 /// A Produce request with the record.
 struct Attempt<'a> {
     producer: ProcessId,
     /// The effect that sent the request.
-    write: WriteId,
+    write: FrameId,
     /// When and why the producer retried the request or gave up.
     failed: Option<Failure<'a>>,
 }
@@ -48,7 +48,7 @@ fn attempts<'a>(cx: &Context<'a>, send: &TrackedSend) -> Option<Vec<Attempt<'a>>
                 Note::RecordBatched { call, batch } if *call == record.call => record_batch = Some(*batch),
                 Note::RequestSent { batches, .. } if record_batch.is_some_and(|batch| batches.contains(&batch)) => {
                     // A request's bytes are the effect after its note.
-                    let write = WriteId { ordinal: event.id.ordinal, effect: index + 1 };
+                    let write = FrameId { ordinal: event.id.ordinal, effect: index + 1 };
                     attempts.push(Attempt { producer, write, failed: None });
                 }
                 Note::BatchRetried { batch, error_code, .. } | Note::BatchFailed { batch, error_code }
@@ -79,7 +79,7 @@ impl Attempt<'_> {
     /// between them.
     fn fault(&self, cx: &Context<'_>, end: u64) -> Option<CausalStep> {
         let diagram = cx.diagram();
-        let request = diagram.frame(diagram.frame_of(self.write)?)?;
+        let request = diagram.frame(diagram.frame_id_by_write(self.write)?)?;
         let broker = diagram.lanes.get(request.to)?.process;
 
         let events = cx.events().take_while(|event| event.id.ordinal <= end);
@@ -92,7 +92,12 @@ impl Attempt<'_> {
     /// Whether `event` is a fault of a frame that affects this attempt. `request` is the attempt's own frame.
     fn is_affected_by_frame_fault(&self, diagram: &Diagram, request: &FrameRow, event: &Event) -> bool {
         let EventKind::Fault(Fault::Frame { write, action }) = event.what else { return false };
-        let Some(affected) = diagram.frame_of(write).and_then(|frame| diagram.frame(frame)) else { return false };
+        let Some(affected) = diagram
+            .frame_id_by_write(write)
+            .and_then(|frame| diagram.frame(frame))
+        else {
+            return false;
+        };
         if affected.conn != request.conn {
             return false;
         }
@@ -109,7 +114,7 @@ impl Attempt<'_> {
     fn last_endpoint_fault<'p>(&self, cx: &Context<'p>, broker: ProcessId, end: u64) -> Option<&'p Event> {
         let is_endpoint = |process| process == broker || process == self.producer;
         let affects_endpoints =
-            |fault: &Fault| fault.process().is_some_and(is_endpoint) || cuts(fault, self.producer, broker);
+            |fault: &Fault| fault.process().is_some_and(is_endpoint) || cuts_link_between(fault, self.producer, broker);
         let faults = cx.faults_in_effect(self.write.ordinal, end);
         let (_, event) = faults.into_iter().rfind(|(fault, _)| affects_endpoints(fault))?;
         Some(event)
@@ -122,27 +127,27 @@ impl Attempt<'_> {
         // An expired batch has no error code, and is reported as a timeout.
         let error = NamedError(error_code.unwrap_or(ErrorCode::REQUEST_TIMED_OUT.0));
         let fault = self.fault(cx, event.id.ordinal);
-        Some(fault.unwrap_or_else(|| cx.step(event, LinkEvent::RequestFailed { error })))
+        Some(fault.unwrap_or_else(|| cx.step(event, CausalEvent::RequestFailed { error })))
     }
 }
 
 /// Explains a record that acks=0 reported as sent, and that no leader appended.
 pub(super) fn never_appended(cx: &Context<'_>, send: &TrackedSend) -> Option<Diagnosis> {
     let attempt = attempts(cx, send)?.pop()?;
-    let request = cx.diagram().frame(cx.diagram().frame_of(attempt.write)?)?;
+    let request = cx.diagram().frame(cx.diagram().frame_id_by_write(attempt.write)?)?;
     // The event in which the request arrived or was lost.
     let end = cx.event(request.ended_in?)?;
 
     let rejection = end.notes().find_map(|note| match note {
         Note::Refused { partition, error_code } if Some(partition) == send.partition.as_ref() => {
-            Some(cx.step(end, LinkEvent::RequestFailed { error: NamedError(*error_code) }))
+            Some(cx.step(end, CausalEvent::RequestFailed { error: NamedError(*error_code) }))
         }
         _ => None,
     });
     // The blame goes to the broker's rejection, or else to a fault, or else to the end of the connection.
     let fault = rejection
         .or_else(|| attempt.fault(cx, end.id.ordinal))
-        .unwrap_or_else(|| cx.step_in_lane_of(attempt.producer, end, LinkEvent::Disconnected));
+        .unwrap_or_else(|| cx.step_in_lane_of(attempt.producer, end, CausalEvent::Disconnected));
     Some(Diagnosis::new(fault, WhyReason::NeverAppended, Vec::new()))
 }
 
@@ -173,12 +178,12 @@ pub(super) fn duplicate(cx: &Context<'_>, send: &TrackedSend, offset: i64) -> Op
 /// Whether the batch at `offset` has a producer id. The producer's settings may have changed since.
 fn is_idempotent(cx: &Context<'_>, send: &TrackedSend, offset: i64) -> Option<bool> {
     let log = cx.observer.logs().partitions.get(send.partition.as_ref()?)?;
-    Some(log.reference().batch_at(offset)?.producer_id() >= 0)
+    Some(log.reference_replica().batch_at(offset)?.producer_id() >= 0)
 }
 
 /// The earlier send that a send repeats, if there is one.
 fn original_of<'a>(cx: &Context<'a>, send: &TrackedSend) -> Option<&'a TrackedSend> {
-    let original = cx.observer.history.sends.get(send.original)?;
+    let original = cx.observer.history.sends.get(send.original_id)?;
     (original.id != send.id).then_some(original)
 }
 
@@ -186,7 +191,7 @@ fn original_of<'a>(cx: &Context<'a>, send: &TrackedSend) -> Option<&'a TrackedSe
 fn retried_separately(cx: &Context<'_>, send: &TrackedSend, copy: &Append) -> Option<Diagnosis> {
     let original = original_of(cx, send)?;
     if send.observed_id.is_some() && original.state == SendState::Acknowledged {
-        let retry = cx.step(cx.event(cx.diagram().record(send.id)?.sent_in)?, LinkEvent::SentByApplication);
+        let retry = cx.step(cx.event(cx.diagram().record(send.id)?.sent_in)?, CausalEvent::SentByApplication);
         return Some(Diagnosis::new(retry, WhyReason::RetriedAfterAcknowledgement, Vec::new()));
     }
 
@@ -222,9 +227,9 @@ fn sent_twice(cx: &Context<'_>, send: &TrackedSend) -> Option<Diagnosis> {
     let fault = match crash {
         // A producer that belongs to a consumer's program crashes with it.
         Some(crash) => CausalStep { lane: cx.lane(*cx.lab().clients().get(owner)?), ..crash },
-        None => cx.step(second_call, LinkEvent::SentByApplication),
+        None => cx.step(second_call, CausalEvent::SentByApplication),
     };
-    Some(Diagnosis::new(fault, reason, vec![cx.step(first_call, LinkEvent::SendCalled { record_id: None })]))
+    Some(Diagnosis::new(fault, reason, vec![cx.step(first_call, CausalEvent::SendCalled { record_id: None })]))
 }
 
 /// The last crash of a producer between two of its calls.

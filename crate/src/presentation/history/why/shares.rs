@@ -6,12 +6,12 @@
 
 use super::context::Context;
 use super::deliveries::first_close_or_crash_of;
-use super::{CausalStep, Diagnosis, LinkEvent, RootCause, WhyQuery, WhyReason};
+use super::{CausalEvent, CausalStep, Diagnosis, RootCause, WhyQuery, WhyReason};
 use crate::protocol::node::{AcknowledgeType, Note, RecordState, ShareTransition, TopicPartition, TransitionCause};
 use crate::simulator::sim::Event;
 
 /// The changes of record states in share groups that an event reports.
-pub(crate) fn transitions(event: &Event) -> impl Iterator<Item = &ShareTransition> {
+pub(crate) fn share_transitions(event: &Event) -> impl Iterator<Item = &ShareTransition> {
     event.notes().filter_map(|note| match note {
         Note::ShareTransition(transition) => Some(&**transition),
         _ => None,
@@ -19,7 +19,12 @@ pub(crate) fn transitions(event: &Event) -> impl Iterator<Item = &ShareTransitio
 }
 
 /// Whether a transition concerns this offset of this group and partition.
-pub(crate) fn covers(transition: &ShareTransition, group: &str, partition: &TopicPartition, offset: i64) -> bool {
+pub(crate) fn transition_covers(
+    transition: &ShareTransition,
+    group: &str,
+    partition: &TopicPartition,
+    offset: i64,
+) -> bool {
     transition.group == group
         && transition.partition == *partition
         && (transition.first_offset..=transition.last_offset).contains(&offset)
@@ -53,7 +58,7 @@ fn deliveries(cx: &Context<'_>, group: &str, partition: &TopicPartition, offset:
     for event in cx.events() {
         for note in event.notes() {
             match note {
-                Note::ShareTransition(transition) if covers(transition, group, partition, offset) => {
+                Note::ShareTransition(transition) if transition_covers(transition, group, partition, offset) => {
                     chain.add_transition(cx, event, transition)
                 }
                 Note::SharePartitionLoaded { group: loaded_group, partition: loaded, leader_epoch, start_offset }
@@ -92,10 +97,10 @@ impl Chain {
         if is_reset && was_delivered {
             // The reset explains what follows, whatever had happened to the record before.
             self.diagnosis.cause = None;
-            let step = cx.step(event, LinkEvent::StartOffsetReset { offset: start_offset });
+            let step = cx.step(event, CausalEvent::StartOffsetReset { offset: start_offset });
             self.release(step, WhyReason::StartOffsetReset);
         } else if self.acquired_in.is_some() {
-            self.release(cx.step(event, LinkEvent::ShareStateLoaded), WhyReason::LockNotStored);
+            self.release(cx.step(event, CausalEvent::ShareStateLoaded), WhyReason::LockNotStored);
         }
     }
 
@@ -103,7 +108,7 @@ impl Chain {
     fn release(&mut self, step: CausalStep, reason: WhyReason) {
         self.diagnosis.steps.push(step.clone());
         self.acquired_in = None;
-        self.released = Some(RootCause { fault: step, reason });
+        self.released = Some(RootCause { step: step, reason });
     }
 
     fn add_transition(&mut self, cx: &Context<'_>, event: &Event, transition: &ShareTransition) {
@@ -144,32 +149,32 @@ impl Chain {
     /// cause now. One that is available again gets it only when it is acquired again.
     fn fail_delivery(&mut self, fault: CausalStep, reason: WhyReason, transition: &ShareTransition) {
         if matches!(reason, WhyReason::Rejected) {
-            self.diagnosis.cause = Some(RootCause { fault, reason });
+            self.diagnosis.cause = Some(RootCause { step: fault, reason });
         } else if transition.state == RecordState::Archived {
             let reason = WhyReason::DeliveryLimit { deliveries: transition.delivery_count };
-            self.diagnosis.cause = Some(RootCause { fault, reason });
+            self.diagnosis.cause = Some(RootCause { step: fault, reason });
         } else {
-            self.released = Some(RootCause { fault, reason });
+            self.released = Some(RootCause { step: fault, reason });
         }
     }
 }
 
 /// What a transition's step says, and the reason if the transition ends a delivery without accepting the record.
 /// Returns `None` for a transition that gets no step.
-fn describe(transition: &ShareTransition) -> Option<(LinkEvent, Option<WhyReason>)> {
+fn describe(transition: &ShareTransition) -> Option<(CausalEvent, Option<WhyReason>)> {
     let delivery_count = transition.delivery_count;
     Some(match transition.cause {
-        TransitionCause::Fetched => (LinkEvent::Acquired { delivery_count }, None),
-        TransitionCause::Acknowledged(AcknowledgeType::Accept) => (LinkEvent::Accepted { delivery_count }, None),
+        TransitionCause::Fetched => (CausalEvent::Acquired { delivery_count }, None),
+        TransitionCause::Acknowledged(AcknowledgeType::Accept) => (CausalEvent::Accepted { delivery_count }, None),
         TransitionCause::Acknowledged(AcknowledgeType::Release) => {
-            (LinkEvent::Released { delivery_count }, Some(WhyReason::Released))
+            (CausalEvent::Released { delivery_count }, Some(WhyReason::Released))
         }
         TransitionCause::Acknowledged(AcknowledgeType::Reject) => {
-            (LinkEvent::Rejected { delivery_count }, Some(WhyReason::Rejected))
+            (CausalEvent::Rejected { delivery_count }, Some(WhyReason::Rejected))
         }
-        TransitionCause::LockExpired => (LinkEvent::LockExpired { delivery_count }, Some(WhyReason::LockExpired)),
+        TransitionCause::LockExpired => (CausalEvent::LockExpired { delivery_count }, Some(WhyReason::LockExpired)),
         TransitionCause::SessionClosed => {
-            (LinkEvent::ShareSessionClosed { delivery_count }, Some(WhyReason::ShareSessionClosed))
+            (CausalEvent::ShareSessionClosed { delivery_count }, Some(WhyReason::ShareSessionClosed))
         }
         TransitionCause::Acknowledged(AcknowledgeType::Renew) | TransitionCause::Loaded | TransitionCause::Gap => {
             return None;

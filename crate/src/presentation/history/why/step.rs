@@ -1,4 +1,4 @@
-//! One step in the chain of causes that explains a record. The page has a text for each variant of [`LinkEvent`].
+//! One step in the chain of causes that explains a record. The page has a text for each variant of [`CausalEvent`].
 
 use serde::Serialize;
 
@@ -13,7 +13,7 @@ pub(crate) struct CausalStep {
     pub at: i64,
     /// The column of the sequence diagram in which the step is drawn.
     pub lane: Option<usize>,
-    pub what: LinkEvent,
+    pub what: CausalEvent,
     /// The frame that the step is about, by its id in the sequence diagram.
     pub frame: Option<usize>,
 }
@@ -22,7 +22,7 @@ pub(crate) struct CausalStep {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(tag = "type", rename_all = "kebab-case", rename_all_fields = "camelCase")]
-pub enum LinkEvent {
+pub enum CausalEvent {
     Fault {
         fault: FaultEvent,
         #[serde(skip)]
@@ -159,7 +159,7 @@ pub enum LinkEvent {
     },
 }
 
-impl LinkEvent {
+impl CausalEvent {
     pub fn kind(&self) -> WhyKind {
         match *self {
             Self::Fault { kind, .. } => kind,

@@ -5,11 +5,11 @@
 //! in the lane of its process (see `diagram`).
 
 use super::context::Context;
-use super::{CausalStep, LinkEvent};
+use super::{CausalEvent, CausalStep};
 use crate::basics::ordered::BTreeSet;
 use crate::presentation::history::diagram::{Diagram, FrameRow, RecordTrace};
 use crate::protocol::node::{EffectKind, EventId, Input, Note, Reply};
-use crate::simulator::sim::{Event, EventKind, Events, LostWhy, causes};
+use crate::simulator::sim::{Event, EventKind, Events, FrameLossReason, causes};
 
 /// The most consecutive causes without a step that are followed on one path.
 const UNRELATED_CAUSES_MAX: u32 = 8;
@@ -36,17 +36,17 @@ pub(super) fn of_record(cx: &Context<'_>, record_id: usize) -> Vec<CausalStep> {
 
     let mut steps = Vec::new();
     let attempts = sends
-        .recent()
+        .retained()
         .iter()
         .rev()
-        .filter(|send| send.original == queried.original);
+        .filter(|send| send.original_id == queried.original_id);
     for send in attempts {
         for step in of_send(cx, send.id) {
             match step.what {
                 // The failure of one attempt is not the record's result if another attempt represents the record.
-                LinkEvent::Failed { .. } if send.is_extra_attempt => {}
-                LinkEvent::SendCalled { .. } if send.id != send.original => {
-                    steps.push(CausalStep { what: LinkEvent::SentByApplication, ..step })
+                CausalEvent::Failed { .. } if send.is_extra_attempt => {}
+                CausalEvent::SendCalled { .. } if send.id != send.original_id => {
+                    steps.push(CausalStep { what: CausalEvent::SentByApplication, ..step })
                 }
                 _ => steps.push(step),
             }
@@ -63,7 +63,7 @@ fn of_send(cx: &Context<'_>, record_id: usize) -> Vec<CausalStep> {
 
     let mut start_events = Vec::new();
     if record.appends.is_empty() {
-        start_events.extend(record.lost);
+        start_events.extend(record.frame_lost_in);
     }
     start_events.extend(record.appends.iter().rev().map(|append| append.event));
     start_events.extend(record.failed.as_ref().map(|failed| failed.event));
@@ -93,7 +93,7 @@ impl Walk<'_, '_> {
         let added = self.steps.get(count_before..).unwrap_or_default();
         let has_reached_call = added
             .iter()
-            .any(|step| matches!(step.what, LinkEvent::SendCalled { .. }));
+            .any(|step| matches!(step.what, CausalEvent::SendCalled { .. }));
         if has_reached_call {
             return;
         }
@@ -129,7 +129,7 @@ impl Walk<'_, '_> {
     }
 
     /// The content of the step for an effect that appends the record.
-    fn as_append(&self, effect: &EffectKind) -> Option<LinkEvent> {
+    fn as_append(&self, effect: &EffectKind) -> Option<CausalEvent> {
         let EffectKind::Note(Note::Appended { partition, base_offset, last_offset, .. }) = effect else { return None };
         let index = self.record.partition?;
         let shown = self.diagram.partitions.get(index)?;
@@ -139,7 +139,7 @@ impl Walk<'_, '_> {
 
         let mut offsets = self.record.appends.iter().map(|append| append.offset);
         let offset = offsets.find(|offset| (*base_offset..=*last_offset).contains(offset))?;
-        Some(LinkEvent::Appended { offset, partition_index: index })
+        Some(CausalEvent::Appended { offset, partition_index: index })
     }
 
     /// Adds the steps of one event, the latest effect first.
@@ -149,8 +149,8 @@ impl Walk<'_, '_> {
 
         match &event.what {
             EventKind::Lost { write, why, .. } => {
-                let what = if *why == LostWhy::Cut { LinkEvent::FrameCut } else { LinkEvent::FrameLost };
-                self.add_step(event, lane, what, self.diagram.frame_written(*write));
+                let what = if *why == FrameLossReason::Cut { CausalEvent::FrameCut } else { CausalEvent::FrameLost };
+                self.add_step(event, lane, what, self.diagram.frame_id_by_cause(*write));
             }
             EventKind::Fault(_) => self.steps.extend(self.cx.fault_step(event)),
             EventKind::Handled { input, effects, .. } => {
@@ -159,7 +159,7 @@ impl Walk<'_, '_> {
                 }
                 self.add_sent_frame_step(event, lane);
                 if event.id.ordinal == self.record.sent_in {
-                    self.add_step(event, lane, LinkEvent::SendCalled { record_id: Some(self.record_id) }, None);
+                    self.add_step(event, lane, CausalEvent::SendCalled { record_id: Some(self.record_id) }, None);
                 }
                 // The input comes last, because it caused the event's effects.
                 self.add_input_step(event, lane, input);
@@ -175,13 +175,13 @@ impl Walk<'_, '_> {
             && ok.event == event.id.ordinal
         {
             let offset = (ok.offset >= 0).then_some(ok.offset);
-            self.add_step(event, lane, LinkEvent::Ok { record_id, offset }, None);
+            self.add_step(event, lane, CausalEvent::Ok { record_id, offset }, None);
         }
         if let Some(failed) = &self.record.failed
             && failed.event == event.id.ordinal
         {
             let exception = failed.exception.to_string();
-            self.add_step(event, lane, LinkEvent::Failed { record_id, exception }, None);
+            self.add_step(event, lane, CausalEvent::Failed { record_id, exception }, None);
         }
     }
 
@@ -190,10 +190,10 @@ impl Walk<'_, '_> {
         let is_sender = lane == Some(self.record.lane);
         let what = match effect {
             EffectKind::Note(Note::BatchExpired { records, age_ms, .. }) if is_sender => {
-                Some(LinkEvent::Timeout { records: *records, ms: *age_ms })
+                Some(CausalEvent::Timeout { records: *records, ms: *age_ms })
             }
             EffectKind::Note(Note::WaitingForMetadata { call, .. }) if is_sender && *call == self.record.call => {
-                Some(LinkEvent::WaitingForMetadata { record_id: self.record_id })
+                Some(CausalEvent::WaitingForMetadata { record_id: self.record_id })
             }
             _ => self.as_append(effect),
         };
@@ -205,11 +205,11 @@ impl Walk<'_, '_> {
     /// Adds the step of an input which reports that a frame with the record, or its response, was written or received.
     fn add_input_step(&mut self, event: &Event, lane: Option<usize>, input: &Input) {
         let what = match input {
-            Input::Written { .. } => LinkEvent::Written,
-            Input::Bytes { .. } => LinkEvent::FrameDelivered,
+            Input::Written { .. } => CausalEvent::Written,
+            Input::Bytes { .. } => CausalEvent::FrameDelivered,
             _ => return,
         };
-        let frame = event.cause.and_then(|write| self.diagram.frame_written(write));
+        let frame = event.cause.and_then(|write| self.diagram.frame_id_by_cause(write));
         if let Some(frame) = frame.filter(|frame| self.concerns(*frame)) {
             self.add_step(event, lane, what, Some(frame));
         }
@@ -240,12 +240,12 @@ impl Walk<'_, '_> {
             .find(|(_, frame)| carries(frame))
             .map(|(id, _)| id);
         if frame.is_some() {
-            self.add_step(event, lane, LinkEvent::FrameSent, frame);
+            self.add_step(event, lane, CausalEvent::FrameSent, frame);
         }
     }
 
     /// Adds a step. If no process handled the event, as for a lost frame, the step's lane is the frame's destination.
-    fn add_step(&mut self, event: &Event, lane: Option<usize>, what: LinkEvent, frame: Option<usize>) {
+    fn add_step(&mut self, event: &Event, lane: Option<usize>, what: CausalEvent, frame: Option<usize>) {
         let lane = lane.or_else(|| Some(self.diagram.frame(frame?)?.to));
         self.steps
             .push(CausalStep { lane, frame, ..self.cx.step(event, what) });

@@ -6,7 +6,7 @@
 //! For that, each experiment has a *table* of its run in the release, in `www/public/links-v1`. A table's first line is
 //! `HASH SEED ORDINAL`. One line per event follows, from that ordinal on: the microseconds since the previous event,
 //! then `EFFECT:NAME` for each frame that the event sent. `EFFECT` is the index of the sending effect among the event's
-//! effects. Together with the event's ordinal, it is the frame's [`WriteId`].
+//! effects. Together with the event's ordinal, it is the frame's [`FrameId`].
 //!
 //! Normally today's engine numbers the events of an unchanged experiment as the release did, so the link's ordinals can
 //! be used as they are. To verify that, the experiment is run with the table's seed, and compared with the table.
@@ -15,10 +15,10 @@
 //! first action, and only if the link has the table's seed, because the table lists a run without any action.
 
 use super::client_setting;
-use crate::presentation::history::action::{ActionEntry, FrameFaultKind, JOURNAL_MAX, TimePosition};
-use crate::presentation::history::run::{Intervention, Run, ScheduledAction, WarmUp};
+use crate::presentation::history::action::{ActionEntry, FrameFaultKind, TIMED_ACTIONS_MAX, TimePosition};
+use crate::presentation::history::run::{ResolvedAction, Run, ScheduledAction, WarmUp};
 use crate::simulator::experiment::Experiment;
-use crate::simulator::sim::{TraceHash, WriteId};
+use crate::simulator::sim::{FrameId, TraceHash};
 
 /// The release's run of an experiment, without any action of a reader.
 struct Table {
@@ -29,7 +29,7 @@ struct Table {
     /// The time of each event from `first_ordinal` on, in microseconds since t = 0.
     event_times_us: Vec<i64>,
     /// Each frame that the run sent: the write that sent it, and its name.
-    frames: Vec<(WriteId, String)>,
+    frames: Vec<(FrameId, String)>,
 }
 
 impl Table {
@@ -51,7 +51,7 @@ impl Table {
                 let (effect, name) = word.split_once(':')?;
                 table
                     .frames
-                    .push((WriteId { ordinal, effect: effect.parse().ok()? }, name.to_owned()));
+                    .push((FrameId { ordinal, effect: effect.parse().ok()? }, name.to_owned()));
             }
         }
         Some(table)
@@ -77,7 +77,7 @@ impl Table {
             .all(|(write, name)| run.frame_name(*write).as_ref() == Some(name))
     }
 
-    fn frame_name(&self, write: WriteId) -> Option<String> {
+    fn frame_name(&self, write: FrameId) -> Option<String> {
         let (_, name) = self.frames.iter().find(|(known, _)| *known == write)?;
         Some(name.clone())
     }
@@ -96,7 +96,7 @@ fn parse_action(text: &str, experiment: &Experiment) -> Option<ScheduledAction> 
     if kind == "set" {
         let (ordinal, setting) = rest.split_once('.')?;
         let setting = client_setting(setting, experiment)?;
-        return Some(ScheduledAction::AtOrdinal(ordinal.parse().ok()?, Intervention::Reconfigure(setting)));
+        return Some(ScheduledAction::AtOrdinal(ordinal.parse().ok()?, ResolvedAction::Reconfigure(setting)));
     }
 
     let numbers: Vec<u64> = rest
@@ -104,9 +104,9 @@ fn parse_action(text: &str, experiment: &Experiment) -> Option<ScheduledAction> 
         .map(|number| number.parse().ok())
         .collect::<Option<_>>()?;
     let [span_us, ordinal, write_ordinal, write_effect] = numbers[..] else { return None };
-    let write = WriteId { ordinal: write_ordinal, effect: write_effect.try_into().ok()? };
+    let write = FrameId { ordinal: write_ordinal, effect: write_effect.try_into().ok()? };
     let action = FrameFaultKind::named(kind)?.action(span_us)?;
-    Some(ScheduledAction::AtOrdinal(ordinal, Intervention::FrameFault(write, action)))
+    Some(ScheduledAction::AtOrdinal(ordinal, ResolvedAction::FrameFault(write, action)))
 }
 
 /// The run of today's engine that is compared with a table.
@@ -177,7 +177,7 @@ impl Translation {
             scheduled.extend(
                 actions
                     .iter()
-                    .take(JOURNAL_MAX)
+                    .take(TIMED_ACTIONS_MAX)
                     .map_while(|text| parse_action(text, experiment)),
             );
         }

@@ -53,7 +53,7 @@ pub(super) fn of(events: &StepEvents<'_>, arrivals: &[Arrival]) -> Vec<Change> {
     let mut changes = BTreeMap::<u64, Change>::new();
     let mut add = |event: u64, kind, importance| {
         if changes.get(&event).is_none_or(|known| known.importance < importance) {
-            changes.insert(event, Change { event, us: events.run.at_event(event), kind, importance });
+            changes.insert(event, Change { event, us: events.run.event_time_us(event), kind, importance });
         }
     };
 
@@ -76,7 +76,7 @@ pub(super) fn of(events: &StepEvents<'_>, arrivals: &[Arrival]) -> Vec<Change> {
     // `decisions` are the controller's changes of a partition's leader or ISR.
     for decision in &events.diagram.decisions {
         if events.ordinals.contains(&decision.event)
-            && let Some(partition) = events.diagram.partitions.get(decision.partition)
+            && let Some(partition) = events.diagram.partitions.get(decision.partition_index)
             && events.draws(&partition.topic)
         {
             add(decision.event, ChangeKind::Leadership, Importance::Disruption);
@@ -143,16 +143,16 @@ fn importance(mark: &MarkRow) -> Option<Importance> {
         | Kind::LockExpired
         | Kind::ShareSessionClosed
         | Kind::Archived
-        | Kind::Continued
-        | Kind::LinkMended
+        | Kind::Resumed
+        | Kind::LinkHealed
         | Kind::Held => Importance::Disruption,
         kind if is_fault(kind) => Importance::Disruption,
         _ => return None,
     })
 }
 
-/// Whether the mark says that a process stops serving, or cannot be reached. `Dying` includes a pause.
+/// Whether the mark says that a process stops serving, or cannot be reached. `Unresponsive` includes a pause.
 pub(super) fn is_fault(kind: MarkKind) -> bool {
-    use MarkKind::{DiskLost, Dying, Killed, LinkCut, LogDirFailed, PowerCut, ShuttingDown};
-    matches!(kind, Dying | Killed | ShuttingDown | PowerCut | DiskLost | LinkCut | LogDirFailed)
+    use MarkKind::{DiskLost, Killed, LinkCut, LogDirFailed, PowerCut, ShuttingDown, Unresponsive};
+    matches!(kind, Unresponsive | Killed | ShuttingDown | PowerCut | DiskLost | LinkCut | LogDirFailed)
 }

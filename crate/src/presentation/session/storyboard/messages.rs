@@ -26,7 +26,7 @@ use crate::protocol::wire::messages::end_txn::EndTxnRequest;
 use crate::protocol::wire::{ApiKey, ErrorCode, RequestFrame, tree};
 use crate::simulator::experiment::Detail;
 use crate::simulator::script::MarkKind;
-use crate::simulator::sim::{EventKind, WriteId};
+use crate::simulator::sim::{EventKind, FrameId};
 
 /// The most records that a message lists. Further records are only counted, in `more_records`.
 const RECORDS_MAX: usize = 3;
@@ -270,7 +270,7 @@ impl<'a> ArrivingFrame<'a> {
     /// The frame as a message between these cards, still without its records and its error.
     fn message(&self, from: &str, to: &str) -> ShotMessage {
         let ends_transaction = self.api == ApiKey::END_TXN && !self.is_response;
-        let delay_us = self.events.run.at_event(self.event) - self.frame.sent_us;
+        let delay_us = self.events.run.event_time_us(self.event) - self.frame.sent_us;
         let is_late = !self.is_lost && delay_us >= DELAY_US_MIN;
 
         ShotMessage {
@@ -321,7 +321,7 @@ fn arrival(events: &StepEvents<'_>, frame: &FrameRow) -> Option<Arrival> {
     let mut message = ShotMessage { error, acknowledgement, ..arriving.message(from, to) };
     let send_ids = match (fetched, share_records) {
         (Some(fetched), _) => fetched,
-        (None, Some(share_records)) => events.run.sends_of(&share_records),
+        (None, Some(share_records)) => events.run.send_ids_of(&share_records),
         (None, None) => produced_sends(events, frame),
     };
     let history = events.run.latest_snapshot().history;
@@ -386,13 +386,13 @@ fn buffered_while_paused(events: &StepEvents<'_>, frame: &FrameRow) -> Option<u6
 
 /// Whether the broker of this lane is paused just before an event.
 fn is_paused(events: &StepEvents<'_>, lane: usize, event: u64) -> bool {
-    // A pause leaves the mark `Dying`, and lasts until the broker resumes or starts again.
+    // A pause leaves the mark `Unresponsive`, and lasts until the broker resumes or starts again.
     let mut kinds = events
         .marks(0..event)
         .filter(|mark| mark.lane == lane)
         .map(|mark| mark.what.kind());
-    let latest = kinds.rfind(|kind| matches!(kind, MarkKind::Dying | MarkKind::Continued | MarkKind::Started));
-    latest == Some(MarkKind::Dying)
+    let latest = kinds.rfind(|kind| matches!(kind, MarkKind::Unresponsive | MarkKind::Resumed | MarkKind::Started));
+    latest == Some(MarkKind::Unresponsive)
 }
 
 /// The ids of the sends whose records a follower appends or a poll returns in this event. It is `None` if the event has
@@ -435,9 +435,9 @@ fn produced_sends(events: &StepEvents<'_>, frame: &FrameRow) -> Vec<usize> {
         .diagram
         .request_of(frame)
         .and_then(FrameRow::write)
-        .and_then(WriteId::of);
+        .and_then(FrameId::of);
     request
-        .map(|write| events.run.latest_snapshot().history.sends.ids_in(write))
+        .map(|write| events.run.latest_snapshot().history.sends.ids_in_request(write))
         .unwrap_or_default()
 }
 

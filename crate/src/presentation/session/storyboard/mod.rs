@@ -143,7 +143,8 @@ pub(super) fn shots(
     for Transition { event, wait, rounds } in plan {
         let rounds = rounds.into_iter().map(|round| round.messages).collect();
         run.seek_event(event)?;
-        let shot = Shot { event, us: run.at(), wait, rounds, scene: run.snapshot().scene(presentation, &options) };
+        let shot =
+            Shot { event, us: run.position_us(), wait, rounds, scene: run.snapshot().scene(presentation, &options) };
         push_shot(&mut shots, shot);
     }
 
@@ -180,7 +181,7 @@ fn plan_transitions(
     last_event: u64,
 ) -> Vec<Transition> {
     let run = events.run;
-    let start_us = run.at();
+    let start_us = run.position_us();
     let arrivals = messages::arrivals(events);
     let changes = changes::of(events, &arrivals);
     let waits = waits::of(events, &changes, last_decisions, start_us);
@@ -196,8 +197,8 @@ fn plan_transitions(
             }
 
             // The transition shows a wait that ends in the time of its events.
-            let previous_us = run.at_event(previous_cut).max(start_us);
-            let span_us = previous_us + 1..=run.at_event(cut);
+            let previous_us = run.event_time_us(previous_cut).max(start_us);
+            let span_us = previous_us + 1..=run.event_time_us(cut);
             let wait = waits.iter().find(|wait| span_us.contains(&wait.until_us)).cloned();
             let rounds = messages::rounds(&arrivals, previous_cut + 1..cut + 1);
             transitions.push(Transition { event: cut, wait, rounds });

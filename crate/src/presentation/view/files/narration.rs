@@ -13,7 +13,7 @@ use crate::simulator::script::expression::{Argument, FileObservation, Value};
 /// The files of a partition on `broker`. Without a broker, they are those of the replica that decides which records
 /// count, which is usually the leader.
 pub(crate) fn directory(observer: &Observer<'_>, partition: &TopicPartition, broker: Option<i32>) -> Option<Directory> {
-    let node = broker.or_else(|| Some(observer.logs().partitions.get(partition)?.reference().node))?;
+    let node = broker.or_else(|| Some(observer.logs().partitions.get(partition)?.reference_replica().node))?;
     replica::read(observer.snapshot.lab, node, &log_directory_name(&partition.topic, partition.partition))
 }
 

@@ -7,7 +7,7 @@ use super::{Directory, File, FileInfo, FileKind};
 use crate::kafka::log::parse_log_directory_name;
 use crate::kafka::server::Server;
 use crate::lab::simulation::Lab;
-use crate::presentation::history::run::Snapshot;
+use crate::presentation::history::run::RunSnapshot;
 use crate::presentation::history::state::{node_of, servers};
 use crate::presentation::view::safe_integer::js_safe;
 use crate::protocol::config::topic_key;
@@ -49,7 +49,7 @@ pub(crate) struct SegmentLimits {
 }
 
 /// The partition directories, by node and then by name. They include internal topics and the metadata log.
-pub(crate) fn list(snapshot: &Snapshot<'_>) -> Vec<ReplicaDirectory> {
+pub(crate) fn list(snapshot: &RunSnapshot<'_>) -> Vec<ReplicaDirectory> {
     let mut replicas = Vec::new();
     for (node, server) in servers(snapshot.lab) {
         let disk = readable(server);
@@ -61,7 +61,12 @@ pub(crate) fn list(snapshot: &Snapshot<'_>) -> Vec<ReplicaDirectory> {
 }
 
 /// Describes a node's directory with this name. Returns `None` if the name is not that of a partition's directory.
-fn describe(snapshot: &Snapshot<'_>, node: i32, server: &Server<MemoryDisk>, name: String) -> Option<ReplicaDirectory> {
+fn describe(
+    snapshot: &RunSnapshot<'_>,
+    node: i32,
+    server: &Server<MemoryDisk>,
+    name: String,
+) -> Option<ReplicaDirectory> {
     let (topic, partition) = parse_log_directory_name(&name)?;
     let ends = server.partition_ends(topic, partition);
     let is_leader = ends.is_some_and(|ends| ends.registration.leader == node);
@@ -97,7 +102,7 @@ fn describe(snapshot: &Snapshot<'_>, node: i32, server: &Server<MemoryDisk>, nam
 }
 
 /// The time on a node's own clock.
-fn wall_clock_ms(snapshot: &Snapshot<'_>, node: i32) -> Option<i64> {
+fn wall_clock_ms(snapshot: &RunSnapshot<'_>, node: i32) -> Option<i64> {
     let mut processes = snapshot.diagram.lanes.iter().map(|lane| lane.process);
     let process = processes.find(|process| node_of(snapshot.lab, *process) == Some(node))?;
     Some(js_safe(snapshot.lab.world().clock(process).wall_ms))

@@ -16,10 +16,10 @@ use self::pattern::Pattern;
 use super::scene::{RecordView, batch_view};
 use crate::basics::sorting::SharedSort;
 use crate::presentation::history::accumulated::PartitionHistory;
-use crate::presentation::history::diagram::since;
+use crate::presentation::history::diagram::us_between;
 use crate::presentation::history::observer::Observer;
-use crate::presentation::history::observer::logs::{PartitionLog, ReplicaLog, visit_records};
-use crate::presentation::history::run::Snapshot;
+use crate::presentation::history::observer::logs::{PartitionLogs, ReplicaLog, visit_records};
+use crate::presentation::history::run::RunSnapshot;
 use crate::protocol::node::{Instant, TopicPartition};
 use crate::protocol::record::Record;
 use crate::protocol::record::payload::{Payload, display_text, value_text};
@@ -87,7 +87,7 @@ pub(crate) struct RowHeader {
 /// The records of one partition that match a query.
 struct Matches<'a> {
     name: &'a TopicPartition,
-    partition: &'a PartitionLog,
+    partition: &'a PartitionLogs,
     history: &'a PartitionHistory,
     /// The part of the log that was read for the query. It reaches to the log's end.
     log: ReplicaLog,
@@ -95,7 +95,7 @@ struct Matches<'a> {
     offsets: Vec<i64>,
 }
 
-impl Snapshot<'_> {
+impl RunSnapshot<'_> {
     pub(crate) fn record_table(&self, query: &RecordQuery) -> RecordTable {
         let observer = Observer::new(*self);
         let pattern = Pattern::new(&query.text, query.is_whole_word);
@@ -194,7 +194,7 @@ impl<'a> Matches<'a> {
         let partition = observer.logs().partitions.get(name)?;
         let history = observer.history.partitions.get(name)?;
         // The reference log is the replica that decides which records count, which is usually the leader's.
-        let ReplicaLog { node, end, .. } = *partition.reference();
+        let ReplicaLog { node, end, .. } = *partition.reference_replica();
         let log = ReplicaLog::read(observer.snapshot.lab, history, name, node, from(end))?;
         Some(Matches { name, partition, history, log, offsets: Vec::new() })
     }
@@ -236,7 +236,9 @@ impl<'a> Matches<'a> {
                     value: record.value.map(value_text),
                     partition: Some(self.name.clone()),
                     offset: Some(offset),
-                    mark: entry.mark.or(self.history.older_mark(entry.leader_epoch, offset)),
+                    mark: entry
+                        .mark
+                        .or(self.history.older_send_status(entry.leader_epoch, offset)),
                     batch: Some(batch_view(batch, entry)),
                 };
                 rows.push(self.row(observer, &record, view, bytes_max));
@@ -258,7 +260,7 @@ impl<'a> Matches<'a> {
                 .history
                 .append_times
                 .get(record.offset)
-                .map_or(0, |at| since(begun, at)),
+                .map_or(0, |at| us_between(begun, at)),
             timestamp: record.timestamp as f64,
             key: payload(record.key),
             value: record

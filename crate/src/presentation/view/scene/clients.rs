@@ -11,10 +11,12 @@ use super::network::network;
 use super::record_lists::{self, ListLimits};
 use super::types::{ClientView, RecordList, SceneOptions};
 use super::{TopicFilter, gauges, key_paths};
-use crate::presentation::history::accumulated::{ClientHistory, ClientRef, OlderRecords, SendState, TrackedSend, acks};
+use crate::presentation::history::accumulated::{
+    ClientHistory, ClientRef, OlderRecordCounts, SendState, TrackedSend, acks,
+};
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::state;
-use crate::presentation::history::status::Status;
+use crate::presentation::history::status::ProcessStatus;
 use crate::simulator::experiment::{Detail, Presentation};
 use crate::simulator::script::ClientKind;
 
@@ -31,8 +33,8 @@ pub(super) struct Card<'a, 'b> {
 impl Card<'_, '_> {
     /// How many chips one list may have, and how many older records come before its first. A long live run has only
     /// counts of each topic's older records, and `older_count` selects the count that belongs to this list.
-    fn limits(&self, older_count: fn(&OlderRecords) -> usize) -> ListLimits {
-        let older_by_topic = self.history.records.older.iter();
+    fn limits(&self, older_count: fn(&OlderRecordCounts) -> usize) -> ListLimits {
+        let older_by_topic = self.history.records.older_counts.iter();
         let drawn = older_by_topic.filter(|(topic, _)| (self.is_drawn)(topic));
         ListLimits {
             chips: self.options.chips,
@@ -50,7 +52,7 @@ impl Card<'_, '_> {
             };
             record_lists::sends(observer, &is_listed, self.limits(older_count))
         };
-        let no_older_records = |_: &OlderRecords| 0;
+        let no_older_records = |_: &OlderRecordCounts| 0;
 
         let received = history
             .records
@@ -60,7 +62,7 @@ impl Card<'_, '_> {
         ClientView {
             name: name.to_owned(),
             role: kind.into(),
-            status: Status::Idle,
+            status: ProcessStatus::Idle,
             restarts: history.restarts,
             line: None,
             blocked: false,
@@ -127,7 +129,7 @@ pub(super) fn client(
     let config = observer.config(index);
     let acks = (client.kind == ClientKind::Producer).then(|| acks(&config));
     let status = observer.client_status(index);
-    let is_running = status == Status::Running;
+    let is_running = status == ProcessStatus::Running;
 
     // Two details show the producer id and epoch. `Detail::SequenceNumbers` shows them for every producer.
     // `Detail::Epochs` shows them only for a transactional producer, and not in a live run.
@@ -145,7 +147,7 @@ pub(super) fn client(
     let owner_name =
         if owner == index { None } else { lab.experiment().clients.get(owner).map(|owner| owner.name.clone()) };
     // A crashed program shows the line at which it ended.
-    let line = if status == Status::Crashed && owner == index {
+    let line = if status == ProcessStatus::Crashed && owner == index {
         history.crash_line.or_else(|| last_java_line(observer, index))
     } else {
         lab.programs().line_of(index)
@@ -169,7 +171,7 @@ pub(super) fn client(
         is_member: match observer.group_of(index) {
             Some(_) => observer.member(index).is_some(),
             // The group is unknown while its coordinator is down, so the client's history decides.
-            None => history.member_id.is_some() && status != Status::Closed,
+            None => history.member_id.is_some() && status != ProcessStatus::Closed,
         },
         gauges: gauges::of(observer, index, presentation),
         key_paths: if presentation.shows(Detail::Partitioner) { key_paths::of(observer, index) } else { Vec::new() },
@@ -193,7 +195,7 @@ fn last_java_line(observer: &Observer<'_>, client: usize) -> Option<u32> {
     let later_ends = 0;
     let line_from_one = snapshot
         .diagram
-        .line_before_end(client, snapshot.ordinal, later_ends)?;
+        .line_before_end(client, snapshot.event_count, later_ends)?;
     Some(line_from_one - 1)
 }
 
@@ -206,7 +208,7 @@ pub(super) fn is_blocked(observer: &Observer<'_>, client: usize) -> bool {
     let Some(calls) = observer.snapshot.diagram.calls.get(&client) else { return false };
 
     // The list also has the calls after the scene's event. `ordinal` is the number of events so far.
-    let has_happened = |event: u64| event < observer.snapshot.ordinal;
+    let has_happened = |event: u64| event < observer.snapshot.event_count;
     let calls_so_far = &calls[..calls.partition_point(|call| has_happened(call.began_in))];
     calls_so_far
         .last()

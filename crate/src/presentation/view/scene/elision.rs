@@ -10,7 +10,7 @@
 use std::ops::Range;
 
 use crate::basics::ordered::BTreeSet;
-use crate::presentation::history::status::RecordMark;
+use crate::presentation::history::status::RecordStatus;
 
 /// Room for the newest record, a marked one, and a gap before each.
 const WIDTH_MIN: usize = 4;
@@ -24,7 +24,7 @@ pub(super) struct Interest {
     /// The first position of a gap that the reader has opened. The positions from there on get cells first.
     pub opened: Option<i64>,
     /// The *runs*, each of which is a range of consecutive positions with the same mark.
-    pub runs: Vec<(Range<i64>, RecordMark)>,
+    pub runs: Vec<(Range<i64>, RecordStatus)>,
     /// The positions at which a column should start, such as the high watermark. The most important is first.
     pub boundaries: Vec<i64>,
     /// The first position that may get a cell. The earlier ones form a gap, unless there is only one of them.
@@ -33,7 +33,7 @@ pub(super) struct Interest {
 
 impl Interest {
     /// Adds the runs of one sequence of ascending positions.
-    pub(crate) fn add_marks(&mut self, marks: impl Iterator<Item = (i64, Option<RecordMark>)>) {
+    pub(crate) fn add_marks(&mut self, marks: impl Iterator<Item = (i64, Option<RecordStatus>)>) {
         for (position, mark) in marks.filter_map(|(position, mark)| Some((position, mark?))) {
             match self.runs.last_mut() {
                 Some((run, run_mark)) if run.end == position && *run_mark == mark => run.end += 1,
@@ -43,14 +43,14 @@ impl Interest {
     }
 
     /// The first and last position of each run whose mark passes the test. The latest run is first.
-    fn run_ends(&self, is_wanted: fn(RecordMark) -> bool) -> impl Iterator<Item = i64> {
+    fn run_ends(&self, is_wanted: fn(RecordStatus) -> bool) -> impl Iterator<Item = i64> {
         let runs = self.runs.iter().rev().filter(move |(_, mark)| is_wanted(*mark));
         runs.flat_map(|(run, _)| [run.start, run.end - 1])
     }
 }
 
-fn is_transaction_marker(mark: RecordMark) -> bool {
-    matches!(mark, RecordMark::CommitMarker | RecordMark::AbortMarker)
+fn is_transaction_marker(mark: RecordStatus) -> bool {
+    matches!(mark, RecordStatus::CommitMarker | RecordStatus::AbortMarker)
 }
 
 /// Splits `all` into at most `width` ranges. One position is a cell; more are a gap.
@@ -132,7 +132,7 @@ fn ranges(all: &Range<i64>, cells: &BTreeSet<i64>) -> Vec<Range<i64>> {
 }
 
 /// The mark that all of these have, if there is one.
-pub(super) fn shared_mark(mut marks: impl Iterator<Item = Option<RecordMark>>) -> Option<RecordMark> {
+pub(super) fn shared_mark(mut marks: impl Iterator<Item = Option<RecordStatus>>) -> Option<RecordStatus> {
     let first = marks.next()??;
     marks.all(|mark| mark == Some(first)).then_some(first)
 }
@@ -155,7 +155,7 @@ mod tests {
     #[test]
     fn the_ends_of_a_marked_run_are_kept_before_boundaries() {
         let mut interest = Interest { boundaries: vec![70], ..Interest::default() };
-        interest.add_marks((0..100).map(|offset| (offset, (20..30).contains(&offset).then_some(RecordMark::Lost))));
+        interest.add_marks((0..100).map(|offset| (offset, (20..30).contains(&offset).then_some(RecordStatus::Lost))));
         assert_eq!(elide(0..100, 6, &interest), [0..20, 20..21, 21..29, 29..30, 30..99, 99..100]);
         assert!(elide(0..100, 9, &interest).contains(&(70..71)));
     }

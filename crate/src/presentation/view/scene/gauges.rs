@@ -9,10 +9,10 @@ use serde::Serialize;
 use super::clients::is_blocked;
 use crate::kafka::client::Timer;
 use crate::presentation::history::accumulated::{ClientRef, TrackedSend};
-use crate::presentation::history::diagram::{FrameKind, FrameRow, since};
+use crate::presentation::history::diagram::{FrameKind, FrameRow, us_between};
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::state::{node_of, servers};
-use crate::presentation::history::status::Status;
+use crate::presentation::history::status::ProcessStatus;
 use crate::protocol::config::topic_key;
 use crate::protocol::node::{Instant, TopicPartition};
 use crate::protocol::record::Compression;
@@ -102,7 +102,9 @@ pub(super) fn elapsed(setting: &'static str, Timer { due_ms, interval_ms }: Time
 
 /// Who commits the consumer's offsets, and when.
 fn commit(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
-    let consumer = observer.running(ClientRef::Declared(client))?.consumer_state()?;
+    let consumer = observer
+        .running_client(ClientRef::Declared(client))?
+        .consumer_state()?;
     let history = observer.history.clients.get(client)?;
     let now = observer.snapshot.lab.world().now();
 
@@ -137,13 +139,16 @@ pub(super) fn of_producer(observer: &Observer<'_>, sender: ClientRef, detail: De
     let send = observer
         .history
         .sends
-        .recent()
+        .retained()
         .iter()
         .rfind(|send| send.sender == Some(sender))?;
 
     // Unlike `running`, `running_client` also finds a producer that has closed, whose last batch a lesson still shows.
-    let client =
-        if let ClientRef::Declared(client) = sender { lab.running_client(client) } else { observer.running(sender) };
+    let client = if let ClientRef::Declared(client) = sender {
+        lab.running_client(client)
+    } else {
+        observer.running_client(sender)
+    };
     let producer = client?.producer_state(&send.topic, lab.world().now())?;
     let config = producer.config;
     let of_batch_size = |bytes: u64| vec![level("batch.size", bytes.cast_signed(), config.batch_size)];
@@ -194,7 +199,7 @@ fn last_fetch<'a>(observer: &Observer<'a>, client: usize) -> Option<FetchExchang
     let lane = diagram.lanes.iter().position(|lane| lane.client == Some(client))?;
 
     // The diagram also has the frames after the scene's event. `ordinal` is the number of events so far.
-    let has_happened = |event: u64| event < observer.snapshot.ordinal;
+    let has_happened = |event: u64| event < observer.snapshot.event_count;
     let newest_first = || {
         let frames = diagram.frames.iter().rev();
         frames.filter(|frame| has_happened(frame.sent_in) && ApiKey(frame.api_key) == ApiKey::FETCH)
@@ -229,10 +234,10 @@ pub(super) fn fetch(observer: &Observer<'_>, client: usize) -> Option<Gauge> {
         kind = if is_unpolled { GaugeKind::UnpolledFetch } else { GaugeKind::CompletedFetch };
         bytes = fetched_bytes(observer, response)?;
         waited_until_us = response.sent_us;
-    } else if observer.client_status(client) == Status::Running {
+    } else if observer.client_status(client) == ProcessStatus::Running {
         kind = GaugeKind::HeldFetch;
         bytes = unread;
-        waited_until_us = since(lab.begun()?, lab.world().now());
+        waited_until_us = us_between(lab.begun()?, lab.world().now());
     } else {
         return None;
     }
@@ -273,7 +278,14 @@ fn unread_bytes(observer: &Observer<'_>, client: usize, broker: ProcessId) -> u6
     let mut bytes = 0;
     for (partition, position) in observer.positions(client) {
         // A partition's reference log is usually its leader's.
-        let Some(log) = observer.logs().partitions.get(&partition).map(|log| log.reference()) else { continue };
+        let Some(log) = observer
+            .logs()
+            .partitions
+            .get(&partition)
+            .map(|log| log.reference_replica())
+        else {
+            continue;
+        };
         if node != Some(log.node) {
             continue;
         }

@@ -8,7 +8,7 @@ use crate::presentation::history::accumulated::{ClientRef, KEPT_BYTES_MAX, Track
 use crate::presentation::history::observer::Observer;
 use crate::protocol::node::TopicPartition;
 use crate::protocol::record::payload::display_text;
-use crate::simulator::script::program::plugins::To;
+use crate::simulator::script::program::plugins::PartitionTarget;
 
 /// How many keys fit on a card. The first keys that were sent are shown, so that the lines never change places.
 const KEYS_MAX: usize = 4;
@@ -44,7 +44,7 @@ pub(crate) enum KeyRule {
 /// The path of each of a producer's first keys, taken from that key's latest send.
 pub(super) fn of(observer: &Observer<'_>, client: usize) -> Vec<KeyPath> {
     let mut latest: Vec<&TrackedSend> = Vec::new();
-    for send in observer.history.sends.recent() {
+    for send in observer.history.sends.retained() {
         if send.sender != Some(ClientRef::Declared(client)) || send.key.is_none() || send.partition.is_none() {
             continue;
         }
@@ -77,13 +77,13 @@ fn path(observer: &Observer<'_>, client: usize, send: &TrackedSend) -> Option<Ke
 
     let mut partition = send.partition.clone()?;
     let script_rule = script.and_then(|script| script.partitioner.as_ref()?.rule_for(Some(key)));
-    if send.has_partition {
+    if send.has_explicit_partition {
         return Some(KeyPath { key: display_text(key), rule: KeyRule::Program, partition });
     }
 
     let rule = match script_rule {
-        Some((_, To::Partition(_))) => KeyRule::Fixed,
-        Some((_, To::Hash(partitions))) => KeyRule::HashOver { partitions: partitions.clone() },
+        Some((_, PartitionTarget::Partition(_))) => KeyRule::Fixed,
+        Some((_, PartitionTarget::Hash(partitions))) => KeyRule::HashOver { partitions: partitions.clone() },
         None if producer.config.round_robin => KeyRule::RoundRobin,
         None if producer.config.ignore_keys => return None,
         None => {

@@ -1,7 +1,7 @@
 //! What the cluster view draws at one point of a run. It is computed from the simulator's state alone, for any
 //! experiment.
 //!
-//! [`Snapshot::scene`] decides what is drawn, and the submodules build the parts. They use these terms:
+//! [`RunSnapshot::scene`] decides what is drawn, and the submodules build the parts. They use these terms:
 //!
 //! - A *card* is the box that shows one client.
 //! - The [`Presentation`] of a lesson selects its topics, clients and details. A *live* run has no fixed end, and the
@@ -30,9 +30,9 @@ pub(crate) use self::types::*;
 use super::format::{format_value, with_labels};
 use crate::presentation::history::accumulated::ClientRef;
 use crate::presentation::history::observer::Observer;
-use crate::presentation::history::run::Snapshot;
+use crate::presentation::history::run::RunSnapshot;
 use crate::presentation::history::state::{self, GroupView, client_of, node_of};
-use crate::presentation::history::status::Status;
+use crate::presentation::history::status::ProcessStatus;
 use crate::protocol::config::broker_key;
 use crate::protocol::node::Duration;
 use crate::simulator::experiment::{Detail, Presentation, Role, Text};
@@ -53,12 +53,12 @@ const ENDED_CLIENTS_MAX: usize = 3;
 /// Whether a topic is drawn.
 type TopicFilter<'a> = &'a dyn Fn(&str) -> bool;
 
-impl Snapshot<'_> {
+impl RunSnapshot<'_> {
     pub(crate) fn scene(&self, presentation: &Presentation, options: &SceneOptions) -> Scene {
         let mut observer = Observer::new(*self);
         let partition_names = partitions::names(self);
         // In a long run, the observer reads only the end of each log. A gap that the reader has opened is read too.
-        observer.opened = options
+        observer.opened_gap = options
             .around
             .and_then(|around| Some((partition_names.get(around.partition)?.clone(), around.offset)));
 
@@ -74,7 +74,7 @@ impl Snapshot<'_> {
         let mut clients = observer.lesson_clients(presentation);
         clients.retain(|client| options.with_replaced_clients || !observer.is_replaced(*client));
         let tools = tools::drawn(&observer, options);
-        let Outcome { counters, totals } = observer.outcome(presentation);
+        let RunSummary { counters, totals } = observer.outcome(presentation);
 
         // A reason is a sentence that says what a client or a log is waiting for.
         let reasons = if self.is_live() {
@@ -107,7 +107,7 @@ impl Snapshot<'_> {
             groups: observer.groups().to_vec(),
             transactions: state::transactions(self.lab),
             begun_transactions: observer.history.begun_transactions.iter().cloned().collect(),
-            database: state::database(self.lab),
+            database: state::committed_rows(self.lab),
             output: self.newest_output(),
             counters,
             bars: bars.collect(),
@@ -145,7 +145,7 @@ impl Snapshot<'_> {
             .collect()
     }
 
-    pub(crate) fn outcome(&self, presentation: &Presentation) -> Outcome {
+    pub(crate) fn outcome(&self, presentation: &Presentation) -> RunSummary {
         Observer::new(*self).outcome(presentation)
     }
 
@@ -155,13 +155,13 @@ impl Snapshot<'_> {
 }
 
 impl Observer<'_> {
-    pub(crate) fn outcome(&self, presentation: &Presentation) -> Outcome {
+    pub(crate) fn outcome(&self, presentation: &Presentation) -> RunSummary {
         let counters = presentation.counters.iter().map(|counter| {
             let reading = self.reading(presentation, &counter.label, &counter.is, "");
             let alarm = counter.alarm && matches!(reading.value, Some(ReadingValue::Number(1..)));
-            Reading { alarm, ..reading }
+            CounterView { alarm, ..reading }
         });
-        Outcome { counters: counters.collect(), totals: self.totals(&self.lesson_clients(presentation)) }
+        RunSummary { counters: counters.collect(), totals: self.totals(&self.lesson_clients(presentation)) }
     }
 
     /// The lesson's clients, with those that their Java programs have created. A live run adds every other client that
@@ -203,7 +203,7 @@ impl Observer<'_> {
         // `ENDED_CLIENTS_MAX - 1` successors.
         let successors_max = if self.snapshot.is_live() { ENDED_CLIENTS_MAX - 1 } else { 0 };
         owner != client
-            && matches!(self.client_status(client), Status::Closed | Status::Crashed)
+            && matches!(self.client_status(client), ProcessStatus::Closed | ProcessStatus::Crashed)
             && (client + 1..clients.len())
                 .filter(|later| is_successor(*later))
                 .count()
@@ -259,7 +259,7 @@ impl Observer<'_> {
 
         let is_overdue = lab.world().now() > last_heartbeat + interval + HEARTBEAT_DELAY_MAX;
         let until_us = (last_heartbeat + timeout).since(lab.begun()?).0;
-        let is_expiring = is_overdue || self.node_status(broker)? != Status::Running;
+        let is_expiring = is_overdue || self.node_status(broker)? != ProcessStatus::Running;
         is_expiring.then_some(ExpiringSession { until_us, timeout_ms: timeout.as_ms() })
     }
 
@@ -284,7 +284,7 @@ impl Observer<'_> {
     }
 
     /// The value of one of the lesson's counters, or of a bar in its chart. The caller decides on `alarm`.
-    fn reading(&self, presentation: &Presentation, label: &Text, expression: &Expr, unit: &str) -> Reading {
+    fn reading(&self, presentation: &Presentation, label: &Text, expression: &Expr, unit: &str) -> CounterView {
         let value = expression.evaluate(self);
         let labeled = value
             .as_ref()
@@ -298,6 +298,6 @@ impl Observer<'_> {
             other => ReadingValue::Text(format_value(&other).en),
         });
 
-        Reading { label: label.clone(), value, labeled, unit: unit.to_string(), alarm: false }
+        CounterView { label: label.clone(), value, labeled, unit: unit.to_string(), alarm: false }
     }
 }

@@ -4,26 +4,28 @@
 //! succeeded. Frames are read from the rows of the sequence view, in which a client's column is its *lane*. Those rows
 //! also cover the events after the scene's, so each event is compared with `ordinal`, the number of events so far.
 
-use super::types::{NetworkFault, NetworkView};
+use super::types::{FrameFaultView, NetworkFault};
 use crate::basics::ordered::BTreeMap;
 use crate::presentation::history::diagram::{FrameKind, FrameRow};
 use crate::presentation::history::observer::Observer;
 use crate::protocol::wire::ApiKey;
-use crate::simulator::sim::WriteId;
+use crate::simulator::sim::FrameId;
 
 /// The fault of the latest frame in this lane that is still reported.
 ///
 /// A request has succeeded when its response has arrived. If the client `expects_no_response`, as with acks=0, the
 /// arrival of the request is enough.
-pub(super) fn network(observer: &Observer<'_>, lane: usize, expects_no_response: bool) -> Option<NetworkView> {
+pub(super) fn network(observer: &Observer<'_>, lane: usize, expects_no_response: bool) -> Option<FrameFaultView> {
     let diagram = observer.snapshot.diagram;
-    let ordinal = observer.snapshot.ordinal;
+    let ordinal = observer.snapshot.event_count;
     // A frame is identified by the socket write that sent it.
-    let faulted_writes = &observer.history.frame_faults;
+    let faulted_writes = &observer.history.faulted_frames;
     let is_in_lane = |frame: &&FrameRow| frame.from == lane || frame.to == lane;
 
     // The search starts at the lane's first frame with a fault.
-    let mut faulted_ids = faulted_writes.iter().filter_map(|write| diagram.frame_of(*write));
+    let mut faulted_ids = faulted_writes
+        .iter()
+        .filter_map(|write| diagram.frame_id_by_write(*write));
     let first_id = faulted_ids.find(|id| diagram.frame(*id).is_some_and(|frame| is_in_lane(&frame)))?;
     let frames = (first_id..).map_while(|id| diagram.frame(id)).filter(is_in_lane);
 
@@ -33,7 +35,7 @@ pub(super) fn network(observer: &Observer<'_>, lane: usize, expects_no_response:
     for frame in frames {
         let has_arrived = frame.delivered_in().is_some_and(|event| event < ordinal);
         if !has_arrived {
-            let write = frame.write().and_then(WriteId::of);
+            let write = frame.write().and_then(FrameId::of);
             if write.is_some_and(|write| faulted_writes.contains(&write)) {
                 held_or_lost.push(frame);
             }
@@ -54,7 +56,7 @@ pub(super) fn network(observer: &Observer<'_>, lane: usize, expects_no_response:
 
         let fault = if lost_in.is_some() { NetworkFault::Lost } else { NetworkFault::Held };
         let response = frame.kind == FrameKind::Response;
-        return Some(NetworkView { fault, api: ApiKey(frame.api_key).name(), response });
+        return Some(FrameFaultView { fault, api: ApiKey(frame.api_key).name(), response });
     }
     None
 }

@@ -34,11 +34,11 @@ use crate::basics::ordered::BTreeMap;
 use crate::presentation::history::accumulated::PartitionHistory;
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::observer::logs::{
-    DecodedRecord, LogEntry, Metadata, PartitionLog, ReplicaLog, decode,
+    CommittedPartition, DecodedRecord, LogEntry, PartitionLogs, ReplicaLog, decode,
 };
-use crate::presentation::history::run::Snapshot;
+use crate::presentation::history::run::RunSnapshot;
 use crate::presentation::history::state::servers;
-use crate::presentation::history::status::RecordMark;
+use crate::presentation::history::status::RecordStatus;
 use crate::presentation::view::files::narration::{directory, flushed_offset};
 use crate::protocol::node::TopicPartition;
 use crate::protocol::record::payload::{display_text, value_text};
@@ -50,7 +50,7 @@ type DecodedBatches = BTreeMap<(i32, i64), Vec<DecodedRecord>>;
 
 /// The names of all partitions, in the order of their indices in a scene. The partitions that the sequence view lists
 /// (`diagram.partitions`) come first, so that they have the same indices in both views.
-pub(super) fn names(snapshot: &Snapshot<'_>) -> Vec<TopicPartition> {
+pub(super) fn names(snapshot: &RunSnapshot<'_>) -> Vec<TopicPartition> {
     let listed = snapshot.diagram.partitions.iter();
     let mut names: Vec<_> = listed
         .map(|partition| TopicPartition { topic: partition.topic.clone(), partition: partition.partition })
@@ -79,7 +79,7 @@ struct Partition<'a> {
     /// The partition's index in [`names`].
     index: usize,
     name: &'a TopicPartition,
-    log: &'a PartitionLog,
+    log: &'a PartitionLogs,
     history: &'a PartitionHistory,
     /// The entries of each replica, in the order of `log.replicas`.
     entries: Vec<Vec<LogEntry>>,
@@ -141,7 +141,7 @@ impl Partitions<'_, '_> {
         let Partitions { observer, presentation, options, .. } = *self;
         let Partition { index, name, log, history, .. } = *partition;
         let last_stable_offset = partition.last_stable_offset(observer);
-        let shares = shares::of_partition(observer, name, log.reference().high_watermark);
+        let shares = shares::of_partition(observer, name, log.reference_replica().high_watermark);
 
         let offsets = partition.drawn_offsets()?;
         let boundaries = self.boundaries(partition, last_stable_offset, &positions, &shares);
@@ -181,7 +181,7 @@ impl Partitions<'_, '_> {
         positions: &[PositionView],
         shares: &[ShareView],
     ) -> Vec<i64> {
-        let mut boundaries = vec![partition.log.reference().high_watermark];
+        let mut boundaries = vec![partition.log.reference_replica().high_watermark];
         boundaries.extend(last_stable_offset);
         boundaries.extend(self.committed_offsets(partition.name));
         boundaries.extend(positions.iter().map(|position| position.offset));
@@ -212,11 +212,11 @@ impl Partitions<'_, '_> {
             // Offsets that compaction has removed are left out, so that the cells go to the records that remain.
             let remaining = entries
                 .iter()
-                .filter(|entry| entry.mark != Some(RecordMark::Compacted));
+                .filter(|entry| entry.mark != Some(RecordStatus::Compacted));
             interest.add_marks(remaining.map(|entry| (entry.offset, entry.mark)));
         }
         for offsets in partition.missed {
-            interest.runs.push((offsets.clone(), RecordMark::Missed));
+            interest.runs.push((offsets.clone(), RecordStatus::Missed));
         }
         interest
     }
@@ -229,7 +229,7 @@ impl Partitions<'_, '_> {
             rows.push(partition.row(replica, entries, columns, &mut decoded));
         }
 
-        let reference_node = partition.log.reference().node;
+        let reference_node = partition.log.reference_replica().node;
         if let Some(row) = rows.iter_mut().find(|row| row.node == reference_node) {
             self.mark_missed(partition, row, columns);
         }
@@ -254,7 +254,7 @@ impl Partitions<'_, '_> {
         };
         for (index, column) in columns.iter().enumerate().filter(|(_, column)| is_missed(column)) {
             if is_gap(column) {
-                row.gap_marks[index] = Some(RecordMark::Missed);
+                row.gap_marks[index] = Some(RecordStatus::Missed);
                 continue;
             }
 
@@ -265,7 +265,7 @@ impl Partitions<'_, '_> {
                 value: send.and_then(|send| send.value.as_deref()).map(value_text),
                 partition: Some(name.clone()),
                 offset: Some(column.start),
-                mark: Some(RecordMark::Missed),
+                mark: Some(RecordStatus::Missed),
                 batch: None,
             });
         }
@@ -284,7 +284,7 @@ impl Partition<'_> {
 
     /// The last stable offset, if the log has transactional data.
     fn last_stable_offset(&self, observer: &Observer<'_>) -> Option<i64> {
-        let reference = self.log.reference();
+        let reference = self.log.reference_replica();
         let is_transactional = reference.batches.iter().any(Batch::is_transactional);
         let from_batches = is_transactional.then(|| reference.last_stable_offset());
         let is_wholly_read = reference.read_from == reference.start;
@@ -300,7 +300,7 @@ impl Partition<'_> {
         };
         let has_markers = self
             .history
-            .epochs
+            .offsets_by_epoch
             .values()
             .any(|offsets| !offsets.markers.is_empty());
         (has_markers || !transactions.open.is_empty()).then_some(transactions.last_stable_offset)
@@ -377,7 +377,7 @@ fn split_into_columns(offsets: Range<i64>, width: usize, interest: &Interest) ->
 }
 
 /// The reassignment that is in progress, if any.
-fn reassignment(metadata: &Metadata) -> Option<ReassignmentView> {
+fn reassignment(metadata: &CommittedPartition) -> Option<ReassignmentView> {
     if metadata.adding.is_empty() && metadata.removing.is_empty() {
         return None;
     }
@@ -392,7 +392,7 @@ fn cell(name: &TopicPartition, entry: &LogEntry, log: &ReplicaLog, decoded: &mut
         mark: entry.mark,
         ..RecordView::default()
     };
-    if entry.mark == Some(RecordMark::Compacted) {
+    if entry.mark == Some(RecordStatus::Compacted) {
         return Some(empty);
     }
 

@@ -11,7 +11,7 @@ use crate::lab::gateway::real_client::RealClient;
 use crate::presentation::history::accumulated::{ClientHistory, ClientRef};
 use crate::presentation::history::diagram::Lane;
 use crate::presentation::history::observer::Observer;
-use crate::presentation::history::status::Status;
+use crate::presentation::history::status::ProcessStatus;
 use crate::presentation::view::safe_integer::js_safe;
 use crate::simulator::script::ClientKind;
 
@@ -47,12 +47,12 @@ pub(super) fn cards(observer: &Observer<'_>, is_drawn: TopicFilter<'_>, options:
             }
 
             let client_ref = ClientRef::Real(process, index);
-            let history = observer.history.undeclared.get(&client_ref).unwrap_or(&empty);
+            let history = observer.history.undeclared_clients.get(&client_ref).unwrap_or(&empty);
             // The network state is that of a whole lane, so it is shown only for a client that has the lane to itself.
             let has_own_lane = is_connected && clients.len() == 1;
 
             cards.push(ClientView {
-                status: if is_connected { Status::Running } else { Status::Closed },
+                status: if is_connected { ProcessStatus::Running } else { ProcessStatus::Closed },
                 acks: client.acks.map(acks_text),
                 group: client.group.clone(),
                 is_member: is_member(observer, client, is_connected),

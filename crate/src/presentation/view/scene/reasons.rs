@@ -1,7 +1,7 @@
 //! Explains what each client and log waits for, so that the reader can tell why nothing happens. Only a *live* run,
 //! such as the playground's, shows these reasons.
 //!
-//! A [`Reason`] is one sentence on a topic, or on a client's *card*, which is its box in the cluster view. It can have
+//! A [`WaitReason`] is one sentence on a topic, or on a client's *card*, which is its box in the cluster view. It can have
 //! *levels*, each of which compares a value with the setting that ends the wait, such as a batch's age with
 //! `linger.ms`. The first reason that applies is shown.
 
@@ -16,7 +16,7 @@ use crate::kafka::tools::Tool;
 use crate::presentation::history::accumulated::{ClientRef, TrackedSend};
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::state::{latest_leader, servers};
-use crate::presentation::history::status::Status;
+use crate::presentation::history::status::ProcessStatus;
 use crate::protocol::node::{GroupState, Instant, TopicPartition};
 use crate::simulator::experiment::Detail;
 
@@ -30,7 +30,7 @@ const STICKY_RECORDS_MIN: usize = 3;
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub(crate) struct Reason {
+pub(crate) struct WaitReason {
     /// The name of a client's card, or of a topic.
     subject: String,
     is_topic: bool,
@@ -41,34 +41,38 @@ pub(crate) struct Reason {
 }
 
 /// These constructors leave the subject empty. [`all`] fills it in.
-impl Reason {
+impl WaitReason {
     /// A reason without levels of bytes. `ms` is its level of time, if it has one.
-    fn timed(why: Message, ms: Option<Level>) -> Reason {
-        Reason { subject: String::new(), is_topic: false, why, bytes: Vec::new(), ms }
+    fn timed(why: Message, ms: Option<Level>) -> WaitReason {
+        WaitReason { subject: String::new(), is_topic: false, why, bytes: Vec::new(), ms }
     }
 
     /// A reason that takes its levels from a gauge (see `gauges`). Without a gauge, it has none.
-    fn gauged(why: Message, gauge: Option<Gauge>) -> Reason {
+    fn gauged(why: Message, gauge: Option<Gauge>) -> WaitReason {
         match gauge {
-            Some(gauge) => Reason { bytes: gauge.bytes, ..Reason::timed(why, gauge.ms) },
-            None => Reason::timed(why, None),
+            Some(gauge) => WaitReason { bytes: gauge.bytes, ..WaitReason::timed(why, gauge.ms) },
+            None => WaitReason::timed(why, None),
         }
     }
 }
 
 /// The reasons of a scene, with at most one for each card and each topic.
-pub(super) fn all(observer: &Observer<'_>, cards: &[(&String, ClientRef)], is_drawn: TopicFilter<'_>) -> Vec<Reason> {
+pub(super) fn all(
+    observer: &Observer<'_>,
+    cards: &[(&String, ClientRef)],
+    is_drawn: TopicFilter<'_>,
+) -> Vec<WaitReason> {
     let finder = Finder { observer, is_drawn, now: observer.snapshot.lab.world().now() };
     let mut reasons = Vec::new();
     for (name, client_ref) in cards {
         // A client that has ended keeps the reason that it had last.
-        let reason = match observer.why_before_end(*client_ref) {
-            Some(why) => Some(Reason::timed(why, None)),
+        let reason = match observer.last_reason_if_ended(*client_ref) {
+            Some(why) => Some(WaitReason::timed(why, None)),
             None => finder
                 .of_consumer(*client_ref)
                 .or_else(|| finder.of_producer(*client_ref)),
         };
-        reasons.extend(reason.map(|reason| Reason { subject: name.to_string(), ..reason }));
+        reasons.extend(reason.map(|reason| WaitReason { subject: name.to_string(), ..reason }));
     }
 
     for partition in observer.history.partitions.keys() {
@@ -80,7 +84,7 @@ pub(super) fn all(observer: &Observer<'_>, cards: &[(&String, ClientRef)], is_dr
             && !has_reason
             && let Some(reason) = finder.of_log(partition)
         {
-            reasons.push(Reason { subject: partition.topic.clone(), is_topic: true, ..reason });
+            reasons.push(WaitReason { subject: partition.topic.clone(), is_topic: true, ..reason });
         }
     }
     reasons
@@ -103,19 +107,21 @@ impl Finder<'_, '_> {
     }
 
     /// A reason with the time until the client's next metadata refresh, unless that refresh is imminent.
-    fn until_refresh(&self, why: Message, refresh: Timer) -> Option<Reason> {
+    fn until_refresh(&self, why: Message, refresh: Timer) -> Option<WaitReason> {
         let now_ms = (self.now.0 / 1000).cast_signed();
         if refresh.due_ms <= now_ms + REFRESH_MS_MIN {
             return None;
         }
-        Some(Reason::timed(why, Some(elapsed("metadata.max.age.ms", refresh, self.now))))
+        Some(WaitReason::timed(why, Some(elapsed("metadata.max.age.ms", refresh, self.now))))
     }
 
     /// The reason why a consumer gets no records.
-    fn of_consumer(&self, client_ref: ClientRef) -> Option<Reason> {
+    fn of_consumer(&self, client_ref: ClientRef) -> Option<WaitReason> {
         let observer = self.observer;
         // A share consumer has no `consumer_state`, and only the reasons of `idle` apply to it.
-        let Some(consumer) = observer.running(client_ref)?.consumer_state() else { return self.idle(client_ref) };
+        let Some(consumer) = observer.running_client(client_ref)?.consumer_state() else {
+            return self.idle(client_ref);
+        };
         if consumer.is_leaving {
             return None;
         }
@@ -128,14 +134,14 @@ impl Finder<'_, '_> {
     }
 
     /// The reason why a consumer has nothing to read, such as that it has no partition.
-    fn idle(&self, client_ref: ClientRef) -> Option<Reason> {
-        let idle = self.observer.why_idle(client_ref)?;
-        Some(Reason::timed(idle.why, None))
+    fn idle(&self, client_ref: ClientRef) -> Option<WaitReason> {
+        let idle = self.observer.why_unexpectedly_idle(client_ref)?;
+        Some(WaitReason::timed(idle.why, None))
     }
 
     /// The reason why a stable classic group has not assigned a new partition: its members have not refreshed their
     /// metadata yet. In any other kind of group, the broker assigns new partitions itself.
-    fn unassigned(&self, consumer: &ConsumerState) -> Option<Reason> {
+    fn unassigned(&self, consumer: &ConsumerState) -> Option<WaitReason> {
         let group = self.observer.group(consumer.group.as_ref()?)?;
         let is_stable_classic = group.protocol == "classic" && group.state == GroupState::Stable;
         let is_member = group
@@ -164,12 +170,12 @@ impl Finder<'_, '_> {
     }
 
     /// The reason of a consumer that has records to read, while `fetch.min.bytes` holds its fetch back.
-    fn held_fetch(&self, client_ref: ClientRef, consumer: &ConsumerState) -> Option<Reason> {
+    fn held_fetch(&self, client_ref: ClientRef, consumer: &ConsumerState) -> Option<WaitReason> {
         let is_behind = |(partition, position): &(TopicPartition, Option<i64>)| {
             let log = self.observer.logs().partitions.get(partition);
             let has_unread = log
                 .zip(*position)
-                .is_some_and(|(log, position)| position < log.reference().high_watermark);
+                .is_some_and(|(log, position)| position < log.reference_replica().high_watermark);
             has_unread && self.observer.why_unavailable(client_ref, partition).is_none()
         };
         let is_held = consumer.fetch_min_bytes > 1 && consumer.is_fetching && consumer.positions.iter().any(is_behind);
@@ -179,21 +185,21 @@ impl Finder<'_, '_> {
 
         let gauge =
             if let ClientRef::Declared(client) = client_ref { gauges::fetch(self.observer, client) } else { None };
-        Some(Reason::gauged(message!("reason-fetch-wait"), gauge))
+        Some(WaitReason::gauged(message!("reason-fetch-wait"), gauge))
     }
 
     /// The reason of a producer: its sends are stalled, or it does not know of new partitions yet, or the sticky
     /// partitioner keeps choosing one partition.
-    fn of_producer(&self, client_ref: ClientRef) -> Option<Reason> {
+    fn of_producer(&self, client_ref: ClientRef) -> Option<WaitReason> {
         let observer = self.observer;
-        let client = observer.running(client_ref);
+        let client = observer.running_client(client_ref);
         if let Some(why) = observer.why_stalled(client_ref, self.now) {
             let lingers = matches!(client?.stall(self.now), Some(Stall::Linger { .. }));
             let gauge = if lingers { gauges::of_producer(observer, client_ref, Detail::Batching) } else { None };
-            return Some(Reason::gauged(why, gauge));
+            return Some(WaitReason::gauged(why, gauge));
         }
 
-        let newest_first = observer.history.sends.recent().iter().rev();
+        let newest_first = observer.history.sends.retained().iter().rev();
         let own_sends = newest_first.filter(|send| send.sender == Some(client_ref));
         let newest_sends = Vec::from_iter(own_sends.take(STICKY_RECORDS_MIN));
         // The remaining reasons are about the partition of the producer's last send.
@@ -231,14 +237,14 @@ impl Finder<'_, '_> {
         }
 
         let why = message!("reason-sticky", partition = topics::display(partition));
-        Some(Reason::gauged(why, gauges::of_producer(observer, client_ref, Detail::Partitioner)))
+        Some(WaitReason::gauged(why, gauges::of_producer(observer, client_ref, Detail::Partitioner)))
     }
 
     /// The reason why retention or compaction has not yet removed records from a partition's log.
-    fn of_log(&self, TopicPartition { topic, partition }: &TopicPartition) -> Option<Reason> {
+    fn of_log(&self, TopicPartition { topic, partition }: &TopicPartition) -> Option<WaitReason> {
         let lab = self.observer.snapshot.lab;
         let (leader, _) = latest_leader(lab, topic, *partition)?;
-        if self.observer.node_status(leader)? != Status::Running {
+        if self.observer.node_status(leader)? != ProcessStatus::Running {
             return None;
         }
 
@@ -247,18 +253,18 @@ impl Finder<'_, '_> {
 
         Some(match server.cleanup_wait(topic, *partition, clock)? {
             CleanupWait::Check { setting, elapsed_ms, interval_ms } => {
-                Reason::timed(message!("reason-retention-check"), Some(level(setting, elapsed_ms, interval_ms)))
+                WaitReason::timed(message!("reason-retention-check"), Some(level(setting, elapsed_ms, interval_ms)))
             }
             CleanupWait::Age { retention_ms, .. } if retention_ms > RETENTION_MS_MAX => return None,
             CleanupWait::Age { age_ms, retention_ms } => {
-                Reason::timed(message!("reason-retention-age"), Some(level("retention.ms", age_ms, retention_ms)))
+                WaitReason::timed(message!("reason-retention-age"), Some(level("retention.ms", age_ms, retention_ms)))
             }
-            CleanupWait::Size { bytes, excess_bytes } => Reason {
+            CleanupWait::Size { bytes, excess_bytes } => WaitReason {
                 // The log's size without its excess is the value of `retention.bytes`.
                 bytes: vec![level("retention.bytes", bytes.cast_signed(), (bytes - excess_bytes).cast_signed())],
-                ..Reason::timed(message!("reason-retention-size"), None)
+                ..WaitReason::timed(message!("reason-retention-size"), None)
             },
-            CleanupWait::Roll => Reason::timed(message!("reason-active-segment"), None),
+            CleanupWait::Roll => WaitReason::timed(message!("reason-active-segment"), None),
         })
     }
 }
@@ -266,5 +272,5 @@ impl Finder<'_, '_> {
 /// Whether the sticky partitioner has chosen `partition` for this send. It chooses for the sends that have neither a
 /// key nor an explicit partition.
 fn is_sticky_send(send: &TrackedSend, partition: &TopicPartition) -> bool {
-    send.key.is_none() && !send.has_partition && send.partition.as_ref() == Some(partition)
+    send.key.is_none() && !send.has_explicit_partition && send.partition.as_ref() == Some(partition)
 }

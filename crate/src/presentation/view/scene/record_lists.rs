@@ -12,11 +12,11 @@ use std::ops::Range;
 use super::elision::{Interest, elide, narrower, shared_mark};
 use super::types::{ListItem, RecordList, RecordView, ThreadView};
 use crate::basics::sorting::SharedSort;
-use crate::presentation::history::accumulated::{ClientRef, Processed, Received, SendState, TrackedSend};
+use crate::presentation::history::accumulated::{ClientRef, Processed, ReceivedRecord, SendState, TrackedSend};
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::observer::consumption::Consumed;
 use crate::presentation::history::observer::logs::Presence;
-use crate::presentation::history::status::RecordMark;
+use crate::presentation::history::status::RecordStatus;
 use crate::protocol::node::{ConsumerRecord, TopicPartition};
 use crate::protocol::record::payload::{display_text, value_text};
 use crate::simulator::runner::Thread;
@@ -37,7 +37,7 @@ pub(super) struct ListLimits {
 
 /// Fits marked records into a list. `view` is called only for the records that get a chip of their own.
 fn shorten<T>(
-    records: &[(T, Option<RecordMark>)],
+    records: &[(T, Option<RecordStatus>)],
     ListLimits { chips, is_narrowable, older }: ListLimits,
     view: impl Fn(&T) -> RecordView,
 ) -> RecordList {
@@ -74,7 +74,7 @@ pub(super) fn sends(
     is_listed: &dyn Fn(&TrackedSend) -> bool,
     limits: ListLimits,
 ) -> RecordList {
-    let recent = observer.history.sends.recent().iter();
+    let recent = observer.history.sends.retained().iter();
     // Each retry by a real client, which is one outside the simulator, is seen as a send. Only one of them is listed.
     let listed = recent.filter(|send| !send.is_extra_attempt && is_listed(send));
     let mut marked: Vec<_> = listed.map(|send| (send, send_mark(observer, send))).collect();
@@ -85,7 +85,7 @@ pub(super) fn sends(
         .first()
         .is_some_and(|(first, _)| is_pending_without_idempotence(observer, first))
     {
-        marked.shared_sort_by_key(|(send, _)| Reverse(send.last_retry));
+        marked.shared_sort_by_key(|(send, _)| Reverse(send.last_retry_number));
     }
 
     shorten(&marked, limits, |send| RecordView {
@@ -107,16 +107,16 @@ fn is_pending_without_idempotence(observer: &Observer<'_>, send: &TrackedSend) -
 }
 
 /// The mark of a send whose record is lost, is in the log although the send has failed, or is aborted.
-fn send_mark(observer: &Observer<'_>, send: &TrackedSend) -> Option<RecordMark> {
+fn send_mark(observer: &Observer<'_>, send: &TrackedSend) -> Option<RecordStatus> {
     let logs = observer.logs();
     match logs.presence(send.id)? {
-        Presence::Lost => Some(RecordMark::Lost),
+        Presence::Lost => Some(RecordStatus::Lost),
         Presence::InLog(_) if matches!(send.state, SendState::Failed | SendState::Abandoned) => {
-            Some(RecordMark::Written)
+            Some(RecordStatus::Written)
         }
         Presence::InLog(offset) => {
             let entry = logs.partitions.get(send.partition.as_ref()?)?.entry_at(offset)?;
-            entry.mark.filter(|mark| *mark == RecordMark::Aborted)
+            entry.mark.filter(|mark| *mark == RecordStatus::Aborted)
         }
         Presence::Absent | Presence::Deleted => None,
     }
@@ -128,17 +128,17 @@ fn send_mark(observer: &Observer<'_>, send: &TrackedSend) -> Option<RecordMark> 
 pub(super) fn received(
     observer: &Observer<'_>,
     consumer: ClientRef,
-    records: Vec<&Received>,
+    records: Vec<&ReceivedRecord>,
     limits: ListLimits,
 ) -> RecordList {
-    let mark = |record: &Received| {
+    let mark = |record: &ReceivedRecord| {
         if !record.is_repeated {
             mark_in_log(observer, &record.partition, record.leader_epoch, record.offset)
         } else if matches!(consumer, ClientRef::Real(..)) {
             // Only the fetches of a real client are known, and not what its application gets.
-            Some(RecordMark::FetchedAgain)
+            Some(RecordStatus::FetchedAgain)
         } else {
-            Some(RecordMark::Duplicate)
+            Some(RecordStatus::Duplicate)
         }
     };
     let marked: Vec<_> = records.into_iter().map(|record| (record, mark(record))).collect();
@@ -153,19 +153,19 @@ fn mark_in_log(
     partition: &TopicPartition,
     leader_epoch: i32,
     offset: i64,
-) -> Option<RecordMark> {
+) -> Option<RecordStatus> {
     let logs = observer.logs();
     if let Some(entry) = logs.partitions.get(partition)?.entry(leader_epoch, offset) {
         return entry
             .mark
-            .filter(|mark| !matches!(mark, RecordMark::Written | RecordMark::Compacted));
+            .filter(|mark| !matches!(mark, RecordStatus::Written | RecordStatus::Compacted));
     }
 
     let send_id = observer.history.send_at(partition, leader_epoch, offset)?;
-    logs.is_lost(send_id).then_some(RecordMark::Lost)
+    logs.is_lost(send_id).then_some(RecordStatus::Lost)
 }
 
-fn received_view(observer: &Observer<'_>, record: &Received) -> RecordView {
+fn received_view(observer: &Observer<'_>, record: &ReceivedRecord) -> RecordView {
     RecordView {
         record: observer
             .history
@@ -184,8 +184,8 @@ fn received_view(observer: &Observer<'_>, record: &Received) -> RecordView {
 /// shown without a partition or an offset.
 pub(super) fn processed(observer: &Observer<'_>, records: Vec<Consumed<'_>>, limits: ListLimits) -> RecordList {
     let mark = |consumed: Consumed<'_>| match consumed {
-        Consumed::Skipped(_) => Some(RecordMark::Skipped),
-        Consumed::Processed(Processed { is_repeated: true, .. }) => Some(RecordMark::Duplicate),
+        Consumed::Skipped(_) => Some(RecordStatus::Skipped),
+        Consumed::Processed(Processed { is_repeated: true, .. }) => Some(RecordStatus::Duplicate),
         Consumed::Processed(Processed { record, leader_epoch, .. }) => {
             mark_in_log(observer, &record.partition, (*leader_epoch)?, record.offset)
         }
@@ -209,7 +209,7 @@ pub(super) fn processed(observer: &Observer<'_>, records: Vec<Consumed<'_>>, lim
 
 /// The first worker threads of a client, each with the list of its unfinished records.
 pub(super) fn threads(observer: &Observer<'_>, client: usize) -> Vec<ThreadView> {
-    let record_view = |record: &&ConsumerRecord| received_view(observer, &Received::new(record));
+    let record_view = |record: &&ConsumerRecord| received_view(observer, &ReceivedRecord::new(record));
     let thread_view = |Thread { records, percent }| {
         let unmarked: Vec<_> = records.into_iter().map(|record| (record, None)).collect();
         ThreadView { records: shorten(&unmarked, THREAD_LIMITS, record_view), percent }

@@ -3,7 +3,7 @@
 use serde::Serialize;
 
 use crate::lab::simulation::Lab;
-use crate::presentation::history::diagram::{real_member, since};
+use crate::presentation::history::diagram::{real_member_name, us_between};
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::state::servers;
 use crate::protocol::node::{RecordState, TopicPartition};
@@ -51,7 +51,7 @@ pub(super) fn of_partition(observer: &Observer<'_>, name: &TopicPartition, high_
     let lab = observer.snapshot.lab;
     let lock_view = |(member_id, until): (String, _)| LockView {
         holder: card_name(observer, &member_id).cloned().unwrap_or(member_id),
-        until_us: since(lab.begun().unwrap_or_default(), until),
+        until_us: us_between(lab.begun().unwrap_or_default(), until),
     };
 
     let mut views = Vec::new();
@@ -78,7 +78,7 @@ pub(super) fn of_partition(observer: &Observer<'_>, name: &TopicPartition, high_
 
 /// The name under which the page shows a member, which is a real client or a simulated one.
 fn card_name<'a>(observer: &Observer<'a>, member_id: &str) -> Option<&'a String> {
-    if let Some(name) = real_member(observer.snapshot.lab, member_id) {
+    if let Some(name) = real_member_name(observer.snapshot.lab, member_id) {
         return Some(name);
     }
 

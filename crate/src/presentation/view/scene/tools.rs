@@ -8,9 +8,9 @@ use super::types::{ClientView, SceneOptions};
 use crate::kafka::client::Client;
 use crate::kafka::client::ConsumerState;
 use crate::presentation::history::accumulated::ToolClient;
-use crate::presentation::history::diagram::since;
+use crate::presentation::history::diagram::us_between;
 use crate::presentation::history::observer::Observer;
-use crate::presentation::history::status::Status;
+use crate::presentation::history::status::ProcessStatus;
 
 pub(super) struct DrawnTool<'a> {
     pub name: String,
@@ -26,8 +26,8 @@ pub(super) fn drawn<'a>(observer: &Observer<'a>, options: &SceneOptions) -> Vec<
     let lab = observer.snapshot.lab;
     let lanes = &observer.snapshot.diagram.lanes;
     let draw = |tool: &'a ToolClient| {
-        let client = observer.running(tool.client_ref());
-        let started_us = since(lab.begun()?, tool.started);
+        let client = observer.running_client(tool.client_ref());
+        let started_us = us_between(lab.begun()?, tool.started);
         let is_recent = options.tools_since_us.is_some_and(|us| started_us >= us);
         let lane = lanes.iter().position(|lane| lane.process == tool.terminal)?;
         let name = card_name(tool, &lanes[lane].name);
@@ -58,7 +58,7 @@ impl DrawnTool<'_> {
     ) -> Option<ClientView> {
         let DrawnTool { name, tool, consumer, lane } = self;
         let client_ref = tool.client_ref();
-        let is_running = observer.running(client_ref).is_some();
+        let is_running = observer.running_client(client_ref).is_some();
         let member_id = consumer.as_ref().and_then(|consumer| consumer.member_id.as_ref());
         let group = tool.group.as_ref().and_then(|id| observer.group(id));
         let mut members = group.into_iter().flat_map(|group| &group.members);
@@ -69,7 +69,7 @@ impl DrawnTool<'_> {
             .map(|(partition, _)| partition.clone());
 
         Some(ClientView {
-            status: if is_running { Status::Running } else { Status::Closed },
+            status: if is_running { ProcessStatus::Running } else { ProcessStatus::Closed },
             acks: tool.acks.map(acks_text),
             // With `--partition`, the tool has a group id but never joins that group, so the card omits it.
             group: if member_id.is_some() || group.is_some() { tool.group.clone() } else { None },

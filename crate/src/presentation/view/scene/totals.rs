@@ -4,7 +4,7 @@
 //! both.
 
 use super::types::Totals;
-use crate::presentation::history::accumulated::{ClientHistory, ClientRef, OlderRecords};
+use crate::presentation::history::accumulated::{ClientHistory, ClientRef, OlderRecordCounts};
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::observer::consumption::Consumed;
 use crate::presentation::history::state::GroupView;
@@ -27,8 +27,8 @@ impl Observer<'_> {
         let logs = self.logs().totals(self.snapshot.lab);
 
         let clients = self.declared_and_real_clients(declared);
-        let older = |count: fn(&OlderRecords) -> usize| -> usize {
-            let older_by_topic = clients.iter().flat_map(|client| client.records.older.values());
+        let older = |count: fn(&OlderRecordCounts) -> usize| -> usize {
+            let older_by_topic = clients.iter().flat_map(|client| client.records.older_counts.values());
             older_by_topic.map(count).sum()
         };
         let recently_received: usize = clients.iter().map(|client| client.records.received.len()).sum();
@@ -42,7 +42,7 @@ impl Observer<'_> {
             has_acks_zero: sends.has_acks_zero,
             failed: sends.failed(),
             in_log: logs.in_log,
-            deleted: self.snapshot.lab.is_hosted().then_some(logs.deleted),
+            deleted: self.snapshot.lab.serves_real_clients().then_some(logs.deleted),
             lost: logs.lost,
             lost_with_acks_all: logs.lost_with_acks_all,
             duplicates: logs.duplicates,
@@ -61,7 +61,7 @@ impl Observer<'_> {
             .iter()
             .filter_map(|client| self.history.clients.get(*client))
             .collect();
-        for (client_ref, client) in &self.history.undeclared {
+        for (client_ref, client) in &self.history.undeclared_clients {
             if matches!(client_ref, ClientRef::Real(..)) {
                 clients.push(client);
             }

@@ -11,11 +11,11 @@ use serde::{Deserialize, Serialize};
 use super::gauges::Gauge;
 use super::key_paths::KeyPath;
 use super::quorum::VoterView;
-use super::reasons::Reason;
+use super::reasons::WaitReason;
 use super::shares::ShareView;
-use crate::presentation::history::accumulated::Rejection;
+use crate::presentation::history::accumulated::SequenceRejection;
 use crate::presentation::history::state::{GroupView, RowView, TransactionView};
-use crate::presentation::history::status::{RecordMark, Status};
+use crate::presentation::history::status::{ProcessStatus, RecordStatus};
 use crate::protocol::node::TopicPartition;
 use crate::simulator::experiment::Text;
 use crate::simulator::script::ClientKind;
@@ -34,7 +34,7 @@ pub struct SceneOptions {
     pub topics: Vec<String>,
     /// A gap that the reader has opened.
     #[serde(default)]
-    pub around: Option<Around>,
+    pub around: Option<OpenedGap>,
     /// Whether partitions have no columns, so that many replicas can be drawn without their records.
     #[serde(default)]
     pub(crate) without_cells: bool,
@@ -56,7 +56,7 @@ pub struct SceneOptions {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub struct Around {
+pub struct OpenedGap {
     /// A [`PartitionView::index`].
     pub partition: usize,
     pub offset: i64,
@@ -82,9 +82,9 @@ pub struct Scene {
     pub database: Vec<RowView>,
     /// The most recent lines that programs have printed.
     pub output: Vec<OutputLine>,
-    pub counters: Vec<Reading>,
+    pub counters: Vec<CounterView>,
     /// The bars of the Chart tab.
-    pub bars: Vec<Reading>,
+    pub bars: Vec<CounterView>,
     pub totals: Totals,
     /// The quorum's voters. This list and `lag_charts` are empty unless the lesson shows them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -96,7 +96,7 @@ pub struct Scene {
     /// What the clients and logs of a live run wait for.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(target_arch = "wasm32", tsify(optional))]
-    pub(crate) reasons: Vec<Reason>,
+    pub(crate) reasons: Vec<WaitReason>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -136,8 +136,8 @@ pub struct OutputLine {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub struct Outcome {
-    pub counters: Vec<Reading>,
+pub struct RunSummary {
+    pub counters: Vec<CounterView>,
     pub totals: Totals,
 }
 
@@ -145,7 +145,7 @@ pub struct Outcome {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub struct Reading {
+pub struct CounterView {
     pub label: Text,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub value: Option<ReadingValue>,
@@ -210,12 +210,12 @@ pub struct NodeView {
     pub broker: bool,
     pub controller: bool,
     pub active_controller: bool,
-    pub status: Status,
+    pub status: ProcessStatus,
     /// Whether the node is in a controlled shutdown, during which it still runs.
     pub is_shutting_down: bool,
     /// How the node last went down, once it serves again. A pause does not count.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub recovered_from: Option<Status>,
+    pub recovered_from: Option<ProcessStatus>,
     /// The broker's session in a live run, while the broker is not running or its heartbeat is overdue, and it is not
     /// fenced yet.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -270,7 +270,7 @@ pub struct PartitionView {
     pub(crate) positions: Vec<PositionView>,
     /// The last batch that the leader rejected for its sequence number, if the lesson shows sequence numbers.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(crate) rejection: Option<Rejection>,
+    pub(crate) rejection: Option<SequenceRejection>,
     /// The layouts with fewer columns, which the page uses on a narrow screen without the engine. There is one for each
     /// smaller number of columns, from 4 up. It lists the indices of the `columns` that then start a cell or a gap.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -317,7 +317,7 @@ pub struct ReplicaView {
     /// Parallel to the columns. `None` for a gap, or an offset that this replica lacks.
     pub cells: Vec<Option<RecordView>>,
     /// Parallel to the columns: the mark that all of this replica's records in a gap share.
-    pub gap_marks: Vec<Option<RecordMark>>,
+    pub gap_marks: Vec<Option<RecordStatus>>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize)]
@@ -338,7 +338,7 @@ pub struct RecordView {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub offset: Option<i64>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub mark: Option<RecordMark>,
+    pub mark: Option<RecordStatus>,
     /// The record's batch, which only the cells of a log have.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub batch: Option<BatchView>,
@@ -383,7 +383,7 @@ pub enum ListItem {
         /// How many records the item stands for.
         gap: usize,
         #[serde(skip_serializing_if = "Option::is_none")]
-        mark: Option<RecordMark>,
+        mark: Option<RecordStatus>,
     },
 }
 
@@ -404,7 +404,7 @@ pub enum ClientRole {
 pub struct ClientView {
     pub name: String,
     pub role: ClientRole,
-    pub status: Status,
+    pub status: ProcessStatus,
     pub restarts: u32,
     /// The line of the client's program, from 0.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -468,7 +468,7 @@ pub struct ClientView {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub error: Option<&'static str>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub network: Option<NetworkView>,
+    pub network: Option<FrameFaultView>,
     /// The details of a real client, whose `received` records are those that it has fetched.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub real: Option<RealClientView>,
@@ -499,7 +499,7 @@ pub struct CommittedView {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
-pub struct NetworkView {
+pub struct FrameFaultView {
     pub fault: NetworkFault,
     pub api: &'static str,
     pub response: bool,
@@ -535,9 +535,9 @@ impl SceneOptions {
     }
 }
 
-impl Around {
-    pub fn new(partition: usize, offset: i64) -> Around {
-        Around { partition, offset }
+impl OpenedGap {
+    pub fn new(partition: usize, offset: i64) -> OpenedGap {
+        OpenedGap { partition, offset }
     }
 }
 

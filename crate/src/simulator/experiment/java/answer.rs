@@ -25,7 +25,7 @@ impl Experiment {
         if others.is_empty() {
             return;
         }
-        let Some(program) = self.java_creating_mut(client) else { return };
+        let Some(program) = self.java_program_of_client_mut(client) else { return };
 
         let files = &mut program.files;
         let outline = Outline::of_text(text);

@@ -20,7 +20,7 @@ use super::limits::{ErrorCause, FailedListing, cause_of};
 use super::settings::ListedSetting;
 use super::supply::{Supplied, SuppliedName, supply};
 use crate::basics::message::{Message, message};
-use crate::java::{CompileError, OtherListings, Outline, Source, is_only_classes};
+use crate::java::{CompileError, DependencyResolver, Outline, Source, is_only_classes};
 use crate::simulator::script::ClientKind;
 
 #[derive(Debug, Default, Serialize)]
@@ -59,7 +59,7 @@ impl JavaCheck {
     /// The first source is the program, and the others have only classes for it.
     pub fn of(sources: Vec<Source>) -> JavaCheck {
         let earlier_count = 0;
-        JavaCheck::in_text(sources, Some(earlier_count))
+        JavaCheck::with_context(sources, Some(earlier_count))
     }
 
     /// Checks a listing of a text. The first of `all` is the program. It is followed by the `earlier_count` listings
@@ -67,9 +67,9 @@ impl JavaCheck {
     ///
     /// If `earlier_count` is `None`, the program gets only the customary names, as an experiment's program does. With
     /// any number, even 0, other names that it lacks are supplied too.
-    pub(crate) fn in_text(mut all: Vec<Source>, earlier_count: Option<usize>) -> JavaCheck {
+    pub(crate) fn with_context(mut all: Vec<Source>, earlier_count: Option<usize>) -> JavaCheck {
         let supplied_before = take_supplied(&mut all);
-        let mut check = JavaCheck { sources: needed(&mut all), ..JavaCheck::default() };
+        let mut check = JavaCheck { sources: used_sources(&mut all), ..JavaCheck::default() };
         let mut compiled = compile(&check.sources, &Config::new());
 
         if compiled.is_err()
@@ -152,7 +152,7 @@ fn take_supplied(all: &mut Vec<Source>) -> Vec<String> {
 /// Tries to declare the names that the first of `all` lacks.
 fn supply_names(all: &[Source], earlier_count: usize, supplied_before: &[String]) -> Option<Supplied> {
     let (program, others) = all.split_first()?;
-    with_library(|library| supply(library, program, &OtherListings::new(others), earlier_count, supplied_before))
+    with_library(|library| supply(library, program, &DependencyResolver::new(others), earlier_count, supplied_before))
         .ok()?
 }
 
@@ -168,7 +168,7 @@ fn declares_props(source: &Source) -> bool {
 ///
 /// A source's *set-up* is hidden code that runs before it. If a set-up has only classes, it is cleared in `all`. The
 /// classes are not lost: a page also passes each set-up block as a source of its own.
-pub(crate) fn needed(all: &mut [Source]) -> Vec<Source> {
+pub(crate) fn used_sources(all: &mut [Source]) -> Vec<Source> {
     for source in all.iter_mut() {
         if is_only_classes(&source.setup) {
             source.setup.clear();
@@ -176,7 +176,7 @@ pub(crate) fn needed(all: &mut [Source]) -> Vec<Source> {
     }
 
     match all.split_first() {
-        Some((program, others)) => OtherListings::new(others).with_dependencies(program),
+        Some((program, others)) => DependencyResolver::new(others).with_dependencies(program),
         None => vec![Source::default()],
     }
 }

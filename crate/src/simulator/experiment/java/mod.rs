@@ -32,8 +32,8 @@ pub(crate) use self::compiler::{Compilation, executable, jvm_files};
 #[cfg(target_arch = "wasm32")]
 pub(crate) use self::library::prepare_library;
 pub use self::listing::JavaCheck;
-pub(crate) use self::listing::needed;
-pub(crate) use self::scheduled::{generate_scheduled, schedule_generation};
+pub(crate) use self::listing::used_sources;
+pub(crate) use self::scheduled::{generate_scheduled_bytecode, schedule_generation};
 #[cfg(target_arch = "wasm32")]
 pub use self::setup::DividedSetup;
 pub(crate) use self::supply::first_line;
@@ -115,7 +115,7 @@ impl Experiment {
     }
 
     /// Fails if a supplied consumer would have no topic to read on a shared cluster.
-    pub(crate) fn check_own_topics(&self) -> Result<(), Message> {
+    pub(crate) fn check_consumer_topics(&self) -> Result<(), Message> {
         let takes_topics = |client: &&Client| {
             self.compiled(&client.name)
                 .is_some_and(|compilation| compilation.customs.takes_topics)
@@ -127,7 +127,7 @@ impl Experiment {
     }
 
     /// The Java program that creates a declared client: the client's own program, or one that has it as its producer.
-    pub(crate) fn java_creating_mut(&mut self, client: &str) -> Option<&mut JavaProgram> {
+    pub(crate) fn java_program_of_client_mut(&mut self, client: &str) -> Option<&mut JavaProgram> {
         self.programs.iter_mut().find_map(|program| {
             let is_own = program.client == client;
             program

@@ -30,7 +30,7 @@ pub(crate) fn schedule_generation(files: &[Source], config: &Config) {
 }
 
 /// Does one short step of the scheduled work. Returns false if nothing is scheduled.
-pub(crate) fn generate_scheduled() -> bool {
+pub(crate) fn generate_scheduled_bytecode() -> bool {
     let Some((scheduled, begun)) = SCHEDULED.with_borrow_mut(Vec::pop) else { return false };
     let Some(program) = without_code(&scheduled) else { return true };
 

@@ -1,14 +1,14 @@
 //! The native methods behind `handle(record)` and `db`, which a Java listing can use without declaring them
 //! (`steplog.app` in `crate/java`), and the native methods that report exceptions.
 //!
-//! An [`Effect`] is a call of `handle` or `db` that changes something. An injected fault can make such a call throw.
+//! An [`ProgramEffect`] is a call of `handle` or `db` that changes something. An injected fault can make such a call throw.
 
 use super::Activity;
 use super::data::{Arguments, ToData};
-use super::operation::{Effect, Operation};
+use super::operation::{Operation, ProgramEffect};
 use crate::java::Data;
 use crate::protocol::node::{ConsumerRecord, Duration, Instant, TopicPartition};
-use crate::simulator::experiment::exercise::LONG_FAULT;
+use crate::simulator::experiment::exercise::LONG_FAULT_DURATION;
 use crate::simulator::runner::context::Context;
 use crate::simulator::runner::workers::Task;
 use crate::simulator::script::program::Insert;
@@ -23,23 +23,24 @@ pub(super) enum FailingCall {
     /// The next effect, whichever it is, will fail this many times.
     Next(u32),
     /// The call with this effect fails `remaining` more times, but not after `until`.
-    Repeated { effect: Effect, remaining: u32, until: Instant },
+    Repeated { effect: ProgramEffect, remaining: u32, until: Instant },
 }
 
 impl FailingCall {
     /// Counts an attempt of an effect, and returns whether it must throw. The first call after the injection selects
     /// the effect that fails, so that only retries of that effect fail again.
-    fn take_failure(&mut self, call: &Effect, now: Instant) -> bool {
+    fn take_failure(&mut self, call: &ProgramEffect, now: Instant) -> bool {
         if let FailingCall::Next(remaining) = *self {
-            *self = FailingCall::Repeated { effect: call.clone(), remaining, until: now + LONG_FAULT };
+            *self = FailingCall::Repeated { effect: call.clone(), remaining, until: now + LONG_FAULT_DURATION };
         }
 
         let FailingCall::Repeated { effect, remaining, until } = self else { return false };
         // A write to the same row counts as a retry, even with another value.
         let is_same = match (&*effect, call) {
-            (Effect::Write { table, key, .. }, Effect::Write { table: other_table, key: other_key, .. }) => {
-                (table, key) == (other_table, other_key)
-            }
+            (
+                ProgramEffect::Write { table, key, .. },
+                ProgramEffect::Write { table: other_table, key: other_key, .. },
+            ) => (table, key) == (other_table, other_key),
             (effect, call) => effect == call,
         };
 
@@ -108,7 +109,7 @@ impl Effects<'_, '_> {
 
     /// Records that the program begins an effect, which is complete after `duration`. If an injected fault makes the
     /// call throw, it records that instead, and returns false.
-    fn attempt(&mut self, effect: Effect, duration: Duration) -> bool {
+    fn attempt(&mut self, effect: ProgramEffect, duration: Duration) -> bool {
         let throws = self.failing_call.take_failure(&effect, self.cx.now);
         let operation =
             if throws { Operation::Threw(effect) } else { Operation::Effect(effect, self.cx.now + duration) };
@@ -134,7 +135,7 @@ impl Effects<'_, '_> {
             return Some(WriteResult::Mismatch);
         }
 
-        let effect = Effect::Write { table: table.clone(), key: key.clone(), value: value.clone() };
+        let effect = ProgramEffect::Write { table: table.clone(), key: key.clone(), value: value.clone() };
         if !self.attempt(effect, Duration::ZERO) {
             return Some(WriteResult::Failed);
         }
@@ -156,7 +157,7 @@ impl Effects<'_, '_> {
         let commits = if !wants_commit {
             false
         } else if self.cx.database().has_uncommitted_writes() {
-            self.attempt(Effect::CommitDatabase, Duration::ZERO)
+            self.attempt(ProgramEffect::CommitDatabase, Duration::ZERO)
         } else {
             // A commit without writes changes nothing, so no fault can make it fail.
             true
@@ -184,7 +185,7 @@ impl Effects<'_, '_> {
             ConsumerRecord { partition, offset, timestamp: -1, leader_epoch: -1, key, value, headers: Vec::new() };
 
         let duration = self.processing_time_of(offset);
-        if !self.attempt(Effect::Handle(record.clone()), duration) {
+        if !self.attempt(ProgramEffect::Handle(record.clone()), duration) {
             return Some(Data::Long(-1));
         }
 

@@ -32,10 +32,10 @@ pub(crate) use self::activity::{Activity, Deserializers};
 use self::effects::FailingCall;
 use self::host::{HostState, RunHost};
 pub(crate) use self::kafka::ClientLogLine;
-pub(crate) use self::operation::{ClientCall, Effect, Operation};
+pub(crate) use self::operation::{ClientCall, Operation, ProgramEffect};
 use self::output::Output;
 use super::context::Context;
-use super::program::{Ending, Inspection, Lifecycle, Outline, Position, Program};
+use super::program::{Inspection, Outline, Position, ProcessExit, Program, ProgramStatus};
 use super::recorder::ProgramNote;
 use crate::basics::message::{Message, message};
 use crate::java::{Clock, CompileError, Exit, Host, Location, Machine, Race, Stream, ThreadState};
@@ -46,7 +46,7 @@ use crate::simulator::experiment::{Experiment, JavaFault};
 use crate::simulator::script::program::JavaProgram;
 
 /// How long the shutdown hooks may take: twice the timeout of a consumer's `close()`.
-pub(crate) const HOOKS_MAX: Duration = Duration::from_ms(60_000);
+pub(crate) const SHUTDOWN_HOOK_TIMEOUT: Duration = Duration::from_ms(60_000);
 
 /// How many lines of its standard error the failure of a program quotes.
 const QUOTED_LINES_MAX: usize = 6;
@@ -62,7 +62,7 @@ pub(crate) struct JavaSetup {
     /// Each line ends a time slice, so that the page can step through the lines.
     pub stops_at_lines: bool,
     /// The programs are the files of a command line. The caller takes their exact output, and checks no facts.
-    pub is_command: bool,
+    pub is_from_command_line: bool,
     /// The cluster is the user's. It has other topics, and a client's SSL and SASL settings cannot be ignored.
     pub is_external: bool,
 }
@@ -97,7 +97,7 @@ enum State {
     New,
     StartsAt(Instant),
     Running(Box<Jvm>),
-    Ended(Ending),
+    Ended(ProcessExit),
 }
 
 /// What the process has in memory.
@@ -178,7 +178,7 @@ impl Java {
         }
     }
 
-    fn ending(&self) -> Option<&Ending> {
+    fn ending(&self) -> Option<&ProcessExit> {
         if let State::Ended(ending) = &self.state { Some(ending) } else { None }
     }
 
@@ -214,7 +214,7 @@ impl Java {
             Ok(code) => code,
             Err(errors) => {
                 let why = Message::joined(errors.into_iter().map(|error| error.message).collect(), "\n");
-                self.end(Ending::Stopped { why, at: None }, cx);
+                self.end(ProcessExit::Stopped { why, at: None }, cx);
                 return;
             }
         };
@@ -225,7 +225,7 @@ impl Java {
         // Each start has its own random numbers.
         let mut seeds = Rng::new(self.setup.seed).fork(&format!("java {} {}", cx.client().name, cx.now.0));
         // Only the experiment's own programs add to the measures, by which its facts are judged.
-        let is_measured = !self.is_added && !self.setup.is_command;
+        let is_measured = !self.is_added && !self.setup.is_from_command_line;
         let measured = if is_measured { Some(Default::default()) } else { None };
         // A `stop_at` that has passed before this start does not apply.
         let stop_at = self.source.stop_at.map(|stop_at| run_began_at + stop_at);
@@ -246,7 +246,7 @@ impl Java {
         let output = std::mem::take(&mut self.output);
         match self.ending() {
             // The process has exited by itself, and has no `restart_after`. All old output is dropped.
-            Some(Ending::Exited { code: Some(_), .. }) if self.source.restart_after.is_empty() => {
+            Some(ProcessExit::Exited { code: Some(_), .. }) if self.source.restart_after.is_empty() => {
                 self.earlier_output.clear()
             }
             // The process was killed or stopped, or it has `restart_after`.
@@ -268,7 +268,7 @@ impl Java {
             return;
         }
 
-        jvm.shutdown = Shutdown::Begun { cause, kill_at: now + HOOKS_MAX };
+        jvm.shutdown = Shutdown::Begun { cause, kill_at: now + SHUTDOWN_HOOK_TIMEOUT };
         jvm.machine.signal();
         for rebalance in self.activity.first_rebalances.values_mut() {
             rebalance.interrupted();
@@ -276,15 +276,15 @@ impl Java {
     }
 
     /// Ends the process. Its clients are killed with it, so the records that they have not sent are lost.
-    fn end(&mut self, ending: Ending, cx: &mut Context<'_>) {
+    fn end(&mut self, ending: ProcessExit, cx: &mut Context<'_>) {
         cx.kill();
         self.note_debugger_stop(None, cx);
-        if let Ending::Exited { code, .. } = ending {
+        if let ProcessExit::Exited { code, .. } = ending {
             self.activity.exited(cx.now);
             Operation::Exited(code).note(None, cx);
         }
 
-        let has_exited = matches!(ending, Ending::Exited { .. });
+        let has_exited = matches!(ending, ProcessExit::Exited { .. });
         self.state = State::Ended(ending);
         // `failure` reads the new state.
         let Some(failure) = self.failure() else { return cx.exit() };
@@ -326,7 +326,7 @@ impl Java {
     ) {
         let State::Running(jvm) = &mut self.state else { return };
         // The output of a command line's program goes to the caller, and is not kept here.
-        let output = if self.setup.is_command { None } else { Some(&mut self.output) };
+        let output = if self.setup.is_from_command_line { None } else { Some(&mut self.output) };
         let mut host = RunHost {
             cx,
             state: &mut jvm.host,
@@ -343,10 +343,10 @@ impl Java {
 
         let is_timed = jvm.shutdown.is_caused_by_stop_at();
         match host.failure.or_else(|| jvm.machine.exit().cloned()) {
-            Some(Exit::Code(code)) => self.end(Ending::Exited { code: Some(code), is_timed }, cx),
-            Some(Exit::Stopped { why, at }) => self.end(Ending::Stopped { why, at }, cx),
+            Some(Exit::Code(code)) => self.end(ProcessExit::Exited { code: Some(code), is_timed }, cx),
+            Some(Exit::Stopped { why, at }) => self.end(ProcessExit::Stopped { why, at }, cx),
             Some(Exit::Raced(race)) => {
-                self.end(Ending::Stopped { why: race.why.clone(), at: Some(race.changed_at) }, cx);
+                self.end(ProcessExit::Stopped { why: race.why.clone(), at: Some(race.changed_at) }, cx);
                 self.race = Some(race);
             }
             None if paused_at.is_some() => self.note_debugger_stop(paused_at, cx),
@@ -365,7 +365,7 @@ impl Java {
     /// Adds an event of a client's own log to the program's output.
     fn log(&mut self, client: usize, event: &LogEvent, cx: &mut Context<'_>) {
         let Some(line) = self.jvm().and_then(|jvm| jvm.host.kafka.log_line(client, event)) else { return };
-        if self.setup.is_command {
+        if self.setup.is_from_command_line {
             cx.recorder
                 .write(Stream::Error, &format!("{}{}\n", line.prefix, line.text));
         } else {
@@ -454,7 +454,7 @@ impl Program for Java {
 
         if shutdown.has_begun() {
             // The shutdown hooks have not finished in time.
-            self.end(Ending::Exited { code: None, is_timed: shutdown.is_caused_by_stop_at() }, cx);
+            self.end(ProcessExit::Exited { code: None, is_timed: shutdown.is_caused_by_stop_at() }, cx);
         } else {
             self.begin_shutdown(ShutdownCause::StopAt, cx.now);
         }
@@ -463,7 +463,7 @@ impl Program for Java {
     fn interrupt(&mut self, cx: &mut Context<'_>) -> bool {
         match self.state {
             State::Running(_) => self.begin_shutdown(ShutdownCause::Interrupt, cx.now),
-            State::New | State::StartsAt(_) => self.end(Ending::Killed, cx),
+            State::New | State::StartsAt(_) => self.end(ProcessExit::Killed, cx),
             State::Ended(_) => {}
         }
         true
@@ -493,7 +493,7 @@ impl Program for Java {
         }
 
         let killed = self.jvm().map(|_| ProgramNote::Killed);
-        self.state = State::Ended(Ending::Killed);
+        self.state = State::Ended(ProcessExit::Killed);
         let stopped = self.setup.stops_at_lines.then_some(ProgramNote::Stopped(None));
         killed.into_iter().chain(stopped).collect()
     }
@@ -515,10 +515,10 @@ impl Program for Java {
         self.compiled.as_ref().is_ok_and(|compiled| compiled.calls_handle)
     }
 
-    fn lifecycle(&self) -> Lifecycle<'_> {
-        Lifecycle {
+    fn lifecycle(&self) -> ProgramStatus<'_> {
+        ProgramStatus {
             is_running: self.jvm().is_some(),
-            is_interrupted: self.jvm().is_some_and(|jvm| jvm.shutdown.has_begun()),
+            is_shutting_down: self.jvm().is_some_and(|jvm| jvm.shutdown.has_begun()),
             is_threaded: self.jvm().is_some_and(|jvm| jvm.machine.is_threaded()),
             is_holding_thread: self.jvm().is_some_and(|jvm| jvm.machine.is_holding_thread()),
             race: self.race.as_ref(),
@@ -530,13 +530,15 @@ impl Program for Java {
 
     fn failure(&self) -> Option<Message> {
         match self.ending()? {
-            Ending::Stopped { why, at } => {
+            ProcessExit::Stopped { why, at } => {
                 let name = &self.source.files.get(at.map_or(0, |at| at.source))?.name;
                 let position = at.map_or_else(|| name.clone(), |at| format!("{name}:{}", at.line));
                 Some(Message::joined(vec![Message::verbatim(position), why.clone()], ": "))
             }
             // An error code is no failure if `stop_at` has caused it, or if the program is the file of a command line.
-            Ending::Exited { code: Some(code), is_timed: false } if *code != 0 && !self.setup.is_command => {
+            ProcessExit::Exited { code: Some(code), is_timed: false }
+                if *code != 0 && !self.setup.is_from_command_line =>
+            {
                 Some(self.exit_message(*code))
             }
             _ => None,

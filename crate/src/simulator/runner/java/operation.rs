@@ -23,9 +23,9 @@ pub(crate) enum Operation {
     /// A poll has returned these records.
     Polled(Vec<ConsumerRecord>),
     /// The program has begun an effect, which is complete at this instant.
-    Effect(Effect, Instant),
+    Effect(ProgramEffect, Instant),
     /// The call for this effect has thrown an injected exception instead.
-    Threw(Effect),
+    Threw(ProgramEffect),
     RollBackDatabase,
     /// `insertIfAbsent` has returned false.
     FoundRow {
@@ -43,7 +43,7 @@ pub(crate) enum Operation {
 
 /// A call of `handle` or `db` that changes something.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Effect {
+pub(crate) enum ProgramEffect {
     Handle(ConsumerRecord),
     /// Writes a row. A `value` of `None` deletes the key.
     Write {

@@ -20,7 +20,7 @@ use crate::protocol::record::Batches;
 use crate::simulator::runner::context::Context;
 use crate::simulator::script::expression::Value;
 use crate::simulator::script::program::QUERY_INTERVAL;
-use crate::simulator::script::question::{Field, QueryKind, QueryResult, Question};
+use crate::simulator::script::question::{ClusterField, QueryKind, QueryResult, Question};
 use crc32c::crc32c_append;
 
 /// A node may be down or paused. After this long, the request is retried, or the replica counts as unavailable.
@@ -194,21 +194,21 @@ impl Progress {
             }
             (_, Reply::Partition(state)) => {
                 self.result = vec![
-                    (Field::Leader, Value::Int(state.leader.into())),
-                    (Field::LeaderEpoch, Value::Int(state.leader_epoch.into())),
-                    (Field::Replicas, node_list(&state.replicas)),
-                    (Field::Isr, sorted_node_list(&state.isr)),
-                    (Field::Elr, sorted_node_list(&state.eligible_leader_replicas)),
-                    (Field::LastKnownElr, sorted_node_list(&state.last_known_elr)),
+                    (ClusterField::Leader, Value::Int(state.leader.into())),
+                    (ClusterField::LeaderEpoch, Value::Int(state.leader_epoch.into())),
+                    (ClusterField::Replicas, node_list(&state.replicas)),
+                    (ClusterField::Isr, sorted_node_list(&state.isr)),
+                    (ClusterField::Elr, sorted_node_list(&state.eligible_leader_replicas)),
+                    (ClusterField::LastKnownElr, sorted_node_list(&state.last_known_elr)),
                 ];
                 Next::Done
             }
             (_, Reply::Quorum(state)) => {
                 self.result = vec![
-                    (Field::Controller, Value::Int(state.leader.into())),
-                    (Field::ControllerEpoch, Value::Int(state.leader_epoch.into())),
-                    (Field::Voters, sorted_node_list(&state.voters)),
-                    (Field::Observers, sorted_node_list(&state.observers)),
+                    (ClusterField::Controller, Value::Int(state.leader.into())),
+                    (ClusterField::ControllerEpoch, Value::Int(state.leader_epoch.into())),
+                    (ClusterField::Voters, sorted_node_list(&state.voters)),
+                    (ClusterField::Observers, sorted_node_list(&state.observers)),
                 ];
                 Next::Done
             }
@@ -230,7 +230,7 @@ impl Progress {
     /// Records the partition's earliest offset, or on the second call its latest offset.
     fn add_partition_offset(&mut self, partition: Option<TopicPartition>, offset: i64) -> Next {
         let is_earliest = self.result.is_empty();
-        let field = if is_earliest { Field::Earliest } else { Field::Latest };
+        let field = if is_earliest { ClusterField::Earliest } else { ClusterField::Latest };
         self.result.push((field, Value::Int(offset)));
         match partition {
             Some(partition) if is_earliest => {
@@ -251,11 +251,11 @@ impl Progress {
 
         let column = |field: fn(&ReplicaLog) -> i64| Value::List(self.logs.iter().map(field).collect());
         self.result = vec![
-            (Field::LogStart, column(|log| log.log_start)),
-            (Field::LogEnd, column(|log| log.log_end)),
-            (Field::HighWatermark, column(|log| log.high_watermark)),
-            (Field::Digest, column(|log| log.digest.into())),
-            (Field::Epochs, Value::Texts(self.logs.iter().map(ReplicaLog::epochs_text).collect())),
+            (ClusterField::LogStart, column(|log| log.log_start)),
+            (ClusterField::LogEnd, column(|log| log.log_end)),
+            (ClusterField::HighWatermark, column(|log| log.high_watermark)),
+            (ClusterField::Digest, column(|log| log.digest.into())),
+            (ClusterField::Epochs, Value::Texts(self.logs.iter().map(ReplicaLog::epochs_text).collect())),
         ];
         Next::Done
     }

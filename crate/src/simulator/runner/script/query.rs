@@ -17,7 +17,7 @@ use crate::protocol::wire::prefixed::{decode_key, decode_versioned};
 use crate::simulator::script::expression::Value;
 use crate::simulator::script::program::Query;
 use crate::simulator::script::suffix::{Suffix, TRANSACTION_STATE_TOPIC};
-use crate::simulator::script::{Field, QueryResult};
+use crate::simulator::script::{ClusterField, QueryResult};
 
 pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Result<QueryResult, Interrupt> {
     Ok(match query {
@@ -26,18 +26,20 @@ pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Resu
             let describe = AdminCommand::DescribeTransaction { transactional_id: suffix.id(id) };
             let transaction = call!(calls, Admin(describe) => Transaction);
             vec![
-                (Field::State, Value::Text(transaction.state.clone())),
-                (Field::Coordinator, Value::Int(transaction.coordinator.into())),
-                (Field::ProducerId, Value::Int(transaction.producer_id)),
-                (Field::ProducerEpoch, Value::Int(transaction.producer_epoch.into())),
-                (Field::Partitions, Value::Texts(suffix.labels(&transaction.partitions))),
+                (ClusterField::State, Value::Text(transaction.state.clone())),
+                (ClusterField::Coordinator, Value::Int(transaction.coordinator.into())),
+                (ClusterField::ProducerId, Value::Int(transaction.producer_id)),
+                (ClusterField::ProducerEpoch, Value::Int(transaction.producer_epoch.into())),
+                (ClusterField::Partitions, Value::Texts(suffix.labels(&transaction.partitions))),
             ]
         }
-        Query::TransactionLog(id) => vec![(Field::States, Value::Texts(transaction_states(&suffix.id(id), calls)?))],
+        Query::TransactionLog(id) => {
+            vec![(ClusterField::States, Value::Texts(transaction_states(&suffix.id(id), calls)?))]
+        }
         Query::Markers(partition) => describe_markers(suffix.partition(partition), calls)?,
         Query::Position(partition) => {
             let offset = call!(calls, Command::Position { partition: suffix.partition(partition) } => Offset);
-            vec![(Field::Offset, Value::Int(*offset))]
+            vec![(ClusterField::Offset, Value::Int(*offset))]
         }
         Query::EndOffsets(topic) => {
             let topic = suffix.topic(topic);
@@ -47,11 +49,11 @@ pub(super) fn run(query: &Query, suffix: &Suffix, calls: &mut Calls<'_>) -> Resu
                 .collect();
             let mut offsets = call!(calls, Command::EndOffsets { partitions } => Offsets).clone();
             offsets.shared_sort();
-            vec![(Field::Offsets, Value::List(offsets.iter().map(|(_, offset)| *offset).collect()))]
+            vec![(ClusterField::Offsets, Value::List(offsets.iter().map(|(_, offset)| *offset).collect()))]
         }
         Query::GroupMetadata => {
             let metadata = call!(calls, Command::GroupMetadata => GroupMetadata);
-            vec![(Field::Generation, Value::Int(metadata.generation_id.into()))]
+            vec![(ClusterField::Generation, Value::Int(metadata.generation_id.into()))]
         }
     })
 }
@@ -95,15 +97,18 @@ fn describe_group(group: String, suffix: &Suffix, calls: &mut Calls<'_>) -> Resu
     };
 
     Ok(vec![
-        (Field::State, Value::Text(description.state.clone())),
-        (Field::Protocol, Value::Text(description.protocol.clone())),
-        (Field::Assignor, Value::Text(description.assignor.clone())),
-        (Field::Coordinator, Value::Int(description.coordinator.into())),
-        (Field::Members, Value::Texts(members.iter().map(|member| member.client_id.clone()).collect())),
-        (Field::Assignment, Value::Texts(members.iter().map(assignment).collect())),
-        (Field::PartitionCounts, Value::List(members.iter().map(|member| member.assignment.len() as i64).collect())),
-        (Field::Committed, Value::List(committed.iter().map(|committed| committed.offset).collect())),
-        (Field::Lag, Value::List(lags)),
+        (ClusterField::State, Value::Text(description.state.clone())),
+        (ClusterField::Protocol, Value::Text(description.protocol.clone())),
+        (ClusterField::Assignor, Value::Text(description.assignor.clone())),
+        (ClusterField::Coordinator, Value::Int(description.coordinator.into())),
+        (ClusterField::Members, Value::Texts(members.iter().map(|member| member.client_id.clone()).collect())),
+        (ClusterField::Assignment, Value::Texts(members.iter().map(assignment).collect())),
+        (
+            ClusterField::PartitionCounts,
+            Value::List(members.iter().map(|member| member.assignment.len() as i64).collect()),
+        ),
+        (ClusterField::Committed, Value::List(committed.iter().map(|committed| committed.offset).collect())),
+        (ClusterField::Lag, Value::List(lags)),
     ])
 }
 
@@ -125,12 +130,12 @@ fn describe_markers(partition: TopicPartition, calls: &mut Calls<'_>) -> Result<
     let producer_epochs = markers.iter().map(|(batch, _)| batch.producer_epoch().into());
 
     Ok(vec![
-        (Field::Count, Value::Int(markers.len() as i64)),
-        (Field::Offsets, Value::List(markers.iter().map(|(batch, _)| batch.base_offset()).collect())),
-        (Field::Types, Value::Texts(types.collect())),
-        (Field::ProducerEpochs, Value::List(producer_epochs.collect())),
-        (Field::LastStableOffset, Value::Int(last_stable_offset)),
-        (Field::HighWatermark, Value::Int(high_watermark)),
+        (ClusterField::Count, Value::Int(markers.len() as i64)),
+        (ClusterField::Offsets, Value::List(markers.iter().map(|(batch, _)| batch.base_offset()).collect())),
+        (ClusterField::Types, Value::Texts(types.collect())),
+        (ClusterField::ProducerEpochs, Value::List(producer_epochs.collect())),
+        (ClusterField::LastStableOffset, Value::Int(last_stable_offset)),
+        (ClusterField::HighWatermark, Value::Int(high_watermark)),
     ])
 }
 

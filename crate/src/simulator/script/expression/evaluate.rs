@@ -6,7 +6,7 @@
 use super::{Argument, Expr, Ids, Observation, Operator, RecordField, Texts, Value, function};
 use crate::protocol::node::{ConsumerRecord, Duration, FetchedBatch};
 use crate::simulator::script::measures::{Measures, Sent, batch_fields, codecs};
-use crate::simulator::script::question::Field;
+use crate::simulator::script::question::ClusterField;
 
 /// What an expression is evaluated against: the [`Measures`] for a fact, or the simulator for narration.
 pub(crate) trait Context {
@@ -159,7 +159,7 @@ impl Expr {
     }
 }
 
-fn field_of(result: &[(Field, Value)], wanted: Field) -> Option<Value> {
+fn field_of(result: &[(ClusterField, Value)], wanted: ClusterField) -> Option<Value> {
     result
         .iter()
         .find(|(field, _)| *field == wanted)
@@ -243,7 +243,7 @@ mod tests {
 
     #[test]
     fn send_outcomes_can_be_counted_by_partition_and_read_as_text() {
-        use crate::simulator::script::{Acked, Outcome, Sent, Thrown};
+        use crate::simulator::script::{Acked, SendCompletion, Sent, Thrown};
         let sent = |result| Sent {
             client: "P".into(),
             topic: "t".into(),
@@ -251,7 +251,7 @@ mod tests {
             sent_at: Duration::from_ms(5),
             returned_at: Some(Duration::from_ms(6)),
             threw: false,
-            outcome: Some(Outcome { at: Duration::from_ms(8), result }),
+            outcome: Some(SendCompletion { at: Duration::from_ms(8), result }),
         };
         let acked = |partition| Ok(Acked { partition, offset: 9, timestamp: 7 });
         let thrown = Thrown { class: "TimeoutException".to_string(), message: "after 5 ms".to_string() };

@@ -4,14 +4,14 @@ use serde::{Deserialize, Serialize};
 
 use super::{Expr, Type};
 use crate::protocol::node::{RecordState, TopicPartition};
-use crate::simulator::script::{Field, Party};
+use crate::simulator::script::{ClusterField, Party};
 
 /// A function that only the simulator can evaluate.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub enum Observation {
     /// A field that an admin client could query, such as `leader(t-0)`.
-    Cluster(Field),
+    Cluster(ClusterField),
     Now,
     Status,
     Log(LogObservation),
@@ -180,14 +180,14 @@ pub(super) enum Parameter {
 /// Name, function, parameters and result type.
 pub(super) type Signature = (&'static str, Observation, &'static [Parameter], Type);
 
-/// The signatures of every narration function, including those made from [`Field::ALL`].
+/// The signatures of every narration function, including those made from [`ClusterField::ALL`].
 ///
 /// A name can have several signatures. They are ordered by length, and each adds parameters to the one before it.
 pub(super) fn signatures() -> impl Iterator<Item = Signature> {
     // A digest of the log means nothing to a reader.
-    let fields = Field::ALL
+    let fields = ClusterField::ALL
         .into_iter()
-        .filter(|(_, field, ..)| *field != Field::Digest);
+        .filter(|(_, field, ..)| *field != ClusterField::Digest);
     let cluster = fields.map(|(name, field, query, result)| {
         let parameters: &[Parameter] = if query.is_about_a_partition() { &[Parameter::Partition] } else { &[] };
         (name, Observation::Cluster(field), parameters, result)

@@ -16,7 +16,7 @@ use crate::basics::message::{Message, message};
 use crate::basics::sorting::SharedSort;
 use crate::basics::spelling::excerpt;
 use crate::simulator::script::Names;
-use crate::simulator::script::question::{Field, QueryKind, Question};
+use crate::simulator::script::question::{ClusterField, QueryKind, Question};
 use crate::simulator::script::syntax::{Cursor, ParseError, is_identifier, is_word};
 
 mod measure;
@@ -104,7 +104,7 @@ pub(crate) fn vocabulary() -> Vec<String> {
     words.extend(FUNCTIONS.iter().map(|(name, ..)| *name));
     words.extend(SPECIAL_FUNCTIONS);
     words.extend(SendState::ALL.map(|(name, _)| name));
-    words.extend(Field::ALL.map(|(name, ..)| name));
+    words.extend(ClusterField::ALL.map(|(name, ..)| name));
     words.extend(signatures().map(|(name, ..)| name));
     words.extend(RECORD_FIELDS.map(|(name, ..)| name));
     words.push(record::HEADER);
@@ -509,7 +509,9 @@ impl<'t, 'n> Parser<'t, 'n> {
                 (Expr::Fate(*state, client, self.send_number()?), Type::Truth)
             }
             // A field of a query of the cluster, such as `leader(t-0)`.
-            name if let Some((_, field, query, result)) = Field::ALL.iter().find(|(spelt, ..)| *spelt == name) => {
+            name if let Some((_, field, query, result)) =
+                ClusterField::ALL.iter().find(|(spelt, ..)| *spelt == name) =>
+            {
                 (self.cluster_field(place, name, *field, *query)?, *result)
             }
             // The name is that of an observation, but this scope allows none.
@@ -632,7 +634,13 @@ impl<'t, 'n> Parser<'t, 'n> {
     }
 
     /// Reads the argument of a call such as `leader(t-0)`, for which `wait until` queries the cluster.
-    fn cluster_field(&mut self, place: usize, name: &str, field: Field, query: QueryKind) -> Result<Expr, ParseError> {
+    fn cluster_field(
+        &mut self,
+        place: usize,
+        name: &str,
+        field: ClusterField,
+        query: QueryKind,
+    ) -> Result<Expr, ParseError> {
         let may_query_cluster = self.names.may_query_cluster;
         if !may_query_cluster {
             let message = message!("expression-queries-cluster", name);

@@ -10,7 +10,7 @@ use super::{
 };
 use crate::basics::message::{Message, message};
 use crate::basics::spelling::excerpt;
-use crate::simulator::script::Field;
+use crate::simulator::script::ClusterField;
 use crate::simulator::script::program::{Program, StatementKind};
 
 const ANY: RangeInclusive<i64> = i64::MIN..=i64::MAX;
@@ -120,7 +120,7 @@ impl Analysis {
             Expr::Call(Function::Count, _)
             | Expr::Counter(_)
             | Expr::Rows(_)
-            | Expr::Kept(_, Field::Count)
+            | Expr::Kept(_, ClusterField::Count)
             | Expr::Record(RecordField::Offset | RecordField::Partition | RecordField::DeliveryCount)
             | Expr::Observed(Observation::Total(_) | Observation::Now, _) => NOT_NEGATIVE,
             Expr::Binary(Operator::Add, a, b) => {

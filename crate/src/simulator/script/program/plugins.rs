@@ -11,7 +11,7 @@ use crate::protocol::node::{ConsumerRecord, Exception, ProducerRecord, RecordMet
 /// Rules of a partitioner, in order.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct PartitionerRules {
-    pub rules: Vec<(Key, To)>,
+    pub rules: Vec<(Key, PartitionTarget)>,
     /// Index into the program's lines. The rules are on the lines that follow.
     pub line: u32,
 }
@@ -27,7 +27,7 @@ pub enum Key {
 
 /// The partition that a rule selects.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub enum To {
+pub enum PartitionTarget {
     Partition(i32),
     /// One of these partitions, by the hash of the key.
     Hash(Vec<i32>),
@@ -46,7 +46,7 @@ impl Key {
 }
 
 impl PartitionerRules {
-    pub(crate) fn rule_for(&self, key: Option<&[u8]>) -> Option<&(Key, To)> {
+    pub(crate) fn rule_for(&self, key: Option<&[u8]>) -> Option<&(Key, PartitionTarget)> {
         self.rules.iter().find(|(rule, _)| rule.fits(key))
     }
 }
@@ -55,8 +55,8 @@ impl Partitioner for PartitionerRules {
     fn partition(&mut self, record: &ProducerRecord, _: Partitions<'_>) -> i32 {
         let key = record.key.as_deref();
         match self.rule_for(key) {
-            Some((_, To::Partition(partition))) => *partition,
-            Some((_, To::Hash(partitions))) => {
+            Some((_, PartitionTarget::Partition(partition))) => *partition,
+            Some((_, PartitionTarget::Hash(partitions))) => {
                 let count = i32::try_from(partitions.len()).unwrap_or(i32::MAX);
                 let index = usize::try_from(partition_for_key(key.unwrap_or_default(), count)).ok();
                 index.and_then(|index| partitions.get(index)).copied().unwrap_or(0)

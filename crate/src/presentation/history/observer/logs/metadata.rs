@@ -12,7 +12,7 @@ use crate::presentation::history::state::servers;
 use crate::protocol::node::TopicPartition;
 
 /// What the controller has committed about a partition.
-pub(crate) struct Metadata {
+pub(crate) struct CommittedPartition {
     pub leadership: Leadership,
     pub replicas: Vec<i32>,
     /// The replicas that a reassignment is adding, and those that it is removing.
@@ -22,9 +22,9 @@ pub(crate) struct Metadata {
     pub min_isr: usize,
 }
 
-impl Metadata {
+impl CommittedPartition {
     /// Reads the newest metadata of a partition. Returns `None` if the partition does not exist.
-    pub(crate) fn read(lab: &Lab, history: &History, name: &TopicPartition) -> Option<Metadata> {
+    pub(crate) fn read(lab: &Lab, history: &History, name: &TopicPartition) -> Option<CommittedPartition> {
         let images = servers(lab).filter_map(|(_, server)| Some((server.metadata()?, server.config())));
         let newest = images.max_by_key(|(image, _)| image.end_offset);
         let registration = newest.and_then(|(image, _)| image.topic(&name.topic)?.partitions.get(&name.partition));
@@ -54,7 +54,7 @@ impl Metadata {
         let adding = registration.map(|partition| partition.adding_replicas.clone());
         let removing = registration.map(|partition| partition.removing_replicas.clone());
         let last_known_elr = registration.map(|partition| partition.last_known_elr.clone());
-        Some(Metadata {
+        Some(CommittedPartition {
             leadership,
             replicas,
             adding: adding.unwrap_or_default(),

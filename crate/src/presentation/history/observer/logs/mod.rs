@@ -12,20 +12,20 @@ mod metadata;
 mod partition;
 mod replica;
 
-pub(crate) use metadata::Metadata;
-pub(crate) use partition::PartitionLog;
+pub(crate) use metadata::CommittedPartition;
+pub(crate) use partition::PartitionLogs;
 pub(crate) use replica::{DecodedRecord, LogEntry, ReplicaLog, decode, visit_records};
 
 use crate::basics::ordered::BTreeMap;
 use crate::lab::simulation::Lab;
 use crate::presentation::history::accumulated::{Append, History, SendState, TrackedSend};
-use crate::presentation::history::status::RecordMark;
+use crate::presentation::history::status::RecordStatus;
 use crate::protocol::node::{TopicPartition, earliest};
 
 /// Every partition of every topic that is not internal.
 pub(crate) struct Logs<'a> {
     history: &'a History,
-    pub partitions: BTreeMap<TopicPartition, PartitionLog>,
+    pub partitions: BTreeMap<TopicPartition, PartitionLogs>,
     /// The presence of each of the history's recent sends, in their order.
     presence: Vec<Presence>,
     /// How many records of the recent sends are later copies.
@@ -71,19 +71,19 @@ impl<'a> Logs<'a> {
             let opened = opened
                 .filter(|(partition, _)| partition == name)
                 .map(|(_, offset)| *offset);
-            Some((name.clone(), PartitionLog::read(lab, history, name, opened)?))
+            Some((name.clone(), PartitionLogs::read(lab, history, name, opened)?))
         };
         let partitions = history.partitions.keys().filter_map(read).collect();
         let mut logs = Logs { history, partitions, presence: Vec::new(), duplicates: 0 };
 
-        logs.presence = history.sends.recent().iter().map(|send| logs.find(send)).collect();
+        logs.presence = history.sends.retained().iter().map(|send| logs.find(send)).collect();
         logs.mark_duplicates();
         logs.mark_reordered_and_written();
         logs
     }
 
-    fn log_of(&self, send: &TrackedSend) -> Option<&PartitionLog> {
-        if send.is_obsolete {
+    fn log_of(&self, send: &TrackedSend) -> Option<&PartitionLogs> {
+        if send.is_topic_recreated {
             return None;
         }
         self.partitions.get(send.partition.as_ref()?)
@@ -131,10 +131,10 @@ impl<'a> Logs<'a> {
 
     /// Marks and counts the duplicates. Of all copies of one record, every one but the earliest is a duplicate.
     fn mark_duplicates(&mut self) {
-        let sends = self.history.sends.recent();
+        let sends = self.history.sends.retained();
         let has_copies = sends
             .iter()
-            .any(|send| send.appends.len() > 1 || send.original != send.id);
+            .any(|send| send.appends.len() > 1 || send.original_id != send.id);
         if !has_copies {
             return;
         }
@@ -159,11 +159,11 @@ impl<'a> Logs<'a> {
     fn copies_in_logs(&self) -> Vec<CopyInLog<'a>> {
         let sends = &self.history.sends;
         let mut copies = Vec::new();
-        for (index, send) in sends.recent().iter().enumerate() {
+        for (index, send) in sends.retained().iter().enumerate() {
             let Some(log) = self.log_of(send) else { continue };
             // If the first send is only counted, this send takes its place.
             let original_index =
-                if send.original == send.id { index } else { sends.index_of(send.original).unwrap_or(index) };
+                if send.original_id == send.id { index } else { sends.index_of(send.original_id).unwrap_or(index) };
             for append in &send.appends {
                 // At this point, only transactions and compaction have marked entries.
                 let has_mark = log.entry_at(append.offset).is_some_and(|entry| entry.mark.is_some());
@@ -180,7 +180,7 @@ impl<'a> Logs<'a> {
 
         let Some(log) = send.partition.as_ref().and_then(|name| self.partitions.get_mut(name)) else { return };
         if let Ok(index) = log.entries.binary_search_by_key(&offset, |entry| entry.offset) {
-            log.entries[index].mark = Some(RecordMark::Duplicate);
+            log.entries[index].mark = Some(RecordStatus::Duplicate);
         }
     }
 
@@ -199,9 +199,9 @@ impl<'a> Logs<'a> {
                 let order = send.observed_id.unwrap_or(send.id as u64);
                 // A failed send is not the record's result if another attempt represents the record.
                 if send.state == SendState::Failed && !send.is_extra_attempt {
-                    entry.mark.get_or_insert(RecordMark::Written);
+                    entry.mark.get_or_insert(RecordStatus::Written);
                 } else if order < *highest_order {
-                    entry.mark.get_or_insert(RecordMark::Reordered);
+                    entry.mark.get_or_insert(RecordStatus::Reordered);
                 }
                 *highest_order = order.max(*highest_order);
             }
@@ -235,7 +235,7 @@ impl<'a> Logs<'a> {
             duplicates: self.duplicates,
             ..LogTotals::default()
         };
-        for (send, presence) in self.history.sends.recent().iter().zip(&self.presence) {
+        for (send, presence) in self.history.sends.retained().iter().zip(&self.presence) {
             if *presence == Presence::Lost {
                 totals.lost += 1;
                 if send.acks_all {

@@ -8,14 +8,14 @@
 //! counted": the history keeps just their offsets. A *send* is one call of a producer's `send`, and a *mark* is the
 //! label that the page puts on a record.
 
-use super::{LogEntry, LogTotals, Logs, Metadata, Presence, ReplicaLog};
+use super::{CommittedPartition, LogEntry, LogTotals, Logs, Presence, ReplicaLog};
 use crate::lab::simulation::Lab;
 use crate::presentation::history::accumulated::{Append, History, Leadership, PartitionHistory, TAIL_OFFSETS};
-use crate::presentation::history::status::RecordMark;
+use crate::presentation::history::status::RecordStatus;
 use crate::protocol::node::TopicPartition;
 
-pub(crate) struct PartitionLog {
-    pub metadata: Metadata,
+pub(crate) struct PartitionLogs {
+    pub metadata: CommittedPartition,
     /// The replicas' logs, in the order of the assignment.
     pub replicas: Vec<ReplicaLog>,
     /// The index of the reference log in `replicas`.
@@ -74,7 +74,7 @@ fn read_replicas(
     replicas
 }
 
-impl PartitionLog {
+impl PartitionLogs {
     /// Reads the log of each replica. The reference log is the leader's. Without a leader it is the last leader's, or
     /// the longest if that leader has lost data.
     ///
@@ -84,8 +84,8 @@ impl PartitionLog {
         history: &History,
         name: &TopicPartition,
         opened: Option<i64>,
-    ) -> Option<PartitionLog> {
-        let metadata = Metadata::read(lab, history, name)?;
+    ) -> Option<PartitionLogs> {
+        let metadata = CommittedPartition::read(lab, history, name)?;
         let partition_history = history.partitions.get(name)?;
         let tail_start = if history.is_summarized { partition_history.end - TAIL_OFFSETS } else { 0 };
         let shown_from = opened.map_or(tail_start, |opened| opened.min(tail_start)).max(0);
@@ -99,10 +99,10 @@ impl PartitionLog {
         let longest = || (0..replicas.len()).max_by_key(|index| replicas[*index].end);
         let reference = leader_index.or_else(longest)?;
         let entries = replicas.get(reference)?.entries(partition_history);
-        Some(PartitionLog { metadata, replicas, reference, is_undecided: leader_index.is_none(), shown_from, entries })
+        Some(PartitionLogs { metadata, replicas, reference, is_undecided: leader_index.is_none(), shown_from, entries })
     }
 
-    pub(crate) fn reference(&self) -> &ReplicaLog {
+    pub(crate) fn reference_replica(&self) -> &ReplicaLog {
         &self.replicas[self.reference]
     }
 
@@ -114,13 +114,14 @@ impl PartitionLog {
 
     pub(crate) fn entry_at(&self, offset: i64) -> Option<&LogEntry> {
         self.entries
-            .get(usize::try_from(offset - self.reference().read_from).ok()?)
+            .get(usize::try_from(offset - self.reference_replica().read_from).ok()?)
     }
 
     /// Counts the records of the reference log, including the part that was not read.
     pub(crate) fn count(&self, lab: &Lab, history: &PartitionHistory, name: &TopicPartition) -> RecordCount {
-        let marks_without_record = [RecordMark::CommitMarker, RecordMark::AbortMarker, RecordMark::Compacted].map(Some);
-        let log = self.reference();
+        let marks_without_record =
+            [RecordStatus::CommitMarker, RecordStatus::AbortMarker, RecordStatus::Compacted].map(Some);
+        let log = self.reference_replica();
         let read_records = self
             .entries
             .iter()
@@ -140,12 +141,12 @@ impl PartitionLog {
     /// Looks up one copy of a record in the reference log.
     pub(super) fn presence(&self, append: &Append) -> Presence {
         let Append { leader_epoch, offset, .. } = *append;
-        let log = self.reference();
+        let log = self.reference_replica();
 
         // If the log has a record at this offset, that is this copy only if the same leader wrote it.
         let entry = self.entry_at(offset);
         if let Some(entry) = entry
-            && entry.mark != Some(RecordMark::Compacted)
+            && entry.mark != Some(RecordStatus::Compacted)
         {
             return if entry.leader_epoch == leader_epoch { Presence::InLog(offset) } else { Presence::Absent };
         }
@@ -160,13 +161,13 @@ impl PartitionLog {
 
     /// The replicas that may become the reference log. A record that any of them has is not lost.
     pub(super) fn candidates(&self) -> &[ReplicaLog] {
-        if self.is_undecided { &self.replicas } else { std::slice::from_ref(self.reference()) }
+        if self.is_undecided { &self.replicas } else { std::slice::from_ref(self.reference_replica()) }
     }
 
     /// Adds the lost and duplicated records of the sends that are only counted, of which the history keeps the offsets.
     pub(super) fn count_older_sends(&self, history: &PartitionHistory, totals: &mut LogTotals) {
-        let reference = self.reference();
-        for (epoch, offsets) in &history.epochs {
+        let reference = self.reference_replica();
+        for (epoch, offsets) in &history.offsets_by_epoch {
             // A log loses an epoch's records only from the end, so every offset after the last kept one is missing.
             let kept = self
                 .candidates()
@@ -192,13 +193,13 @@ impl PartitionLog {
         replica: &ReplicaLog,
         history: &PartitionHistory,
     ) -> Vec<LogEntry> {
-        if replica.is_prefix || replica.node == self.reference().node {
+        if replica.is_prefix || replica.node == self.reference_replica().node {
             return self.entries[..self.entries.partition_point(|entry| entry.offset < replica.end)].to_vec();
         }
 
         let mut entries = replica.entries(history);
         for entry in &mut entries {
-            if entry.mark != Some(RecordMark::Compacted) {
+            if entry.mark != Some(RecordStatus::Compacted) {
                 entry.mark = self.mark_against_reference(entry, logs, history);
             }
         }
@@ -211,25 +212,25 @@ impl PartitionLog {
         entry: &LogEntry,
         logs: &Logs<'_>,
         history: &PartitionHistory,
-    ) -> Option<RecordMark> {
+    ) -> Option<RecordStatus> {
         let LogEntry { leader_epoch, offset, .. } = *entry;
         if let Some(same_record) = self.entry(leader_epoch, offset)
-            && same_record.mark != Some(RecordMark::Compacted)
+            && same_record.mark != Some(RecordStatus::Compacted)
         {
             return same_record.mark;
         }
 
         // The record is not missing if its replica may still be elected, or if the reference log has had it.
-        if self.is_undecided || self.reference().has_had(leader_epoch, offset) {
+        if self.is_undecided || self.reference_replica().has_had(leader_epoch, offset) {
             return entry.mark;
         }
 
         // A missing record is lost if it was acknowledged. The epoch's offsets cover sends that are only counted.
         let is_lost_send = entry.send.is_some_and(|send| logs.is_lost(send));
         let is_acknowledged_offset = history
-            .epochs
+            .offsets_by_epoch
             .get(&leader_epoch)
             .is_some_and(|epoch| epoch.acknowledged.contains(offset));
-        Some(if is_lost_send || is_acknowledged_offset { RecordMark::Lost } else { RecordMark::Diverged })
+        Some(if is_lost_send || is_acknowledged_offset { RecordStatus::Lost } else { RecordStatus::Diverged })
     }
 }

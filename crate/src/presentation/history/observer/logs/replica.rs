@@ -11,7 +11,7 @@ use crate::basics::ordered::BTreeMap;
 use crate::lab::simulation::Lab;
 use crate::presentation::history::accumulated::{PartitionHistory, ReplicaHistory};
 use crate::presentation::history::state::{batches_from, segments, servers};
-use crate::presentation::history::status::RecordMark;
+use crate::presentation::history::status::RecordStatus;
 use crate::protocol::node::TopicPartition;
 use crate::protocol::record::{Batch, EndTransactionMarker, Record};
 use crate::simulator::sim::ProcessState;
@@ -41,7 +41,7 @@ pub(crate) struct LogEntry {
     /// The id of the producer's `send` call that made the record. A transaction marker and a compacted offset have
     /// none, and neither has a record whose send the history does not have.
     pub send: Option<usize>,
-    pub mark: Option<RecordMark>,
+    pub mark: Option<RecordStatus>,
 }
 
 pub(crate) struct DecodedRecord {
@@ -83,18 +83,18 @@ fn remaining_offsets(batch: &Batch<Bytes>) -> Option<Vec<i64>> {
 ///
 /// The caller passes the batches from the newest to the oldest. `next_markers` tells for each producer id whether its
 /// next marker is a commit, and is updated if this batch is a marker.
-fn transaction_mark(batch: &Batch<Bytes>, next_markers: &mut BTreeMap<i64, bool>) -> Option<RecordMark> {
+fn transaction_mark(batch: &Batch<Bytes>, next_markers: &mut BTreeMap<i64, bool>) -> Option<RecordStatus> {
     if batch.is_control_batch() {
         let is_commit = EndTransactionMarker::of(batch).is_some_and(|marker| marker.committed);
         next_markers.insert(batch.producer_id(), is_commit);
-        return Some(if is_commit { RecordMark::CommitMarker } else { RecordMark::AbortMarker });
+        return Some(if is_commit { RecordStatus::CommitMarker } else { RecordStatus::AbortMarker });
     }
     if !batch.is_transactional() {
         return None;
     }
 
-    let Some(&is_committed) = next_markers.get(&batch.producer_id()) else { return Some(RecordMark::Open) };
-    if is_committed { None } else { Some(RecordMark::Aborted) }
+    let Some(&is_committed) = next_markers.get(&batch.producer_id()) else { return Some(RecordStatus::Open) };
+    if is_committed { None } else { Some(RecordStatus::Aborted) }
 }
 
 impl ReplicaLog {
@@ -142,7 +142,7 @@ impl ReplicaLog {
     }
 
     /// Visits the records that a `read_committed` consumer gets from a running leader.
-    pub(crate) fn read_committed(
+    pub(crate) fn visit_committed_records(
         lab: &Lab,
         name: &TopicPartition,
         node: i32,
@@ -239,7 +239,7 @@ impl ReplicaLog {
             offset,
             leader_epoch: self.history.epoch_at(offset).unwrap_or(-1),
             send: None,
-            mark: Some(RecordMark::Compacted),
+            mark: Some(RecordStatus::Compacted),
         };
 
         // The log is read backwards, so that a transaction's marker comes before its records.
@@ -314,7 +314,7 @@ impl ReplicaLog {
 
     /// How many transaction markers the log has, or has had and deleted, at these offsets.
     pub(super) fn markers(&self, history: &PartitionHistory, Range { start, end }: Range<i64>) -> usize {
-        let counts = history.epochs.iter().flat_map(|(epoch, offsets)| {
+        let counts = history.offsets_by_epoch.iter().flat_map(|(epoch, offsets)| {
             self.ranges_of(*epoch)
                 .map(move |range| offsets.markers.count(range.start.max(start)..range.end.min(end)))
         });

@@ -8,7 +8,7 @@
 
 use super::{Limit, StepEvents, WAIT_US_MIN, Wait, WaitKind};
 use crate::presentation::history::diagram::{FrameKind, FrameOutcome, FrameRow, MarkEvent, MarkRow};
-use crate::presentation::history::why::{covers, transitions};
+use crate::presentation::history::why::{share_transitions, transition_covers};
 use crate::protocol::node::{Command, GroupState, Input, TransitionCause};
 use crate::protocol::wire::{ApiKey, ErrorCode};
 use crate::simulator::experiment::Role;
@@ -40,7 +40,7 @@ impl StepEvents<'_> {
                 has_timed_out.then(|| limit.expired(WaitKind::Metadata, card, mark.at))
             }
             // A paused node resumes.
-            MarkEvent::Fault { kind: MarkKind::Continued, .. } if !self.is_client(mark.lane) => {
+            MarkEvent::Fault { kind: MarkKind::Resumed, .. } if !self.is_client(mark.lane) => {
                 self.wait_for_resumed_follower(mark)
             }
             MarkEvent::SessionTimedOut { member } => self.wait_for_session(mark, member),
@@ -85,7 +85,7 @@ impl StepEvents<'_> {
         let limit = self.client_limit(lane, "max.poll.interval.ms")?;
         let wait = limit.expired(WaitKind::Poll, member, mark.at);
         // If the member has made a call since this wait would have begun, it was removed for another reason.
-        let has_timed_out = self.run.at_event(last_call.began_in) <= wait.from_us + TOLERANCE_US;
+        let has_timed_out = self.run.event_time_us(last_call.began_in) <= wait.from_us + TOLERANCE_US;
         has_timed_out.then_some(wait)
     }
 
@@ -104,13 +104,13 @@ impl StepEvents<'_> {
     /// records, or the last renewal.
     fn wait_for_lock(&self, mark: &MarkRow, holder: &str) -> Option<Wait> {
         // A transition is a change of the delivery state of some records of a share partition.
-        let transitions_at = |mark: &MarkRow| self.run.event(mark.event).into_iter().flat_map(transitions);
+        let transitions_at = |mark: &MarkRow| self.run.event(mark.event).into_iter().flat_map(share_transitions);
         let expired = transitions_at(mark).find(|transition| transition.cause == TransitionCause::LockExpired)?;
 
         // Search backwards for the last transition that locked the first of the expired records.
         for earlier in self.marks(0..mark.event).rev() {
             for transition in transitions_at(earlier) {
-                if covers(transition, &expired.group, &expired.partition, expired.first_offset)
+                if transition_covers(transition, &expired.group, &expired.partition, expired.first_offset)
                     && let Some(lock) = transition.lock
                 {
                     let limit = Limit { key: "share.record.lock.duration.ms", ms: lock.as_ms() as i64 };
@@ -149,7 +149,7 @@ impl StepEvents<'_> {
     fn wait_for_linger(&self, request: &FrameRow, name: &str) -> Option<Wait> {
         let first_record = self.diagram.record(request.records?.first)?;
         let limit = self.client_limit(request.from, "linger.ms")?;
-        let from_us = self.run.at_event(first_record.sent_in);
+        let from_us = self.run.event_time_us(first_record.sent_in);
         let lingered_us = request.sent_us - from_us;
         let is_long_enough_to_show = limit.us() >= WAIT_US_MIN;
         let has_lingered = is_long_enough_to_show && (lingered_us - limit.us()).abs() < TOLERANCE_US;

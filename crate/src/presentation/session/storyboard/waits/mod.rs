@@ -144,7 +144,7 @@ fn timeouts(events: &StepEvents<'_>, last_decisions: &[ControllerDecision], firs
         .filter(|decision| ordinals.contains(&decision.event));
     for decision in decisions.chain(last_decisions) {
         // A decision at the very start of the step had its wait in the step before.
-        if decision.at - first_us > PROPAGATION_US_MAX {
+        if decision.at_us - first_us > PROPAGATION_US_MAX {
             waits.extend(events.wait_for_decision(decision));
         }
     }
@@ -168,7 +168,7 @@ fn timeouts(events: &StepEvents<'_>, last_decisions: &[ControllerDecision], firs
 
 /// The idle time before each change of the step, and after the last one.
 fn gaps(events: &StepEvents<'_>, changes: &[Change], first_us: i64) -> Vec<Wait> {
-    let last_us = events.run.at_event(events.ordinals.end.saturating_sub(1));
+    let last_us = events.run.event_time_us(events.ordinals.end.saturating_sub(1));
     let mut gaps = Vec::new();
     let mut from_us = first_us;
     for until_us in changes.iter().map(|change| change.us).chain([last_us]) {
@@ -189,7 +189,7 @@ impl StepEvents<'_> {
         let topics = &self.run.latest_lab().experiment().topics;
         let topic = topics.iter().find(|topic| topic.name == *name && self.draws(name))?;
         let limit = Limit { key: "retention.ms", ms: topic.config.get("retention.ms")?.parse().ok()? };
-        Some(limit.expired(WaitKind::Retention, name, self.run.at_event(ordinal)))
+        Some(limit.expired(WaitKind::Retention, name, self.run.event_time_us(ordinal)))
     }
 
     fn lane_named(&self, name: &str) -> Option<usize> {

@@ -7,7 +7,7 @@
 use super::{StepEvents, Wait, WaitKind};
 use crate::presentation::history::accumulated::Leadership;
 use crate::presentation::history::diagram::{ControllerDecision, FrameKind, FrameRow, MarkRow, ShownPartition};
-use crate::presentation::history::observer::logs::Metadata;
+use crate::presentation::history::observer::logs::CommittedPartition;
 use crate::presentation::history::run::Run;
 use crate::presentation::history::state::node_of;
 use crate::protocol::node::{Note, TopicPartition};
@@ -28,10 +28,17 @@ pub(in crate::presentation::session::storyboard) fn committed_decisions(run: &Ru
     let decision = |(partition, shown): (usize, &ShownPartition)| {
         let name = TopicPartition { topic: shown.topic.clone(), partition: shown.partition };
         let Leadership { leader, leader_epoch, isr, .. } =
-            Metadata::read(snapshot.lab, snapshot.history, &name)?.leadership;
-        let event = snapshot.ordinal.saturating_sub(1);
+            CommittedPartition::read(snapshot.lab, snapshot.history, &name)?.leadership;
+        let event = snapshot.event_count.saturating_sub(1);
         let leader = leader.unwrap_or(NO_LEADER);
-        Some(ControllerDecision { event, at: run.at(), partition, leader, leader_epoch, in_sync_replicas: isr })
+        Some(ControllerDecision {
+            event,
+            at_us: run.position_us(),
+            partition_index: partition,
+            leader,
+            leader_epoch,
+            in_sync_replicas: isr,
+        })
     };
 
     snapshot
@@ -68,12 +75,12 @@ impl StepEvents<'_> {
         self.diagram
             .decisions
             .iter()
-            .rfind(|decision| decision.partition == partition && decision.event < event)
+            .rfind(|decision| decision.partition_index == partition && decision.event < event)
     }
 
     /// The wait that ends when a broker loses its leadership or is removed from the ISR.
     pub(super) fn wait_for_decision(&self, decision: &ControllerDecision) -> Option<Wait> {
-        let before = self.decision_before(decision.partition, decision.event)?;
+        let before = self.decision_before(decision.partition_index, decision.event)?;
         let removed = removed_broker(before, decision)?;
         let name = removed.to_string();
         let fault = self
@@ -85,7 +92,7 @@ impl StepEvents<'_> {
             let limit = self.node_limit(Role::Broker, "replica.lag.time.max.ms")?;
             return Some(
                 limit
-                    .expired(WaitKind::Follower, &name, decision.at)
+                    .expired(WaitKind::Follower, &name, decision.at_us)
                     .since_fault(fault),
             );
         }
@@ -97,22 +104,22 @@ impl StepEvents<'_> {
             return None;
         }
         let limit = self.node_limit(Role::Controller, "broker.session.timeout.ms")?;
-        let from_us = fault.at.max(decision.at.saturating_sub(limit.us()));
-        Some(limit.wait(WaitKind::BrokerHeartbeat, &name, from_us, decision.at))
+        let from_us = fault.at.max(decision.at_us.saturating_sub(limit.us()));
+        Some(limit.wait(WaitKind::BrokerHeartbeat, &name, from_us, decision.at_us))
     }
 
     /// Whether a leader has requested an ISR without this broker shortly before the decision.
     fn has_leader_requested_removal(&self, broker: i32, decision: &ControllerDecision) -> bool {
         let requests_removal = |note: &Note| match note {
             Note::IsrChangeAsked { partition, in_sync_replicas } => {
-                self.index_of(partition) == Some(decision.partition) && !in_sync_replicas.contains(&broker)
+                self.index_of(partition) == Some(decision.partition_index) && !in_sync_replicas.contains(&broker)
             }
             _ => false,
         };
 
         for ordinal in (0..decision.event).rev() {
             let Some(event) = self.run.event(ordinal) else { break };
-            if decision.at - self.run.at_event(ordinal) > ALTER_PARTITION_US_MAX {
+            if decision.at_us - self.run.event_time_us(ordinal) > ALTER_PARTITION_US_MAX {
                 break;
             }
             if event.notes().any(requests_removal) {
@@ -128,7 +135,7 @@ impl StepEvents<'_> {
         let mut notes = self.run.event(ordinal)?.notes();
         let removed = notes.find_map(|note| self.undecided_removal(note, ordinal, last_decisions))?;
         let limit = self.node_limit(Role::Broker, "replica.lag.time.max.ms")?;
-        Some(limit.expired(WaitKind::Follower, &removed.to_string(), self.run.at_event(ordinal)))
+        Some(limit.expired(WaitKind::Follower, &removed.to_string(), self.run.event_time_us(ordinal)))
     }
 
     /// The follower that `note` proposes to remove from the ISR. It is `None` if the note is no proposal, if any
@@ -146,7 +153,7 @@ impl StepEvents<'_> {
             .any(|decision| rest_of_step.contains(&decision.event));
         let ends_unchanged = last_decisions
             .iter()
-            .any(|last| last.partition == index && last.in_sync_replicas == *isr);
+            .any(|last| last.partition_index == index && last.in_sync_replicas == *isr);
         if is_decided || !ends_unchanged {
             return None;
         }
@@ -170,10 +177,10 @@ impl StepEvents<'_> {
             let is_pending = acknowledged_in.or(failed_in).is_none_or(|event| event > mark.event);
             is_pending && record.partition.is_some_and(is_in_sync_follower)
         });
-        let appended = waiting.find_map(|record| record.copy_in_log(mark.event))?;
+        let appended = waiting.find_map(|record| record.append_in_log(mark.event))?;
 
         let limit = self.node_limit(Role::Broker, "replica.lag.time.max.ms")?;
-        Some(limit.wait(WaitKind::Follower, &node.to_string(), self.run.at_event(appended.event), mark.at))
+        Some(limit.wait(WaitKind::Follower, &node.to_string(), self.run.event_time_us(appended.event), mark.at))
     }
 
     /// The time for which the leader has held a response that moves the follower's high watermark.

@@ -27,7 +27,9 @@ use serde::Serialize;
 use self::samples::Samples;
 use super::customary::{Analysis, NAMES, client_kind};
 use crate::basics::spelling::is_typo;
-use crate::java::{CompileError, Library, OtherListings, Outline, Position, ReferenceKind, Role, Source, Unresolved};
+use crate::java::{
+    CompileError, DependencyResolver, Library, Outline, Position, ReferenceKind, Role, Source, Unresolved,
+};
 
 /// Limits the work for one listing: the tokens that all checks together may process. Each check counts the tokens of
 /// its sources, plus [`LIBRARY_TOKENS`] for the library.
@@ -126,7 +128,7 @@ struct Supplier<'a> {
     library: &'a Library,
     listing: &'a Source,
     outline: &'a Outline<'a>,
-    others: &'a OtherListings<'a>,
+    others: &'a DependencyResolver<'a>,
     /// The declarations that were supplied to the listing before the reader edited it.
     supplied_before_edit: &'a [String],
     other_outlines: Vec<Outline<'a>>,
@@ -146,7 +148,7 @@ struct Supplier<'a> {
 pub(super) fn supply(
     library: &Library,
     listing: &Source,
-    others: &OtherListings<'_>,
+    others: &DependencyResolver<'_>,
     earlier_count: usize,
     supplied_before_edit: &[String],
 ) -> Option<Supplied> {

@@ -11,7 +11,7 @@ use super::coordination::{sends_key, signal_key};
 use super::source::{list, number, string};
 use super::writer::{Writer, delivery_count};
 use crate::simulator::script::expression::{Expr, Function, Operator, RecordField, SendState, Value, opposite};
-use crate::simulator::script::{Field, QueryKind};
+use crate::simulator::script::{ClusterField, QueryKind};
 
 /// A Java expression.
 struct Java {
@@ -119,7 +119,7 @@ impl<'a> Writer<'a> {
             Expr::Counter(name) => self.count(name)?,
             // `Kept` is a field of a result that a statement has stored under a name. The number of records that
             // `handle` has processed is such a field in the script, but a counter in Java.
-            Expr::Kept(name, Field::Count) if self.is_handled(name) => self.count(name)?,
+            Expr::Kept(name, ClusterField::Count) if self.is_handled(name) => self.count(name)?,
             Expr::Kept(name, field) => self.result_field(name, *field)?,
             // `Asked` is a field of a query that `wait until` repeats.
             Expr::Asked(query, field) => {
@@ -193,7 +193,7 @@ impl<'a> Writer<'a> {
     }
 
     /// A field of a query's result. `None` unless this program has stored the result by now.
-    fn result_field(&self, name: &str, field: Field) -> Option<Java> {
+    fn result_field(&self, name: &str, field: ClusterField) -> Option<Java> {
         let variable = identifier(name);
         if !self.results.iter().any(|(_, known)| *known == variable) {
             return None;
@@ -289,31 +289,31 @@ pub(super) fn field_as_text(record: &str, field: &RecordField) -> String {
 }
 
 /// A field of a query's result.
-fn field_of(result: &str, query: QueryKind, field: Field) -> Option<Java> {
+fn field_of(result: &str, query: QueryKind, field: ClusterField) -> Option<Java> {
     // `@` stands for the result.
     let primitive = |pattern: &str| Java::primitive(pattern.replace('@', result));
     let object = |pattern: &str| Java::object(pattern.replace('@', result));
 
     Some(match (query, field) {
-        (QueryKind::Describe, Field::Leader) => primitive("leaderOf(@)"),
-        (QueryKind::Describe, Field::Replicas) => object("@.replicas().stream().map(Node::id).toList()"),
-        (QueryKind::Describe, Field::Isr) => object("sortedIds(@.isr())"),
-        (QueryKind::Describe, Field::Elr) => object("sortedIds(@.elr())"),
-        (QueryKind::Describe, Field::LastKnownElr) => object("sortedIds(@.lastKnownElr())"),
-        (QueryKind::Offsets, Field::Earliest) => primitive("@.earliest()"),
-        (QueryKind::Offsets, Field::Latest) => primitive("@.latest()"),
-        (QueryKind::Quorum, Field::Controller) => primitive("@.leaderId()"),
-        (QueryKind::Quorum, Field::ControllerEpoch) => primitive("@.leaderEpoch()"),
-        (QueryKind::Group, Field::State) => object("@.state()"),
-        (QueryKind::Group, Field::Members) => object("@.members()"),
-        (QueryKind::Group, Field::PartitionCounts) => object("@.partitionCounts()"),
-        (QueryKind::Group, Field::Committed) => object("@.committedOffsets()"),
-        (QueryKind::Group, Field::Lag) => object("@.lag()"),
-        (QueryKind::Transaction, Field::State) => object("@.state().toString()"),
-        (QueryKind::Transaction, Field::ProducerId) => primitive("@.producerId()"),
-        (QueryKind::Transaction, Field::ProducerEpoch) => primitive("@.producerEpoch()"),
-        (QueryKind::Position, Field::Offset) => primitive("@"),
-        (QueryKind::GroupMetadata, Field::Generation) => primitive("@.generationId()"),
+        (QueryKind::Describe, ClusterField::Leader) => primitive("leaderOf(@)"),
+        (QueryKind::Describe, ClusterField::Replicas) => object("@.replicas().stream().map(Node::id).toList()"),
+        (QueryKind::Describe, ClusterField::Isr) => object("sortedIds(@.isr())"),
+        (QueryKind::Describe, ClusterField::Elr) => object("sortedIds(@.elr())"),
+        (QueryKind::Describe, ClusterField::LastKnownElr) => object("sortedIds(@.lastKnownElr())"),
+        (QueryKind::Offsets, ClusterField::Earliest) => primitive("@.earliest()"),
+        (QueryKind::Offsets, ClusterField::Latest) => primitive("@.latest()"),
+        (QueryKind::Quorum, ClusterField::Controller) => primitive("@.leaderId()"),
+        (QueryKind::Quorum, ClusterField::ControllerEpoch) => primitive("@.leaderEpoch()"),
+        (QueryKind::Group, ClusterField::State) => object("@.state()"),
+        (QueryKind::Group, ClusterField::Members) => object("@.members()"),
+        (QueryKind::Group, ClusterField::PartitionCounts) => object("@.partitionCounts()"),
+        (QueryKind::Group, ClusterField::Committed) => object("@.committedOffsets()"),
+        (QueryKind::Group, ClusterField::Lag) => object("@.lag()"),
+        (QueryKind::Transaction, ClusterField::State) => object("@.state().toString()"),
+        (QueryKind::Transaction, ClusterField::ProducerId) => primitive("@.producerId()"),
+        (QueryKind::Transaction, ClusterField::ProducerEpoch) => primitive("@.producerEpoch()"),
+        (QueryKind::Position, ClusterField::Offset) => primitive("@"),
+        (QueryKind::GroupMetadata, ClusterField::Generation) => primitive("@.generationId()"),
         _ => return None,
     })
 }

@@ -6,7 +6,7 @@
 use super::source::{list, pascal_case, string};
 use super::writer::{Scope, Writer, text};
 use crate::simulator::script::ClientKind;
-use crate::simulator::script::program::plugins::{Does, Interceptor, Key, PartitionerRules, To, When};
+use crate::simulator::script::program::plugins::{Does, Interceptor, Key, PartitionTarget, PartitionerRules, When};
 
 impl Writer<'_> {
     /// Writes the classes, and returns the settings that name them.
@@ -52,8 +52,8 @@ impl Writer<'_> {
                 Key::Any => String::new(),
             };
             let partition = match to {
-                To::Partition(partition) => partition.to_string(),
-                To::Hash(over) => {
+                PartitionTarget::Partition(partition) => partition.to_string(),
+                PartitionTarget::Hash(over) => {
                     let partitions = list(&mut over.iter().map(i32::to_string));
                     format!("List.of({partitions}).get(murmur2(keyBytes) % {})", over.len())
                 }

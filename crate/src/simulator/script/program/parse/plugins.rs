@@ -3,7 +3,9 @@
 use super::{Parser, expect, separated};
 use crate::basics::message::message;
 use crate::simulator::script::ClientKind;
-use crate::simulator::script::program::plugins::{Calls, Does, Hook, Interceptor, Key, PartitionerRules, To, When};
+use crate::simulator::script::program::plugins::{
+    Calls, Does, Hook, Interceptor, Key, PartitionTarget, PartitionerRules, When,
+};
 use crate::simulator::script::syntax::{Cursor, ParseError, is_bare, is_word};
 
 /// The events of a producer's interceptor: the word after `on`, the event, and the placeholders that `print` can use.
@@ -109,9 +111,9 @@ impl Parser<'_> {
 
         expect(cursor, ":")?;
         let to = if cursor.take_word("hash") {
-            To::Hash(separated(cursor, partition)?)
+            PartitionTarget::Hash(separated(cursor, partition)?)
         } else {
-            To::Partition(partition(cursor)?)
+            PartitionTarget::Partition(partition(cursor)?)
         };
         if let Some(partitioner) = &mut self.program.partitioner {
             partitioner.rules.push((key, to));
