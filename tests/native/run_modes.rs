@@ -6,8 +6,7 @@ use std::process::{Command, Stdio};
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::broker_process::{Broker, stderr, steplog, wait_until};
-use crate::support::binary;
-use crate::support::scenario;
+use crate::support::{binary, scenario};
 
 fn entries(directory: &Path) -> usize {
     std::fs::read_dir(directory).unwrap().count()

@@ -11,8 +11,7 @@ use steplog::experiment::{Expected, Experiment, FactKind, Lesson, Measures, RunM
 use steplog::internals::experiment::{
     Acked, Client, ClientKind, Drained, Fact, SendCompletion, Sent, ServerNode, Source, Thrown,
 };
-use steplog::internals::script::StatementKind;
-use steplog::internals::script::Value;
+use steplog::internals::script::{StatementKind, Value};
 use steplog::native::experiment;
 use steplog::node::Duration;
 

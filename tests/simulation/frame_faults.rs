@@ -5,8 +5,7 @@ use std::sync::Arc;
 
 use steplog::experiment::{Experiment, Lab, Measures};
 use steplog::internals::experiment::Names;
-use steplog::internals::script::Value;
-use steplog::internals::script::parse_fact;
+use steplog::internals::script::{Value, parse_fact};
 use steplog::native::experiment;
 use steplog::node::Duration;
 use steplog::sim::NoTrace;

@@ -3,8 +3,7 @@
 use steplog::internals::embedded::{Event, Setup, SocketEvent, SocketInput};
 use steplog::internals::experiment::{Control, NodeCommand};
 use steplog::internals::findings::{FindingCause, FindingKind};
-use steplog::internals::session::Session;
-use steplog::internals::session::UserAction;
+use steplog::internals::session::{Session, UserAction};
 use steplog::internals::view::{Scene, SceneOptions};
 use steplog::node::CloseReason;
 use steplog::wire::messages::find_coordinator::{FindCoordinatorRequest, FindCoordinatorResponse};

@@ -7,8 +7,7 @@ use serde_json::Value as Json;
 use steplog::experiment::{Experiment, Measures};
 use steplog::internals::experiment::{Acked, Drained, QueryResult, SendCompletion, Sent, Thrown};
 use steplog::internals::node::RawResponse;
-use steplog::internals::script::StatementKind;
-use steplog::internals::script::{Type, Value};
+use steplog::internals::script::{StatementKind, Type, Value};
 use steplog::node::{Duration, FetchedBatch, TopicPartition};
 use steplog::record::Batch;
 

@@ -1,5 +1,8 @@
 // Puts the modules of a lesson and of the playground into a few chunks. The default, which is a chunk for each set of
 // importers, would take 35 requests.
+//
+// `step-lab.js` imports the bundler's helpers and one chunk, which defines the elements. A lesson's player is another
+// chunk, which downloads beside the storyboard.
 import { join } from "node:path";
 import { type Plugin, type Rolldown, normalizePath } from "vite";
 

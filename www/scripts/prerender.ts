@@ -1,5 +1,6 @@
 // Fills the book's HTML with what the engine computes: each lab's opening picture, and the value of each fact.
-// The landing page gets the playground's picture.
+// The landing page gets the playground's picture. Readers without script, and printed pages, also get each lesson's
+// narration and last picture.
 /// <reference types="vite/client" />
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";

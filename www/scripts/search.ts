@@ -1,4 +1,8 @@
 // Builds the search indexes that src/site/search.ts reads, in each language: of the experiments, book and manual.
+//
+// `experiments/search-LANG.json` has each experiment, with its narration. `book/LANG/search.json` has each section,
+// with its lessons' narration, and the other experiments. `manual/LANG/search.json` has each section, and the Chinese
+// one includes the untranslated pages.
 import { readFileSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";

@@ -132,7 +132,7 @@ file-unknown-combination = the lesson has no variant for these knob values
 
 ## Loading
 
-file-not-compiled = this is not a compiled lesson, or it is an unversioned one from steplog 0.1.0, and this engine reads format version { $version }: check the URL, or compile it again
+file-not-compiled = this is not a compiled lesson, or it has no format version, and this engine reads format version { $version }: check the URL, or compile it again
 file-compiled-version = this lesson was compiled to format version { $found }, but this engine reads version { $supported }: serve the lesson and the engine from the same steplog build
 file-compiled-corrupt = this compiled lesson is truncated or corrupt: compile it again
 file-unknown-experiment = there is no experiment `{ $name }`

@@ -132,7 +132,7 @@ file-unknown-combination = 这节课没有这种 knob 取值的组合
 
 ## Loading
 
-file-not-compiled = 这不是编译后的课程，或者是 steplog 0.1.0 编译的无版本号课程，而当前引擎读取的格式版本是 { $version }：请检查 URL，或重新编译
+file-not-compiled = 这不是编译后的课程，或者它没有格式版本号，而当前引擎读取的格式版本是 { $version }：请检查 URL，或重新编译
 file-compiled-version = 这节课编译成了格式版本 { $found }，但当前引擎读取的是版本 { $supported }：请使用同一次 steplog 构建的课程和引擎
 file-compiled-corrupt = 编译后的课程不完整或已损坏：请重新编译
 file-unknown-experiment = 没有名为 `{ $name }` 的实验

@@ -31,8 +31,7 @@ pub(crate) use self::dependencies::{DependencyResolver, is_only_classes};
 pub(crate) use self::driver::{CompileError, Library, LibraryBuilder, Listings, offer_repair};
 pub(crate) use self::fragment::{Context, Inserted};
 pub(crate) use self::junit::{test_refusal, test_statements};
-pub(crate) use self::machine::Location;
-pub(crate) use self::machine::{Caller, Clock, Data, Exit, Host, Machine, Race, Stream, ThreadState};
+pub(crate) use self::machine::{Caller, Clock, Data, Exit, Host, Location, Machine, Race, Stream, ThreadState};
 pub(crate) use self::syntax::tree::Position;
 pub(crate) use self::syntax::{Item, ItemKind, Outline, PartKind, erase_members, last_argument, redirect_references};
 #[cfg(target_arch = "wasm32")]

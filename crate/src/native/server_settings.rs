@@ -19,9 +19,7 @@ pub(super) use self::limits::{DynamicLimits, is_listener_limit, shell_limits, so
 pub(super) use self::listeners::{advertise_chosen_ports, is_wildcard};
 use super::text;
 use crate::basics::pasted::Pasted;
-use crate::protocol::config::is_small_segment;
-use crate::protocol::config::properties;
-use crate::protocol::config::{BROKER_KEYS, ConfigError, ServerConfig, broker_name_of};
+use crate::protocol::config::{BROKER_KEYS, ConfigError, ServerConfig, broker_name_of, is_small_segment, properties};
 use crate::protocol::node::Address;
 
 /// The most notes about pasted characters in one error. A file that was pasted as a whole may have them in every line.

@@ -5,9 +5,8 @@ use wasm_bindgen::prelude::*;
 
 use super::{Result, ReturnedMessage, list_to_js, to_js};
 use crate::basics::message::{Argument, Message};
-use crate::simulator::experiment::Lesson;
-use crate::simulator::experiment::reader;
 use crate::simulator::experiment::reader::editor::{self, Diagnostic, Vocabulary};
+use crate::simulator::experiment::{Lesson, reader};
 
 /// Compiles the text of an `experiment.toml` to the bytes that the engine opens. Throws all of its errors, each as a
 /// line `file:line:column: message`. The `listed` clients need no program in the file, because `withListings` supplies

@@ -1,8 +1,7 @@
 //! A single node's startup, crash and shutdown, and the state that survives a restart.
 
 use bytes::Bytes;
-use steplog::config::ConfigError;
-use steplog::config::ServerConfig;
+use steplog::config::{ConfigError, ServerConfig};
 use steplog::disk::{Disk, MemoryDisk, read_file};
 use steplog::internals::log::{Log, LogConfig};
 use steplog::internals::native::run_scripted;

@@ -5,8 +5,7 @@ use std::io::Read;
 
 use serde_json::Value;
 use steplog::client::{ConsumerConfig, ProducerConfig};
-use steplog::internals::client::KnownKey;
-use steplog::internals::client::{AdminConfig, ConfigError};
+use steplog::internals::client::{AdminConfig, ConfigError, KnownKey};
 
 fn recorded() -> Value {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fixtures/client/config.json.gz");

@@ -4,8 +4,7 @@ use bytes::Bytes;
 use serde_json::{Map, Value};
 use steplog::wire::messages::control_records::{LeaderChangeMessage, SnapshotFooterRecord, SnapshotHeaderRecord};
 use steplog::wire::messages::metadata_records::*;
-use steplog::wire::tree;
-use steplog::wire::{Message, decode, decode_record, encode, encode_record, json, record_type};
+use steplog::wire::{Message, decode, decode_record, encode, encode_record, json, record_type, tree};
 
 use super::corpus::{fixture, hex};
 

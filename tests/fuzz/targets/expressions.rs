@@ -3,11 +3,9 @@
 use std::sync::Arc;
 
 use steplog::experiment::{Experiment, Lab, Lesson, Measures};
-use steplog::internals::experiment::Names;
-use steplog::internals::experiment::vocabulary;
+use steplog::internals::experiment::{Names, vocabulary};
 use steplog::internals::native::diagnose;
-use steplog::internals::script::Expr;
-use steplog::internals::script::{parse_condition, parse_fact, parse_narration, parse_node};
+use steplog::internals::script::{Expr, parse_condition, parse_fact, parse_narration, parse_node};
 use steplog::native::experiment::{read, read_lesson};
 use steplog::sim::NoTrace;
 

@@ -4,10 +4,8 @@ use std::collections::BTreeMap;
 use std::fmt::Write;
 
 use steplog::experiment::{Experiment, Lesson};
-use steplog::internals::experiment::vocabulary;
-use steplog::internals::experiment::{ClientKind, Names};
-use steplog::internals::script::Program;
-use steplog::internals::script::StatementKind;
+use steplog::internals::experiment::{ClientKind, Names, vocabulary};
+use steplog::internals::script::{Program, StatementKind};
 use steplog::internals::session::Session;
 use steplog::internals::tools::{Environment, Tool, ToolKind};
 use steplog::native::experiment::{read, read_lesson};

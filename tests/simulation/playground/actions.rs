@@ -1,7 +1,6 @@
 //! What each control does, and when it is refused.
 
-use steplog::internals::experiment::ClientCommand::Restart;
-use steplog::internals::experiment::ClientCommand::{Close, Crash};
+use steplog::internals::experiment::ClientCommand::{Close, Crash, Restart};
 use steplog::internals::experiment::NodeCommand::{CutPower, Isolate, Kill, Pause, Reconnect, Resume, ShutDown, Start};
 use steplog::internals::experiment::TransactionControl::{Abort, Begin, Commit};
 use steplog::internals::view::ProcessStatus;

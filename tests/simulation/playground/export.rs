@@ -1,8 +1,7 @@
 //! Experiment files written from an experiment and from a journal.
 
 use steplog::experiment::{Experiment, RunMode, Text};
-use steplog::internals::experiment::ClientCommand::Crash;
-use steplog::internals::experiment::ClientCommand::Restart;
+use steplog::internals::experiment::ClientCommand::{Crash, Restart};
 use steplog::internals::experiment::NodeCommand::{Isolate, Kill, Reconnect, Start};
 use steplog::internals::experiment::TransactionControl::{Abort, Begin, Commit};
 use steplog::internals::script::Value;

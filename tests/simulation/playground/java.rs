@@ -1,13 +1,11 @@
 //! Java programs that the reader runs, steps and stops.
 
 use serde_json::{Value as Json, json};
-use steplog::internals::experiment::ClientCommand::Restart;
-use steplog::internals::experiment::ClientCommand::{Close, Crash};
+use steplog::internals::experiment::ClientCommand::{Close, Crash, Restart};
 use steplog::internals::experiment::JavaSource;
 use steplog::internals::script::Value;
 use steplog::internals::session::{JavaProcess, JavaState};
-use steplog::internals::view::ProcessStatus;
-use steplog::internals::view::{JavaCheck, JavaCompletions};
+use steplog::internals::view::{JavaCheck, JavaCompletions, ProcessStatus};
 
 use steplog::internals::view::{ShownTraffic, WhyQuery};
 

@@ -22,8 +22,7 @@ use std::collections::BTreeMap;
 
 use steplog::experiment::Lesson;
 use steplog::internals::experiment::{ClientCommand, Control, NodeCommand, Target, TransactionControl};
-use steplog::internals::session::UserAction;
-use steplog::internals::session::{ClientControls, Session};
+use steplog::internals::session::{ClientControls, Session, UserAction};
 use steplog::internals::view::{ClientView, Scene, SceneOptions};
 use steplog::native::experiment;
 

@@ -2,8 +2,7 @@
 
 use steplog::internals::experiment::Acknowledgement::{self, Accept, Implicit, Reject, Release};
 use steplog::internals::node::RecordState;
-use steplog::internals::view::WhyKind;
-use steplog::internals::view::{WhyQuery, WhyReason};
+use steplog::internals::view::{WhyKind, WhyQuery, WhyReason};
 use steplog::node::TopicPartition;
 
 use super::*;

@@ -3,10 +3,8 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
-use steplog::internals::session::{FrameFaultKind, UserAction};
-use steplog::internals::session::{Progress, Session};
-use steplog::internals::view::ShownTraffic;
-use steplog::internals::view::{ListItem, OpenedGap, RecordStatus, Scene, SceneOptions, WhyKind};
+use steplog::internals::session::{FrameFaultKind, Progress, Session, UserAction};
+use steplog::internals::view::{ListItem, OpenedGap, RecordStatus, Scene, SceneOptions, ShownTraffic, WhyKind};
 use steplog::native::experiment;
 
 use super::session::finish;

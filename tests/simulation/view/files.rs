@@ -6,8 +6,7 @@ use std::path::Path;
 use serde_json::{Value as Json, json};
 use steplog::experiment::{Lesson, Variant};
 use steplog::internals::session::Session;
-use steplog::internals::view::{DamageKind, Directory, FileKind};
-use steplog::internals::view::{Explanation, SceneOptions};
+use steplog::internals::view::{DamageKind, Directory, Explanation, FileKind, SceneOptions};
 use steplog::native::experiment;
 
 const LOG: &str = "00000000000000000000.log";

@@ -1,8 +1,7 @@
 //! Consumer groups and processed records in the view model. The figures are the facts recorded from Apache Kafka.
 
 use serde_json::json;
-use steplog::internals::view::ShownTraffic;
-use steplog::internals::view::{FrameKind, MarkKind, RecordStatus};
+use steplog::internals::view::{FrameKind, MarkKind, RecordStatus, ShownTraffic};
 use steplog::native::experiment;
 use steplog::node::GroupState;
 use steplog::wire::ApiKey;

@@ -1,9 +1,7 @@
 //! What a lesson shows with `label` in `[[client]]` and `frame` in `[[step]]`.
 
 use steplog::experiment::Lesson;
-use steplog::internals::view::ShownTraffic;
-use steplog::internals::view::WhyKind;
-use steplog::internals::view::{FrameKind, ReadingValue};
+use steplog::internals::view::{FrameKind, ReadingValue, ShownTraffic, WhyKind};
 use steplog::native::experiment::read_lesson;
 
 use super::{final_scene, session, why_of};

@@ -3,10 +3,8 @@
 use std::collections::BTreeMap;
 
 use steplog::internals::experiment::Target;
-use steplog::internals::session::Session;
-use steplog::internals::session::{FrameFaultKind, UserAction};
-use steplog::internals::view::Diagram;
-use steplog::internals::view::RecordTrace;
+use steplog::internals::session::{FrameFaultKind, Session, UserAction};
+use steplog::internals::view::{Diagram, RecordTrace};
 use steplog::native::experiment;
 
 use super::session::{apply, final_hash, finish, produce_requests, setting};

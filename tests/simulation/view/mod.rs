@@ -18,12 +18,11 @@ mod transactions;
 
 use serde_json::json;
 use steplog::experiment::Experiment;
-use steplog::internals::session::UserAction;
-use steplog::internals::session::{FactValue, Session};
+use steplog::internals::session::{FactValue, Session, UserAction};
 use steplog::internals::view::{
-    ClientView, ListItem, MarkKind, RecordList, RecordStatus, RecordView, ReplicaView, Scene, SceneOptions,
+    ClientView, ListItem, MarkKind, RecordList, RecordStatus, RecordView, ReplicaView, Scene, SceneOptions, WhyQuery,
+    WhyStep,
 };
-use steplog::internals::view::{WhyQuery, WhyStep};
 use steplog::native::experiment;
 
 /// Computes the run to its end, and moves to its opening instant.

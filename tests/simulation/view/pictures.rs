@@ -2,8 +2,7 @@
 
 use serde_json::{Value, json};
 use steplog::internals::session::Session;
-use steplog::internals::view::{Anomaly, WhyQuery, WhyReason};
-use steplog::internals::view::{RecordStatus, WhyKind};
+use steplog::internals::view::{Anomaly, RecordStatus, WhyKind, WhyQuery, WhyReason};
 use steplog::native::experiment;
 
 use super::{cells, final_scene, scene, session};

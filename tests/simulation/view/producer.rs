@@ -1,11 +1,10 @@
 //! The acks-0 experiment in a session: lost records, their causes, frame bytes and branches.
 
 use serde_json::{Value, json};
-use steplog::internals::session::Session;
-use steplog::internals::session::{FrameFaultKind, UserAction};
-use steplog::internals::view::{FrameOutcome, MarkView};
-use steplog::internals::view::{MarkKind, RecordStatus, StepKind, WhyKind};
-use steplog::internals::view::{ShownTraffic, StepDirection, StepRequest};
+use steplog::internals::session::{FrameFaultKind, Session, UserAction};
+use steplog::internals::view::{
+    FrameOutcome, MarkKind, MarkView, RecordStatus, ShownTraffic, StepDirection, StepKind, StepRequest, WhyKind,
+};
 
 use super::session::{apply, final_hash, finish, frame_fault, produce_requests};
 use super::{acknowledged, at_end, cells, fact, final_scene, open, reconfigure, scene, why_of};

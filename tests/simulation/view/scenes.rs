@@ -2,11 +2,11 @@
 
 use steplog::experiment::{Expected, Experiment};
 use steplog::internals::experiment::{FaultKind, Names, NodeSelector, Restart, StopMode, Until, When};
-use steplog::internals::script::Value;
-use steplog::internals::script::{parse_fact, parse_narration};
+use steplog::internals::script::{Value, parse_fact, parse_narration};
 use steplog::internals::session::Session;
-use steplog::internals::view::MarkEvent;
-use steplog::internals::view::{MarkKind, NetworkFault, OpenedGap, ProcessStatus, RecordStatus, Scene, SceneOptions};
+use steplog::internals::view::{
+    MarkEvent, MarkKind, NetworkFault, OpenedGap, ProcessStatus, RecordStatus, Scene, SceneOptions,
+};
 use steplog::node::Duration;
 
 use super::{at_end, cells, client, offsets, open, open_experiment, records, scene, scenes_after};

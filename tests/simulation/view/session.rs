@@ -5,11 +5,10 @@ use std::collections::BTreeMap;
 use serde_json::json;
 use steplog::experiment::Lesson;
 use steplog::internals::experiment::Target;
-use steplog::internals::session::{FrameFaultKind, UserAction};
-use steplog::internals::session::{Progress, Session, SessionError, SettingKind, setting_keys};
-use steplog::internals::view::{ClientRole, MarkKind, SceneOptions};
-use steplog::internals::view::{FrameOutcome, FrameView};
-use steplog::internals::view::{MarkEvent, ShownTraffic};
+use steplog::internals::session::{
+    FrameFaultKind, Progress, Session, SessionError, SettingKind, UserAction, setting_keys,
+};
+use steplog::internals::view::{ClientRole, FrameOutcome, FrameView, MarkEvent, MarkKind, SceneOptions, ShownTraffic};
 use steplog::native::experiment;
 
 /// Broker 2 is paused from 50 ms to 2050 ms. Three records are sent at 100 ms, and the last step is at 600 ms.

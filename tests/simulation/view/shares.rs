@@ -3,9 +3,7 @@
 use serde_json::json;
 use steplog::internals::node::RecordState;
 use steplog::internals::session::Session;
-use steplog::internals::view::ShownTraffic;
-use steplog::internals::view::{FrameKind, MarkKind, Scene, WhyKind};
-use steplog::internals::view::{WhyQuery, WhyReason};
+use steplog::internals::view::{FrameKind, MarkKind, Scene, ShownTraffic, WhyKind, WhyQuery, WhyReason};
 use steplog::native::experiment;
 use steplog::node::TopicPartition;
 

@@ -3,8 +3,7 @@
 use steplog::experiment::Lab;
 use steplog::internals::session::Session;
 use steplog::internals::sim::Replayable;
-use steplog::internals::view::StepKind;
-use steplog::internals::view::{ShownTraffic, StepDirection, StepRequest};
+use steplog::internals::view::{ShownTraffic, StepDirection, StepKind, StepRequest};
 use steplog::native::experiment;
 use steplog::sim::NoTrace;
 

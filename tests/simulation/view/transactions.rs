@@ -1,9 +1,7 @@
 //! Transactions and database rows in the view model. The figures are the facts recorded from Apache Kafka.
 
 use serde_json::json;
-use steplog::internals::view::ShownTraffic;
-use steplog::internals::view::{MarkKind, RecordStatus, RowView, Scene, WhyKind};
-use steplog::internals::view::{WhyQuery, WhyReason};
+use steplog::internals::view::{MarkKind, RecordStatus, RowView, Scene, ShownTraffic, WhyKind, WhyQuery, WhyReason};
 
 use super::{cells, fields_of, final_scene, offsets, open, scene, scenes_at_visible};
 

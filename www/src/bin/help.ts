@@ -48,14 +48,15 @@ export function helpOf(name: CommandName, { usageSuffix, notes, nativeNotes }: C
   const options = entriesOf(name, "options").filter(isAvailable);
   const usage = [`Usage: steplog ${name} [OPTIONS]`, ...parameters.map(placeholderOf), usageSuffix];
 
+  const rowsOf = (option: Entry): Row[] => optionRows(option, options);
   const isNative = (entry: Entry): boolean => !isInNpm(entry);
-  const nativeRows = [...parameters.filter(isNative).map(argumentRow), ...options.filter(isNative).flatMap(optionRows)];
+  const nativeRows = [...parameters.filter(isNative).map(argumentRow), ...options.filter(isNative).flatMap(rowsOf)];
 
   const paragraphs = [
     new Map(OWN_COMMANDS).get(name),
     usage.join(" ").trim(),
     section("Arguments", parameters.filter(isInNpm).map(argumentRow)),
-    section("Options", options.filter(isInNpm).flatMap(optionRows)),
+    section("Options", options.filter(isInNpm).flatMap(rowsOf)),
     section("With any of these, the native binary runs the command", nativeRows),
     notes,
     hasNative() ? nativeNotes : undefined,
@@ -69,12 +70,15 @@ function placeholderOf({ value, required, multiple }: Entry): string {
 
 const argumentRow = (entry: Entry): Row => [placeholderOf(entry), entry.help ?? ""];
 
-function optionRows({ name, short, value, implied, requires, help, multiple, values = {}, ...entry }: Entry): Row[] {
+/** `options` are all options of the command. */
+function optionRows(entry: Entry, options: Entry[]): Row[] {
+  const { name, short, value, implied, requires, help, multiple, values = {} } = entry;
   let term = short ? `-${short}, --${name}` : `    --${name}`;
   if (value) term += implied ? ` [${value}]` : ` <${value}>`;
 
   let description = help ?? "";
-  if (requires) description = `With --${requires}: ${description}`;
+  if (requires && options.some((option) => option.name === requires))
+    description = `With --${requires}: ${description}`;
   if (multiple) description += ". Can be repeated";
   if (entry.default) description += ` [default: ${entry.default}]`;
 

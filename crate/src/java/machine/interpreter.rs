@@ -10,8 +10,9 @@
 //! A Java exception is created by the library. To throw one, the machine calls a library function that does so.
 
 use super::heap::{Content, HEAP_BYTES_MAX};
-use super::{Clock, Fault, Frame, Handler, Host, Initialization, Machine, OrInvalid, Outcome, Thread};
-use super::{NO_LINE, STOPS_MAX};
+use super::{
+    Clock, Fault, Frame, Handler, Host, Initialization, Machine, NO_LINE, OrInvalid, Outcome, STOPS_MAX, Thread,
+};
 use crate::basics::message::message;
 use crate::java::arithmetic;
 use crate::java::bytecode::{Bytecode, Class, Element, Line, Op, Value};

@@ -22,8 +22,7 @@ mod text;
 use std::sync::Arc;
 
 pub(crate) use self::debugger::ThreadState;
-pub(crate) use self::host::Location;
-pub(crate) use self::host::{Caller, Clock, Data, Host, Stream};
+pub(crate) use self::host::{Caller, Clock, Data, Host, Location, Stream};
 pub(crate) use self::races::Race;
 
 use self::heap::{HEAP_BYTES_MAX, Heap};

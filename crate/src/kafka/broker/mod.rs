@@ -20,8 +20,7 @@ use crate::kafka::network::Context;
 use crate::kafka::network::connections::Connections;
 use crate::kafka::network::controller_channel::{ControllerChannel, ControllerResponse};
 use crate::kafka::network::peers::Peers;
-use crate::protocol::config::ServerConfig;
-use crate::protocol::config::broker_key;
+use crate::protocol::config::{ServerConfig, broker_key};
 use crate::protocol::node::{Instant, Rng, earliest};
 use crate::protocol::wire::messages::write_txn_markers::WriteTxnMarkersResponse;
 

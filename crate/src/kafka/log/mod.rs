@@ -34,26 +34,24 @@ mod validate;
 pub use append::Appended;
 pub use append_error::AppendError;
 pub(crate) use batch_reader::BatchReader;
-pub(crate) use checkpoint::encode_offset_checkpoint;
-pub(crate) use checkpoint::write_offset_checkpoint;
 pub use checkpoint::{CheckpointError, read_offset_checkpoint};
+pub(crate) use checkpoint::{encode_offset_checkpoint, write_offset_checkpoint};
 pub(crate) use cleaner::DirtyRange;
 pub use cleaner::{CleaningStats, CleaningStep};
 pub use config::{CleanupConfig, LogConfig};
 pub use directory::{DirectoryError, PartitionMetadata};
-pub(crate) use directory::{MetaProperties, read_clean_shutdown, remove_clean_shutdown, write_clean_shutdown};
-pub(crate) use directory::{PathContents, flush_new_files};
+pub(crate) use directory::{
+    MetaProperties, PathContents, flush_new_files, read_clean_shutdown, remove_clean_shutdown, write_clean_shutdown,
+};
 pub(crate) use epochs::{EpochEnd, EpochEntry};
 pub use error::LogError;
 pub use file_names::segment_file;
 pub(crate) use file_names::{
-    DELETE_SUFFIX, FUTURE_SUFFIX, LOG_SUFFIX, STRAY_SUFFIX, log_directory_name, log_directory_put_aside, log_name,
-    parse_log_directory_name,
+    DELETE_SUFFIX, FUTURE_SUFFIX, LOG_SUFFIX, STRAY_SUFFIX, has_unique_suffix, log_directory_name,
+    log_directory_put_aside, log_name, offset_of, parse_log_directory_name,
 };
-pub(crate) use file_names::{has_unique_suffix, offset_of};
 pub use partition_log::{Log, OffsetMetadata};
-pub(crate) use producers::Origin;
-pub(crate) use producers::ProducerStates;
+pub(crate) use producers::{Origin, ProducerStates};
 pub use read::{Read, ReadError, TimestampAndOffset};
 pub use recovery::{Loaded, OpenOptions, Progress, Recovery};
 pub use replication::ReplicationError;

@@ -23,7 +23,8 @@ pub(crate) use image::{
     QuotaEntityKey, TOPIC_RESOURCE, TopicImage,
 };
 pub use record::MetadataRecord;
-pub(crate) use registration::{BrokerRegistration, NO_LEADER, PartitionRegistration, RecoveryState, directory};
-pub(crate) use registration::{FENCE, LEADER_UNCHANGED, UNFENCE};
+pub(crate) use registration::{
+    BrokerRegistration, FENCE, LEADER_UNCHANGED, NO_LEADER, PartitionRegistration, RecoveryState, UNFENCE, directory,
+};
 pub(crate) use snapshot::SnapshotBuilder;
 pub use version::MetadataVersion;

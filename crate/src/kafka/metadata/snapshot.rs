@@ -6,11 +6,8 @@
 
 use crate::basics::ordered::BTreeMap;
 use crate::protocol::wire::messages::metadata_records::{
-    BrokerRegistrationChangeRecord, ConfigRecord, FeatureLevelRecord, PartitionRecord, ProducerIdsRecord,
-    RegisterBrokerRecord, TopicRecord,
-};
-use crate::protocol::wire::messages::metadata_records::{
-    ClientQuotaRecord, QuotaEntityData, UserScramCredentialRecord,
+    BrokerRegistrationChangeRecord, ClientQuotaRecord, ConfigRecord, FeatureLevelRecord, PartitionRecord,
+    ProducerIdsRecord, QuotaEntityData, RegisterBrokerRecord, TopicRecord, UserScramCredentialRecord,
 };
 
 use super::MetadataVersion;

@@ -1,5 +1,8 @@
 //! Thresholds and warnings for the limits on client connections: their number, and the memory that their requests and
 //! responses use. The native broker and the embedded cluster both enforce them. docs/reference/limits.md has the rules.
+//!
+//! A connection of the native broker has one unread response at a time, and one of the embedded cluster can have four.
+//! Records that are sent from a file are not counted.
 
 use crate::protocol::node::Duration;
 

@@ -12,10 +12,10 @@ use super::embedded::EmbeddedClient;
 use super::options::Options;
 use super::perf_test::consumer::ConsumerPerfTest;
 use super::perf_test::producer::ProducerPerfTest;
-use super::{Environment, RunningConsumer, ToolActivity, ToolKind};
 use super::{
-    cluster, configs, consumer_groups, delete_records, features, get_offsets, groups, kcat, leader_election, log_dirs,
-    metadata_quorum, reassign_partitions, share_groups, storage, topics, transactions,
+    Environment, RunningConsumer, ToolActivity, ToolKind, cluster, configs, consumer_groups, delete_records, features,
+    get_offsets, groups, kcat, leader_election, log_dirs, metadata_quorum, reassign_partitions, share_groups, storage,
+    topics, transactions,
 };
 use crate::basics::message::{Message, message};
 use crate::basics::ordered::{BTreeMap, BTreeSet};

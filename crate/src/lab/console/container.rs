@@ -4,6 +4,7 @@
 //! same file by its path on the author's machine, such as `/tmp/kafka-logs/orders-0/x.log`. [`Container`] translates.
 
 use super::files::Files;
+use super::glob::Glob;
 use crate::basics::message::{Message, message};
 use crate::kafka::server::Server;
 use crate::kafka::tools::dump_log;
@@ -92,7 +93,8 @@ impl<'a> Container<'a> {
 
         // Partitions are looked up in the log directory, wherever the pattern expects them.
         let entries = self.list(if is_partition(name) { LOG_DIRS[0] } else { directory });
-        let found = entries.into_iter().filter(|entry| matches_pattern(name, entry));
+        let glob = Glob::new(name);
+        let found = entries.into_iter().filter(|entry| glob.matches(entry));
         found
             .flat_map(|entry| self.expand(&format!("{directory}{entry}{below}")))
             .collect()
@@ -111,20 +113,6 @@ impl<'a> Container<'a> {
     pub(crate) fn copy_disk(self) -> DiskCopy<'a> {
         DiskCopy { container: self, disk: self.server.disk().clone() }
     }
-}
-
-/// Whether a name matches a pattern in which each `*` stands for any text. The pattern must have a `*`.
-pub(super) fn matches_pattern(pattern: &str, name: &str) -> bool {
-    let mut parts = pattern.split('*');
-    let prefix = parts.next().unwrap_or_default();
-    let suffix = parts.next_back().unwrap_or_default();
-    let Some(mut rest) = name.strip_prefix(prefix).and_then(|rest| rest.strip_suffix(suffix)) else { return false };
-
-    for part in parts {
-        let Some((_, after)) = rest.split_once(part) else { return false };
-        rest = after;
-    }
-    true
 }
 
 /// A copy of a node's disk. Opening a file changes a disk's handles, so a command must not read the original.

@@ -21,6 +21,7 @@ mod corrections;
 mod dry_run;
 mod effects;
 mod files;
+mod glob;
 mod history;
 mod idle_groups;
 mod job;

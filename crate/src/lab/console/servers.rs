@@ -4,12 +4,11 @@
 //! its name with a node (`NodeStarts::by_file`), which is then *claimed*. So the same name later starts or stops the
 //! same node.
 
-use super::Arguments;
-use super::ConsoleEventKind;
 use super::cluster::last_number;
 use super::commands::Call;
 use super::nodes::{NODE_COMMAND_PAUSE, NodeCommands};
 use super::outcome::{CommandResult, Outcome};
+use super::{Arguments, ConsoleEventKind};
 use crate::basics::message::{Message, message};
 use crate::basics::sh::file_name;
 use crate::protocol::node::Duration;

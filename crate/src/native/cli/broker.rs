@@ -25,8 +25,7 @@ use crate::native::server_disk::{flush_on_file, open_disk};
 use crate::native::server_settings::{DynamicLimits, Sources, advertise_chosen_ports, is_wildcard, shell_limits};
 use crate::native::shell::{self, Clock, End, Flusher, Order, Parts, Report, Routes};
 use crate::presentation::commands::input_kind::InputKind;
-use crate::protocol::config::ServerConfig;
-use crate::protocol::config::{BROKER_KEYS, Listener, properties};
+use crate::protocol::config::{BROKER_KEYS, Listener, ServerConfig, properties};
 use crate::protocol::disk::{Disk, DiskError, MemoryDisk};
 use crate::protocol::node::{Address, CallId, Command, ExitReason, NewTopic, Note};
 

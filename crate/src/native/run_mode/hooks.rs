@@ -17,8 +17,7 @@ use crate::native::shell::Clock;
 use crate::native::{os, probe};
 use crate::protocol::node::{Address, Instant};
 use crate::simulator::experiment::{Experiment, FaultKind};
-use crate::simulator::script::Measures;
-use crate::simulator::script::Party;
+use crate::simulator::script::{Measures, Party};
 use crate::simulator::sim::{Fault, Verb};
 
 /// The commands of `--on EVENT=COMMAND`.

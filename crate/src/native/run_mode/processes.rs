@@ -24,8 +24,7 @@ use crate::protocol::config::properties;
 use crate::protocol::node::{Address, TopicPartition};
 use crate::protocol::record::Batches;
 use crate::simulator::experiment::{Experiment, Role, ServerNode, simulated_address};
-use crate::simulator::script::Measures;
-use crate::simulator::script::Party;
+use crate::simulator::script::{Measures, Party};
 use crate::simulator::sim::{DiskLoss, Fault, Verb};
 
 const START_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(30);

@@ -2,6 +2,8 @@
 //!
 //! A connection reserves a request's whole size before it reads on, so a request that is being read can always be
 //! completed. While other connections wait for a reservation, one whose request has stalled is closed.
+//!
+//! Requests above 2 MiB share three quarters of the budget, or `socket.request.max.bytes` if that is more.
 
 use std::rc::Rc;
 

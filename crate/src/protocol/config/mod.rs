@@ -25,8 +25,7 @@ pub(crate) use broker::{BrokerConfigs, ConfigSource, Synonym};
 pub(crate) use client_metrics::check_client_metrics;
 pub(crate) use duration::duration_ms;
 pub(crate) use dynamic::check_broker_change;
-pub(crate) use group::GroupConfigs;
-pub(crate) use group::{check_group_configs, group_value};
+pub(crate) use group::{GroupConfigs, check_group_configs, group_value};
 pub use key::{BROKER_KEYS, Key, TOPIC_KEYS, Table, Type};
 pub(crate) use key::{CLIENT_METRICS_KEYS, GROUP_KEYS, QUOTA_KEYS};
 use listeners::{

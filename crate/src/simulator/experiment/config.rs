@@ -14,8 +14,7 @@ use crate::kafka::client::{
     ShareConsumerConfig,
 };
 use crate::kafka::server::Server;
-use crate::protocol::config::ServerConfig;
-use crate::protocol::config::{self, GROUP_KEYS};
+use crate::protocol::config::{self, GROUP_KEYS, ServerConfig};
 use crate::protocol::disk::MemoryDisk;
 use crate::protocol::node::{Address, Duration};
 use crate::simulator::script::program::Program;

@@ -4,9 +4,8 @@ use serde::{Deserialize, Serialize};
 
 use super::Role;
 use crate::protocol::node::Duration;
-use crate::simulator::script::Measures;
-use crate::simulator::script::Party;
 use crate::simulator::script::expression::Expr;
+use crate::simulator::script::{Measures, Party};
 use crate::simulator::sim::{self, FrameAction, ProcessId, Verb};
 
 /// A `[[fault]]` of an experiment file.

@@ -16,9 +16,9 @@ mod report;
 mod schema;
 pub(crate) mod writer;
 
-pub(crate) use self::config::ClientConfig;
 pub(crate) use self::config::{
-    BROKER_PORT, INITIAL_REBALANCE_DELAY_KEY, INTERNAL_TOPIC_KEYS, KAFKA_INITIAL_REBALANCE_DELAY, simulated_address,
+    BROKER_PORT, ClientConfig, INITIAL_REBALANCE_DELAY_KEY, INTERNAL_TOPIC_KEYS, KAFKA_INITIAL_REBALANCE_DELAY,
+    simulated_address,
 };
 pub(crate) use self::control::CONTROL_TOKEN;
 pub use self::control::{

@@ -16,8 +16,7 @@ use crate::simulator::experiment::{
 };
 use crate::simulator::script::expression::Value;
 use crate::simulator::script::program::Program;
-use crate::simulator::script::{ClientKind, Topic};
-use crate::simulator::script::{ClusterField, Names};
+use crate::simulator::script::{ClientKind, ClusterField, Names, Topic};
 
 fn experiment(program: &str) -> Arc<Experiment> {
     let text = || Text { en: String::new(), zh: String::new() };

@@ -25,17 +25,14 @@ mod satisfiable;
 mod types;
 
 pub(crate) use evaluate::Context;
-pub(crate) use function::FUNCTIONS;
-pub(crate) use function::Function;
+pub(crate) use function::{FUNCTIONS, Function};
 pub(crate) use observation::{
     Argument, ClientObservation, FileObservation, GroupObservation, LogObservation, Observation, SendObservation,
     ShareObservation, TotalObservation, TransactionObservation,
 };
-pub(crate) use parse::is_measured;
-pub(crate) use parse::{Scope, parse_challenge, parse_condition_in, vocabulary};
+pub(crate) use parse::{Scope, is_measured, parse_challenge, parse_condition_in, vocabulary};
 pub use parse::{parse_condition, parse_fact, parse_narration, parse_node};
-pub(crate) use record::RecordField;
-pub(crate) use record::{DELIVERY_COUNT, no_delivery_count};
+pub(crate) use record::{DELIVERY_COUNT, RecordField, no_delivery_count};
 pub(crate) use satisfiable::opposite;
 pub use types::Type;
 

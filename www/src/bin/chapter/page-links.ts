@@ -1,4 +1,7 @@
 // The addresses of chapters' pages, and the links between them.
+//
+// For a single chapter, `html` points a link to `groups.md` at `groups.html`, and warns if that page does not exist
+// yet.
 
 import { relative, sep } from "node:path";
 import { unescape } from "node:querystring";

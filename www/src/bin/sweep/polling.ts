@@ -1,4 +1,6 @@
 // Counts the consumers of a service that still poll. One whose thread has ended can remain in its group for minutes.
+//
+// A member counts as polling if it fetches every partition that it has, or joins its group.
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";

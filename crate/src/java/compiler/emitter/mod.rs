@@ -15,8 +15,7 @@ pub(super) use self::frame::Frame;
 use super::symbols::{ClassId, Field, FieldId, MethodId, Symbols, Type};
 use super::{Checked, Error};
 use crate::basics::ordered::BTreeMap;
-use crate::java::bytecode::Class;
-use crate::java::bytecode::{Address, Bytecode, DebugVariable, Element, Function, Native, Op, Value, WellKnown};
+use crate::java::bytecode::{Address, Bytecode, Class, DebugVariable, Element, Function, Native, Op, Value, WellKnown};
 use crate::java::syntax::tree::{Access, MethodDeclaration};
 use crate::java::{INTERNAL_PACKAGE, Source};
 

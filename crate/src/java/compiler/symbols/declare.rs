@@ -11,8 +11,9 @@
 use std::ops::Range;
 use std::rc::Rc;
 
-use super::{Class, ClassId, Field, FieldId, KnownClasses, Method, Place, Signature, Symbols, Type};
-use super::{TypeVariable, VariableId};
+use super::{
+    Class, ClassId, Field, FieldId, KnownClasses, Method, Place, Signature, Symbols, Type, TypeVariable, VariableId,
+};
 use crate::basics::message::message;
 use crate::basics::ordered::BTreeMap;
 use crate::java::compiler::Checked;

@@ -3,8 +3,7 @@
 //! The owner of a member is the class that declares it. A [`Place`] is where the code stands that uses the member: its
 //! file and its class.
 
-use super::Method;
-use super::{ClassId, FieldId, MethodId, Place, Signature, Symbols, Type};
+use super::{ClassId, FieldId, Method, MethodId, Place, Signature, Symbols, Type};
 use crate::basics::message::{Message, message};
 use crate::java::INTERNAL_PACKAGE;
 use crate::java::compiler::{Checked, Error};

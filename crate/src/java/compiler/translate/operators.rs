@@ -10,8 +10,7 @@ use crate::java::arithmetic::apply;
 use crate::java::bytecode::{Native, Op, Operator, Primitive, Value};
 use crate::java::compiler::emitter::{Code, code};
 use crate::java::compiler::symbols::{BOOLEAN, INT, Type};
-use crate::java::compiler::typing;
-use crate::java::compiler::{Checked, Role};
+use crate::java::compiler::{Checked, Role, typing};
 use crate::java::syntax::tree::*;
 
 /// A class file's limit for a string constant. Without it, constants could double in size with each line.

@@ -14,8 +14,7 @@ pub(crate) use markers::Marker;
 pub(crate) use metadata::EPOCH_BUMP_VERSION;
 pub(crate) use producer_ids::ProducerIds;
 pub(crate) use shard::{Operation, Shared, TransactionRequest, TransactionResponse, TransactionShard};
-pub(crate) use snapshot::TransactionSnapshot;
-pub(crate) use snapshot::is_state_name;
+pub(crate) use snapshot::{TransactionSnapshot, is_state_name};
 
 use crate::protocol::node::TopicPartition;
 

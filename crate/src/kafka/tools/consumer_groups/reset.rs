@@ -4,8 +4,7 @@
 //! From those the tool makes a *plan* for each inactive group, which has the new offset of each partition. It prints
 //! the plans, and commits them only with `--execute`.
 
-use super::{GroupKind, as_runtime_exception, print_error, selected_groups};
-use super::{calls, csv};
+use super::{GroupKind, as_runtime_exception, calls, csv, print_error, selected_groups};
 use crate::basics::ordered::{BTreeMap, BTreeSet};
 use crate::kafka::client::config::consumer::duration_ms;
 use crate::kafka::client::topics::display;

@@ -20,8 +20,7 @@ use crate::protocol::disk::DiskError;
 
 pub(crate) use batches::BatchLine;
 pub(crate) use input::Files;
-pub(crate) use options::check_arguments;
-pub(crate) use options::flags;
+pub(crate) use options::{check_arguments, flags};
 pub(crate) use output::Sink;
 pub use output::Stream;
 

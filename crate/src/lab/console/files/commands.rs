@@ -9,7 +9,8 @@ use crate::basics::message::message;
 use crate::basics::sh::file_name;
 use crate::lab::console::ClusterAccess;
 use crate::lab::console::commands::Call;
-use crate::lab::console::container::{LOG_DIRS, is_log_root, is_partition, matches_pattern};
+use crate::lab::console::container::{LOG_DIRS, is_log_root, is_partition};
+use crate::lab::console::glob::Glob;
 use crate::lab::console::logs::list_entry;
 use crate::lab::console::outcome::{CommandResult, Outcome};
 
@@ -26,9 +27,8 @@ impl Files {
         let is_directory = self.is_directory(&absolute);
         let (directory, pattern) = if is_directory { (absolute.as_str(), "*") } else { absolute.rsplit_once('/')? };
         let mut names = self.list_directory(&format!("{directory}/"));
-        names.retain(|name| {
-            name == pattern || (pattern.contains('*') && matches_pattern(pattern, name.trim_end_matches('/')))
-        });
+        let glob = Glob::new(pattern);
+        names.retain(|name| name == pattern || (pattern.contains('*') && glob.matches(name.trim_end_matches('/'))));
         if names.is_empty() && !is_directory {
             return None;
         }
@@ -144,8 +144,8 @@ impl Files {
 /// Whether `rm` with this absolute operand removes the file at `path`.
 fn is_removed(path: &str, operand: &str, is_recursive: bool) -> bool {
     if operand.contains('*') {
-        let is_equally_deep = path.split('/').count() == operand.split('/').count();
-        matches_pattern(operand, path) && (is_recursive || is_equally_deep)
+        let glob = if is_recursive { Glob::recursive(operand) } else { Glob::new(operand) };
+        glob.matches(path)
     } else {
         path == operand || (is_recursive && is_below(path, operand))
     }

@@ -9,9 +9,8 @@ mod commands;
 
 use std::sync::Arc;
 
-use regex_lite::Regex;
-
 use super::container::LOG_DIRS;
+use super::glob::Glob;
 use super::logs::NodeFiles;
 use super::outcome::{CommandResult, Outcome};
 use super::{Check, ClusterAccess};
@@ -59,26 +58,6 @@ fn may_be_same_file(one: &str, other: &str) -> bool {
     };
     let are_both_relative = is_below(one, KAFKA_HOME) && is_below(other, KAFKA_HOME);
     !are_both_relative && (may_be(one, other) || may_be(other, one))
-}
-
-/// Translates a file pattern into a regular expression that also matches the paths below a match. For example, `/a/*.x`
-/// becomes `^/a/[^/]*\.x(/|$)`. A bracket expression is taken to match any character.
-fn regex_of_pattern(pattern: &str) -> String {
-    let mut expression = "^".to_owned();
-    let mut chars = pattern.chars();
-    while let Some(c) = chars.next() {
-        match c {
-            '*' => expression += "[^/]*",
-            '?' => expression += "[^/]",
-            '[' if let Some((_, after)) = chars.as_str().split_once(']') => {
-                expression += "[^/]";
-                // A bracket expression can end in several brackets, as `[[:digit:]]` and `[]]` do.
-                chars = after.trim_start_matches(']').chars();
-            }
-            c => expression += &regex_lite::escape(&c.to_string()),
-        }
-    }
-    expression + "(/|$)"
 }
 
 /// The `server.properties` of the cluster's first broker.
@@ -285,7 +264,7 @@ impl Files {
         paths
     }
 
-    /// Whether bash could find a file for a pattern. A bracket expression is taken to match any character.
+    /// Whether bash could find a file for a pattern.
     pub(crate) fn may_match(&self, pattern: &str) -> bool {
         // With `./` before it, a leading `~` or `C:` is an ordinary part of a name.
         let path = if pattern.starts_with('/') { pattern.to_owned() } else { format!("./{pattern}") };
@@ -296,8 +275,8 @@ impl Files {
             return true;
         }
 
-        let expression = Regex::new(&regex_of_pattern(&absolute));
-        expression.is_ok_and(|expression| self.known_paths().iter().any(|path| expression.is_match(path)))
+        let glob = Glob::recursive(&absolute);
+        self.known_paths().iter().any(|path| glob.matches(path))
     }
 
     fn is_directory(&self, absolute: &str) -> bool {

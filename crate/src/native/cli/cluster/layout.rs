@@ -11,8 +11,7 @@ use crate::native::nodes::topology::{MANAGED_KEYS, Roles, keys, listeners, with_
 use crate::native::nodes::{ClientAccess, Ports};
 use crate::native::server_settings::{Sources, UnknownKey};
 use crate::native::user_file;
-use crate::protocol::config::ServerConfig;
-use crate::protocol::config::properties;
+use crate::protocol::config::{ServerConfig, properties};
 use crate::simulator::experiment::Role;
 
 /// Reserves a port for every listener of every node.

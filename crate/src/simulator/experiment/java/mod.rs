@@ -41,9 +41,8 @@ use super::Experiment;
 use crate::basics::message::{Message, message};
 use crate::basics::ordered::{BTreeMap, BTreeSet};
 use crate::java::{CompileError, Source};
-use crate::simulator::script::Client;
-use crate::simulator::script::QueryKind;
 use crate::simulator::script::program::{JavaListing, JavaProgram, Program, Surroundings};
+use crate::simulator::script::{Client, QueryKind};
 
 type Config = BTreeMap<String, String>;
 

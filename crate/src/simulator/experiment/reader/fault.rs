@@ -26,10 +26,9 @@ use crate::simulator::experiment::{
     Direction, Fault, FaultKind, FaultTransition, FrameFault, NodeSelector, Restart, Role, ServerNode, StopMode, Until,
     When,
 };
-use crate::simulator::script::Names;
-use crate::simulator::script::Party;
 use crate::simulator::script::expression::{self, Expr};
 use crate::simulator::script::program::Program;
+use crate::simulator::script::{Names, Party};
 use crate::simulator::sim::{FrameAction, Verb};
 
 /// Reads the keys that say how a node stops.

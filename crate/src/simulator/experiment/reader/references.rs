@@ -6,8 +6,7 @@ use crate::basics::ordered::BTreeMap;
 use crate::protocol::node::ConfigResource;
 use crate::simulator::experiment::Experiment;
 use crate::simulator::script::ClientKind;
-use crate::simulator::script::program::AdminCall;
-use crate::simulator::script::program::{ConsumerCall, On, Program, Query, StatementKind};
+use crate::simulator::script::program::{AdminCall, ConsumerCall, On, Program, Query, StatementKind};
 use crate::simulator::script::syntax::ParseError;
 
 pub(super) fn check(experiment: &Experiment, program: &Program) -> Vec<ParseError> {

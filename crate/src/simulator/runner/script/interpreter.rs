@@ -29,9 +29,8 @@ use crate::simulator::runner::context::{Context, exception_message};
 use crate::simulator::runner::process::CLOSE;
 use crate::simulator::runner::program::Program;
 use crate::simulator::runner::workers::{Task, WorkerPool};
-use crate::simulator::script::ClientKind;
-use crate::simulator::script::QueryResult;
 use crate::simulator::script::program::{ConsumerCall, On, QUERY_INTERVAL, StatementKind, WorkersCall};
+use crate::simulator::script::{ClientKind, QueryResult};
 
 pub(super) struct Interpreter<'s, 'a> {
     script: &'s mut Script,

@@ -34,15 +34,13 @@ mod template;
 
 pub use java::JavaListing;
 pub(crate) use java::{Surroundings, string_literal};
-pub(crate) use parse::Declarations;
-pub(crate) use parse::{HANDLED, STATEMENTS, parse_all};
+pub(crate) use parse::{Declarations, HANDLED, STATEMENTS, parse_all};
 use plugins::{Interceptor, PartitionerRules};
-pub(crate) use source::JavaProgram;
-pub(crate) use source::ProgramSource;
+pub(crate) use source::{JavaProgram, ProgramSource};
 pub(crate) use statement::{
-    AdminCall, ConsumerCall, DatabaseCall, Offsets, PollGoal, Query, TransactionCall, WorkersCall,
+    AdminCall, ConsumerCall, DatabaseCall, INTERVAL_MIN, Offsets, POLL_UNTIL_TIMEOUT, PollGoal, QUERY_INTERVAL, Query,
+    TransactionCall, WorkersCall,
 };
-pub(crate) use statement::{INTERVAL_MIN, POLL_UNTIL_TIMEOUT, QUERY_INTERVAL};
 pub(crate) use template::Template;
 
 /// A client's program: its lines as the reader sees them, and what they do.

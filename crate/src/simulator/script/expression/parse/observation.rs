@@ -4,11 +4,10 @@
 use super::{LOOSEST, Parser, Subject, Typed};
 use crate::basics::message::{Message, message};
 use crate::protocol::wire::api;
-use crate::simulator::script::MarkKind;
-use crate::simulator::script::Party;
 use crate::simulator::script::expression::observation::{Parameter, signatures};
 use crate::simulator::script::expression::{Argument, Expr, Type};
 use crate::simulator::script::syntax::{ParseError, is_bare, is_identifier, is_name};
+use crate::simulator::script::{MarkKind, Party};
 
 impl Parser<'_, '_> {
     /// Whether a call of `function`, with its arguments at the cursor, is an observation that is allowed here.

@@ -4,8 +4,7 @@ use super::source::{list, partition, string};
 use super::writer::Writer;
 use crate::protocol::node::{ConfigResource, NewTopic, TopicPartition};
 use crate::simulator::script::expression::Expr;
-use crate::simulator::script::program::AdminCall;
-use crate::simulator::script::program::{Query, StatementKind, Step};
+use crate::simulator::script::program::{AdminCall, Query, StatementKind, Step};
 use crate::simulator::script::{Client, ClientKind, QueryKind, Question};
 
 /// Java's keywords, and the variables of the generated code.

@@ -3,8 +3,7 @@
 use crate::protocol::node::ConfigResource;
 use crate::simulator::script::Question;
 use crate::simulator::script::expression::Expr;
-use crate::simulator::script::program::AdminCall;
-use crate::simulator::script::program::{ConsumerCall, Offsets, Query, StatementKind, TransactionCall};
+use crate::simulator::script::program::{AdminCall, ConsumerCall, Offsets, Query, StatementKind, TransactionCall};
 
 pub(super) fn needs_topic(statement: &StatementKind, name: &str) -> bool {
     let in_question = |question: &Question| question.of.as_ref().is_some_and(|of| of.topic == name);

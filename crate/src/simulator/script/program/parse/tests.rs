@@ -3,8 +3,7 @@
 use super::*;
 use crate::protocol::node::{ConfigResource, NewTopic, TopicPartition};
 use crate::simulator::script::QueryKind;
-use crate::simulator::script::program::AdminCall;
-use crate::simulator::script::program::Template;
+use crate::simulator::script::program::{AdminCall, Template};
 
 fn read(text: &str) -> Result<Program, ParseError> {
     let names = Names {
