@@ -22,7 +22,7 @@ pub struct JavaSources(pub(super) Vec<Source>);
 /// supplied.
 #[wasm_bindgen(js_name = checkJava)]
 pub fn check_java(sources: Ts<JavaSources>, earlier: Option<usize>) -> Result<Ts<JavaCheck>> {
-    to_js(JavaCheck::in_text(sources.to_rust()?.0, earlier))
+    to_js(JavaCheck::with_context(sources.to_rust()?.0, earlier))
 }
 
 /// Moves what the hidden set-up of these sources does to the cluster into a program of its own. The sources are those

@@ -1,28 +1,30 @@
-//! Makes a *backlog*: many more records for a program under test that has finished its *data set*, which is the
-//! exercise's own input.
+//! Generates a backlog: about 200 further input records for a consumer that has finished an exercise's own records.
 //!
-//! A data set has few records, so that every fault can be tried at every step of the program. But a program may commit
-//! only at every tenth record, or once a minute, and so never within a data set. A backlog repeats the records that the
-//! program has polled. `numbering` makes the copies distinct.
+//! An exercise has few records, so that every fault can be tried at every step of the program. But a program may commit
+//! only at every tenth record, or once a minute, and so never within those few. The backlog consists of numbered copies
+//! of the records that the program has polled: `order-7` is followed by `order-1007`, `order-2007` and so on.
+
+use std::ops::RangeInclusive;
 
 use super::numbering::Numbering;
 use super::requirements::{StoredRecord, stored_records};
-use super::step::{Step, text_of};
+use super::step::value_as_text;
 use super::trace::ProgramTrace;
 use crate::basics::ordered::{BTreeMap, BTreeSet};
 use crate::lab::simulation::Lab;
 use crate::simulator::experiment::Control;
 use crate::simulator::experiment::exercise::{Condition, Exercise};
 
-/// A backlog is sent in two parts with a pause between them (`Trial::with_backlog`). The first has this many records.
+/// A backlog is sent in two parts, with a pause between them. The first part has this many records.
 ///
 /// The number is a prime because of programs that commit at every Nth record. Such a commit covers the whole poll, so
 /// it is too early unless the Nth record is the last of its poll. With N = 10 and polls of 10 records, it always is.
 /// After a first part of 101 records, the polls end at the counts 111, 121 and so on, and the mistake shows.
-pub(super) const PART_RECORDS: usize = 101;
+pub(super) const FIRST_PART_RECORDS: usize = 101;
+const BACKLOG_RECORDS_MIN: usize = 2 * FIRST_PART_RECORDS;
 
 pub(super) struct Backlog {
-    /// Each is a [`Control::SendBytes`].
+    /// The commands to the simulator that send the records, one each.
     pub sends: Vec<Control>,
     /// The value of the first record, as an example.
     pub first_value: String,
@@ -31,115 +33,136 @@ pub(super) struct Backlog {
 }
 
 impl Backlog {
-    /// Repeats the polled records. Returns `None` if the program has polled none, or so many that it needs no backlog.
+    /// Copies the polled records, for the client `producer` to send. Returns `None` if the program has polled none, or
+    /// so many that it needs no backlog.
     pub(crate) fn new(lab: &Lab, trace: &ProgramTrace, exercise: &Exercise, producer: &str) -> Option<Backlog> {
-        let mut originals = stored_records(lab, trace);
-        originals.retain(|stored| trace.history.was_returned(&stored.record));
-        if !(1..2 * PART_RECORDS).contains(&originals.len()) {
+        let mut originals = stored_records(lab);
+        originals.retain(|stored| trace.incidents.was_returned(&stored.record));
+        if originals.is_empty() || originals.len() >= BACKLOG_RECORDS_MIN {
             return None;
         }
 
-        let copies = 1..=(2 * PART_RECORDS).div_ceil(originals.len());
         let copier = Copier::new(&originals);
         let mut sends = Vec::new();
-        for copy in copies.clone() {
-            sends.extend(originals.iter().map(|original| copier.send(original, copy, producer)));
-        }
-
-        let mut exercise = exercise.clone();
-        for requirement in &mut exercise.requirements {
-            let Condition::AllIn { items, .. } = &mut requirement.condition else { continue };
-            let listed = items.values.clone();
-            // A listed value is an input value, or else is derived from one, as `invoice-7` is from `order-7`.
-            let derived = copier
-                .values
-                .for_others(&Vec::from_iter(listed.iter().map(String::as_bytes)));
-            for value in &listed {
-                let is_input = originals.iter().any(|original| original.record.value == *value);
-                let numbering = if is_input { copier.values } else { derived };
-                let numbered = |copy| text_of(Some(&numbering.apply(value.as_bytes(), copy)));
-                items.values.extend(copies.clone().map(numbered));
-            }
+        for copy_number in copier.copy_numbers() {
+            sends.extend(
+                originals
+                    .iter()
+                    .map(|original| copier.command_to_send(original, copy_number, producer)),
+            );
         }
 
         let first_value = originals[0]
             .value
             .as_deref()
-            .map(|value| copier.values.apply(value, 1));
-        Some(Backlog { sends, first_value: text_of(first_value.as_deref()), exercise })
+            .map(|value| copier.value_numbering.apply(value, 1));
+        Some(Backlog {
+            sends,
+            first_value: value_as_text(first_value.as_deref()),
+            exercise: copier.with_expected_copies(exercise),
+        })
     }
 }
 
-/// Copies records. A key or a header is numbered if it may be an id, so that a program which discards duplicates still
-/// works on the copies. It may be an id if it has at least as many distinct values as the records do. It need not be
-/// unique, because a data set can repeat a record on purpose.
+/// Copies records. Each copy gets a numbered value. A key or a header is numbered too if it may be an id, so that a
+/// program which discards duplicates by id still works on the copies.
 struct Copier<'a> {
-    values: Numbering,
-    keys: Option<Numbering>,
+    originals: &'a [StoredRecord],
+    value_numbering: Numbering,
+    /// The keys are copied unchanged if this is `None`.
+    key_numbering: Option<Numbering>,
     /// The numbering of each header, by its name. It is `None` for a header that is copied unchanged.
-    headers: BTreeMap<&'a [u8], Option<Numbering>>,
+    header_numberings: BTreeMap<&'a [u8], Option<Numbering>>,
 }
 
 impl<'a> Copier<'a> {
     fn new(originals: &'a [StoredRecord]) -> Copier<'a> {
-        let all_values = Vec::from_iter(originals.iter().filter_map(|stored| stored.value.as_deref()));
-        let values = Numbering::new(&all_values);
-        let distinct_values = BTreeSet::from_iter(&all_values).len();
-        let if_identifying = |fields: Vec<&[u8]>| {
-            let may_be_ids = BTreeSet::from_iter(&fields).len() >= distinct_values;
-            may_be_ids.then(|| values.for_others(&fields))
+        let values = Vec::from_iter(originals.iter().filter_map(|stored| stored.value.as_deref()));
+        let value_numbering = Numbering::new(&values);
+        let distinct_values = count_distinct(&values);
+        // A key or a header may be an id if it varies as much as the record values do. It need not be unique, because
+        // an exercise can repeat a record on purpose.
+        let numbering_if_id = |fields: Vec<&[u8]>| {
+            let may_be_id = count_distinct(&fields) >= distinct_values;
+            may_be_id.then(|| value_numbering.for_related_values(&fields))
         };
 
-        let all_headers = || originals.iter().flat_map(|stored| &stored.headers);
-        let mut headers = BTreeMap::new();
-        for (name, _) in all_headers() {
-            let named = all_headers().filter(|(other, _)| other == name);
-            let fields = named.filter_map(|(_, value)| value.as_deref());
-            headers
+        let keys = originals.iter().filter_map(|stored| stored.key.as_deref());
+        let key_numbering = numbering_if_id(keys.collect());
+
+        let mut header_numberings = BTreeMap::new();
+        for (name, _) in originals.iter().flat_map(|stored| &stored.headers) {
+            header_numberings
                 .entry(name.as_slice())
-                .or_insert_with(|| if_identifying(fields.collect()));
+                .or_insert_with(|| numbering_if_id(header_values(originals, name)));
         }
 
-        let keys = if_identifying(originals.iter().filter_map(|stored| stored.key.as_deref()).collect());
-        Copier { values, keys, headers }
+        Copier { originals, value_numbering, key_numbering, header_numberings }
     }
 
-    fn send(
-        &self,
-        StoredRecord { record, key, value, headers }: &StoredRecord,
-        copy: usize,
-        producer: &str,
-    ) -> Control {
+    /// The numbers of the copies that each original gets.
+    fn copy_numbers(&self) -> RangeInclusive<usize> {
+        1..=BACKLOG_RECORDS_MIN.div_ceil(self.originals.len())
+    }
+
+    fn command_to_send(&self, original: &StoredRecord, copy_number: usize, producer: &str) -> Control {
         let copied = |field: &Option<Vec<u8>>, numbering: Option<Numbering>| match (field, numbering) {
-            (Some(bytes), Some(numbering)) => Some(numbering.apply(bytes, copy)),
+            (Some(bytes), Some(numbering)) => Some(numbering.apply(bytes, copy_number)),
             _ => field.clone(),
         };
-        let headers = headers.iter().map(|(name, value)| {
-            let numbering = self.headers.get(name.as_slice()).copied().flatten();
+        let headers = original.headers.iter().map(|(name, value)| {
+            let numbering = self.header_numberings.get(name.as_slice()).copied().flatten();
             (String::from_utf8_lossy(name).into_owned(), copied(value, numbering))
         });
 
         Control::SendBytes {
             client: producer.to_owned(),
-            topic: record.partition.topic.clone(),
-            partition: record.partition.partition,
-            key: copied(key, self.keys),
-            value: copied(value, Some(self.values)),
+            topic: original.record.partition.topic.clone(),
+            partition: original.record.partition.partition,
+            key: copied(&original.key, self.key_numbering),
+            value: copied(&original.value, Some(self.value_numbering)),
             headers: headers.collect(),
         }
     }
+
+    /// Extends the exercise to the backlog: a requirement that expects `invoice-7` also expects `invoice-1007`.
+    fn with_expected_copies(&self, exercise: &Exercise) -> Exercise {
+        let mut exercise = exercise.clone();
+        for requirement in &mut exercise.requirements {
+            if let Condition::AllIn { items: expected, .. } = &mut requirement.condition {
+                let copies = self.copies_of_expected(&expected.values);
+                expected.values.extend(copies);
+            }
+        }
+        exercise
+    }
+
+    fn copies_of_expected(&self, expected: &[String]) -> Vec<String> {
+        // An expected value is an input value, or else is derived from one, as `invoice-7` is from `order-7`.
+        let expected_bytes = Vec::from_iter(expected.iter().map(String::as_bytes));
+        let derived_numbering = self.value_numbering.for_related_values(&expected_bytes);
+
+        let mut copies = Vec::new();
+        for value in expected {
+            let is_input = self.originals.iter().any(|original| original.record.value == *value);
+            let numbering = if is_input { self.value_numbering } else { derived_numbering };
+            for copy_number in self.copy_numbers() {
+                copies.push(value_as_text(Some(&numbering.apply(value.as_bytes(), copy_number))));
+            }
+        }
+        copies
+    }
 }
 
-/// An example of what the program most often does with a record, such as its call of `handle` or a database write. A
-/// program that takes no such step for the copies has been unable to read them.
-pub(super) fn usual_work(steps: &[Step]) -> Option<&Step> {
-    let calls = steps
-        .iter()
-        .filter(|step| step.kind.api().is_none() && !step.items.is_empty());
-    calls.max_by_key(|step| steps.iter().filter(|other| is_same_work(other, step)).count())
+fn count_distinct(fields: &[&[u8]]) -> usize {
+    BTreeSet::from_iter(fields).len()
 }
 
-pub(super) fn is_same_work(step: &Step, other: &Step) -> bool {
-    let is_same_kind = std::mem::discriminant(&step.kind) == std::mem::discriminant(&other.kind);
-    is_same_kind && step.line == other.line && step.kind.table() == other.kind.table()
+/// The values that the header `name` has in these records.
+fn header_values<'a>(records: &'a [StoredRecord], name: &[u8]) -> Vec<&'a [u8]> {
+    let headers = records.iter().flat_map(|stored| &stored.headers);
+    headers
+        .filter(|(other, _)| other == name)
+        .filter_map(|(_, value)| value.as_deref())
+        .collect()
 }

@@ -1,5 +1,5 @@
-//! Infers the kinds of fault from the actions in a share link, which replays a run that failed an exercise's check.
-//! Links made by older releases do not list the kinds.
+//! Infers which kinds of fault a share link contains, from its actions. Such a link replays the run in which a program
+//! failed an exercise's check. Links made by older releases do not list the kinds.
 
 use crate::presentation::history::action::{FrameFaultKind, UserAction};
 use crate::protocol::wire::ErrorCode;

@@ -1,50 +1,49 @@
-//! Describes the faults of a failed run, and the steps that they have interrupted, in sentences.
+//! Describes in sentences the faults of a run that has failed a check, and the steps that they have interrupted.
 //!
-//! A [`FaultPoint`] is a fault at a step of the program. An *item* is the value of a record or the key of a database
-//! row. The parameter `item` is always the item that violates a requirement, if the failure has one. A *step* is
-//! something that the program does, such as a send or a commit. A [`Variation`] is a second form of a kind of fault.
-//! The sentences are under their ids in `messages/en`.
+//! The sentences focus on the `offender`, which is the record value or database key that violates a requirement, if the
+//! failure has one. Their texts are under their ids in `messages/en`.
 
 use super::frame_faults::RESPONSE_DELAY;
-use super::points::{FaultPoint, Variation};
+use super::points::FaultPoint;
 use super::step::{Step, StepKind};
+use super::variations::Variation;
 use crate::basics::message::{Message, message};
 use crate::basics::spelling::excerpt;
 use crate::simulator::experiment::exercise::ExerciseFault;
 
-/// How a sentence refers to the item.
+/// How a sentence refers to the offender.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum ItemReference {
     Name,
-    /// The sentence says "it", because the preceding sentence has named the item.
+    /// The sentence says "it", because the preceding sentence has named the offender.
     Pronoun,
 }
 
 /// One sentence for each fault of a run. A run has at most two.
-pub(super) fn describe_faults(points: &[FaultPoint], item: Option<&str>, reference: ItemReference) -> Vec<Message> {
-    let mut sentences = Vec::from_iter(points.iter().map(|point| describe_fault(point, item, reference)));
+pub(super) fn describe_faults(faults: &[FaultPoint], offender: Option<&str>, reference: ItemReference) -> Vec<Message> {
+    let describe = |fault| describe_fault(fault, offender, reference);
+    let [first, second] = faults else { return faults.iter().map(describe).collect() };
 
-    if let [first, second] = sentences.as_mut_slice() {
-        *second = if first == second {
-            message!("check-again")
-        } else {
-            // The first sentence may name another item, so the second must not call the item "it".
-            message!("check-later", cause = describe_fault(&points[1], item, ItemReference::Name))
-        };
-    }
-    sentences
+    let first_sentence = describe(first);
+    let second_sentence = if describe(second) == first_sentence {
+        message!("check-again")
+    } else {
+        // The first sentence may name another record, so the second must not call the offender "it".
+        message!("check-later", cause = describe_fault(second, offender, ItemReference::Name))
+    };
+    vec![first_sentence, second_sentence]
 }
 
 /// Describes one fault as a sentence.
-fn describe_fault(point: &FaultPoint, item: Option<&str>, preferred_reference: ItemReference) -> Message {
-    let interrupted = interrupted_step(point, item);
+fn describe_fault(point: &FaultPoint, offender: Option<&str>, preferred_reference: ItemReference) -> Message {
+    let interrupted = interrupted_step(point, offender);
     let previous = point.previous.as_ref();
 
     // "It" would be ambiguous in a sentence that also names another item.
-    let is_about_other_item = |step: &Step| !step.items.is_empty() && !step.concerns(item);
+    let is_about_other_item = |step: &Step| !step.items.is_empty() && !step.concerns(offender);
     let names_other_item = interrupted.is_some_and(is_about_other_item) || previous.is_some_and(is_about_other_item);
     let reference = if names_other_item { ItemReference::Name } else { preferred_reference };
-    let previous_phrase = previous.map(|step| describe_step(step, item, reference));
+    let previous_phrase = previous.map(|step| describe_step(step, offender, reference));
 
     // A fault without a step is at the start of the process, or after its last step.
     let Some(step) = interrupted else {
@@ -54,11 +53,11 @@ fn describe_fault(point: &FaultPoint, item: Option<&str>, preferred_reference: I
         };
     };
 
-    let step_phrase = describe_step(step, item, reference);
+    let step_phrase = describe_step(step, offender, reference);
     let record = excerpt(step.items.first().map_or("", String::as_str));
     let is_acks_zero = matches!(step.kind, StepKind::Produce { has_response: false, .. });
     let seconds = point.duration_max().as_ms() / 1000;
-    match point.fault {
+    match point.kind {
         ExerciseFault::Crash => match previous_phrase {
             // Two equal phrases would say that the crash came between a step and itself.
             Some(after) if after == step_phrase => message!("check-crash-after", after),
@@ -70,9 +69,9 @@ fn describe_fault(point: &FaultPoint, item: Option<&str>, preferred_reference: I
         ExerciseFault::Hang if point.is(Variation::HangThatReturns) => message!("check-hang-returns", record, seconds),
         ExerciseFault::Hang => message!("check-hang", record, seconds),
         ExerciseFault::RetriableError => {
-            // Every batch of the request fails. So if the request has the item, name that instead of its first record.
-            let record = match item {
-                Some(name) if step.concerns(item) => excerpt(name),
+            // Every batch of the request fails, so the offender is named even if it is not the first record.
+            let record = match offender {
+                Some(name) if step.concerns(offender) => excerpt(name),
                 _ => record,
             };
             message!("check-retriable-error", record)
@@ -99,17 +98,17 @@ fn describe_fault(point: &FaultPoint, item: Option<&str>, preferred_reference: I
     }
 }
 
-/// The step that the description of a fault names. For a crash, this is the first step with the item that the crash has
-/// prevented, if there is one. For example, a crash right after a commit is described as coming before `order-7` was
-/// handled, even if other records were next. Otherwise it is the step at which the fault was injected.
-fn interrupted_step<'a>(point: &'a FaultPoint, item: Option<&str>) -> Option<&'a Step> {
-    // `point.run` has the steps of the run without this fault, so it includes those that the crash has prevented.
-    let is_prevented = |step: &Step| step.owner == point.owner && step.at >= point.at;
-    if point.fault == ExerciseFault::Crash
+/// The step that the description of a fault names. For a crash, this is the first step with the offender that the crash
+/// has prevented, if there is one. For example, a crash right after a commit is described as coming before `order-7`
+/// was handled, even if other records were next. Otherwise it is the step at which the fault was injected.
+fn interrupted_step<'a>(point: &'a FaultPoint, offender: Option<&str>) -> Option<&'a Step> {
+    // The point's steps are from a run without this fault, so they include those that the crash has prevented.
+    let is_prevented = |step: &Step| step.instance == point.instance && step.at >= point.at;
+    if point.kind == ExerciseFault::Crash
         && let Some(step) = point
-            .run
+            .run_steps
             .iter()
-            .find(|step| is_prevented(step) && step.concerns(item))
+            .find(|step| is_prevented(step) && step.concerns(offender))
     {
         return Some(step);
     }
@@ -117,11 +116,11 @@ fn interrupted_step<'a>(point: &'a FaultPoint, item: Option<&str>) -> Option<&'a
 }
 
 /// Describes a step as a clause in the past tense.
-pub(super) fn describe_step(step: &Step, item: Option<&str>, reference: ItemReference) -> Message {
-    let what = if step.concerns(item) && reference == ItemReference::Pronoun {
+pub(super) fn describe_step(step: &Step, offender: Option<&str>, reference: ItemReference) -> Message {
+    let what = if step.concerns(offender) && reference == ItemReference::Pronoun {
         message!("check-it")
-    } else if step.concerns(item) {
-        message!("check-item", item = excerpt(item.unwrap_or_default()))
+    } else if step.concerns(offender) {
+        message!("check-item", item = excerpt(offender.unwrap_or_default()))
     } else if step.kind.commits_offsets() {
         message!("check-offsets")
     } else {
@@ -139,7 +138,7 @@ pub(super) fn describe_step(step: &Step, item: Option<&str>, reference: ItemRefe
         StepKind::CommitDatabase => message!("check-step-commit-database", who),
         StepKind::Send => message!("check-step-send", who, what),
         StepKind::Produce { .. } => message!("check-step-produce", what),
-        StepKind::Fail => message!("check-step-fail", who),
+        StepKind::ThrowingCall => message!("check-step-fail", who),
         StepKind::CommitOffsets if step.line.is_none() => message!("check-step-auto-commit", what),
         StepKind::CommitOffsets => message!("check-step-commit", who, what),
         StepKind::SendOffsets => message!("check-step-send-offsets", who),

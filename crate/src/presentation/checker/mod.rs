@@ -1,43 +1,44 @@
-//! Checks a reader's program for an exercise. It judges what the program does, and never reads its source.
-//!
+//! Checks a reader's Java program against an exercise. It judges what the program does, and never reads its source.
 //! [`Checker`] explains how a check proceeds.
 //!
-//! | file | contents |
+//! | job | files |
 //! |---|---|
-//! | `round` | which runs are tried |
-//! | `backlog`, `numbering` | the records of the last round |
-//! | `points` | where faults are injected |
-//! | `pairs` | which runs have two faults |
-//! | `trial` | one run: its faults, restarts and end |
-//! | `frame_faults` | the faults of requests and responses |
-//! | `step`, `process`, `trace` | the program's steps, and what requirements measure of them |
-//! | `history`, `history_text` | what has happened to a record, as a log and in sentences |
-//! | `requirements` | which requirement a run does not meet |
-//! | `failure`, `fault_text` | a failing run, in words and as a journal |
-//! | `fault_kinds` | the kinds of fault in a share link that does not list them |
-//! | `verdict` | what was tried, and the result |
+//! | choosing the faults to try | `round`, `round_kind`, `points`, `variations`, `pairs`, `early_commits` |
+//! | generating further records | `backlog`, `numbering` |
+//! | running the program once | `trial`, `frame_faults`, `requirements` |
+//! | observing the program | `trace`, `step`, `process`, `incidents`, `measurements`, `uncaught` |
+//! | reporting the result | `verdict`, `failure`, `fault_text`, `item_history`, `incident_text` |
+//! | replaying a failure on the page | `share_link`, `fault_kinds` |
 
 mod backlog;
+mod early_commits;
 mod failure;
 #[cfg(target_arch = "wasm32")]
 pub(crate) mod fault_kinds;
 mod fault_text;
 mod frame_faults;
-mod history;
-mod history_text;
+mod incident_text;
+mod incidents;
+mod item_history;
+mod measurements;
 mod numbering;
 mod pairs;
 mod points;
 mod process;
 mod requirements;
 mod round;
+mod round_kind;
+mod share_link;
 mod step;
 mod trace;
 mod trial;
+mod uncaught;
+mod variations;
 mod verdict;
 
 pub(crate) use self::failure::CheckFailure;
-use self::round::{Round, RoundKind};
+use self::round::Round;
+use self::round_kind::RoundKind;
 use self::trial::{Problem, TrialStatus};
 use self::verdict::RunCounts;
 pub(crate) use self::verdict::{Verdict, configured_faults, describe_coverage};
@@ -60,38 +61,37 @@ pub(crate) enum CheckError {
 /// [`Checker::new`] compiles the program. Then call [`Checker::work`] until it returns a [`Verdict`]. Between two
 /// calls, `progress` and `survived` tell how far the check has got.
 ///
-/// A *step* is something that the program does which a fault can interrupt, such as a send or a commit. A *point* is a
-/// fault at a step. A *trial* is one run. A *round* is a run without faults, followed by the runs with faults at its
-/// steps. A check has these rounds, in this order:
+/// One run of the program is a [`Trial`](trial::Trial). A [`Round`] begins with a trial without faults, which lists the
+/// program's *steps*: its sends, commits, database writes and so on. Each further trial of the round injects a fault at
+/// one of those steps, or two faults. A check has these rounds, in this order:
 ///
-/// 1. One for each of the exercise's *data sets*, which differ in their input records.
-/// 2. For a program with threads, one with another schedule.
-/// 3. For a program that commits automatically, one with earlier commits.
-/// 4. For a program with threads, one that searches for data races.
-/// 5. For a consumer, one with a backlog of records.
+/// 1. Each of the exercise's data sets, which differ in their input records, has a round.
+/// 2. A program with threads has a round with another thread schedule.
+/// 3. If the exercise has `crash`, a consumer with `enable.auto.commit` has a further round with the last data set, in
+///    which it crashes right after an automatic commit.
+/// 4. A program with threads has a round that searches for data races.
+/// 5. A consumer has a round with a backlog of many more records.
 ///
-/// The first failing run ends the check. Every limit is a count, so the verdict is the same on every machine. A check
+/// The first failing trial ends the check. Every limit is a count, so the verdict is the same on every machine. A check
 /// that finds no mistake, but has been unable to try something, is *incomplete*.
 pub(crate) struct Checker {
-    /// The data sets, with the reader's program in place of the *starter*, which is the code that the exercise begins
-    /// with.
+    /// The data sets, with the reader's program in place of the exercise's starter code.
     data_sets: Vec<DataSet>,
     round: Round,
     /// The round with a backlog, which runs last. It is prepared during the round of the last data set.
-    backlog: Option<Round>,
-    /// The kinds of fault that each round tries first, in this order. This affects only the order of the runs.
+    backlog_round: Option<Round>,
+    /// The kinds of fault that each round tries first, in this order. This affects only the order of the trials.
     pub priority_faults: Vec<ExerciseFault>,
-    /// How many rounds have begun.
-    rounds: usize,
+    rounds_started: usize,
     runs: RunCounts,
     /// Whether the program has run its own code in a thread other than `main`.
     is_threaded: bool,
     /// The round with earlier automatic commits. It is needed if the program has such commits, and the exercise has a
     /// fault that ends a process between a commit and the processing of its records.
     auto_commit_round: Option<RoundKind>,
-    /// The first run that has made the check incomplete.
+    /// The report of the first trial that has made the check incomplete.
     incomplete: Option<CheckFailure>,
-    /// The uncaught exceptions of a run without faults that has passed all the same.
+    /// The uncaught exceptions of a trial without faults that has passed all the same.
     uncaught: Option<Message>,
 }
 
@@ -109,9 +109,9 @@ impl Checker {
         Ok(Checker {
             data_sets,
             round,
-            backlog: None,
+            backlog_round: None,
             priority_faults: Vec::new(),
-            rounds: 1,
+            rounds_started: 1,
             runs: RunCounts::default(),
             is_threaded: false,
             auto_commit_round: None,
@@ -120,25 +120,25 @@ impl Checker {
         })
     }
 
-    /// How many runs have passed, and how many there may be in all.
+    /// Returns how many trials have passed, and how many there may be in all.
     #[cfg(target_arch = "wasm32")]
     pub fn progress(&self) -> (usize, usize) {
         let extra_rounds = [self.is_threaded, self.auto_commit_round.is_some()]
             .into_iter()
             .filter(|is_needed| *is_needed);
         let rounds = self.data_sets.len() + extra_rounds.count();
-        let later_rounds = rounds.saturating_sub(self.rounds);
+        let later_rounds = rounds.saturating_sub(self.rounds_started);
 
-        let mut runs_left = self.round.runs_left(later_rounds);
-        if self.backlog.is_some() {
-            runs_left += 1;
+        let mut trials_left = self.round.trials_left(later_rounds);
+        if self.backlog_round.is_some() {
+            trials_left += 1;
         }
 
         let passed = self.runs.total();
-        (passed, passed + runs_left)
+        (passed, passed + trials_left)
     }
 
-    /// The kinds of fault whose runs of the first round have all passed so far.
+    /// The kinds of fault whose trials of the first round have all passed so far.
     #[cfg(target_arch = "wasm32")]
     pub fn survived(&self) -> Vec<ExerciseFault> {
         self.runs.survived(&self.round).collect()
@@ -158,43 +158,51 @@ impl Checker {
                 TrialStatus::Passed => None,
             };
 
-            let trial = &self.round.trial;
-            // A run of the search for races evaluates no requirement, so it must not count as a run that has passed.
-            if self.round.kind != RoundKind::Races || problem.is_some() {
-                self.runs.add(&trial.points);
-            }
-            match &problem {
-                // The check continues, because a later run may still prove a mistake.
-                Some(gap @ Problem::Incomplete(_)) if self.incomplete.is_none() => {
-                    self.incomplete = Some(CheckFailure::of(&self.round, gap)?);
-                }
-                Some(Problem::Incomplete(_)) | None => {}
-                Some(problem) => {
-                    return Ok(Some(Verdict::failed(&self.runs, &self.round, CheckFailure::of(&self.round, problem)?)));
-                }
+            if let Some(failure) = self.finish_trial(problem)? {
+                return Ok(Some(Verdict::failed(&self.runs, &self.round, failure)));
             }
 
-            if trial.points.is_empty() && !matches!(self.round.kind, RoundKind::Races | RoundKind::Backlog) {
-                self.plan_later_rounds();
-            }
-
-            if self.round.start_next_run(&self.priority_faults) {
+            if self.round.start_next_trial(&self.priority_faults) {
                 continue;
             }
-
-            let Some(next) = self.next_round()? else {
-                return Ok(Some(match self.incomplete.take() {
-                    Some(failure) => Verdict::incomplete(&self.runs, failure),
-                    None => Verdict::passed(&self.runs, &self.data_sets, self.uncaught.take()),
-                }));
-            };
+            let Some(next) = self.next_round()? else { return Ok(Some(self.verdict_after_last_round())) };
             self.round = next;
-            self.rounds += 1;
+            self.rounds_started += 1;
         }
         Ok(None)
     }
 
-    /// Notes which further rounds the program needs, after a run without faults has passed.
+    /// Records the result of the trial that has just ended. Returns its report if it proves a mistake.
+    fn finish_trial(&mut self, problem: Option<Problem>) -> Result<Option<CheckFailure>, RunError> {
+        let faults = &self.round.trial.faults;
+        // The search for races evaluates no requirement, so its trials must not count as passed.
+        if self.round.kind != RoundKind::Races || problem.is_some() {
+            self.runs.add(faults);
+        }
+
+        match &problem {
+            // The check continues, because a later trial may still prove a mistake.
+            Some(gap @ Problem::Incomplete(_)) if self.incomplete.is_none() => {
+                self.incomplete = Some(CheckFailure::of(&self.round, gap)?);
+            }
+            Some(Problem::Incomplete(_)) | None => {}
+            Some(mistake) => return CheckFailure::of(&self.round, mistake).map(Some),
+        }
+
+        if faults.is_empty() && self.round.kind.is_ordinary() {
+            self.plan_later_rounds();
+        }
+        Ok(None)
+    }
+
+    fn verdict_after_last_round(&mut self) -> Verdict {
+        match self.incomplete.take() {
+            Some(failure) => Verdict::incomplete(&self.runs, failure),
+            None => Verdict::passed(&self.runs, &self.data_sets, self.uncaught.take()),
+        }
+    }
+
+    /// Notes which further rounds the program needs, after a trial without faults has passed.
     fn plan_later_rounds(&mut self) {
         let round = &self.round;
         let trace = &round.trial.trace;
@@ -202,18 +210,18 @@ impl Checker {
 
         let has = |fault| round.exercise.faults.contains(&fault);
         let can_end_process = has(ExerciseFault::Crash) || has(ExerciseFault::Throw) || has(ExerciseFault::Hang);
-        if trace.has_racing_auto_commit && can_end_process {
+        if trace.settings.has_racing_auto_commit && can_end_process {
             self.auto_commit_round = Some(RoundKind::RacingAutoCommit);
-        } else if trace.commits_automatically && has(ExerciseFault::Crash) {
+        } else if trace.settings.commits_automatically && has(ExerciseFault::Crash) {
             self.auto_commit_round.get_or_insert(RoundKind::DueAutoCommit);
         }
 
         if self.uncaught.is_none() {
-            self.uncaught = failure::uncaught(&round.trial);
+            self.uncaught = trace.uncaught.describe();
         }
-        let is_last_data_set = self.rounds == self.data_sets.len();
+        let is_last_data_set = self.rounds_started == self.data_sets.len();
         if is_last_data_set {
-            self.backlog = round.with_backlog();
+            self.backlog_round = round.with_backlog();
         }
     }
 
@@ -221,7 +229,7 @@ impl Checker {
     /// and last the backlog.
     fn next_round(&mut self) -> Result<Option<Round>, RunError> {
         // Each data set has one round, so the number of rounds so far is the index of the next data set.
-        if let Some(data_set) = self.data_sets.get(self.rounds) {
+        if let Some(data_set) = self.data_sets.get(self.rounds_started) {
             return Round::new(data_set.clone(), RoundKind::OtherData).map(Some);
         }
 
@@ -235,9 +243,9 @@ impl Checker {
             RoundKind::OtherSchedule | RoundKind::DueAutoCommit | RoundKind::RacingAutoCommit if self.is_threaded => {
                 RoundKind::Races
             }
-            _ => return Ok(self.backlog.take()),
+            _ => return Ok(self.backlog_round.take()),
         };
-        let Some(last) = self.data_sets.last() else { return Ok(self.backlog.take()) };
+        let Some(last) = self.data_sets.last() else { return Ok(self.backlog_round.take()) };
         Round::new(last.clone(), kind).map(Some)
     }
 }

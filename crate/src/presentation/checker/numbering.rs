@@ -8,7 +8,7 @@ use std::ops::Range;
 use crate::basics::ordered::BTreeSet;
 
 /// The fewest digits that follow a copy's number, so that the original number stays recognizable.
-const DIGITS_MIN: usize = 3;
+const WIDTH_MIN: usize = 3;
 /// How many words of a value are compared. An id is near the start, and the work is quadratic in this number.
 const WORDS_MAX: usize = 50;
 
@@ -18,7 +18,7 @@ pub(super) struct Numbering {
     word: usize,
     /// The width to which an original's number is padded, before the copy's number is put in front: with 3, copy 1 of
     /// `7` is `1007`. No original is wider, so no copy equals an original or another copy.
-    digits: usize,
+    width: usize,
 }
 
 impl Numbering {
@@ -26,33 +26,33 @@ impl Numbering {
         let word = identifying_word(values);
         let widths = values
             .iter()
-            .filter_map(|value| Some(number(value, words(value).nth(word)?).len()));
-        Numbering { word, digits: widths.fold(DIGITS_MIN, usize::max) }
+            .filter_map(|value| Some(trailing_digits(value, words(value).nth(word)?).len()));
+        Numbering { word, width: widths.fold(WIDTH_MIN, usize::max) }
     }
 
     /// The numbering of related values with another format, such as keys or outputs. It finds their own identifying
     /// word, but keeps this padding, so that related values still match in each copy. For example, if `order-7` becomes
     /// `order-10007` because the padding is 4, then `eu-invoice-7` becomes `eu-invoice-10007`.
-    pub(crate) fn for_others(self, values: &[&[u8]]) -> Numbering {
+    pub(crate) fn for_related_values(self, values: &[&[u8]]) -> Numbering {
         Numbering { word: identifying_word(values), ..self }
     }
 
     /// The copy of `value` with the number `copy`, which counts from 1 and is below 256.
     pub(crate) fn apply(self, value: &[u8], copy: usize) -> Vec<u8> {
         let mut bytes = value.to_vec();
-        // Binary data keeps its length. This adds `256 * copy` to a big-endian integer.
+        // Binary data keeps its length. The first copy of the big-endian integer 7 is 263.
         if is_binary(value)
-            && let [.., byte, _] = bytes.as_mut_slice()
+            && let [.., second_lowest_byte, _] = bytes.as_mut_slice()
         {
-            *byte = byte.wrapping_add(copy as u8);
+            *second_lowest_byte = second_lowest_byte.wrapping_add(copy as u8);
             return bytes;
         }
 
         let word = words(value).nth(self.word).unwrap_or(value.len()..value.len());
-        let number = number(value, word);
+        let number = trailing_digits(value, word);
         let inserted = match number.len() {
             0 => format!("-{copy}"),
-            digits => format!("{copy}{}", "0".repeat(self.digits.saturating_sub(digits))),
+            digits => format!("{copy}{}", "0".repeat(self.width.saturating_sub(digits))),
         };
         bytes.splice(number.start..number.start, inserted.bytes());
         bytes
@@ -94,7 +94,7 @@ fn words(value: &[u8]) -> impl Iterator<Item = Range<usize>> {
 }
 
 /// The digits at the end of a word. Without any, this is the empty range at its end.
-fn number(value: &[u8], word: Range<usize>) -> Range<usize> {
+fn trailing_digits(value: &[u8], word: Range<usize>) -> Range<usize> {
     let digits = value[word.clone()]
         .iter()
         .rev()

@@ -1,33 +1,30 @@
 //! What the checker knows of one process of the program under test, since that process last started.
 //!
-//! `trace` updates a [`Process`] at each event. The process makes [`Step`]s from its calls and requests, because only
-//! it knows which records a commit or a transaction covers. A *step* is something that the program does which a fault
-//! can interrupt, and its *items* are the record values or database keys that it concerns. `handle` is the method that
-//! an exercise supplies for processing a record.
+//! `trace` updates a [`Process`] at each event. The process turns its calls and requests into [`Step`]s, at which
+//! faults can be injected, because only it knows which records a commit or a transaction covers.
 
-use super::history::Record;
-use super::step::{Step, StepKind, text_of};
+use super::incidents::Record;
+use super::step::{InstanceId, Step, StepKind, value_as_text};
 use crate::protocol::node::{CallId, Instant, TopicPartition};
 use crate::protocol::wire::{ApiKey, RequestFrame};
 use crate::simulator::runner::ProgramEffect;
 
 #[derive(Debug, Clone, Default)]
 pub(super) struct Process {
-    /// The instance of the program, as an index into the experiment's clients.
-    pub owner: usize,
+    pub instance: InstanceId,
     pub started_at: Instant,
     pub is_running: bool,
     /// The `main` thread has ended with an uncaught exception.
-    pub has_lost_main: bool,
+    pub has_main_thrown: bool,
     /// A call has thrown. The process may now stop polling and exit, so the time between polls is no longer measured.
-    pub has_failed: bool,
+    pub has_failed_call: bool,
     /// The process has had a shutdown signal. This is remembered here, because the interpreter forgets the signal when
     /// the process exits.
     pub is_stopping: bool,
 
     /// The polled records, each once.
     pub polled: Vec<Record>,
-    /// The records for which `handle` has returned, each once.
+    /// The records that were processed, each once. A program processes a record by calling the exercise's `handle`.
     pub handled: Vec<Record>,
     /// The records of `polled` whose offsets the process has committed.
     committed: Vec<Record>,
@@ -41,31 +38,54 @@ pub(super) struct Process {
     /// The line of a seek that has not set a position yet.
     pub seek_line: Option<u32>,
 
-    /// The calls of `handle` that have not returned yet. A step's instant is when its call will return.
-    pub handling: Vec<(Record, Step)>,
+    /// The calls of `handle` that have not returned yet.
+    pub handling: Vec<HandleCall>,
     /// The calls that have no result yet: sends, offset commits, and commits or aborts of transactions.
-    pub pending_calls: Vec<(CallId, Step)>,
+    pub pending_calls: Vec<PendingCall>,
     /// The values that were sent in the open Kafka transaction.
-    pub in_transaction: Vec<String>,
+    pub transaction_values: Vec<String>,
     /// The keys that were written in the open database transaction.
-    pub in_database_transaction: Vec<String>,
+    pub database_transaction_keys: Vec<String>,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct HandleCall {
+    pub record: Record,
+    /// The step's instant is when the call will return.
+    pub step: Step,
+}
+
+#[derive(Debug, Clone)]
+pub(super) struct PendingCall {
+    pub id: CallId,
+    pub step: Step,
 }
 
 impl Process {
     /// A process that has not started yet.
-    pub(crate) fn new(owner: usize) -> Process {
-        Process { owner, ..Process::default() }
+    pub(crate) fn new(instance: InstanceId) -> Process {
+        Process { instance, ..Process::default() }
     }
 
-    pub(crate) fn step(&self, at: Instant, line: Option<u32>, kind: StepKind, items: Vec<String>) -> Step {
+    /// A step of this process. `items` are the record values or database keys that it concerns.
+    pub(crate) fn new_step(&self, at: Instant, line: Option<u32>, kind: StepKind, items: Vec<String>) -> Step {
         let is_all_committed = !self.polled.is_empty() && self.committed.len() == self.polled.len();
-        Step { at, owner: self.owner, started_at: self.started_at, kind, line, items, is_all_committed, request: None }
+        Step {
+            at,
+            instance: self.instance,
+            started_at: self.started_at,
+            kind,
+            line,
+            items,
+            is_all_committed,
+            request: None,
+        }
     }
 
     /// Marks the polled records below these offsets as committed. Without offsets, it marks all polled records.
     ///
     /// Returns the values of the records that were not committed before.
-    pub(crate) fn commit(&mut self, offsets: Option<&[(TopicPartition, i64)]>) -> Vec<String> {
+    pub(crate) fn mark_committed(&mut self, offsets: Option<&[(TopicPartition, i64)]>) -> Vec<String> {
         let is_covered = |record: &Record| {
             let Some(offsets) = offsets else { return true };
             offsets
@@ -85,9 +105,8 @@ impl Process {
 
     /// Removes a pending call, and returns its step.
     pub(crate) fn take_call(&mut self, id: CallId) -> Option<Step> {
-        let index = self.pending_calls.iter().position(|(call, _)| *call == id)?;
-        let (_, step) = self.pending_calls.remove(index);
-        Some(step)
+        let index = self.pending_calls.iter().position(|call| call.id == id)?;
+        Some(self.pending_calls.remove(index).step)
     }
 
     /// Ends a call that has returned without an exception. A send stays pending until it is acknowledged.
@@ -95,48 +114,49 @@ impl Process {
         let ends_on_return = self
             .pending_calls
             .iter()
-            .any(|(call, step)| *call == id && step.kind != StepKind::Send);
+            .any(|call| call.id == id && call.step.kind != StepKind::Send);
         if !ends_on_return {
             return;
         }
 
         let Some(step) = self.take_call(id) else { return };
         if let StepKind::EndTransaction { .. } = step.kind {
-            self.in_transaction.clear();
+            self.transaction_values.clear();
         }
     }
 
     /// Forgets the records from this offset on, which the process will poll again.
     pub(crate) fn rewind(&mut self, partition: &TopicPartition, offset: i64) {
-        self.polled.retain(|record| !record.is_from(partition, offset));
-        self.committed.retain(|record| !record.is_from(partition, offset));
+        self.polled.retain(|record| !record.is_at_or_after(partition, offset));
+        self.committed
+            .retain(|record| !record.is_at_or_after(partition, offset));
     }
 
     /// The step for a call of `handle`, or of the database.
     pub(crate) fn effect_step(&self, effect: &ProgramEffect, now: Instant, line: Option<u32>) -> Step {
         let (kind, items) = match effect.clone() {
             ProgramEffect::Handle(record) => {
-                (StepKind::Handle { called_at: now }, vec![text_of(record.value.as_deref())])
+                (StepKind::Handle { called_at: now }, vec![value_as_text(record.value.as_deref())])
             }
             ProgramEffect::Write { table, key, value } => (StepKind::Write { table, value }, vec![key]),
-            ProgramEffect::CommitDatabase => (StepKind::CommitDatabase, self.in_database_transaction.clone()),
+            ProgramEffect::CommitDatabase => (StepKind::CommitDatabase, self.database_transaction_keys.clone()),
         };
-        self.step(now, line, kind, items)
+        self.new_step(now, line, kind, items)
     }
 
     /// The latest call without a result that makes a request of this API.
     fn pending_call(&self, api: ApiKey) -> Option<Step> {
-        let (_, step) = self
+        let call = self
             .pending_calls
             .iter()
-            .rfind(|(_, step)| step.kind.api() == Some(api))?;
-        Some(step.clone())
+            .rfind(|call| call.step.kind.api() == Some(api))?;
+        Some(call.step.clone())
     }
 
     /// The step for a request that the process has sent, or `None` if requests of this API are not steps.
     pub(crate) fn request_step(&mut self, request: &RequestFrame, at: Instant) -> Option<Step> {
         match request.api_key() {
-            ApiKey::PRODUCE => StepKind::produce(request).map(|(kind, values)| self.step(at, None, kind, values)),
+            ApiKey::PRODUCE => StepKind::produce(request).map(|(kind, values)| self.new_step(at, None, kind, values)),
             ApiKey::END_TXN => Some(self.end_transaction_step(at)),
             ApiKey::OFFSET_COMMIT => Some(self.commit_step(StepKind::CommitOffsets, at)),
             ApiKey::TXN_OFFSET_COMMIT => Some(self.commit_step(StepKind::SendOffsets, at)),
@@ -148,7 +168,9 @@ impl Process {
         match self.pending_call(ApiKey::END_TXN) {
             Some(call) => Step { at, ..call },
             // No call has ended the transaction, so `close` is aborting it.
-            None => self.step(at, None, StepKind::EndTransaction { commits: false }, self.in_transaction.clone()),
+            None => {
+                self.new_step(at, None, StepKind::EndTransaction { commits: false }, self.transaction_values.clone())
+            }
         }
     }
 
@@ -157,8 +179,8 @@ impl Process {
         // automatic, and covers everything that was polled.
         let (line, items) = match self.pending_call(ApiKey::OFFSET_COMMIT) {
             Some(call) => (call.line, call.items),
-            None => (None, self.commit(None)),
+            None => (None, self.mark_committed(None)),
         };
-        self.step(at, line, kind, items)
+        self.new_step(at, line, kind, items)
     }
 }

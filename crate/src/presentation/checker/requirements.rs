@@ -3,13 +3,15 @@
 //! Most requirements compare lists of items. An *item* is the value of a record or the key of a database row. The other
 //! requirements limit a [`Peak`], which is the highest value of a measurement, such as the time between two polls.
 
-use super::history::Record;
-use super::step::{Call, Step, text_of};
-use super::trace::{Peak, ProgramTrace};
+use super::incidents::Record;
+use super::measurements::Peak;
+use super::step::{CallSite, Step, value_as_text};
+use super::trace::ProgramTrace;
 use crate::lab::simulation::Lab;
 use crate::presentation::history::observer::logs::ReplicaLog;
 use crate::presentation::history::state::{groups, latest_leader};
 use crate::protocol::node::{Duration, TopicPartition};
+use crate::protocol::record::Record as WireRecord;
 use crate::simulator::experiment::Text;
 use crate::simulator::experiment::exercise::{Condition, Items, Requirement};
 use crate::simulator::sim::ProcessState;
@@ -18,18 +20,20 @@ pub(super) enum Unmet {
     Requirement {
         text: Text,
         /// The first item that violates the requirement. For a numeric limit, the measured number.
-        item: String,
+        offender: String,
         /// The items whose history explains the violation.
-        subjects: Vec<String>,
+        related_items: Vec<String>,
         /// The program's call that the report points to: the one that reached the measured number, or the last commit.
-        call: Option<Call>,
+        call: Option<CallSite>,
     },
     /// A partition that a requirement reads has no running leader.
     Offline(TopicPartition),
 }
 
-/// The result of reading topics. The error is a partition without a running leader.
-type ReadResult<T> = Result<T, TopicPartition>;
+/// A partition that cannot be read, because it has no running leader.
+struct OfflinePartition(TopicPartition);
+
+type ReadResult<T> = Result<T, OfflinePartition>;
 
 pub(super) fn first_unmet<'a>(
     requirements: impl Iterator<Item = &'a Requirement>,
@@ -41,7 +45,7 @@ pub(super) fn first_unmet<'a>(
         match state.check(requirement) {
             Ok(None) => {}
             Ok(Some(unmet)) => return Some(unmet),
-            Err(partition) => return Some(Unmet::Offline(partition)),
+            Err(OfflinePartition(partition)) => return Some(Unmet::Offline(partition)),
         }
     }
     None
@@ -50,18 +54,18 @@ pub(super) fn first_unmet<'a>(
 /// The measurement that a numeric condition limits. Other conditions get a peak of 0.
 fn peak(trace: &ProgramTrace, condition: &Condition) -> Peak {
     match condition {
-        Condition::PollsWithin(_) => trace.poll_gap_us,
-        Condition::UnhandledAtMost(_) => trace.unhandled,
-        Condition::ParallelAtLeast(_) => trace.parallel,
+        Condition::PollsWithin(_) => trace.measurements.poll_gap_us,
+        Condition::UnhandledAtMost(_) => trace.measurements.unhandled,
+        Condition::ParallelAtLeast(_) => trace.measurements.parallel,
         _ => Peak::default(),
     }
 }
 
 /// The call to point to if the condition is violated.
-fn blamed_call(trace: &ProgramTrace, condition: &Condition) -> Option<Call> {
+fn blamed_call(trace: &ProgramTrace, condition: &Condition) -> Option<CallSite> {
     let commits = trace.steps.iter().filter(|step| step.kind.commits_offsets());
     match condition {
-        Condition::Committed { .. } => commits.rev().find_map(Step::call),
+        Condition::Committed { .. } => commits.rev().find_map(Step::call_site),
         _ => peak(trace, condition).call,
     }
 }
@@ -74,11 +78,11 @@ struct RunState<'a> {
 
 impl RunState<'_> {
     fn check(&self, Requirement { condition, text, .. }: &Requirement) -> ReadResult<Option<Unmet>> {
-        let Some(item) = self.violation(condition)? else { return Ok(None) };
+        let Some(offender) = self.violation(condition)? else { return Ok(None) };
 
-        let subjects = self.subjects(condition, &item)?;
+        let related_items = self.related_items(condition, &offender)?;
         let call = blamed_call(self.trace, condition);
-        Ok(Some(Unmet::Requirement { text: text.clone(), item, subjects, call }))
+        Ok(Some(Unmet::Requirement { text: text.clone(), offender, related_items, call }))
     }
 
     /// The first item or the number that violates the condition.
@@ -130,7 +134,7 @@ impl RunState<'_> {
 
         match values[..] {
             // A missing row is reported as `null`.
-            [] => Some(text_of(None)),
+            [] => Some(value_as_text(None)),
             [only] if only == expected => None,
             _ => Some(values.join(", ")),
         }
@@ -138,8 +142,8 @@ impl RunState<'_> {
 
     /// The first value in `topic` whose record is not a copy of one in `source_topic`.
     fn first_without_original(&self, topic: &str, source_topic: &str) -> ReadResult<Option<String>> {
-        let originals = self.read(source_topic)?;
-        for stored in self.read(topic)? {
+        let originals = read_committed(self.lab, source_topic)?;
+        for stored in read_committed(self.lab, topic)? {
             if !originals.iter().any(|original| stored.is_copy_of(original)) {
                 return Ok(Some(stored.record.value));
             }
@@ -165,7 +169,7 @@ impl RunState<'_> {
         if *acknowledged {
             let clients = &self.lab.experiment().clients;
             // Only the sends of the program under test count, and not those of the experiment's other programs.
-            let is_tested = |name: &str| self.trace.owners().any(|owner| clients[owner].name == name);
+            let is_tested = |name: &str| self.trace.instances().any(|instance| clients[instance].name == name);
             let sends = measures
                 .sends
                 .iter()
@@ -175,38 +179,15 @@ impl RunState<'_> {
         Ok(items)
     }
 
-    /// What a `read_committed` consumer gets, partition by partition.
-    fn read(&self, topic: &str) -> ReadResult<Vec<StoredRecord>> {
-        let partitions = self
-            .lab
-            .topics()
-            .iter()
-            .find(|known| known.name == topic)
-            .map_or(1, |known| known.partitions);
-
-        let mut all = Vec::new();
-        for partition in 0..partitions {
-            let name = TopicPartition { topic: topic.to_owned(), partition };
-            let Some(leader) = self.running_leader(&name) else { return Err(name) };
-
-            let mut add = |record: crate::protocol::record::Record<'_>| all.push(StoredRecord::new(&name, &record));
-            ReplicaLog::visit_committed_records(self.lab, &name, leader, &mut add).ok_or(name)?;
-        }
-        Ok(all)
-    }
-
-    fn running_leader(&self, name: &TopicPartition) -> Option<i32> {
-        let (leader, _) = latest_leader(self.lab, &name.topic, name.partition)?;
-        let process = self.lab.servers().get(&leader)?;
-        (self.lab.world().state(*process) == ProcessState::Running).then_some(leader)
-    }
-
     fn records(&self, topic: &str) -> ReadResult<Vec<Record>> {
-        Ok(self.read(topic)?.into_iter().map(|stored| stored.record).collect())
+        Ok(read_committed(self.lab, topic)?
+            .into_iter()
+            .map(|stored| stored.record)
+            .collect())
     }
 
     /// The items whose history explains a violation by `item`. The violation of a numeric limit has none.
-    fn subjects(&self, condition: &Condition, item: &String) -> ReadResult<Vec<String>> {
+    fn related_items(&self, condition: &Condition, item: &String) -> ReadResult<Vec<String>> {
         Ok(match condition {
             // A wrong order concerns two items: `item`, and the one that should have come right before it.
             Condition::InOrder { items, .. } => {
@@ -221,6 +202,31 @@ impl RunState<'_> {
     }
 }
 
+/// The records that a `read_committed` consumer gets from a topic, partition by partition.
+fn read_committed(lab: &Lab, topic: &str) -> ReadResult<Vec<StoredRecord>> {
+    let partitions = lab
+        .topics()
+        .iter()
+        .find(|known| known.name == topic)
+        .map_or(1, |known| known.partitions);
+
+    let mut all = Vec::new();
+    for partition in 0..partitions {
+        let name = TopicPartition { topic: topic.to_owned(), partition };
+        let Some(leader) = running_leader(lab, &name) else { return Err(OfflinePartition(name)) };
+
+        let mut add = |record: WireRecord<'_>| all.push(StoredRecord::new(&name, &record));
+        ReplicaLog::visit_committed_records(lab, &name, leader, &mut add).ok_or(OfflinePartition(name))?;
+    }
+    Ok(all)
+}
+
+fn running_leader(lab: &Lab, name: &TopicPartition) -> Option<i32> {
+    let (leader, _) = latest_leader(lab, &name.topic, name.partition)?;
+    let process = lab.servers().get(&leader)?;
+    (lab.world().state(*process) == ProcessState::Running).then_some(leader)
+}
+
 /// A record in a topic, with the parts that a copy must keep.
 pub(super) struct StoredRecord {
     pub record: Record,
@@ -231,12 +237,12 @@ pub(super) struct StoredRecord {
 }
 
 impl StoredRecord {
-    fn new(partition: &TopicPartition, record: &crate::protocol::record::Record<'_>) -> StoredRecord {
+    fn new(partition: &TopicPartition, record: &WireRecord<'_>) -> StoredRecord {
         let headers = record
             .headers()
             .map(|(key, value)| (key.to_vec(), value.map(<[u8]>::to_vec)));
         StoredRecord {
-            record: Record { partition: partition.clone(), offset: record.offset, value: text_of(record.value) },
+            record: Record { partition: partition.clone(), offset: record.offset, value: value_as_text(record.value) },
             key: record.key.map(<[u8]>::to_vec),
             value: record.value.map(<[u8]>::to_vec),
             headers: headers.collect(),
@@ -252,18 +258,17 @@ impl StoredRecord {
 }
 
 /// The records of all the experiment's topics that can be read.
-pub(super) fn stored_records(lab: &Lab, trace: &ProgramTrace) -> Vec<StoredRecord> {
-    let state = RunState { lab, trace };
+pub(super) fn stored_records(lab: &Lab) -> Vec<StoredRecord> {
     let topics = lab.experiment().topics.iter();
     topics
-        .filter_map(|topic| state.read(&topic.name).ok())
+        .filter_map(|topic| read_committed(lab, &topic.name).ok())
         .flatten()
         .collect()
 }
 
 /// The first record with this value in the experiment's topics.
-pub(super) fn find_record(lab: &Lab, trace: &ProgramTrace, value: &str) -> Option<Record> {
-    stored_records(lab, trace)
+pub(super) fn find_record(lab: &Lab, value: &str) -> Option<Record> {
+    stored_records(lab)
         .into_iter()
         .map(|stored| stored.record)
         .find(|record| record.value == value)
@@ -283,7 +288,8 @@ fn first_out_of_order(items: Vec<String>, records: &[Record]) -> Option<String> 
         let Some(first) = copies.next() else { return Some(item) };
 
         let is_scattered = copies.any(|copy| copy.partition != first.partition);
-        let follows_previous = previous.is_none_or(|previous| first.is_from(&previous.partition, previous.offset));
+        let follows_previous =
+            previous.is_none_or(|previous| first.is_at_or_after(&previous.partition, previous.offset));
         if is_scattered || !follows_previous {
             return Some(item);
         }

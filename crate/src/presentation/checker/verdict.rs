@@ -1,14 +1,14 @@
-//! The result of a check, and its summary: how many runs with which faults were tried.
+//! The result of checking a reader's program, and its summary: how many runs with which faults were tried.
 //!
-//! A check runs a reader's program many times. A *point* is a fault at one step of the program. A *round* is a run
-//! without faults, followed by the runs with faults at its steps. A *data set* is one of the exercise's inputs. A check
-//! is *incomplete* if it has found no mistake, but was unable to try something.
+//! A check passes, fails, or is incomplete. An incomplete check has found no mistake, but was unable to try something.
 
 use serde::Serialize;
 
 use super::failure::CheckFailure;
-use super::points::{FaultPoint, can_last_long};
-use super::round::{Round, RoundKind};
+use super::points::FaultPoint;
+use super::round::Round;
+use super::round_kind::RoundKind;
+use super::variations::can_last_long;
 use crate::basics::message::{Message, message};
 use crate::simulator::experiment::KnobValue;
 use crate::simulator::experiment::exercise::{DataSet, ExerciseFault};
@@ -20,11 +20,12 @@ pub(crate) struct Verdict {
     pub(crate) summary: Message,
     #[serde(skip)]
     pub(crate) runs: RunCounts,
-    /// The kinds of fault that were tried at each point, and with which the program has not failed.
+    /// The kinds of fault that were tried in full, and with which the program has not failed.
     survived: Vec<ExerciseFault>,
     /// The failing run, or the one that has made the check incomplete. It is absent if the program has passed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) failure: Option<CheckFailure>,
+    /// Whether `failure` only tells what could not be tried, and proves no mistake.
     #[serde(skip)]
     pub(crate) is_incomplete: bool,
 }
@@ -39,12 +40,13 @@ pub(crate) struct RunCounts {
 }
 
 impl RunCounts {
-    pub(super) fn add(&mut self, points: &[FaultPoint]) {
-        match points {
+    /// Counts a run that had these faults.
+    pub(super) fn add(&mut self, faults: &[FaultPoint]) {
+        match faults {
             [] => self.without_faults += 1,
-            [point] => match self.single.iter_mut().find(|(fault, _)| *fault == point.fault) {
+            [point] => match self.single.iter_mut().find(|(fault, _)| *fault == point.kind) {
                 Some((_, count)) => *count += 1,
-                None => self.single.push((point.fault, 1)),
+                None => self.single.push((point.kind, 1)),
             },
             _ => self.pairs += 1,
         }
@@ -54,19 +56,19 @@ impl RunCounts {
         self.without_faults + self.single.iter().map(|(_, count)| count).sum::<usize>() + self.pairs
     }
 
-    /// The kinds of fault whose runs of the first round have all passed.
+    /// The kinds of fault whose runs with the exercise's first data set have all passed. `round` is the current one.
     pub(super) fn survived(&self, round: &Round) -> impl Iterator<Item = ExerciseFault> {
         self.single
             .iter()
             .map(|(fault, _)| *fault)
-            .filter(|fault| !round.has_runs_left_with(*fault))
+            .filter(|fault| !round.has_trials_left_with(*fault))
     }
 
     /// Lists how many runs of each kind there were.
-    fn kinds(&self) -> Message {
+    fn describe_kinds(&self) -> Message {
         let mut kinds = vec![message!("check-runs-without-faults", count = self.without_faults)];
         for &(fault, count) in &self.single {
-            kinds.push(message!("check-runs", count, fault = noun(fault)));
+            kinds.push(message!("check-runs", count, fault = fault_phrase(fault)));
         }
         if self.pairs > 0 {
             kinds.push(message!("check-runs-pairs", count = self.pairs));
@@ -77,11 +79,12 @@ impl RunCounts {
 
 impl Verdict {
     pub(super) fn failed(runs: &RunCounts, round: &Round, failure: CheckFailure) -> Verdict {
+        // The failing run is the last one that was counted.
         let number = runs.total();
         let is_only_cause = |fault: &ExerciseFault| failure.faults == [*fault];
         let survived: Vec<_> = runs.survived(round).filter(|fault| !is_only_cause(fault)).collect();
 
-        let summary = match (round.kind, &round.choice) {
+        let summary = match (round.kind, &round.knob_setting) {
             (RoundKind::OtherSchedule, _) => message!("check-failed-schedule", number),
             (RoundKind::DueAutoCommit, _) => message!("check-failed-auto-commit", number),
             (RoundKind::RacingAutoCommit, _) => message!("check-failed-racing-commit", number),
@@ -92,7 +95,7 @@ impl Verdict {
             _ => message!(
                 "check-failed-after",
                 number,
-                faults = Message::list(survived.iter().copied().map(noun).collect())
+                faults = Message::list(survived.iter().copied().map(fault_phrase).collect())
             ),
         };
 
@@ -105,7 +108,7 @@ impl Verdict {
     }
 
     pub(super) fn passed(runs: &RunCounts, data_sets: &[DataSet], uncaught: Option<Message>) -> Verdict {
-        let mut summary = message!("check-passed", count = runs.total(), kinds = runs.kinds());
+        let mut summary = message!("check-passed", count = runs.total(), kinds = runs.describe_kinds());
 
         // A kind of fault has had no run if the program has no step that it can affect.
         let has_no_run = |fault: &ExerciseFault| runs.single.iter().all(|(tried, _)| tried != fault);
@@ -133,18 +136,18 @@ impl Verdict {
 /// The sentence that the page shows after an exercise's task. It names every kind of fault and every further data set.
 pub(crate) fn describe_coverage(data_sets: &[DataSet]) -> Message {
     let kinds = configured_faults(data_sets)
-        .map(noun)
+        .map(fault_phrase)
         .chain([message!("check-delayed-threads")]);
     let mut sentence = message!("check-with", faults = Message::list(kinds.collect()));
     if configured_faults(data_sets).any(can_last_long) {
         sentence = message!("check-with-long", sentence);
     }
 
-    let further_choices = data_sets
+    let further_settings = data_sets
         .iter()
         .skip(1)
         .filter_map(|data_set| data_set.knob_setting.as_ref());
-    for (_knob, value) in further_choices {
+    for (_knob, value) in further_settings {
         sentence = message!("check-with-data", sentence, data = label(value));
     }
     sentence
@@ -167,7 +170,7 @@ fn label(KnobValue { value, label }: &KnobValue) -> Message {
     }
 }
 
-fn noun(fault: ExerciseFault) -> Message {
+fn fault_phrase(fault: ExerciseFault) -> Message {
     match fault {
         ExerciseFault::Crash => message!("check-a-crash"),
         ExerciseFault::LostResponse => message!("check-a-lost-response"),

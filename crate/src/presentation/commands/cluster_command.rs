@@ -56,7 +56,7 @@ pub(crate) enum ClusterCommand {
     },
 }
 
-/// What the parser must know of the running cluster.
+/// Parses commands for a cluster with these nodes.
 pub(crate) struct CommandParser<'a> {
     pub nodes: &'a [i32],
     /// Whether `heal` names the two ends of a link. Otherwise it names an isolated node.
@@ -86,32 +86,32 @@ impl CommandParser<'_> {
                 Ok(id) => Ok(ClusterCommand::Cancel { id }),
                 Err(_) => Err(usage(name, "the id of a fault", "1")),
             },
-            "leader" => leader(&words).ok_or_else(|| usage(name, "a topic and a partition", "orders 0")),
+            "leader" => parse_leader(&words).ok_or_else(|| usage(name, "a topic and a partition", "orders 0")),
             "move-leader" => {
-                move_leader(&words).ok_or_else(|| usage(name, "a topic, a partition and a broker", "orders 0 2"))
+                parse_move_leader(&words).ok_or_else(|| usage(name, "a topic, a partition and a broker", "orders 0 2"))
             }
-            "save-report" => save_report(rest).ok_or_else(|| usage(name, "a file", "failure.html")),
-            _ => match verb_named(name) {
-                Some(verb) => self.fault(verb, name, &words),
+            "save-report" => parse_save_report(rest).ok_or_else(|| usage(name, "a file", "failure.html")),
+            _ => match parse_fault_verb(name) {
+                Some(verb) => self.parse_fault(verb, name, &words),
                 None => Err(format!("unknown command {line:?}. Commands: {}", self.help)),
             },
         }
     }
 
     /// Parses the arguments of a fault on a node or a link. `name` is the verb as it was typed.
-    fn fault(&self, verb: Verb, name: &str, words: &[&str]) -> Result<ClusterCommand, String> {
+    fn parse_fault(&self, verb: Verb, name: &str, words: &[&str]) -> Result<ClusterCommand, String> {
         let is_on_link = verb == Verb::CutLink || (verb == Verb::Heal && self.heals_links);
         match words {
             [one, other] if is_on_link => {
-                Ok(ClusterCommand::OnLink { verb, one: self.node(one)?, other: self.node(other)? })
+                Ok(ClusterCommand::OnLink { verb, one: self.parse_node(one)?, other: self.parse_node(other)? })
             }
             _ if is_on_link => Err(usage(name, "two nodes", "1 2")),
-            [node] => Ok(ClusterCommand::OnNode { verb, node: self.node(node)? }),
+            [node] => Ok(ClusterCommand::OnNode { verb, node: self.parse_node(node)? }),
             _ => Err(usage(name, "one node", "1")),
         }
     }
 
-    fn node(&self, word: &str) -> Result<i32, String> {
+    fn parse_node(&self, word: &str) -> Result<i32, String> {
         if let Ok(id) = word.parse()
             && self.nodes.contains(&id)
         {
@@ -123,8 +123,8 @@ impl CommandParser<'_> {
     }
 }
 
-fn verb_named(name: &str) -> Option<Verb> {
-    const COMMANDS: [Verb; 9] = [
+fn parse_fault_verb(name: &str) -> Option<Verb> {
+    const FAULT_VERBS: [Verb; 9] = [
         Verb::Kill,
         Verb::Shutdown,
         Verb::PowerCut,
@@ -140,15 +140,15 @@ fn verb_named(name: &str) -> Option<Verb> {
     if name == "stop" {
         return Some(Verb::Shutdown);
     }
-    Verb::named(name).filter(|verb| COMMANDS.contains(verb))
+    Verb::named(name).filter(|verb| FAULT_VERBS.contains(verb))
 }
 
-fn leader(words: &[&str]) -> Option<ClusterCommand> {
+fn parse_leader(words: &[&str]) -> Option<ClusterCommand> {
     let [topic, partition] = *words else { return None };
     Some(ClusterCommand::Leader { topic: topic.to_owned(), partition: partition.parse().ok()? })
 }
 
-fn move_leader(words: &[&str]) -> Option<ClusterCommand> {
+fn parse_move_leader(words: &[&str]) -> Option<ClusterCommand> {
     let [topic, partition, broker] = *words else { return None };
     Some(ClusterCommand::MoveLeader {
         topic: topic.to_owned(),
@@ -158,7 +158,7 @@ fn move_leader(words: &[&str]) -> Option<ClusterCommand> {
 }
 
 /// The file's name is the rest of the line, with or without double quotes.
-fn save_report(rest: &str) -> Option<ClusterCommand> {
+fn parse_save_report(rest: &str) -> Option<ClusterCommand> {
     let unquoted = rest.strip_prefix('"').and_then(|rest| rest.strip_suffix('"'));
     match unquoted.unwrap_or(rest) {
         "" => None,

@@ -1,4 +1,5 @@
-//! A log as text: for each batch, the line that Kafka's dump-log prints, followed by a hex dump.
+//! Dumps the record batches of a log file as text. Each batch gets the line that Kafka's dump-log prints for it,
+//! followed by its bytes in hexadecimal.
 
 use std::fmt::Write;
 
@@ -35,10 +36,11 @@ mod tests {
 
     #[test]
     fn a_batch_reads_as_in_kafkas_dump_log() {
+        const BATCH_SIZE: usize = 72;
         let file = include_bytes!("../../../../tests/fixtures/segments/one-by-one/00000000000000000000.log");
         let recorded = include_str!("../../../../tests/fixtures/segments/one-by-one/00000000000000000000.log.dump.txt");
-        let first = &file[..72];
-        let second = &file[72..144];
+        let first = &file[..BATCH_SIZE];
+        let second = &file[BATCH_SIZE..2 * BATCH_SIZE];
         let text = file_text([first, second]);
         let lines: Vec<&str> = text.lines().filter(|line| line.starts_with("baseOffset")).collect();
         let wanted: Vec<&str> = recorded

@@ -9,6 +9,7 @@ use crate::basics::sh::file_name;
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum InputKind {
+    /// A chapter of a book, in Markdown.
     Chapter,
     Experiment,
     Java,
@@ -28,7 +29,7 @@ impl InputKind {
         }
     }
 
-    /// Fails if the path's extension is that of another kind. An unknown extension passes.
+    /// Fails if the path's extension belongs to another kind. An unknown extension passes.
     pub(crate) fn check(self, path: &str) -> Result<(), Message> {
         match InputKind::of(path) {
             Some(kind) if kind != self => {

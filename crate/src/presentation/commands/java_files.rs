@@ -1,9 +1,8 @@
-//! Checks and compiles the Java files on the command line of `steplog run`. In: paths and texts. Out: a
-//! [`CompiledFile`] for each, which `java_run` runs. Files that are given together with an experiment file go to
-//! [`client_listings`] instead.
+//! Compiles the Java files on the command line of `steplog run`. `java_run` then runs them on a cluster of their own,
+//! or [`client_listings`] turns them into the clients of an experiment.
 //!
-//! A file may be a *fragment*: statements without a class, which can use names that it does not declare, such as
-//! `producer`. steplog then *supplies* a sample declaration for each such name.
+//! A file may be a fragment: statements without a class, as in a book. A fragment can use names that it does not
+//! declare, such as `producer` or `topic`, and steplog supplies a sample declaration for each.
 
 use std::sync::Arc;
 
@@ -17,12 +16,13 @@ use crate::simulator::experiment::reader::{FileError, normalize};
 /// A file of the command line, compiled with the others whose classes it uses.
 pub(crate) struct CompiledFile {
     pub path: String,
+    /// The file itself, followed by the files whose classes it uses.
     pub sources: Vec<Source>,
     pub compilation: Arc<Compilation>,
     /// The notes to print about the file, such as the names that steplog supplied to it.
     pub notes: Vec<Message>,
-    /// The first supplied name whose made-up value, such as a topic name, a client may send to the cluster.
-    name_with_invented_data: Option<String>,
+    /// The first supplied name whose sample value, such as a topic name, could be sent to the cluster.
+    name_with_sample_data: Option<String>,
 }
 
 /// Checks a command line that has at least one Java file. `experiment_options` are the given options that apply only to
@@ -57,75 +57,99 @@ pub(crate) fn compile_files(
     arguments: &[String],
 ) -> Result<Vec<CompiledFile>, Vec<FileError>> {
     let no_setup = "";
-    let as_source =
-        |(path, text): &(String, String)| Source::new(file_name(path).to_owned(), &normalize(text), no_setup);
-    // The sources in the order of `files`.
-    let all_sources: Vec<Source> = files.iter().map(as_source).collect();
+    let inputs: Vec<InputFile<'_>> = files
+        .iter()
+        .map(|(path, text)| {
+            let source = Source::new(file_name(path).to_owned(), &normalize(text), no_setup);
+            InputFile { path, source }
+        })
+        .collect();
 
     let mut compiled = Vec::new();
     let mut errors = Vec::new();
-    for (index, (path, _)) in files.iter().enumerate() {
-        let check = check_file(&all_sources, index, arguments);
-        let notes = notes(&check, path);
+    for (index, input) in inputs.iter().enumerate() {
+        let result = compile_file(&inputs, index, arguments);
 
-        // The check's own sources begin with the compiled file, and its errors have an index into them.
-        let sources = check.sources;
-        for CompileError { source: source_index, line, column, message, .. } in check.errors {
-            let is_in_compiled_file = source_index == 0;
-            let file_index = if is_in_compiled_file {
-                index
-            } else {
-                all_sources
-                    .iter()
-                    .position(|other| *other == sources[source_index])
-                    .unwrap_or(index)
-            };
-            let (file, _) = &files[file_index];
-            let error = FileError { file: file.clone(), line, column, message };
-            // A file is compiled again with each file that uses it, but its errors are reported once.
+        // A file is compiled again with each file that uses it, but its errors are reported once.
+        for error in &result.errors {
+            let file = path_of_dependency(error, &result, &inputs)
+                .unwrap_or(input.path)
+                .to_owned();
+            let error = FileError { file, line: error.line, column: error.column, message: error.message.clone() };
             if !errors.contains(&error) {
                 errors.push(error);
             }
         }
 
-        if let Some(compilation) = check.compilation {
-            let sample = check.supplied.into_iter().find(|supplied| supplied.is_invented_data);
-            let name_with_invented_data = sample.map(|supplied| supplied.name);
-            compiled.push(CompiledFile { path: path.clone(), sources, compilation, notes, name_with_invented_data });
-        }
+        compiled.extend(into_compiled_file(result, input.path));
     }
 
     if errors.is_empty() { Ok(compiled) } else { Err(errors) }
 }
 
-/// Compiles the file at `index`, which may use the others.
-fn check_file(all_sources: &[Source], index: usize, arguments: &[String]) -> JavaCheck {
-    // Put the file to compile first, then the earlier files from the nearest one, then the later files. For the third
-    // of A, B, C and D, that gives C, B, A, D.
-    let mut ordered = all_sources.to_vec();
-    ordered[..=index].reverse();
-    ordered[0].arguments = arguments.to_vec();
-
-    let earlier_count = index;
-    JavaCheck::with_context(ordered, Some(earlier_count))
+struct InputFile<'a> {
+    path: &'a str,
+    source: Source,
 }
 
-fn notes(check: &JavaCheck, file: &str) -> Vec<Message> {
+/// Compiles the file at `index`, which may use the others.
+fn compile_file(inputs: &[InputFile<'_>], index: usize, arguments: &[String]) -> JavaCheck {
+    // The compiler expects the file to compile first, then the earlier files from the nearest one, then the later
+    // files. For the third of A, B, C and D, that gives C, B, A, D.
+    let mut sources: Vec<Source> = inputs.iter().map(|input| input.source.clone()).collect();
+    sources[..=index].reverse();
+    sources[0].arguments = arguments.to_vec();
+
+    let earlier_count = index;
+    JavaCheck::with_context(sources, Some(earlier_count))
+}
+
+/// The path of the dependency that has the error, or `None` if the error is in the file that was being compiled.
+fn path_of_dependency<'a>(error: &CompileError, result: &JavaCheck, inputs: &[InputFile<'a>]) -> Option<&'a str> {
+    // `error.source` is an index into `result.sources`, which begins with the file that was being compiled.
+    if error.source == 0 {
+        return None;
+    }
+    let dependency = &result.sources[error.source];
+    let input = inputs.iter().find(|input| input.source == *dependency)?;
+    Some(input.path)
+}
+
+/// Returns `None` if the file did not compile.
+fn into_compiled_file(result: JavaCheck, path: &str) -> Option<CompiledFile> {
+    let notes = collect_notes(&result, path);
+    let sample = result.supplied.into_iter().find(|supplied| supplied.is_invented_data);
+    Some(CompiledFile {
+        path: path.to_owned(),
+        sources: result.sources,
+        compilation: result.compilation?,
+        notes,
+        name_with_sample_data: sample.map(|supplied| supplied.name),
+    })
+}
+
+/// A note for each declaration that steplog has supplied, for each client setting that it has found, and for each
+/// remark of the compiler.
+fn collect_notes(result: &JavaCheck, file: &str) -> Vec<Message> {
     let mut notes = Vec::new();
-    for supplied in &check.supplied {
+    for supplied in &result.supplied {
         notes.push(message!("fragment-supplied", file, name = supplied.name, code = first_line(&supplied.code)));
     }
-    for setting in &check.settings {
+    for setting in &result.settings {
         notes.push(message!("fragment-setting", key = setting.key, value = setting.value, default = setting.default));
     }
-    for note in check.notes.iter().chain(&check.mistakes) {
-        notes.push(Message::verbatim(file).with_detail(note));
+
+    let invalid_settings = &result.mistakes;
+    for remark in result.notes.iter().chain(invalid_settings) {
+        notes.push(Message::verbatim(file).with_detail(remark));
     }
     notes
 }
 
-/// Prepares Java files that are run together with an experiment file. Each runnable file becomes the program of the
-/// client with the file's name, so `orders.java` replaces the program of `orders`. Also returns the files' notes.
+/// Prepares Java files that are run together with an experiment file. Each runnable file becomes the code (the
+/// "listing") of the client with the file's name, so `orders.java` replaces the program of the client `orders`.
+///
+/// Returns the listings, and the notes to print about their files.
 pub(crate) fn client_listings(files: Vec<CompiledFile>) -> Result<(Vec<ClientListing>, Vec<Message>), Message> {
     let mut listings = Vec::<ClientListing>::new();
     let mut notes = Vec::new();
@@ -145,11 +169,11 @@ fn file_stem(path: &str) -> &str {
     name.rsplit_once('.').map_or(name, |(stem, _)| stem)
 }
 
-/// Fails if a client can pass the sample of a supplied declaration on to the cluster. On an existing cluster, a made-up
-/// name may be somebody else's topic or group, and a made-up offset or record would change real data.
-pub(super) fn refuse_invented_data(files: &[CompiledFile]) -> Result<(), Message> {
+/// Fails if a program could send a sample value to the cluster. On an existing cluster, a sample name may be somebody
+/// else's topic or group, and a sample offset or record would change real data.
+pub(super) fn refuse_sample_data(files: &[CompiledFile]) -> Result<(), Message> {
     for file in files {
-        if let Some(name) = &file.name_with_invented_data {
+        if let Some(name) = &file.name_with_sample_data {
             return Err(message!("run-java-invented-data", path = file.path, name));
         }
     }

@@ -1,32 +1,29 @@
-//! Implements `steplog run` for the Java files that `java_files` has compiled. It builds an experiment with a cluster
-//! for them, simulates that, and decides the command's last lines and its exit status.
+//! Implements `steplog run` for Java files: runs their programs together on one cluster, and decides the command's last
+//! lines and its exit status.
 //!
-//! Call [`JavaRun::new`], and then [`JavaRun::simulate`]. To run on a real cluster, the caller drives the programs of
-//! [`JavaRun::load`] itself, and then calls [`JavaRun::conclude`].
+//! Call [`JavaRun::new`], and then [`JavaRun::simulate`]. To run on a real cluster instead, the caller drives the
+//! programs of [`JavaRun::create_programs`] itself, and then calls [`JavaRun::conclude`].
 
 use std::sync::Arc;
 
-use super::java_files::{CompiledFile, refuse_invented_data};
+use super::java_experiment::{build_experiment, program_name};
+use super::java_files::{CompiledFile, refuse_sample_data};
 use super::output::escape_controls;
 use crate::basics::message::{Language, Message, message};
-use crate::basics::ordered::{BTreeMap, BTreeSet};
-use crate::basics::sh::file_name;
 use crate::java::Stream;
 use crate::lab::simulation::{Lab, RUN_MAX};
 use crate::presentation::history::error::RunError;
 use crate::protocol::node::{Duration, Instant, NewTopic};
-use crate::simulator::experiment::reader::{DEFAULT_SEED, NODES_MAX, PARTITIONS_MAX, check_new_topic_name};
-use crate::simulator::experiment::{
-    ADMIN, Cluster, Experiment, Focus, INITIAL_REBALANCE_DELAY_KEY, KAFKA_INITIAL_REBALANCE_DELAY, Links, Opening,
-    Role, RunMode, ServerNode, Text,
-};
+use crate::simulator::experiment::reader::DEFAULT_SEED;
+use crate::simulator::experiment::{Experiment, RunMode};
 use crate::simulator::runner::{Activity, JavaSetup, ProcessExit, Programs, SHUTDOWN_HOOK_TIMEOUT};
-use crate::simulator::script::program::{JavaProgram, Program};
-use crate::simulator::script::{Client, ClientKind, Topic};
-use crate::simulator::sim::{EPOCH_MS, LinkSpec, NoTrace};
+use crate::simulator::sim::{EPOCH_MS, NoTrace};
 
-/// The event limit of a run with the default time limit, which is about two million sends. Without it, a loop that
-/// sends without a pause would run for many minutes.
+/// The time at which a simulated run stops its programs, unless `--until` is given.
+const DEFAULT_UNTIL: Duration = RUN_MAX;
+
+/// The most events that a run with [`DEFAULT_UNTIL`] simulates, which is about two million sends. Without this limit, a
+/// loop that sends without a pause would run for many minutes.
 const DEFAULT_EVENTS_MAX: u64 = 6_000_000;
 
 /// A long loop of sends reports its progress after this many events, which take a few seconds.
@@ -57,73 +54,12 @@ impl JavaOptions {
         language: Language,
     ) -> JavaOptions {
         let seed = seed.unwrap_or(DEFAULT_SEED);
-        let until = until.or(Some(RUN_MAX));
+        let until = until.or(Some(DEFAULT_UNTIL));
         JavaOptions { brokers: Some(brokers), topics, seed, until, language }
     }
 
-    fn check(&self) -> Result<(), Message> {
-        let of_option = |option: &str, why: Message| Message::verbatim(option).with_detail(&why);
-        if let Some(brokers) = self.brokers
-            && !(1..=NODES_MAX).contains(&brokers)
-        {
-            return Err(of_option("--brokers", message!("run-java-broker-count", max = NODES_MAX)));
-        }
-
-        let mut names = BTreeSet::new();
-        for NewTopic { name, replication_factor: replicas, .. } in &self.topics {
-            check_new_topic_name(name, &mut names).map_err(|why| of_option("--topic", why))?;
-            if let Some(brokers) = self.brokers
-                && usize::try_from(*replicas).is_ok_and(|needed| needed > brokers)
-            {
-                return Err(of_option("--topic", message!("run-java-too-few-brokers", name, replicas)));
-            }
-        }
-
-        let total: i64 = self.topics.iter().map(|topic| i64::from(topic.partitions)).sum();
-        if total > PARTITIONS_MAX {
-            return Err(of_option("--topic", message!("file-too-many-partitions", total, max = PARTITIONS_MAX)));
-        }
-        Ok(())
-    }
-
-    /// The cluster to start. Every broker is also a controller, as with `steplog cluster`.
-    fn cluster(&self) -> Cluster {
-        let delay_ms = KAFKA_INITIAL_REBALANCE_DELAY.as_ms();
-        let node = |id| ServerNode {
-            id,
-            roles: vec![Role::Broker, Role::Controller],
-            config: BTreeMap::from_iter([(INITIAL_REBALANCE_DELAY_KEY.to_owned(), delay_ms.to_string())]),
-        };
-        let nodes = (1..).take(self.brokers.unwrap_or(1)).map(node).collect();
-        Cluster { nodes, features: BTreeMap::new(), rules_off: Vec::new() }
-    }
-
-    /// An experiment with these programs on that cluster. It has no faults, expected results or texts.
-    fn experiment(&self, mut clients: Vec<Client>, programs: Vec<Program>) -> Experiment {
-        // The admin client creates the topics.
-        if !self.topics.is_empty() {
-            clients.push(Client { name: ADMIN.to_owned(), kind: ClientKind::Admin, config: BTreeMap::new() });
-        }
-
-        let no_text = || Text { en: String::new(), zh: String::new() };
-        let LinkSpec { delay, jitter, bytes_per_second, .. } = LinkSpec::default();
-        Experiment {
-            name: "java".to_owned(),
-            title: no_text(),
-            about: no_text(),
-            seed: self.seed,
-            focus: Focus::default(),
-            opening: Opening { at: Duration::ZERO, question: no_text(), asks: Vec::new() },
-            cluster: self.cluster(),
-            topics: self.topics.iter().cloned().map(Topic::created_as).collect(),
-            links: Links { delay, jitter, bytes_per_second },
-            clients,
-            programs,
-            faults: Vec::new(),
-            facts: Vec::new(),
-            places: RunMode::ALL.into(),
-            left_out: Vec::new(),
-        }
+    pub(super) fn uses_existing_cluster(&self) -> bool {
+        self.brokers.is_none()
     }
 }
 
@@ -152,52 +88,28 @@ pub(crate) struct JavaRun {
     /// The text for standard error before the programs start: whole lines, or nothing.
     pub notes: String,
     /// The names of the programs that run tests.
-    tests: Vec<String>,
+    test_programs: Vec<String>,
 }
 
 impl JavaRun {
     /// Makes a program of each file that has a `main` or statements. Fails if there is none, or if an option is
     /// invalid.
     pub(crate) fn new(files: Vec<CompiledFile>, options: JavaOptions) -> Result<JavaRun, Message> {
-        options.check()?;
+        let experiment = Arc::new(build_experiment(&files, &options)?);
 
-        let mut clients = Vec::new();
-        let mut programs = Vec::new();
-        let mut tests = Vec::new();
-        for CompiledFile { path, sources, compilation, .. } in files.iter().filter(|file| file.compilation.can_run) {
-            // A program is named after its file, or after its whole path if another file has the same name.
-            let namesakes = files.iter().filter(|other| file_name(&other.path) == file_name(path));
-            let name = if namesakes.count() == 1 { file_name(path) } else { path };
-            if compilation.has_tests {
-                tests.push(name.to_owned());
-            }
-
-            // A program that uses steplog's sample settings would join `my-group`. On an existing cluster, that group
-            // may be somebody else's.
-            let mut config = BTreeMap::new();
-            if options.brokers.is_none() && compilation.takes_config() {
-                config.insert("group.id".to_owned(), format!("steplog-{:016x}", options.seed));
-            }
-            clients.push(Client { name: name.to_owned(), kind: compilation.kind, config });
-            let program = JavaProgram { stop_at: options.until, ..JavaProgram::new(sources.clone()) };
-            programs.push(program.into_program(name));
-        }
-
-        if programs.is_empty() {
-            let paths = Message::list(files.iter().map(|file| Message::verbatim(&file.path)).collect());
-            return Err(message!("run-java-no-main", paths));
-        }
-
-        let experiment = Arc::new(options.experiment(clients, programs));
-
-        // Without `brokers`, the programs run on an existing cluster, whose other data they must not touch.
-        if options.brokers.is_none() {
-            refuse_invented_data(&files)?;
+        // The programs must not touch other people's data on an existing cluster.
+        if options.uses_existing_cluster() {
+            refuse_sample_data(&files)?;
             experiment.check_consumer_topics()?;
         }
 
+        let test_programs = files
+            .iter()
+            .filter(|file| file.compilation.can_run && file.compilation.has_tests)
+            .map(|file| program_name(file, &files).to_owned())
+            .collect();
         let notes = steplog_lines(&Vec::from_iter(files.into_iter().flat_map(|file| file.notes)), options.language);
-        Ok(JavaRun { experiment, options, notes, tests })
+        Ok(JavaRun { experiment, options, notes, test_programs })
     }
 
     /// The programs before their start. `epoch_ms` is the wall clock at [`Instant::ZERO`].
@@ -207,7 +119,7 @@ impl JavaRun {
             epoch_ms,
             stops_at_lines: false,
             is_from_command_line: true,
-            is_external: self.options.brokers.is_none(),
+            is_external: self.options.uses_existing_cluster(),
         };
         Programs::with_java_setup(Arc::clone(&self.experiment), setup)
     }
@@ -217,30 +129,30 @@ impl JavaRun {
         let mut lab = Lab::for_programs(self.create_programs(EPOCH_MS), self.options.seed).map_err(RunError::Config)?;
         lab.warm_up(&mut NoTrace).map_err(RunError::WarmUp)?;
 
+        // The programs stop themselves at the `until` time, so the simulator needs no deadline of its own.
+        let no_deadline = Instant(u64::MAX);
+        let has_event_limit = self.options.until == Some(DEFAULT_UNTIL);
+        let event_count = |lab: &Lab| lab.world().next_ordinal();
         loop {
             for (stream, text) in &lab.take_written() {
                 print(*stream, text);
             }
-
-            let event_count = lab.world().next_ordinal();
-            if event_count.is_multiple_of(PROGRESS_EVENTS) {
+            if event_count(&lab).is_multiple_of(PROGRESS_EVENTS) {
                 self.report_progress(&lab, print);
             }
 
-            let has_stepped = lab.step_within_limits(Instant(u64::MAX), &mut NoTrace);
+            let has_stepped = lab.step_within_limits(no_deadline, &mut NoTrace);
             if !has_stepped {
                 return Ok(self.conclude(lab.programs(), RunMode::Run));
             }
-
-            let has_default_limit = self.options.until == Some(RUN_MAX);
-            if has_default_limit && lab.world().next_ordinal() > DEFAULT_EVENTS_MAX {
+            if has_event_limit && event_count(&lab) > DEFAULT_EVENTS_MAX {
                 return Ok(self.conclude_at_event_limit(&lab));
             }
         }
     }
 
     fn conclude_at_event_limit(&self, lab: &Lab) -> JavaRunOutcome {
-        let time = seconds(lab.elapsed());
+        let time = format_seconds(lab.elapsed());
         let millions = DEFAULT_EVENTS_MAX / 1_000_000;
         let why = message!("run-java-too-many-events", time, millions).text(self.options.language);
         JavaRunOutcome { stderr: format!("steplog: {why}\n"), status: 1 }
@@ -252,12 +164,12 @@ impl JavaRun {
             .map(|(_, activity)| activity.sent)
             .sum();
         if count > 0 {
-            let progress = message!("run-java-progress", time = seconds(lab.elapsed()), count);
+            let progress = message!("run-java-progress", time = format_seconds(lab.elapsed()), count);
             print(Stream::Error, &steplog_lines(&[progress], self.options.language));
         }
     }
 
-    /// The name and the activity of each program.
+    /// The name of each program, with what its Kafka clients have done so far.
     fn activities<'a>(&'a self, programs: &'a Programs) -> impl Iterator<Item = (&'a String, &'a Activity)> {
         let clients = self.experiment.clients.iter().enumerate();
         clients.filter_map(move |(index, client)| Some((&client.name, programs.inspect_java(index)?.activity)))
@@ -273,21 +185,10 @@ impl JavaRun {
         }
 
         let exits = self.exits(programs);
-        let stopped = exits.iter().filter(|exit| exit.is_stopped_by_until);
-        let stopped: Vec<Message> = stopped.map(|exit| Message::verbatim(exit.name)).collect();
-        if let Some(until) = self.options.until
-            && !stopped.is_empty()
-        {
-            let names = Message::list(stopped);
-            let time = seconds(until);
-            lines.push(match mode {
-                RunMode::Page | RunMode::Run => message!("run-java-stopped-virtual", names, time),
-                RunMode::Real | RunMode::Bootstrap => message!("run-java-stopped", names, time),
-            });
-        }
-
+        lines.extend(self.stopped_by_until_notice(&exits, mode));
         for exit in exits.iter().filter(|exit| exit.code.is_none()) {
-            lines.push(message!("run-java-hooks-unfinished", name = exit.name, time = seconds(SHUTDOWN_HOOK_TIMEOUT)));
+            let time = format_seconds(SHUTDOWN_HOOK_TIMEOUT);
+            lines.push(message!("run-java-hooks-unfinished", name = exit.name, time));
         }
         lines.extend_from_slice(programs.failure_messages());
 
@@ -296,11 +197,29 @@ impl JavaRun {
         JavaRunOutcome { stderr: steplog_lines(&lines, self.options.language), status }
     }
 
+    /// Names the programs that were still running at the `until` time, if there are any.
+    fn stopped_by_until_notice(&self, exits: &[Exit<'_>], mode: RunMode) -> Option<Message> {
+        let until = self.options.until?;
+        let stopped = exits.iter().filter(|exit| exit.is_stopped_by_until);
+        let names: Vec<Message> = stopped.map(|exit| Message::verbatim(exit.name)).collect();
+        if names.is_empty() {
+            return None;
+        }
+
+        let names = Message::list(names);
+        let time = format_seconds(until);
+        Some(match mode {
+            RunMode::Page | RunMode::Run => message!("run-java-stopped-virtual", names, time),
+            RunMode::Real | RunMode::Bootstrap => message!("run-java-stopped", names, time),
+        })
+    }
+
     fn exits(&self, programs: &Programs) -> Vec<Exit<'_>> {
         let mut exits = Vec::new();
         for (index, client) in self.experiment.clients.iter().enumerate() {
-            if let Some(&ProcessExit::Exited { code, is_timed }) = programs.lifecycle(index).ending {
-                exits.push(Exit { name: &client.name, code, is_stopped_by_until: is_timed });
+            let ending = programs.lifecycle(index).ending;
+            if let Some(&ProcessExit::Exited { code, is_timed: is_stopped_by_until }) = ending {
+                exits.push(Exit { name: &client.name, code, is_stopped_by_until });
             }
         }
         exits
@@ -315,7 +234,7 @@ impl JavaRun {
 
         for exit in exits {
             // Getting Ctrl-C at the `until` time is no failure, except for tests, which must finish before that.
-            if exit.is_stopped_by_until && !self.tests.contains(exit.name) {
+            if exit.is_stopped_by_until && !self.test_programs.contains(exit.name) {
                 continue;
             }
 
@@ -334,7 +253,7 @@ fn steplog_lines(lines: &[Message], language: Language) -> String {
 }
 
 /// A duration such as `1.5 s`, without trailing zeros.
-fn seconds(span: Duration) -> String {
+fn format_seconds(span: Duration) -> String {
     let exact = format!("{}.{:06}", span.0 / 1_000_000, span.0 % 1_000_000);
     format!("{} s", exact.trim_end_matches('0').trim_end_matches('.'))
 }

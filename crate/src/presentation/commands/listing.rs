@@ -16,8 +16,8 @@ use crate::simulator::experiment::reader::Summary;
 use crate::simulator::experiment::{Experiment, Knob, Lesson, RunMode};
 
 const LINE_WIDTH: usize = 80;
-/// The width of the column of names. All but a few names fit, and so does the longest title beside them. A longer name
-/// gets a line of its own.
+/// The width of the column of names, chosen so that the longest title still fits in the line. The few names that are
+/// longer get a line of their own.
 const NAME_WIDTH: usize = 30;
 /// The most matches that are shown. With more, the best match would scroll off the screen.
 const MATCHES_MAX: usize = 12;
@@ -33,6 +33,7 @@ pub(crate) fn is_path(query: &str, exists: bool) -> bool {
     exists || query.ends_with(".toml") || query.starts_with(['.', '/'])
 }
 
+/// The inputs of `steplog list`.
 pub(crate) struct ListCommand<'a> {
     /// The built-in experiments.
     pub summaries: Vec<Summary>,
@@ -56,6 +57,7 @@ impl ListCommand<'_> {
         Ok(found)
     }
 
+    /// Compiles every lesson that matches, which is slow.
     pub(crate) fn compile_matches(&self, query: &str) -> Result<Vec<Lesson>, Message> {
         self.find(query)?
             .iter()
@@ -70,7 +72,9 @@ impl ListCommand<'_> {
     }
 
     fn whole_table(&self) -> Result<Output, Message> {
-        Ok(self.output(&self.table(&default_entries(&self.compile_matches("")?)?), None))
+        let all_lessons = self.compile_matches("")?;
+        let entries = default_entries(&all_lessons)?;
+        Ok(self.output(&self.table(&entries), None))
     }
 
     fn paragraphs(&self, query: &str) -> Result<Output, Message> {
@@ -172,6 +176,7 @@ impl ListCommand<'_> {
     }
 }
 
+/// The lesson, with its experiment for the default value of every knob.
 pub(crate) fn default_entry(lesson: &Lesson) -> Result<Entry<'_>, Message> {
     let variant = lesson.variant(&BTreeMap::new()).map_err(|error| error.to_message())?;
     Ok((lesson, &variant.experiment))
@@ -181,6 +186,7 @@ pub(crate) fn default_entries(lessons: &[Lesson]) -> Result<Vec<Entry<'_>>, Mess
     lessons.iter().map(default_entry).collect()
 }
 
+/// The names of the run modes that the experiment supports, such as `run` and `real`.
 pub(crate) fn run_modes(experiment: &Experiment) -> Vec<&'static str> {
     experiment.places.iter().copied().map(RunMode::name).collect()
 }

@@ -23,6 +23,10 @@ pub(crate) struct Output {
 }
 
 impl Output {
+    pub(super) fn success(stdout: String) -> Output {
+        Output { stdout, stderr: String::new(), status: ExitStatus::Success }
+    }
+
     pub(crate) fn error(status: ExitStatus, error: &dyn Display) -> Output {
         Output { stdout: String::new(), stderr: escape_controls(&format!("steplog: {error}\n")), status }
     }

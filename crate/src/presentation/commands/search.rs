@@ -3,8 +3,7 @@
 //! The query is split into words, and each word with its synonyms is a *term*. A lesson gets a score for each term that
 //! it contains, which is higher in a heading than in its text, and higher for a rare term.
 //!
-//! For example, `acks ordering` has two terms. A lesson with both is listed, and then no lesson with only one of them
-//! is.
+//! For example, `acks ordering` has two terms. If some lesson has both, the lessons with only one are left out.
 //!
 //! The site has its own search, because it must work without the engine. Both read the synonyms, the ignored words and
 //! each lesson's keywords from `book/search.toml`.
@@ -33,24 +32,14 @@ const SUFFIXES: [&str; 11] = ["ions", "ence", "ies", "ing", "ion", "ent", "ed", 
 const STEM_LENGTH_MIN: usize = 4;
 
 /// The lessons that match the query, best first. Only the lessons with the highest number of its terms match, and only
-/// if that is at least half of the terms. `words_file` is the text of `book/search.toml`.
-pub(crate) fn search<'a>(lessons: &'a [Summary], query: &str, words_file: &str) -> Vec<&'a Summary> {
-    // Syntax errors are ignored, because the site's build validates the file.
-    let (root, _errors) = DeTable::parse_recoverable(words_file);
-    let file = root.into_inner();
-    let keywords = |name: &str| strings(file.get("keywords").and_then(|table| table.get_ref().get(name)));
+/// if that is at least half of the terms. `search_toml` is the text of `book/search.toml`.
+pub(crate) fn search<'a>(lessons: &'a [Summary], query: &str, search_toml: &str) -> Vec<&'a Summary> {
+    let config = SearchConfig::parse(search_toml);
     let documents: Vec<_> = lessons
         .iter()
-        .map(|lesson| Document::new(lesson, keywords(&lesson.name)))
+        .map(|lesson| Document::new(lesson, config.keywords_of(&lesson.name)))
         .collect();
-
-    let dictionary = Dictionary {
-        ignored: strings(file.get("ignored")),
-        synonyms: items(file.get("synonyms"))
-            .map(|group| strings(Some(group)))
-            .collect(),
-        documents: &documents,
-    };
+    let dictionary = Dictionary { ignored: config.ignored_words(), synonyms: config.synonyms(), documents: &documents };
 
     let query = normalize_query(query);
     let words = dictionary.words(&query);
@@ -86,14 +75,41 @@ fn normalize_query(query: &str) -> String {
         .join("=")
 }
 
-/// A value in `book/search.toml`.
-type Node<'a> = Spanned<DeValue<'a>>;
+/// The contents of `book/search.toml`.
+struct SearchConfig<'a> {
+    root: DeTable<'a>,
+}
 
-fn items<'a>(list: Option<&'a Node<'a>>) -> impl Iterator<Item = &'a Node<'a>> {
+impl SearchConfig<'_> {
+    fn parse(text: &str) -> SearchConfig<'_> {
+        // Syntax errors are ignored, because the site's build validates the file.
+        let (root, _errors) = DeTable::parse_recoverable(text);
+        SearchConfig { root: root.into_inner() }
+    }
+
+    fn keywords_of(&self, lesson_name: &str) -> Vec<String> {
+        let by_lesson = self.root.get("keywords");
+        strings(by_lesson.and_then(|table| table.get_ref().get(lesson_name)))
+    }
+
+    fn ignored_words(&self) -> Vec<String> {
+        strings(self.root.get("ignored"))
+    }
+
+    fn synonyms(&self) -> Vec<Vec<String>> {
+        items(self.root.get("synonyms"))
+            .map(|group| strings(Some(group)))
+            .collect()
+    }
+}
+
+type TomlValue<'a> = Spanned<DeValue<'a>>;
+
+fn items<'a>(list: Option<&'a TomlValue<'a>>) -> impl Iterator<Item = &'a TomlValue<'a>> {
     list.and_then(|list| list.get_ref().as_array()).into_iter().flatten()
 }
 
-fn strings(list: Option<&Node<'_>>) -> Vec<String> {
+fn strings(list: Option<&TomlValue<'_>>) -> Vec<String> {
     items(list)
         .filter_map(|item| item.get_ref().as_str())
         .map(normalize)
@@ -132,21 +148,22 @@ fn occurrences(text: &str, word: &str) -> usize {
         .count()
 }
 
-/// A lesson's normalized texts in both languages, one on each line.
-struct Document {
-    headings: String,
-    text: String,
-}
-
 /// A word of the query, together with its synonyms.
 struct Term<'a> {
     words: Vec<&'a str>,
     weight: usize,
 }
 
+/// How well one lesson matches the query.
 struct Rating {
     terms_found: usize,
     score: usize,
+}
+
+/// A lesson's normalized texts in both languages, one on each line.
+struct Document {
+    headings: String,
+    text: String,
 }
 
 impl Document {
@@ -168,8 +185,8 @@ impl Document {
     /// Rates the lesson. `whole_queries` are the query as it was typed, and the query without its ignored words. If a
     /// heading equals one of them, every term gets a bonus.
     fn rate(&self, whole_queries: [&str; 2], terms: &[Term<'_>]) -> Rating {
-        let is_named = self.headings.lines().any(|heading| whole_queries.contains(&heading));
-        let bonus = if is_named { HEADING_SCORE } else { 0 };
+        let has_exact_heading = self.headings.lines().any(|heading| whole_queries.contains(&heading));
+        let bonus = if has_exact_heading { HEADING_SCORE } else { 0 };
 
         let mut rating = Rating { terms_found: 0, score: 0 };
         for term in terms {
@@ -183,7 +200,7 @@ impl Document {
     }
 }
 
-/// Splits a query into words, and turns each into a term. The ignored words and the synonyms are the *listed* words.
+/// Splits a query into words, and turns each into a term.
 struct Dictionary<'a> {
     ignored: Vec<String>,
     synonyms: Vec<Vec<String>>,
@@ -216,8 +233,8 @@ impl Dictionary<'_> {
 
     /// The group of synonyms that has `word` or its singular.
     fn synonyms_of(&self, word: &str) -> Option<&Vec<String>> {
-        let is_listed = |known: &String| known == word || word.strip_suffix('s') == Some(known.as_str());
-        self.synonyms.iter().find(|group| group.iter().any(is_listed))
+        let is_same_word = |known: &String| known == word || word.strip_suffix('s') == Some(known.as_str());
+        self.synonyms.iter().find(|group| group.iter().any(is_same_word))
     }
 
     fn term<'a>(&'a self, word: &'a str) -> Term<'a> {
@@ -244,20 +261,20 @@ impl Dictionary<'_> {
             return number.len();
         }
 
-        let listed_length = self.listed_length(text);
+        let dictionary_word_length = self.dictionary_word_length(text);
         if !text.starts_with(is_latin) {
-            return listed_length.unwrap_or_else(|| self.chinese_length(text));
+            return dictionary_word_length.unwrap_or_else(|| self.chinese_length(text));
         }
 
         // A word includes the punctuation inside `min.insync.replicas` or `acks=all`, but none at its end.
         let with_punctuation = prefix_while(text, |c| is_latin(c) || "._='-".contains(c));
         let word = with_punctuation.trim_end_matches(|c| !is_latin(c));
-        // A listed word is longer than that if it is a phrase of several words.
-        word.len().max(listed_length.unwrap_or(0))
+        // A dictionary word is longer than that if it is a phrase of several words.
+        word.len().max(dictionary_word_length.unwrap_or(0))
     }
 
-    /// The length of the longest ignored word or synonym with which `text` begins.
-    fn listed_length(&self, text: &str) -> Option<usize> {
+    /// The length of the longest dictionary word (an ignored word or a synonym) with which `text` begins.
+    fn dictionary_word_length(&self, text: &str) -> Option<usize> {
         // An English word must be followed by a word boundary: `is` does not begin `isr`.
         let begins = |word: &&String| {
             let Some(after) = text.strip_prefix(word.as_str()) else { return false };
@@ -283,7 +300,7 @@ impl Dictionary<'_> {
 
         // The word has at least one character.
         for (start, character) in text.char_indices().skip(1) {
-            let starts_other_word = !is_chinese(character) || self.listed_length(&text[start..]).is_some();
+            let starts_other_word = !is_chinese(character) || self.dictionary_word_length(&text[start..]).is_some();
             let extended_word = &text[..start + character.len_utf8()];
             if starts_other_word || !is_known(extended_word) {
                 return start;

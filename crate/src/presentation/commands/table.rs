@@ -13,11 +13,11 @@ pub(crate) fn new(headings: &[&str]) -> Table {
     table
 }
 
-/// Wraps the text in these columns at `characters`.
-pub(crate) fn wrap(table: &mut Table, columns: std::ops::RangeInclusive<usize>, characters: u16) {
+/// Wraps the text in these columns at `max_width` characters.
+pub(crate) fn wrap(table: &mut Table, columns: std::ops::RangeInclusive<usize>, max_width: u16) {
     for index in columns {
         if let Some(column) = table.column_mut(index) {
-            column.set_constraint(ColumnConstraint::UpperBoundary(Width::Fixed(characters)));
+            column.set_constraint(ColumnConstraint::UpperBoundary(Width::Fixed(max_width)));
         }
     }
 }

@@ -1,8 +1,8 @@
-//! What a reader can do to a run. Actions name their objects by meaning, never by event ordinal, so they can be
-//! replayed on another version of the engine.
+//! What a reader of the page can do to a run. An action names things by meaning, never by event number, so that a share
+//! link can replay it on another version of the engine.
 //!
-//! An action applies either *from the start*, so that the experiment runs again, or at the *position*, which is the
-//! point of the run that the reader looks at. An event's *ordinal* is its number in the run.
+//! An action applies either from the start, so that the experiment runs again, or at the *position*, which is the point
+//! of the run that the reader looks at.
 
 use serde::{Deserialize, Serialize};
 
@@ -12,13 +12,13 @@ use crate::simulator::experiment::Control;
 pub(crate) use crate::simulator::experiment::Target;
 use crate::simulator::sim::{FrameAction, Verb};
 
-/// The longest span of a frame fault: one hour, which is longer than any run.
+/// The longest delay of a frame fault: one hour, which is longer than any run.
 pub(crate) const SPAN_US_MAX: u64 = 3_600_000_000;
 
 /// The most actions during one run.
 pub(crate) const TIMED_ACTIONS_MAX: usize = 2_000;
 
-/// The latest time of an action: six hours. Opening a link simulates everything up to its last action.
+/// The latest time of an action: six hours. Opening a share link simulates everything up to its last action.
 pub(crate) const ACTION_US_MAX: i64 = 6 * 3_600_000_000;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -56,7 +56,18 @@ pub enum UserAction {
     Control(Control),
 }
 
-/// A [`FrameAction`] without its span.
+impl UserAction {
+    /// Whether the action reruns the experiment, instead of acting at a position.
+    pub(crate) fn is_initial(&self) -> bool {
+        matches!(self, UserAction::Knob { .. } | UserAction::Setting { .. } | UserAction::Program { .. })
+    }
+
+    pub(crate) fn client_setting(Setting { client, key, value }: Setting) -> UserAction {
+        UserAction::Setting { target: Target::Client { name: client }, key, value }
+    }
+}
+
+/// A [`FrameAction`] without its delay.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
@@ -72,8 +83,8 @@ pub enum FrameFaultKind {
 }
 
 impl FrameFaultKind {
-    /// The kind with this name. An alias is not accepted, because `lost-response` is `cut-after` only on a request, and
-    /// the frame may be a response.
+    /// The kind with this name, such as `cut-after`. Its alias in experiment files, `lost-response`, is not accepted,
+    /// because that is right only for a request, and the frame may be a response.
     pub(crate) fn named(name: &str) -> Option<FrameFaultKind> {
         [Self::Hold, Self::CutBefore, Self::CutAfter, Self::SendAgain]
             .into_iter()
@@ -89,7 +100,7 @@ impl FrameFaultKind {
         }
     }
 
-    /// The action with this span, unless the span is longer than [`SPAN_US_MAX`].
+    /// The action with this delay, unless the delay is longer than [`SPAN_US_MAX`].
     pub(crate) fn action(self, span_us: u64) -> Option<FrameAction> {
         if span_us > SPAN_US_MAX {
             return None;
@@ -98,7 +109,7 @@ impl FrameFaultKind {
     }
 }
 
-/// A position in a run that does not depend on event ordinals, and so stays valid in another version of the engine.
+/// A position in a run that does not depend on event numbers, and so stays valid in another version of the engine.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct TimePosition {
     /// Microseconds since t = 0.
@@ -117,16 +128,5 @@ pub(crate) struct ActionEntry {
 impl ActionEntry {
     pub(crate) fn from_start(action: UserAction) -> ActionEntry {
         ActionEntry { position: TimePosition::default(), action }
-    }
-}
-
-impl UserAction {
-    /// Whether the action reruns the experiment, instead of acting at a position.
-    pub(crate) fn is_initial(&self) -> bool {
-        matches!(self, UserAction::Knob { .. } | UserAction::Setting { .. } | UserAction::Program { .. })
-    }
-
-    pub(crate) fn client_setting(Setting { client, key, value }: Setting) -> UserAction {
-        UserAction::Setting { target: Target::Client { name: client }, key, value }
     }
 }

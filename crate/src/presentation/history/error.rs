@@ -1,4 +1,4 @@
-//! Why an experiment cannot be run, or a position in its run not be reached.
+//! Errors from starting a run of an experiment, or from seeking in it.
 
 use crate::basics::message::{Argument, Message};
 use crate::lab::simulation::WarmUpError;
@@ -8,6 +8,7 @@ use crate::simulator::sim::ReplayDiverged;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RunError {
     Config(BadConfig),
+    /// The cluster's startup, before the experiment's programs begin, has failed.
     WarmUp(WarmUpError),
     /// A replay differs from the first run, which is a defect of the engine.
     Diverged(ReplayDiverged),

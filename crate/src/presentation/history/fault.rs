@@ -24,7 +24,7 @@ pub(crate) struct Appearance {
 
 impl Appearance {
     pub(crate) fn of(fault: &Fault) -> Appearance {
-        let (mark, why, status) = match fault.verb() {
+        let (mark, why_kind, status) = match fault.verb() {
             Verb::Kill => (MarkKind::Killed, Some(WhyKind::Killed), Some(ProcessStatus::Crashed)),
             Verb::Shutdown => (MarkKind::ShuttingDown, Some(WhyKind::ShutDown), Some(ProcessStatus::ShutDown)),
             Verb::PowerCut => (MarkKind::PowerCut, Some(WhyKind::PowerCut), Some(ProcessStatus::PowerCut)),
@@ -43,13 +43,19 @@ impl Appearance {
             Verb::CutBefore => (MarkKind::CutBefore, Some(WhyKind::ConnectionCut), None),
             Verb::CutAfter => (MarkKind::CutAfter, Some(WhyKind::ConnectionCut), None),
             Verb::SendAgain => (MarkKind::SentAgain, Some(WhyKind::SentAgain), None),
+            // The broker refuses a request with an injected error code.
             Verb::Error => (MarkKind::Refused, Some(WhyKind::RequestFailed), None),
         };
-        Appearance { mark, why_kind: why, status }
+        Appearance { mark, why_kind, status }
     }
 }
 
-/// The two ends of the link that a fault affects.
+/// Whether a fault takes its process down, as a kill or a power cut does.
+pub(super) fn ends_process(fault: &Fault) -> bool {
+    Appearance::of(fault).status.is_some()
+}
+
+/// The two ends of the network link that a fault affects.
 fn link_ends(fault: &Fault) -> Option<(ProcessId, ProcessId)> {
     match *fault {
         Fault::CutLink { between, .. } | Fault::HealLink { between, .. } => Some(between),
@@ -92,27 +98,9 @@ impl FaultEvent {
     }
 }
 
-/// An error code that is serialized as its name.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-#[cfg_attr(target_arch = "wasm32", tsify(type = "string"))]
-pub struct NamedError(pub i16);
-
-impl NamedError {
-    pub fn name(self) -> &'static str {
-        ErrorCode(self.0).name()
-    }
-}
-
-impl Serialize for NamedError {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.serialize_str(self.name())
-    }
-}
-
-/// Whether the action `end` repairs `fault`, as a restart repairs a kill.
-pub(super) fn is_repair_of(end: &Fault, fault: &Fault) -> bool {
-    match (*end, *fault) {
+/// Whether `repair` undoes `fault`, as a restart undoes a kill. The simulator has one type for both.
+pub(super) fn is_repair_of(repair: &Fault, fault: &Fault) -> bool {
+    match (*repair, *fault) {
         (Fault::HealLink { between, one_way: true }, Fault::CutLink { between: cut, .. }) => between == cut,
         (Fault::HealLink { between, .. }, Fault::CutLink { .. }) => cuts_link_between(fault, between.0, between.1),
         (Fault::Reconnect(reconnected), Fault::Isolate(isolated)) => reconnected == isolated,
@@ -128,5 +116,23 @@ pub(super) fn cuts_link_between(fault: &Fault, one: ProcessId, other: ProcessId)
         Fault::CutLink { between, .. } => between == (one, other) || between == (other, one),
         Fault::Isolate(process) => one != other && (process == one || process == other),
         _ => false,
+    }
+}
+
+/// An error code that is serialized as its name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
+#[cfg_attr(target_arch = "wasm32", tsify(type = "string"))]
+pub struct NamedError(pub i16);
+
+impl NamedError {
+    pub fn name(self) -> &'static str {
+        ErrorCode(self.0).name()
+    }
+}
+
+impl Serialize for NamedError {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.name())
     }
 }

@@ -6,11 +6,11 @@
 //! | part | contents |
 //! |---|---|
 //! | `error`, `action` | a run's errors, and what a reader can do to it |
-//! | `status`, `why_kind`, `fault` | the vocabulary of records, processes, marks and faults |
+//! | `status`, `why_kind`, `fault` | status enums, and how faults are displayed |
 //! | `state` | what the simulation holds now: groups, transactions, logs and the database |
 //! | `event_log` | the events, with the keyframes and actions that replay them |
 //! | `diagram` | the events as the rows of a sequence diagram: lanes, frames, marks and records |
-//! | `accumulated` | what only past events tell, such as the result of each send |
+//! | `accumulated` | state accumulated from the events, such as the result of each send |
 //! | `run` | computes `event_log`, `diagram` and `accumulated` one event at a time, and has a position in them |
 //! | `observer` | the logs and the consumers' progress at one position |
 //! | `why` | the causes of a record's state |

@@ -2,6 +2,7 @@
 
 use serde::Serialize;
 
+/// The state of a node or a client at one point of a run.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
@@ -41,6 +42,7 @@ impl ProcessStatus {
     }
 }
 
+/// What is notable about a record or an offset. An ordinary record has no status.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]

@@ -24,6 +24,7 @@ macro_rules! why_kinds {
 }
 
 why_kinds! {
+    // --- the way from the producer to the log ---
     SendCalled = "send-called",
     /// The record's callback reported success.
     Ok = "ok",
@@ -35,12 +36,13 @@ why_kinds! {
     FrameDelivered = "frame-delivered",
     /// The frame was lost for another reason than a cut, for example because its receiver was down.
     FrameLost = "frame-lost",
-    /// The frame was lost because its connection was cut. This is the effect, and `ConnectionCut` is a fault that causes it.
+    /// The frame was lost because its connection was cut, for example by the fault `ConnectionCut`.
     FrameCut = "frame-cut",
     /// A broker appended the record to its log.
     Appended = "appended",
     /// A replica without the record became the leader.
     NewLeader = "new-leader",
+    // --- faults and other failures ---
     /// A fault froze a process, which is killed shortly after. `Paused` is a freeze without the kill.
     Unresponsive = "dying",
     /// A process crashed, as with SIGKILL.
@@ -74,6 +76,7 @@ why_kinds! {
     Truncated = "truncated",
     /// A truncation that is later than the point of the run that the reader looks at.
     WillTruncate = "will-truncate",
+    // --- applications and consumer groups ---
     /// The application sent a record that equals an earlier one.
     SentByApplication = "sent-by-application",
     Polled = "polled",
@@ -90,7 +93,8 @@ why_kinds! {
     /// The partition moved to another member, although its consumer had neither stopped nor been removed.
     Rebalanced = "rebalanced",
     AbortMarker = "abort-marker",
-    /// A member of a share group acquired the record. The next five kinds end such a delivery.
+    // --- share groups ---
+    /// A member of a share group acquired the record.
     Acquired = "acquired",
     Accepted = "accepted",
     Released = "released",
@@ -101,6 +105,7 @@ why_kinds! {
     ShareStateLoaded = "share-state-loaded",
     /// An administrator set a share group's start offset.
     StartOffsetReset = "start-offset-reset",
+    // --- deletion ---
     /// The log start offset moved past the record.
     Deleted = "deleted",
     /// The consumer's position moved past deleted offsets.

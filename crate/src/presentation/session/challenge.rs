@@ -1,9 +1,9 @@
-//! Decides whether the reader has solved a lesson's challenge at the *position*, which is the point of the run that the
-//! reader is viewing. Once solved, a challenge stays so for the rest of that run.
+//! Decides whether the reader has solved a lesson's challenge, such as "make the cluster lose an acknowledged record".
+//! Once solved, a challenge stays so for the rest of that run.
 //!
-//! A challenge has a goal and conditions of failure, all of which are expressions over the run's history. A long run
-//! discards parts of that history: it summarizes old records as counts, and drops its oldest events. If an expression
-//! needs a discarded part, the challenge counts as failed.
+//! A challenge has a goal and failure conditions, all of which are expressions over the run's history. A long run saves
+//! memory by replacing old records with counts, and by dropping its oldest events. If an expression needs such a
+//! discarded part, its value cannot be trusted, and the challenge counts as failed.
 
 use serde::Serialize;
 
@@ -13,13 +13,12 @@ use crate::simulator::experiment::{Challenge, Text};
 use crate::simulator::script::expression::{ClientObservation, Expr, Ids, Observation, SendObservation, Value};
 
 /// How often the goal is evaluated while a run is computed: at the first event of each interval of this length.
-const WATCH_EVERY_US: i64 = 250_000;
+const CHECK_INTERVAL_US: i64 = 250_000;
 
-/// The lists of sends, such as those in the log, that are computed from single records. A summarized history has only
-/// the newest records, and counts of the others.
+/// The lists of send ids that an expression can name, and that need every record of the log.
 const RECORD_LISTS: [Ids; 3] = [Ids::Log, Ids::Landed, Ids::FailedButLanded];
 
-/// The functions that read single records.
+/// The functions of an expression that need every record.
 const RECORD_FUNCTIONS: [Observation; 9] = [
     Observation::Client(ClientObservation::Received),
     Observation::Client(ClientObservation::Skipped),
@@ -32,12 +31,12 @@ const RECORD_FUNCTIONS: [Observation; 9] = [
     Observation::Sends(SendObservation::Open),
 ];
 
-/// The functions that read processed records. They are incomplete only if processed records have been discarded. So
-/// they stay valid for a consumer that receives many records but processes few, as when a poison record blocks it.
+/// The functions that need only the processed records. They stay valid for a consumer that receives many records but
+/// processes few, as when a poison record blocks it.
 const PROCESSED_FUNCTIONS: [Observation; 2] =
     [Observation::Client(ClientObservation::Processed), Observation::Client(ClientObservation::Repeated)];
 
-/// The functions that count events. They are incomplete once a live run has discarded its oldest events.
+/// The functions that need every event since t = 0.
 const EVENT_FUNCTIONS: [Observation; 3] = [Observation::Events, Observation::Requests, Observation::Responses];
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -62,7 +61,7 @@ pub struct ChallengeView {
 pub enum ChallengeState {
     Open,
     Solved,
-    /// The reader has to rewind or undo: a condition of failure holds, or the run has discarded what a condition needs.
+    /// The reader has to rewind or undo: a failure condition holds, or the run has discarded what a condition needs.
     Failed,
 }
 
@@ -83,13 +82,11 @@ impl Discarded {
             .clients
             .iter()
             .flat_map(|client| client.records.older_counts.values());
+        let first_kept_event = run.oldest_history().event_count;
         Discarded {
             records: history.is_summarized,
             processed_records: summaries.any(|counts| counts.processed > 0),
-            // The run can be rewound as far as its oldest history, whose `events` is the number of events that it sums
-            // up. `first_event` is the number of events before t = 0. If the first is larger, some later events are
-            // gone.
-            events: run.oldest_history().event_count > history.warm_up_events,
+            events: first_kept_event > history.warm_up_events,
         }
     }
 
@@ -102,86 +99,100 @@ impl Discarded {
 }
 
 impl ChallengeView {
-    /// The challenge at the run's position. `solved_at` is the result of the run's [`SolutionWatch`].
-    pub(super) fn new(challenge: &Challenge, run: &Run, solved_at: Option<u64>) -> ChallengeView {
+    /// The challenge at the point that the reader is viewing. `solved_ordinal` is from the run's [`ChallengeMonitor`].
+    pub(super) fn new(challenge: &Challenge, run: &Run, solved_ordinal: Option<u64>) -> ChallengeView {
         let observer = Observer::new(run.snapshot());
 
-        let was_solved = solved_at.is_some_and(|ordinal| ordinal <= run.events_at_position());
+        let was_solved = solved_ordinal.is_some_and(|ordinal| ordinal <= run.events_at_position());
         let state = if was_solved { ChallengeState::Solved } else { state_of(challenge, run, &observer) };
         let failure = challenge
             .failures
             .iter()
-            .find(|(when, _)| !was_solved && when.evaluate(&observer) == Some(Value::Bool(true)));
+            .find(|(condition, _)| !was_solved && is_true(condition, &observer));
 
         ChallengeView {
             task: challenge.task.clone(),
             hint: challenge.hint.clone(),
             explanation: challenge.explanation.clone(),
             state,
-            failure: failure.map(|(_, text)| text.clone()),
+            failure: failure.map(|(_, reason)| reason.clone()),
             timed: challenge.timed,
             solution: challenge.solution.clone(),
         }
     }
 }
 
+fn is_true(condition: &Expr, observer: &Observer<'_>) -> bool {
+    condition.evaluate(observer) == Some(Value::Bool(true))
+}
+
+/// All failure conditions of a challenge, whether or not they have a reason to show.
+fn failure_conditions(challenge: &Challenge) -> impl Iterator<Item = &Expr> {
+    let with_reason = challenge.failures.iter().map(|(condition, _)| condition);
+    challenge.failed.iter().chain(with_reason)
+}
+
 /// The state of a challenge at the observer's instant, regardless of whether it was solved earlier.
 fn state_of(challenge: &Challenge, run: &Run, observer: &Observer<'_>) -> ChallengeState {
     let discarded = Discarded::of(run, observer);
     // The programs keep lists of their own, such as their sends, and drop old items from those too.
-    let is_incomplete =
-        |condition: &Expr| discarded.affects(condition) || observer.snapshot.lab.programs().lacks_items_for(condition);
+    let programs = observer.snapshot.lab.programs();
+    let needs_discarded_part = |condition: &Expr| discarded.affects(condition) || programs.lacks_items_for(condition);
+    if needs_discarded_part(&challenge.goal) {
+        return ChallengeState::Failed;
+    }
 
-    let is_reached = challenge.goal.evaluate(observer) == Some(Value::Bool(true));
-    // Whether a condition of failure is true, or might be true if the history were complete.
-    let may_hold = |condition: &Expr| match condition.evaluate(observer) {
-        Some(value) => value == Value::Bool(true) || is_incomplete(condition),
-        // A function that needs a whole log has no value in a summarized history. That matters only once the goal is
-        // reached, because the success cannot be confirmed then.
-        None => discarded.records && is_reached,
-    };
+    let mut can_rule_out_failure = true;
+    for condition in failure_conditions(challenge) {
+        match condition.evaluate(observer) {
+            Some(Value::Bool(true)) => return ChallengeState::Failed,
+            Some(_) if needs_discarded_part(condition) => return ChallengeState::Failed,
+            // A function that needs a whole log has no value at all once records have been discarded.
+            None if discarded.records => can_rule_out_failure = false,
+            _ => {}
+        }
+    }
 
-    // A challenge has two kinds of conditions of failure. Each of `failures` has a reason to show, and `failed` has
-    // none.
-    let mut failure_conditions = challenge
-        .failed
-        .iter()
-        .chain(challenge.failures.iter().map(|(when, _)| when));
-    if failure_conditions.any(may_hold) || is_incomplete(&challenge.goal) {
-        ChallengeState::Failed
-    } else if is_reached {
+    if !is_true(&challenge.goal, observer) {
+        ChallengeState::Open
+    } else if can_rule_out_failure {
         ChallengeState::Solved
     } else {
-        ChallengeState::Open
+        ChallengeState::Failed
     }
 }
 
-/// Finds the moment from which a challenge stays solved. It looks while the run is computed, so a replay of the same
-/// journal finds the same moment.
-pub(super) struct SolutionWatch {
+/// Finds the moment from which a challenge stays solved. It checks while the run is computed, so a replay of the same
+/// actions finds the same moment.
+pub(super) struct ChallengeMonitor {
     challenge: Challenge,
     /// How many events had happened when the challenge was first found solved.
-    pub solved_at: Option<u64>,
+    pub solved_ordinal: Option<u64>,
 }
 
-impl SolutionWatch {
-    pub(crate) fn new(challenge: &Challenge) -> SolutionWatch {
-        SolutionWatch { challenge: challenge.clone(), solved_at: None }
+impl ChallengeMonitor {
+    pub(crate) fn new(challenge: &Challenge) -> ChallengeMonitor {
+        ChallengeMonitor { challenge: challenge.clone(), solved_ordinal: None }
     }
 
     /// Call this after each new event of the run.
     pub(crate) fn observe(&mut self, run: &Run) {
-        // `interval_of(1)` is the interval of the newest event, and `interval_of(2)` is that of the event before it.
-        let ordinal = run.diagram().next_ordinal();
-        let interval_of = |events_back: u64| run.event_time_us(ordinal.saturating_sub(events_back)) / WATCH_EVERY_US;
-        if self.solved_at.is_none() && interval_of(1) != interval_of(2) {
-            let state = state_of(&self.challenge, run, &Observer::new(run.latest_snapshot()));
-            self.solved_at = (state == ChallengeState::Solved).then_some(ordinal);
+        let event_count = run.diagram().next_ordinal();
+        let newest_us = run.event_time_us(event_count.saturating_sub(1));
+        let previous_us = run.event_time_us(event_count.saturating_sub(2));
+        let starts_new_interval = newest_us / CHECK_INTERVAL_US != previous_us / CHECK_INTERVAL_US;
+        if self.solved_ordinal.is_some() || !starts_new_interval {
+            return;
+        }
+
+        if state_of(&self.challenge, run, &Observer::new(run.latest_snapshot())) == ChallengeState::Solved {
+            self.solved_ordinal = Some(event_count);
         }
     }
 
-    /// Call this when the run has discarded what followed its position.
+    /// Call this when an action or an undo has discarded the events after the point that the reader is viewing.
     pub(crate) fn discard_future(&mut self, run: &Run) {
-        self.solved_at.take_if(|ordinal| *ordinal > run.events_at_position());
+        self.solved_ordinal
+            .take_if(|ordinal| *ordinal > run.events_at_position());
     }
 }

@@ -1,8 +1,8 @@
 //! How a run is checked: its facts, the invariants that it violated, and the programs that failed.
 //!
 //! A fact is a value that the experiment measures, together with the value that its author expects. A structural fact,
-//! such as a count of lost records, is judged against that value. A timing fact is only reported. Facts apply only to a
-//! *scripted* run, in which the reader has changed nothing but knobs.
+//! such as a count of lost records, is judged against that value. A timing fact is only reported. Facts are judged only
+//! in a *scripted* run, which is one that the reader has not changed.
 
 use serde::Serialize;
 
@@ -18,14 +18,14 @@ use crate::simulator::sim::{self, InvariantViolation};
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct Checks {
-    /// `None` until the run has ended. A run that the reader has changed is not checked.
+    /// The verdict, once the run has ended. It is `NotChecked` if the reader has changed the run and no program failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub verdict: Option<RunVerdict>,
     pub facts: Vec<FactView>,
     /// The violations in the events computed so far. `failures` covers the same events.
     pub violations: Vec<ViolationView>,
     /// The programs that could not continue, or did not finish in time. At the end of a scripted run, also the
-    /// faults that never began.
+    /// experiment's faults that were never triggered.
     pub failures: Vec<Message>,
 }
 
@@ -50,7 +50,7 @@ pub struct FactView {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub book: Option<FactValue>,
     /// Whether the fact holds. It is judged only at the end of a scripted run without failures, and only if it is a
-    /// structural fact that applies to the knob values. No fact holds if a fault never began.
+    /// structural fact of this variant of the lesson. No fact holds if one of the faults was never triggered.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub holds: Option<bool>,
     /// Where the expected value was recorded: `FILE#POINTER`.
@@ -111,7 +111,7 @@ impl From<Value> for FactValue {
 
 impl Checks {
     pub(super) fn new(run: &Run, variant: &Variant, is_scripted: bool) -> Checks {
-        // A live run is checked at the position. Any other run is checked at its latest state.
+        // A live run has no end, so it is checked at the point that the reader is viewing.
         let lab = if run.is_live() { run.lab() } else { run.latest_lab() };
         let has_ended = if run.is_live() { lab.programs().ended() } else { run.has_ended() };
 
@@ -130,7 +130,7 @@ impl Checks {
 
         let facts = lab.experiment().facts.iter().zip(report.facts);
         let facts = facts
-            .map(|(fact, judged)| fact_view(fact, judged, has_ended))
+            .map(|(fact, result)| fact_view(fact, result, has_ended))
             .collect();
 
         let mut failures: Vec<Message> = program_failures
@@ -147,39 +147,44 @@ impl Checks {
             .diagram()
             .violations
             .iter()
-            .map(|row| violation(run, row.at, &row.violation))
+            .map(|row| violation_view(run, row.at, &row.violation))
             .collect();
         Checks { verdict, facts, violations, failures }
     }
 }
 
-/// `judged` is the fact's entry in the run's report. Its value is shown only once the run has ended.
-fn fact_view(fact: &Fact, judged: Judged, has_ended: bool) -> FactView {
-    let value = if has_ended { judged.value } else { None };
+/// `result` is the fact's entry in the run's report. Its value is shown only once the run has ended.
+fn fact_view(fact: &Fact, result: Judged, has_ended: bool) -> FactView {
+    let value = if has_ended { result.value } else { None };
     FactView {
-        name: judged.name,
+        name: result.name,
         text: fact.text.clone(),
         kind: fact.kind.name(),
         items: value.as_ref().and_then(Value::items),
         value: value.map(FactValue::from),
-        unit: match (&fact.expected, fact.kind) {
-            (Expected::Value(value), _) if !matches!(value, Value::Int(_)) => FactUnit::Text,
-            (_, FactKind::Timing) if fact.is.is_time() => FactUnit::Ms,
-            _ => FactUnit::Count,
-        },
+        unit: unit_of(fact),
         expected: match fact.expected {
             Expected::Value(Value::Int(int)) if js_safe(int) == int => FactValue::Number(int),
             Expected::Value(Value::Bool(bool)) => FactValue::Bool(bool),
             _ => FactValue::Text(fact.expected.to_string()),
         },
-        book: judged.book.map(FactValue::from),
-        holds: judged.holds,
+        book: result.book.map(FactValue::from),
+        holds: result.holds,
         source: format!("{}#{}", fact.source.file, fact.source.pointer),
     }
 }
 
-fn violation(run: &Run, us: i64, violated: &InvariantViolation) -> ViolationView {
-    let (what, process) = match violated.how {
+fn unit_of(fact: &Fact) -> FactUnit {
+    if let Expected::Value(value) = &fact.expected
+        && !matches!(value, Value::Int(_))
+    {
+        return FactUnit::Text;
+    }
+    if fact.kind == FactKind::Timing && fact.is.is_time() { FactUnit::Ms } else { FactUnit::Count }
+}
+
+fn violation_view(run: &Run, us: i64, violated: &InvariantViolation) -> ViolationView {
+    let (kind, process) = match violated.how {
         sim::Violation::AcknowledgedLost { offset, records, leader, .. } => {
             (ViolationKind::AcknowledgedLost { offset, records: records.into() }, leader)
         }
@@ -191,7 +196,7 @@ fn violation(run: &Run, us: i64, violated: &InvariantViolation) -> ViolationView
         event: violated.event.ordinal,
         us,
         partition: format!("{}-{}", violated.partition.topic, violated.partition.partition),
-        what,
+        what: kind,
         node: node_of(run.latest_lab(), process).unwrap_or(-1),
     }
 }

@@ -7,7 +7,7 @@ use crate::basics::message::Message;
 use crate::lab::simulation::Lab;
 use crate::presentation::history::accumulated::ClientRef;
 use crate::presentation::history::observer::Observer;
-use crate::presentation::history::observer::idle::Subscription;
+use crate::presentation::history::observer::idle::{IdleReason, Subscription};
 use crate::presentation::history::run::Run;
 use crate::simulator::runner::Deserializers;
 
@@ -33,12 +33,12 @@ pub struct BlockConsumer {
     /// the consumer either. It is also `None` with brokers that are native processes, whose logs are unknown.
     #[serde(skip_serializing_if = "Option::is_none")]
     why_waiting: Option<Message>,
-    /// How many records the consumer's topics have had: the sum of their partitions' high watermarks.
+    /// How many records the consumer's topics have had so far: the sum of their partitions' high watermarks.
     earlier_records: i64,
 }
 
-/// The consumers that are running at the position. A console tool is left out unless it prints its records as text.
-pub(super) fn of(run: &Run, owner: &ConsumerOwner) -> Vec<BlockConsumer> {
+/// The consumers that are running in this terminal or program. A console tool counts only if it prints text.
+pub(super) fn running_consumers(run: &Run, owner: &ConsumerOwner) -> Vec<BlockConsumer> {
     let observer = Observer::new(run.snapshot());
     let consumers = match owner {
         ConsumerOwner::Terminal(terminal) => Vec::from_iter(tool_consumer(run.lab(), *terminal)),
@@ -62,7 +62,7 @@ fn tool_consumer(lab: &Lab, terminal: usize) -> Option<(ClientRef, Deserializers
 
 fn program_consumers(lab: &Lab, name: &str) -> Vec<(ClientRef, Deserializers)> {
     let index = lab.experiment().clients.iter().position(|client| client.name == name);
-    let Some(java) = index.and_then(|index| lab.programs().inspect(index)) else { return Vec::new() };
+    let Some(java) = index.and_then(|index| lab.programs().inspect_java(index)) else { return Vec::new() };
 
     let consumers = java.activity.consumers.iter().cloned();
     consumers
@@ -75,20 +75,18 @@ fn block_consumer(
     client_ref: ClientRef,
     deserializers: Deserializers,
 ) -> Option<BlockConsumer> {
-    let client = observer.running(client_ref)?;
+    let client = observer.running_client(client_ref)?;
     let state = client.any_consumer_state()?;
 
-    // `reads` says where the consumer is waiting. It is `None` if a new record would not reach the consumer.
-    let waiting = observer.why_without_records(client_ref);
-    let (why_waiting, subscription) = match waiting.and_then(|idle| Some((idle.why, idle.reads?))) {
-        Some((why, subscription)) => (Some(why), subscription),
-        None => (None, Subscription::of(&state)),
+    let (why_waiting, subscription) = match observer.why_without_records(client_ref) {
+        Some(IdleReason { why, subscription: Some(subscription) }) => (Some(why), subscription),
+        _ => (None, Subscription::of(&state)),
     };
 
     let partitions = observer.logs().partitions.iter();
     let earlier_records = partitions
         .filter(|(partition, _)| state.topics.contains(&partition.topic))
-        .map(|(_, log)| log.reference().high_watermark)
+        .map(|(_, log)| log.reference_replica().high_watermark)
         .sum();
     Some(BlockConsumer { subscription, deserializers, why_waiting, earlier_records })
 }

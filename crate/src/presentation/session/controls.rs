@@ -1,35 +1,16 @@
-//! What the playground needs for its buttons: the actions taken so far, and the commands that apply to each node and
-//! client at the point of the run that the reader is viewing.
-//!
-//! A [`Control`] is an action that changes the running cluster directly, such as killing a node. The reader takes such
-//! actions, and so does the *host* of a recording, which is the process that served real clients. [`ControlsView`], in
-//! contrast, describes the buttons for those actions.
+//! What the playground needs for its buttons: the nodes, clients and topics at the point of the run that the reader is
+//! viewing, each with the commands that apply to it there. For example, only a running node can be killed.
 
 use serde::Serialize;
 
-use super::journal::Journal;
-use super::recorded::Recorded;
-use crate::basics::message::Message;
+use super::actions::BranchActions;
 use crate::lab::console::Reassignments;
 use crate::lab::simulation::{Lab, TopicSummary};
 use crate::presentation::history::action::UserAction;
-use crate::presentation::history::diagram::us_between;
-use crate::presentation::history::run::Run;
 use crate::simulator::experiment::{
     Acknowledgement, ClientCommand, NodeCommand, Role, ServerNode, Stream, TransactionControl,
 };
 use crate::simulator::script::{Client, ClientKind};
-
-#[derive(Debug, Clone, PartialEq, Serialize)]
-#[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
-pub struct ActionView {
-    /// Microseconds since t = 0.
-    pub us: i64,
-    pub action: UserAction,
-    /// Why the cluster or the client refused the action later.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub error: Option<Message>,
-}
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -54,7 +35,7 @@ pub struct NodeControls {
     pub commands: Vec<NodeCommand>,
     /// The node's static settings, including those that apply at its next start.
     pub config: Vec<(String, String)>,
-    /// The console's commands that give the node its share of the replicas, if it has fewer.
+    /// The console input that moves replicas to the node, if the node has less than an even share of them.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reassignment: Option<String>,
 }
@@ -89,68 +70,6 @@ pub struct ClientControls {
     pub config: Vec<(String, String)>,
 }
 
-/// An action of the reader or of the host.
-struct NumberedAction {
-    us: i64,
-    action: UserAction,
-    /// The action's index among the run's [`Control`]s. The run's `Programs`, which executes controls, reports errors
-    /// and pending requests by this number. Any other kind of action has none.
-    number: Option<usize>,
-}
-
-/// The sources of a branch's actions.
-#[derive(Clone, Copy)]
-pub(super) struct BranchActions<'a> {
-    /// The reader's actions.
-    pub journal: &'a Journal,
-    /// The recording with the host's actions, if the session replays one.
-    pub recorded: Option<&'a Recorded>,
-    /// The branch's run, once it is ready.
-    pub run: Option<&'a Run>,
-}
-
-impl BranchActions<'_> {
-    /// The actions, oldest first. The choice of a knob, which selects a variant of the lesson, is not listed.
-    pub(super) fn entries(self) -> Vec<ActionView> {
-        let programs = self.run.map(|run| run.latest_lab().programs());
-        let entries = self.numbered().map(|NumberedAction { us, action, number }| {
-            let error = number.and_then(|number| programs?.action_error(number));
-            ActionView { us, action, error: error.cloned() }
-        });
-        entries.collect()
-    }
-
-    /// The actions of the journal, followed by the controls that the host of a recording has applied.
-    fn numbered(self) -> impl Iterator<Item = NumberedAction> {
-        let of_reader = self
-            .journal
-            .entries()
-            .into_iter()
-            .map(|entry| (entry.position.us, entry.action));
-
-        // The host's times include the warm-up, so they are converted to times since t = 0.
-        let start = self
-            .run
-            .and_then(|run| run.latest_lab().programs().begun())
-            .unwrap_or_default();
-        let host_controls = self.recorded.into_iter().flat_map(|recorded| &recorded.controls);
-        let of_host =
-            host_controls.map(move |(at, control)| (us_between(start, *at), UserAction::Control(control.clone())));
-
-        let mut numbers = 0..;
-        of_reader.chain(of_host).map(move |(us, action)| {
-            let number = if matches!(action, UserAction::Control(_)) { numbers.next() } else { None };
-            NumberedAction { us, action, number }
-        })
-    }
-
-    /// The control with this [`NumberedAction::number`].
-    fn control(self, number: usize) -> Option<UserAction> {
-        let found = self.numbered().find(|numbered| numbered.number == Some(number))?;
-        Some(found.action)
-    }
-}
-
 impl ControlsView {
     pub(super) fn new(lab: &Lab, actions: BranchActions<'_>) -> ControlsView {
         let experiment = lab.experiment();
@@ -168,7 +87,7 @@ impl ControlsView {
             pending_request: lab
                 .programs()
                 .pending_admin_action()
-                .and_then(|number| actions.control(number)),
+                .and_then(|index| actions.control(index)),
         }
     }
 }

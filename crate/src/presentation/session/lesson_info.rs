@@ -2,12 +2,13 @@
 //! the run has been computed, so it is available before the run is ready.
 //!
 //! A *knob* is a choice that the lesson offers, such as the value of `acks`. Each combination of knob values selects a
-//! *variant*. A *live* run has no fixed end, as in the playground.
+//! variant of the lesson.
 
 use serde::Serialize;
 
 use super::SessionError;
-use super::journal::{Journal, config};
+use super::initial_setting::target_config;
+use super::journal::Journal;
 use crate::basics::message::Message;
 use crate::basics::ordered::BTreeMap;
 use crate::presentation::history::action::{Target, UserAction};
@@ -23,7 +24,7 @@ use crate::simulator::script::{Client, ClientKind};
 #[serde(rename_all = "camelCase")]
 pub struct LessonInfo {
     pub name: String,
-    /// The experiment's name. It differs from `name` if a knob has chosen another experiment's scenario.
+    /// The experiment's name. It differs from `name` if a knob selects another experiment.
     pub experiment: String,
     pub title: Text,
     pub about: Text,
@@ -111,7 +112,7 @@ pub struct ClientInfo {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub label: Option<Text>,
     pub kind: ClientRole,
-    /// Whether the views show the client: the lesson lists it, or the run is live and it is no admin client.
+    /// Whether the views show the client: the lesson lists it. A run without a fixed end shows all but admin clients.
     pub drawn: bool,
     pub has_program: bool,
     /// Whether that program is Java.
@@ -160,7 +161,7 @@ fn pairs(config: &BTreeMap<String, String>) -> Vec<(String, String)> {
 
 impl LessonInfo {
     /// Describes the variant that `journal` selects. `experiment` is that variant with the reader's changes, and `seed`
-    /// replaces the experiment's seed.
+    /// replaces the experiment's seed. `is_live` says that the run has no fixed end, as in the playground.
     pub(super) fn new(
         lesson: &Lesson,
         journal: &Journal,
@@ -215,7 +216,9 @@ impl LessonInfo {
             topics: topics
                 .map(|topic| TopicInfo { name: topic.name.clone(), config: pairs(&topic.config) })
                 .collect(),
-            broker_config: config(experiment, &Target::Brokers).map(pairs).unwrap_or_default(),
+            broker_config: target_config(experiment, &Target::Brokers)
+                .map(pairs)
+                .unwrap_or_default(),
             commands: presentation.console.commands.clone(),
             warnings: lesson.warning_messages(),
         }
@@ -233,7 +236,7 @@ impl ClientInfo {
         // Start from the declared settings, and apply the changes that the reader made during the run.
         let mut config = experiment.declared_config(client);
         for scheduled in &journal.timed {
-            // An action has no `entry` only while a share link of release 0.1.0 is being opened.
+            // Only a version 1 share link has actions without a time, and only while it is being opened.
             let ScheduledAction::AtTime(entry) = scheduled else { continue };
             if let UserAction::Reconfigure { client: name, key, value } = &entry.action
                 && *name == client.name

@@ -1,14 +1,17 @@
 //! A lesson as the page runs it. In: the reader's actions, and time to compute. Out: the data that the page draws.
 //!
-//! [`Session`] explains the order of the calls. Its methods are in this file and four others:
+//! [`Session`] explains the order of the calls. This file has the methods that compute the run and move through it.
+//! The others are grouped by subject:
 //!
 //! | file | methods |
 //! |---|---|
 //! | `branches` | actions, undo and branches |
 //! | `sharing` | share links |
-//! | `views` | the data for the page. Each of the remaining files builds one such view, or a part of the session |
-//! | `host` | native nodes, and recordings of real clients |
+//! | `views` | the data for the page |
+//! | `native_nodes` | brokers that run as native processes |
+//! | `recording` | the replay of a cluster that real clients have used |
 
+mod actions;
 mod branches;
 mod challenge;
 mod checks;
@@ -16,16 +19,20 @@ mod compaction;
 #[cfg(target_arch = "wasm32")]
 mod consumers;
 mod controls;
+mod debugger;
 mod error;
 mod exercise;
 mod export;
-mod host;
+mod initial_setting;
 mod java;
 mod journal;
 mod lesson_info;
 pub(crate) mod link;
-mod outcomes;
-mod recorded;
+mod link_prefix;
+mod native_nodes;
+mod pending_actions;
+mod program_outcome;
+mod recording;
 mod replay;
 mod series;
 mod setting_keys;
@@ -34,43 +41,43 @@ mod storyboard;
 mod timeline;
 mod views;
 
+pub use self::{
+    challenge::ChallengeState,
+    checks::{FactValue, ViolationKind},
+    controls::ClientControls,
+    error::SessionError,
+    java::{JavaProcess, JavaState},
+    setting_keys::{SettingKind, setting_keys},
+    timeline::LaneKind,
+};
+
 #[cfg(target_arch = "wasm32")]
 pub(crate) use self::{
+    actions::ActionView,
     branches::BranchInfo,
     challenge::ChallengeView,
     checks::Checks,
-    controls::{ActionView, Controls},
+    consumers::{BlockConsumer, ConsumerOwner},
+    controls::ControlsView,
+    debugger::{FoundStop, StopQuery},
     exercise::ExerciseView,
-    java::{FoundStop, StopQuery},
     lesson_info::{CodeView, LessonInfo},
-    recorded::RecordingInfo,
+    native_nodes::RealProgress,
+    program_outcome::ProgramOutcome,
+    recording::RecordingInfo,
     series::Series,
     setting_keys::SettingKey,
+    storyboard::Shot,
     timeline::TimelineInfo,
 };
-pub use challenge::ChallengeState;
-pub use checks::FactValue;
-pub use checks::ViolationKind;
-#[cfg(target_arch = "wasm32")]
-pub(crate) use consumers::{BlockConsumer, ConsumerOwner};
-pub use controls::ClientControls;
-pub use error::SessionError;
-#[cfg(target_arch = "wasm32")]
-pub(crate) use host::RealProgress;
-pub use java::{JavaProcess, JavaState};
-#[cfg(target_arch = "wasm32")]
-pub(crate) use outcomes::ProgramOutcome;
-pub use setting_keys::{SettingKind, setting_keys};
-#[cfg(target_arch = "wasm32")]
-pub(crate) use storyboard::Shot;
-pub use timeline::LaneKind;
 
 use serde::Serialize;
 
-use self::branches::Branch;
+use self::branches::{Branch, FIRST_BRANCH_ID};
 use self::journal::Journal;
-use self::link::Translation;
+use self::recording::Recording;
 use self::replay::Replay;
+use self::sharing::OpenedLink;
 use crate::basics::message::Message;
 use crate::basics::ordered::BTreeMap;
 use crate::presentation::history::diagram::StepRequest;
@@ -112,26 +119,22 @@ pub struct Session {
     seed: Option<u64>,
     /// The branches, oldest first. The first has the initial knobs and no settings.
     branches: Vec<Branch>,
-    /// The index of the current branch.
-    current: usize,
-    /// The id of the branch that the last action has left.
-    previous: Option<u32>,
-    /// The id for the next new branch.
-    next_id: u32,
+    /// The index of the current branch in `branches`.
+    current_index: usize,
+    /// The id of the branch that was current before the last action.
+    previous_id: Option<u32>,
+    next_branch_id: u32,
     /// The replay of the current branch.
     replay: Replay,
-    /// The translation of a share link of release 0.1.0, while such a link is being opened.
-    translation: Option<Translation>,
-    /// The actions of the opened link that the replay has not applied, or not yet.
-    unapplied: Vec<String>,
-    /// Why the first of `unapplied` does not apply.
-    link_error: Option<Message>,
-    /// Whether every run of the session is live.
-    is_live: bool,
+    /// The share link that the current branch was opened from. Any change of the branch resets it.
+    link: OpenedLink,
+    /// Whether every run of the session is live, and not only those with a control.
+    is_always_live: bool,
     /// A recording of real clients, if the session replays that instead of a lesson. Such a session is read-only.
-    recorded: Option<recorded::Recorded>,
+    recording: Option<Recording>,
 }
 
+/// The result of [`Session::work`].
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
@@ -148,6 +151,7 @@ pub struct Progress {
     pub stopped: Option<Message>,
 }
 
+/// The point of the run that the reader is viewing.
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
@@ -166,17 +170,15 @@ impl Session {
         let journal = Journal::new(&lesson, knobs)?;
         Ok(Session {
             replay: Replay::new(&lesson, &journal, seed)?,
-            branches: vec![Branch { id: 0, journal, outcome: None }],
+            branches: vec![Branch { id: FIRST_BRANCH_ID, journal, outcome: None }],
             lesson,
             seed,
-            current: 0,
-            previous: None,
-            next_id: 1,
-            translation: None,
-            unapplied: Vec::new(),
-            link_error: None,
-            is_live: false,
-            recorded: None,
+            current_index: 0,
+            previous_id: None,
+            next_branch_id: FIRST_BRANCH_ID + 1,
+            link: OpenedLink::default(),
+            is_always_live: false,
+            recording: None,
         })
     }
 
@@ -186,13 +188,14 @@ impl Session {
     /// If an action keeps the cluster from starting, this returns the error and goes back to the previous branch.
     pub fn work(&mut self, should_pause: &mut dyn FnMut() -> bool) -> Result<Progress, SessionError> {
         while !self.is_done() && !should_pause() {
-            // Generating the code of a Java program is a unit of work too, and comes before the next event.
-            if generate_scheduled_bytecode() {
+            // Java is compiled in slices too, so that the page stays responsive.
+            let has_compiled_slice = generate_scheduled_bytecode();
+            if has_compiled_slice {
                 continue;
             }
             if let Err(error) = self.advance() {
-                if self.recorded.is_none() {
-                    self.abandon_branch()?;
+                if self.recording.is_none() {
+                    self.discard_current_branch()?;
                 }
                 return Err(error);
             }
@@ -204,64 +207,55 @@ impl Session {
         }
 
         let run = self.run().ok();
-        let limit = run.and_then(Run::stop_reason);
         Ok(Progress {
             ready: run.is_some(),
             done: self.is_done(),
             computed_us: run.map_or(0, Run::end_us),
-            stopped: limit.cloned(),
-            unapplied: if run.is_some() { self.unapplied.clone() } else { Vec::new() },
+            stopped: run.and_then(Run::stop_reason).cloned(),
+            unapplied: if run.is_some() { self.link.unapplied.clone() } else { Vec::new() },
         })
     }
 
     /// Makes the session live: its runs never end, and [`Session::work`] computes up to `us` and no further. An action,
     /// an undo, a link or a branch switch moves that horizon back to the last action.
     pub fn run_until(&mut self, us: i64) {
-        self.is_live = true;
-        let us = self.prepare_recorded_horizon(us).unwrap_or(us);
-        self.replay.run_until(us);
+        self.is_always_live = true;
+        self.restart_recording_if_discarded(us);
+        self.replay.run_until(self.clamp_to_recording(us));
     }
 
     fn is_done(&self) -> bool {
-        // The replay of a host's journal has nothing to compute until its first status entry, which says how far the
-        // recording goes, has arrived.
-        let awaits_journal = self.recorded.as_ref().is_some_and(|recorded| !recorded.has_status);
-        awaits_journal || (self.translation.is_none() && self.replay.is_done())
+        // A recording has nothing to compute until a status entry says how far it goes.
+        let awaits_first_status = self.recording.as_ref().is_some_and(|recording| !recording.has_status);
+        awaits_first_status || (!self.link.is_being_translated() && self.replay.is_done())
     }
 
-    /// Does one unit of work: an event of a link's translation, or an event or action of the replay.
+    /// Does one unit of work: one step of translating an old share link, or one event or action of the replay.
     fn advance(&mut self) -> Result<(), SessionError> {
-        if let Some(translation) = &mut self.translation {
-            let Some(scheduled) = translation.advance() else { return Ok(()) };
-
-            // The translation is complete, so replay its actions. `show` clears `unapplied`, which must be kept.
-            let texts = std::mem::take(&mut self.unapplied);
-            self.show(Journal { timed: scheduled, ..self.branches[0].journal.clone() })?;
-            self.unapplied = texts;
-            return Ok(());
+        if self.link.is_being_translated() {
+            return self.advance_translation();
         }
 
-        if self.is_live {
+        if self.is_always_live {
             self.replay.make_live();
         }
 
         let was_ready = self.replay.run().is_some();
         self.replay.advance()?;
         if !was_ready && let Some(run) = self.replay.run() {
-            self.keep_taken_actions(run.journal_entries())?;
+            self.on_replay_ready(run.journal_entries())?;
         }
 
-        let branch = &mut self.branches[self.current];
+        let branch = &mut self.branches[self.current_index];
         if branch.outcome.is_none() {
-            branch.outcome = self
-                .replay
-                .outcome(&branch.journal.variant(&self.lesson).presentation);
+            let presentation = &branch.journal.variant(&self.lesson).presentation;
+            branch.outcome = self.replay.outcome(presentation);
         }
         Ok(())
     }
 
     fn journal(&self) -> &Journal {
-        &self.branches[self.current].journal
+        &self.branches[self.current_index].journal
     }
 
     fn variant(&self) -> &Variant {
@@ -270,14 +264,14 @@ impl Session {
 
     pub(crate) fn run(&self) -> Result<&Run, SessionError> {
         match self.replay.run() {
-            Some(run) if self.translation.is_none() => Ok(run),
+            Some(run) if !self.link.is_being_translated() => Ok(run),
             _ => Err(SessionError::NotReady),
         }
     }
 
     fn run_mut(&mut self) -> Result<&mut Run, SessionError> {
         match self.replay.run_mut() {
-            Some(run) if self.translation.is_none() => Ok(run),
+            Some(run) if !self.link.is_being_translated() => Ok(run),
             _ => Err(SessionError::NotReady),
         }
     }
@@ -298,15 +292,15 @@ impl Session {
         Ok(self.run_mut()?.seek_event(event)?)
     }
 
-    /// Moves to a narration step, or to the last one that has been reached.
+    /// Moves to the event that this caption of the narration describes, or else to the last caption computed so far.
     pub fn seek_step(&mut self, step: usize) -> Result<(), SessionError> {
         let steps = self.replay.steps();
         let event = steps.get(step).or(steps.last()).map_or(0, |step| step.event);
         self.seek_event(event)
     }
 
-    /// Moves forwards or backwards by one step of the kind that `request` names. This is not a step of the narration.
-    /// The position stays if there is nothing to move to.
+    /// Single-steps forwards or backwards, as a debugger does. `request` says what counts as a step. The position stays
+    /// if there is nothing to move to.
     pub fn step(&mut self, request: StepRequest) -> Result<(), SessionError> {
         Ok(self.run_mut()?.step(request)?)
     }

@@ -44,12 +44,12 @@ impl Series {
     /// are not computed yet, are left out. The run takes a sample twice a second, and keeps those of the last hour.
     pub(super) fn new(run: &Run, from_us: i64, to_us: i64, points: usize) -> Series {
         let points = points.min(POINTS_MAX) as i64;
-        // The instants are counted back from `to_us`, so that the last is exactly there despite the rounding of `step`.
-        let intervals = (points - 1).max(1);
-        let step = to_us.saturating_sub(from_us).max(0) / intervals;
+        // The instants are counted back from `to_us`, so that the last is exactly there despite any rounding.
+        let interval_count = (points - 1).max(1);
+        let interval_us = to_us.saturating_sub(from_us).max(0) / interval_count;
         let instants = (0..points)
             .rev()
-            .map(|steps_back| to_us.saturating_sub(steps_back * step));
+            .map(|intervals_back| to_us.saturating_sub(intervals_back * interval_us));
 
         let mut series = Series::default();
         let mut lag: BTreeMap<&str, Vec<i64>> = BTreeMap::new();
@@ -57,7 +57,7 @@ impl Series {
             // `sample` returns the last sample at or before an instant, or else the oldest that is still kept. So it
             // returns `None` only if the run has no sample at all, and then no instant has a value.
             let Some(now) = run.sample(us) else { break };
-            let Some(before) = run.sample(us - step.max(RATE_SPAN_US_MIN)) else { break };
+            let Some(before) = run.sample(us - interval_us.max(RATE_SPAN_US_MIN)) else { break };
             // An instant before the oldest sample has no value, but later instants may have one.
             if now.us > us {
                 continue;

@@ -60,7 +60,7 @@ fn client_keys(kind: ClientKind) -> Vec<SettingKey> {
         values: client_values(&key).iter().copied().map(str::to_owned).collect(),
         default: key.default,
     };
-    // `acts` means that the key has an effect. The simulator sets `bootstrap.servers` itself.
+    // The simulator sets `bootstrap.servers` itself.
     kind.known_keys()
         .into_iter()
         .filter(|key| key.has_effect && key.name != "bootstrap.servers")

@@ -19,8 +19,8 @@ use crate::simulator::experiment::{Presentation, Role, Text};
 pub struct TimelineInfo {
     /// The earliest instant that a seek can reach. It is 0 until a live run discards its oldest events.
     pub rewind_from_us: i64,
-    /// The time of the last computed event. For a live run, which has no fixed end, it is the time up to which that has
-    /// been computed.
+    /// The time of the last computed event. For a live run, which has no fixed end, it is the time up to which the run
+    /// has been computed.
     pub end_us: i64,
     /// The narration steps reached so far.
     pub steps: Vec<StepView>,
@@ -44,7 +44,7 @@ pub struct LaneInfo {
     pub kind: LaneKind,
     /// Whether the sequence view shows the lane.
     pub drawn: bool,
-    /// Whether the lane stands for the real clients with one `client.id`.
+    /// Whether the lane stands for real clients, outside the simulator, that share one `client.id`.
     pub real: bool,
     /// Whether the lane runs the console's tools.
     #[serde(skip_serializing_if = "std::ops::Not::not")]

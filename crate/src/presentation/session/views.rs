@@ -1,21 +1,20 @@
 //! The methods of [`Session`] that return data for the page. None of them computes a new event.
 //!
-//! Each method passes the current branch to the constructor of a view, which documents the result. A method that reads
+//! Each method passes the current run to the constructor of a view, which documents the result. A method that reads
 //! the run describes the *position*, which is the point that the reader is viewing. Such a method fails with
 //! [`SessionError::NotReady`] until the run is ready.
-//!
-//! A *branch* is one version of the run, with the reader's actions. In the sequence view, a *frame* is an arrow between
-//! two processes, and a *mark* is a notable event of one process, such as an append.
 
+use super::actions::{ActionView, BranchActions};
 use super::challenge::ChallengeView;
 use super::checks::Checks;
 #[cfg(target_arch = "wasm32")]
 use super::consumers::{self, BlockConsumer, ConsumerOwner};
-use super::controls::{ActionView, BranchActions, ControlsView};
+use super::controls::ControlsView;
+use super::debugger::{FoundStop, StopQuery};
 use super::exercise::ExerciseView;
-use super::java::{FoundStop, JavaProcess, StopQuery};
+use super::java::JavaProcess;
 use super::lesson_info::{CodeView, LessonInfo};
-use super::outcomes::ProgramOutcome;
+use super::program_outcome::ProgramOutcome;
 use super::series::Series;
 use super::storyboard::{self, Shot};
 use super::timeline::TimelineInfo;
@@ -58,7 +57,7 @@ impl Session {
     /// The lesson's challenge with its state, or `None` if the lesson has none.
     pub fn challenge(&self) -> Result<Option<ChallengeView>, SessionError> {
         let Some(challenge) = &self.variant().presentation.challenge else { return Ok(None) };
-        Ok(Some(ChallengeView::new(challenge, self.run()?, self.replay.solved_at())))
+        Ok(Some(ChallengeView::new(challenge, self.run()?, self.replay.solved_ordinal())))
     }
 
     pub fn exercise(&self) -> Option<ExerciseView> {
@@ -88,8 +87,8 @@ impl Session {
         Ok(self.run()?.snapshot().scene(&self.variant().presentation, options))
     }
 
-    /// The scenes that lead to a narration step from the step before it. The run must have reached the step, and the
-    /// position moves there.
+    /// The animation that leads to a narration step from the step before it, as a list of scenes. The run must have
+    /// reached the step, and the position moves there.
     pub fn shots(&mut self, step: usize) -> Result<Vec<Shot>, SessionError> {
         let steps = self.replay.steps();
         let previous = step.checked_sub(1).and_then(|previous| steps.get(previous)).cloned();
@@ -113,7 +112,8 @@ impl Session {
         Ok(self.run()?.diagram().beats(traffic))
     }
 
-    /// The marks of the most recent event since t = 0 that has any. Marks of background traffic do not count.
+    /// The sequence view's marks, such as "appended", for the latest event since t = 0 that has any. Marks of
+    /// background traffic do not count.
     pub fn latest_marks(&self) -> Result<Vec<MarkView>, SessionError> {
         Ok(latest_marks(self.run()?))
     }
@@ -145,9 +145,9 @@ impl Session {
 
     // --- the playground ---
 
-    /// The actions of the current branch other than knobs, oldest first.
+    /// The actions that have been taken in the current run, oldest first.
     pub fn actions(&self) -> Vec<ActionView> {
-        self.branch_actions().entries()
+        self.branch_actions().views()
     }
 
     /// The nodes, clients and topics at the position, with the commands that apply to each.
@@ -156,7 +156,7 @@ impl Session {
     }
 
     fn branch_actions(&self) -> BranchActions<'_> {
-        BranchActions { journal: self.journal(), recorded: self.recorded.as_ref(), run: self.run().ok() }
+        BranchActions { journal: self.journal(), recording: self.recording.as_ref(), run: self.run().ok() }
     }
 
     /// A terminal of the console at the position.
@@ -167,12 +167,12 @@ impl Session {
         Ok(lab.terminal(terminal))
     }
 
-    /// The candidates for the last word of a command line.
+    /// The completions for the last word of a command line.
     pub fn complete(&self, line: &str) -> Result<Vec<String>, SessionError> {
         Ok(self.run()?.lab().complete(line))
     }
 
-    /// An `experiment.toml` for the current branch up to the position.
+    /// An `experiment.toml` for the current run up to the position.
     pub fn export_toml(&self) -> Result<String, SessionError> {
         export::to_toml(&self.lesson, self.journal(), self.run()?)
     }
@@ -223,7 +223,7 @@ impl Session {
     /// The consumers that a terminal or a program is running.
     #[cfg(target_arch = "wasm32")]
     pub(crate) fn consumers_of(&self, owner: &ConsumerOwner) -> Result<Vec<BlockConsumer>, SessionError> {
-        Ok(consumers::of(self.run()?, owner))
+        Ok(consumers::running_consumers(self.run()?, owner))
     }
 
     pub fn program_outcome(&self, name: &str) -> Result<Option<ProgramOutcome>, SessionError> {
@@ -282,6 +282,7 @@ impl Session {
         compaction::before_and_after(self.run_mut()?, node, name)
     }
 
+    /// Which clients write and read each topic, how much and how fast.
     #[cfg_attr(not(target_arch = "wasm32"), allow(dead_code))]
     pub(crate) fn flow(&self) -> Result<Flow, SessionError> {
         Ok(self.run()?.snapshot().flow())

@@ -1,6 +1,5 @@
-//! What the page's Java editor needs: a program's errors and complete files, in [`JavaCheck`], and its completions.
-//!
-//! The first source is the program. The others have classes that it may use, and `needed` keeps those that it does use.
+//! The two queries of the page's Java editor: [`JavaCheck`] for compile errors, and [`JavaCompletions`] for code
+//! completion.
 
 use serde::Serialize;
 
@@ -13,7 +12,8 @@ use crate::simulator::experiment::java::{completions, used_sources};
 pub struct JavaCompletions(Vec<Completion>);
 
 impl JavaCompletions {
-    /// The completions at `offset`, which counts UTF-16 code units in the program's text.
+    /// The completions at `offset`, which counts UTF-16 code units in the first source. That source is the program
+    /// being edited. The others are compiled only if it uses their classes.
     pub fn at(mut sources: Vec<Source>, offset: usize) -> JavaCompletions {
         JavaCompletions(completions(&used_sources(&mut sources), offset))
     }

@@ -1,14 +1,8 @@
-//! The encoded size of each record field, summed over a batch.
+//! Measures how many bytes of a batch each record field takes, such as all keys or all timestamp deltas.
+//! `steplog log-sizes` prints the result, to show how much of a log is payload and how much is overhead.
 
-use super::inspect::{RECORD_FIELDS, split_record, visit_fields};
+use super::inspect::record::{RECORD_FIELDS, RecordField, split_record, visit_fields};
 use crate::protocol::record::{Batch, CompressionType, RecordError, decompressed_bytes_max};
-
-// Indexes in `RECORD_FIELDS`.
-const KEY: usize = 5;
-const VALUE: usize = 7;
-const HEADER_KEY_LENGTH: usize = 9;
-const HEADER_KEY: usize = 10;
-const HEADER_VALUE: usize = 12;
 
 /// Size statistics over all occurrences of one field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
@@ -37,7 +31,7 @@ impl FieldSize {
     }
 }
 
-/// A breakdown of a batch's size. The header is always 61 bytes; see [`super::inspect::BATCH_HEADER`].
+/// A breakdown of a batch's size. The header is always 61 bytes; see [`super::inspect::batch::BATCH_HEADER`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BatchSizes {
     pub base_offset: i64,
@@ -48,7 +42,7 @@ pub struct BatchSizes {
     pub bytes: u64,
     /// The size of the records as stored, after any compression.
     pub compressed_bytes: u64,
-    /// Parallel to [`RECORD_FIELDS`]. Sizes are before compression.
+    /// The sizes before compression, indexed by [`RecordField`].
     pub fields: [FieldSize; RECORD_FIELDS.len()],
 }
 
@@ -73,7 +67,7 @@ impl BatchSizes {
         let mut rest = decompressed.as_ref();
         // The records were validated above, so this stops only at the end.
         while let Some((record, after)) = split_record(rest) {
-            visit_fields(record, &mut |field, bytes, _| sizes.fields[field].add(bytes.len() as u64));
+            visit_fields(record, &mut |field, bytes, _| sizes.fields[field as usize].add(bytes.len() as u64));
             rest = after;
         }
         Ok(sizes)
@@ -86,15 +80,18 @@ impl BatchSizes {
 
     /// The payload size: the keys and values of the records and their headers.
     pub fn payload_bytes(&self) -> u64 {
-        [KEY, VALUE, HEADER_KEY, HEADER_VALUE]
-            .iter()
-            .map(|&field| self.fields[field].bytes)
-            .sum()
+        use RecordField::{HeaderKey, HeaderValue, Key, Value};
+        self.bytes_of(&[Key, Value, HeaderKey, HeaderValue])
     }
 
     /// Three total sizes: of the keys, of the values, and of the headers. Only the last includes length prefixes.
     pub fn keys_values_headers(&self) -> [u64; 3] {
-        let headers = self.fields[HEADER_KEY_LENGTH..].iter().map(|field| field.bytes).sum();
-        [self.fields[KEY].bytes, self.fields[VALUE].bytes, headers]
+        use RecordField::{HeaderKey, HeaderKeyLength, HeaderValue, HeaderValueLength, Key, Value};
+        let headers = self.bytes_of(&[HeaderKeyLength, HeaderKey, HeaderValueLength, HeaderValue]);
+        [self.bytes_of(&[Key]), self.bytes_of(&[Value]), headers]
+    }
+
+    fn bytes_of(&self, fields: &[RecordField]) -> u64 {
+        fields.iter().map(|field| self.fields[*field as usize].bytes).sum()
     }
 }

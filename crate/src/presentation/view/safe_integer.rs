@@ -1,6 +1,6 @@
-//! The integers that a JavaScript number holds without rounding.
+//! Keeps the 64-bit integers that are sent to the page within the range that a JavaScript number holds exactly.
 
-/// Clamps a number to those. A damaged file, or a client, can have any number.
+/// Clamps to ±`Number.MAX_SAFE_INTEGER`. Use it for numbers from a file or an external client, which can be any `i64`.
 pub(crate) fn js_safe(number: i64) -> i64 {
     const MAX: i64 = (1 << 53) - 1;
     number.clamp(-MAX, MAX)

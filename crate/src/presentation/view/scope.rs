@@ -1,7 +1,8 @@
-//! The part of an application that the reader has selected, and which frames and marks belong to it.
+//! Filters the sequence diagram to the topics, groups and clients that the user has selected.
 //!
-//! `history::diagram` defines a *lane* (the column of a process) and a *mark* (an event on a lane). An event's *notes*
-//! report the changes of state that it has made, such as an append.
+//! In the diagram, each process has a column, its *lane*. A frame is an arrow between two lanes, and a *mark* is an
+//! event on one lane. Their topics and groups are mostly taken from the request, or from the event's
+//! [`Note`]s, which report changes of state such as an append.
 
 use serde::Deserialize;
 
@@ -18,36 +19,36 @@ use crate::simulator::intercept::Resources;
 pub struct Scope {
     topics: Vec<String>,
     groups: Vec<String>,
-    /// The lanes of its clients. The nodes belong to every scope.
+    /// The lanes of the selected clients. The nodes belong to every scope.
     lanes: Vec<usize>,
 }
 
 /// Where the topic or group of a note is, relative to a scope.
-enum Subject {
+enum ScopeMatch {
     Inside,
     Outside,
     /// The note is about no user topic and no group.
-    Neither,
+    Unrelated,
 }
 
 impl Scope {
     /// Removes the frames of other clients, and the exchanges about other topics or groups.
-    pub(super) fn retain_frames(&self, run: &Run, frames: &mut Vec<usize>) {
+    pub(super) fn retain_frames(&self, run: &Run, frame_ids: &mut Vec<usize>) {
         let diagram = run.diagram();
         let is_between_own_lanes = |frame: &FrameRow| self.has_lane(run, frame.from) && self.has_lane(run, frame.to);
-        frames.retain(|id| diagram.frame(*id).is_some_and(is_between_own_lanes));
+        frame_ids.retain(|id| diagram.frame(*id).is_some_and(is_between_own_lanes));
 
         // Several clients can share a lane, so the remaining frames are also judged by their topics and groups. An
         // exchange is a request and its response, which are removed together.
         let exchange = |frame: &FrameRow| (frame.conn, frame.correlation_id);
         let mut outside_exchanges = BTreeSet::new();
-        for frame in frames.iter().filter_map(|id| diagram.frame(*id)) {
+        for frame in frame_ids.iter().filter_map(|id| diagram.frame(*id)) {
             if self.is_frame_outside(run, frame) {
                 outside_exchanges.insert(exchange(frame));
             }
         }
 
-        frames.retain(|id| {
+        frame_ids.retain(|id| {
             diagram
                 .frame(*id)
                 .is_some_and(|frame| !outside_exchanges.contains(&exchange(frame)))
@@ -110,18 +111,18 @@ impl Scope {
 
         let mut has_outside_note = false;
         for note in event.notes() {
-            match self.subject_of(note) {
-                Subject::Inside => return false,
-                Subject::Outside => has_outside_note = true,
-                Subject::Neither => {}
+            match self.match_note(note) {
+                ScopeMatch::Inside => return false,
+                ScopeMatch::Outside => has_outside_note = true,
+                ScopeMatch::Unrelated => {}
             }
         }
         has_outside_note
     }
 
-    fn subject_of(&self, note: &Note) -> Subject {
+    fn match_note(&self, note: &Note) -> ScopeMatch {
         let is_inside = match note {
-            Note::Appended { partition, .. } if partition.topic.starts_with("__") => return Subject::Neither,
+            Note::Appended { partition, .. } if partition.topic.starts_with("__") => return ScopeMatch::Unrelated,
             Note::Appended { partition, .. }
             | Note::Observed(Observation::Batch { partition, .. } | Observation::Fetched { partition, .. }) => {
                 self.topics.contains(&partition.topic)
@@ -134,9 +135,9 @@ impl Scope {
             | Note::MemberRemoved { group, .. }
             | Note::MemberAssigned { group, .. }
             | Note::ShareStartOffset { group, .. } => self.groups.contains(group),
-            _ => return Subject::Neither,
+            _ => return ScopeMatch::Unrelated,
         };
-        if is_inside { Subject::Inside } else { Subject::Outside }
+        if is_inside { ScopeMatch::Inside } else { ScopeMatch::Outside }
     }
 }
 

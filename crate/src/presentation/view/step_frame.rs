@@ -1,4 +1,7 @@
-//! Finds the frame that a step of a lesson selects, and the values of the fields that the step names.
+//! Finds the request or response that a step of a lesson shows, and the values of the fields that the step names.
+//!
+//! For example, a step can select the last Produce response and its `partitions.error_code`, which the page then shows
+//! as `NOT_ENOUGH_REPLICAS`.
 
 use serde::Serialize;
 
@@ -17,7 +20,7 @@ use crate::simulator::experiment::{Direction, FrameFocus};
 pub struct StepFrame {
     /// The frame's id in the sequence view.
     pub id: usize,
-    /// Names and values, in the step's order.
+    /// The path and the value of each field that the step names, in the step's order.
     pub fields: Vec<(String, String)>,
     /// The text that `steplog explain` prints, such as `Fetch request, 2 → 1`.
     #[serde(skip)]
@@ -25,8 +28,8 @@ pub struct StepFrame {
 }
 
 /// The last frame that matches `focus`, among those that were sent from t = 0 up to the step. `focus` is the step's
-/// `frame` key: an API, a direction, and optionally the frame's ends and some fields. The error is a mistake in that
-/// key.
+/// `frame` key: an API, a direction, and optionally the sender or receiver and some fields. The error is a mistake in
+/// that key.
 pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<StepFrame, Message> {
     let snapshot = observer.snapshot;
     let api = ApiKey(focus.api_key);
@@ -45,8 +48,8 @@ pub(super) fn select(observer: &Observer<'_>, focus: &FrameFocus) -> Result<Step
         .frame_bytes(frame)
         .ok_or_else(|| message!("narration-no-bytes", name))?;
 
-    let inspected = inspect::frame(bytes, frame);
-    let tree = inspect::tree(&inspected.bytes, frame);
+    let inspected = inspect::inspect_frame(bytes, frame);
+    let tree = inspect::decode_tree(&inspected.bytes, frame);
     let mut fields = Vec::new();
     for path in &focus.fields {
         // A path that leads through an array matches a field in each of its items.
@@ -102,10 +105,10 @@ fn has_path(fields: &[Field], index: usize, path: &str) -> bool {
 /// The value of the field with this index, as text. An array is written as `[1, 2]`, and a struct as `{name: 1}`.
 fn field_text(inspected: &InspectedFrame, tree: &Tree, index: usize, api: ApiKey) -> String {
     let field = &inspected.fields[index];
-    let is_array = match inspect::leaf(tree, field) {
+    let is_array = match inspect::typed_value(tree, field) {
         Some(Leaf::Array(_)) => true,
         Some(Leaf::Struct) => false,
-        Some(leaf) => return decoded(inspected, field, leaf, api).unwrap_or_else(|| field.value.clone()),
+        Some(leaf) => return readable_value(inspected, field, leaf, api).unwrap_or_else(|| field.value.clone()),
         None => return field.value.clone(),
     };
 
@@ -123,7 +126,7 @@ fn field_text(inspected: &InspectedFrame, tree: &Tree, index: usize, api: ApiKey
 
 /// A more readable form of a value, if it has one: the name of an error code, or the topics or partitions in a payload
 /// of the consumer protocol.
-fn decoded(inspected: &InspectedFrame, field: &Field, leaf: &Leaf, api: ApiKey) -> Option<String> {
+fn readable_value(inspected: &InspectedFrame, field: &Field, leaf: &Leaf, api: ApiKey) -> Option<String> {
     let length = match *leaf {
         Leaf::Int(code) if field.name.ends_with("error_code") => return Some(ErrorCode(code as i16).name().to_owned()),
         Leaf::Bytes { length } => length as usize,

@@ -1,11 +1,4 @@
-//! Turns each kind of fault into controls of the simulator, and plans what an operator would do afterwards, such as
-//! restarting the process.
-//!
-//! A [`FaultPoint`] is a fault at a step of the program, and its `owner` is the instance of the program that takes the
-//! step. [`Trial::begin_fault`] plans the point's controls, and lists its [`Recovery`]s. [`Trial::recover`] runs at
-//! each *review*, which is a regular check of the run, and plans each recovery once it is due.
-//!
-//! A *control* is a command to the simulator, such as to kill a broker. To *plan* one is to schedule it for an instant.
+//! Turns each kind of fault into [`Control`]s, which are commands to the simulator such as "kill this broker".
 //! `handle` is the method that an exercise supplies for processing a record.
 //!
 //! | fault | what happens |
@@ -21,13 +14,13 @@
 //! | `Expiry` | all replicas are down for so long that a send expires |
 //! | `Failover` | the followers fall behind, and then the leader loses power |
 
-use super::{BeforeFault, RESTART_AFTER, Trial};
+use super::{BeforeFault, Trial};
 use crate::presentation::checker::frame_faults::CONNECTION_CLOSES_AFTER;
-use crate::presentation::checker::points::{FaultPoint, LEAD, Variation};
-use crate::presentation::checker::step::{Step, StepKind};
-use crate::presentation::history::state::{groups, servers};
-use crate::protocol::node::{Duration, GroupState, Instant};
-use crate::protocol::wire::Uuid;
+use crate::presentation::checker::points::FaultPoint;
+use crate::presentation::checker::step::TopicIdPartition;
+use crate::presentation::checker::variations::Variation;
+use crate::presentation::history::state::servers;
+use crate::protocol::node::{Duration, Instant};
 use crate::simulator::experiment::exercise::{ExerciseFault, LONG_FAULT_DURATION};
 use crate::simulator::experiment::{ClientCommand, Control, JavaFault, NodeCommand};
 use crate::simulator::sim::Replayable;
@@ -36,24 +29,10 @@ use crate::simulator::sim::Replayable;
 const FOLLOWERS_LAG_FOR: Duration = Duration::from_ms(300);
 /// How long before the crash a hanging call returns, if it does. This is time enough for a commit.
 const RETURNS_BEFORE_CRASH: Duration = Duration::from_ms(20);
-/// How long the clients of a paused process run before its own threads, if they do. This is time enough to rejoin.
-const CLIENTS_AHEAD_BY: Duration = Duration::from_ms(1_000);
+/// The time from the pause of a process to the start of the instance that takes over its work.
+const SECOND_INSTANCE_AFTER: Duration = Duration::from_ms(500);
 
-/// What is still to be done to the process of a fault.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Recovery {
-    /// Restart the process once it has exited, unless it restarts by itself.
-    Restart,
-    /// Restart the process if it exits, with any status, and has left work undone.
-    RestartIfUnfinished,
-    /// Shut the process down if it has skipped a failed record without committing it. The process's next start then
-    /// retries that record.
-    Redeploy,
-    /// Resume the paused process once another instance has done its work.
-    Resume,
-}
-
-/// The brokers that a point's Produce request depends on.
+/// The brokers that the Produce request at a fault depends on.
 struct AffectedBrokers {
     /// The broker that the request goes to.
     leader: i32,
@@ -62,69 +41,65 @@ struct AffectedBrokers {
 }
 
 impl Trial {
-    /// Notes where the run stands before the fault, lists the fault's recoveries, and plans its controls.
+    /// Notes where the run stands before the fault, and schedules the fault and the recovery from it.
     pub(super) fn begin_fault(&mut self, point: &FaultPoint) {
         self.before_fault = Some(BeforeFault { ordinal: self.lab.next_ordinal() - 1, at: self.lab.now() });
 
-        let program = self.lab.experiment().java_program(self.name_of(point.owner));
+        let program = self.lab.experiment().java_program(self.name_of(point.instance));
         let restarts_after_error = program.is_some_and(|program| !program.restart_after.is_empty());
-        let recoveries: &[Recovery] = match point.fault {
-            ExerciseFault::Shutdown => &[Recovery::Restart],
-            // A rejection outlasts one restart (see `FrameFaults::refuse`), so the program may need two.
-            ExerciseFault::Reject if restarts_after_error => &[Recovery::RestartIfUnfinished; 2],
-            ExerciseFault::Throw => &[Recovery::RestartIfUnfinished, Recovery::Redeploy],
-            ExerciseFault::Pause => &[Recovery::Resume],
-            _ => &[],
-        };
-        self.recoveries
-            .extend(recoveries.iter().map(|recovery| (*recovery, point.clone())));
-
-        self.plan_fault(point, restarts_after_error);
+        self.add_recoveries(point, restarts_after_error);
+        self.schedule_fault(point, restarts_after_error);
     }
 
-    fn plan_fault(&mut self, point: &FaultPoint, restarts_after_error: bool) {
-        // A fault begins within the short margin `LEAD` before its point. Brokers get their controls at the start of
-        // that margin, and the program gets its control at the end.
-        let earliest = Instant(point.at.0 - LEAD.0);
-        let latest = Instant(point.at.0 - 1);
+    fn schedule_fault(&mut self, point: &FaultPoint, restarts_after_error: bool) {
+        // A fault begins within a margin of a few microseconds before the program's step. Brokers get their controls at
+        // the start of that margin, and the program gets its control at the end.
+        let earliest = point.margin_start();
+        let latest = point.margin_end();
 
-        let name = self.name_of(point.owner).clone();
+        let name = self.name_of(point.instance).clone();
         let command = |command| Control::Client { name: name.clone(), command };
         let inject = |fault| Control::Java { name: name.clone(), fault };
-        match point.fault {
+        match point.kind {
             ExerciseFault::LostResponse
             | ExerciseFault::Slow
             | ExerciseFault::RetriableError
             | ExerciseFault::Reject => {
                 self.frame_faults
-                    .begin(point, restarts_after_error, self.trace.starts);
+                    .begin(point, restarts_after_error, self.trace.start_count);
             }
-            ExerciseFault::Crash => self.plan(latest, command(ClientCommand::Crash)),
-            ExerciseFault::Shutdown => self.plan(latest, command(ClientCommand::Close)),
-            ExerciseFault::Throw if point.is(Variation::ThrowOnce) => self.plan(latest, inject(JavaFault::ThrowOnce)),
-            ExerciseFault::Throw => self.plan(latest, inject(JavaFault::Throw)),
-            ExerciseFault::Hang => self.plan_hang(latest, point),
-            ExerciseFault::Rebalance => self.plan_instance(latest),
+            ExerciseFault::Crash => self.schedule(latest, command(ClientCommand::Crash)),
+            ExerciseFault::Shutdown => self.schedule(latest, command(ClientCommand::Close)),
+            ExerciseFault::Throw if point.is(Variation::ThrowOnce) => {
+                self.schedule(latest, inject(JavaFault::ThrowOnce))
+            }
+            ExerciseFault::Throw => self.schedule(latest, inject(JavaFault::Throw)),
+            ExerciseFault::Hang => self.schedule_hang(latest, point),
+            ExerciseFault::Rebalance => self.schedule_instance(latest),
             ExerciseFault::Pause => {
-                self.plan(latest, inject(JavaFault::Pause));
-                self.plan_instance(point.at + RESTART_AFTER);
+                self.schedule(latest, inject(JavaFault::Pause));
+                self.schedule_instance(point.at + SECOND_INSTANCE_AFTER);
             }
             ExerciseFault::Expiry if point.is(Variation::ExpiryAfterRequest) => {
                 // The request's response is lost first. The outage begins when its connection has closed.
                 self.frame_faults
-                    .begin(point, restarts_after_error, self.trace.starts);
-                self.plan_outage(point.at + CONNECTION_CLOSES_AFTER, point);
+                    .begin(point, restarts_after_error, self.trace.start_count);
+                self.schedule_outage(point.at + CONNECTION_CLOSES_AFTER, point);
             }
-            ExerciseFault::Outage | ExerciseFault::Expiry => self.plan_outage(earliest, point),
-            ExerciseFault::Failover => self.plan_failover(earliest, point),
+            ExerciseFault::Outage | ExerciseFault::Expiry => self.schedule_outage(earliest, point),
+            ExerciseFault::Failover => self.schedule_failover(earliest, point),
         }
     }
 
     /// Slows down the point's call of `handle`, and no later one. Then the process crashes.
-    fn plan_hang(&mut self, at: Instant, point: &FaultPoint) {
-        let name = self.name_of(point.owner).clone();
-        let usual_time = self.lab.programs().processing_time(point.owner).unwrap_or_default();
-        // The crash comes after `LONG_FAULT_DURATION`. The call either returns right before that, or would last well beyond it.
+    fn schedule_hang(&mut self, at: Instant, point: &FaultPoint) {
+        let name = self.name_of(point.instance).clone();
+        let usual_time = self
+            .lab
+            .programs()
+            .processing_time(point.instance)
+            .unwrap_or_default();
+        // The call either returns right before the crash, or would last well beyond it.
         let hanging_time = if point.is(Variation::HangThatReturns) {
             Duration(LONG_FAULT_DURATION.0 - RETURNS_BEFORE_CRASH.0)
         } else {
@@ -133,24 +108,24 @@ impl Trial {
 
         let processing_time =
             |time: Duration| Control::ProcessingTime { client: name.clone(), ms: time.as_ms() as u32 };
-        self.plan(at, processing_time(hanging_time));
-        self.plan(Instant(point.at.0 + 1), processing_time(usual_time));
-        self.plan(point.at + LONG_FAULT_DURATION, Control::Client { name, command: ClientCommand::Crash });
+        self.schedule(at, processing_time(hanging_time));
+        self.schedule(Instant(point.at.0 + 1), processing_time(usual_time));
+        self.schedule(point.at + LONG_FAULT_DURATION, Control::Client { name, command: ClientCommand::Crash });
     }
 
     /// Starts a further instance of the program under test.
-    fn plan_instance(&mut self, at: Instant) {
+    fn schedule_instance(&mut self, at: Instant) {
         let of = self.exercise.client.clone();
-        self.plan(at, Control::AddInstance { name: self.unused_name(&of), of });
+        self.schedule(at, Control::AddInstance { name: self.unused_name(&of), of });
     }
 
     fn affected_brokers(&self, point: &FaultPoint) -> Option<AffectedBrokers> {
         let mut leader = None;
         let mut replicas = Vec::new();
-        for (topic, index) in point.step.as_ref()?.kind.partitions() {
-            let partition = self.lab.metadata()?.topic_by_id(*topic)?.partitions.get(index)?;
+        for TopicIdPartition { topic_id, index } in point.step.as_ref()?.kind.partitions() {
+            let partition = self.lab.metadata()?.topic_by_id(*topic_id)?.partitions.get(index)?;
             leader = Some(partition.leader);
-            // A replica that is already listed moves to the end.
+            // A replica that is already listed moves to the end. The brokers get their controls in this order.
             replicas.retain(|node| !partition.replicas.contains(node));
             replicas.extend_from_slice(&partition.replicas);
         }
@@ -158,29 +133,29 @@ impl Trial {
     }
 
     /// Kills the leader for the fault's duration. An expiry kills all replicas.
-    fn plan_outage(&mut self, at: Instant, point: &FaultPoint) {
+    fn schedule_outage(&mut self, at: Instant, point: &FaultPoint) {
         let Some(AffectedBrokers { leader, replicas }) = self.affected_brokers(point) else { return };
 
         for node in replicas {
-            if node == leader || point.fault == ExerciseFault::Expiry {
-                self.plan(at, Control::Node { node, command: NodeCommand::Kill });
-                self.plan(at + point.duration_max(), Control::Node { node, command: NodeCommand::Start });
+            if node == leader || point.kind == ExerciseFault::Expiry {
+                self.schedule(at, Control::Node { node, command: NodeCommand::Kill });
+                self.schedule(at + point.duration_max(), Control::Node { node, command: NodeCommand::Start });
             }
         }
     }
 
     /// Whether the cluster allows the point's fault. A failover needs a follower to elect.
     pub(crate) fn can_inject(&self, point: &FaultPoint) -> bool {
-        if point.fault != ExerciseFault::Failover {
+        if point.kind != ExerciseFault::Failover {
             return true;
         }
 
         let mut written = point.step.iter().flat_map(|step| step.kind.partitions());
-        written.any(|(topic, index)| self.has_successor(point, *topic, *index))
+        written.any(|partition| self.has_successor(point, *partition))
     }
 
     /// Whether a follower of this partition can be elected in the point's failover.
-    fn has_successor(&self, point: &FaultPoint, topic_id: Uuid, index: i32) -> bool {
+    fn has_successor(&self, point: &FaultPoint, TopicIdPartition { topic_id, index }: TopicIdPartition) -> bool {
         let Some(image) = self.lab.metadata() else { return false };
         let Some(topic) = image.topic_by_id(topic_id) else { return false };
 
@@ -204,105 +179,16 @@ impl Trial {
     }
 
     /// Isolates the followers so that they fall behind. Then the leader loses power, and the followers reconnect.
-    fn plan_failover(&mut self, at: Instant, point: &FaultPoint) {
+    fn schedule_failover(&mut self, at: Instant, point: &FaultPoint) {
         let Some(AffectedBrokers { leader, replicas }) = self.affected_brokers(point) else { return };
-        // Only the long failover has a duration of its own. That of the usual one is zero.
+        // Only the long failover has a duration of its own. The base form has a duration of zero.
         let lag = point.duration_max().max(FOLLOWERS_LAG_FOR);
 
         // The leader loses power, because after a mere kill its kernel would still deliver the pending Fetch responses.
-        self.plan(at + lag, Control::Node { node: leader, command: NodeCommand::CutPower });
+        self.schedule(at + lag, Control::Node { node: leader, command: NodeCommand::CutPower });
         for node in replicas.into_iter().filter(|node| *node != leader) {
-            self.plan(at, Control::Node { node, command: NodeCommand::Isolate });
-            self.plan(at + lag, Control::Node { node, command: NodeCommand::Reconnect });
+            self.schedule(at, Control::Node { node, command: NodeCommand::Isolate });
+            self.schedule(at + lag, Control::Node { node, command: NodeCommand::Reconnect });
         }
-    }
-
-    /// Plans the recoveries that are due, drops those that are no longer needed, and keeps the others for the next
-    /// review.
-    pub(super) fn recover(&mut self) {
-        for (recovery, point) in std::mem::take(&mut self.recoveries) {
-            // The run does not count as idle while the group is still waiting for the paused process.
-            if recovery == Recovery::Resume && self.is_awaited_by_group(point.owner) {
-                self.trace.active_at = self.reached;
-            }
-
-            // A recovery waits until all planned controls have been applied.
-            let are_controls_applied = self.planned.is_empty();
-            if are_controls_applied && recovery == Recovery::Restart && self.has_restarted_itself(point.owner) {
-                continue;
-            }
-            if are_controls_applied && self.is_due(recovery, &point) {
-                self.plan_recovery(recovery, &point);
-            } else {
-                self.recoveries.push((recovery, point));
-            }
-        }
-    }
-
-    /// Whether a process that got a shutdown signal has started again: it is running, and no longer has that signal.
-    fn has_restarted_itself(&self, owner: usize) -> bool {
-        let lifecycle = self.lab.programs().lifecycle(owner);
-        lifecycle.ending.is_none() && !lifecycle.is_shutting_down
-    }
-
-    fn plan_recovery(&mut self, recovery: Recovery, point: &FaultPoint) {
-        let name = self.name_of(point.owner).clone();
-        let mut at = self.reached + LEAD;
-        if point.is(Variation::ClientsResumeFirst) {
-            self.plan(at, Control::Java { name: name.clone(), fault: JavaFault::ResumeClients });
-            at += CLIENTS_AHEAD_BY;
-        }
-
-        let control = match recovery {
-            Recovery::Restart | Recovery::RestartIfUnfinished => {
-                Control::Client { name, command: ClientCommand::Restart }
-            }
-            Recovery::Redeploy => Control::Client { name, command: ClientCommand::Close },
-            Recovery::Resume => Control::Java { name, fault: JavaFault::Resume },
-        };
-        self.plan(at, control);
-    }
-
-    fn is_due(&self, recovery: Recovery, point: &FaultPoint) -> bool {
-        let has_ended = self.lab.programs().lifecycle(point.owner).ending.is_some();
-        let is_fault_over = self.reached >= point.at + LONG_FAULT_DURATION;
-        let is_stuck = || self.is_quiet() && self.unmet().is_some();
-
-        match recovery {
-            Recovery::Restart => has_ended,
-            Recovery::RestartIfUnfinished => has_ended && is_stuck(),
-            Recovery::Redeploy => is_fault_over && self.has_skipped_record(point) && is_stuck(),
-            Recovery::Resume => is_fault_over || self.is_quiet(),
-        }
-    }
-
-    /// Whether a group has not given the partitions of a paused process to another member yet.
-    fn is_awaited_by_group(&self, owner: usize) -> bool {
-        let paused = self.member_ids(&mut self.lab.programs().clients_of(owner));
-        groups(&self.lab).iter().any(|group| {
-            let is_rebalancing = !matches!(group.state, GroupState::Stable | GroupState::Empty);
-            is_rebalancing || group.members.iter().any(|member| paused.contains(&member.id))
-        })
-    }
-
-    /// Whether the program has skipped the record at which the point throws: it has handled every record but those that
-    /// fail, and has not committed the point's record. It must also still be working, so neither its `main` nor its
-    /// consumer may have ended.
-    fn has_skipped_record(&self, point: &FaultPoint) -> bool {
-        let is_handle = |step: &&Step| matches!(step.kind, StepKind::Handle { .. });
-        let Some(call) = point.step.as_ref().filter(is_handle) else { return false };
-        let Some(failed_item) = call.items.first() else { return false };
-
-        let mut all_items = point.run.iter().filter(is_handle).flat_map(|step| &step.items);
-        let is_done = all_items.all(|item| self.trace.handled.contains(item) || self.throws_at(item));
-        is_done && !self.trace.history.is_committed(failed_item) && !self.trace.has_zombie(&self.lab)
-    }
-
-    /// Whether the run injects an exception into a call that concerns this item.
-    fn throws_at(&self, item: &str) -> bool {
-        let throws = self.points.iter().filter(|point| point.fault == ExerciseFault::Throw);
-        throws
-            .flat_map(|point| &point.step)
-            .any(|step| step.concerns(Some(item)))
     }
 }

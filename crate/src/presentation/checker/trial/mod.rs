@@ -1,31 +1,26 @@
-//! One run of the program under test. [`Trial::advance`] simulates it, and injects its faults on the way.
+//! One run of the program under test. [`Trial::advance`] simulates it event by event, and injects its faults.
 //!
-//! A *point* is a fault at a step of the program. When a point begins, `faults` turns it into *controls*, which are
-//! commands to the simulator, such as "crash this process". Each control is planned for an instant of its own. A
-//! regular *review* plans the recovery from a fault, and lets `ending` decide whether the run is over.
-//!
-//! The checker intervenes only in ways that a reader could on the page, so the run can be replayed from a share link.
-//! An *owner* is one instance of the program, as an index into the experiment's clients. `handle` is the method that an
-//! exercise supplies for processing a record. A *backlog* is a large number of further records, which the last round of
-//! a check sends to a consumer.
+//! A fault becomes one or more [`Control`]s, which are commands to the simulator such as "crash this process", each
+//! scheduled for an instant of its own. A reader can give the same commands on the page, so a share link can replay the
+//! run. Twice per simulated second, the trial also schedules the recovery from its faults, and checks if it is over.
 
 mod ending;
 mod faults;
+mod problem;
+mod recovery;
+mod with_backlog;
 
 use std::sync::Arc;
 
-pub(super) use self::ending::DURATION_MAX;
-use self::faults::Recovery;
-use super::backlog::{Backlog, PART_RECORDS, usual_work};
+pub(super) use self::ending::SETTLE_TIMEOUT;
+pub(super) use self::problem::{CoverageGap, Problem};
+use self::recovery::PendingRecovery;
+pub(super) use self::with_backlog::BacklogStart;
+use self::with_backlog::ScheduledBacklog;
 use super::frame_faults::{AffectedFrame, FrameFaults};
-use super::history::Incident;
-use super::points::{FaultPoint, LEAD};
-use super::requirements::Unmet;
-use super::step::Step;
+use super::incidents::Incident;
+use super::points::{FaultPoint, INJECTION_MARGIN};
 use super::trace::ProgramTrace;
-use crate::basics::message::Message;
-use crate::basics::ordered::BTreeMap;
-use crate::java::Race;
 use crate::kafka::client::ConsumerState;
 use crate::lab::simulation::{Action, Lab};
 use crate::presentation::history::run::ResolvedAction;
@@ -35,16 +30,10 @@ use crate::simulator::experiment::{ClientCommand, Control, JavaFault, NodeComman
 use crate::simulator::runner::ProgramStatus;
 use crate::simulator::sim::{Event, Fault, Replayable};
 
-/// The simulated time between two reviews.
-const REVIEW_EVERY: Duration = Duration::from_ms(500);
-/// The time from a crash to the restart, and from a pause to the start of another instance.
+/// The simulated time between two evaluations of whether the run is over.
+const EVALUATION_INTERVAL: Duration = Duration::from_ms(500);
+/// The time from a crash of the program to its restart.
 const RESTART_AFTER: Duration = Duration::from_ms(500);
-
-/// A slower `handle` is shortened to this, so that a backlog adds little to the time of a check.
-const BACKLOG_PROCESSING_MAX: Duration = Duration::from_ms(300);
-/// The idle time between the two parts of a backlog. A program that commits once a minute then does so at the next
-/// record.
-const BACKLOG_PAUSE: Duration = Duration::from_ms(65_000);
 
 pub(super) enum TrialStatus {
     Running,
@@ -52,92 +41,62 @@ pub(super) enum TrialStatus {
     Failed(Problem),
 }
 
-pub(super) enum Problem {
-    Unmet(Unmet),
-    /// The program meets the requirements without touching a record or a row, so they test nothing.
-    NoSteps,
-    /// The program meets the requirements, but does not become idle.
-    NeverIdle,
-    /// The program polls or retries without waiting, so the run cannot be finished. A requirement may be unmet too.
-    TooManyEvents(Option<Unmet>),
-    /// The program keeps sending this value, which the broker will never accept.
-    EndlessRetry(String),
-    /// The program has reached a limit of the interpreter, or something that is not supported.
-    Stopped(Message),
-    /// Two threads have been inside a collection without a lock at the same time.
-    Race(Race),
-    /// The run proves no mistake, but the check cannot end in a pass either.
-    Incomplete(CoverageGap),
-}
-
-/// What a check has been unable to try.
-pub(super) enum CoverageGap {
-    /// A run without faults has had steps that were not recorded, and so get no faults.
-    TooManySteps,
-    /// The `send` on this line was refused, because no transaction was open. Kafka's producer would still buffer its
-    /// record, and ours does not.
-    SendOutsideTransaction(Option<u32>),
-    /// The program has not worked through the backlog, whose first record has this value.
-    UnfinishedBacklog(String),
-    /// The program commits records of the backlog before it has finished them. But a requirement that might forbid that
-    /// was dropped, because the backlog's generated records violate it even without a fault.
-    UnjudgedBacklog,
-}
-
-/// The backlog of a run.
-#[derive(Clone)]
-struct PlannedBacklog {
-    /// When its last record is sent.
-    ends: Instant,
-    first_value: String,
-    /// An example of what the program did with the exercise's own records, such as its call of `handle`. If it takes a
-    /// like step for the backlog, it has been able to read it.
-    work: Option<Step>,
-}
-
 /// A control or a frame fault that was applied when `ordinal` events had happened.
 #[derive(Clone)]
 pub(super) struct AppliedAction {
     pub at: Instant,
     pub ordinal: u64,
-    /// The hash of the events before it, which a replay must reproduce.
+    /// The hash of the events before the action, which a replay must reproduce.
     pub trace_hash: u64,
-    pub intervention: ResolvedAction,
+    pub action: ResolvedAction,
 }
 
 /// The moment right before a fault takes effect.
 #[derive(Clone, Copy)]
 pub(super) struct BeforeFault {
-    /// The ordinal of the last event before the fault.
+    /// The number of the last event before the fault.
     pub ordinal: u64,
     pub at: Instant,
 }
 
 #[derive(Clone)]
+struct ScheduledControl {
+    at: Instant,
+    control: Control,
+}
+
+/// Something that a trial does between two events.
+#[derive(Clone, Copy)]
+enum Task {
+    BeginFault,
+    ApplyControl,
+    Evaluate,
+}
+
+#[derive(Clone)]
 pub(super) struct Trial {
+    /// The simulation of the cluster and the program.
     pub lab: Lab,
     pub trace: ProgramTrace,
-    /// The run's faults, in order.
-    pub points: Vec<FaultPoint>,
-    /// The interventions that have been made so far.
-    pub interventions: Vec<AppliedAction>,
+    /// The faults to inject, in order.
+    pub faults: Vec<FaultPoint>,
+    pub applied_actions: Vec<AppliedAction>,
     /// The moment before the latest fault, at which the page opens a failed run.
     pub before_fault: Option<BeforeFault>,
     exercise: Arc<Exercise>,
-    /// How many of `points` have begun.
-    begun_points: usize,
+    /// How many of `faults` have begun.
+    faults_begun: usize,
     /// The controls that are still to be applied, in order. No two have the same instant.
-    planned: Vec<(Instant, Control)>,
+    scheduled_controls: Vec<ScheduledControl>,
     frame_faults: FrameFaults,
-    /// The recoveries that are not due yet, each with the point of its fault.
-    recoveries: Vec<(Recovery, FaultPoint)>,
+    recoveries: Vec<PendingRecovery>,
     /// The program is expected to exit. Until it does, a lack of activity may only mean that it is sleeping.
     awaits_exit: bool,
-    /// Every event up to this instant has happened.
-    reached: Instant,
-    next_review: Instant,
-    backlog: Option<PlannedBacklog>,
-    /// The ordinal of the run's first event, from which its events are counted.
+    /// Every event up to this instant has happened. It can be later than the lab's clock, which stops at an event.
+    simulated_until: Instant,
+    next_evaluation: Instant,
+    backlog: Option<ScheduledBacklog>,
+    /// The number of the run's first event, from which its events are counted.
     first_ordinal: u64,
 }
 
@@ -150,15 +109,15 @@ impl Trial {
                 .experiment()
                 .java_program(&exercise.client)
                 .is_some_and(|program| !program.is_endless),
-            points: Vec::new(),
-            interventions: Vec::new(),
+            faults: Vec::new(),
+            applied_actions: Vec::new(),
             before_fault: None,
-            begun_points: 0,
-            planned: Vec::new(),
+            faults_begun: 0,
+            scheduled_controls: Vec::new(),
             frame_faults: FrameFaults::default(),
             recoveries: Vec::new(),
-            reached: lab.now(),
-            next_review: lab.now() + REVIEW_EVERY,
+            simulated_until: lab.now(),
+            next_evaluation: lab.now() + EVALUATION_INTERVAL,
             backlog: None,
             first_ordinal: lab.next_ordinal(),
             lab,
@@ -168,13 +127,158 @@ impl Trial {
 
         let name = trial.exercise.client.clone();
         trial.trace.active_at = trial.now();
-        trial.trace.follow(trial.client_named(&name).unwrap_or(0));
+        trial.trace.add_instance(trial.client_named(&name).unwrap_or(0));
         if let Some(fault) = timing {
             // The search for races must begin before the program's first statement, which may create a collection.
-            let delay = if fault == JavaFault::FindRaces { Duration::from_us(1) } else { LEAD };
-            trial.plan(trial.now() + delay, Control::Java { name, fault });
+            let delay = if fault == JavaFault::FindRaces { Duration::from_us(1) } else { INJECTION_MARGIN };
+            trial.schedule(trial.now() + delay, Control::Java { name, fault });
         }
         trial
+    }
+
+    /// A copy of this run that continues with these faults.
+    pub(crate) fn with_faults(&self, faults: Vec<FaultPoint>, exercise: Arc<Exercise>, awaits_exit: bool) -> Trial {
+        Trial { faults, exercise, awaits_exit, ..self.clone() }
+    }
+
+    /// Executes one event, or else the task that is due before the next event.
+    pub(crate) fn advance(&mut self) -> TrialStatus {
+        let (due_at, task) = self.next_task();
+        let mut events = Vec::new();
+        if self.lab.step_until(due_at, &mut events) {
+            for event in &events {
+                self.observe(event);
+            }
+            return self.check_limits();
+        }
+
+        self.simulated_until = self.simulated_until.max(due_at);
+        match task {
+            Task::BeginFault => {
+                self.begin_fault(&self.faults[self.faults_begun].clone());
+                self.faults_begun += 1;
+                TrialStatus::Running
+            }
+            Task::ApplyControl => {
+                let ScheduledControl { at, control } = self.scheduled_controls.remove(0);
+                if self.lab.check_control(&control).is_ok() {
+                    self.apply_control(at, control);
+                }
+                TrialStatus::Running
+            }
+            Task::Evaluate => {
+                self.next_evaluation = due_at + EVALUATION_INTERVAL;
+                self.schedule_due_recoveries();
+                self.evaluate()
+            }
+        }
+    }
+
+    /// The earliest task, and the instant up to which events run before it.
+    fn next_task(&self) -> (Instant, Task) {
+        let fault = self
+            .faults
+            .get(self.faults_begun)
+            .map(|fault| (fault.diverges_after(), Task::BeginFault));
+        // A control precedes the events of its instant, so the simulation stops one microsecond before it.
+        let control = self
+            .scheduled_controls
+            .first()
+            .map(|next| (Instant(next.at.0 - 1), Task::ApplyControl));
+        let evaluation = (self.next_evaluation, Task::Evaluate);
+
+        // Of several tasks with the same instant, the first in this list wins.
+        let tasks = [fault, control, Some(evaluation)].into_iter().flatten();
+        tasks.min_by_key(|(at, _)| *at).unwrap_or(evaluation)
+    }
+
+    /// Schedules a control at the first free microsecond from `at` on.
+    fn schedule(&mut self, mut at: Instant, control: Control) {
+        while self.scheduled_controls.iter().any(|other| other.at == at) {
+            at.0 += 1;
+        }
+
+        let index = self.scheduled_controls.partition_point(|other| other.at < at);
+        self.scheduled_controls
+            .insert(index, ScheduledControl { at, control });
+    }
+
+    /// Applies a control, and logs it for the failure report if it is a fault. A crash also schedules the restart.
+    fn apply_control(&mut self, at: Instant, control: Control) {
+        if let Some((name, incident)) = self.incident_of(&control)
+            && let Some(instance) = self.client_named(&name)
+        {
+            if let Incident::Crashed | Incident::BrokerCrashed(_) = incident {
+                self.before_fault = Some(BeforeFault { ordinal: self.lab.next_ordinal() - 1, at });
+            }
+            if let Incident::Crashed = incident {
+                self.schedule(at + RESTART_AFTER, Control::Client { name, command: ClientCommand::Restart });
+            }
+            self.trace.incidents.add(instance, None, incident);
+        }
+
+        self.record_for_replay(at, ResolvedAction::Control(control.clone()));
+        self.lab.act(at, &Action::Control(control));
+    }
+
+    /// The name of the program instance for which a control is logged, and the incident that it is logged as.
+    fn incident_of(&self, control: &Control) -> Option<(String, Incident)> {
+        let (name, incident) = match control {
+            Control::Client { name, command: ClientCommand::Crash } => (name, Incident::Crashed),
+            Control::Client { name, command: ClientCommand::Close } => (name, Incident::ShutdownSignalled),
+            Control::Java { name, fault: JavaFault::Pause } => (name, Incident::Paused),
+            Control::Java { name, fault: JavaFault::Resume } => (name, Incident::Resumed),
+            Control::Node { node, command: NodeCommand::Kill | NodeCommand::CutPower } => {
+                (&self.exercise.client, Incident::BrokerCrashed(*node))
+            }
+            _ => return None,
+        };
+        Some((name.clone(), incident))
+    }
+
+    /// Records an action that is about to be applied. The action counts as activity, so the run cannot end right away.
+    fn record_for_replay(&mut self, at: Instant, action: ResolvedAction) {
+        let ordinal = self.lab.next_ordinal();
+        let trace_hash = self.lab.world().trace_hash().value();
+        self.applied_actions
+            .push(AppliedAction { at, ordinal, trace_hash, action });
+        self.trace.active_at = self.trace.active_at.max(at);
+    }
+
+    /// Adds an event to the trace, and injects the faults of the requests and responses that were sent in it.
+    fn observe(&mut self, event: &Event) {
+        self.trace_added_instance();
+
+        let requests = self.trace.observe_event(event, &self.lab);
+        let affected = self
+            .frame_faults
+            .take_affected_frames(event, &requests, self.trace.start_count);
+        for AffectedFrame { frame, action, is_repeat } in affected {
+            if !is_repeat {
+                self.before_fault = Some(BeforeFault { ordinal: event.id.ordinal, at: event.at });
+            }
+            // The program must not count as idle while the fault lasts.
+            self.trace.active_at = self.trace.active_at.max(event.at + action.span());
+
+            self.record_for_replay(event.at, ResolvedAction::FrameFault(frame, action));
+            self.lab
+                .act(event.at, &Action::Fault(Fault::Frame { write: frame, action }));
+        }
+    }
+
+    /// Starts to trace the instance of the program that the last control has added, if it has added one.
+    fn trace_added_instance(&mut self) {
+        if let Some(last) = self.applied_actions.last()
+            && let ResolvedAction::Control(Control::AddInstance { name, .. }) = &last.action
+            && let Some(instance) = self.client_named(name)
+            && self.trace.instances().all(|known| known != instance)
+        {
+            self.trace.add_instance(instance);
+        }
+    }
+
+    pub(crate) fn now(&self) -> Instant {
+        self.simulated_until.max(self.lab.now())
     }
 
     pub(crate) fn name_of(&self, client: usize) -> &String {
@@ -189,100 +293,6 @@ impl Trial {
             .position(|client| client.name == name)
     }
 
-    pub(crate) fn now(&self) -> Instant {
-        self.reached.max(self.lab.now())
-    }
-
-    /// Whether the exercise's starter code calls the supplied `handle`, and the program under test does not.
-    pub(crate) fn ignores_handle(&self) -> bool {
-        let program = self.lab.experiment().program_of(&self.exercise.client);
-        // `kept` names a program's results. For Java those are only the records of `handle`, so the list is empty
-        // unless the starter may call it. The list stays when the reader's program replaces the starter.
-        let expects_handle = program.is_some_and(|program| !program.kept.is_empty());
-        let calls_handle = |owner| self.lab.programs().calls_handle(owner);
-        expects_handle && !self.trace.owners().any(calls_handle)
-    }
-
-    pub(crate) fn instances(&self) -> impl Iterator<Item = ProgramStatus<'_>> {
-        self.trace.owners().map(|owner| self.lab.programs().lifecycle(owner))
-    }
-
-    /// The clients that the instances of the program have created.
-    pub(crate) fn clients(&self) -> impl Iterator<Item = usize> {
-        self.trace
-            .owners()
-            .flat_map(|owner| self.lab.programs().clients_of(owner))
-    }
-
-    pub(crate) fn consumers(&self) -> impl Iterator<Item = ConsumerState> {
-        self.clients().filter_map(|client| self.lab.consumer_state(client))
-    }
-
-    pub(crate) fn has_exited(&self) -> bool {
-        self.instances().all(|instance| instance.ending.is_some())
-    }
-
-    /// A copy of this run that continues with these faults.
-    pub(crate) fn with_faults(&self, points: Vec<FaultPoint>, exercise: Arc<Exercise>, awaits_exit: bool) -> Trial {
-        Trial { points, exercise, awaits_exit, ..self.clone() }
-    }
-
-    /// A copy of this run, which has passed, with a backlog of records planned. Returns `None` if the program has
-    /// exited, or needs no backlog.
-    ///
-    /// The copy has no requirements, because it only lists the program's steps. The returned exercise has the
-    /// requirements for the runs with faults, which include the backlog's records.
-    pub(crate) fn with_backlog(&self) -> Option<(Trial, Exercise)> {
-        if self.has_exited() {
-            return None;
-        }
-
-        let producer = self.unused_name("Producer");
-        let Backlog { sends, first_value, exercise } = Backlog::new(&self.lab, &self.trace, &self.exercise, &producer)?;
-        let without_requirements = Exercise { requirements: Vec::new(), ..Exercise::clone(&self.exercise) };
-        let mut trial = self.with_faults(Vec::new(), Arc::new(without_requirements), self.awaits_exit);
-        let ends = trial.plan_backlog(producer, sends);
-        trial.backlog = Some(PlannedBacklog { ends, first_value, work: usual_work(&self.trace.steps).cloned() });
-        trial.trace.has_backlog = true;
-        Some((trial, exercise))
-    }
-
-    /// Plans a new producer, and its sends in two parts with a pause between them. It also shortens a slow `handle`.
-    /// Returns the instant of the last send.
-    fn plan_backlog(&mut self, producer: String, sends: Vec<Control>) -> Instant {
-        let mut at = self.now() + LEAD;
-        let programs = self.lab.programs();
-        let handler = self.trace.owners().find(|owner| programs.calls_handle(*owner));
-        let mut processing_time = handler
-            .and_then(|owner| programs.processing_time(owner))
-            .unwrap_or_default();
-        if processing_time > BACKLOG_PROCESSING_MAX {
-            processing_time = BACKLOG_PROCESSING_MAX;
-            let client = self.exercise.client.clone();
-            self.plan(at, Control::ProcessingTime { client, ms: processing_time.as_ms() as u32 });
-        }
-
-        self.plan(at, Control::AddProducer { name: producer, config: BTreeMap::new() });
-        // The pause begins when the program has had the time to process the first part.
-        let between_parts = Duration(processing_time.0 * PART_RECORDS as u64) + BACKLOG_PAUSE;
-        for (index, send) in sends.into_iter().enumerate() {
-            at += if index == PART_RECORDS { between_parts } else { LEAD };
-            self.plan(at, send);
-        }
-        at
-    }
-
-    /// The problem to report for a run that has ended with `problem`.
-    ///
-    /// With a backlog, only an unmet requirement proves a mistake. The backlog is generated, so a correct program may
-    /// be unable to read its records, or to finish them within the limits.
-    pub(crate) fn reported(&self, problem: Problem) -> Problem {
-        match (&self.backlog, problem) {
-            (None, problem) | (_, problem @ Problem::Unmet(Unmet::Requirement { .. })) => problem,
-            (Some(backlog), _) => Problem::Incomplete(CoverageGap::UnfinishedBacklog(backlog.first_value.clone())),
-        }
-    }
-
     /// A name for a new client: `stem` with the first free number from 2 on.
     fn unused_name(&self, stem: &str) -> String {
         let mut names = (2..).map(|number| format!("{stem}{number}"));
@@ -291,124 +301,35 @@ impl Trial {
             .unwrap_or_default()
     }
 
-    /// Executes one event, or else does what is due before the next.
-    pub(crate) fn advance(&mut self) -> TrialStatus {
-        // Run until the next fault begins, the next control is due or the next review, whichever is first. A control
-        // precedes the events of its instant, so the run stops one microsecond before it.
-        let point_at = self.points.get(self.begun_points).map(FaultPoint::begins);
-        let control_at = self.planned.first().map(|(at, _)| Instant(at.0 - 1));
-        let limit = [point_at, control_at]
-            .into_iter()
-            .flatten()
-            .fold(self.next_review, Instant::min);
-
-        let mut events = Vec::new();
-        if self.lab.step_until(limit, &mut events) {
-            for event in &events {
-                self.observe(event);
-            }
-            return self.check_limits();
-        }
-
-        self.reached = self.reached.max(limit);
-        if point_at == Some(limit) {
-            self.begin_fault(&self.points[self.begun_points].clone());
-            self.begun_points += 1;
-        } else if control_at == Some(limit) {
-            let (at, control) = self.planned.remove(0);
-            if self.lab.check_control(&control).is_ok() {
-                self.apply_control(at, control);
-            }
-        } else {
-            self.next_review = limit + REVIEW_EVERY;
-            self.recover();
-            return self.review();
-        }
-        TrialStatus::Running
+    /// Whether the exercise's starter code processes records with the supplied method `handle`, and the program under
+    /// test does not.
+    pub(crate) fn ignores_handle(&self) -> bool {
+        // The starter declares a list of results, `kept`, only for the records of `handle`. The reader's program does
+        // not replace that declaration.
+        let starter = self.lab.experiment().program_of(&self.exercise.client);
+        let starter_may_call_handle = starter.is_some_and(|starter| !starter.kept.is_empty());
+        let calls_handle = |instance| self.lab.programs().calls_handle(instance);
+        starter_may_call_handle && !self.trace.instances().any(calls_handle)
     }
 
-    /// Applies a planned control, and adds it to the history if it is an incident. A crash also plans the restart.
-    fn apply_control(&mut self, at: Instant, control: Control) {
-        if let Some((name, incident)) = self.incident_of(&control)
-            && let Some(owner) = self.client_named(&name)
-        {
-            if let Incident::Crashed | Incident::BrokerCrashed(_) = incident {
-                self.before_fault = Some(BeforeFault { ordinal: self.lab.next_ordinal() - 1, at });
-            }
-            if let Incident::Crashed = incident {
-                self.plan(at + RESTART_AFTER, Control::Client { name, command: ClientCommand::Restart });
-            }
-            self.trace.history.add(owner, None, incident);
-        }
-
-        self.intervene(at, ResolvedAction::Control(control.clone()), &Action::Control(control));
+    pub(crate) fn instance_statuses(&self) -> impl Iterator<Item = ProgramStatus<'_>> {
+        self.trace
+            .instances()
+            .map(|instance| self.lab.programs().lifecycle(instance))
     }
 
-    /// The name of the program instance in whose history a control appears, and the incident that it appears as.
-    fn incident_of(&self, control: &Control) -> Option<(String, Incident)> {
-        let (name, incident) = match control {
-            Control::Client { name, command: ClientCommand::Crash } => (name, Incident::Crashed),
-            Control::Client { name, command: ClientCommand::Close } => (name, Incident::Interrupted),
-            Control::Java { name, fault: JavaFault::Pause } => (name, Incident::Paused),
-            Control::Java { name, fault: JavaFault::Resume } => (name, Incident::Resumed),
-            Control::Node { node, command: NodeCommand::Kill | NodeCommand::CutPower } => {
-                (&self.exercise.client, Incident::BrokerCrashed(*node))
-            }
-            _ => return None,
-        };
-        Some((name.clone(), incident))
+    /// The clients that the instances of the program have created.
+    pub(crate) fn clients(&self) -> impl Iterator<Item = usize> {
+        self.trace
+            .instances()
+            .flat_map(|instance| self.lab.programs().clients_of(instance))
     }
 
-    /// Applies an action to the lab, and records it so that the run can be replayed.
-    fn intervene(&mut self, at: Instant, intervention: ResolvedAction, action: &Action) {
-        let ordinal = self.lab.next_ordinal();
-        let trace_hash = self.lab.world().trace_hash().value();
-        self.interventions
-            .push(AppliedAction { at, ordinal, trace_hash, intervention });
-
-        self.trace.active_at = self.trace.active_at.max(at);
-        self.lab.act(at, action);
+    pub(crate) fn consumers(&self) -> impl Iterator<Item = ConsumerState> {
+        self.clients().filter_map(|client| self.lab.consumer_state(client))
     }
 
-    /// Schedules a control at the first free microsecond from `at` on.
-    fn plan(&mut self, mut at: Instant, control: Control) {
-        while self.planned.iter().any(|(other, _)| *other == at) {
-            at.0 += 1;
-        }
-
-        let index = self.planned.partition_point(|(other, _)| *other < at);
-        self.planned.insert(index, (at, control));
-    }
-
-    /// Starts to trace the instance of the program that the last control has added, if it has added one.
-    fn follow_added_instance(&mut self) {
-        if let Some(last) = self.interventions.last()
-            && let ResolvedAction::Control(Control::AddInstance { name, .. }) = &last.intervention
-            && let Some(owner) = self.client_named(name)
-            && self.trace.owners().all(|known| known != owner)
-        {
-            self.trace.follow(owner);
-        }
-    }
-
-    /// Adds an event to the trace, and injects the faults of the frames that were sent in it.
-    fn observe(&mut self, event: &Event) {
-        self.follow_added_instance();
-
-        let requests = self.trace.add(event, &self.lab);
-        for AffectedFrame { write, action, is_repeat } in
-            self.frame_faults.affected(event, &requests, self.trace.starts)
-        {
-            if !is_repeat {
-                self.before_fault = Some(BeforeFault { ordinal: event.id.ordinal, at: event.at });
-            }
-            // The run must not count as idle while the fault lasts.
-            self.trace.active_at = self.trace.active_at.max(event.at + action.span());
-            self.intervene(
-                event.at,
-                ResolvedAction::FrameFault(write, action),
-                &Action::Fault(Fault::Frame { write, action }),
-            );
-        }
+    pub(crate) fn has_exited(&self) -> bool {
+        self.instance_statuses().all(|status| status.ending.is_some())
     }
 }

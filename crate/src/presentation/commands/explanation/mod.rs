@@ -1,5 +1,7 @@
-//! Plays a lesson to its end without a page, and keeps the scene of each step. A *step* is one caption of the lesson's
-//! narration, and a *scene* is the state of the cluster as plain data.
+//! Plays a lesson to its end without a browser, for `steplog explain` and for the end of `steplog run`'s report.
+//!
+//! A lesson's narration is a list of steps: captions that each appear at some event of the run. For every step, this
+//! module captures the [`Scene`], which is the state of the cluster that the page would draw at that event.
 
 mod picture;
 mod text;
@@ -9,7 +11,7 @@ use std::sync::Arc;
 pub(crate) use self::text::explain;
 use crate::basics::message::{Message, message};
 use crate::presentation::history::error::RunError;
-use crate::presentation::history::run::WarmUp;
+use crate::presentation::history::run::{Run, WarmUp};
 use crate::presentation::view::narration::{Narrator, StepView};
 use crate::presentation::view::scene::{Scene, SceneOptions};
 use crate::simulator::experiment::Variant;
@@ -21,15 +23,16 @@ pub struct Explanation {
     pub steps: Vec<(StepView, Scene)>,
     /// The scene after the last event.
     pub end: Scene,
-    /// The index of the right choice of the lesson's question.
+    /// If the lesson asks a multiple-choice question, the index of the correct choice.
     pub answer: Option<usize>,
     /// The mistakes in the lesson, and the programs that could not continue.
     problems: Vec<Message>,
 }
 
 impl Explanation {
+    /// Simulates the whole lesson with the experiment's own seed.
     pub fn of(variant: &Variant, options: &SceneOptions) -> Result<Explanation, RunError> {
-        Explanation::with_seed(variant, None, options)
+        Explanation::play(variant, None, options)
     }
 
     /// The problems in English, for tests.
@@ -37,37 +40,30 @@ impl Explanation {
         self.problems.iter().map(Message::to_string).collect()
     }
 
-    /// Plays the lesson. If a `seed` is given, it replaces the experiment's seed.
-    pub(super) fn with_seed(
-        variant: &Variant,
-        seed: Option<u64>,
-        options: &SceneOptions,
-    ) -> Result<Explanation, RunError> {
+    /// Simulates the whole lesson. If a `seed` is given, it replaces the experiment's seed.
+    pub(super) fn play(variant: &Variant, seed: Option<u64>, options: &SceneOptions) -> Result<Explanation, RunError> {
         let presentation = &variant.presentation;
-        let mut run = WarmUp::new(Arc::new(variant.experiment.clone()), seed)?.finish()?;
-        // The run's history must first catch up with the events of the warm-up, which has started the cluster.
-        while !run.is_diagram_current() {
-            run.advance();
-        }
-
+        let mut run = start_run(variant, seed)?;
         let mut narrator = Narrator::new(presentation);
+
         let mut steps = Vec::new();
-        narrator.observe(&run.latest_snapshot());
-        loop {
-            // Keep the scene of each step that the last event has reached.
+        let mut capture_new_steps = |narrator: &Narrator, run: &Run| {
             for step in narrator.steps().iter().skip(steps.len()) {
                 let options = SceneOptions { topics: step.topics.clone(), ..options.clone() };
                 steps.push((step.clone(), run.latest_snapshot().scene(presentation, &options)));
             }
+        };
 
-            if run.has_ended() {
-                break;
-            }
-            if run.advance() {
+        narrator.observe(&run.latest_snapshot());
+        capture_new_steps(&narrator, &run);
+        while !run.has_ended() {
+            let has_new_event = run.advance();
+            if has_new_event {
                 narrator.observe(&run.latest_snapshot());
             } else {
                 narrator.finish(&run.latest_snapshot());
             }
+            capture_new_steps(&narrator, &run);
         }
 
         let failures = run.failures().into_iter();
@@ -81,4 +77,16 @@ impl Explanation {
             problems,
         })
     }
+}
+
+/// Starts the cluster, and returns the run at the moment when the lesson's programs begin.
+fn start_run(variant: &Variant, seed: Option<u64>) -> Result<Run, RunError> {
+    let mut run = WarmUp::new(Arc::new(variant.experiment.clone()), seed)?.finish()?;
+
+    // The events of the cluster's start are simulated already, but the run has yet to add them to its diagram. Do that
+    // now, so that each later `advance` is an event of the lesson.
+    while !run.is_diagram_current() {
+        run.advance();
+    }
+    Ok(run)
 }

@@ -1,6 +1,5 @@
-//! Draws a scene of a lesson as lines of text, for `steplog explain`: the nodes, each partition's logs, the clients and
-//! the groups. Most functions here format the view that they are named after. Their `cell_text` says whether a record
-//! is shown by its key, its value or both. A record's *mark* is a label such as `[compacted]`, which follows its text.
+//! Draws a [`Scene`], the state of the cluster at one moment, as lines of text for `steplog explain`. The picture has
+//! the nodes, each partition's logs, the clients and the groups.
 
 use unicode_width::UnicodeWidthStr;
 
@@ -18,7 +17,8 @@ use crate::simulator::experiment::CellText;
 /// How many of the latest printed lines are shown.
 const OUTPUT_LINES: usize = 8;
 
-pub(super) fn picture(scene: &Scene, cell_text: CellText, language: Language) -> String {
+/// `cell_text` says whether a record is shown by its key, its value or both.
+pub(super) fn draw_scene(scene: &Scene, cell_text: CellText, language: Language) -> String {
     let mut lines = Vec::new();
     let nodes = scene.nodes.iter().map(|node| {
         let controller = if node.active_controller { " (active controller)" } else { "" };
@@ -32,9 +32,11 @@ pub(super) fn picture(scene: &Scene, cell_text: CellText, language: Language) ->
         lines.push(format!("cut link: {from} - {to}"));
     }
 
-    lines.extend(scene.partitions.iter().flat_map(|view| partition(view, cell_text)));
-    lines.extend(scene.clients.iter().flat_map(|view| client(view, cell_text)));
-    lines.extend(scene.groups.iter().map(group));
+    for view in &scene.partitions {
+        lines.extend(partition_lines(view, cell_text));
+    }
+    lines.extend(scene.clients.iter().flat_map(|view| client_lines(view, cell_text)));
+    lines.extend(scene.groups.iter().map(format_group));
     for view in &scene.transactions {
         lines.push(format!(
             "transaction {}: {}, producer id {}, epoch {}",
@@ -42,15 +44,15 @@ pub(super) fn picture(scene: &Scene, cell_text: CellText, language: Language) ->
         ));
     }
     if !scene.database.is_empty() {
-        lines.push(format!("database: {}", rows(&scene.database)));
+        lines.push(format!("database: {}", format_rows(&scene.database)));
     }
 
     let older = scene.output.len().saturating_sub(OUTPUT_LINES);
     lines.extend(scene.output.iter().skip(older).map(|line| format!("> {}", line.text)));
 
-    for (name, readings) in [("counters", &scene.counters), ("bars", &scene.bars)] {
-        if !readings.is_empty() {
-            let texts = readings.iter().map(|value| reading(value, language));
+    for (name, counters) in [("counters", &scene.counters), ("bars", &scene.bars)] {
+        if !counters.is_empty() {
+            let texts = counters.iter().map(|counter| format_counter(counter, language));
             lines.push(format!("{name}: {}", join(texts, ", ")));
         }
     }
@@ -61,7 +63,7 @@ pub(super) fn picture(scene: &Scene, cell_text: CellText, language: Language) ->
         .collect()
 }
 
-fn partition(view: &PartitionView, cell_text: CellText) -> Vec<String> {
+fn partition_lines(view: &PartitionView, cell_text: CellText) -> Vec<String> {
     let leader = view.leader.map_or("none".to_string(), |leader| leader.to_string());
     let mut heading =
         format!("{}-{}: leader {leader}, epoch {}, ISR {:?}", view.topic, view.partition, view.leader_epoch, view.isr);
@@ -73,8 +75,8 @@ fn partition(view: &PartitionView, cell_text: CellText) -> Vec<String> {
     }
 
     let mut lines = vec![heading];
-    lines.extend(aligned(&log_table(view, cell_text)));
-    lines.extend(view.shares.iter().flat_map(share));
+    lines.extend(align_rows(&log_table(view, cell_text)));
+    lines.extend(view.shares.iter().flat_map(share_group_lines));
     lines
 }
 
@@ -88,7 +90,10 @@ struct LogRow {
 
 /// A row of offsets, followed by a row for each replica.
 fn log_table(view: &PartitionView, cell_text: CellText) -> Vec<LogRow> {
-    let ruler = view.columns.iter().map(|column| offsets(column.from, column.to));
+    let ruler = view
+        .columns
+        .iter()
+        .map(|column| format_offsets(column.from, column.to));
     let mut table = vec![LogRow { label: "offset".to_string(), cells: ruler.collect(), suffix: String::new() }];
 
     for replica in &view.replicas {
@@ -96,7 +101,7 @@ fn log_table(view: &PartitionView, cell_text: CellText) -> Vec<LogRow> {
         table.push(LogRow {
             label: format!("broker {}", replica.node),
             cells: columns
-                .map(|(index, column)| cell(replica, index, column, cell_text))
+                .map(|(index, column)| format_cell(replica, index, column, cell_text))
                 .collect(),
             suffix: format!("HW {}", replica.high_watermark),
         });
@@ -105,7 +110,7 @@ fn log_table(view: &PartitionView, cell_text: CellText) -> Vec<LogRow> {
 }
 
 /// The rows as lines, with each cell padded to the width of its column.
-fn aligned(table: &[LogRow]) -> Vec<String> {
+fn align_rows(table: &[LogRow]) -> Vec<String> {
     let column_width = |index: usize| {
         let column = table.iter().filter_map(|row| row.cells.get(index));
         column.map(|text| text.width()).max().unwrap_or(0)
@@ -123,7 +128,7 @@ fn aligned(table: &[LogRow]) -> Vec<String> {
     lines
 }
 
-fn share(view: &ShareView) -> Vec<String> {
+fn share_group_lines(view: &ShareView) -> Vec<String> {
     let mut lines = vec![format!("  share group {}: start offset {}", view.group, view.start_offset)];
     for range in &view.ranges {
         let state = match range.state {
@@ -139,7 +144,7 @@ fn share(view: &ShareView) -> Vec<String> {
 
         lines.push(format!(
             "    {} {state}{lock}, delivery count {}",
-            offsets(range.from, range.to),
+            format_offsets(range.from, range.to),
             range.delivery_count
         ));
     }
@@ -148,27 +153,27 @@ fn share(view: &ShareView) -> Vec<String> {
 }
 
 /// A range of offsets such as `3` or `3-7`. `to` is exclusive.
-fn offsets(from: i64, to: i64) -> String {
+fn format_offsets(from: i64, to: i64) -> String {
     if to - from == 1 { from.to_string() } else { format!("{from}-{}", to - 1) }
 }
 
 /// The text of a replica's log in one column: a record, `…` for offsets that are not shown singly, or nothing if the
 /// log has none of the column's offsets. `index` is the column's position in the table.
-fn cell(replica: &ReplicaView, index: usize, column: &Column, cell_text: CellText) -> String {
+fn format_cell(replica: &ReplicaView, index: usize, column: &Column, cell_text: CellText) -> String {
     if let Some(Some(view)) = replica.cells.get(index) {
-        return record(view, cell_text);
+        return format_record(view, cell_text);
     }
 
     let log_overlaps_column = column.from.max(replica.log_start) < column.to.min(replica.log_end);
     if !log_overlaps_column {
         return String::new();
     }
-    marked("…".to_string(), replica.gap_marks.get(index).copied().flatten())
+    with_status("…".to_string(), replica.gap_marks.get(index).copied().flatten())
 }
 
-fn record(view: &RecordView, cell_text: CellText) -> String {
+fn format_record(view: &RecordView, cell_text: CellText) -> String {
     if matches!(view.mark, Some(RecordStatus::CommitMarker | RecordStatus::AbortMarker | RecordStatus::Compacted)) {
-        return marked(String::new(), view.mark);
+        return with_status(String::new(), view.mark);
     }
 
     let key = view.key.as_deref().unwrap_or("null");
@@ -178,22 +183,22 @@ fn record(view: &RecordView, cell_text: CellText) -> String {
         CellText::Key => key.to_string(),
         CellText::Both => format!("{key}={value}"),
     };
-    marked(text, view.mark)
+    with_status(text, view.mark)
 }
 
-/// The text followed by the mark's serialized name in brackets, such as `[compacted]`.
-fn marked(text: String, mark: Option<RecordStatus>) -> String {
-    match mark.and_then(|mark| serde_json::to_value(mark).ok()) {
+/// The text followed by the status's serialized name in brackets, such as `[compacted]`.
+fn with_status(text: String, status: Option<RecordStatus>) -> String {
+    match status.and_then(|status| serde_json::to_value(status).ok()) {
         Some(serde_json::Value::String(name)) => format!("{text}[{name}]"),
         _ => text,
     }
 }
 
-fn client(view: &ClientView, cell_text: CellText) -> Vec<String> {
+fn client_lines(view: &ClientView, cell_text: CellText) -> Vec<String> {
     let mut lines = vec![format!("{}: {}", view.name, client_state(view))];
     let mut add_list = |name: &str, records: &RecordList| {
         if records.total > 0 {
-            lines.push(format!("  {name}: {}", list(records, cell_text)));
+            lines.push(format!("  {name}: {}", format_record_list(records, cell_text)));
         }
     };
 
@@ -211,7 +216,7 @@ fn client(view: &ClientView, cell_text: CellText) -> Vec<String> {
     }
 
     if !view.uncommitted_rows.is_empty() {
-        lines.push(format!("  uncommitted: {}", rows(&view.uncommitted_rows)));
+        lines.push(format!("  uncommitted: {}", format_rows(&view.uncommitted_rows)));
     }
     lines
 }
@@ -228,29 +233,29 @@ fn client_state(view: &ClientView) -> String {
         parts.push(format!("line {}", line + 1));
     }
     if !view.assignment.is_empty() {
-        parts.push(format!("assigned {}", partitions(&view.assignment)));
+        parts.push(format!("assigned {}", format_partitions(&view.assignment)));
     }
     if let Some(error) = view.error {
         parts.push(error.to_string());
     }
-    if let Some(frame) = view.network {
-        let direction = if frame.response { "response" } else { "request" };
-        let fault = if frame.fault == NetworkFault::Held { "held" } else { "lost" };
-        parts.push(format!("{} {direction} {fault}", frame.api));
+    if let Some(faulted_frame) = view.network {
+        let direction = if faulted_frame.response { "response" } else { "request" };
+        let fault = if faulted_frame.fault == NetworkFault::Held { "held" } else { "lost" };
+        parts.push(format!("{} {direction} {fault}", faulted_frame.api));
     }
 
     parts.join(", ")
 }
 
-fn list(list: &RecordList, cell_text: CellText) -> String {
+fn format_record_list(list: &RecordList, cell_text: CellText) -> String {
     let items = list.items.iter().map(|item| match item {
-        ListItem::Record { record: view } => record(view, cell_text),
-        ListItem::Gap { gap, mark } => marked(format!("({gap} more)"), *mark),
+        ListItem::Record { record: view } => format_record(view, cell_text),
+        ListItem::Gap { gap, mark } => with_status(format!("({gap} more)"), *mark),
     });
     join(items, " ")
 }
 
-fn group(view: &GroupView) -> String {
+fn format_group(view: &GroupView) -> String {
     let (kind, epoch_label, offset_label) = if view.is_share_group() {
         ("share group", "epoch", "start offset")
     } else {
@@ -259,7 +264,7 @@ fn group(view: &GroupView) -> String {
     let mut text = format!("{kind} {}: {}, {epoch_label} {}", view.id, view.state, view.generation);
 
     for member in &view.members {
-        text += &format!("; {} has {}", member.client_id, partitions(&member.assignment));
+        text += &format!("; {} has {}", member.client_id, format_partitions(&member.assignment));
     }
 
     for offset in &view.offsets {
@@ -270,19 +275,19 @@ fn group(view: &GroupView) -> String {
         let known = numbers
             .into_iter()
             .filter_map(|(name, number)| Some(format!("{name} {}", number?)));
-        text += &format!("; {} {}", partitions(std::slice::from_ref(&offset.partition)), join(known, ", "));
+        text += &format!("; {} {}", format_partitions(std::slice::from_ref(&offset.partition)), join(known, ", "));
     }
     text
 }
 
-fn partitions(partitions: &[TopicPartition]) -> String {
+fn format_partitions(partitions: &[TopicPartition]) -> String {
     match partitions {
         [] => "no partition".to_string(),
         _ => join(partitions.iter().map(|id| format!("{}-{}", id.topic, id.partition)), " "),
     }
 }
 
-fn rows(rows: &[RowView]) -> String {
+fn format_rows(rows: &[RowView]) -> String {
     join(
         rows.iter()
             .map(|row| format!("{}({}, {})", row.table, row.key, row.value.as_deref().unwrap_or("deleted"))),
@@ -291,16 +296,16 @@ fn rows(rows: &[RowView]) -> String {
 }
 
 /// A counter or a bar as `label = value`, with `(!)` if it is alarming.
-fn reading(reading: &CounterView, language: Language) -> String {
-    let value = match &reading.value {
-        Some(ReadingValue::Number(number)) => format!("{number} {}", reading.unit).trim_end().to_string(),
-        Some(ReadingValue::Text(text)) => match &reading.labeled {
-            Some(label) => language.of(label).to_owned(),
+fn format_counter(counter: &CounterView, language: Language) -> String {
+    let value = match &counter.value {
+        Some(ReadingValue::Number(number)) => format!("{number} {}", counter.unit).trim_end().to_string(),
+        Some(ReadingValue::Text(text)) => match &counter.labeled {
+            Some(display_value) => language.of(display_value).to_owned(),
             None => text.clone(),
         },
         None => "–".to_string(),
     };
-    format!("{} = {value}{}", language.of(&reading.label), if reading.alarm { " (!)" } else { "" })
+    format!("{} = {value}{}", language.of(&counter.label), if counter.alarm { " (!)" } else { "" })
 }
 
 fn join(items: impl Iterator<Item = String>, separator: &str) -> String {

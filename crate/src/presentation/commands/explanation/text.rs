@@ -1,15 +1,16 @@
 //! What `steplog explain` prints: a lesson's narration, and the mistakes in it.
 
 use super::Explanation;
-use super::picture::picture;
+use super::picture::draw_scene;
 use crate::basics::message::{Argument, Language, Message, message};
 use crate::presentation::commands::output::{ExitStatus, Output, escape_controls};
 use crate::presentation::view::scene::SceneOptions;
 use crate::simulator::experiment::Variant;
 
-/// The columns of a log and the items of a list, about as many as the page shows.
-const COLUMNS: usize = 12;
-const LIST_ITEMS: usize = 10;
+/// The most columns that are drawn for a partition's log, which is about as many as the page shows.
+const LOG_COLUMNS_MAX: usize = 12;
+/// The most records that are drawn for a list, such as a producer's buffer.
+const LIST_ITEMS_MAX: usize = 10;
 
 /// Plays each variant, which is the lesson for one choice of its knobs. `name` is the lesson's name or path on the
 /// command line.
@@ -20,19 +21,20 @@ pub(crate) fn explain(name: &str, variants: &[Variant], language: Language) -> O
         let choices = variant
             .choices
             .iter()
-            .map(|(name, value)| format!(" --knob {name}={value}"));
+            .map(|(knob, value)| format!(" --knob {knob}={value}"));
         let heading = format!("{name}{}", choices.collect::<String>());
         stdout += &format!("== {heading}: {}\n\n", language.of(&variant.experiment.title));
 
-        let found = match Explanation::with_seed(variant, None, &SceneOptions::new(COLUMNS, LIST_ITEMS)) {
+        let options = SceneOptions::new(LOG_COLUMNS_MAX, LIST_ITEMS_MAX);
+        let variant_problems = match Explanation::play(variant, None, &options) {
             Ok(explanation) => {
-                stdout += &steps(variant, &explanation, language);
+                stdout += &format_steps(variant, &explanation, language);
                 explanation.problems
             }
             Err(error) => vec![error.to_message()],
         };
         problems.extend(
-            found
+            variant_problems
                 .iter()
                 .map(|problem| Message::verbatim(&heading).with_detail(problem)),
         );
@@ -40,7 +42,7 @@ pub(crate) fn explain(name: &str, variants: &[Variant], language: Language) -> O
 
     let stdout = escape_controls(&stdout);
     if problems.is_empty() {
-        return Output { stdout, stderr: String::new(), status: ExitStatus::Success };
+        return Output::success(stdout);
     }
 
     problems.insert(0, message!("explain-problems", count = problems.len()));
@@ -48,8 +50,9 @@ pub(crate) fn explain(name: &str, variants: &[Variant], language: Language) -> O
     Output { stdout, ..Output::error(ExitStatus::Failed, &error) }
 }
 
-fn steps(variant: &Variant, explanation: &Explanation, language: Language) -> String {
-    let draw = |scene| picture(scene, variant.presentation.cells, language);
+/// Each step's caption, followed by a text picture of the cluster at that step.
+fn format_steps(variant: &Variant, explanation: &Explanation, language: Language) -> String {
+    let draw = |scene| draw_scene(scene, variant.presentation.cells, language);
     let count = variant.presentation.steps.len();
     let mut text = String::new();
     for (number, (step, scene)) in (1..).zip(&explanation.steps) {

@@ -2,8 +2,8 @@
 
 use serde::Serialize;
 
-use super::diagnostics::JudgedRun;
-use super::trace_hash;
+use super::diagnostics::FinishedRun;
+use super::format::format_trace_hash;
 use crate::basics::ordered::BTreeMap;
 use crate::simulator::experiment::{Expected, Judged, RunVerdict};
 use crate::simulator::script::expression::Value;
@@ -14,7 +14,8 @@ struct JsonReport<'a> {
     knobs: &'a BTreeMap<String, String>,
     seed: u64,
     /// The run mode, such as `run` or `real`.
-    place: &'a str,
+    #[serde(rename = "place")]
+    run_mode: &'a str,
     /// Whether the command exits with status 0.
     ok: bool,
     verdict: RunVerdict,
@@ -35,7 +36,8 @@ struct JsonFact<'a> {
     /// Whether the value is as expected. It is `None` if the fact was not checked, as with a timing.
     holds: Option<bool>,
     /// The figure that a book has published for this fact, if any.
-    book: Option<JsonValue<'a>>,
+    #[serde(rename = "book")]
+    published: Option<JsonValue<'a>>,
     /// The expected value as text.
     expected_text: String,
     /// The value as text, which is present only for a list or a text.
@@ -60,18 +62,18 @@ enum JsonValue<'a> {
 }
 
 /// The report as one line of JSON, with its line break.
-pub(super) fn json(run: &JudgedRun<'_>) -> String {
-    let JudgedRun { variant, report, errors, warnings, .. } = run;
+pub(super) fn render(run: &FinishedRun<'_>) -> String {
+    let FinishedRun { variant, report, errors, warnings, .. } = run;
     let document = JsonReport {
         experiment: &report.experiment,
         knobs: &variant.choices,
         seed: report.seed,
-        place: report.place.name(),
+        run_mode: report.place.name(),
         ok: report.ok,
         verdict: run.verdict,
-        trace_hash: trace_hash(report),
+        trace_hash: format_trace_hash(report),
         elapsed_virtual_ms: report.elapsed.as_ms(),
-        facts: report.facts.iter().map(fact).collect(),
+        facts: report.facts.iter().map(fact_to_json).collect(),
         errors: errors.iter().map(ToString::to_string).collect(),
         warnings: warnings.iter().map(ToString::to_string).collect(),
     };
@@ -80,27 +82,27 @@ pub(super) fn json(run: &JudgedRun<'_>) -> String {
     serde_json::to_string(&document).unwrap_or_default() + "\n"
 }
 
-fn fact(judged: &Judged) -> JsonFact<'_> {
-    let list_or_text = judged
+fn fact_to_json(result: &Judged) -> JsonFact<'_> {
+    let list_or_text = result
         .value
         .as_ref()
         .filter(|value| !matches!(value, Value::Int(_) | Value::Bool(_)));
     JsonFact {
-        name: &judged.name,
-        kind: judged.kind.name(),
-        value: judged.value.as_ref().map(value),
-        expected: match &judged.expected {
-            Expected::Value(expected) => value(expected),
+        name: &result.name,
+        kind: result.kind.name(),
+        value: result.value.as_ref().map(value_to_json),
+        expected: match &result.expected {
+            Expected::Value(expected) => value_to_json(expected),
             Expected::Range { min, max } => JsonValue::Range { min: *min, max: *max },
         },
-        holds: judged.holds,
-        book: judged.book.as_ref().map(value),
-        expected_text: judged.expected.to_string(),
+        holds: result.holds,
+        published: result.book.as_ref().map(value_to_json),
+        expected_text: result.expected.to_string(),
         value_text: list_or_text.map(Value::to_string),
     }
 }
 
-fn value(value: &Value) -> JsonValue<'_> {
+fn value_to_json(value: &Value) -> JsonValue<'_> {
     match value {
         Value::Int(int) => JsonValue::Int(*int),
         Value::Bool(truth) => JsonValue::Bool(*truth),

@@ -1,19 +1,23 @@
-//! What `steplog run` prints: a report as text for people, or as JSON for scripts.
+//! Implements `steplog run` for an experiment: simulates it, and renders a report as text or as JSON. The native binary
+//! can also run an experiment on a real cluster, and then calls only [`render`].
 //!
-//! The report compares the experiment's *facts*, which are values that the run measures, with their expected values.
-//! The *run mode* says where the experiment runs: in the simulator, on steplog's own processes, or on an existing
-//! cluster. Some fields call it `place`.
+//! The report is mainly about the experiment's *facts*. A fact is a value that the run measures, such as the number of
+//! lost records, together with the value that the experiment expects.
 
 mod conclusion;
 mod diagnostics;
+mod facts;
+mod format;
 mod json;
+mod summary;
 mod text;
+mod warnings;
 
 use std::sync::Arc;
 
 use self::conclusion::LessonConclusion;
-use self::diagnostics::{Ending, JudgedRun};
-use self::text::Length;
+use self::diagnostics::{FinishedRun, StopReason};
+use self::format::{Length, join_lines};
 use super::output::{ExitStatus, Output, escape_controls};
 use crate::basics::message::{Argument, Language, Message, message};
 use crate::lab::simulation::Lab;
@@ -24,15 +28,16 @@ use crate::simulator::runner::Unfinished;
 use crate::simulator::script::Measures;
 use crate::simulator::sim::NoTrace;
 
-/// The options of `steplog run` that apply in every run mode.
+/// The options of `steplog run` that apply both in the simulator and on a real cluster.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct RunOptions {
     /// A seed that replaces the experiment's seed.
     pub seed: Option<u64>,
-    /// Stops the run, which is then incomplete if it has facts or faults left. It replaces `time_limit`.
+    /// `--until`: the cluster time at which to stop on purpose. The run is then at worst incomplete.
     pub until: Option<Duration>,
+    /// `--time-limit`: the cluster time at which the run fails. It applies only without `until`.
     pub time_limit: Duration,
-    /// Long values and lists are not shortened.
+    /// `--full`: long values and lists are not shortened.
     pub full: bool,
     pub json: bool,
     /// The language of the warnings and errors on stderr.
@@ -45,49 +50,54 @@ impl RunOptions {
         self.until.unwrap_or(self.time_limit)
     }
 
-    fn ending(&self, ended: bool) -> Ending {
-        if ended {
-            Ending::Ended
+    fn stop_reason(&self, have_programs_ended: bool) -> StopReason {
+        if have_programs_ended {
+            StopReason::ProgramsEnded
         } else if self.until.is_some() {
-            Ending::Stopped
+            StopReason::Until
         } else {
-            Ending::TimedOut(self.time_limit)
+            StopReason::TimeLimit(self.time_limit)
         }
     }
 }
 
-/// What a run has produced, in any run mode.
+/// What a run has produced, in the simulator or on a real cluster.
 pub(crate) struct RunResults<'a> {
     /// The value of each fact, and whether it holds.
     pub report: Report,
     /// What the clients have observed, such as the outcome of each send.
     pub measures: &'a Measures,
-    /// A message for each of the failures in `measures`, in the same order.
+    /// Why each program in `measures.failures` has failed, in the same order.
     pub failure_messages: &'a [Message],
     /// Whether every program finished or failed.
     pub ended: bool,
     /// The programs that were still running at the end, each with its line.
     pub unfinished: &'a [Unfinished],
-    /// Lines that the run mode adds to stderr, before the warnings.
+    /// Notes from a run on a real cluster, which go to stderr before the warnings.
     pub remarks: &'a [String],
 }
 
-/// The error, if the experiment does not support this run mode.
+/// The error to print if the experiment cannot run in this mode, for example on an existing cluster.
 pub(crate) fn unsupported_mode_error(experiment: &Experiment, mode: RunMode, language: Language) -> Option<Output> {
-    // `left_out` lists the unsupported run modes, each with its reason.
-    let reason = language.of(&experiment.left_out.iter().find(|left| left.place == mode)?.reason);
+    let unsupported_modes = &experiment.left_out;
+    let unsupported = unsupported_modes
+        .iter()
+        .find(|unsupported| unsupported.place == mode)?;
+
+    let reason = language.of(&unsupported.reason);
     let error = message!("report-unsupported-mode", name = experiment.name, mode = mode.name(), reason);
     Some(Output::error(ExitStatus::Unsupported, &error.text(language)))
 }
 
-/// The cluster at t = 0, without a trace. `seed` replaces the experiment's own.
+/// Starts the experiment's cluster in the simulator, and returns it at the moment when the programs begin. `seed`
+/// replaces the experiment's own.
 pub(crate) fn warmed_up_lab(experiment: &Experiment, seed: Option<u64>) -> Result<Lab, RunError> {
     let mut lab = Lab::new(Arc::new(experiment.clone()), seed).map_err(RunError::Config)?;
     lab.warm_up(&mut NoTrace).map_err(RunError::WarmUp)?;
     Ok(lab)
 }
 
-/// Runs the variant in the simulator, with the same trace as in the page.
+/// Runs the experiment in the simulator, and renders its report.
 pub(crate) fn simulate(variant: &Variant, options: &RunOptions) -> Output {
     if let Some(error) = unsupported_mode_error(&variant.experiment, RunMode::Run, options.language) {
         return error;
@@ -112,38 +122,33 @@ pub(crate) fn simulate(variant: &Variant, options: &RunOptions) -> Output {
     render(variant, options, results)
 }
 
-/// The report on stdout, and remarks, warnings and errors on stderr.
+/// Puts the report on stdout, and the remarks, warnings and errors on stderr.
 pub(crate) fn render(variant: &Variant, options: &RunOptions, results: RunResults<'_>) -> Output {
-    let RunResults { report, measures, failure_messages, ended, unfinished, remarks } = results;
-    let run = JudgedRun::new(variant, report, measures, failure_messages, options.ending(ended), unfinished);
+    let remarks = results.remarks;
+    let stop_reason = options.stop_reason(results.ended);
+    let run = FinishedRun::new(variant, results, stop_reason);
 
-    let length = if options.full { Length::Full } else { Length::Bounded };
+    let length = if options.full { Length::Full } else { Length::Shortened };
     let stdout = if options.json {
-        json::json(&run)
+        json::render(&run)
     } else {
-        // The conclusion has the lesson's counters and the text of its last step. A run that was cut off has none.
-        let conclusion = match run.report.place {
-            _ if !ended => LessonConclusion::default(),
-            RunMode::Page | RunMode::Run => LessonConclusion::simulated(variant, options.seed),
-            RunMode::Real | RunMode::Bootstrap => LessonConclusion::measured(variant, measures),
-        };
-        escape_controls(&text::text(&run, &conclusion, length))
+        let conclusion = LessonConclusion::of(&run, options.seed);
+        escape_controls(&text::render(&run, &conclusion, length))
     };
-
-    let line = |message: &Message| format!("steplog: {}", message.text(options.language));
-    let warnings = run
-        .warnings
-        .iter()
-        .map(|warning| line(&message!("report-warning", warning)))
-        .collect();
-    let sections = [remarks.to_vec(), warnings, run.errors.iter().map(line).collect()];
-    let sections = sections.map(|lines| text::lines(lines, length, options.language));
-    let stderr = escape_controls(&sections.concat());
+    let stderr = render_stderr(&run, remarks, length, options.language);
 
     Output { stdout, stderr, status: if run.report.ok { ExitStatus::Success } else { ExitStatus::Failed } }
 }
 
-/// The trace hash as sixteen hexadecimal digits, because JSON's numbers are too small for it.
-fn trace_hash(report: &Report) -> String {
-    format!("{:016x}", report.trace_hash)
+fn render_stderr(run: &FinishedRun<'_>, remarks: &[String], length: Length, language: Language) -> String {
+    let line = |message: &Message| format!("steplog: {}", message.text(language));
+    let warnings = run
+        .warnings
+        .iter()
+        .map(|warning| line(&message!("report-warning", warning)));
+    let errors = run.errors.iter().map(line);
+
+    // Each section is shortened separately, so that many warnings cannot hide the errors.
+    let sections = [remarks.to_vec(), warnings.collect(), errors.collect()];
+    escape_controls(&sections.map(|lines| join_lines(lines, length, language)).concat())
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use crate::protocol::node::Instant;
 
-const BLOCK_BATCHES: usize = 128;
+const BATCHES_PER_BLOCK: usize = 128;
 
 #[derive(Debug, Clone, Copy)]
 struct AppendedBatch {
@@ -31,7 +31,7 @@ impl AppendTimes {
         let batch = AppendedBatch { base_offset, at };
         if let Some(block) = self.blocks.last_mut().map(Arc::make_mut) {
             block.truncate(block.partition_point(|earlier| earlier.base_offset < base_offset));
-            if block.len() < BLOCK_BATCHES {
+            if block.len() < BATCHES_PER_BLOCK {
                 block.push(batch);
                 return;
             }

@@ -1,10 +1,8 @@
-//! The records that each client has received and processed, and those that it has missed.
+//! The records that each consumer has received from its polls and that its program has processed, and a few totals for
+//! each producer.
 //!
-//! A record is *received* when a poll returns it, and *processed* when the program has handled it. An offset is
-//! *missed* if it was deleted before the client read it.
-//!
-//! A summarized history (see [`History`]) keeps only a client's newest records one by one, and counts the others. It
-//! keeps the offsets of all of them, so it can still tell that a record is repeated.
+//! A long run evicts a client's old records, and keeps only their counts and offsets (see `eviction.rs`). The offsets
+//! are enough to tell that a record is received or processed a second time.
 
 use std::ops::Range;
 
@@ -12,19 +10,11 @@ use bytes::Bytes;
 
 use super::meter::TopicMeters;
 use super::offset_set::OffsetSet;
-use super::partitions::is_user_topic;
-use super::{ClientHistory, History, kept_prefix};
+use super::{ClientHistory, History, is_user_topic, truncated_copy};
 use crate::basics::ordered::BTreeMap;
-use crate::lab::simulation::Lab;
 use crate::presentation::history::event_log::ProcessedRecords;
 use crate::protocol::node::{ConsumerRecord, TopicPartition};
 use crate::simulator::runner::ProcessedRecord;
-
-/// How many of a client's newest received records a summarized history keeps; likewise of the processed ones.
-const RECENT_RECORDS: usize = 64;
-
-/// How many older records a summarized history keeps because they have not been processed.
-const UNPROCESSED_MAX: usize = 2_000;
 
 /// How many ranges of missed offsets a client keeps.
 const MISSED_MAX: usize = 64;
@@ -34,22 +24,26 @@ pub(super) type OffsetsByPartition = BTreeMap<TopicPartition, OffsetSet>;
 /// A client's records, across restarts.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ClientRecords {
-    pub received: Vec<ReceivedRecord>,
-    pub processed: Vec<Processed>,
-    /// Records that are too old for `received`, and were not processed. The program has perhaps skipped them.
-    pub unprocessed: Vec<ReceivedRecord>,
-    /// The records that are only counted, by topic.
-    pub older_counts: BTreeMap<String, OlderRecordCounts>,
-    /// The newest ranges of offsets that were deleted before the client had read them.
-    pub missed: Vec<MissedRange>,
-    /// A producer's sent records, or a consumer's received ones.
+    /// The number and rate of a producer's sent records, or of a consumer's received ones.
     pub meters: TopicMeters,
-    /// How many of the received records an earlier poll of this client had returned too.
-    pub received_again: usize,
+    /// The counts of the evicted records, by topic.
+    pub older_counts: BTreeMap<String, OlderRecordCounts>,
+
+    // For a producer.
     /// How many sends were still without a result when the producer went down. They are counted at its restart.
     pub abandoned: usize,
     /// Whether the producer has sent any record with `acks=0`.
     pub has_acks_zero: bool,
+
+    // For a consumer.
+    pub received: Vec<ReceivedRecord>,
+    pub processed: Vec<Processed>,
+    /// The records that were evicted from `received` without having been processed. The program may have skipped them.
+    pub evicted_unprocessed: Vec<ReceivedRecord>,
+    /// The newest ranges of missed offsets.
+    pub missed: Vec<MissedRange>,
+    /// How many of the received records an earlier poll of this client had returned too.
+    pub received_again: usize,
     /// How many records of `received` come from the last poll.
     pub(super) last_poll_size: usize,
     /// The offsets that the client has received, by leader epoch. After a truncation, a new leader can write another
@@ -58,6 +52,7 @@ pub(crate) struct ClientRecords {
     processed_offsets: OffsetsByPartition,
 }
 
+/// Offsets that were deleted before a consumer had read them.
 #[derive(Debug, Clone)]
 pub(crate) struct MissedRange {
     pub partition: TopicPartition,
@@ -66,15 +61,17 @@ pub(crate) struct MissedRange {
     pub event: u64,
 }
 
-/// Counts of the records that a summarized history no longer keeps one by one.
+/// Counts of a client's evicted records in one topic.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct OlderRecordCounts {
+    /// The sends that were acknowledged.
     pub acknowledged: usize,
     /// The sends that failed or were abandoned.
     pub failed: usize,
     pub received: usize,
     /// The records that were processed, including the repeated ones.
     pub processed: usize,
+    /// The processed records that had been processed before.
     pub repeated: usize,
 }
 
@@ -88,16 +85,17 @@ pub(crate) struct ReceivedRecord {
     pub value: Option<Bytes>,
     /// How often the client had restarted by then.
     pub restarts: u32,
-    /// An earlier poll of this client returned it too.
+    /// Whether an earlier poll of this client returned the record too.
     pub is_repeated: bool,
 }
 
+/// A record that a program has processed. It can also be a row that the program has selected from its database.
 #[derive(Debug, Clone)]
 pub(crate) struct Processed {
     pub record: ProcessedRecord,
-    /// The epoch of the leader that wrote the record. A row that the program has selected from its database has none.
+    /// The epoch of the leader that wrote the record. A database row has none.
     pub leader_epoch: Option<i32>,
-    /// This consumer or another member of its group had processed the same offset before.
+    /// Whether this consumer or another member of its group had processed the same offset before.
     pub is_repeated: bool,
 }
 
@@ -115,8 +113,8 @@ impl ReceivedRecord {
             partition: record.partition.clone(),
             offset: record.offset,
             leader_epoch: record.leader_epoch,
-            key: kept_prefix(&record.key),
-            value: kept_prefix(&record.value),
+            key: truncated_copy(&record.key),
+            value: truncated_copy(&record.value),
             restarts: 0,
             is_repeated: false,
         }
@@ -125,10 +123,10 @@ impl ReceivedRecord {
 
 impl ClientRecords {
     /// The highest offset in this range that the client has received.
-    pub(crate) fn last_received(&self, partition: &TopicPartition, among: &Range<i64>) -> Option<i64> {
+    pub(crate) fn last_received(&self, partition: &TopicPartition, range: &Range<i64>) -> Option<i64> {
         self.received_offsets
             .values()
-            .filter_map(|offsets| offsets.get(partition)?.last(among.clone()))
+            .filter_map(|offsets| offsets.get(partition)?.last(range.clone()))
             .max()
     }
 
@@ -144,10 +142,10 @@ impl ClientRecords {
             .push(ReceivedRecord { is_repeated: !is_new, restarts, ..ReceivedRecord::new(record) });
     }
 
-    /// Removes the records of the last poll that the program has not got, because a deserializer failed after the first
-    /// `returned` of them. Returns how many were removed.
-    pub(super) fn take_back(&mut self, returned: usize) -> usize {
-        let count = std::mem::take(&mut self.last_poll_size).saturating_sub(returned);
+    /// Removes the records of the last poll that never reached the program, because a deserializer failed after the
+    /// first `delivered_count`. Returns how many were removed.
+    pub(super) fn discard_undelivered(&mut self, delivered_count: usize) -> usize {
+        let count = std::mem::take(&mut self.last_poll_size).saturating_sub(delivered_count);
         for record in self.received.drain(self.received.len().saturating_sub(count)..) {
             if record.is_repeated {
                 self.received_again -= 1;
@@ -178,6 +176,9 @@ impl ClientRecords {
 
     /// Whether the client has processed a database row with the same table, key and value. The offset is not compared,
     /// because it is the row's index in one select, which changes when another row is deleted.
+    ///
+    /// This searches only the retained records, because eviction keeps no keys or values. So in a long run, a row that
+    /// is processed again after its eviction is not flagged or counted as repeated.
     fn has_processed_row(&self, row: &ProcessedRecord) -> bool {
         self.processed.iter().any(|Processed { record, .. }| {
             record.partition == row.partition && record.key == row.key && record.value == row.value
@@ -186,35 +187,11 @@ impl ClientRecords {
 
     /// The leader epoch with which the client last received a record that it has now processed.
     fn leader_epoch_of(&self, record: &ProcessedRecord) -> Option<i32> {
-        let received = self.unprocessed.iter().chain(&self.received).rfind(|received| {
-            received.offset == record.offset && received.partition == record.partition && received.value == record.value
-        })?;
-        Some(received.leader_epoch)
-    }
-
-    /// Replaces all but the newest processed records with counts.
-    fn count_older_processed(&mut self) {
-        let older_count = self.processed.len().saturating_sub(RECENT_RECORDS);
-        for Processed { record, is_repeated, .. } in self.processed.drain(..older_count) {
-            let older = self.older_counts.entry(record.partition.topic).or_default();
-            older.processed += 1;
-            if is_repeated {
-                older.repeated += 1;
-            }
-        }
-    }
-
-    /// Replaces all but the newest received records with counts, and returns the records that it has removed.
-    fn take_older_received(&mut self) -> Vec<ReceivedRecord> {
-        let older_count = self.received.len().saturating_sub(RECENT_RECORDS);
-        let older: Vec<_> = self.received.drain(..older_count).collect();
-        for record in &older {
-            self.older_counts
-                .entry(record.partition.topic.clone())
-                .or_default()
-                .received += 1;
-        }
-        older
+        let is_same = |other: &&ReceivedRecord| {
+            other.offset == record.offset && other.partition == record.partition && other.value == record.value
+        };
+        let mut received = self.evicted_unprocessed.iter().chain(&self.received);
+        Some(received.rfind(is_same)?.leader_epoch)
     }
 }
 
@@ -230,63 +207,44 @@ impl History {
             .clients
             .get(client)
             .map(|client| &client.records.processed_offsets);
-        let by_group = group.and_then(|group| self.group_processed.get(group));
+        let by_group = group.and_then(|group| self.processed_by_group.get(group));
         by_client.is_some_and(has_record) || by_group.is_some_and(has_record)
     }
 
-    /// Adds the records that a program has processed, and marks those that it or its group had processed before.
+    /// Adds the records that a program has processed, and flags those that it or its group had processed before.
     pub(super) fn add_processed(&mut self, processing: &ProcessedRecords) {
         let Some(ClientHistory { records, .. }) = self.clients.get_mut(processing.client) else { return };
         let mut group_offsets = processing
             .group
             .clone()
-            .map(|group| self.group_processed.entry(group).or_default());
+            .map(|group| self.processed_by_group.entry(group).or_default());
 
         for record in &processing.records {
-            let record =
-                ProcessedRecord { key: kept_prefix(&record.key), value: kept_prefix(&record.value), ..record.clone() };
+            let record = ProcessedRecord {
+                key: truncated_copy(&record.key),
+                value: truncated_copy(&record.value),
+                ..record.clone()
+            };
 
-            // A program also processes rows that it has selected from its database. A row has its table's name as its
-            // topic, so it is in no known partition. Internal topics are not tracked, so they are recognized by name.
-            let is_from_log =
-                self.partitions.contains_key(&record.partition) || !is_user_topic(&record.partition.topic);
-            let is_repeated = if is_from_log {
+            // A database row has its table's name as its topic, so it is in no known partition. Neither is a record of
+            // an internal topic, because those topics are not tracked.
+            let is_database_row =
+                !self.partitions.contains_key(&record.partition) && is_user_topic(&record.partition.topic);
+            let is_repeated = if is_database_row {
+                records.has_processed_row(&record)
+            } else {
                 let is_new_to_client = insert_offset(&mut records.processed_offsets, &record);
                 let is_new_to_group = match &mut group_offsets {
                     Some(offsets) => insert_offset(offsets, &record),
                     None => true,
                 };
                 !is_new_to_client || !is_new_to_group
-            } else {
-                records.has_processed_row(&record)
             };
 
             let leader_epoch = records.leader_epoch_of(&record);
             records
                 .processed
                 .push(Processed { record, leader_epoch, is_repeated });
-        }
-    }
-
-    /// Replaces each client's older received and processed records with counts.
-    pub(super) fn summarize_clients(&mut self, lab: &Lab) {
-        for client in self.undeclared_clients.values_mut() {
-            client.records.take_older_received();
-        }
-
-        for (index, client) in lab.experiment().clients.iter().enumerate().take(self.clients.len()) {
-            let records = &mut self.clients[index].records;
-            records.count_older_processed();
-
-            // An older record stays in `unprocessed` until it is processed, so that a skipped one can still be shown.
-            let mut candidates = std::mem::take(&mut records.unprocessed);
-            candidates.extend(records.take_older_received());
-            if lab.programs().handles_records(index) {
-                let group = lab.config_of(client).remove("group.id");
-                candidates.retain(|record| !self.is_processed(index, group.as_deref(), record));
-                candidates.drain(..candidates.len().saturating_sub(UNPROCESSED_MAX));
-                self.clients[index].records.unprocessed = candidates;
-            }
         }
     }
 }

@@ -1,16 +1,12 @@
-//! The state of each of the experiment's clients, from the calls that it gets, and the notes and replies that it
-//! returns.
+//! The state of each client that the experiment declares: its retries, errors, positions and group membership.
 //!
-//! A producer's calls and notes also update its sends (see `sends`). A consumer's polls update its records (see
-//! `client_records`).
-//!
-//! A *call* is a command from the client's program, and a *reply* is its result. A *note* reports a change of the
-//! client's own state. A *send* is one record on its way to a log. A *summarized* history, which a long run has, keeps
-//! only its newest records one by one.
+//! The state is built from the client's events. The client's program calls it with a [`Command`] and gets a [`Reply`],
+//! and the client reports its internal steps, such as a new batch, as [`Note`]s.
 
 use super::client_records::{ClientRecords, MissedRange};
-use super::sends::{ProducerBatch, SendOptions};
-use super::{ClientRef, History, PartitionHistory, SendState, TrackedSend};
+use super::frames::{announced_request, requested_acks};
+use super::sends::ProducerBatch;
+use super::{ClientRef, History, PartitionHistory, SendState};
 use crate::basics::ordered::BTreeMap;
 use crate::lab::simulation::Lab;
 use crate::presentation::history::event_log::EventLog;
@@ -19,15 +15,15 @@ use crate::protocol::node::{
     TopicPartition, TransactionCommand,
 };
 use crate::protocol::wire::ErrorCode;
-use crate::simulator::sim::{Event, EventKind, FrameId};
+use crate::simulator::sim::{Event, EventKind};
 
 #[derive(Debug, Clone, Default)]
 pub(crate) struct ClientHistory {
-    /// Whether the client has restarted, or its program has made a call since the warm-up ended.
-    pub is_active: bool,
+    /// Whether the client has restarted, or its program has made a call since the cluster became ready.
+    pub has_started: bool,
     pub is_closed: bool,
     pub restarts: u32,
-    /// The number of retries. It counts records for a real client, and batches for a simulated one.
+    /// The number of retries. It counts records for a [`ClientRef::Real`], and batches for a simulated client.
     pub retries: usize,
     /// The program line that crashed the client.
     pub crash_line: Option<u32>,
@@ -46,10 +42,9 @@ pub(crate) struct ClientHistory {
     transactional_id: Option<String>,
     /// The last call that begins or ends a transaction.
     transaction_call: Option<TransactionCall>,
-    /// The call of `close()`.
-    closing: Option<CallId>,
-    /// For each call of `send`, the id of its [`TrackedSend`].
-    pub(super) sends: BTreeMap<CallId, usize>,
+    close_call: Option<CallId>,
+    /// For each call of `send`, the id of its [`super::TrackedSend`].
+    pub(super) send_id_by_call: BTreeMap<CallId, usize>,
     /// A producer's batches, by batch id.
     pub(super) batches: BTreeMap<u64, ProducerBatch>,
 }
@@ -70,17 +65,8 @@ pub(crate) fn acks(config: &BTreeMap<String, String>) -> &str {
 }
 
 impl ClientHistory {
-    /// Counts a send that a summarized history no longer keeps one by one.
-    pub(super) fn add_older_send(&mut self, send: &TrackedSend) {
-        let older = self.records.older_counts.entry(send.topic.clone()).or_default();
-        match send.state {
-            SendState::Acknowledged => older.acknowledged += 1,
-            _ => older.failed += 1,
-        }
-    }
-
     pub(crate) fn is_closing(&self) -> bool {
-        self.closing.is_some()
+        self.close_call.is_some()
     }
 
     /// Adds `count` received records. Only the `newest` are kept, and the others are counted.
@@ -116,17 +102,17 @@ impl ClientHistory {
 }
 
 impl History {
-    /// Adds the experiment's clients up to the index `last`.
-    pub(super) fn add_clients(&mut self, lab: &Lab, last: usize) {
+    /// Creates the missing histories of the experiment's clients, up to and including the index `last`.
+    pub(super) fn ensure_clients_up_to(&mut self, lab: &Lab, last: usize) {
         let declared = lab.experiment().clients.iter();
         for client in declared.take(last + 1).skip(self.clients.len()) {
             self.clients
                 .push(ClientHistory { client_id: client.name.clone(), ..ClientHistory::default() });
-            self.configure(self.clients.len() - 1, &client.config);
+            self.set_ids_from_config(self.clients.len() - 1, &client.config);
         }
     }
 
-    pub(super) fn configure(&mut self, index: usize, config: &BTreeMap<String, String>) {
+    pub(super) fn set_ids_from_config(&mut self, index: usize, config: &BTreeMap<String, String>) {
         let Some(client) = self.clients.get_mut(index) else { return };
         client.transactional_id = config.get("transactional.id").cloned();
         if let Some(id) = config.get("client.id") {
@@ -136,62 +122,68 @@ impl History {
 
     /// Resets a client's history for a new run of its process. Its records and configuration are kept, and its pending
     /// sends are abandoned.
-    pub(super) fn restart(&mut self, index: usize) {
+    pub(super) fn apply_client_restart(&mut self, index: usize) {
         let Some(client) = self.clients.get_mut(index) else { return };
-        let ClientHistory { restarts, mut records, client_id, transactional_id, sends, .. } = std::mem::take(client);
-        self.sends.update(&Vec::from_iter(sends.into_values()), |send| {
+        let mut previous = std::mem::take(client);
+        let send_ids = Vec::from_iter(previous.send_id_by_call.into_values());
+        self.sends.update(&send_ids, |send| {
             if send.is_pending() {
                 send.state = SendState::Abandoned;
-                records.abandoned += 1;
+                previous.records.abandoned += 1;
             }
         });
 
-        let restarts = restarts + 1;
-        *client =
-            ClientHistory { is_active: true, restarts, records, client_id, transactional_id, ..Default::default() };
+        *client = ClientHistory {
+            has_started: true,
+            restarts: previous.restarts + 1,
+            records: previous.records,
+            client_id: previous.client_id,
+            transactional_id: previous.transactional_id,
+            ..ClientHistory::default()
+        };
     }
 
-    /// Adds an event that the client with this index has handled.
-    pub(super) fn client_event(&mut self, index: usize, event: &Event, event_log: &EventLog) {
-        let ordinal = event.id.ordinal;
-        let is_after_warm_up = ordinal >= self.warm_up_events;
+    /// Applies an event that the client with this index has handled.
+    pub(super) fn apply_client_event(&mut self, index: usize, event: &Event, event_log: &EventLog) {
+        let is_after_warm_up = event.id.ordinal >= self.warm_up_events;
         if let EventKind::Handled { input: Input::Command(call, command), .. } = &event.what
             && is_after_warm_up
         {
-            let is_scripted = !event_log.has_direct_control(ordinal);
-            self.apply_command(index, *call, command, event.at, is_scripted);
+            self.apply_command(index, *call, command, event, event_log);
         }
 
         for (effect_index, effect) in (0..).zip(event.effects()) {
             match &effect.kind {
-                EffectKind::Note(note) => {
-                    self.apply_client_note(index, note, event, FrameId { ordinal, effect: effect_index + 1 });
-                }
+                EffectKind::Note(note) => self.apply_client_note(index, note, event, effect_index),
                 EffectKind::Reply(call, reply) => self.apply_reply(index, *call, reply, event.at),
                 _ => {}
             }
         }
     }
 
-    /// Applies a call. `is_scripted` says that the reader has not yet taken direct control of the cluster.
-    fn apply_command(&mut self, index: usize, call: CallId, command: &Command, at: Instant, is_scripted: bool) {
+    fn apply_command(&mut self, index: usize, call: CallId, command: &Command, event: &Event, event_log: &EventLog) {
         let Some(client) = self.clients.get_mut(index) else { return };
-        client.is_active |= !command.is_internal();
+        client.has_started |= !command.is_internal();
         match command {
             Command::Send(record) => {
-                // In a scripted run, a send that equals an earlier one counts as a copy of that record.
-                let match_by_value = is_scripted && !self.is_summarized;
-                let id = self
-                    .sends
-                    .add(Some(ClientRef::Declared(index)), record, SendOptions { match_by_value });
-                client.sends.insert(call, id);
-                client.records.meters.add(&record.topic, at, 1);
+                // A program that sends an equal record again is taken to be retrying. That assumption is dropped once
+                // the user controls the cluster by hand, and in a long run, which evicts its old sends.
+                let may_be_resend = !event_log.has_direct_control(event.id.ordinal) && !self.is_summarized;
+                let sender = Some(ClientRef::Declared(index));
+                let send_id = if may_be_resend {
+                    self.sends.add_possible_resend(sender, record)
+                } else {
+                    self.sends.add(sender, record)
+                };
+                client.send_id_by_call.insert(call, send_id);
+                client.records.meters.add(&record.topic, event.at, 1);
             }
-            Command::Close { .. } => client.closing = Some(call),
+            Command::Close { .. } => client.close_call = Some(call),
             Command::Assign { partitions } => client.assigned = partitions.clone(),
             Command::Subscribe { .. } | Command::Unsubscribe => client.assigned.clear(),
+            // A deserializer has failed, so the consumer will deliver the rest of the last poll again.
             Command::Unread { returned, .. } => {
-                self.consumed -= client.records.take_back(*returned) as u64;
+                self.consumed -= client.records.discard_undelivered(*returned) as u64;
             }
             Command::Transaction(TransactionCommand::Begin) => {
                 client.transaction_call = Some(TransactionCall::Begin(call))
@@ -203,39 +195,41 @@ impl History {
         }
     }
 
-    /// Applies a client's note. `next_effect` is the effect after the note in `event`. After a `RequestSent`, that
-    /// effect sends the request's bytes, so it identifies the request.
-    fn apply_client_note(&mut self, index: usize, note: &Note, event: &Event, next_effect: FrameId) {
+    /// Applies a client's note. `note_index` is its index among the effects of `event`.
+    fn apply_client_note(&mut self, index: usize, note: &Note, event: &Event, note_index: u32) {
         let Some(client) = self.clients.get_mut(index) else { return };
         match note {
             Note::BatchCreated { batch, partition } => {
                 client
                     .batches
-                    .insert(*batch, ProducerBatch { partition: partition.clone(), sends: Vec::new() });
+                    .insert(*batch, ProducerBatch { partition: partition.clone(), send_ids: Vec::new() });
             }
             Note::RecordBatched { call, batch } => {
-                let (Some(id), Some(batch)) = (client.sends.get(call), client.batches.get_mut(batch)) else { return };
-                self.sends.add_to_batch(*id, batch);
+                if let Some(send_id) = client.send_id_by_call.get(call)
+                    && let Some(batch) = client.batches.get_mut(batch)
+                {
+                    self.sends.add_to_batch(*send_id, batch);
+                }
             }
-            Note::RequestSent { batches, .. } if !batches.is_empty() => {
-                let batches = batches.iter().filter_map(|batch| client.batches.get(batch));
-                let acks = self
-                    .sends
-                    .enter_network(event, next_effect, batches.cloned().collect());
+            Note::RequestSent { batches: batch_ids, .. } if !batch_ids.is_empty() => {
+                let request = announced_request(event, note_index);
+                let acks = requested_acks(event, request);
+                let batches = batch_ids.iter().filter_map(|id| client.batches.get(id));
+                self.sends.begin_transit(request, acks, batches.cloned().collect());
                 client.records.has_acks_zero |= acks == Some(0);
             }
             Note::BatchRetried { batch, error_code, .. } => {
                 client.error = Some(ErrorCode(*error_code).name());
                 if let Some(batch) = client.batches.get(batch) {
-                    self.sends.set_pending_state(&batch.sends, SendState::Buffered);
+                    self.sends.set_state_if_pending(&batch.send_ids, SendState::Buffered);
                     client.retries += 1;
                     self.sends
-                        .update(&batch.sends, |send| send.last_retry_number = client.retries);
+                        .update(&batch.send_ids, |send| send.last_retry_number = client.retries);
                 }
             }
             Note::PositionSet { partition, offset } => {
                 let log_start = self.partitions.get(partition).and_then(PartitionHistory::log_start);
-                client.set_position(partition, *offset, log_start.unwrap_or(0), next_effect.ordinal);
+                client.set_position(partition, *offset, log_start.unwrap_or(0), event.id.ordinal);
                 client.error = None;
             }
             _ => {}
@@ -245,16 +239,16 @@ impl History {
     fn apply_reply(&mut self, index: usize, call: CallId, reply: &Reply, at: Instant) {
         let Some(client) = self.clients.get_mut(index) else { return };
         // Only the reply to a `send()` has a send to complete.
-        let send_id = client.sends.get(&call).copied();
+        let send_id = client.send_id_by_call.get(&call).copied();
         match reply {
             Reply::Acked(_) => {
                 client.error = None;
                 self.sends
-                    .set_pending_state(send_id.as_slice(), SendState::Acknowledged);
+                    .set_state_if_pending(send_id.as_slice(), SendState::Acknowledged);
             }
             Reply::Failed(exception) | Reply::Threw(exception) => {
                 client.error = Some(exception.class);
-                self.sends.set_pending_state(send_id.as_slice(), SendState::Failed);
+                self.sends.set_state_if_pending(send_id.as_slice(), SendState::Failed);
             }
             Reply::Produced(RawResponse::Answered { error_code, .. }) => {
                 let error = ErrorCode(*error_code);
@@ -276,7 +270,7 @@ impl History {
             Reply::Offsets(_) => client.error = None,
             // This reply does not say what has completed, so its call is compared with the remembered ones.
             Reply::Done => {
-                client.is_closed |= client.closing == Some(call);
+                client.is_closed |= client.close_call == Some(call);
                 let Some(id) = &client.transactional_id else { return };
                 match client.transaction_call {
                     Some(TransactionCall::Begin(begin_call)) if begin_call == call => {
@@ -293,7 +287,7 @@ impl History {
     }
 
     /// Applies a note of a group coordinator to the client that it is about.
-    pub(super) fn member_note(&mut self, note: &Note) {
+    pub(super) fn apply_member_note(&mut self, note: &Note) {
         for client in &mut self.clients {
             match note {
                 Note::MemberJoined { member_id, client_id, .. } if client.client_id == *client_id => {

@@ -18,11 +18,17 @@ pub(crate) struct OffsetSet {
     blocks: Vec<Block>,
 }
 
-/// Where an offset is stored: the first offset of its block, the index of its word, and the mask of its bit. For
-/// example, offset 4,162 gives `(4096, 1, 0b100)`.
-fn locate(offset: i64) -> (i64, usize, u64) {
+/// Where an offset is stored. For example, offset 4,162 is in the block that starts at 4,096, in word 1, with the mask
+/// `0b100`.
+struct BitPosition {
+    block_start: i64,
+    word_index: usize,
+    mask: u64,
+}
+
+fn locate(offset: i64) -> BitPosition {
     let within = offset.rem_euclid(BLOCK_OFFSETS);
-    (offset - within, within as usize / 64, 1 << (within % 64))
+    BitPosition { block_start: offset - within, word_index: within as usize / 64, mask: 1 << (within % 64) }
 }
 
 impl OffsetSet {
@@ -34,33 +40,33 @@ impl OffsetSet {
 
     /// Adds an offset, and returns whether it is new.
     pub(crate) fn insert(&mut self, offset: i64) -> bool {
-        let (first, word, bit) = locate(offset);
-        let index = match self.index_of(first) {
+        let BitPosition { block_start, word_index, mask } = locate(offset);
+        let index = match self.index_of(block_start) {
             Ok(index) => index,
             Err(index) => {
                 self.blocks
-                    .insert(index, Block { first_offset: first, words: Arc::new([0; _]) });
+                    .insert(index, Block { first_offset: block_start, words: Arc::new([0; _]) });
                 index
             }
         };
 
-        let word = &mut Arc::make_mut(&mut self.blocks[index].words)[word];
-        let is_new = *word & bit == 0;
-        *word |= bit;
+        let word = &mut Arc::make_mut(&mut self.blocks[index].words)[word_index];
+        let is_new = *word & mask == 0;
+        *word |= mask;
         is_new
     }
 
     pub(crate) fn remove(&mut self, offset: i64) {
-        let (first, word, bit) = locate(offset);
-        if let Ok(index) = self.index_of(first) {
-            Arc::make_mut(&mut self.blocks[index].words)[word] &= !bit;
+        let BitPosition { block_start, word_index, mask } = locate(offset);
+        if let Ok(index) = self.index_of(block_start) {
+            Arc::make_mut(&mut self.blocks[index].words)[word_index] &= !mask;
         }
     }
 
     pub(crate) fn contains(&self, offset: i64) -> bool {
-        let (first, word, bit) = locate(offset);
-        self.index_of(first)
-            .is_ok_and(|index| self.blocks[index].words[word] & bit != 0)
+        let BitPosition { block_start, word_index, mask } = locate(offset);
+        self.index_of(block_start)
+            .is_ok_and(|index| self.blocks[index].words[word_index] & mask != 0)
     }
 
     /// Whether no offset was ever inserted. `remove` keeps a block that it has emptied.

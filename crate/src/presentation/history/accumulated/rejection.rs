@@ -1,16 +1,13 @@
-//! A batch that a leader did not append because of its sequence number.
+//! A batch that a leader did not append because of its sequence number: it was a duplicate, or out of order.
 
 use serde::Serialize;
 
-use super::frame_read;
-use crate::presentation::history::diagram::sent_bytes;
+use super::frames::{produce_request, received_frame};
 use crate::presentation::history::event_log::EventLog;
 use crate::protocol::node::Note;
 use crate::protocol::record::Batch;
-use crate::protocol::wire::frame::without_prefix;
-use crate::protocol::wire::messages::produce::ProduceRequest;
-use crate::protocol::wire::{ErrorCode, RequestFrame};
-use crate::simulator::sim::{Cause, Event};
+use crate::protocol::wire::ErrorCode;
+use crate::simulator::sim::Event;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -40,10 +37,8 @@ impl SequenceRejection {
             _ => return None,
         };
 
-        let write = frame_read(event, event_log)?;
-        let sent = event_log.event(write.ordinal)?;
-        let bytes = sent_bytes(sent, Cause { event: sent.id, effect: Some(write.effect) })?;
-        let request: ProduceRequest = RequestFrame::new(without_prefix(&bytes)).ok()?.read()?;
+        let frame = received_frame(event, event_log)?;
+        let request = produce_request(event_log.event(frame.ordinal)?, frame)?;
 
         let batches = request.topic_data.into_iter().flat_map(|topic| topic.partition_data);
         let mut matching = batches.filter(|data| data.index == partition.partition);

@@ -16,7 +16,7 @@ pub(crate) struct ReplicaHistory {
     pub high_watermark: i64,
     /// How many bytes recovery removed from the end of the log at the broker's last start. The next append resets it.
     pub truncated_bytes: u64,
-    /// Whether the replica has truncated its log as a follower, and has appended nothing since.
+    /// Whether the replica has truncated its log to match a leader's (not in recovery), and has appended nothing since.
     pub is_truncated: bool,
     /// Whether its broker has taken up the leadership, and has neither become a follower nor restarted since.
     pub acts_as_leader: bool,

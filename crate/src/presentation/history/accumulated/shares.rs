@@ -12,14 +12,14 @@ use crate::protocol::wire::messages::share::heartbeat::ShareGroupHeartbeatReques
 use crate::protocol::wire::{ApiKey, RequestFrame};
 use crate::simulator::sim::{Event, ProcessId};
 
-/// How many ranges below a start offset a summarized history keeps. The ranges above it need no limit here, because the
-/// leader limits how many records are in flight.
+/// How many ranges below a start offset a long run keeps. The ranges above it need no limit here, because the leader
+/// limits how many records are in flight.
 const FINISHED_RANGES_MAX: usize = 64;
 /// Beyond this many members, those with the oldest heartbeats are forgotten.
 const MEMBERS_MAX: usize = 256;
 
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Shares {
+pub(crate) struct ShareGroupHistory {
     pub partitions: Vec<SharePartitionHistory>,
     /// The members of all share groups, in the order of their last heartbeats.
     pub members: Vec<ShareMember>,
@@ -146,7 +146,7 @@ impl SharePartitionHistory {
     }
 }
 
-impl Shares {
+impl ShareGroupHistory {
     pub(crate) fn partition(&self, group: &str, partition: &TopicPartition) -> Option<&SharePartitionHistory> {
         self.partitions.get(self.index_of(group, partition)?)
     }
@@ -166,26 +166,33 @@ impl Shares {
         self.partitions.get_mut(index).filter(|known| known.leader == node)
     }
 
-    /// Applies a broker's note about a share partition. The `Option` only lets `?` skip a note that does not count.
-    pub(super) fn server_note(&mut self, node: i32, note: &Note, now: Instant) -> Option<()> {
+    /// Applies a note of the broker `node` about a share partition.
+    pub(super) fn apply_broker_note(&mut self, node: i32, note: &Note, now: Instant) {
         match note {
-            Note::SharePartitionLoaded { group, partition, start_offset: start_offset @ 0.., .. } => {
+            // A negative start offset means that the share partition is not initialized.
+            Note::SharePartitionLoaded { group, partition, start_offset, .. } if *start_offset >= 0 => {
                 self.load(node, group, partition, *start_offset);
             }
-            Note::ShareTransition(change) => self
-                .led_by(node, &change.group, &change.partition)?
-                .apply(change, now),
-            Note::ShareStartOffset { group, partition, offset } => {
-                self.led_by(node, group, partition)?.set_start_offset(*offset);
+            Note::ShareTransition(transition) => {
+                if let Some(known) = self.led_by(node, &transition.group, &transition.partition) {
+                    known.apply(transition, now);
+                }
             }
-            Note::OffsetDeleted { group, partition } => _ = self.partitions.remove(self.index_of(group, partition)?),
+            Note::ShareStartOffset { group, partition, offset } => {
+                if let Some(known) = self.led_by(node, group, partition) {
+                    known.set_start_offset(*offset);
+                }
+            }
+            Note::OffsetDeleted { group, partition } => {
+                if let Some(index) = self.index_of(group, partition) {
+                    self.partitions.remove(index);
+                }
+            }
             Note::GroupStateChanged { group, state: GroupState::Dead, .. } => {
                 self.partitions.retain(|known| known.group != *group);
             }
             _ => {}
         }
-
-        Some(())
     }
 
     /// Starts over from `start_offset`, because `leader` has loaded the share partition.
@@ -209,7 +216,7 @@ impl Shares {
 
     /// Learns which process each member is from its heartbeats. A `client.id` does not tell, because all console tools
     /// have the same one.
-    pub(super) fn client_event(&mut self, process: ProcessId, event: &Event) {
+    pub(super) fn apply_heartbeats(&mut self, process: ProcessId, event: &Event) {
         for request in event.effects().iter().filter_map(|effect| heartbeat(&effect.kind)) {
             self.members.retain(|member| member.id != request.member_id);
             if self.members.len() == MEMBERS_MAX {
@@ -221,7 +228,7 @@ impl Shares {
     }
 
     /// Forgets the oldest finished ranges, to bound the memory of a long run.
-    pub(super) fn summarize(&mut self) {
+    pub(super) fn evict_finished_ranges(&mut self) {
         for SharePartitionHistory { ranges, start_offset, .. } in &mut self.partitions {
             let finished = ranges.partition_point(|(offsets, _)| offsets.end <= *start_offset);
             ranges.drain(..finished.saturating_sub(FINISHED_RANGES_MAX));

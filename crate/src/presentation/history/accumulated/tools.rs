@@ -1,9 +1,8 @@
-//! The producers and consumers of console tools.
+//! The producers and consumers of console tools, such as `kafka-console-consumer`.
 //!
-//! A *terminal* is a console's process, in which one tool runs after another. The history keeps each terminal's last
-//! producer, and its last few consumers. A tool reports what it does in [`ToolNote`]s.
+//! Tools run one after another in a terminal, which is one simulated process, and report what they do in [`ToolNote`]s.
+//! The history keeps each terminal's last producer, and its last few consumers.
 
-use super::sends::SendOptions;
 use super::{ClientHistory, ClientRef, History, SendState};
 use crate::protocol::node::{Input, Instant, Note, ProducerRecord, ToolNote};
 use crate::protocol::wire::ErrorCode;
@@ -13,6 +12,7 @@ use crate::simulator::sim::{Event, EventKind, ProcessId};
 /// How many of a terminal's earlier consumers are kept. A shell loop over many groups would otherwise fill the page.
 const EARLIER_CONSUMERS_MAX: usize = 3;
 
+/// The producer or consumer that one run of a tool has created.
 #[derive(Debug, Clone)]
 pub(crate) struct ToolClient {
     /// The tools' clients are numbered from 1, in the order in which they have started.
@@ -20,10 +20,10 @@ pub(crate) struct ToolClient {
     pub terminal: ProcessId,
     pub kind: ClientKind,
     pub started: Instant,
-    /// Whether this client belongs to the tool that its terminal started last.
+    /// Whether no other tool has started in the terminal since.
     pub is_latest: bool,
-    /// Whether this is a consumer, and a later consumer has started in its terminal. A later producer or admin tool
-    /// clears `is_latest`, but does not replace a consumer.
+    /// Whether this is a consumer, and another consumer has started in the terminal since. For example, a consumer that
+    /// was followed only by `kafka-topics` is neither the latest nor replaced.
     pub is_replaced: bool,
     pub acks: Option<i16>,
     pub group: Option<String>,
@@ -31,6 +31,7 @@ pub(crate) struct ToolClient {
 }
 
 impl ToolClient {
+    /// The client's key in [`History::undeclared_clients`]. A consumer's key changes when the consumer is replaced.
     pub(crate) fn client_ref(&self) -> ClientRef {
         if self.is_replaced {
             return ClientRef::EarlierConsumer(self.number);
@@ -44,8 +45,8 @@ impl ToolClient {
 }
 
 impl History {
-    /// Adds an event that the tool in `terminal` has handled.
-    pub(super) fn tool_event(&mut self, terminal: ProcessId, event: &Event) {
+    /// Applies an event that the tool in `terminal` has handled.
+    pub(super) fn apply_tool_event(&mut self, terminal: ProcessId, event: &Event) {
         if matches!(event.what, EventKind::Handled { input: Input::Started, .. }) {
             for tool in self.tools.iter_mut().filter(|tool| tool.terminal == terminal) {
                 tool.is_latest = false;
@@ -53,33 +54,35 @@ impl History {
         }
 
         // `RecordsPolled` has the size of a poll. The `ToolNote::Polled` that follows it has only the newest records.
-        let mut polled = 0;
+        let mut poll_size = 0;
         for note in event.notes() {
             match note {
-                Note::RecordsPolled { records } => polled = *records as usize,
-                Note::Tool(note) => self.tool_note(terminal, note, event.at, polled),
-                Note::BatchRetried { error_code, .. } => {
-                    self.set_tool_error(terminal, Some(ErrorCode(*error_code).name()))
+                Note::RecordsPolled { records } => {
+                    self.consumed += u64::from(*records);
+                    poll_size = *records as usize;
                 }
-                Note::BatchCompleted { .. } => self.set_tool_error(terminal, None),
+                Note::Tool(note) => self.apply_tool_note(terminal, note, event.at, poll_size),
+                Note::BatchRetried { error_code, .. } => {
+                    self.set_producer_error(terminal, Some(ErrorCode(*error_code).name()))
+                }
+                Note::BatchCompleted { .. } => self.set_producer_error(terminal, None),
                 _ => {}
             }
         }
     }
 
-    fn set_tool_error(&mut self, terminal: ProcessId, error: Option<&'static str>) {
+    fn set_producer_error(&mut self, terminal: ProcessId, error: Option<&'static str>) {
         if let Some(producer) = self.undeclared_clients.get_mut(&ClientRef::ToolProducer(terminal)) {
             producer.error = error;
         }
     }
 
-    /// Adds a producer in place of its terminal's previous one, whose sends stay as those of
-    /// [`ClientRef::EarlierTool`].
+    /// Adds a producer in place of its terminal's previous one, whose sends pass to [`ClientRef::EarlierProducer`].
     fn add_producer(&mut self, tool: ToolClient) {
         let client_ref = tool.client_ref();
         self.tools.retain(|earlier| earlier.client_ref() != client_ref);
         self.tools.push(tool);
-        self.sends.replace_sender(client_ref, ClientRef::EarlierTool);
+        self.sends.replace_sender(client_ref, ClientRef::EarlierProducer);
         self.undeclared_clients.insert(client_ref, ClientHistory::default());
     }
 
@@ -91,23 +94,31 @@ impl History {
             .tools
             .iter_mut()
             .find(|earlier| earlier.client_ref() == client_ref);
-        if let Some((previous, history)) = previous.zip(previous_history) {
+        if let Some(previous) = previous
+            && let Some(history) = previous_history
+        {
             previous.is_replaced = true;
-            self.undeclared_clients.insert(previous.client_ref(), history);
+            self.undeclared_clients
+                .insert(ClientRef::EarlierConsumer(previous.number), history);
         }
 
-        let is_earlier = |other: &ToolClient| other.is_replaced && other.terminal == tool.terminal;
-        if self.tools.iter().filter(|other| is_earlier(other)).count() > EARLIER_CONSUMERS_MAX
-            && let Some(oldest) = self.tools.iter().position(is_earlier)
-        {
-            self.undeclared_clients
-                .remove(&self.tools.remove(oldest).client_ref());
-        }
+        self.limit_earlier_consumers(tool.terminal);
         self.tools.push(tool);
     }
 
-    /// Applies a note of the tool in a terminal. `polled` is the number of records of its last poll.
-    fn tool_note(&mut self, terminal: ProcessId, note: &ToolNote, at: Instant, polled: usize) {
+    /// Forgets a terminal's oldest replaced consumer, if it has more than [`EARLIER_CONSUMERS_MAX`].
+    fn limit_earlier_consumers(&mut self, terminal: ProcessId) {
+        let is_earlier = |tool: &ToolClient| tool.is_replaced && tool.terminal == terminal;
+        if self.tools.iter().filter(|tool| is_earlier(tool)).count() > EARLIER_CONSUMERS_MAX
+            && let Some(index) = self.tools.iter().position(is_earlier)
+        {
+            let oldest = self.tools.remove(index);
+            self.undeclared_clients.remove(&oldest.client_ref());
+        }
+    }
+
+    /// Applies a note of the tool in a terminal. `poll_size` is the number of records of its last poll.
+    fn apply_tool_note(&mut self, terminal: ProcessId, note: &ToolNote, at: Instant, poll_size: usize) {
         let number = self.tools.last().map_or(1, |newest| newest.number + 1);
         let new_tool = |kind| ToolClient {
             number,
@@ -120,7 +131,7 @@ impl History {
             group: None,
             is_read_committed: false,
         };
-        let sends_by_call = &mut self.terminals.entry(terminal).or_default().sends;
+
         match note.clone() {
             ToolNote::ProducerCreated { acks } => {
                 self.add_producer(ToolClient { acks: Some(acks), ..new_tool(ClientKind::Producer) });
@@ -131,22 +142,22 @@ impl History {
             }
             ToolNote::Sent { call, topic, key, value, partition } => {
                 let record = ProducerRecord { topic, key, value, partition, ..ProducerRecord::default() };
-                let id = self
-                    .sends
-                    .add(Some(ClientRef::ToolProducer(terminal)), &record, SendOptions::default());
-                sends_by_call.insert(call, id);
+                let send_id = self.sends.add(Some(ClientRef::ToolProducer(terminal)), &record);
+                let undeclared = self.undeclared_sends.entry(terminal).or_default();
+                undeclared.send_id_by_call.insert(call, send_id);
             }
             ToolNote::SendFailed(call) => {
-                if let Some(id) = sends_by_call.get(&call) {
-                    self.sends.set_pending_state(&[*id], SendState::Failed);
+                let undeclared = self.undeclared_sends.entry(terminal).or_default();
+                if let Some(send_id) = undeclared.send_id_by_call.get(&call) {
+                    self.sends.set_state_if_pending(&[*send_id], SendState::Failed);
                 }
             }
             ToolNote::Polled(newest) => {
-                let client_ref = ClientRef::ToolConsumer(terminal);
-                let Some((consumer, first)) = self.undeclared_clients.get_mut(&client_ref).zip(newest.first()) else {
-                    return;
-                };
-                consumer.receive_newest(&first.partition.topic, polled, &newest);
+                if let Some(consumer) = self.undeclared_clients.get_mut(&ClientRef::ToolConsumer(terminal))
+                    && let Some(first) = newest.first()
+                {
+                    consumer.receive_newest(&first.partition.topic, poll_size, &newest);
+                }
             }
         }
     }

@@ -1,24 +1,36 @@
-//! Restores a diagram to an earlier event, and discards its oldest rows.
+//! Rewinds the sequence diagram to a checkpoint, or discards the rows that are older than a checkpoint.
 //!
-//! Rows are only appended, so a checkpoint does not copy them. It stores how many there were, and restoring truncates
-//! the later diagram to those counts and undoes what later events have filled in. A checkpoint does copy the diagram's
-//! *outline*: the parts that do not grow with each event, such as its lanes.
-//!
-//! A *row* is an entry in one of the diagram's lists, such as a frame or a record. An *ordinal* is an event's number.
+//! The diagram's long lists (frames, records and so on) are only appended to, so a checkpoint stores their lengths and
+//! not their rows. Rewinding truncates the lists, and clears what later events have filled in, such as a record's
+//! acknowledgement.
 
-use super::{Diagram, DiagramBuilder, FrameRow, RowCounts};
+use std::ops::Range;
 
-/// Completed calls and frames are kept for this many events, because later replies and notes may refer to them.
+use super::{Diagram, DiagramBuilder, FrameRow, Lane, Outage, RowCounts, ShownPartition};
+
+/// Completed calls and frames are kept for this many events, because later events may refer to them.
 const RECENT_EVENTS: u64 = 256;
 
-/// The state of a builder at one event, without the rows of its diagram.
+/// The state of a builder after one event, without the long lists of its diagram.
 #[derive(Clone)]
 pub(crate) struct DiagramCheckpoint {
-    /// The builder, whose diagram has only what [`Diagram::outline`] keeps.
+    /// The builder, with an empty diagram.
     builder: DiagramBuilder,
+    outline: DiagramOutline,
     counts: RowCounts,
-    /// The frame rows that later events may still change, as they were at the checkpoint, by id.
-    open_frames: Vec<(usize, FrameRow)>,
+    /// Copies of the frame rows that later events may still change, each with its id.
+    unfinished_frames: Vec<(usize, FrameRow)>,
+}
+
+/// The fields of a [`Diagram`] that do not grow with each event, so that a checkpoint can afford to copy them.
+#[derive(Clone)]
+struct DiagramOutline {
+    lanes: Vec<Lane>,
+    partitions: Vec<ShownPartition>,
+    outages: Vec<Outage>,
+    start_us: i64,
+    end_us: i64,
+    events: Range<u64>,
 }
 
 impl DiagramBuilder {
@@ -26,106 +38,117 @@ impl DiagramBuilder {
     pub(in crate::presentation::history) fn prune(&mut self) {
         let first_recent = self.diagram.events.end.saturating_sub(RECENT_EVENTS);
         self.sim_frames.prune(first_recent);
-        self.frame_rows.prune(&self.sim_frames);
-        self.records.prune(&self.diagram, &self.sim_frames, first_recent);
-        self.labeler
-            .retain_calls(|lane, call| self.records.has_call(lane, call));
+        self.segment_tracker.prune(&self.sim_frames);
+        self.call_tracker.prune(&self.diagram, first_recent);
+        self.batch_tracker.prune(&self.diagram, &self.sim_frames);
+        self.marked_replies
+            .retain(|(lane, call), _| self.call_tracker.contains(*lane, *call));
+        // The invariant checker merges its model of each log into one entry per leader epoch.
         self.invariants.merge(first_recent);
     }
 
     pub(crate) fn checkpoint(&mut self) -> DiagramCheckpoint {
         // The diagram is moved out while the builder is cloned, so that its rows are not copied.
         let diagram = std::mem::take(&mut self.diagram);
-        let builder = DiagramBuilder { diagram: diagram.outline(), ..self.clone() };
-
-        let open = self
-            .sim_frames
-            .all()
-            .iter()
-            .filter_map(|frame| diagram.frame_id_by_cause(frame.write));
-        let open_frames = open.filter_map(|id| Some((id, *diagram.frame(id)?))).collect();
-
-        let checkpoint = DiagramCheckpoint { builder, counts: diagram.counts(), open_frames };
+        let builder = self.clone();
         self.diagram = diagram;
-        checkpoint
+
+        DiagramCheckpoint {
+            builder,
+            outline: self.diagram.outline(),
+            counts: self.diagram.counts(),
+            unfinished_frames: self.unfinished_frames(),
+        }
     }
 
-    /// Takes the builder back to `checkpoint`, which must be of this diagram, and not before its first event.
-    pub(in crate::presentation::history) fn restore(&mut self, checkpoint: &DiagramCheckpoint) {
-        // The result has the outline of the checkpoint's diagram, and the rows of the later diagram.
-        let later_diagram = std::mem::replace(self, checkpoint.builder.clone()).diagram;
-        let outline = std::mem::take(&mut self.diagram);
-        let Diagram { lanes, partitions, outages, start, end, events, .. } = outline;
-        // The events that were discarded since the checkpoint stay discarded.
-        let events = later_diagram.events.start.max(events.start)..events.end;
-        self.diagram = Diagram { lanes, partitions, outages, start, end, events, ..later_diagram };
+    /// The rows of the frames that the builder still tracks, each with its id. No other frame row can change.
+    fn unfinished_frames(&self) -> Vec<(usize, FrameRow)> {
+        let tracked = self.sim_frames.all().iter();
+        let ids = tracked.filter_map(|frame| self.diagram.frame_id_by_cause(frame.write));
+        ids.filter_map(|id| Some((id, *self.diagram.frame(id)?))).collect()
+    }
 
-        // Now undo what the events after the checkpoint have done to those rows.
-        self.diagram.truncate(checkpoint.counts);
-        self.diagram.reopen_records(self.sim_frames.count());
-        for (id, row) in &checkpoint.open_frames {
-            if let Some(frame) = self.diagram.frame_mut(*id) {
-                *frame = *row;
+    /// Rewinds the builder to one of its own checkpoints, which must not precede the diagram's oldest event.
+    pub(in crate::presentation::history) fn restore(&mut self, checkpoint: &DiagramCheckpoint) {
+        let mut diagram = std::mem::take(&mut self.diagram);
+        diagram.set_outline(checkpoint.outline.clone());
+        diagram.truncate_rows(checkpoint);
+        diagram.rewind_records(checkpoint);
+        for (id, saved_row) in &checkpoint.unfinished_frames {
+            if let Some(row) = diagram.frame_mut(*id) {
+                *row = *saved_row;
             }
         }
+
+        *self = checkpoint.builder.clone();
+        self.diagram = diagram;
     }
 }
 
 impl Diagram {
-    /// The parts that do not grow with each event.
-    fn outline(&self) -> Diagram {
-        Diagram {
+    fn outline(&self) -> DiagramOutline {
+        DiagramOutline {
             lanes: self.lanes.clone(),
-
             partitions: self.partitions.clone(),
             outages: self.outages.clone(),
-            start: self.start,
-            end: self.end,
+            start_us: self.start_us,
+            end_us: self.end_us,
             events: self.events.clone(),
-            ..Diagram::default()
         }
     }
 
-    /// Removes the rows of the events after the diagram's last one. `counts` are the numbers of rows at that event.
-    fn truncate(&mut self, counts: RowCounts) {
-        let ordinal = self.events.end;
+    fn set_outline(&mut self, outline: DiagramOutline) {
+        self.lanes = outline.lanes;
+        self.partitions = outline.partitions;
+        self.outages = outline.outages;
+        self.start_us = outline.start_us;
+        self.end_us = outline.end_us;
+        // The events that were discarded since the checkpoint stay discarded.
+        self.events = self.events.start.max(outline.events.start)..outline.events.end;
+    }
+
+    /// Removes the rows that were added after a checkpoint.
+    fn truncate_rows(&mut self, checkpoint: &DiagramCheckpoint) {
+        let counts = checkpoint.counts;
+        let event_count = checkpoint.outline.events.end;
         self.frames.truncate(counts.frames - self.discarded.frames);
         self.marks.truncate(counts.marks - self.discarded.marks);
         self.records.truncate(counts.records - self.discarded.records);
 
-        self.writes.retain(|(_, frame)| *frame < counts.frames);
-        self.decisions.retain(|decision| decision.event < ordinal);
-        self.debugger_stops.retain(|stop| stop.event < ordinal);
-        self.violations.retain(|row| row.violation.event.ordinal < ordinal);
+        self.frames_by_write.retain(|frame| frame.id < counts.frames);
+        self.decisions.retain(|decision| decision.event < event_count);
+        self.debugger_stops.retain(|stop| stop.event < event_count);
+        self.violations
+            .retain(|row| row.violation.event.ordinal < event_count);
 
         self.lines.retain(|_, lines| {
-            lines.retain(|change| change.event < ordinal);
+            lines.retain(|change| change.event < event_count);
             !lines.is_empty()
         });
         self.calls.retain(|_, calls| {
-            calls.retain(|call| call.began_in < ordinal);
+            calls.retain(|call| call.began_in < event_count);
             for call in calls.iter_mut() {
-                call.returned_in.take_if(|returned| *returned >= ordinal);
+                call.returned_in.take_if(|returned| *returned >= event_count);
             }
             !calls.is_empty()
         });
     }
 
-    /// Removes from the records what happened after the diagram's last event. `frames` is how many frames the simulator
-    /// had sent by that event.
-    fn reopen_records(&mut self, frames: usize) {
-        let ordinal = self.events.end;
+    /// Removes from the remaining records what happened to them after a checkpoint.
+    fn rewind_records(&mut self, checkpoint: &DiagramCheckpoint) {
+        let event_count = checkpoint.outline.events.end;
+        let sim_frame_count = checkpoint.builder.sim_frames.count();
         for record in &mut self.records {
-            record.ok.take_if(|ok| ok.event >= ordinal);
-            record.failed.take_if(|failed| failed.event >= ordinal);
-            record.frame_lost_in.take_if(|event| *event >= ordinal);
-            record.carried_by.retain(|frame| *frame < frames);
+            record.ok.take_if(|ok| ok.event >= event_count);
+            record.failed.take_if(|failed| failed.event >= event_count);
+            record.frame_lost_in.take_if(|event| *event >= event_count);
+            record.carried_by.retain(|sim_index| *sim_index < sim_frame_count);
             if record.carried_by.is_empty() {
                 record.partition = None;
             }
-            record.appends.retain(|append| append.event < ordinal);
+            record.appends.retain(|append| append.event < event_count);
             for append in &mut record.appends {
-                append.dropped_in.take_if(|event| *event >= ordinal);
+                append.dropped_in.take_if(|event| *event >= event_count);
             }
         }
     }
@@ -133,24 +156,24 @@ impl Diagram {
     /// Discards the rows that the diagram had at a checkpoint, except for lanes, partitions, outages and violations.
     pub(in crate::presentation::history) fn discard_before(&mut self, checkpoint: &DiagramCheckpoint) {
         let counts = checkpoint.counts;
-        let ordinal = checkpoint.builder.diagram.events.end;
+        let event_count = checkpoint.outline.events.end;
         self.frames.drain(..counts.frames - self.discarded.frames);
         self.marks.drain(..counts.marks - self.discarded.marks);
         self.records.drain(..counts.records - self.discarded.records);
 
-        self.writes.retain(|(_, frame)| *frame >= counts.frames);
-        self.decisions.retain(|decision| decision.event >= ordinal);
-        self.debugger_stops.retain(|stop| stop.event >= ordinal);
+        self.frames_by_write.retain(|frame| frame.id >= counts.frames);
+        self.decisions.retain(|decision| decision.event >= event_count);
+        self.debugger_stops.retain(|stop| stop.event >= event_count);
         for lines in self.lines.values_mut() {
-            lines.retain(|change| change.event >= ordinal);
+            lines.retain(|change| change.event >= event_count);
         }
         // The last call before the checkpoint is kept, because the client may still be blocked in it.
         for calls in self.calls.values_mut() {
-            let earlier = calls.partition_point(|call| call.began_in < ordinal);
+            let earlier = calls.partition_point(|call| call.began_in < event_count);
             calls.drain(..earlier.saturating_sub(1));
         }
 
         self.discarded = counts;
-        self.events.start = ordinal;
+        self.events.start = event_count;
     }
 }

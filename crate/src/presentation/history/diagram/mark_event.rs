@@ -20,13 +20,13 @@ pub struct MarkRow {
     pub what: MarkEvent,
     /// Index into the diagram's partitions, for a mark about a log.
     pub partition: Option<usize>,
-    /// Whether it is hidden by default.
+    /// Whether the mark is hidden by default.
     pub background: bool,
 }
 
 /// What happened at a mark.
 ///
-/// A `member` is a client id, or the name of a real client's card. A `partition` is Kafka's name for it, such as
+/// A `member` is a client id, or the display name of a real client. A `partition` is Kafka's name for it, such as
 /// `orders-0`, and an `exception` is a class name. A `record_id` is the diagram's number for a sent record.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -36,7 +36,7 @@ pub enum MarkEvent {
         fault: FaultEvent,
         #[serde(skip)]
         kind: MarkKind,
-        /// Which of the lane's real clients sent the frame.
+        /// For a fault of a real client's frame, the sender's index among the real clients that share the lane.
         #[serde(skip)]
         real_sender: Option<usize>,
     },
@@ -103,7 +103,7 @@ pub enum MarkEvent {
     Processed {
         range: RecordSpan,
     },
-    // --- logs; the row has their partition ---
+    // --- logs, whose partition is in `MarkRow::partition` ---
     Appended {
         offset: i64,
         last_offset: i64,

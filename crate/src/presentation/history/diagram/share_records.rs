@@ -1,4 +1,5 @@
-//! The records that a share consumer's frame acquires or acknowledges.
+//! Decodes which offsets a share consumer (KIP-932) acquires in a ShareFetch response, or acknowledges in a request.
+//! The sequence diagram shows them on the frame's arrow.
 
 use std::ops::RangeInclusive;
 
@@ -12,12 +13,14 @@ use crate::simulator::sim::Events;
 /// The names of the acknowledge types, by code.
 const TYPE_NAMES: [&str; 5] = ["GAP", "ACCEPT", "RELEASE", "REJECT", "RENEW"];
 
+/// Consecutive offsets of one partition.
 pub(crate) struct OffsetRange {
     pub topic_id: Uuid,
     pub partition: i32,
     pub offsets: RangeInclusive<i64>,
 }
 
+/// The offsets that one frame acquires or acknowledges.
 #[derive(Default)]
 pub(crate) struct ShareRecords {
     pub(in crate::presentation::history) ranges: Vec<OffsetRange>,
@@ -31,7 +34,10 @@ impl ShareRecords {
         let payload = || frame.payload(events);
         match (ApiKey(frame.api_key), frame.kind) {
             (ApiKey::SHARE_FETCH | ApiKey::SHARE_ACKNOWLEDGE, FrameKind::Request) => Self::acknowledged(payload()?),
-            (ApiKey::SHARE_FETCH, _) => Self::acquired(&decode_response(&payload()?, frame.api_version).ok()?.1),
+            (ApiKey::SHARE_FETCH, _) => {
+                let (_, response) = decode_response(&payload()?, frame.api_version).ok()?;
+                Self::acquired(&response)
+            }
             _ => None,
         }
     }

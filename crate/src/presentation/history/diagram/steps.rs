@@ -1,10 +1,9 @@
-//! Where the page's step buttons move to. A *position* is the number of events that have happened, so the position
-//! right after the event with the ordinal 7 is 8.
+//! Finds where the page's step buttons move to, such as "next frame" or "previous line".
 //!
-//! The parent module defines a *mark* (an event on a lane) and *background* (hidden by default).
+//! A position is the number of events that have happened. Events are numbered from 0, so the position right after event
+//! 7 is 8.
 
 use super::Diagram;
-use crate::protocol::node::earliest;
 
 /// How far one step goes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Deserialize)]
@@ -21,7 +20,7 @@ pub enum StepKind {
     Moment,
 }
 
-/// Which frames and marks count, when a run is drawn or stepped.
+/// Which traffic counts when a run is drawn or stepped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Deserialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "kebab-case")]
@@ -52,41 +51,48 @@ pub struct StepRequest {
 }
 
 impl Diagram {
-    /// The position to which a step from the position `ordinal` moves. `None` if there is none in that direction.
-    pub(crate) fn step_target(&self, ordinal: u64, request: StepRequest) -> Option<u64> {
-        let mut nearest: Option<u64> = None;
-        self.for_each_step_end(request.kind, request.traffic, ordinal, &mut |event| {
-            // The position after an event is one more than its ordinal.
-            let stop = event + 1;
-            match request.direction {
-                StepDirection::Forward if stop > ordinal => nearest = earliest(&[nearest, Some(stop)]),
-                StepDirection::Back if stop < ordinal => nearest = nearest.max(Some(stop)),
-                _ => {}
+    /// The position to which a step from `position` moves. `None` if there is none in that direction.
+    pub(crate) fn step_target(&self, position: u64, request: StepRequest) -> Option<u64> {
+        if request.kind == StepKind::Event && request.traffic == ShownTraffic::All {
+            return self.adjacent_position(position, request.direction);
+        }
+
+        let mut target: Option<u64> = None;
+        self.for_each_step_event(request.kind, request.traffic, &mut |event| {
+            let candidate = event + 1;
+            let is_better = match request.direction {
+                StepDirection::Forward => candidate > position && target.is_none_or(|best| candidate < best),
+                StepDirection::Back => candidate < position && target.is_none_or(|best| candidate > best),
+            };
+            if is_better {
+                target = Some(candidate);
             }
         });
-        nearest
+        target
     }
 
-    /// Visits, in no order, the events after which a step from the position `ordinal` may end. They are not stored,
-    /// because a frame becomes background only when its response is known.
-    fn for_each_step_end(&self, kind: StepKind, traffic: ShownTraffic, ordinal: u64, visit: &mut dyn FnMut(u64)) {
+    /// The nearest position in that direction that is right after one of the diagram's events.
+    fn adjacent_position(&self, position: u64, direction: StepDirection) -> Option<u64> {
+        let first = self.events.start + 1;
+        let last = self.events.end;
+        let target = match direction {
+            StepDirection::Forward => position.checked_add(1)?.max(first),
+            StepDirection::Back => position.checked_sub(1)?.min(last),
+        };
+        (first..=last).contains(&target).then_some(target)
+    }
+
+    /// Visits, in no order, the drawn events after which a step may end. They are not stored, because a frame turns out
+    /// to be background traffic only when its response is known.
+    fn for_each_step_event(&self, kind: StepKind, traffic: ShownTraffic, visit: &mut dyn FnMut(u64)) {
         let frames = self.frames.iter().filter(|frame| traffic.includes(frame.background));
-        let frames = frames.flat_map(|frame| std::iter::once(frame.sent_in).chain(frame.ended_in));
+        let frame_events = frames.flat_map(|frame| std::iter::once(frame.sent_in).chain(frame.ended_in));
+        // A mark is an event that is drawn as a symbol, such as a crash. A background mark never ends a step.
         let marks = self.marks.iter().filter(|mark| !mark.background);
 
         match kind {
-            StepKind::Event if traffic == ShownTraffic::Foreground => {
-                frames.chain(marks.map(|mark| mark.event)).for_each(visit)
-            }
-            StepKind::Event => {
-                // A step may end after any event, so only the neighbours of the position matter. From position 8, a
-                // step forward ends after event 8, at position 9, and a step back ends after event 6, at position 7.
-                let near = ordinal.clamp(self.events.start, self.events.end);
-                (near.saturating_sub(2)..=near)
-                    .filter(|event| self.events.contains(event))
-                    .for_each(visit);
-            }
-            StepKind::Frame => frames.for_each(visit),
+            StepKind::Event => frame_events.chain(marks.map(|mark| mark.event)).for_each(visit),
+            StepKind::Frame => frame_events.for_each(visit),
             StepKind::Line => {
                 // The debugger stops are the events at which a Java program reaches a line or ends. A script
                 // has none of those, so its line changes are used instead.

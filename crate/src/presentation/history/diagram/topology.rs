@@ -1,7 +1,7 @@
-//! The lanes and partitions of a diagram, which may be added at any time, and the partitions' leader and ISR changes.
+//! Decides which processes get a lane (a column) in the sequence diagram and which partitions it shows, and records the
+//! leader and ISR changes of those partitions. Both can be added at any time in a run.
 //!
-//! The parent module defines a *lane* (the column of one process) and a *terminal* (a lane without a program). An
-//! experiment's *focus* lists the nodes and topics to show. A *decision* is a change of a partition's leader or ISR.
+//! An experiment's `focus` can limit the nodes and topics to show. A live run, which has no end, shows more.
 
 use super::{ControllerDecision, DiagramBuilder, Lane, ShownPartition};
 use crate::lab::simulation::Lab;
@@ -12,18 +12,19 @@ use crate::simulator::sim::{Event, ProcessId};
 
 #[derive(Clone)]
 pub(super) struct PartitionState {
-    /// Whether the partition has several replicas. Only such a partition has decisions.
+    /// Whether the partition has several replicas. Only then are its leader and ISR changes recorded.
     pub(super) is_replicated: bool,
     /// The lane of the broker that last became the partition's leader.
-    pub(super) leader: Option<usize>,
-    /// The partition epoch of the last decision.
+    pub(super) leader_lane: Option<usize>,
+    /// The partition epoch of the last recorded change.
     partition_epoch: Option<i32>,
 }
 
-/// The lane name of a terminal: a real client, a client that the host of an embedded cluster has added, or a console.
-fn terminal_name(lab: &Lab, process: ProcessId) -> Option<String> {
-    if let Some(frames) = lab.frame_observer(process) {
-        return Some(frames.client_id().to_owned());
+/// The lane name of a client from outside the experiment. That is a real client, a client that the host of an embedded
+/// cluster has added, or a console that runs tools.
+fn external_client_name(lab: &Lab, process: ProcessId) -> Option<String> {
+    if let Some(real_clients) = lab.frame_observer(process) {
+        return Some(real_clients.client_id().to_owned());
     }
     if let Some(index) = lab.host_client(process) {
         return Some(format!("steplog-{}", index + 1));
@@ -41,15 +42,15 @@ impl DiagramBuilder {
 
     /// Gives a process that was added during the run its lane, when the diagram first needs one.
     pub(super) fn observe_process(&mut self, process: ProcessId, lab: &Lab) {
-        if !self.processes.contains_key(&process) {
+        if !self.lane_by_process.contains_key(&process) {
             self.experiment = lab.experiment().clone();
-            self.add_process(process, lab, self.diagram.end);
+            self.add_process(process, lab, self.diagram.end_us);
         }
     }
 
-    /// Adds a lane. There is none for the admin client that sets up the cluster, nor for a node that is not in focus. A
-    /// *live* run, which has no end, ignores the focus.
-    fn add_process(&mut self, process: ProcessId, lab: &Lab, at: i64) {
+    /// Adds a lane. There is none for the admin client that sets up the cluster, nor for a node that is not in focus,
+    /// unless the run is live.
+    fn add_process(&mut self, process: ProcessId, lab: &Lab, added_us: i64) {
         let client = client_of(lab, process);
         let focus = &lab.experiment().focus.nodes;
         let name = if let Some(client) = client {
@@ -61,21 +62,23 @@ impl DiagramBuilder {
             let is_shown = self.is_live || focus.is_empty() || focus.contains(&node);
             is_shown.then(|| node.to_string())
         } else {
-            self.terminals.push(self.diagram.lanes.len());
-            terminal_name(lab, process)
+            self.external_lanes.push(self.diagram.lanes.len());
+            external_client_name(lab, process)
         };
 
         let Some(name) = name else {
-            self.processes.insert(process, None);
+            self.lane_by_process.insert(process, None);
             return;
         };
-        self.processes.insert(process, Some(self.diagram.lanes.len()));
-        self.diagram.lanes.push(Lane { name, process, client, added_us: at });
-        self.closed.push(false);
+        self.lane_by_process.insert(process, Some(self.diagram.lanes.len()));
+        self.diagram.lanes.push(Lane { name, process, client, added_us });
+        self.is_closed_by_lane.push(false);
     }
 
-    pub(super) fn is_terminal(&self, process: ProcessId) -> bool {
-        self.lane(process).is_some_and(|lane| self.terminals.contains(&lane))
+    /// Whether the process is a client from outside the experiment, such as a console tool.
+    pub(super) fn is_external(&self, process: ProcessId) -> bool {
+        self.lane(process)
+            .is_some_and(|lane| self.external_lanes.contains(&lane))
     }
 
     /// Adds the partitions of the experiment's own topics, in its order.
@@ -90,26 +93,26 @@ impl DiagramBuilder {
         }
     }
 
-    /// Adds a partition if it is new and shown, and returns its index. The topics in focus are shown. Without any, and
-    /// in a live run, so are all topics that are not internal.
+    /// Adds a partition if it is new and shown, and returns its index. The topics in focus are shown. If the focus
+    /// is empty or the run is live, all non-internal topics are shown too.
     fn add_partition(&mut self, partition: &TopicPartition) -> Option<usize> {
         let focus = &self.experiment.focus.topics;
         let shows_all = focus.is_empty() || self.is_live;
-        let in_focus = focus.contains(&partition.topic) || (shows_all && !partition.topic.starts_with("__"));
-        if in_focus && self.partition(partition).is_none() {
-            self.partition_index.insert(partition.clone(), self.partitions.len());
+        let is_shown = focus.contains(&partition.topic) || (shows_all && !partition.topic.starts_with("__"));
+        if is_shown && self.shown_partition_index(partition).is_none() {
+            self.partition_indices
+                .insert(partition.clone(), self.partitions.len());
             self.partitions
-                .push(PartitionState { is_replicated: false, leader: None, partition_epoch: None });
+                .push(PartitionState { is_replicated: false, leader_lane: None, partition_epoch: None });
             self.diagram
                 .partitions
                 .push(ShownPartition { topic: partition.topic.clone(), partition: partition.partition });
         }
-        self.partition(partition)
+        self.shown_partition_index(partition)
     }
 
-    /// The partition's index in the diagram, if it is shown.
-    pub(super) fn partition(&self, partition: &TopicPartition) -> Option<usize> {
-        self.partition_index.get(partition).copied()
+    pub(super) fn shown_partition_index(&self, partition: &TopicPartition) -> Option<usize> {
+        self.partition_indices.get(partition).copied()
     }
 
     pub(super) fn observe_partitions(&mut self, event: &Event) {
@@ -126,12 +129,12 @@ impl DiagramBuilder {
                     let Some(index) = self.add_partition(partition) else { continue };
                     let state = &mut self.partitions[index];
                     state.is_replicated |= in_sync_replicas.len() > 1;
-                    // Every replica reports the same change, so only a higher partition epoch is a new decision.
+                    // Every replica reports the same change, so only a higher partition epoch is a new change.
                     if state.is_replicated && state.partition_epoch < Some(*partition_epoch) {
                         state.partition_epoch = Some(*partition_epoch);
                         self.diagram.decisions.push(ControllerDecision {
                             event: event.id.ordinal,
-                            at_us: self.at(event),
+                            at_us: self.time_us(event),
                             partition_index: index,
                             leader: *leader,
                             leader_epoch: *leader_epoch,

@@ -1,7 +1,5 @@
-//! Keyframes: clones of the simulation, from which an event log replays to a position.
-//!
-//! A [`Lab`] is the whole simulation, and its *ordinal* is the number of events that it has had. The *position* is the
-//! point of the run that the reader looks at. An *action* is something that the reader does between two events.
+//! Keyframes: clones of the whole simulation (a [`Lab`]), taken as it runs. To show an earlier point of the run, the
+//! event log replays from the nearest keyframe instead of from the start.
 
 use std::cell::RefCell;
 use std::collections::VecDeque;
@@ -15,15 +13,15 @@ const TEMPORARY_MAX: usize = 8;
 /// No temporary keyframe is kept if the programs' state is larger, because the copies would take too much memory.
 const TEMPORARY_PROGRAM_BYTES_MAX: usize = 2 << 20;
 
-/// The simulation at one point, and how many of the reader's actions it has taken.
+/// The simulation at one point, and how many of the reader's actions, such as killing a broker, were applied to it.
 #[derive(Clone)]
 pub(super) struct ReplayState {
     pub lab: Lab,
-    pub actions: usize,
+    pub action_count: usize,
 }
 
 impl ReplayState {
-    pub(crate) fn ordinal(&self) -> u64 {
+    pub(crate) fn event_count(&self) -> u64 {
         self.lab.next_ordinal()
     }
 }
@@ -40,52 +38,55 @@ pub(super) struct Keyframes {
 
 impl Keyframes {
     pub(crate) fn new(lab: Lab) -> Keyframes {
-        Keyframes { permanent: VecDeque::from([ReplayState { lab, actions: 0 }]), temporary: RefCell::default() }
+        Keyframes { permanent: VecDeque::from([ReplayState { lab, action_count: 0 }]), temporary: RefCell::default() }
     }
 
     pub(crate) fn first(&self) -> &ReplayState {
         &self.permanent[0]
     }
 
-    pub(crate) fn last_ordinal(&self) -> u64 {
-        self.permanent.back().map_or(0, ReplayState::ordinal)
+    pub(crate) fn last_event_count(&self) -> u64 {
+        self.permanent.back().map_or(0, ReplayState::event_count)
     }
 
     pub(crate) fn push(&mut self, state: ReplayState) {
         self.permanent.push_back(state);
     }
 
-    /// Keeps a temporary copy of `lab` if one is due. `actions` is how many actions it has taken.
-    pub(crate) fn add_temporary_if_due(&self, lab: &Lab, actions: usize) {
+    /// Keeps a temporary copy of `lab` if one is due.
+    pub(crate) fn add_temporary_if_due(&self, lab: &Lab, action_count: usize) {
         let is_due = lab.next_ordinal().is_multiple_of(TEMPORARY_EVERY);
         if is_due && lab.programs().clone_bytes() <= TEMPORARY_PROGRAM_BYTES_MAX {
             let mut temporary = self.temporary.borrow_mut();
             temporary.truncate(TEMPORARY_MAX - 1);
-            temporary.push_front(ReplayState { lab: lab.clone(), actions });
+            temporary.push_front(ReplayState { lab: lab.clone(), action_count });
         }
     }
 
-    /// The state from which to replay: the latest one that has at most `ordinal` events and `actions` actions. The
-    /// candidates are the keyframes and the caller's `current` state.
-    pub(crate) fn nearest(&self, ordinal: u64, actions: usize, current: Option<ReplayState>) -> ReplayState {
-        let is_before = |state: &ReplayState| state.ordinal() <= ordinal && state.actions <= actions;
-        let index = self
+    /// The state from which to replay: the latest one that has at most so many events and actions. The candidates
+    /// are the keyframes and `previous`, the result of the caller's previous replay.
+    pub(crate) fn nearest(&self, event_count: u64, action_count: usize, previous: Option<ReplayState>) -> ReplayState {
+        let is_usable = |state: &ReplayState| state.event_count() <= event_count && state.action_count <= action_count;
+        let usable_count = self
             .permanent
-            .partition_point(|keyframe| keyframe.ordinal() <= ordinal);
-        let temporary = self.temporary.borrow();
-        let candidates = temporary.iter().filter(|state| is_before(state));
-        let stored = candidates.fold(&self.permanent[index.saturating_sub(1)], |nearest, state| {
-            if state.ordinal() > nearest.ordinal() { state } else { nearest }
-        });
+            .partition_point(|keyframe| keyframe.event_count() <= event_count);
+        let mut nearest = &self.permanent[usable_count.saturating_sub(1)];
 
-        current
-            .filter(|state| is_before(state) && state.ordinal() >= stored.ordinal())
-            .unwrap_or_else(|| stored.clone())
+        let temporary = self.temporary.borrow();
+        for keyframe in temporary.iter() {
+            if is_usable(keyframe) && keyframe.event_count() > nearest.event_count() {
+                nearest = keyframe;
+            }
+        }
+
+        previous
+            .filter(|state| is_usable(state) && state.event_count() >= nearest.event_count())
+            .unwrap_or_else(|| nearest.clone())
     }
 
-    /// Keeps the keyframes whose number of events passes the test.
+    /// Keeps the keyframes whose number of events passes the test. At least one permanent keyframe must pass.
     pub(crate) fn retain(&mut self, is_kept: impl Fn(u64) -> bool) {
-        self.permanent.retain(|state| is_kept(state.ordinal()));
-        self.temporary.get_mut().retain(|state| is_kept(state.ordinal()));
+        self.permanent.retain(|state| is_kept(state.event_count()));
+        self.temporary.get_mut().retain(|state| is_kept(state.event_count()));
     }
 }

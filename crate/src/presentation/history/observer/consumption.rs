@@ -14,6 +14,7 @@ use crate::presentation::history::status::ProcessStatus;
 use crate::protocol::node::TopicPartition;
 use crate::simulator::script::ClientKind;
 
+/// What a consumer's program has done with a record that it received.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Consumed<'a> {
     Processed(&'a Processed),
@@ -32,6 +33,10 @@ impl Consumed<'_> {
 }
 
 impl<'a> Observer<'a> {
+    fn configured_group_id(&self, client: usize) -> Option<String> {
+        self.config(client).remove("group.id")
+    }
+
     pub(crate) fn group_of(&self, client: usize) -> Option<&GroupView> {
         self.group(self.config(client).get("group.id")?)
     }
@@ -92,14 +97,14 @@ impl<'a> Observer<'a> {
     }
 
     fn find_missed(&self, client: usize) -> Vec<MissedRange> {
-        let passed = &self.history.clients[client].records.missed;
-        if passed.is_empty() {
+        let candidates = &self.history.clients[client].records.missed;
+        if candidates.is_empty() {
             return Vec::new();
         }
 
         let readers = self.histories_of_group(client);
         let mut missed = Vec::new();
-        for range in passed {
+        for range in candidates {
             // Only the offsets after the last received one were missed. Gaps before it are markers and compacted
             // records.
             let last_received = readers
@@ -116,12 +121,11 @@ impl<'a> Observer<'a> {
 
     /// The histories of a client and of the other clients with the same `group.id`.
     fn histories_of_group(&self, client: usize) -> Vec<&'a ClientHistory> {
-        let group_id_of = |client| self.config(client).remove("group.id");
-        let group_id = group_id_of(client);
+        let group_id = self.configured_group_id(client);
 
         let mut histories = Vec::new();
         for (other, history) in self.history.clients.iter().enumerate() {
-            if other == client || (group_id.is_some() && group_id_of(other) == group_id) {
+            if other == client || (group_id.is_some() && self.configured_group_id(other) == group_id) {
                 histories.push(history);
             }
         }
@@ -146,7 +150,7 @@ impl<'a> Observer<'a> {
     }
 
     /// The records that a client has processed, in order, with skipped records where they would have been. The older
-    /// records of a long run, which the history only counts, are left out. Returns `None` for a program that does not
+    /// records of a long run, which the history has evicted, are left out. Returns `None` for a program that does not
     /// report what it processes, as a Java program does by calling `handle`.
     pub(crate) fn consumed(&self, client: usize) -> Option<Vec<Consumed<'a>>> {
         let history = self.history.clients.get(client)?;
@@ -154,7 +158,8 @@ impl<'a> Observer<'a> {
             return None;
         }
 
-        // Each restart begins a new run of the program. A run's skipped records follow its processed ones.
+        // Each restart begins a new run of the program. A run's skipped records follow its processed ones. The
+        // fields `run` and `restarts` both count the restarts before a record.
         let mut by_run: BTreeMap<u32, Vec<Consumed<'a>>> = BTreeMap::new();
         for processed in &history.records.processed {
             by_run
@@ -173,7 +178,7 @@ impl<'a> Observer<'a> {
 
     /// The records that are [`Consumed::Skipped`], each once.
     fn skipped(&self, client: usize, history: &'a ClientHistory) -> Vec<&'a ReceivedRecord> {
-        let group_id = self.config(client).remove("group.id");
+        let group_id = self.configured_group_id(client);
         let has_ended = matches!(self.client_status(client), ProcessStatus::Crashed | ProcessStatus::Closed);
         // A share group skips nothing: it delivers a record until a member acknowledges it or it is archived.
         let offsets = match self.group_of(client) {
@@ -181,14 +186,16 @@ impl<'a> Observer<'a> {
             _ => &[],
         };
         let is_committed = |record: &ReceivedRecord| {
-            offsets
-                .iter()
-                .any(|known| known.partition == record.partition && known.committed > Some(record.offset))
+            offsets.iter().any(|known| {
+                known.partition == record.partition
+                    && known.committed.is_some_and(|committed| committed > record.offset)
+            })
         };
 
         let mut seen = BTreeSet::new();
         let mut skipped = Vec::new();
-        for record in history.records.unprocessed.iter().chain(&history.records.received) {
+        let records = &history.records;
+        for record in records.evicted_unprocessed.iter().chain(&records.received) {
             let has_run_ended = has_ended || record.restarts < history.restarts;
             let is_skipped = has_run_ended
                 && is_committed(record)

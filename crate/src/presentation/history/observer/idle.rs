@@ -1,19 +1,20 @@
-//! Why a consumer has nothing to read (it is *idle*).
+//! Why a consumer has nothing to read, for example because it started at the end of the log.
 //!
-//! Each reason is a `Message` for the reader, whose text is under its id in `messages/en/view.ftl`. A *tool* is a
-//! console tool, such as the console consumer. Its messages name its command-line options instead of settings.
+//! Each reason is a [`Message`] for the user, whose text is under its id in `messages/en/view.ftl`. The reasons that
+//! depend on a partition's offsets come from `readable.rs`, and those about a missing assignment from `unassigned.rs`.
 
 use serde::Serialize;
 
 use super::Observer;
+use super::readable::ReachedEnd;
 use crate::basics::message::{Message, ids, message};
 use crate::basics::ordered::BTreeSet;
 use crate::kafka::client::{ConsumerState, StartCause, topics};
 use crate::kafka::tools::Tool;
 use crate::presentation::history::accumulated::ClientRef;
-use crate::presentation::history::state::{self, GroupView};
+use crate::presentation::history::state;
 use crate::protocol::node::pattern::whole_name_regex;
-use crate::protocol::node::{GroupState, TopicPartition, re2};
+use crate::protocol::node::{TopicPartition, re2};
 
 pub(crate) struct IdleReason {
     pub why: Message,
@@ -21,8 +22,14 @@ pub(crate) struct IdleReason {
     pub subscription: Option<Subscription>,
 }
 
-impl From<Message> for IdleReason {
-    fn from(why: Message) -> IdleReason {
+impl IdleReason {
+    /// The reason of a consumer that would get a new record.
+    fn waiting(why: Message, subscription: Subscription) -> IdleReason {
+        IdleReason { why, subscription: Some(subscription) }
+    }
+
+    /// The reason of a consumer that would not get a new record.
+    fn blocked(why: Message) -> IdleReason {
         IdleReason { why, subscription: None }
     }
 }
@@ -38,30 +45,6 @@ pub(crate) struct Subscription {
     pattern: Option<String>,
     /// Whether the consumer has partitions, and a position in each, so that it will not skip a new record.
     has_positions: bool,
-}
-
-/// The offsets that bound what a consumer can read of a partition.
-struct ReadableOffsets {
-    log_start: i64,
-    last_stable: i64,
-    high_watermark: i64,
-    log_end: i64,
-}
-
-impl ReadableOffsets {
-    fn has_records(&self) -> bool {
-        self.log_start < self.high_watermark
-    }
-}
-
-/// Why a consumer that has read all that it may read cannot go further.
-enum ReachedEnd {
-    /// An open transaction keeps a `read_committed` consumer from reading further.
-    BeforeOpenTransaction,
-    /// None of the consumer's partitions has a record.
-    OfEmptyPartitions,
-    /// The consumer's positions are past existing records, whether it has read them or started after them.
-    AfterRecords,
 }
 
 impl Subscription {
@@ -82,18 +65,18 @@ impl Subscription {
 }
 
 impl Observer<'_> {
-    /// Why a running consumer gets no records. Returns `None` if records are available to it.
-    ///
-    /// A consumer that has already received records is expected to reach the end of the log. For such a consumer, only
-    /// two reasons are returned: that it has no partition, and that an open transaction blocks it.
+    /// Like [`Observer::why_without_records`], but only if the user should be told. Once a consumer has received
+    /// records, it is normal for it to reach the end of the log. Only two reasons are then unexpected: that it has no
+    /// partition, and that an open transaction blocks it.
     pub(crate) fn why_unexpectedly_idle(&self, client_ref: ClientRef) -> Option<IdleReason> {
         if !self.has_received(client_ref) {
             return self.why_without_records(client_ref);
         }
 
-        // This runs after each event of a consumer, so the common case, which has neither reason, ends early.
+        // This runs after each event of a consumer, so it avoids the full search if neither reason is possible.
         let consumer = self.running_client(client_ref)?.consumer_state()?;
-        if !consumer.positions.is_empty() && !consumer.is_read_committed {
+        let may_be_unexpected = consumer.positions.is_empty() || consumer.is_read_committed;
+        if !may_be_unexpected {
             return None;
         }
 
@@ -102,7 +85,7 @@ impl Observer<'_> {
         is_unexpected.then_some(idle)
     }
 
-    /// Why no record is available to a running consumer now, whether or not it has received some before.
+    /// Why no record is available to a running consumer now. Returns `None` if one is, or if no reason can be proved.
     pub(crate) fn why_without_records(&self, client_ref: ClientRef) -> Option<IdleReason> {
         let client = self.running_client(client_ref)?;
         let consumer = client.any_consumer_state()?;
@@ -110,10 +93,13 @@ impl Observer<'_> {
             return None;
         }
 
-        // No reason can be proved if the brokers are real processes, because only simulated servers' logs can be read.
-        state::servers(self.snapshot.lab).next()?;
+        // The brokers can also be real processes, whose logs cannot be read from here.
+        let has_simulated_servers = state::servers(self.snapshot.lab).next().is_some();
+        if !has_simulated_servers {
+            return None;
+        }
         if let Some(why) = self.why_no_broker(client_ref) {
-            return Some(message!("idle-no-broker", why).into());
+            return Some(IdleReason::blocked(message!("idle-no-broker", why)));
         }
 
         if consumer.is_share {
@@ -160,9 +146,9 @@ impl Observer<'_> {
 
     /// Why a consumer that is not a share consumer is idle. The reasons are tried from the most basic one on.
     fn why_consumer_idle(&self, client_ref: ClientRef, consumer: &ConsumerState) -> Option<IdleReason> {
-        let reads = Some(Subscription::of(consumer));
+        let waiting = |why| IdleReason::waiting(why, Subscription::of(consumer));
         if let Some(topic) = self.undiscovered_topic(consumer) {
-            return Some(IdleReason { why: message!("idle-undiscovered", topic), subscription: reads });
+            return Some(waiting(message!("idle-undiscovered", topic)));
         }
 
         let mut topics = self.other_matching_topics(consumer);
@@ -171,95 +157,24 @@ impl Observer<'_> {
         let subscribed: Vec<_> = self.history.partitions.keys().filter(is_subscribed).collect();
         let assigned: Vec<_> = consumer.positions.iter().map(|(partition, _)| partition).collect();
 
-        if assigned.is_empty() {
-            if let Some(why) = self.why_empty(&topics, &subscribed) {
-                return Some(IdleReason { why, subscription: reads });
-            }
-            return Some(self.why_unassigned(client_ref, consumer, &subscribed)?.into());
-        }
-        if consumer.paused == assigned.len() {
-            return Some(message!("idle-paused").into());
+        let are_all_paused = !assigned.is_empty() && consumer.paused == assigned.len();
+        if are_all_paused {
+            return Some(IdleReason::blocked(message!("idle-paused")));
         }
         if let Some(why) = self.why_unreadable(client_ref, &assigned) {
-            return Some(why.into());
+            return Some(IdleReason::blocked(why));
         }
         if let Some(why) = self.why_empty(&topics, &subscribed) {
-            return Some(IdleReason { why, subscription: reads });
+            return Some(waiting(why));
+        }
+        if assigned.is_empty() {
+            return Some(IdleReason::blocked(self.why_unassigned(client_ref, consumer, &subscribed)?));
         }
 
         Some(match self.reached_end(consumer)? {
-            ReachedEnd::BeforeOpenTransaction => message!("idle-open-transaction").into(),
-            ReachedEnd::OfEmptyPartitions => IdleReason { why: message!("idle-empty-partitions"), subscription: reads },
-            ReachedEnd::AfterRecords => {
-                IdleReason { why: self.why_past_records(client_ref, consumer), subscription: reads }
-            }
-        })
-    }
-
-    /// Why one of a consumer's partitions cannot be read: it is unavailable, or none of its records is replicated.
-    fn why_unreadable(&self, client_ref: ClientRef, partitions: &[&TopicPartition]) -> Option<Message> {
-        partitions.iter().find_map(|name| {
-            if let Some(why) = self.why_unavailable(client_ref, name) {
-                return Some(message!("idle-unavailable", partition = topics::display(name), why));
-            }
-
-            let ends = self.readable_offsets(name)?;
-            let is_unreplicated = !ends.has_records() && ends.high_watermark < ends.log_end;
-            is_unreplicated.then(|| message!("idle-unreplicated", partition = topics::display(name)))
-        })
-    }
-
-    /// The reason that the topics have no records, if the leaders of all their `partitions` show empty logs. `topics`
-    /// is empty if a pattern matches nothing, which has a message of its own.
-    fn why_empty(&self, topics: &BTreeSet<String>, partitions: &[&TopicPartition]) -> Option<Message> {
-        let mut has_deleted_records = false;
-        for partition in partitions {
-            let Some(ends) = self.readable_offsets(partition) else {
-                // The history still lists the partitions of a deleted topic.
-                if self.metadata(partition).is_none() {
-                    continue;
-                }
-                return None;
-            };
-            if ends.log_start < ends.log_end {
-                return None;
-            }
-            has_deleted_records |= ends.log_start > 0;
-        }
-
-        if topics.is_empty() {
-            return Some(message!("idle-no-topic"));
-        }
-        let topics = Message::list(
-            topics
-                .iter()
-                .map(|topic| Message::verbatim(format!("`{topic}`")))
-                .collect(),
-        );
-        Some(if has_deleted_records { message!("idle-deleted", topics) } else { message!("idle-no-records", topics) })
-    }
-
-    /// Where the consumer has stopped. Returns `None` unless it has reached the readable end of every partition.
-    fn reached_end(&self, consumer: &ConsumerState) -> Option<ReachedEnd> {
-        let mut has_passed_records = false;
-        let mut is_blocked_by_transaction = false;
-        for (partition, position) in &consumer.positions {
-            let ends = self.readable_offsets(partition)?;
-            let position = (*position)?;
-            let readable_end = if consumer.is_read_committed { ends.last_stable } else { ends.high_watermark };
-            if position < readable_end {
-                return None;
-            }
-            has_passed_records |= ends.log_start < position;
-            is_blocked_by_transaction |= position < ends.high_watermark;
-        }
-
-        Some(if is_blocked_by_transaction {
-            ReachedEnd::BeforeOpenTransaction
-        } else if has_passed_records {
-            ReachedEnd::AfterRecords
-        } else {
-            ReachedEnd::OfEmptyPartitions
+            ReachedEnd::BeforeOpenTransaction => IdleReason::blocked(message!("idle-open-transaction")),
+            ReachedEnd::OfEmptyPartitions => waiting(message!("idle-empty-partitions")),
+            ReachedEnd::AfterRecords => waiting(self.why_past_records(client_ref, consumer)),
         })
     }
 
@@ -271,15 +186,15 @@ impl Observer<'_> {
         }
 
         let mut starts = consumer.starts.iter();
-        let after_records = starts.find(|start| {
-            let ends = self.readable_offsets(&start.partition);
-            ends.is_some_and(|ends| ends.log_start < start.offset)
+        let start_past_records = starts.find(|start| {
+            let offsets = self.readable_offsets(&start.partition);
+            offsets.is_some_and(|offsets| offsets.log_start < start.offset)
         });
         let group = consumer.group.as_deref().unwrap_or("");
         let is_tool = matches!(client_ref, ClientRef::ToolConsumer(_));
         // Only the console consumer has the option `--from-beginning`, which two of the messages mention.
-        let has_from_beginning = self.is_console_consumer(client_ref);
-        match after_records.map(|start| start.cause) {
+        let has_from_beginning = self.running_tool(client_ref).is_some_and(Tool::is_console_consumer);
+        match start_past_records.map(|start| start.cause) {
             Some(StartCause::NoOffset { is_latest: true }) if has_from_beginning => message!("idle-tool-latest"),
             Some(StartCause::NoOffset { is_latest: true }) => message!("idle-latest"),
             Some(StartCause::OutOfRange { is_latest: true }) => message!("idle-out-of-range"),
@@ -287,56 +202,10 @@ impl Observer<'_> {
             Some(StartCause::Commit) => message!("idle-committed", group),
             Some(_) if is_tool => message!("idle-tool-at-end"),
             Some(_) => message!("idle-at-end"),
-            // It has fetched its partitions from their starts, and yet no poll has returned a record.
+            // The consumer has fetched its partitions from their starts, and yet no poll has returned a record.
             None if consumer.is_read_committed => message!("idle-aborted"),
             None => message!("idle-reached-end"),
         }
-    }
-
-    fn is_console_consumer(&self, client_ref: ClientRef) -> bool {
-        self.running_tool(client_ref).is_some_and(Tool::is_console_consumer)
-    }
-
-    /// Why a consumer has none of its `subscribed` partitions. Before its first poll, it has not asked for any.
-    fn why_unassigned(
-        &self,
-        client_ref: ClientRef,
-        consumer: &ConsumerState,
-        subscribed: &[&TopicPartition],
-    ) -> Option<Message> {
-        if !consumer.has_polled {
-            return None;
-        }
-
-        let group = consumer.group.as_deref()?;
-        if let Some(why) = self.why_no_coordinator(client_ref, group) {
-            return Some(message!("idle-cannot-join", group, why));
-        }
-
-        Some(match self.group(group) {
-            Some(view) if self.has_departed_member(view) => message!("idle-departed-member", group),
-            Some(view) if is_left_out(view, consumer, subscribed) => message!("idle-no-partition", group),
-            Some(view) if is_assigned_at_coordinator(view, consumer) => message!("idle-assignment-pending", group),
-            _ => message!("idle-joining", group),
-        })
-    }
-
-    /// Whether a group has more members than running consumers. That cannot be told if a real client may be a member.
-    fn has_departed_member(&self, group: &GroupView) -> bool {
-        let lab = self.snapshot.lab;
-        let mut lanes = self.snapshot.diagram.lanes.iter();
-        if lanes.any(|lane| lab.frame_observer(lane.process).is_some()) {
-            return false;
-        }
-
-        let declared = (0..self.history.clients.len()).map(ClientRef::Declared);
-        let tools = self.history.tools.iter().map(|tool| tool.client_ref());
-        let consumers = declared
-            .chain(tools)
-            .filter_map(|client_ref| self.running_client(client_ref)?.consumer_state());
-        let subscribers =
-            consumers.filter(|consumer| consumer.member_id.is_some() && consumer.group.as_ref() == Some(&group.id));
-        group.members.len() > subscribers.count()
     }
 
     /// Why a share consumer is idle. Returns `None` unless its group's start offset is at the end of every partition.
@@ -347,7 +216,7 @@ impl Observer<'_> {
             return None;
         }
         if let Some(why) = self.why_unreadable(client_ref, &partitions) {
-            return Some(why.into());
+            return Some(IdleReason::blocked(why));
         }
 
         for offset in offsets {
@@ -366,54 +235,7 @@ impl Observer<'_> {
             message!("idle-share-start", group)
         };
 
-        let topics = topics::indexes_by_topic(partitions, |name, all| (name, all));
-        Some(IdleReason { why, subscription: Some(Subscription { topics, pattern: None, has_positions: true }) })
+        let topics = topics::indexes_by_topic(partitions, |topic, indexes| (topic, indexes));
+        Some(IdleReason::waiting(why, Subscription { topics, pattern: None, has_positions: true }))
     }
-
-    /// The offsets of a partition on its current leader, if that has loaded its log.
-    fn readable_offsets(&self, name: &TopicPartition) -> Option<ReadableOffsets> {
-        let TopicPartition { topic, partition } = name;
-        let lab = self.snapshot.lab;
-        let (node, ends) = state::latest_leader(lab, topic, *partition)?;
-
-        // A broker that is starting replays old metadata, in which it may lead a log that it has not loaded.
-        let newest = self
-            .history
-            .partitions
-            .get(name)
-            .and_then(|known| known.leadership.as_ref());
-        let is_former_leader = newest.is_some_and(|newest| newest.leader_epoch > ends.registration.leader_epoch);
-        if is_former_leader || ends.active_segment.is_none() {
-            return None;
-        }
-
-        let (_, server) = state::servers(lab).find(|(id, _)| *id == node)?;
-        let transactions = server.partition_transactions(topic, *partition);
-        Some(ReadableOffsets {
-            log_start: ends.log_start_offset,
-            last_stable: transactions.map_or(ends.high_watermark, |known| known.last_stable_offset),
-            high_watermark: ends.high_watermark,
-            log_end: ends.log_end_offset,
-        })
-    }
-}
-
-/// Whether a stable group has given all the `subscribed` partitions to other members than this consumer.
-fn is_left_out(group: &GroupView, consumer: &ConsumerState, subscribed: &[&TopicPartition]) -> bool {
-    let (own, others): (Vec<_>, Vec<_>) = group
-        .members
-        .iter()
-        .partition(|member| Some(&member.id) == consumer.member_id.as_ref());
-    let is_taken = |partition: &&TopicPartition| {
-        others
-            .iter()
-            .any(|member| member.target_assignment.contains(partition))
-    };
-    group.state == GroupState::Stable && !own.is_empty() && subscribed.iter().all(is_taken)
-}
-
-/// Whether the coordinator lists partitions for this consumer. Its card shows those, even before it has taken them.
-fn is_assigned_at_coordinator(group: &GroupView, consumer: &ConsumerState) -> bool {
-    let mut members = group.members.iter();
-    members.any(|member| Some(&member.id) == consumer.member_id.as_ref() && !member.assignment.is_empty())
 }

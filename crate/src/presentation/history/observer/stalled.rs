@@ -1,4 +1,5 @@
-//! Why a producer cannot send (it is *stalled*). The producer knows what it waits for, and the cluster says why.
+//! Why a producer cannot send. The producer's [`Stall`] says what it waits for, such as an acknowledgement. This file
+//! finds the cause in the cluster's state, such as an ISR below `min.insync.replicas`.
 
 use super::Observer;
 use super::logs::CommittedPartition;
@@ -48,7 +49,7 @@ impl Observer<'_> {
 
     /// The first obstacle on a batch's way. If the cluster shows none, this says only how far the batch has got.
     fn why_unacknowledged(&self, client_ref: ClientRef, batch: &UnacknowledgedBatch<'_>) -> Message {
-        // The partitioner has chosen a partition beyond `last`, which is the topic's highest.
+        // `last_partition` is set only if the partitioner has chosen a partition beyond the topic's last one.
         if let Some(last) = batch.last_partition {
             return message!("stall-partitioner", last);
         }
@@ -89,8 +90,8 @@ impl Observer<'_> {
         }
 
         let lab = self.snapshot.lab;
-        let (_, ends) = latest_leader(lab, &batch.partition.topic, batch.partition.partition)?;
-        if ends.high_watermark >= ends.log_end_offset {
+        let (_, leader_log) = latest_leader(lab, &batch.partition.topic, batch.partition.partition)?;
+        if leader_log.high_watermark >= leader_log.log_end_offset {
             return None;
         }
 

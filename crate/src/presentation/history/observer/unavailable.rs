@@ -34,11 +34,6 @@ impl Unavailability {
 }
 
 impl Observer<'_> {
-    /// The newest metadata of a partition, if it exists.
-    pub(super) fn metadata(&self, partition: &TopicPartition) -> Option<CommittedPartition> {
-        CommittedPartition::read(self.snapshot.lab, self.history, partition)
-    }
-
     /// Why a broker does not respond to `peer`. Returns `None` if it does, or if it is a real process and not a
     /// simulated one, so that its state is unknown.
     pub(super) fn unavailability(&self, node: i32, peer: ProcessId) -> Option<Unavailability> {
@@ -55,13 +50,13 @@ impl Observer<'_> {
         }
     }
 
-    fn unavailability_for(&self, node: i32, client_ref: ClientRef) -> Option<Unavailability> {
+    fn unavailability_to_client(&self, node: i32, client_ref: ClientRef) -> Option<Unavailability> {
         let process = match client_ref {
             ClientRef::Declared(client) => *self.snapshot.lab.clients().get(client)?,
             ClientRef::ToolProducer(process) | ClientRef::ToolConsumer(process) | ClientRef::Real(process, _) => {
                 process
             }
-            ClientRef::EarlierTool | ClientRef::EarlierConsumer(_) => return None,
+            ClientRef::EarlierProducer | ClientRef::EarlierConsumer(_) => return None,
         };
         self.unavailability(node, process)
     }
@@ -72,7 +67,8 @@ impl Observer<'_> {
         let mut clauses = Vec::new();
         let mut are_all_down = true;
         for node in nodes.iter().filter(|node| node.roles.contains(&Role::Broker)) {
-            let unavailability = self.unavailability_for(node.id, client_ref)?;
+            // One available broker is enough, and ends the search with `None`.
+            let unavailability = self.unavailability_to_client(node.id, client_ref)?;
             are_all_down &= unavailability == Unavailability::Down;
             clauses.push(message!("outage-broker", node = node.id, state = unavailability.message()));
         }
@@ -83,10 +79,11 @@ impl Observer<'_> {
     pub(crate) fn why_unavailable(&self, client_ref: ClientRef, partition: &TopicPartition) -> Option<Message> {
         let CommittedPartition { leadership, replicas, .. } = self.metadata(partition)?;
         if let Some(node) = leadership.leader {
-            return Some(message!("outage-leader", node, state = self.unavailability_for(node, client_ref)?.message()));
+            let unavailability = self.unavailability_to_client(node, client_ref)?;
+            return Some(message!("outage-leader", node, state = unavailability.message()));
         }
 
-        let is_down = |node: &i32| self.unavailability_for(*node, client_ref) == Some(Unavailability::Down);
+        let is_down = |node: &i32| self.unavailability_to_client(*node, client_ref) == Some(Unavailability::Down);
         Some(if replicas.iter().all(is_down) { message!("outage-no-replica") } else { message!("outage-no-leader") })
     }
 
@@ -100,6 +97,7 @@ impl Observer<'_> {
         let metadata = self.metadata(&TopicPartition { topic: "__consumer_offsets".to_owned(), partition })?;
 
         let Some(node) = metadata.leadership.leader else { return Some(message!("outage-no-coordinator")) };
-        Some(message!("outage-coordinator", node, state = self.unavailability_for(node, client_ref)?.message()))
+        let unavailability = self.unavailability_to_client(node, client_ref)?;
+        Some(message!("outage-coordinator", node, state = unavailability.message()))
     }
 }

@@ -1,11 +1,10 @@
-//! The reader's actions during a run: finding their position, taking them, and listing them for a journal.
+//! Takes the reader's actions during a run, such as delaying a frame, and replays saved ones.
 //!
-//! An action has three forms. A journal stores it by names and times, as a [`UserAction`] in an [`ActionEntry`]. A
-//! [`ScheduledAction`] is an action that waits to be replayed. [`Run::locate`] resolves that to an [`ResolvedAction`],
-//! which names the frames of this particular run, and which [`Run::act`] can take.
+//! A share link saves an action by names and times, because event numbers change between releases. To replay it:
 //!
-//! The *position* is the point of the run that the reader looks at. An *ordinal* is an event's number, or the number of
-//! events before a position. A *write* identifies a frame by the effect that sent it.
+//! 1. The saved [`ActionEntry`] waits as a [`ScheduledAction`] until [`Run::has_reached`] it.
+//! 2. [`Run::seek_to_action`] moves there, and returns a [`ResolvedAction`], which refers to a frame of this run.
+//! 3. [`Run::act`] applies that to the simulation, and keeps an entry for the next share link.
 
 use super::Run;
 use crate::lab::simulation::{Action, Setting};
@@ -15,7 +14,8 @@ use crate::simulator::experiment::java::schedule_generation;
 use crate::simulator::experiment::{CONTROL_TOKEN, Control};
 use crate::simulator::sim::{Event, EventKind, Fault, FrameAction, FrameId, ReplayDiverged};
 
-/// An action whose frame, if it has one, is resolved to a write of this particular run.
+/// An action that can be applied to this particular run. It identifies a frame by the effect that wrote it (a `write`),
+/// and not by name.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum ResolvedAction {
     Reconfigure(Setting),
@@ -24,7 +24,7 @@ pub(crate) enum ResolvedAction {
 }
 
 impl ResolvedAction {
-    /// The same action as a journal stores it. A fault of a frame without a name has no such form.
+    /// The same action in the form that is saved. `None` for a fault of a frame that has no name.
     pub(crate) fn user_action(&self, frame_name: impl FnOnce(FrameId) -> Option<String>) -> Option<UserAction> {
         Some(match self.clone() {
             ResolvedAction::Reconfigure(Setting { client, key, value }) => {
@@ -46,7 +46,7 @@ impl ResolvedAction {
 /// An action that is to be replayed.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum ScheduledAction {
-    /// An entry of a journal, which has the action's time.
+    /// A saved action, with its time.
     AtTime(ActionEntry),
     /// An action that is taken when this many events have happened. Version 1 share links and the checker use this
     /// form.
@@ -56,19 +56,19 @@ pub(crate) enum ScheduledAction {
 /// An action that has been taken in this run.
 #[derive(Clone)]
 pub(super) struct TakenAction {
-    /// How many events had happened.
-    ordinal: u64,
-    intervention: ResolvedAction,
-    /// The action's entry in the journal. A fault of a frame without a name has none.
+    /// How many events had happened before the action.
+    event_count: u64,
+    resolved: ResolvedAction,
+    /// The action's saved form. A fault of a frame without a name has none.
     entry: Option<ActionEntry>,
     /// The event in which the action takes effect, once that has been computed.
-    event: Option<u64>,
+    effect_event: Option<u64>,
 }
 
 impl TakenAction {
     /// Remembers the first event in which the action takes effect.
     pub(super) fn observe(&mut self, event: &Event) {
-        let is_effect = match (&self.intervention, &event.what) {
+        let is_effect = match (&self.resolved, &event.what) {
             (ResolvedAction::FrameFault(write, _), EventKind::Fault(Fault::Frame { write: affected, .. })) => {
                 write == affected
             }
@@ -80,51 +80,67 @@ impl TakenAction {
             (ResolvedAction::Control(_), EventKind::Woke { token }) => *token == CONTROL_TOKEN,
             _ => false,
         };
-        if is_effect && event.id.ordinal >= self.ordinal {
-            self.event.get_or_insert(event.id.ordinal);
+        if is_effect && event.id.ordinal >= self.event_count {
+            self.effect_event.get_or_insert(event.id.ordinal);
         }
     }
 }
 
 impl Run {
-    /// Acts at the position. Later events and actions are discarded.
-    pub(crate) fn act(&mut self, intervention: ResolvedAction) {
-        let ordinal = self.events_at_position();
-        let us = self.position_us();
-        let position = TimePosition { us, events: self.events_at(us, ordinal) };
-        let entry = intervention
-            .user_action(|write| self.frame_name(write))
-            .map(|action| ActionEntry { position, action });
+    /// Acts at the position, the point of the run that the reader looks at. Later events and actions are discarded.
+    pub(crate) fn act(&mut self, resolved: ResolvedAction) {
+        let event_count = self.events_at_position();
+        let entry = self.entry_at_position(&resolved);
 
-        self.taken.truncate(self.action_count_at_position());
+        let earlier_action_count = self.action_count_at_position();
+        self.taken_actions.truncate(earlier_action_count);
         self.discard_future();
-        // The program's bytecode is generated before it starts, in short slices, so that the page stays responsive.
-        if let ResolvedAction::Control(Control::RunJava { name, files }) = &intervention {
-            schedule_generation(files, &self.lab().experiment().java_config(name));
-        }
 
-        self.event_log.act(match intervention.clone() {
+        self.prepare_java(&resolved);
+        self.event_log.act(match resolved.clone() {
             ResolvedAction::Reconfigure(setting) => Action::Set(setting),
             ResolvedAction::FrameFault(write, action) => Action::Fault(Fault::Frame { write, action }),
             ResolvedAction::Control(control) => Action::Control(control),
         });
-        self.taken
-            .push(TakenAction { ordinal, intervention, entry, event: None });
+        self.taken_actions
+            .push(TakenAction { event_count, resolved, entry, effect_event: None });
     }
 
-    /// The actions taken, oldest first.
+    /// The saved form of an action that is taken at the position.
+    fn entry_at_position(&self, resolved: &ResolvedAction) -> Option<ActionEntry> {
+        let action = resolved.user_action(|write| self.frame_name(write))?;
+        let us = self.position_us();
+        Some(ActionEntry { position: TimePosition { us, events: self.past_events_in_microsecond(us) }, action })
+    }
+
+    /// If the action starts a Java program, has its bytecode generated ahead of time. That happens in short slices, so
+    /// that the page stays responsive.
+    fn prepare_java(&self, resolved: &ResolvedAction) {
+        if let ResolvedAction::Control(Control::RunJava { name, files }) = resolved {
+            schedule_generation(files, &self.lab().experiment().java_config(name));
+        }
+    }
+
+    /// The actions taken, in the form that is saved, oldest first.
     pub(crate) fn journal_entries(&self) -> Vec<ActionEntry> {
-        self.taken.iter().filter_map(|taken| taken.entry.clone()).collect()
+        self.taken_actions
+            .iter()
+            .filter_map(|taken| taken.entry.clone())
+            .collect()
     }
 
     /// The event in which the last action takes effect, once that has been computed.
     pub(crate) fn action_event(&self) -> Option<u64> {
-        self.taken.last()?.event
+        self.taken_actions.last()?.effect_event
     }
 
     /// Whether the last action's event is still to be computed.
     pub(crate) fn awaits_action(&self) -> bool {
-        !self.has_ended() && self.taken.last().is_some_and(|taken| taken.event.is_none())
+        !self.has_ended()
+            && self
+                .taken_actions
+                .last()
+                .is_some_and(|taken| taken.effect_event.is_none())
     }
 
     pub(crate) fn is_in_flight(&self, write: FrameId) -> bool {
@@ -139,7 +155,7 @@ impl Run {
         Ok(self.is_in_flight(write))
     }
 
-    /// Whether enough has been computed for [`Run::locate`].
+    /// Whether enough has been computed for [`Run::seek_to_action`].
     pub(crate) fn has_reached(&self, scheduled: &ScheduledAction) -> bool {
         if self.is_fully_computed() {
             return true;
@@ -150,13 +166,13 @@ impl Run {
 
         let diagram = self.diagram();
         match scheduled {
-            ScheduledAction::AtOrdinal(ordinal, _) => diagram.next_ordinal() >= *ordinal,
+            ScheduledAction::AtOrdinal(event_count, _) => diagram.next_ordinal() >= *event_count,
             ScheduledAction::AtTime(ActionEntry { position, action }) => {
                 // The diagram must be past the action's microsecond, so that it has all events of that microsecond.
-                if diagram.end <= position.us {
+                if diagram.end_us <= position.us {
                     return false;
                 }
-                // The frame of a fault may be sent later in this run than in the one that the journal comes from.
+                // The frame of a fault may be sent later in this run than in the one in which the action was saved.
                 match action {
                     UserAction::FrameFault { frame, .. } | UserAction::FrameError { frame, .. } => {
                         self.find_frame_by_name(frame).is_some()
@@ -169,37 +185,37 @@ impl Run {
 
     /// Moves to where an action is to be taken. `None` if it has no counterpart in this run, or is refused.
     pub(crate) fn seek_to_action(&mut self, scheduled: &ScheduledAction) -> Option<ResolvedAction> {
-        // Acting before this ordinal would discard the previous action.
-        let earliest = self.taken.last().map_or(0, |taken| taken.ordinal);
-        let intervention = match scheduled {
-            ScheduledAction::AtOrdinal(ordinal, intervention) => {
-                self.seek_ordinal(earliest.max(*ordinal)).ok()?;
-                intervention.clone()
+        // Acting after fewer events than this would discard the previous action.
+        let event_count_min = self.taken_actions.last().map_or(0, |taken| taken.event_count);
+        let resolved = match scheduled {
+            ScheduledAction::AtOrdinal(event_count, resolved) => {
+                self.seek_ordinal(event_count_min.max(*event_count)).ok()?;
+                resolved.clone()
             }
             ScheduledAction::AtTime(ActionEntry { position, action }) => {
-                let intervention = self.resolve(action)?;
-                self.seek_position(*position, earliest).ok()?;
+                let resolved = self.resolve(action)?;
+                self.seek_position(*position, event_count_min).ok()?;
                 // If the frame is not in flight at that position, the fault is injected right after the frame was sent,
                 // which has the same effect.
-                if let ResolvedAction::FrameFault(write, _) = intervention
+                if let ResolvedAction::FrameFault(write, _) = resolved
                     && !self.is_in_flight(write)
                 {
-                    self.seek_ordinal(earliest.max(write.ordinal + 1)).ok()?;
+                    self.seek_ordinal(event_count_min.max(write.ordinal + 1)).ok()?;
                 }
-                intervention
+                resolved
             }
         };
 
-        let is_possible = match &intervention {
+        let is_possible = match &resolved {
             ResolvedAction::Reconfigure(setting) => self.lab().check_setting(setting).is_ok(),
             ResolvedAction::FrameFault(write, _) => self.is_in_flight(*write),
             ResolvedAction::Control(control) => self.lab().check_control(control).is_ok(),
         };
-        is_possible.then_some(intervention)
+        is_possible.then_some(resolved)
     }
 
-    /// The form of a journal's action for this run. Returns `None` if its frame is not in this run, if its span is too
-    /// long, or if it applies from the start.
+    /// Resolves a saved action for this run. Returns `None` if its frame is not in this run, if its delay is too long,
+    /// or if it is of a kind that reruns the experiment from the start.
     fn resolve(&self, action: &UserAction) -> Option<ResolvedAction> {
         match action.clone() {
             UserAction::Reconfigure { client, key, value } => {
@@ -216,24 +232,23 @@ impl Run {
         }
     }
 
-    /// Moves to a position given by time, but not to before the ordinal `earliest`.
-    fn seek_position(
-        &mut self,
-        TimePosition { us, events }: TimePosition,
-        earliest: u64,
-    ) -> Result<(), ReplayDiverged> {
-        self.seek(us)?;
+    /// Moves to a position given by time, but to at least `event_count_min` events.
+    fn seek_position(&mut self, position: TimePosition, event_count_min: u64) -> Result<(), ReplayDiverged> {
+        self.seek(position.us)?;
+
         // The seek has passed all events of that microsecond, so step back over those that come after the position.
-        let surplus = self.events_at(us, self.events_at_position()).saturating_sub(events);
-        let ordinal = earliest.max(self.events_at_position() - surplus as u64);
-        if ordinal == self.events_at_position() { Ok(()) } else { self.seek_ordinal(ordinal) }
+        let surplus = self
+            .past_events_in_microsecond(position.us)
+            .saturating_sub(position.events);
+        let event_count = event_count_min.max(self.events_at_position() - surplus as u64);
+        if event_count == self.events_at_position() { Ok(()) } else { self.seek_ordinal(event_count) }
     }
 
-    /// How many of the first `ordinal` events happen at the instant `us`. None of those events may be later than `us`.
-    fn events_at(&self, us: i64, ordinal: u64) -> usize {
-        (0..ordinal)
-            .rev()
-            .take_while(|event| self.event_time_us(*event) == us)
+    /// How many of the events right before the position happened at the time `us`.
+    fn past_events_in_microsecond(&self, us: i64) -> usize {
+        let newest_first = (0..self.events_at_position()).rev();
+        newest_first
+            .take_while(|ordinal| self.event_time_us(*ordinal) == us)
             .count()
     }
 }

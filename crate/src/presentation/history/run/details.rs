@@ -3,8 +3,9 @@
 
 use bytes::Bytes;
 
-use super::Run;
-use crate::presentation::history::diagram::{FrameRow, ShareRecords};
+use super::{Run, RunSnapshot};
+use crate::presentation::history::accumulated::PartitionHistory;
+use crate::presentation::history::diagram::{FrameRow, OffsetRange, ShareRecords};
 use crate::presentation::history::event_log::ProcessedRecords;
 use crate::protocol::node::TopicPartition;
 
@@ -27,28 +28,38 @@ impl Run {
         ShareRecords::of(frame, &self.event_log)
     }
 
-    /// For each of these offsets, the id of the producer's `send` call that made its record. Offsets whose send the
-    /// history does not have are left out.
+    /// Finds the producers' sends that wrote the offsets in `records`, and returns their ids in the run's history.
+    /// Offsets whose send is unknown are left out.
     pub(crate) fn send_ids_of(&self, records: &ShareRecords) -> Vec<usize> {
         let snapshot = self.latest_snapshot();
-        let ranges = records.ranges.iter().filter_map(|range| {
-            let topic = snapshot.lab.metadata()?.topic_by_id(range.topic_id)?.name.clone();
-            let history = snapshot
-                .history
-                .partitions
-                .get(&TopicPartition { topic, partition: range.partition })?;
-            let log = history.replicas.get(&history.last_leader?.node)?;
-            let send_at = move |offset| history.send_at(log.epoch_at(offset)?, offset);
-            Some(range.offsets.clone().map(send_at))
-        });
+        let mut send_ids = Vec::new();
+        let mut offset_count = 0;
+        for range in &records.ranges {
+            let Some(partition) = partition_history(snapshot, range) else { continue };
+            let Some(leader) = partition.last_leader else { continue };
+            let Some(leader_log) = partition.replicas.get(&leader.node) else { continue };
 
-        // The limit counts offsets, including those without a known send.
-        let send_of_each_offset = ranges.flatten().take(OFFSETS_MAX);
-        send_of_each_offset.flatten().collect()
+            // A send is identified by the offset and the leader epoch in which it was written.
+            for offset in range.offsets.clone().take(OFFSETS_MAX - offset_count) {
+                offset_count += 1;
+                if let Some(leader_epoch) = leader_log.epoch_at(offset) {
+                    send_ids.extend(partition.send_at(leader_epoch, offset));
+                }
+            }
+        }
+        send_ids
     }
 
     /// The records that programs processed during an event.
     pub(crate) fn processing(&self, ordinal: u64) -> &[ProcessedRecords] {
         self.event_log.processing(ordinal)
     }
+}
+
+fn partition_history<'a>(snapshot: RunSnapshot<'a>, range: &OffsetRange) -> Option<&'a PartitionHistory> {
+    let topic = snapshot.lab.metadata()?.topic_by_id(range.topic_id)?.name.clone();
+    snapshot
+        .history
+        .partitions
+        .get(&TopicPartition { topic, partition: range.partition })
 }

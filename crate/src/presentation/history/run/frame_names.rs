@@ -1,19 +1,15 @@
 //! Names for frames that do not depend on event numbers or correlation ids, which change between releases. Share links
-//! hold them, so the format must not change.
+//! hold them, so the format must not change. `FROM` and `TO` are a client's name or a node id.
 //!
-//! A *counted* name of a request is `FROM.TO.API[_SUBJECT].N`, such as `producer.1.Produce_3-5.2`: the n-th request
-//! between those two lanes with that API and subject. The subject of a Produce is its records and that of a Fetch its
-//! highest offset. A response has its request's name with `.response` appended.
+//! A *counted* name of a request is `FROM.TO.API[_SUBJECT].N`, such as `producer.1.Produce_3-5.2`: the n-th request on
+//! that route with that subject. The subject of a Produce is its record ids, and the subject of a Fetch is its highest
+//! offset. A response has its request's name with `.response` appended.
 //!
-//! A *live* run has no end, and discards old frames, so it cannot count them. Its *timed* names are
-//! `FROM.TO.API.atUS.N`, such as `producer.1.Produce.at52000.1`: the n-th frame between those two lanes with that API
-//! that was sent in this microsecond. `frame_drift` handles a name whose time is slightly off.
-//!
-//! `FROM` and `TO` are the names of *lanes*, the columns of the sequence diagram: a client's name or a node id. A
-//! *write* is the effect that sent a frame in this particular run.
+//! A live run has no end, and discards old frames, so it cannot count them. Its *timed* names are `FROM.TO.API.atUS.N`,
+//! such as `producer.1.Produce.at52000.1`: the n-th frame on that route that was sent in this microsecond.
 
 use super::Run;
-use super::frame_drift::drifted_write;
+use super::frame_drift::find_drifted_frame;
 use crate::basics::ordered::BTreeMap;
 use crate::presentation::history::diagram::{Diagram, FrameKind, FrameRow, RecordIds};
 use crate::protocol::wire::messages::fetch::FetchRequest;
@@ -26,19 +22,20 @@ pub(super) struct FrameNames {
     /// How many of the diagram's frames have been considered.
     considered_count: usize,
     /// The named frames, sorted by write.
-    names: Vec<NamedFrame>,
-    /// Indices into `names`.
+    frames: Vec<NamedFrame>,
+    /// Indices into `frames`.
     by_name: BTreeMap<String, usize>,
     /// How many requests have had each name, without its number.
     counts: BTreeMap<String, usize>,
-    /// The index of the latest name in each exchange, by connection and correlation id.
-    exchanges: BTreeMap<(u64, i32), usize>,
+    /// The index of the latest named frame with each connection and correlation id.
+    latest_by_exchange: BTreeMap<(u64, i32), usize>,
     /// The last subject of a Fetch on each connection. An incremental Fetch omits the offsets that have not changed.
     fetch_subjects: BTreeMap<u64, String>,
 }
 
 #[derive(Debug, Clone)]
 struct NamedFrame {
+    /// The effect that wrote the frame, which identifies it only in this particular run.
     write: FrameId,
     name: String,
 }
@@ -48,24 +45,23 @@ impl FrameNames {
     fn update(&mut self, diagram: &Diagram, events: &dyn Events) {
         let first_new = std::mem::replace(&mut self.considered_count, diagram.frames.len());
         for frame in &diagram.frames[first_new..] {
-            let Some(write) = frame.write().and_then(FrameId::of) else { continue };
+            let Some(write) = frame.write_id() else { continue };
             let exchange = (frame.conn, frame.correlation_id);
-            let name = match (frame.kind, self.exchanges.get(&exchange)) {
+            let name = match (frame.kind, self.latest_by_exchange.get(&exchange)) {
                 // A request that was sent twice has two responses; the second gets the suffix twice.
-                (FrameKind::Response, Some(previous)) => format!("{}.response", self.names[*previous].name),
+                (FrameKind::Response, Some(previous)) => format!("{}.response", self.frames[*previous].name),
                 (FrameKind::Response, None) => continue,
                 _ => self.request_name(frame, diagram, events),
             };
 
-            self.exchanges.insert(exchange, self.names.len());
-            self.by_name.insert(name.clone(), self.names.len());
-            self.names.push(NamedFrame { write, name });
+            self.latest_by_exchange.insert(exchange, self.frames.len());
+            self.by_name.insert(name.clone(), self.frames.len());
+            self.frames.push(NamedFrame { write, name });
         }
     }
 
     fn request_name(&mut self, frame: &FrameRow, diagram: &Diagram, events: &dyn Events) -> String {
-        let api = ApiKey(frame.api_key);
-        let subject = if api == ApiKey::FETCH {
+        let subject = if ApiKey(frame.api_key) == ApiKey::FETCH {
             if let Some(subject) = fetch_subject(frame, events) {
                 self.fetch_subjects.insert(frame.conn, subject);
             }
@@ -78,11 +74,9 @@ impl FrameNames {
             }
         };
 
-        // Counted separately, so that a change to the warm-up renames nothing after t = 0.
+        // The cluster's startup is counted separately, so that a change to it renames nothing after t = 0.
         let phase = if frame.sent_us < 0 { "_warm-up" } else { "" };
-        let from = &diagram.lanes[frame.from].name;
-        let to = &diagram.lanes[frame.to].name;
-        let prefix = format!("{from}.{to}.{}{subject}{phase}", api.name());
+        let prefix = format!("{}{subject}{phase}", route_name(diagram, frame));
         let count = self.counts.entry(prefix.clone()).or_default();
         *count += 1;
         format!("{prefix}.{count}")
@@ -100,9 +94,8 @@ fn fetch_subject(frame: &FrameRow, events: &dyn Events) -> Option<String> {
 }
 
 /// A frame's name in a live run. A TCP control segment, and a frame that no process wrote, have none.
-pub(super) fn timed_name(diagram: &Diagram, id: usize) -> Option<String> {
-    let frame = diagram.frame(id)?;
-    frame.write().and_then(FrameId::of)?;
+fn timed_name(diagram: &Diagram, id: usize) -> Option<String> {
+    let frame = diagram.frame(id).filter(|frame| frame.write_id().is_some())?;
 
     let earlier_frames = (0..id)
         .rev()
@@ -111,19 +104,24 @@ pub(super) fn timed_name(diagram: &Diagram, id: usize) -> Option<String> {
     let simultaneous = earlier_frames.take_while(|other| other.sent_us == frame.sent_us);
     let number = 1 + simultaneous.filter(|other| has_same_route(other, frame)).count();
 
-    let from = &diagram.lanes[frame.from].name;
-    let to = &diagram.lanes[frame.to].name;
-    Some(format!("{from}.{to}.{}.at{}.{number}", ApiKey(frame.api_key).name(), frame.sent_us))
+    Some(format!("{}.at{}.{number}", route_name(diagram, frame), frame.sent_us))
 }
 
 /// The frame that has exactly this timed name.
-fn timed_write(diagram: &Diagram, name: &str) -> Option<FrameId> {
+fn find_timed_frame(diagram: &Diagram, name: &str) -> Option<FrameId> {
     // The time is the last part but one of `FROM.TO.API.atUS.N`.
-    let sent: i64 = name.rsplit('.').nth(1)?.strip_prefix("at")?.parse().ok()?;
+    let named_us: i64 = name.rsplit('.').nth(1)?.strip_prefix("at")?.parse().ok()?;
     let (_, frame) = diagram
         .numbered_frames()
-        .find(|(id, frame)| frame.sent_us == sent && timed_name(diagram, *id).as_deref() == Some(name))?;
-    FrameId::of(frame.write()?)
+        .find(|(id, frame)| frame.sent_us == named_us && timed_name(diagram, *id).as_deref() == Some(name))?;
+    frame.write_id()
+}
+
+/// The `FROM.TO.API` with which a frame's name begins.
+pub(super) fn route_name(diagram: &Diagram, frame: &FrameRow) -> String {
+    let from = &diagram.lanes[frame.from].name;
+    let to = &diagram.lanes[frame.to].name;
+    format!("{from}.{to}.{}", ApiKey(frame.api_key).name())
 }
 
 /// Whether two frames have the same sender, receiver and API.
@@ -133,9 +131,10 @@ pub(super) fn has_same_route(a: &FrameRow, b: &FrameRow) -> bool {
 
 impl Run {
     /// Names the frames that the diagram has gained, unless it has discarded any.
-    pub(crate) fn update_names(&self) {
-        if self.event_log.first_stored() == 0 && self.diagram().frame(0).is_some() {
-            self.names.borrow_mut().update(self.diagram(), &self.event_log);
+    fn update_counted_names(&self) {
+        let has_all_frames = self.event_log.first_stored_ordinal() == 0 && self.diagram().frame(0).is_some();
+        if has_all_frames {
+            self.frame_names.borrow_mut().update(self.diagram(), &self.event_log);
         }
     }
 
@@ -144,25 +143,26 @@ impl Run {
             return timed_name(self.diagram(), self.diagram().frame_id_by_write(write)?);
         }
 
-        self.update_names();
-        let names = &self.names.borrow().names;
-        let index = names.binary_search_by_key(&write, |frame| frame.write).ok()?;
-        Some(names[index].name.clone())
+        self.update_counted_names();
+        let frames = &self.frame_names.borrow().frames;
+        let index = frames.binary_search_by_key(&write, |frame| frame.write).ok()?;
+        Some(frames[index].name.clone())
     }
 
-    /// Finds a frame by its exact timed name, or else by a timed name that has drifted, or else by its counted name.
+    /// Finds a frame by its exact timed name, or else by a timed name whose time is slightly off, or else by its
+    /// counted name.
     pub(crate) fn find_frame_by_name(&self, name: &str) -> Option<FrameId> {
-        if let Some(write) = timed_write(self.diagram(), name) {
+        if let Some(write) = find_timed_frame(self.diagram(), name) {
             return Some(write);
         }
         if self.frame_drift_us().is_some()
-            && let Some(write) = drifted_write(self.diagram(), name)
+            && let Some(write) = find_drifted_frame(self.diagram(), name)
         {
             return Some(write);
         }
 
-        self.update_names();
-        let names = self.names.borrow();
-        Some(names.names[*names.by_name.get(name)?].write)
+        self.update_counted_names();
+        let names = self.frame_names.borrow();
+        Some(names.frames[*names.by_name.get(name)?].write)
     }
 }

@@ -1,126 +1,51 @@
-//! One run of an experiment, computed one event at a time, and a position in it. [`Run`] explains the order of the
-//! calls.
+//! One run of an experiment, which is computed one event at a time and can be rewound. [`Run`] explains the order of
+//! the calls.
 //!
 //! | file | contents |
 //! |---|---|
+//! | `warm_up` | the cluster's startup, which yields the run |
 //! | `actions` | the reader's actions |
-//! | `checkpoints` | what makes a seek fast, and the memory limits |
+//! | `checkpoints`, `retention`, `live_retention` | the copies that make a seek fast, and the memory limits |
 //! | `frame_names`, `frame_drift` | the names of frames in share links |
 //! | `snapshot`, `details` | read-only access for the views |
-//! | `samples`, `last_reasons` | what is sampled while the run is computed |
+//! | `samples`, `stall_reasons` | what is sampled while the run is computed |
 
 mod actions;
 mod checkpoints;
 mod details;
 mod frame_drift;
 mod frame_names;
-mod last_reasons;
+mod live_retention;
+mod retention;
 mod samples;
 mod snapshot;
+mod stall_reasons;
+mod warm_up;
 
 pub(crate) use actions::{ResolvedAction, ScheduledAction};
-pub(crate) use last_reasons::StallStatus;
 pub(crate) use samples::Sample;
 pub(crate) use snapshot::RunSnapshot;
+pub(crate) use stall_reasons::StallStatus;
+pub(crate) use warm_up::WarmUp;
 
 use std::cell::{OnceCell, RefCell};
-use std::sync::Arc;
 
 use self::actions::TakenAction;
 use self::checkpoints::Checkpoint;
 use self::frame_names::FrameNames;
-use self::last_reasons::LastReasons;
 use self::samples::Samples;
+use self::stall_reasons::StallReasons;
 use super::accumulated::History;
 use super::action::TimePosition;
 use super::diagram::{Diagram, DiagramBuilder, StepRequest, us_between};
-use super::error::RunError;
 use super::event_log::EventLog;
 use crate::basics::message::{Message, message};
-use crate::basics::ordered::BTreeMap;
-use crate::lab::simulation::{Lab, RUN_MAX, WARM_UP_MAX};
+use crate::lab::simulation::{Lab, RUN_MAX};
 use crate::protocol::node::Instant;
-use crate::simulator::experiment::Experiment;
 use crate::simulator::sim::{Event, ReplayDiverged, Replayable};
 
 /// One year. It keeps arithmetic on instants from overflowing.
 const HORIZON_US_MAX: i64 = 365 * 24 * 3_600_000_000;
-
-/// Simulates the cluster's startup, up to t = 0, at which the experiment's programs begin.
-pub(crate) struct WarmUp {
-    lab: Lab,
-    events: Vec<Event>,
-    /// The last limit of [`WarmUp::advance_until`].
-    reached: Instant,
-}
-
-impl WarmUp {
-    /// Creates the experiment's lab. `seed` replaces the experiment's own.
-    pub(crate) fn new(experiment: Arc<Experiment>, seed: Option<u64>) -> Result<WarmUp, RunError> {
-        Ok(WarmUp::of(Lab::new(experiment, seed).map_err(RunError::Config)?))
-    }
-
-    /// Starts from a lab that has had no event yet.
-    pub(crate) fn of(lab: Lab) -> WarmUp {
-        WarmUp { lab, events: Vec::new(), reached: Instant::ZERO }
-    }
-
-    pub(crate) fn with_console_files(mut self, files: &BTreeMap<String, String>) -> WarmUp {
-        self.lab.set_console_files(files);
-        self
-    }
-
-    /// Simulates up to t = 0.
-    pub(crate) fn finish(mut self) -> Result<Run, RunError> {
-        loop {
-            if let Some(run) = self.advance()? {
-                return Ok(run);
-            }
-        }
-    }
-
-    /// Simulates up to `limit`, for a host that runs in real time. Returns whether the warm-up has completed, failed or
-    /// timed out, in which case [`WarmUp::advance`] gives the result.
-    pub(crate) fn advance_until(&mut self, limit: Instant) -> bool {
-        let is_over = |lab: &Lab| lab.begun().is_some() || !lab.programs().measures().failures.is_empty();
-        while !is_over(&self.lab) && self.lab.step_until(limit, &mut self.events) {}
-        self.reached = limit;
-        is_over(&self.lab) || limit > Instant::ZERO + WARM_UP_MAX
-    }
-
-    pub(crate) fn latest_lab_mut(&mut self) -> (&mut Lab, Instant) {
-        (&mut self.lab, self.reached)
-    }
-
-    /// Simulates one event. At t = 0 it returns the run, and must not be called again.
-    pub(crate) fn advance(&mut self) -> Result<Option<Run>, RunError> {
-        if self.lab.step_warm_up(&mut self.events).map_err(RunError::WarmUp)? {
-            return Ok(None);
-        }
-
-        let lab = &self.lab;
-        let begun = lab.begun().unwrap_or(lab.now());
-        let mut builder = DiagramBuilder::new(lab, begun);
-        let history = History::new(lab.next_ordinal());
-        Ok(Some(Run {
-            event_log: EventLog::new(lab.clone(), std::mem::take(&mut self.events)),
-            begun,
-            checkpoints: vec![Checkpoint::first(&history, &mut builder)],
-            builder,
-            history,
-            history_at_position: OnceCell::new(),
-            bytes_since_keyframe: 0,
-            scripted_bytes: 0,
-            names: RefCell::default(),
-            samples: Samples::default(),
-            last_reasons: LastReasons::default(),
-            taken: Vec::new(),
-            horizon: None,
-            is_fully_computed: false,
-            limit: None,
-        }))
-    }
-}
 
 /// A simulation that can be rewound. It has three parts, which it extends together:
 ///
@@ -144,33 +69,57 @@ impl WarmUp {
 pub(crate) struct Run {
     event_log: EventLog,
     /// The instant of t = 0.
-    begun: Instant,
+    start_instant: Instant,
     pub(crate) builder: DiagramBuilder,
     /// The history of the same events as the diagram.
     history: History,
     /// The history at the position, computed on demand. Unused while the position is the end of the diagram.
     history_at_position: OnceCell<History>,
-    /// The checkpoints, oldest first. There is at least one.
+    /// Earlier copies of the history, oldest first, which make a seek fast. There is at least one.
     checkpoints: Vec<Checkpoint>,
-    /// The estimated memory of the events since the last keyframe.
+    /// The estimated memory of the events since the last keyframe (the event log's last clone of the lab).
     bytes_since_keyframe: usize,
-    /// The estimated memory of all events and keyframes, unless the run is live.
-    scripted_bytes: usize,
-    /// The names of frames, updated on demand.
-    names: RefCell<FrameNames>,
+    /// The estimated memory of all events and keyframes. It is counted only for a run that is not live.
+    retained_bytes: usize,
+    /// The names of frames in share links, updated on demand.
+    frame_names: RefCell<FrameNames>,
     samples: Samples,
-    last_reasons: LastReasons,
+    stall_reasons: StallReasons,
     /// The reader's actions, oldest first.
-    taken: Vec<TakenAction>,
+    taken_actions: Vec<TakenAction>,
     /// How far a live run is to be computed. Any other run has none.
     horizon: Option<TimePosition>,
     /// Whether the run has reached its end or its horizon.
     is_fully_computed: bool,
     /// Why a live run cannot continue.
-    limit: Option<Message>,
+    stop_reason: Option<Message>,
 }
 
 impl Run {
+    /// The run of a lab that has just finished its warm-up, which consisted of these events.
+    fn new(lab: &Lab, warm_up_events: Vec<Event>) -> Run {
+        let start_instant = lab.begun().unwrap_or(lab.now());
+        let mut builder = DiagramBuilder::new(lab, start_instant);
+        let history = History::new(lab.next_ordinal());
+        Run {
+            event_log: EventLog::new(lab.clone(), warm_up_events),
+            start_instant,
+            checkpoints: vec![Checkpoint::first(&history, &mut builder)],
+            builder,
+            history,
+            history_at_position: OnceCell::new(),
+            bytes_since_keyframe: 0,
+            retained_bytes: 0,
+            frame_names: RefCell::default(),
+            samples: Samples::default(),
+            stall_reasons: StallReasons::default(),
+            taken_actions: Vec::new(),
+            horizon: None,
+            is_fully_computed: false,
+            stop_reason: None,
+        }
+    }
+
     /// Adds one event to the diagram, and simulates it first if it is new. False at the end or the horizon.
     pub(crate) fn advance(&mut self) -> bool {
         let ordinal = self.diagram().next_ordinal();
@@ -187,11 +136,11 @@ impl Run {
             .observe(event, lab, &self.event_log, self.event_log.processing(ordinal));
         self.builder.observe_java(self.event_log.java_notes(ordinal), lab);
         self.history.add(event, lab, &self.event_log);
-        if let Some(taken) = self.taken.last_mut() {
+        if let Some(taken) = self.taken_actions.last_mut() {
             taken.observe(event);
         }
-        if is_new && let Some(change) = self.reason_change(event) {
-            self.last_reasons.add(change);
+        if is_new && let Some(change) = self.stall_reason_change(event) {
+            self.stall_reasons.add(change);
         }
 
         self.update_checkpoints();
@@ -201,8 +150,8 @@ impl Run {
     /// Simulates the next event, and samples the state after it. Returns whether there was an event.
     fn compute(&mut self) -> bool {
         let has_advanced = match self.horizon {
-            Some(_) if self.limit.is_some() => false,
-            Some(TimePosition { us, events }) => self.event_log.compute_until(self.instant(us), events),
+            Some(_) if self.stop_reason.is_some() => false,
+            Some(TimePosition { us, events }) => self.event_log.compute_until(self.instant_at(us), events),
             None => self.event_log.compute(),
         };
         self.is_fully_computed = !has_advanced;
@@ -213,7 +162,7 @@ impl Run {
         let lab = self.event_log.latest_lab();
         self.samples.update(lab, &self.history);
         if !self.is_live()
-            && let Some(event) = self.event_log.event(self.event_log.computed() - 1)
+            && let Some(event) = self.event_log.event(self.event_log.event_count() - 1)
         {
             self.samples.update_peaks(event, lab, &self.history);
         }
@@ -223,8 +172,9 @@ impl Run {
     /// Makes the run live, and sets how far [`Run::advance`] computes it.
     pub(crate) fn set_horizon(&mut self, horizon: TimePosition) {
         let horizon = Some(TimePosition { us: horizon.us.clamp(0, HORIZON_US_MAX), ..horizon });
-        // A run that had reached its horizon has not reached a different one.
-        self.is_fully_computed &= self.horizon == horizon;
+        if self.horizon != horizon {
+            self.is_fully_computed = false;
+        }
         self.horizon = horizon;
     }
 
@@ -235,7 +185,7 @@ impl Run {
     /// Whether the diagram covers every simulated event. It lags right after the warm-up, and after an action has taken
     /// it back to a checkpoint. [`Run::advance`] then adds the stored events first.
     pub(crate) fn is_diagram_current(&self) -> bool {
-        self.diagram().next_ordinal() >= self.event_log.computed()
+        self.diagram().next_ordinal() >= self.event_log.event_count()
     }
 
     /// Whether [`Run::advance`] has reached the end, the horizon or a limit.
@@ -248,52 +198,50 @@ impl Run {
         self.is_fully_computed && !self.is_live()
     }
 
-    /// The clients whose programs have failed so far or were cut off at the time limit, each with the reason.
+    /// The programs that have failed so far or were cut off at the time limit: each one's client name, and the reason.
     pub(crate) fn failures(&self) -> Vec<(String, Message)> {
         let programs = self.latest_lab().programs();
         let is_cut_off = self.has_ended() && !programs.ended();
-        if !is_cut_off {
-            let clients = programs
-                .measures()
-                .failures
-                .iter()
-                .map(|failure| failure.client.clone());
-            return clients.zip(programs.failure_messages().iter().cloned()).collect();
+        if is_cut_off {
+            let reason = message!("run-program-cut-off", seconds = RUN_MAX.as_ms() / 1000);
+            let unfinished = programs.unfinished().into_iter();
+            return unfinished.map(|program| (program.client, reason.clone())).collect();
         }
 
-        let reason = message!("run-program-cut-off", seconds = RUN_MAX.as_ms() / 1000);
-        programs
-            .unfinished()
-            .into_iter()
-            .map(|program| (program.client, reason.clone()))
+        // The failures and their translatable messages are parallel lists.
+        let failures = programs.measures().failures.iter().zip(programs.failure_messages());
+        failures
+            .map(|(failure, reason)| (failure.client.clone(), reason.clone()))
             .collect()
     }
 
     /// Why a live run has stopped before its horizon.
     pub(crate) fn stop_reason(&self) -> Option<&Message> {
-        self.limit.as_ref()
+        self.stop_reason.as_ref()
     }
 
     pub(crate) fn diagram(&self) -> &Diagram {
         &self.builder.diagram
     }
 
-    /// The state at the position.
+    /// The simulation at the position.
     pub(crate) fn lab(&self) -> &Lab {
-        self.event_log.state()
+        self.event_log.lab_at_position()
     }
 
-    /// The state after the last simulated event.
+    /// The simulation after the last computed event.
     pub(crate) fn latest_lab(&self) -> &Lab {
         self.event_log.latest_lab()
     }
 
+    /// The latest simulation, and the instant up to which it has been computed, for a host that feeds in real clients.
     pub(crate) fn latest_lab_mut(&mut self) -> (&mut Lab, Instant) {
-        self.event_log.latest_lab_mut()
+        let computed_until = self.event_log.computed_until();
+        (self.event_log.latest_lab_mut(), computed_until)
     }
 
     pub(crate) fn snapshot(&self) -> RunSnapshot<'_> {
-        RunSnapshot::new(self, self.lab(), self.position_history())
+        RunSnapshot::new(self, self.lab(), self.history_at_position())
     }
 
     /// The snapshot after the last simulated event. The diagram must be current.
@@ -308,61 +256,66 @@ impl Run {
 
     /// The time of the position, in microseconds since t = 0.
     pub(crate) fn position_us(&self) -> i64 {
-        us_between(self.begun, self.event_log.position().at)
+        us_between(self.start_instant, self.event_log.position().at)
     }
 
-    /// The earliest instant that a seek can reach.
+    /// The earliest time that a seek can reach.
     pub(crate) fn start_us(&self) -> i64 {
-        us_between(self.begun, self.event_log.earliest().at)
+        us_between(self.start_instant, self.event_log.earliest_position().at)
     }
 
-    /// The latest instant that a seek can reach.
+    /// The latest time that a seek can reach.
     pub(crate) fn end_us(&self) -> i64 {
-        if self.is_live() { us_between(self.begun, self.event_log.reached()) } else { self.diagram().end }
+        if self.is_live() {
+            us_between(self.start_instant, self.event_log.computed_until())
+        } else {
+            self.diagram().end_us
+        }
     }
 
-    /// When an event happens; 0 if there is none.
+    /// The time of an event. It is 0 if the event is not stored.
     pub(crate) fn event_time_us(&self, ordinal: u64) -> i64 {
         self.event(ordinal)
-            .map_or(0, |event| us_between(self.begun, event.at))
+            .map_or(0, |event| us_between(self.start_instant, event.at))
     }
 
     /// How many events have happened at the position.
     pub(crate) fn events_at_position(&self) -> u64 {
-        self.event_log.position().ordinal
+        self.event_log.position().event_count
     }
 
-    /// The ordinal of the event that has just happened.
+    /// The ordinal of the last event before the position.
     pub(crate) fn last_event(&self) -> u64 {
         self.events_at_position().saturating_sub(1)
     }
 
+    /// Whether the run has ended, and the position is after its last event.
     pub(crate) fn at_end(&self) -> bool {
         self.has_ended() && self.events_at_position() >= self.diagram().next_ordinal()
     }
 
-    fn instant(&self, us: i64) -> Instant {
-        Instant(self.begun.0 + us.max(0).unsigned_abs())
+    /// Converts microseconds since t = 0 to the simulator's clock. A negative time counts as 0.
+    fn instant_at(&self, us: i64) -> Instant {
+        Instant(self.start_instant.0 + us.max(0).unsigned_abs())
     }
 
-    /// Moves to just after the last event at or before `at`.
-    pub(crate) fn seek(&mut self, at: i64) -> Result<(), ReplayDiverged> {
-        self.seek_unclamped(at.min(self.end_us()))
+    /// Moves to just after the last event at or before the time `us`.
+    pub(crate) fn seek(&mut self, us: i64) -> Result<(), ReplayDiverged> {
+        self.seek_unclamped(us.min(self.end_us()))
     }
 
     /// Moves as [`Run::seek`] does, but the clock may pass the last event.
-    pub(crate) fn seek_unclamped(&mut self, at: i64) -> Result<(), ReplayDiverged> {
-        let result = self.event_log.seek(self.instant(at));
-        self.move_history();
+    pub(crate) fn seek_unclamped(&mut self, us: i64) -> Result<(), ReplayDiverged> {
+        let result = self.event_log.seek(self.instant_at(us));
+        self.update_history_cache();
         result
     }
 
-    /// Moves to where `ordinal` events have happened.
-    pub(crate) fn seek_ordinal(&mut self, ordinal: u64) -> Result<(), ReplayDiverged> {
-        let result = self
-            .event_log
-            .seek_ordinal(ordinal.min(self.diagram().next_ordinal()));
-        self.move_history();
+    /// Moves to where so many events have happened.
+    pub(crate) fn seek_ordinal(&mut self, event_count: u64) -> Result<(), ReplayDiverged> {
+        let event_count = event_count.min(self.diagram().next_ordinal());
+        let result = self.event_log.seek_event_count(event_count);
+        self.update_history_cache();
         result
     }
 
@@ -374,14 +327,14 @@ impl Run {
     /// Moves as one press of a step button does. The position stays if there is nothing to step to.
     pub(crate) fn step(&mut self, request: StepRequest) -> Result<(), ReplayDiverged> {
         match self.diagram().step_target(self.events_at_position(), request) {
-            Some(ordinal) => self.seek_ordinal(ordinal),
+            Some(event_count) => self.seek_ordinal(event_count),
             None => Ok(()),
         }
     }
 
     /// How many actions are at or before the position.
     pub(crate) fn action_count_at_position(&self) -> usize {
-        self.event_log.position().actions
+        self.event_log.position().action_count
     }
 
     /// Moves to just before an action, and discards it and everything after it. False, without any change, if that
@@ -390,8 +343,8 @@ impl Run {
         if !self.event_log.seek_before_action(index)? {
             return Ok(false);
         }
-        self.move_history();
-        self.taken.truncate(index);
+        self.update_history_cache();
+        self.taken_actions.truncate(index);
         self.discard_future();
         Ok(true)
     }
@@ -401,7 +354,7 @@ impl Run {
     fn discard_future(&mut self) {
         self.event_log.discard_future();
         self.samples.truncate(self.events_at_position());
-        self.last_reasons.truncate(self.events_at_position());
+        self.stall_reasons.truncate(self.events_at_position());
         if self.diagram().next_ordinal() > self.events_at_position() {
             self.restore_checkpoint();
         }
@@ -412,6 +365,6 @@ impl Run {
         }
 
         self.is_fully_computed = false;
-        self.limit = None;
+        self.stop_reason = None;
     }
 }

@@ -1,5 +1,5 @@
-//! Throughput and consumer lag, sampled at fixed instants. A *live* run, which has no end, discards its oldest events,
-//! and keeps the samples for longer. An `ordinal` is a number of events, and `us` is microseconds since t = 0.
+//! Throughput and consumer lag, sampled twice per simulated second for the page's charts. A run without an end discards
+//! its oldest events, and keeps the samples for longer. Times (`us`) are microseconds since t = 0.
 
 use std::collections::VecDeque;
 
@@ -24,7 +24,7 @@ pub(crate) struct Sample {
     pub produced: u64,
     /// The records that polls had returned before `us`.
     pub consumed: u64,
-    /// The lag of each group that has committed an offset.
+    /// The id and the lag of each group that has committed an offset.
     pub lag: Vec<(String, i64)>,
 }
 
@@ -38,8 +38,8 @@ struct Peak {
 
 #[derive(Clone, Default)]
 pub(super) struct Samples {
-    regular: VecDeque<Sample>,
-    /// The peaks, oldest first. A live run adds none.
+    periodic: VecDeque<Sample>,
+    /// The peaks, oldest first. A run without an end adds none.
     peaks: Vec<Peak>,
 }
 
@@ -55,18 +55,19 @@ fn lags(lab: &Lab, history: &History) -> Vec<(String, i64)> {
 impl Samples {
     /// Takes a sample if one is due. Call this after each new event, before it is added to `history`.
     pub(crate) fn update(&mut self, lab: &Lab, history: &History) {
+        // The time is rounded down to the sampling interval.
         let us = lab.elapsed().0 as i64 / SAMPLE_EVERY_US * SAMPLE_EVERY_US;
-        if self.regular.back().is_some_and(|last| last.us == us) {
+        if self.periodic.back().is_some_and(|last| last.us == us) {
             return;
         }
-        if self.regular.len() == SAMPLES_MAX {
-            self.regular.pop_front();
+        if self.periodic.len() == SAMPLES_MAX {
+            self.periodic.pop_front();
         }
 
         let produced = history.produced;
         let consumed = history.consumed;
         let lag = lags(lab, history);
-        self.regular
+        self.periodic
             .push_back(Sample { event: lab.next_ordinal() - 1, us, produced, consumed, lag });
     }
 
@@ -86,36 +87,36 @@ impl Samples {
         }
     }
 
-    /// Keeps the samples of the first `ordinal` events.
-    pub(crate) fn truncate(&mut self, ordinal: u64) {
-        self.regular
-            .truncate(self.regular.partition_point(|sample| sample.event < ordinal));
-        self.peaks.retain(|peak| peak.event < ordinal);
+    /// Keeps the samples of the first `event_count` events.
+    pub(crate) fn truncate(&mut self, event_count: u64) {
+        self.periodic
+            .truncate(self.periodic.partition_point(|sample| sample.event < event_count));
+        self.peaks.retain(|peak| peak.event < event_count);
     }
 }
 
 impl Run {
-    /// A group's samples in the first `ordinal` events, oldest first, each as `(us, lag)`.
-    pub(crate) fn lag_samples(&self, group: &str, ordinal: u64) -> impl DoubleEndedIterator<Item = (i64, i64)> {
+    /// A group's samples in the first `event_count` events, oldest first, each as `(us, lag)`.
+    pub(crate) fn lag_samples(&self, group: &str, event_count: u64) -> impl DoubleEndedIterator<Item = (i64, i64)> {
         let samples = self
             .samples
-            .regular
+            .periodic
             .iter()
-            .filter(move |sample| sample.event < ordinal);
+            .filter(move |sample| sample.event < event_count);
         samples.filter_map(move |sample| {
             let (_, lag) = sample.lag.iter().find(|(id, _)| id == group)?;
             Some((sample.us, *lag))
         })
     }
 
-    /// A group's highest lag in the first `ordinal` events. A live run has only its samples.
-    pub(crate) fn peak_lag(&self, group: &str, ordinal: u64) -> Option<i64> {
+    /// A group's highest lag in the first `event_count` events. A run without an end has only its samples.
+    pub(crate) fn peak_lag(&self, group: &str, event_count: u64) -> Option<i64> {
         let peak = self
             .samples
             .peaks
             .iter()
-            .rfind(|peak| peak.event < ordinal && peak.group == group);
-        self.lag_samples(group, ordinal)
+            .rfind(|peak| peak.event < event_count && peak.group == group);
+        self.lag_samples(group, event_count)
             .map(|(_, lag)| lag)
             .chain(peak.map(|peak| peak.lag))
             .max()
@@ -123,7 +124,7 @@ impl Run {
 
     /// The last sample at or before `us`, or else the oldest.
     pub(crate) fn sample(&self, us: i64) -> Option<&Sample> {
-        let samples = &self.samples.regular;
+        let samples = &self.samples.periodic;
         samples.get(samples.partition_point(|sample| sample.us <= us).saturating_sub(1))
     }
 }

@@ -9,21 +9,22 @@ use crate::presentation::history::accumulated::{ClientRef, History};
 use crate::presentation::history::diagram::{Diagram, FrameRow};
 use crate::simulator::sim::Event;
 
+/// The state after the first `event_count` events of a run.
 #[derive(Clone, Copy)]
 pub(crate) struct RunSnapshot<'a> {
     /// The whole simulation.
     pub lab: &'a Lab,
-    /// The diagram, which may reach beyond `ordinal`. Users of a snapshot must ignore the rows of later events.
+    /// The sequence diagram of the whole run. Users of a snapshot must ignore the rows of later events.
     pub diagram: &'a Diagram,
     /// How many events have happened.
     pub event_count: u64,
-    /// What only past events tell, such as the result of each send.
+    /// The state accumulated from those events, such as the result of each send.
     pub(crate) history: &'a History,
     run: &'a Run,
 }
 
 impl<'a> RunSnapshot<'a> {
-    /// `lab` and `history` are both at the run's position, or both at its latest state.
+    /// `lab` and `history` must be at the same point of the run.
     pub(super) fn new(run: &'a Run, lab: &'a Lab, history: &'a History) -> RunSnapshot<'a> {
         RunSnapshot { lab, diagram: run.diagram(), event_count: lab.world().next_ordinal(), history, run }
     }
@@ -47,7 +48,7 @@ impl<'a> RunSnapshot<'a> {
         self.run.peak_lag(group, self.event_count)
     }
 
-    /// Why a client of a live run last made no progress, before it ended.
+    /// Why a client was last stalled, before it ended. Only a live run tracks that.
     pub(crate) fn last_reason(&self, client_ref: ClientRef) -> Option<&'a Message> {
         self.run.last_reason(self.history, client_ref)
     }

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use super::{CoordinatorView, coordinator, latest_leader, servers};
+use super::{CoordinatorView, coordinator, is_log_loaded, latest_leader, servers};
 use crate::basics::ordered::BTreeSet;
 use crate::basics::sorting::SharedSort;
 use crate::kafka::coordinator::group::{GroupSnapshot, MemberSnapshot};
@@ -93,31 +93,32 @@ impl GroupView {
 pub(crate) fn groups(lab: &Lab) -> Vec<GroupView> {
     let snapshots = servers(lab).flat_map(|(node, server)| server.groups().into_iter().map(move |group| (node, group)));
     let mut groups: Vec<_> = snapshots
-        .filter_map(|(node, snapshot)| group(lab, node, snapshot))
+        .filter_map(|(node, snapshot)| group_view(lab, node, snapshot))
         .collect();
     groups.shared_sort_by(|a, b| a.id.cmp(&b.id));
     groups
 }
 
-fn group(lab: &Lab, node: i32, group: GroupSnapshot) -> Option<GroupView> {
-    let partitions = broker_key!("offsets.topic.num.partitions" as i32);
+fn group_view(lab: &Lab, node: i32, group: GroupSnapshot) -> Option<GroupView> {
+    let count_key = broker_key!("offsets.topic.num.partitions" as i32);
     let mut view = GroupView {
-        coordinator: coordinator(lab, node, &group.group_id, "__consumer_offsets", partitions)?,
+        coordinator: coordinator(lab, node, &group.group_id, "__consumer_offsets", count_key)?,
         offsets: offsets(lab, &group),
-        uncommitted: uncommitted(lab, &group),
+        uncommitted: partitions_without_offset(lab, &group),
         is_lag_partial: false,
         id: group.group_id,
         protocol: group.group_type,
         state: group.state,
+        // Kafka calls a classic group's assignor its protocol.
         assignor: group.protocol,
         generation: group.generation,
-        members: group.members.into_iter().map(member).collect(),
+        members: group.members.into_iter().map(member_view).collect(),
     };
     view.update_is_lag_partial();
     Some(view)
 }
 
-fn member(member: MemberSnapshot) -> MemberView {
+fn member_view(member: MemberSnapshot) -> MemberView {
     let MemberSnapshot { member_id: id, client_id, instance_id, epoch, assignment, target_assignment, .. } = member;
     MemberView { id, client_id, instance_id, epoch, assignment, target_assignment }
 }
@@ -125,9 +126,9 @@ fn member(member: MemberSnapshot) -> MemberView {
 /// The lag in one partition, or `None` while the partition's end is not known. That is so right after its leader has
 /// restarted: first the log is not loaded, and then the high watermark is too low until the followers have fetched.
 fn lag(lab: &Lab, partition: &TopicPartition, committed: i64) -> Option<i64> {
-    let (_, ends) = latest_leader(lab, &partition.topic, partition.partition)?;
-    let is_outdated = ends.high_watermark < committed && committed <= ends.log_end_offset;
-    (ends.active_segment.is_some() && !is_outdated).then(|| ends.high_watermark.saturating_sub(committed))
+    let (_, leader) = latest_leader(lab, &partition.topic, partition.partition)?;
+    let is_outdated = leader.high_watermark < committed && committed <= leader.log_end_offset;
+    (is_log_loaded(&leader) && !is_outdated).then(|| leader.high_watermark.saturating_sub(committed))
 }
 
 fn offsets(lab: &Lab, group: &GroupSnapshot) -> Vec<OffsetView> {
@@ -155,7 +156,7 @@ fn offsets(lab: &Lab, group: &GroupSnapshot) -> Vec<OffsetView> {
 }
 
 /// The partitions for [`GroupView::uncommitted`].
-fn uncommitted(lab: &Lab, group: &GroupSnapshot) -> Vec<TopicPartition> {
+fn partitions_without_offset(lab: &Lab, group: &GroupSnapshot) -> Vec<TopicPartition> {
     let committed = BTreeSet::from_iter(group.offsets.iter().map(|(partition, _)| partition));
     let topics = BTreeSet::from_iter(committed.iter().map(|partition| &partition.topic));
 
@@ -166,7 +167,7 @@ fn uncommitted(lab: &Lab, group: &GroupSnapshot) -> Vec<TopicPartition> {
             let name = TopicPartition { topic: topic.clone(), partition };
             if !committed.contains(&name)
                 && latest_leader(lab, topic, partition)
-                    .is_some_and(|(_, ends)| ends.log_start_offset < ends.high_watermark)
+                    .is_some_and(|(_, leader)| leader.log_start_offset < leader.high_watermark)
             {
                 uncommitted.push(name);
             }

@@ -42,19 +42,30 @@ pub(crate) fn servers(lab: &Lab) -> impl Iterator<Item = (i32, &Server<MemoryDis
         .filter_map(|(node, process)| Some((*node, lab.world().machine(*process)?.as_server()?)))
 }
 
-/// The broker with the highest leader epoch among those that consider themselves the partition's leader.
+/// The server with this node id, even if it is down.
+pub(super) fn server_of(lab: &Lab, node: i32) -> Option<&Server<MemoryDisk>> {
+    lab.world().machine(*lab.servers().get(&node)?)?.as_server()
+}
+
+/// Whether a broker has the log of its replica open. The log is closed during a start and after a shutdown.
+pub(super) fn is_log_loaded(replica: &LocalPartitionState<'_>) -> bool {
+    replica.active_segment.is_some()
+}
+
+/// The node id and the state of the replica with the highest leader epoch, among those that consider themselves the
+/// partition's leader.
 pub(crate) fn latest_leader<'a>(lab: &'a Lab, topic: &str, partition: i32) -> Option<(i32, LocalPartitionState<'a>)> {
     servers(lab)
         .filter_map(|(node, server)| Some((node, server.partition_ends(topic, partition)?)))
-        .filter(|(node, ends)| ends.registration.leader == *node)
-        .max_by_key(|(_, ends)| ends.registration.leader_epoch)
+        .filter(|(node, replica)| replica.registration.leader == *node)
+        .max_by_key(|(_, replica)| replica.registration.leader_epoch)
 }
 
 /// Describes `node` as the coordinator of `id`, unless another broker has replaced it. `topic` is the coordinator's
-/// internal topic, and `partitions` is the setting that has its number of partitions.
-fn coordinator(lab: &Lab, node: i32, id: &str, topic: &str, partitions: BrokerKey<i32>) -> Option<CoordinatorView> {
+/// internal topic, and `count_key` is the setting that has its number of partitions.
+fn coordinator(lab: &Lab, node: i32, id: &str, topic: &str, count_key: BrokerKey<i32>) -> Option<CoordinatorView> {
+    let partition = partition_for(id, server_of(lab, node)?.config().get(count_key));
     let process = *lab.servers().get(&node)?;
-    let partition = partition_for(id, lab.world().machine(process)?.as_server()?.config().get(partitions));
     let running = lab.world().state(process) == ProcessState::Running;
     let (leader, _) = latest_leader(lab, topic, partition)?;
     (leader == node).then_some(CoordinatorView { node, partition, running })

@@ -7,8 +7,7 @@ use crate::kafka::server::Server;
 use crate::protocol::disk::MemoryDisk;
 use crate::protocol::record::{Batch, Batches};
 
-/// The default of `index.interval.bytes`, from which the size of an index is estimated. With a smaller setting only the
-/// start of the index is read, so a read of the log begins earlier than it could.
+/// The default of `index.interval.bytes`.
 const INDEX_INTERVAL_BYTES: u64 = 4_096;
 const INDEX_ENTRY_BYTES: usize = 8;
 
@@ -24,6 +23,7 @@ pub(crate) struct Segment<'a> {
 pub(crate) fn segments<'a>(server: &'a Server<MemoryDisk>, topic: &str, partition: i32) -> Vec<Segment<'a>> {
     let name = log_directory_name(topic, partition);
     let disk = server.disk();
+    // The log directory that has the metadata log is the root of the simulated disk, so it needs no prefix.
     let in_other_log_dirs = server
         .config()
         .log_dirs
@@ -74,9 +74,10 @@ impl Segment<'_> {
         }
 
         let path = format!("{}.index", self.path.trim_end_matches(LOG_SUFFIX));
-        let index = self
-            .disk
-            .peek(&path, 0, self.len / INDEX_INTERVAL_BYTES * INDEX_ENTRY_BYTES as u64);
+        // The size of the index is estimated from the default interval. With a smaller interval, only the start of the
+        // index is read, so the position is earlier than it could be, but still correct.
+        let index_bytes = self.len / INDEX_INTERVAL_BYTES * INDEX_ENTRY_BYTES as u64;
+        let index = self.disk.peek(&path, 0, index_bytes);
         let entries = index.as_chunks::<INDEX_ENTRY_BYTES>().0.iter().map(|entry| {
             // An entry is the offset relative to the segment's base, and then the position, in 32 bits each.
             let entry = u64::from_be_bytes(*entry);

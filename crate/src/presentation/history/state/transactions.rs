@@ -39,12 +39,12 @@ pub(crate) struct MarkerView {
 
 /// The transactional ids of all coordinators, sorted by id.
 pub(crate) fn transactions(lab: &Lab) -> Vec<TransactionView> {
-    let partitions = broker_key!("transaction.state.log.num.partitions" as i32);
+    let count_key = broker_key!("transaction.state.log.num.partitions" as i32);
     let mut views = Vec::new();
     for (node, server) in servers(lab) {
         views.extend(server.transactions().into_iter().filter_map(|snapshot| {
             Some(TransactionView {
-                coordinator: coordinator(lab, node, &snapshot.transactional_id, "__transaction_state", partitions)?,
+                coordinator: coordinator(lab, node, &snapshot.transactional_id, "__transaction_state", count_key)?,
                 id: snapshot.transactional_id,
                 state: snapshot.state,
                 producer_id: snapshot.producer_id,
@@ -67,14 +67,14 @@ pub(in crate::presentation::history) fn marker_at(
 ) -> Option<MarkerView> {
     servers(lab).find_map(|(_, server)| {
         let segments = segments(server, &partition.topic, partition.partition);
-        let mut earlier = batches_from(&segments, offset).take_while(|batch| batch.base_offset() <= offset);
-        let batch = earlier.find(|batch| batch.base_offset() == offset)?;
+        let mut up_to_offset = batches_from(&segments, offset).take_while(|batch| batch.base_offset() <= offset);
+        let batch = up_to_offset.find(|batch| batch.base_offset() == offset)?;
         marker(&batch).filter(|marker| marker.leader_epoch == leader_epoch)
     })
 }
 
 /// The marker in a batch, if that is a control batch with one.
-pub(crate) fn marker(batch: &Batch<Bytes>) -> Option<MarkerView> {
+fn marker(batch: &Batch<Bytes>) -> Option<MarkerView> {
     if !batch.is_control_batch() {
         return None;
     }

@@ -1,6 +1,6 @@
 //! Follows the copies of one record through the replicas of its partition, so that `loss` can tell why it was lost.
 //!
-//! [`CopyTracker`] replays the partition's events, and tracks which replicas have the record and who leads.
+//! [`CopyHistory::replay`] replays the partition's events, and tracks which replicas have the record and who leads.
 //!
 //! For example, broker 1 appends the record, and crashes before broker 2 has fetched it. The controller elects broker
 //! 2, which is the *pending* election. When broker 2 becomes the leader without a copy, that election is the [`Loss`].
@@ -14,7 +14,7 @@ use crate::presentation::history::observer::logs::{PartitionLogs, ReplicaLog};
 use crate::presentation::history::state::node_of;
 use crate::protocol::node::{Note, TopicPartition};
 use crate::protocol::wire::ApiKey;
-use crate::simulator::sim::{Event, EventKind, ProcessId};
+use crate::simulator::sim::{Event, EventKind};
 
 /// A replica's copy of the record.
 #[derive(Clone, Copy)]
@@ -30,6 +30,12 @@ pub(super) enum RecordCopy<'a> {
     Truncated,
 }
 
+impl RecordCopy<'_> {
+    pub(super) fn exists(&self) -> bool {
+        matches!(self, RecordCopy::Kept | RecordCopy::AtRisk { .. })
+    }
+}
+
 /// A change of leader, as the first broker applied it.
 #[derive(Clone)]
 pub(super) struct Election<'a> {
@@ -42,7 +48,7 @@ pub(super) struct Election<'a> {
     /// An ElectLeaders request arrived since the previous election.
     pub is_requested: bool,
     /// The last time before the election that the ISR shrank under a leader.
-    pub isr_shrank: Option<CausalStep>,
+    pub last_isr_shrink: Option<CausalStep>,
 }
 
 impl Election<'_> {
@@ -61,37 +67,22 @@ pub(super) struct Loss<'a> {
     pub leader_copy: Option<RecordCopy<'a>>,
 }
 
-/// Follows the copies of one append through the events of its partition.
-pub(super) struct CopyTracker<'b, 'a> {
-    pub cx: &'b Context<'a>,
-    pub partition: &'b TopicPartition,
-    pub append: Append,
+/// What has become of the copies of one appended record.
+#[derive(Default)]
+pub(super) struct CopyHistory<'a> {
     /// The copy of each node that ever had the record.
     pub copies: BTreeMap<i32, RecordCopy<'a>>,
-    /// The partition's leader and ISR, as of the last replayed event.
-    leadership: Option<Leadership>,
-    /// The last leader. It stays here while the partition has none.
-    last_leader: Option<i32>,
     /// The last shrink of the ISR under the current leader, unless the ISR has grown since.
-    pub isr_shrank: Option<CausalStep>,
-    /// An ElectLeaders request has arrived since the last election.
-    is_election_requested: bool,
-    /// An election that the new leader has not applied yet.
-    pending_election: Option<Election<'a>>,
+    pub last_isr_shrink: Option<CausalStep>,
     /// The election that lost the record. No leader since has had the record.
     pub loss: Option<Loss<'a>>,
     /// The entries for the explanation that the replay has found: truncations, recoveries and new leaders.
     pub steps: Vec<CausalStep>,
 }
 
-impl<'b, 'a> CopyTracker<'b, 'a> {
-    /// Follows `append` through all events up to the point that the reader looks at. `log` is its partition there.
-    pub(super) fn replay(
-        cx: &'b Context<'a>,
-        partition: &'b TopicPartition,
-        append: Append,
-        log: &PartitionLogs,
-    ) -> Self {
+impl<'a> CopyHistory<'a> {
+    /// Follows `append` through all events up to the moment that the reader looks at. `log` is its partition there.
+    pub(super) fn replay(cx: &Context<'a>, partition: &TopicPartition, append: Append, log: &PartitionLogs) -> Self {
         // The replay begins with the leadership at the oldest event that the run still has.
         let oldest = cx.run.oldest_history().partitions.get(partition);
         let leadership = oldest.and_then(|known| known.leadership.clone());
@@ -100,28 +91,44 @@ impl<'b, 'a> CopyTracker<'b, 'a> {
             cx,
             partition,
             append,
-            copies: BTreeMap::new(),
             last_leader: leadership.as_ref().and_then(|known| known.leader),
             leadership,
-            isr_shrank: None,
             is_election_requested: false,
             pending_election: None,
-            loss: None,
-            steps: Vec::new(),
+            history: CopyHistory::default(),
         };
 
         cx.events().for_each(|event| tracker.observe(event));
         tracker.apply_unreported_disk_faults(log);
         tracker.apply_unreported_election(log);
-
-        tracker
+        tracker.history
     }
+}
 
+/// The state of a replay.
+struct CopyTracker<'cx, 'a> {
+    cx: &'cx Context<'a>,
+    partition: &'cx TopicPartition,
+    append: Append,
+    /// The partition's leader and ISR, as of the last replayed event.
+    leadership: Option<Leadership>,
+    /// The last leader. It stays here while the partition has none.
+    last_leader: Option<i32>,
+    /// An ElectLeaders request has arrived since the last election.
+    is_election_requested: bool,
+    /// An election that the new leader has not applied yet.
+    pending_election: Option<Election<'a>>,
+    history: CopyHistory<'a>,
+}
+
+impl<'a> CopyTracker<'_, 'a> {
     fn observe(&mut self, event: &'a Event) {
         let Some(node) = event.process().and_then(|process| node_of(self.cx.lab(), process)) else { return };
         let is_disk_fault = matches!(event.what, EventKind::Fault(fault) if fault.disk_loss().is_some());
         if is_disk_fault && self.has_copy(node) {
-            self.copies.insert(node, RecordCopy::AtRisk { disk_fault: event });
+            self.history
+                .copies
+                .insert(node, RecordCopy::AtRisk { disk_fault: event });
         }
 
         for note in event.notes() {
@@ -136,15 +143,15 @@ impl<'b, 'a> CopyTracker<'b, 'a> {
                 let has_record = *leader_epoch == self.append.leader_epoch
                     && (*base_offset..=*last_offset).contains(&self.append.offset);
                 if has_record {
-                    self.copies.insert(node, RecordCopy::Kept);
+                    self.history.copies.insert(node, RecordCopy::Kept);
                 }
             }
-            Note::LogLoaded { partition, log_end, truncated, .. } if partition == tracked => {
-                self.handle_log_loaded(event, node, *log_end, *truncated);
+            Note::LogLoaded { partition, log_end, truncated: torn_bytes, .. } if partition == tracked => {
+                self.handle_log_loaded(event, node, *log_end, *torn_bytes);
             }
             Note::LogCreated { partition } if partition == tracked => {
                 // A new log is handled like an empty one that was loaded intact.
-                self.handle_log_loaded(event, node, 0, 0);
+                self.handle_log_loaded(event, node, /* log_end */ 0, /* torn_bytes */ 0);
             }
             Note::Truncated { partition, log_end, .. } if partition == tracked => {
                 self.handle_truncation(event, node, *log_end);
@@ -173,16 +180,16 @@ impl<'b, 'a> CopyTracker<'b, 'a> {
 
     fn handle_truncation(&mut self, event: &Event, node: i32, log_end: i64) {
         if log_end <= self.append.offset && self.has_copy(node) {
-            self.copies.insert(node, RecordCopy::Truncated);
-            self.steps.push(
+            self.history.copies.insert(node, RecordCopy::Truncated);
+            self.history.steps.push(
                 self.cx
                     .step(event, CausalEvent::Truncated { log_end_offset: log_end }),
             );
         }
     }
 
-    pub(super) fn has_copy(&self, node: i32) -> bool {
-        matches!(self.copies.get(&node), Some(RecordCopy::Kept | RecordCopy::AtRisk { .. }))
+    fn has_copy(&self, node: i32) -> bool {
+        self.history.copies.get(&node).is_some_and(RecordCopy::exists)
     }
 
     /// Handles a node that loads its log. If the log now ends before the record, that node's copy is gone.
@@ -191,18 +198,18 @@ impl<'b, 'a> CopyTracker<'b, 'a> {
             return;
         }
         if log_end > self.append.offset {
-            self.copies.insert(node, RecordCopy::Kept);
+            self.history.copies.insert(node, RecordCopy::Kept);
             return;
         }
 
-        let lost_copy = match self.copies.get(&node) {
+        let lost_copy = match self.history.copies.get(&node) {
             Some(&RecordCopy::AtRisk { disk_fault }) => RecordCopy::Destroyed { disk_fault },
             _ => RecordCopy::Truncated,
         };
-        self.copies.insert(node, lost_copy);
+        self.history.copies.insert(node, lost_copy);
 
         let what = CausalEvent::Recovered { log_end_offset: log_end, bytes: torn_bytes };
-        self.steps.push(self.cx.step(event, what));
+        self.history.steps.push(self.cx.step(event, what));
     }
 
     /// Handles a change of the partition's leader or ISR. A change of leader becomes the pending election.
@@ -216,27 +223,29 @@ impl<'b, 'a> CopyTracker<'b, 'a> {
             return;
         }
 
-        // The first known leadership is compared with itself, so it is no change.
-        let old = self.leadership.replace(new.clone()).unwrap_or_else(|| new.clone());
+        let old = self.leadership.replace(new.clone());
         let Some(leader) = new.leader else { return };
+        let previous = self.last_leader.replace(leader);
+        let Some(old) = old else { return };
+
         if old.leader != new.leader {
             self.pending_election = Some(Election {
                 event,
                 leader,
-                previous: self.last_leader,
+                previous,
                 was_ineligible: !old.isr.contains(&leader) && !old.elr.contains(&leader),
                 is_requested: std::mem::take(&mut self.is_election_requested),
-                isr_shrank: self.isr_shrank.take(),
+                last_isr_shrink: self.history.last_isr_shrink.take(),
             });
         } else if new.isr.len() < old.isr.len() {
             let what = CausalEvent::IsrShrank { replicas: new.isr.len() };
-            self.isr_shrank = self
-                .process(leader)
+            self.history.last_isr_shrink = self
+                .cx
+                .broker_process(leader)
                 .map(|leader| self.cx.step_in_lane_of(leader, event, what));
         } else if new.isr.len() > old.isr.len() {
-            self.isr_shrank = None;
+            self.history.last_isr_shrink = None;
         }
-        self.last_leader = Some(leader);
     }
 
     /// Handles a broker that takes up the leadership. If it is the first leader without the record, its election is the
@@ -245,22 +254,22 @@ impl<'b, 'a> CopyTracker<'b, 'a> {
     /// Epochs decide that, and not time: a leader that is cut off goes on appending after it has been replaced.
     fn handle_new_leader(&mut self, election: Election<'a>, event: &Event, leader_epoch: i32) {
         if leader_epoch <= self.append.leader_epoch || self.has_copy(election.leader) {
-            self.loss = None;
-        } else if self.loss.is_none()
-            && let Some(leader) = self.process(election.leader)
+            self.history.loss = None;
+        } else if self.history.loss.is_none()
+            && let Some(leader) = self.cx.broker_process(election.leader)
         {
             let step = self
                 .cx
                 .step_in_lane_of(leader, event, CausalEvent::NewLeader { leader_epoch });
-            self.steps.push(step);
-            let leader_copy = self.copies.get(&election.leader).copied();
-            self.loss = Some(Loss { election, leader_copy });
+            self.history.steps.push(step);
+            let leader_copy = self.history.copies.get(&election.leader).copied();
+            self.history.loss = Some(Loss { election, leader_copy });
         }
     }
 
     /// Marks the copies that a disk fault has destroyed on replicas that have not loaded their log again yet.
     fn apply_unreported_disk_faults(&mut self, log: &PartitionLogs) {
-        for (node, copy) in &mut self.copies {
+        for (node, copy) in &mut self.history.copies {
             let ends_before_record = |replica: &ReplicaLog| replica.node == *node && replica.end <= self.append.offset;
             if let RecordCopy::AtRisk { disk_fault } = *copy
                 && log.replicas.iter().any(ends_before_record)
@@ -284,9 +293,5 @@ impl<'b, 'a> CopyTracker<'b, 'a> {
         let event = election.event;
         let leader_epoch = leadership.leader_epoch;
         self.handle_new_leader(election, event, leader_epoch);
-    }
-
-    pub(super) fn process(&self, node: i32) -> Option<ProcessId> {
-        self.cx.lab().servers().get(&node).copied()
     }
 }

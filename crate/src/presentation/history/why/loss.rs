@@ -1,55 +1,66 @@
 //! Explains a record that a leader appended, and that the log no longer has.
 //!
-//! A [`CopyTracker`] has followed the record's copies through the replicas. This file chooses the fault to blame:
+//! A [`CopyHistory`] tells what became of the record on each replica. This file chooses the fault to blame:
 //!
 //! - If disk faults destroyed every copy, the last of them is the cause.
 //! - Otherwise a leader was elected without the record. The cause is the fault that led to that election, and the
 //!   reason is what allowed it, such as `acks=1` or an unclean election.
 //!
-//! A *step* is one event in the explanation. ELR is the set of eligible leader replicas (KIP-966). An experiment can
-//! switch off a [`Rule`] of Kafka's protocol to show its purpose, and that can be the reason too.
+//! An experiment can switch off a [`Rule`] of Kafka's protocol to show its purpose, and that can be the reason too.
 
-use super::context::Context;
-use super::copies::{CopyTracker, Election, Loss, RecordCopy};
+use super::context::{ActiveFault, Context};
+use super::copies::{CopyHistory, Election, Loss, RecordCopy};
 use super::{CausalEvent, CausalStep, Diagnosis, RootCause, WhyReason};
-use crate::presentation::history::accumulated::TrackedSend;
+use crate::presentation::history::accumulated::{Append, TrackedSend};
 use crate::presentation::history::fault::cuts_link_between;
 use crate::presentation::history::observer::logs::PartitionLogs;
 use crate::presentation::history::state::{node_of, servers};
 use crate::protocol::config::topic_key;
-use crate::protocol::node::{Note, Rule};
-use crate::simulator::sim::{Event, Fault};
+use crate::protocol::node::{Note, Rule, TopicPartition};
+use crate::simulator::sim::Fault;
 
 /// Explains what became of a record's copies. Returns `None` if no leader appended the record.
 pub(super) fn explain(cx: &Context<'_>, send: &TrackedSend) -> Option<Diagnosis> {
     let partition = send.partition.as_ref()?;
     let append = *send.appends.last()?;
     let log = cx.observer.logs().partitions.get(partition)?;
-    let tracker = CopyTracker::replay(cx, partition, append, log);
+    let history = CopyHistory::replay(cx, partition, append, log);
+    let record = MissingRecord { cx, send, partition, append, log, history };
 
-    let cause = tracker.cause(send, log);
-    let mut steps = tracker.background_steps();
-    steps.extend(tracker.upcoming_truncations());
-    steps.extend(tracker.steps);
+    let cause = record.cause();
+    let mut steps = record.background_steps();
+    steps.extend(record.upcoming_truncations());
+    steps.extend(record.history.steps);
     Some(match cause {
-        Some(RootCause { step: fault, reason }) => Diagnosis::new(fault, reason, steps),
+        Some(RootCause { step, reason }) => Diagnosis::blaming(step, reason, steps),
         None => Diagnosis { cause: None, steps },
     })
 }
 
-impl<'a> CopyTracker<'_, 'a> {
+struct MissingRecord<'cx, 'run> {
+    cx: &'cx Context<'run>,
+    send: &'cx TrackedSend,
+    partition: &'cx TopicPartition,
+    /// The record's last append by a leader.
+    append: Append,
+    log: &'cx PartitionLogs,
+    history: CopyHistory<'run>,
+}
+
+impl<'run> MissingRecord<'_, 'run> {
     /// The faults of processes and of the network, from the append to the election that lost the record.
-    fn faults_in_effect(&self) -> Vec<(Fault, &'a Event)> {
-        let end = self
+    fn faults_in_effect(&self) -> Vec<ActiveFault<'run>> {
+        let until = self
+            .history
             .loss
             .as_ref()
             .map_or(u64::MAX, |loss| loss.election.event.id.ordinal);
-        self.cx.faults_in_effect(self.append.event, end)
+        self.cx.faults_in_effect(self.append.event, until)
     }
 
     /// Whether a fault is one of the node's own process, or separates the node from another.
     fn affects(&self, fault: &Fault, node: i32) -> bool {
-        let Some(process) = self.process(node) else { return false };
+        let Some(process) = self.cx.broker_process(node) else { return false };
         let mut peers = self.cx.lab().servers().values();
         fault.process() == Some(process) || peers.any(|peer| cuts_link_between(fault, process, *peer))
     }
@@ -57,32 +68,28 @@ impl<'a> CopyTracker<'_, 'a> {
     /// The steps that give the background of the loss: the last fault of each replica, and the last shrink of the ISR.
     fn background_steps(&self) -> Vec<CausalStep> {
         let faults = self.faults_in_effect();
-        let history = self.cx.observer.history.partitions.get(self.partition);
-        let nodes = history.into_iter().flat_map(|history| history.replicas.keys());
-        let last_faults = nodes.filter_map(|node| faults.iter().rfind(|(fault, _)| self.affects(fault, *node)));
-        let isr_shrank = self
-            .loss
-            .as_ref()
-            .map_or(&self.isr_shrank, |loss| &loss.election.isr_shrank);
+        let partition = self.cx.observer.history.partitions.get(self.partition);
+        let nodes = partition.into_iter().flat_map(|partition| partition.replicas.keys());
+        let last_faults = nodes.filter_map(|node| faults.iter().rfind(|active| self.affects(&active.fault, *node)));
+        let last_isr_shrink = match &self.history.loss {
+            Some(loss) => &loss.election.last_isr_shrink,
+            None => &self.history.last_isr_shrink,
+        };
         last_faults
-            .filter_map(|(_, event)| self.cx.fault_step(event))
-            .chain(isr_shrank.clone())
+            .filter_map(|active| self.cx.fault_step(active.event))
+            .chain(last_isr_shrink.clone())
             .collect()
     }
 
     /// The truncations that will remove the remaining copies, later than the moment that the reader looks at. A record
     /// is lost with the election, but its copies stay until their replicas fetch from the new leader.
     fn upcoming_truncations(&self) -> Vec<CausalStep> {
-        if self.loss.is_none() {
+        if self.history.loss.is_none() {
             return Vec::new();
         }
 
-        let mut holders: Vec<i32> = self
-            .copies
-            .keys()
-            .copied()
-            .filter(|node| self.has_copy(*node))
-            .collect();
+        let existing = self.history.copies.iter().filter(|(_, copy)| copy.exists());
+        let mut holders: Vec<i32> = existing.map(|(node, _)| *node).collect();
 
         let run = self.cx.run;
         let mut steps = Vec::new();
@@ -104,50 +111,50 @@ impl<'a> CopyTracker<'_, 'a> {
     }
 
     /// The fault that lost the record, and what allowed it to.
-    fn cause(&self, send: &TrackedSend, log: &PartitionLogs) -> Option<RootCause> {
-        let mut disk_faults = Vec::new();
-        for copy in self.copies.values() {
-            match *copy {
-                RecordCopy::Destroyed { disk_fault } => disk_faults.push(disk_fault),
-                // This copy was not destroyed, so disk faults alone do not explain the loss.
-                _ => return self.election_cause(send, log),
-            }
+    fn cause(&self) -> Option<RootCause> {
+        let disk_faults = Vec::from_iter(self.history.copies.values().filter_map(|copy| match *copy {
+            RecordCopy::Destroyed { disk_fault } => Some(disk_fault),
+            _ => None,
+        }));
+        let are_all_copies_destroyed = disk_faults.len() == self.history.copies.len();
+        if !are_all_copies_destroyed {
+            return self.election_cause();
         }
 
         // If the replayed events show no copy at all, there is no fault, and the cause is unknown.
         let last_fault = disk_faults.into_iter().max_by_key(|fault| fault.id.ordinal)?;
-        Some(RootCause { step: self.cx.fault_step(last_fault)?, reason: self.destruction_reason(send, log) })
+        Some(RootCause { step: self.cx.fault_step(last_fault)?, reason: self.destruction_reason() })
     }
 
     /// Why disk faults could destroy every copy.
-    fn destruction_reason(&self, send: &TrackedSend, log: &PartitionLogs) -> WhyReason {
-        if log.metadata.replicas.len() == 1 {
+    fn destruction_reason(&self) -> WhyReason {
+        if self.log.metadata.replicas.len() == 1 {
             WhyReason::SingleReplica
-        } else if self.copies.len() != 1 {
+        } else if self.history.copies.len() != 1 {
             WhyReason::AllCopiesLost
-        } else if send.acks_all {
+        } else if self.send.acks_all {
             WhyReason::AloneInIsr
         } else {
-            WhyReason::NotReplicated { acks: self.acks(send), leader: None }
+            WhyReason::NotReplicated { acks: self.inferred_acks(), leader: None }
         }
     }
 
     /// The fault that led to the election of a leader without the record, and what allowed that election.
-    fn election_cause(&self, send: &TrackedSend, log: &PartitionLogs) -> Option<RootCause> {
-        let loss = self.loss.as_ref()?;
-        let reason = self.election_reason(loss, send, log)?;
+    fn election_cause(&self) -> Option<RootCause> {
+        let loss = self.history.loss.as_ref()?;
+        let reason = self.election_reason(loss)?;
 
         // A clean election chose a replica that had received the record. If a disk fault then destroyed its copy, that
         // fault is to blame. Otherwise the blame goes to what removed the previous leader.
-        let fault = match loss.leader_copy {
+        let blamed = match loss.leader_copy {
             Some(RecordCopy::Destroyed { disk_fault }) if !loss.election.is_unclean() => self.cx.fault_step(disk_fault),
             _ => self.failover_fault(&loss.election),
         };
-        Some(RootCause { step: fault?, reason })
+        Some(RootCause { step: blamed?, reason })
     }
 
     /// What allowed the election of a leader without the record.
-    fn election_reason(&self, loss: &Loss<'_>, send: &TrackedSend, log: &PartitionLogs) -> Option<WhyReason> {
+    fn election_reason(&self, loss: &Loss<'_>) -> Option<WhyReason> {
         let leader = loss.election.leader;
         let disabled_rules = &self.cx.lab().experiment().cluster.rules_off;
         let (image, config) = servers(self.cx.lab())
@@ -164,7 +171,7 @@ impl<'a> CopyTracker<'_, 'a> {
                 .get(topic_key!("unclean.leader.election.enable" as bool));
             // A request is the reason only if the topic's setting would not have allowed the election anyway.
             let is_due_to_request = loss.election.is_requested && !topic_allows_unclean;
-            let was_alone = send.acks_all && self.copies.len() == 1;
+            let was_alone = self.send.acks_all && self.history.copies.len() == 1;
             return Some(WhyReason::UncleanElection { leader, is_requested: is_due_to_request, was_alone });
         }
 
@@ -174,12 +181,14 @@ impl<'a> CopyTracker<'_, 'a> {
             }
             Some(RecordCopy::Destroyed { .. }) => Some(WhyReason::NoEligibleFollower {
                 is_elr_off: !image.is_elr_enabled(),
-                is_min_isr_1: log.metadata.min_isr == 1,
+                is_min_isr_1: self.log.metadata.min_isr == 1,
             }),
             Some(RecordCopy::Truncated) if disabled_rules.contains(&Rule::TruncationByLeaderEpoch) => {
                 Some(WhyReason::TruncatedToHighWatermark { leader })
             }
-            None if !send.acks_all => Some(WhyReason::NotReplicated { acks: self.acks(send), leader: Some(leader) }),
+            None if !self.send.acks_all => {
+                Some(WhyReason::NotReplicated { acks: self.inferred_acks(), leader: Some(leader) })
+            }
             // The protocol allows no other loss, so a disabled rule must be the reason.
             _ => blame_disabled_rule(*disabled_rules.first()?, leader),
         }
@@ -191,26 +200,25 @@ impl<'a> CopyTracker<'_, 'a> {
     fn failover_fault(&self, election: &Election<'_>) -> Option<CausalStep> {
         let previous = election.previous?;
         let faults = self.faults_in_effect();
-        let process = self.process(previous);
-        let ends = process.zip(self.process(election.leader));
+        let old_leader = self.cx.broker_process(previous);
+        let both_leaders = old_leader.zip(self.cx.broker_process(election.leader));
+        let separates_leaders = |fault| both_leaders.is_some_and(|(old, new)| cuts_link_between(fault, old, new));
 
-        let fault_of_process = faults.iter().rfind(|(fault, _)| fault.process() == process);
-        let cut_from_successor = faults
-            .iter()
-            .rfind(|(fault, _)| ends.is_some_and(|(old, new)| cuts_link_between(fault, old, new)));
-        let any_cut = faults.iter().rfind(|(fault, _)| self.affects(fault, previous));
+        let fault_of_process = faults.iter().rfind(|active| active.fault.process() == old_leader);
+        let cut_from_successor = faults.iter().rfind(|active| separates_leaders(&active.fault));
+        let any_cut = faults.iter().rfind(|active| self.affects(&active.fault, previous));
         match fault_of_process.or(cut_from_successor).or(any_cut) {
-            Some((_, event)) => self.cx.fault_step(event),
+            Some(active) => self.cx.fault_step(active.event),
             None => Some(
                 self.cx
-                    .step_in_lane_of(process?, election.event, CausalEvent::LeaderMoved),
+                    .step_in_lane_of(old_leader?, election.event, CausalEvent::LeaderMoved),
             ),
         }
     }
 
     /// The `acks` of a send without acks=all. Only with acks=0 does its callback have no offset.
-    fn acks(&self, send: &TrackedSend) -> u8 {
-        let callback = self.cx.diagram().record(send.id).and_then(|record| record.ok);
+    fn inferred_acks(&self) -> u8 {
+        let callback = self.cx.diagram().record(self.send.id).and_then(|record| record.ok);
         let has_no_offset = callback.is_some_and(|ok| ok.offset < 0);
         if has_no_offset { 0 } else { 1 }
     }
@@ -218,6 +226,6 @@ impl<'a> CopyTracker<'_, 'a> {
 
 /// The reason that `leader` was elected without the record because `rule` is disabled.
 fn blame_disabled_rule(rule: Rule, leader: i32) -> Option<WhyReason> {
-    let text = Rule::ALL.iter().find(|text| text.rule == rule)?;
-    Some(WhyReason::RuleOff { leader, rule: text.name })
+    let entry = Rule::ALL.iter().find(|entry| entry.rule == rule)?;
+    Some(WhyReason::RuleOff { leader, rule: entry.name })
 }

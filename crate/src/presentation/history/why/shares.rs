@@ -1,11 +1,11 @@
-//! A record in a share group: each of its deliveries, and why it was delivered again or archived.
+//! Explains a record in a share group: each of its deliveries, and why it was delivered again or archived.
 //!
 //! Each change of the record's state becomes a [`CausalStep`] of the explanation. A release, an expired lock and the
 //! like make the record available again. That becomes the *cause* of the [`Diagnosis`] only when the record is
 //! delivered again.
 
+use super::close_or_crash::first_close_or_crash;
 use super::context::Context;
-use super::deliveries::first_close_or_crash_of;
 use super::{CausalEvent, CausalStep, Diagnosis, RootCause, WhyQuery, WhyReason};
 use crate::protocol::node::{AcknowledgeType, Note, RecordState, ShareTransition, TopicPartition, TransitionCause};
 use crate::simulator::sim::Event;
@@ -54,39 +54,39 @@ pub(super) fn explain(cx: &Context<'_>, query: &WhyQuery) -> Option<Diagnosis> {
 
 /// The record's deliveries in one group, with the newest step first.
 fn deliveries(cx: &Context<'_>, group: &str, partition: &TopicPartition, offset: i64) -> Diagnosis {
-    let mut chain = Chain::default();
+    let mut tracker = DeliveryTracker::default();
     for event in cx.events() {
         for note in event.notes() {
             match note {
                 Note::ShareTransition(transition) if transition_covers(transition, group, partition, offset) => {
-                    chain.add_transition(cx, event, transition)
+                    tracker.add_transition(cx, event, transition)
                 }
                 Note::SharePartitionLoaded { group: loaded_group, partition: loaded, leader_epoch, start_offset }
                     if loaded_group == group && loaded == partition && *start_offset <= offset =>
                 {
-                    chain.add_load(cx, event, *leader_epoch, *start_offset);
+                    tracker.add_load(cx, event, *leader_epoch, *start_offset);
                 }
                 _ => {}
             }
         }
     }
 
-    chain.diagnosis.steps.reverse();
-    chain.diagnosis
+    tracker.diagnosis.steps.reverse();
+    tracker.diagnosis
 }
 
 /// Collects one record's transitions, in the order of their events.
 #[derive(Default)]
-struct Chain {
+struct DeliveryTracker {
     /// What is known so far, with the oldest step first.
     diagnosis: Diagnosis,
     /// The number of the event in which a member acquired the record, while that member still has it.
     acquired_in: Option<u64>,
     /// Why the record is available again. The next acquisition makes it the cause.
-    released: Option<RootCause>,
+    pending_cause: Option<RootCause>,
 }
 
-impl Chain {
+impl DeliveryTracker {
     /// Adds a load of the share partition, with a start offset that is not past the record.
     ///
     /// A negative leader epoch marks a note of the group coordinator, which reports that an administrator has reset the
@@ -108,11 +108,11 @@ impl Chain {
     fn release(&mut self, step: CausalStep, reason: WhyReason) {
         self.diagnosis.steps.push(step.clone());
         self.acquired_in = None;
-        self.released = Some(RootCause { step: step, reason });
+        self.pending_cause = Some(RootCause { step, reason });
     }
 
     fn add_transition(&mut self, cx: &Context<'_>, event: &Event, transition: &ShareTransition) {
-        let Some((what, failure)) = describe(transition) else { return };
+        let Some(what) = describe_transition(transition) else { return };
         let member = cx.observer.history.shares.process_of(&transition.member_id);
         let step = CausalStep { lane: member.and_then(|process| cx.lane(process)), ..cx.step(event, what) };
 
@@ -127,13 +127,13 @@ impl Chain {
         let is_unacknowledged =
             matches!(transition.cause, TransitionCause::LockExpired | TransitionCause::SessionClosed);
         let close_or_crash = match (member, acquired_in) {
-            (Some(process), Some(from)) if is_unacknowledged => first_close_or_crash_of(cx, process, from, step.event),
+            (Some(process), Some(from)) if is_unacknowledged => first_close_or_crash(cx, process, from..=step.event),
             _ => None,
         };
         self.diagnosis.steps.extend(close_or_crash.clone());
         self.diagnosis.steps.push(step.clone());
 
-        if let Some(reason) = failure {
+        if let Some(reason) = failure_reason(transition) {
             self.fail_delivery(close_or_crash.unwrap_or(step), reason, transition);
         }
     }
@@ -142,42 +142,46 @@ impl Chain {
     fn acquire(&mut self, step: CausalStep) {
         self.acquired_in = Some(step.event);
         self.diagnosis.steps.push(step);
-        self.diagnosis.cause = self.released.take();
+        self.diagnosis.cause = self.pending_cause.take();
     }
 
     /// Handles a delivery that ends without the record being accepted. A record that is rejected or archived has its
     /// cause now. One that is available again gets it only when it is acquired again.
-    fn fail_delivery(&mut self, fault: CausalStep, reason: WhyReason, transition: &ShareTransition) {
+    fn fail_delivery(&mut self, blamed: CausalStep, reason: WhyReason, transition: &ShareTransition) {
         if matches!(reason, WhyReason::Rejected) {
-            self.diagnosis.cause = Some(RootCause { step: fault, reason });
+            self.diagnosis.cause = Some(RootCause { step: blamed, reason });
         } else if transition.state == RecordState::Archived {
             let reason = WhyReason::DeliveryLimit { deliveries: transition.delivery_count };
-            self.diagnosis.cause = Some(RootCause { step: fault, reason });
+            self.diagnosis.cause = Some(RootCause { step: blamed, reason });
         } else {
-            self.released = Some(RootCause { step: fault, reason });
+            self.pending_cause = Some(RootCause { step: blamed, reason });
         }
     }
 }
 
-/// What a transition's step says, and the reason if the transition ends a delivery without accepting the record.
-/// Returns `None` for a transition that gets no step.
-fn describe(transition: &ShareTransition) -> Option<(CausalEvent, Option<WhyReason>)> {
+/// What a transition's step says. Returns `None` for a transition that gets no step.
+fn describe_transition(transition: &ShareTransition) -> Option<CausalEvent> {
     let delivery_count = transition.delivery_count;
     Some(match transition.cause {
-        TransitionCause::Fetched => (CausalEvent::Acquired { delivery_count }, None),
-        TransitionCause::Acknowledged(AcknowledgeType::Accept) => (CausalEvent::Accepted { delivery_count }, None),
-        TransitionCause::Acknowledged(AcknowledgeType::Release) => {
-            (CausalEvent::Released { delivery_count }, Some(WhyReason::Released))
-        }
-        TransitionCause::Acknowledged(AcknowledgeType::Reject) => {
-            (CausalEvent::Rejected { delivery_count }, Some(WhyReason::Rejected))
-        }
-        TransitionCause::LockExpired => (CausalEvent::LockExpired { delivery_count }, Some(WhyReason::LockExpired)),
-        TransitionCause::SessionClosed => {
-            (CausalEvent::ShareSessionClosed { delivery_count }, Some(WhyReason::ShareSessionClosed))
-        }
+        TransitionCause::Fetched => CausalEvent::Acquired { delivery_count },
+        TransitionCause::Acknowledged(AcknowledgeType::Accept) => CausalEvent::Accepted { delivery_count },
+        TransitionCause::Acknowledged(AcknowledgeType::Release) => CausalEvent::Released { delivery_count },
+        TransitionCause::Acknowledged(AcknowledgeType::Reject) => CausalEvent::Rejected { delivery_count },
+        TransitionCause::LockExpired => CausalEvent::LockExpired { delivery_count },
+        TransitionCause::SessionClosed => CausalEvent::ShareSessionClosed { delivery_count },
         TransitionCause::Acknowledged(AcknowledgeType::Renew) | TransitionCause::Loaded | TransitionCause::Gap => {
             return None;
         }
     })
+}
+
+/// The reason, if a transition ends a delivery without accepting the record.
+fn failure_reason(transition: &ShareTransition) -> Option<WhyReason> {
+    match transition.cause {
+        TransitionCause::Acknowledged(AcknowledgeType::Release) => Some(WhyReason::Released),
+        TransitionCause::Acknowledged(AcknowledgeType::Reject) => Some(WhyReason::Rejected),
+        TransitionCause::LockExpired => Some(WhyReason::LockExpired),
+        TransitionCause::SessionClosed => Some(WhyReason::ShareSessionClosed),
+        _ => None,
+    }
 }

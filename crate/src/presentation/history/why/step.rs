@@ -7,7 +7,7 @@ use crate::presentation::history::why_kind::WhyKind;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct CausalStep {
-    /// The ordinal of the event.
+    /// The number of the event in the run.
     pub event: u64,
     /// Microseconds since t = 0.
     pub at: i64,
@@ -160,6 +160,7 @@ pub enum CausalEvent {
 }
 
 impl CausalEvent {
+    /// The kind of the step without its details. Unlike this enum, it also tells the kinds of fault apart.
     pub fn kind(&self) -> WhyKind {
         match *self {
             Self::Fault { kind, .. } => kind,

@@ -1,51 +1,50 @@
 //! Builds the chain of events that led to a record's append, callback or lost request.
 //!
 //! Each event of the simulator knows the events that caused it. A [`Walk`] follows those causes backwards to the
-//! record's `send` call, and makes a step of each event on the way that concerns the record. A [`CausalStep`] is drawn
-//! in the lane of its process (see `diagram`).
+//! record's `send` call, and makes a [`CausalStep`] of each event on the way that concerns the record. The page draws a
+//! step in a *lane*, which is the column of one process in the sequence diagram.
 
 use super::context::Context;
 use super::{CausalEvent, CausalStep};
 use crate::basics::ordered::BTreeSet;
+use crate::presentation::history::accumulated::TrackedSend;
 use crate::presentation::history::diagram::{Diagram, FrameRow, RecordTrace};
 use crate::protocol::node::{EffectKind, EventId, Input, Note, Reply};
-use crate::simulator::sim::{Event, EventKind, Events, FrameLossReason, causes};
+use crate::simulator::sim::{Event, EventKind, FrameLossReason, causes};
 
-/// The most consecutive causes without a step that are followed on one path.
-const UNRELATED_CAUSES_MAX: u32 = 8;
+/// A path of causes is given up after this many events in a row that do not concern the record.
+const EVENTS_WITHOUT_STEP_MAX: u32 = 8;
 
-struct Walk<'b, 'a> {
-    cx: &'b Context<'a>,
-    diagram: &'a Diagram,
-    record: &'a RecordTrace,
-    /// The id of the record, which is also that of its send.
-    record_id: usize,
-    visited: BTreeSet<EventId>,
-    steps: Vec<CausalStep>,
+/// The steps of the record that this send has produced.
+pub(super) fn steps_of_record(cx: &Context<'_>, send_id: usize) -> Vec<CausalStep> {
+    let is_from_real_client = |send: &&TrackedSend| send.observed_id.is_some();
+    match cx.observer.history.sends.get(send_id).filter(is_from_real_client) {
+        Some(send) => steps_of_real_client(cx, send.original_id),
+        None => steps_of_send(cx, send_id),
+    }
 }
 
-/// The steps of a send, and of the other sends in which a real client tried the same record.
+/// Whether the steps from [`steps_of_record`] are those of a record whose last request was lost.
+pub(super) fn starts_at_lost_request(steps: &[CausalStep]) -> bool {
+    steps
+        .first()
+        .is_some_and(|step| matches!(step.what, CausalEvent::FrameLost | CausalEvent::FrameCut))
+}
+
+/// The steps of a record from a real client, which is a program outside the simulator.
 ///
-/// A real client is known only by its frames, so each of its attempts is a send of its own, with an `observed_id`. All
-/// attempts of one record share an `original`, which is the first. One attempt stands for the record in the picture,
-/// and the others are "extra".
-pub(super) fn of_record(cx: &Context<'_>, record_id: usize) -> Vec<CausalStep> {
-    let sends = &cx.observer.history.sends;
-    let send_of_real_client = sends.get(record_id).filter(|send| send.observed_id.is_some());
-    let Some(queried) = send_of_real_client else { return of_send(cx, record_id) };
+/// Only the requests of such a client are visible, so a retry can be tracked as a send of its own. This joins the steps
+/// of all sends of the record, of which `first_send_id` is the first.
+fn steps_of_real_client(cx: &Context<'_>, first_send_id: usize) -> Vec<CausalStep> {
+    let sends = cx.observer.history.sends.retained().iter().rev();
 
     let mut steps = Vec::new();
-    let attempts = sends
-        .retained()
-        .iter()
-        .rev()
-        .filter(|send| send.original_id == queried.original_id);
-    for send in attempts {
-        for step in of_send(cx, send.id) {
+    for send in sends.filter(|send| send.original_id == first_send_id) {
+        for step in steps_of_send(cx, send.id) {
             match step.what {
-                // The failure of one attempt is not the record's result if another attempt represents the record.
+                // The page shows the result of another attempt, so this failure is not the record's result.
                 CausalEvent::Failed { .. } if send.is_extra_attempt => {}
-                CausalEvent::SendCalled { .. } if send.id != send.original_id => {
+                CausalEvent::SendCalled { .. } if send.id != first_send_id => {
                     steps.push(CausalStep { what: CausalEvent::SentByApplication, ..step })
                 }
                 _ => steps.push(step),
@@ -57,9 +56,9 @@ pub(super) fn of_record(cx: &Context<'_>, record_id: usize) -> Vec<CausalStep> {
 
 /// The steps of one send. The walk starts at the loss of its last request, if it was never appended, then at each of
 /// its appends, and then at its callback.
-fn of_send(cx: &Context<'_>, record_id: usize) -> Vec<CausalStep> {
+fn steps_of_send(cx: &Context<'_>, send_id: usize) -> Vec<CausalStep> {
     let diagram = cx.diagram();
-    let Some(record) = diagram.record(record_id) else { return Vec::new() };
+    let Some(record) = diagram.record(send_id) else { return Vec::new() };
 
     let mut start_events = Vec::new();
     if record.appends.is_empty() {
@@ -69,7 +68,7 @@ fn of_send(cx: &Context<'_>, record_id: usize) -> Vec<CausalStep> {
     start_events.extend(record.failed.as_ref().map(|failed| failed.event));
     start_events.extend(record.ok.map(|ok| ok.event));
 
-    let mut walk = Walk { cx, diagram, record, record_id, visited: BTreeSet::new(), steps: Vec::new() };
+    let mut walk = Walk { cx, diagram, record, send_id, visited: BTreeSet::new(), steps: Vec::new() };
     for start in start_events {
         if let Some(event) = cx.event(start) {
             walk.visit(event.id, 0);
@@ -78,51 +77,72 @@ fn of_send(cx: &Context<'_>, record_id: usize) -> Vec<CausalStep> {
     walk.steps
 }
 
+/// A depth-first search through the causes of events.
+struct Walk<'cx, 'run> {
+    cx: &'cx Context<'run>,
+    diagram: &'run Diagram,
+    record: &'run RecordTrace,
+    /// The id of the send, which the page also uses as the id of its record.
+    send_id: usize,
+    visited: BTreeSet<EventId>,
+    steps: Vec<CausalStep>,
+}
+
 impl Walk<'_, '_> {
-    /// Adds the steps of an event and of its causes. `unrelated` is the number of events without a step that this path
-    /// has passed since its last step.
-    fn visit(&mut self, id: EventId, unrelated: u32) {
+    /// Adds the steps of an event and of its causes. `events_without_step` counts along the path since its last step.
+    fn visit(&mut self, id: EventId, events_without_step: u32) {
         if !self.visited.insert(id) {
             return;
         }
 
         let cx = self.cx;
-        let Some(event) = cx.get(id) else { return };
-        let count_before = self.steps.len();
-        self.add_steps(event);
-        let added = self.steps.get(count_before..).unwrap_or_default();
-        let has_reached_call = added
+        let Some(event) = cx.event(id.ordinal) else { return };
+        let steps = self.steps_of_event(event);
+        let has_reached_send_call = steps
             .iter()
             .any(|step| matches!(step.what, CausalEvent::SendCalled { .. }));
-        if has_reached_call {
+        let events_without_step = if steps.is_empty() { events_without_step + 1 } else { 0 };
+        self.steps.extend(steps);
+        if has_reached_send_call || events_without_step > EVENTS_WITHOUT_STEP_MAX {
             return;
         }
 
-        let unrelated = if added.is_empty() { unrelated + 1 } else { 0 };
-        if unrelated > UNRELATED_CAUSES_MAX {
-            return;
-        }
-
-        let is_fault = |event: &Event| matches!(event.what, EventKind::Fault(_));
-        for cause in causes(cx, event, |effect| self.is_about_record(event, effect)) {
-            let Some(cause_event) = cx.get(cause) else { continue };
-            let is_in_warm_up = cx.at(cause_event) < 0;
-            // The cause of a fault is followed only if it is another fault.
-            let leaves_faults = is_fault(event) && !is_fault(cause_event);
-            if is_in_warm_up || leaves_faults {
-                continue;
+        for cause in causes(cx, event, |effect| self.effect_concerns_record(event, effect)) {
+            if cx
+                .event(cause.ordinal)
+                .is_some_and(|cause_event| self.should_follow(event, cause_event))
+            {
+                self.visit(cause, events_without_step);
             }
-            self.visit(cause, unrelated);
         }
     }
 
-    /// Whether an effect is about the record: its callback, or the batch that brought it into the log.
-    fn is_about_record(&self, event: &Event, effect: &EffectKind) -> bool {
-        // Each client numbers its own calls.
-        let is_sender = event.process().and_then(|process| self.cx.lane(process)) == Some(self.record.lane);
+    fn should_follow(&self, event: &Event, cause: &Event) -> bool {
+        // Events before t = 0 only start the cluster.
+        if self.cx.time_us(cause) < 0 {
+            return false;
+        }
+
+        // The cause of a fault is followed only if it is another fault.
+        let is_fault = |event: &Event| matches!(event.what, EventKind::Fault(_));
+        !is_fault(event) || is_fault(cause)
+    }
+
+    fn lane_of(&self, event: &Event) -> Option<usize> {
+        event.process().and_then(|process| self.cx.lane(process))
+    }
+
+    /// Whether the record's producer has handled the event.
+    fn is_in_producer(&self, event: &Event) -> bool {
+        self.lane_of(event) == Some(self.record.lane)
+    }
+
+    /// Whether an effect is the record's callback, or the append of its batch.
+    fn effect_concerns_record(&self, event: &Event, effect: &EffectKind) -> bool {
         match effect {
+            // Each client numbers its own calls, so the number alone does not identify the send.
             EffectKind::Reply(call, Reply::Acked(_) | Reply::Failed(_) | Reply::Threw(_)) => {
-                is_sender && *call == self.record.call
+                self.is_in_producer(event) && *call == self.record.call
             }
             _ => self.as_append(effect).is_some(),
         }
@@ -142,112 +162,108 @@ impl Walk<'_, '_> {
         Some(CausalEvent::Appended { offset, partition_index: index })
     }
 
-    /// Adds the steps of one event, the latest effect first.
-    fn add_steps(&mut self, event: &Event) {
-        let lane = event.process().and_then(|process| self.cx.lane(process));
-        self.add_callback_step(event, lane);
-
+    /// The steps of one event. Its effects come before the call or the input that caused them.
+    fn steps_of_event(&self, event: &Event) -> Vec<CausalStep> {
+        let mut steps = self.callback_steps(event);
         match &event.what {
             EventKind::Lost { write, why, .. } => {
                 let what = if *why == FrameLossReason::Cut { CausalEvent::FrameCut } else { CausalEvent::FrameLost };
-                self.add_step(event, lane, what, self.diagram.frame_id_by_cause(*write));
+                steps.push(self.frame_step(event, what, self.diagram.frame_id_by_cause(*write)));
             }
-            EventKind::Fault(_) => self.steps.extend(self.cx.fault_step(event)),
+            EventKind::Fault(_) => steps.extend(self.cx.fault_step(event)),
             EventKind::Handled { input, effects, .. } => {
                 for effect in effects {
-                    self.add_effect_step(event, lane, &effect.kind);
+                    steps.extend(self.effect_step(event, &effect.kind));
                 }
-                self.add_sent_frame_step(event, lane);
+                steps.extend(self.sent_request_step(event));
                 if event.id.ordinal == self.record.sent_in {
-                    self.add_step(event, lane, CausalEvent::SendCalled { record_id: Some(self.record_id) }, None);
+                    steps.push(
+                        self.cx
+                            .step(event, CausalEvent::SendCalled { record_id: Some(self.send_id) }),
+                    );
                 }
-                // The input comes last, because it caused the event's effects.
-                self.add_input_step(event, lane, input);
+                steps.extend(self.input_step(event, input));
             }
             _ => {}
         }
+        steps
     }
 
-    /// Adds the step of the record's callback, if that runs in this event.
-    fn add_callback_step(&mut self, event: &Event, lane: Option<usize>) {
-        let record_id = self.record_id;
+    /// The steps of the record's callback, if that runs in this event.
+    fn callback_steps(&self, event: &Event) -> Vec<CausalStep> {
+        let mut steps = Vec::new();
         if let Some(ok) = self.record.ok
             && ok.event == event.id.ordinal
         {
             let offset = (ok.offset >= 0).then_some(ok.offset);
-            self.add_step(event, lane, CausalEvent::Ok { record_id, offset }, None);
+            steps.push(
+                self.cx
+                    .step(event, CausalEvent::Ok { record_id: self.send_id, offset }),
+            );
         }
         if let Some(failed) = &self.record.failed
             && failed.event == event.id.ordinal
         {
             let exception = failed.exception.to_string();
-            self.add_step(event, lane, CausalEvent::Failed { record_id, exception }, None);
+            steps.push(
+                self.cx
+                    .step(event, CausalEvent::Failed { record_id: self.send_id, exception }),
+            );
         }
+        steps
     }
 
-    /// Adds the step of an effect that appends the record, or that tells why the producer has not delivered it.
-    fn add_effect_step(&mut self, event: &Event, lane: Option<usize>, effect: &EffectKind) {
-        let is_sender = lane == Some(self.record.lane);
+    /// The step of an effect that appends the record, or that tells why the producer has not delivered it.
+    fn effect_step(&self, event: &Event, effect: &EffectKind) -> Option<CausalStep> {
         let what = match effect {
-            EffectKind::Note(Note::BatchExpired { records, age_ms, .. }) if is_sender => {
-                Some(CausalEvent::Timeout { records: *records, ms: *age_ms })
+            EffectKind::Note(Note::BatchExpired { records, age_ms, .. }) if self.is_in_producer(event) => {
+                CausalEvent::Timeout { records: *records, ms: *age_ms }
             }
-            EffectKind::Note(Note::WaitingForMetadata { call, .. }) if is_sender && *call == self.record.call => {
-                Some(CausalEvent::WaitingForMetadata { record_id: self.record_id })
+            EffectKind::Note(Note::WaitingForMetadata { call, .. })
+                if self.is_in_producer(event) && *call == self.record.call =>
+            {
+                CausalEvent::WaitingForMetadata { record_id: self.send_id }
             }
-            _ => self.as_append(effect),
+            _ => self.as_append(effect)?,
         };
-        if let Some(what) = what {
-            self.add_step(event, lane, what, None);
-        }
+        Some(self.cx.step(event, what))
     }
 
-    /// Adds the step of an input which reports that a frame with the record, or its response, was written or received.
-    fn add_input_step(&mut self, event: &Event, lane: Option<usize>, input: &Input) {
+    /// The step of the frame that this event sent with the record in it, if it sent one.
+    fn sent_request_step(&self, event: &Event) -> Option<CausalStep> {
+        let mut frames = self.diagram.numbered_frames();
+        let (id, _) =
+            frames.find(|(_, frame)| frame.sent_in == event.id.ordinal && self.frame_carries_record(frame))?;
+        Some(self.frame_step(event, CausalEvent::FrameSent, Some(id)))
+    }
+
+    /// The step of an input which reports that a frame with the record, or its response, was written or received.
+    fn input_step(&self, event: &Event, input: &Input) -> Option<CausalStep> {
         let what = match input {
             Input::Written { .. } => CausalEvent::Written,
             Input::Bytes { .. } => CausalEvent::FrameDelivered,
-            _ => return,
+            _ => return None,
         };
-        let frame = event.cause.and_then(|write| self.diagram.frame_id_by_cause(write));
-        if let Some(frame) = frame.filter(|frame| self.concerns(*frame)) {
-            self.add_step(event, lane, what, Some(frame));
-        }
+
+        let id = self.diagram.frame_id_by_cause(event.cause?)?;
+        let frame = self.diagram.frame(id)?;
+        let concerns_record = self.frame_carries_record(frame)
+            || self
+                .diagram
+                .request_of(frame)
+                .is_some_and(|request| self.frame_carries_record(request));
+        concerns_record.then(|| self.frame_step(event, what, Some(id)))
     }
 
-    fn carries(&self, frame: &FrameRow) -> bool {
+    fn frame_carries_record(&self, frame: &FrameRow) -> bool {
         frame
             .sim_frame
             .is_some_and(|index| self.record.carried_by.contains(&index))
     }
 
-    /// Whether a frame carries the record, or is the response to one that does.
-    fn concerns(&self, frame: usize) -> bool {
-        let Some(frame) = self.diagram.frame(frame) else { return false };
-        self.carries(frame)
-            || self
-                .diagram
-                .request_of(frame)
-                .is_some_and(|request| self.carries(request))
-    }
-
-    /// Adds the step of the frame that this event sent with the record in it, if it sent one.
-    fn add_sent_frame_step(&mut self, event: &Event, lane: Option<usize>) {
-        let carries = |frame: &FrameRow| frame.sent_in == event.id.ordinal && self.carries(frame);
-        let frame = self
-            .diagram
-            .numbered_frames()
-            .find(|(_, frame)| carries(frame))
-            .map(|(id, _)| id);
-        if frame.is_some() {
-            self.add_step(event, lane, CausalEvent::FrameSent, frame);
-        }
-    }
-
-    /// Adds a step. If no process handled the event, as for a lost frame, the step's lane is the frame's destination.
-    fn add_step(&mut self, event: &Event, lane: Option<usize>, what: CausalEvent, frame: Option<usize>) {
-        let lane = lane.or_else(|| Some(self.diagram.frame(frame?)?.to));
-        self.steps
-            .push(CausalStep { lane, frame, ..self.cx.step(event, what) });
+    /// A step about a frame. If no process handled the event, as for a lost frame, it is in the receiver's lane.
+    fn frame_step(&self, event: &Event, what: CausalEvent, frame: Option<usize>) -> CausalStep {
+        let lane = self.lane_of(event).or_else(|| self.cx.receiver_lane(frame?));
+        CausalStep { lane, frame, ..self.cx.step(event, what) }
     }
 }

@@ -12,35 +12,32 @@
 //! | `acknowledge/CLIENT/ACKNOWLEDGEMENT` | |
 //! | `client/NAME/COMMAND`, `transaction/CLIENT/COMMAND`, `node/ID/COMMAND` | |
 //! | `send/CLIENT/TOPIC/key=K/value=V/partition=P` | the last three are optional |
-//! | `send-bytes/CLIENT/TOPIC/PARTITION/KEY/VALUE/NAME/VALUE…` | `NAME/VALUE` repeats for each header. Bytes are in URL-safe base64, and `.` is null |
+//! | `send-bytes/CLIENT/TOPIC/PARTITION/KEY/VALUE/NAME/VALUE…` | `NAME/VALUE` repeats for each header |
 //! | `stream/CLIENT/TOPIC/PER_SECOND/KEYS` | |
 //! | `processing-time/CLIENT/MS` | |
 //! | `configure/TARGET/KEY=VALUE` | `client/NAME`, `topic/NAME`, `node/ID` or `brokers` |
-//! | `console/TERMINAL/LINE`, `signal/TERMINAL/SIGNAL` | |
-//! | `shell/TERMINAL/LINE` | see below |
+//! | `console/TERMINAL/LINE`, `shell/TERMINAL/LINE` | both enter a line; [`may_have_delays`] says how they differ |
+//! | `signal/TERMINAL/SIGNAL` | |
 //! | `run-java/NAME/FILE_NAME/TEXT/SETUP…` | `FILE_NAME/TEXT/SETUP` repeats for each file |
-//! | `run-listing/NAME/COUNT/SUPPLIED…/COUNT/ARGUMENT…/FILE_NAME/TEXT/SETUP…` | `run-java`, with the first file's supplied declarations and arguments |
+//! | `run-listing/NAME/COUNT/SUPPLIED…/COUNT/ARGUMENT…/FILE_NAME/TEXT/SETUP…` | `run-java` with two lists; see below |
 //! | `add-instance/NAME/OF` | |
 //! | `lose-response/ID` | |
 //! | `java/NAME/FAULT` | |
 //! | `stop-scenario` | |
 //!
-//! In an argument, `~` is written `~0` and `/` is written `~1`, as in a JSON pointer.
+//! In an argument, `~` is written `~0` and `/` is written `~1`, as in a JSON pointer. Bytes are in URL-safe base64, and
+//! `.` is null.
 //!
 //! `SETUP` is hidden Java code that runs before a file's `TEXT`. `SUPPLIED` is a declaration that steplog has added for
-//! a name that the file uses without declaring it. Each `COUNT` is the length of the list that follows it.
-//!
-//! `console` and `shell` both enter a line into a terminal. They differ only for a line that kills or starts a
-//! container, such as `docker kill`. Such a line takes simulated time, except in the links of older releases, which
-//! must still replay as they did:
-//! - `shell` is read as `Control::Console`, in which the line takes time. It is written only for such a line.
-//! - `console` is read as `Control::ConsoleWithoutDelays` for such a line, and as `Control::Console` for any other.
+//! a name that the file uses without declaring it. `SUPPLIED` and `ARGUMENT` belong to the first file. Each `COUNT` is
+//! the length of the list that follows it.
 
 use std::fmt::Display;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 
+use super::parse_assignment;
 use crate::basics::ordered::BTreeMap;
 use crate::java::Source;
 use crate::simulator::experiment::{
@@ -96,7 +93,7 @@ impl Parts {
     }
 }
 
-pub(super) fn write(control: &Control) -> String {
+pub(super) fn to_text(control: &Control) -> String {
     let mut parts = Parts::default();
     match control {
         Control::AddBroker => parts.add(&[&"add-broker"]),
@@ -183,14 +180,7 @@ pub(super) fn parse(text: &str) -> Option<Control> {
         .collect();
     let parts: Vec<&str> = unescaped.iter().map(String::as_str).collect();
 
-    let config = |pairs: &[&str]| {
-        pairs
-            .iter()
-            .map(|pair| super::assignment(pair))
-            .collect::<Option<BTreeMap<_, _>>>()
-    };
-    let configure =
-        |target, pair| super::assignment(pair).map(|(key, value)| Control::Configure { target, key, value });
+    let configure = |target, pair| parse_assignment(pair).map(|(key, value)| Control::Configure { target, key, value });
 
     Some(match *parts.as_slice() {
         ["add-broker"] => Control::AddBroker,
@@ -202,15 +192,17 @@ pub(super) fn parse(text: &str) -> Option<Control> {
             name: name.into(),
             partitions: partitions.parse().ok()?,
             replication_factor: replication_factor.parse().ok()?,
-            config: config(pairs)?,
+            config: parse_pairs(pairs)?,
         },
         ["add-partitions", topic, total] => Control::AddPartitions { topic: topic.into(), total: total.parse().ok()? },
-        ["add-producer", name, ref pairs @ ..] => Control::AddProducer { name: name.into(), config: config(pairs)? },
+        ["add-producer", name, ref pairs @ ..] => {
+            Control::AddProducer { name: name.into(), config: parse_pairs(pairs)? }
+        }
         ["add-consumer", name, group, topics, ref pairs @ ..] => Control::AddConsumer {
             name: name.into(),
             topics: topics.split(',').map(str::to_owned).collect(),
             group: group.into(),
-            config: config(pairs)?,
+            config: parse_pairs(pairs)?,
         },
         ["add-share-consumer", name, group, topics, acknowledgement, ms, ref pairs @ ..] => Control::AddShareConsumer {
             name: name.into(),
@@ -218,14 +210,14 @@ pub(super) fn parse(text: &str) -> Option<Control> {
             group: group.into(),
             acknowledgement: Acknowledgement::named(acknowledgement)?,
             processing_ms: ms.parse().ok()?,
-            config: config(pairs)?,
+            config: parse_pairs(pairs)?,
         },
         ["acknowledge", client, acknowledgement] => {
             Control::Acknowledge { client: client.into(), acknowledgement: Acknowledgement::named(acknowledgement)? }
         }
         ["client", name, command] => Control::Client { name: name.into(), command: ClientCommand::named(command)? },
         ["send", client, topic, ref pairs @ ..] => {
-            let mut fields = config(pairs)?;
+            let mut fields = parse_pairs(pairs)?;
             let key = fields.remove("key");
             let value = fields.remove("value");
             let partition = match fields.remove("partition") {
@@ -239,13 +231,13 @@ pub(super) fn parse(text: &str) -> Option<Control> {
         }
         ["send-bytes", client, topic, partition, key, value, ref headers @ ..] => {
             let (headers, []) = headers.as_chunks() else { return None };
-            let header = |[name, value]: &[&str; 2]| Some((name.to_string(), bytes(value).ok()?));
+            let header = |[name, value]: &[&str; 2]| Some((name.to_string(), decode_bytes(value).ok()?));
             Control::SendBytes {
                 client: client.into(),
                 topic: topic.into(),
                 partition: partition.parse().ok()?,
-                key: bytes(key).ok()?,
-                value: bytes(value).ok()?,
+                key: decode_bytes(key).ok()?,
+                value: decode_bytes(value).ok()?,
                 headers: headers.iter().map(header).collect::<Option<_>>()?,
             }
         }
@@ -273,11 +265,11 @@ pub(super) fn parse(text: &str) -> Option<Control> {
         ["signal", terminal, signal] => {
             Control::Signal { terminal: terminal.parse().ok()?, signal: Signal::named(signal)? }
         }
-        ["run-java", name, ref rest @ ..] => Control::RunJava { name: name.into(), files: sources(rest)? },
+        ["run-java", name, ref rest @ ..] => Control::RunJava { name: name.into(), files: parse_sources(rest)? },
         ["run-listing", name, ref rest @ ..] => {
-            let (supplied, rest) = counted(rest)?;
-            let (arguments, rest) = counted(rest)?;
-            let mut files = sources(rest)?;
+            let (supplied, rest) = split_counted(rest)?;
+            let (arguments, rest) = split_counted(rest)?;
+            let mut files = parse_sources(rest)?;
             let first = files.first_mut()?;
             first.supplied = supplied;
             first.arguments = arguments;
@@ -287,14 +279,22 @@ pub(super) fn parse(text: &str) -> Option<Control> {
     })
 }
 
-/// Whether the line may kill or start a container, which takes time.
+/// Whether the line may kill or start a container, as `docker kill` does, which takes simulated time.
+///
+/// Older releases wrote every line as `console/…`, and ran such a line in no time. Their links must still replay that
+/// way, so today such a line is written as `shell/…`.
 fn may_have_delays(line: &str) -> bool {
-    let names_engine = line.contains("docker") || line.contains("podman");
-    names_engine && (line.contains("kill") || line.contains("start"))
+    let mentions_container_tool = line.contains("docker") || line.contains("podman");
+    mentions_container_tool && (line.contains("kill") || line.contains("start"))
 }
 
-/// The files, each from three parts: its name, its text and its set-up.
-fn sources(parts: &[&str]) -> Option<Vec<Source>> {
+/// Parses parts of the form `KEY=VALUE`.
+fn parse_pairs(parts: &[&str]) -> Option<BTreeMap<String, String>> {
+    parts.iter().map(|part| parse_assignment(part)).collect()
+}
+
+/// Parses files, each from three parts: its name, its text and its set-up.
+fn parse_sources(parts: &[&str]) -> Option<Vec<Source>> {
     let (files, []) = parts.as_chunks() else { return None };
     let sources = files
         .iter()
@@ -302,12 +302,12 @@ fn sources(parts: &[&str]) -> Option<Vec<Source>> {
     Some(sources.collect())
 }
 
-fn bytes(part: &str) -> Result<Option<Vec<u8>>, base64::DecodeError> {
+fn decode_bytes(part: &str) -> Result<Option<Vec<u8>>, base64::DecodeError> {
     if part == NULL_BYTES { Ok(None) } else { URL_SAFE_NO_PAD.decode(part).map(Some) }
 }
 
-/// A list that begins with its length, and the parts after it.
-fn counted<'a>(parts: &'a [&'a str]) -> Option<(Vec<String>, &'a [&'a str])> {
+/// Splits off a list that begins with its length. Returns its items, and the parts after it.
+fn split_counted<'a>(parts: &'a [&'a str]) -> Option<(Vec<String>, &'a [&'a str])> {
     let (count, parts) = parts.split_first()?;
     let (items, rest) = parts.split_at_checked(count.parse().ok()?)?;
     Some((items.iter().map(|item| item.to_string()).collect(), rest))

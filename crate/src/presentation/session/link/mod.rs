@@ -7,16 +7,16 @@
 //!
 //! | text | action |
 //! |---|---|
-//! | `knob.NAME=VALUE` | a knob's value |
+//! | `knob.NAME=VALUE` | the value of a knob, which is a choice that the lesson offers |
 //! | `rerun.CLIENT.KEY=VALUE` | a client setting from the start |
 //! | `topic.TOPIC.KEY=VALUE` | a topic setting from the start |
 //! | `brokers.KEY=VALUE` | a setting of every node from the start |
 //! | `node.ID.KEY=VALUE` | a setting of one node from the start |
 //! | `java.CLIENT.=TEXT` | the text of a Java program from the start |
-//! | `do.POSITION.CONTROL` | direct control; see [`control`] |
+//! | `do.POSITION.CONTROL` | a command to the running cluster; see [`control`] |
 //! | `set.POSITION.CLIENT.KEY=VALUE` | a client setting from that position on |
-//! | `FAULT.SPAN_US.POSITION.FRAME` | `hold`, `cut-before`, `cut-after` or `send-again` |
 //! | `error.CODE.POSITION.FRAME` | an injected error |
+//! | `FAULT.SPAN_US.POSITION.FRAME` | `hold`, `cut-before`, `cut-after` or `send-again` |
 
 mod control;
 mod version_1;
@@ -28,9 +28,6 @@ use std::fmt;
 use crate::lab::simulation::Setting;
 use crate::presentation::history::action::{ActionEntry, FrameFaultKind, Target, TimePosition, UserAction};
 use crate::simulator::experiment::Experiment;
-
-/// The most actions of a link that apply from the start, such as settings. Each is costly to check.
-pub(crate) const ACTIONS_MAX: usize = 100;
 
 impl fmt::Display for ActionEntry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -45,7 +42,7 @@ impl fmt::Display for ActionEntry {
             },
             UserAction::Program { client, text } => write!(f, "java.{client}.={text}"),
             UserAction::FrameError { frame, code } => write!(f, "error.{code}.{us}_{events}.{frame}"),
-            UserAction::Control(action) => write!(f, "do.{us}_{events}.{}", control::write(action)),
+            UserAction::Control(action) => write!(f, "do.{us}_{events}.{}", control::to_text(action)),
             UserAction::Reconfigure { client, key, value } => write!(f, "set.{us}_{events}.{client}.{key}={value}"),
             UserAction::FrameFault { frame, fault, span_us } => {
                 write!(f, "{}.{span_us}.{us}_{events}.{frame}", fault.verb().name())
@@ -60,24 +57,42 @@ impl ActionEntry {
     pub(crate) fn parse(text: &str, experiment: &Experiment) -> Option<ActionEntry> {
         let (kind, rest) = text.split_once('.')?;
         let setting = |target, text| {
-            let (key, value) = assignment(text)?;
+            let (key, value) = parse_assignment(text)?;
             Some(ActionEntry::from_start(UserAction::Setting { target, key, value }))
         };
 
         match kind {
-            "knob" => assignment(rest).map(|(name, value)| ActionEntry::from_start(UserAction::Knob { name, value })),
-            "rerun" => Some(ActionEntry::from_start(UserAction::client_setting(client_setting(rest, experiment)?))),
+            "knob" => {
+                parse_assignment(rest).map(|(name, value)| ActionEntry::from_start(UserAction::Knob { name, value }))
+            }
+            "rerun" => {
+                Some(ActionEntry::from_start(UserAction::client_setting(parse_client_setting(rest, experiment)?)))
+            }
             "topic" => {
                 let (name, rest) = strip_name(rest, &mut experiment.topics.iter().map(|topic| &topic.name))?;
                 setting(Target::Topic { name }, rest)
             }
+            "brokers" => setting(Target::Brokers, rest),
+            "node" => {
+                let (id, rest) = rest.split_once('.')?;
+                setting(Target::Node { id: id.parse().ok()? }, rest)
+            }
             "java" => {
                 // `java.CLIENT.=TEXT` has the form of a client setting with an empty key.
-                let Setting { client, key, value: text } = client_setting(rest, experiment)?;
+                let Setting { client, key, value: text } = parse_client_setting(rest, experiment)?;
                 if !key.is_empty() {
                     return None;
                 }
                 Some(ActionEntry::from_start(UserAction::Program { client, text }))
+            }
+            "do" => {
+                let (position, rest) = strip_position(rest)?;
+                Some(ActionEntry { position, action: UserAction::Control(control::parse(rest)?) })
+            }
+            "set" => {
+                let (position, rest) = strip_position(rest)?;
+                let Setting { client, key, value } = parse_client_setting(rest, experiment)?;
+                Some(ActionEntry { position, action: UserAction::Reconfigure { client, key, value } })
             }
             "error" => {
                 let (code, rest) = rest.split_once('.')?;
@@ -86,20 +101,6 @@ impl ActionEntry {
                     position,
                     action: UserAction::FrameError { frame: frame.to_owned(), code: code.parse().ok()? },
                 })
-            }
-            "brokers" => setting(Target::Brokers, rest),
-            "node" => {
-                let (id, rest) = rest.split_once('.')?;
-                setting(Target::Node { id: id.parse().ok()? }, rest)
-            }
-            "do" => {
-                let (position, rest) = strip_position(rest)?;
-                Some(ActionEntry { position, action: UserAction::Control(control::parse(rest)?) })
-            }
-            "set" => {
-                let (position, rest) = strip_position(rest)?;
-                let Setting { client, key, value } = client_setting(rest, experiment)?;
-                Some(ActionEntry { position, action: UserAction::Reconfigure { client, key, value } })
             }
             _ => {
                 let fault = FrameFaultKind::named(kind)?;
@@ -113,7 +114,7 @@ impl ActionEntry {
 }
 
 /// Parses `KEY=VALUE`.
-fn assignment(text: &str) -> Option<(String, String)> {
+fn parse_assignment(text: &str) -> Option<(String, String)> {
     text.split_once('=')
         .map(|(key, value)| (key.to_owned(), value.to_owned()))
 }
@@ -133,7 +134,7 @@ fn strip_name<'a>(text: &'a str, names: &mut dyn Iterator<Item = &String>) -> Op
 }
 
 /// Parses `CLIENT.KEY=VALUE`.
-fn client_setting(text: &str, experiment: &Experiment) -> Option<Setting> {
+fn parse_client_setting(text: &str, experiment: &Experiment) -> Option<Setting> {
     let (client, rest) = strip_name(text, &mut experiment.clients.iter().map(|client| &client.name))?;
-    assignment(rest).map(|(key, value)| Setting { client, key, value })
+    parse_assignment(rest).map(|(key, value)| Setting { client, key, value })
 }

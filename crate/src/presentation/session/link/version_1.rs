@@ -1,60 +1,61 @@
-//! Share links of release 0.1.0, which name frames and positions by that release's event ordinals. An *ordinal* is an
-//! event's number in the run.
+//! Opens the share links of release 0.1.0, which name frames and positions by *ordinals*, the numbers of events in that
+//! release's run.
 //!
-//! A [`Translation`] turns the actions of such a link into [`ScheduledAction`]s, which a replay can take.
+//! Normally today's engine numbers the events of an unchanged experiment as the release did, so the ordinals can be
+//! used as they are. To verify that, the experiment is run and compared with a [`ReleaseTrace`], a stored table of its
+//! run in the release.
 //!
-//! For that, each experiment has a *table* of its run in the release, in `www/public/links-v1`. A table's first line is
-//! `HASH SEED ORDINAL`. One line per event follows, from that ordinal on: the microseconds since the previous event,
-//! then `EFFECT:NAME` for each frame that the event sent. `EFFECT` is the index of the sending effect among the event's
-//! effects. Together with the event's ordinal, it is the frame's [`FrameId`].
-//!
-//! Normally today's engine numbers the events of an unchanged experiment as the release did, so the link's ordinals can
-//! be used as they are. To verify that, the experiment is run with the table's seed, and compared with the table.
-//!
-//! If they differ, the table is used to replace ordinals with times and frame names. That works only for the link's
-//! first action, and only if the link has the table's seed, because the table lists a run without any action.
+//! If they differ, the trace is used to replace ordinals with times and frame names. That works only for the link's
+//! first action, and only if the link has the trace's seed, because the trace is of a run without any action.
 
-use super::client_setting;
+use std::ops::ControlFlow;
+
+use super::parse_client_setting;
 use crate::presentation::history::action::{ActionEntry, FrameFaultKind, TIMED_ACTIONS_MAX, TimePosition};
 use crate::presentation::history::run::{ResolvedAction, Run, ScheduledAction, WarmUp};
 use crate::simulator::experiment::Experiment;
 use crate::simulator::sim::{FrameId, TraceHash};
 
 /// The release's run of an experiment, without any action of a reader.
-struct Table {
+struct ReleaseTrace {
     /// The hash of the experiment in the release, in hexadecimal.
     hash: String,
     seed: u64,
     first_ordinal: u64,
     /// The time of each event from `first_ordinal` on, in microseconds since t = 0.
     event_times_us: Vec<i64>,
-    /// Each frame that the run sent: the write that sent it, and its name.
+    /// The id and the name of each frame that the run sent.
     frames: Vec<(FrameId, String)>,
 }
 
-impl Table {
-    fn parse(text: &str) -> Option<Table> {
+impl ReleaseTrace {
+    /// Parses a file of `www/public/links-v1`.
+    ///
+    /// The first line is `HASH SEED ORDINAL`. One line per event follows, from that ordinal on: the microseconds since
+    /// the previous event, then `EFFECT:NAME` for each frame that the event sent. `EFFECT` is the index of the sending
+    /// effect among the event's effects. Together with the event's ordinal, it is the frame's [`FrameId`].
+    fn parse(text: &str) -> Option<ReleaseTrace> {
         let mut lines = text.lines();
         let mut header = lines.next()?.split(' ');
         let hash = header.next()?;
         let seed = header.next()?.parse().ok()?;
         let first_ordinal = header.next()?.parse().ok()?;
 
-        let mut table =
-            Table { hash: hash.to_owned(), seed, first_ordinal, event_times_us: Vec::new(), frames: Vec::new() };
+        let mut trace =
+            ReleaseTrace { hash: hash.to_owned(), seed, first_ordinal, event_times_us: Vec::new(), frames: Vec::new() };
         let mut us = 0_i64;
         for (ordinal, line) in (first_ordinal..u64::MAX).zip(lines) {
             let mut words = line.split(' ');
             us = us.checked_add(words.next()?.parse().ok()?)?;
-            table.event_times_us.push(us);
+            trace.event_times_us.push(us);
             for word in words {
                 let (effect, name) = word.split_once(':')?;
-                table
+                trace
                     .frames
                     .push((FrameId { ordinal, effect: effect.parse().ok()? }, name.to_owned()));
             }
         }
-        Some(table)
+        Some(trace)
     }
 
     /// The position after `ordinal` events: the time of the last of them, and how many of them happened at that time.
@@ -70,22 +71,22 @@ impl Table {
         Some(TimePosition { us, events })
     }
 
-    /// Whether `run` sends each of the table's frames in the same event as the release did.
+    /// Whether `run` sends each of the trace's frames in the same event as the release did.
     fn matches(&self, run: &Run) -> bool {
         self.frames
             .iter()
-            .all(|(write, name)| run.frame_name(*write).as_ref() == Some(name))
+            .all(|(frame_id, name)| run.frame_name(*frame_id).as_ref() == Some(name))
     }
 
-    fn frame_name(&self, write: FrameId) -> Option<String> {
-        let (_, name) = self.frames.iter().find(|(known, _)| *known == write)?;
+    fn frame_name(&self, frame_id: FrameId) -> Option<String> {
+        let (_, name) = self.frames.iter().find(|(known, _)| *known == frame_id)?;
         Some(name.clone())
     }
 
     /// Replaces the ordinals of an action with a time and a frame's name.
     fn translate(&self, scheduled: &ScheduledAction) -> Option<ScheduledAction> {
-        let ScheduledAction::AtOrdinal(ordinal, intervention) = scheduled else { return None };
-        let action = intervention.user_action(|write| self.frame_name(write))?;
+        let ScheduledAction::AtOrdinal(ordinal, resolved) = scheduled else { return None };
+        let action = resolved.user_action(|frame_id| self.frame_name(frame_id))?;
         Some(ScheduledAction::AtTime(ActionEntry { position: self.position(*ordinal)?, action }))
     }
 }
@@ -95,7 +96,7 @@ fn parse_action(text: &str, experiment: &Experiment) -> Option<ScheduledAction> 
     let (kind, rest) = text.split_once('.')?;
     if kind == "set" {
         let (ordinal, setting) = rest.split_once('.')?;
-        let setting = client_setting(setting, experiment)?;
+        let setting = parse_client_setting(setting, experiment)?;
         return Some(ScheduledAction::AtOrdinal(ordinal.parse().ok()?, ResolvedAction::Reconfigure(setting)));
     }
 
@@ -104,47 +105,47 @@ fn parse_action(text: &str, experiment: &Experiment) -> Option<ScheduledAction> 
         .map(|number| number.parse().ok())
         .collect::<Option<_>>()?;
     let [span_us, ordinal, write_ordinal, write_effect] = numbers[..] else { return None };
-    let write = FrameId { ordinal: write_ordinal, effect: write_effect.try_into().ok()? };
+    let frame_id = FrameId { ordinal: write_ordinal, effect: write_effect.try_into().ok()? };
     let action = FrameFaultKind::named(kind)?.action(span_us)?;
-    Some(ScheduledAction::AtOrdinal(ordinal, ResolvedAction::FrameFault(write, action)))
+    Some(ScheduledAction::AtOrdinal(ordinal, ResolvedAction::FrameFault(frame_id, action)))
 }
 
-/// The run of today's engine that is compared with a table.
+/// The run of today's engine that is compared with a trace.
 struct Verification {
-    table: Table,
+    trace: ReleaseTrace,
     warm_up: WarmUp,
     /// The run, once it has warmed up.
     run: Option<Run>,
 }
 
 /// How far a [`Verification`] has got.
-enum Verdict {
+enum VerificationState {
     /// There are more events to compute.
-    Undecided,
+    Running,
     /// The cluster has failed to warm up.
     DoesNotStart,
-    /// Every frame of the table has the same ordinal today.
+    /// Every frame of the trace has the same ordinal today.
     Matches,
     Differs,
 }
 
 impl Verification {
-    /// Computes one event: first of the warm-up, and then of the run up to the table's last frame.
-    fn advance(&mut self) -> Verdict {
+    /// Computes one event: first of the warm-up, and then of the run up to the trace's last frame.
+    fn advance(&mut self) -> VerificationState {
         let Some(run) = &mut self.run else {
-            let Ok(run) = self.warm_up.advance() else { return Verdict::DoesNotStart };
+            let Ok(run) = self.warm_up.advance() else { return VerificationState::DoesNotStart };
             self.run = run;
-            return Verdict::Undecided;
+            return VerificationState::Running;
         };
 
-        let last_frame_ordinal = self.table.frames.last().map_or(0, |(write, _)| write.ordinal);
+        let last_frame_ordinal = self.trace.frames.last().map_or(0, |(frame_id, _)| frame_id.ordinal);
         if run.diagram().next_ordinal() <= last_frame_ordinal {
             let has_advanced = run.advance();
             if has_advanced {
-                return Verdict::Undecided;
+                return VerificationState::Running;
             }
         }
-        if self.table.matches(run) { Verdict::Matches } else { Verdict::Differs }
+        if self.trace.matches(run) { VerificationState::Matches } else { VerificationState::Differs }
     }
 }
 
@@ -154,26 +155,27 @@ pub(crate) struct Translation {
     scheduled: Vec<ScheduledAction>,
     /// The link's seed.
     seed: u64,
-    /// The comparison with the table. It is `None` if no table has the link's hash, or its run cannot be created.
+    /// The comparison with the trace. It is `None` if no trace has the link's hash, or its run cannot be created.
     verification: Option<Verification>,
 }
 
 impl Translation {
-    /// Starts to translate a link with this `hash` and `seed`. No action applies unless the hash is the table's, or
+    /// Starts to translate a link with this `hash` and `seed`. No action applies unless the hash is the trace's, or
     /// that of the experiment as it is today.
-    pub(crate) fn new(table: &str, hash: &str, actions: &[String], experiment: &Experiment, seed: u64) -> Translation {
-        let table = Table::parse(table).filter(|table| table.hash == hash);
-        let verification = table.and_then(|table| {
-            let warm_up = WarmUp::new(experiment.clone().into(), Some(table.seed)).ok()?;
-            Some(Verification { table, warm_up, run: None })
+    pub(crate) fn new(trace: &str, hash: &str, actions: &[String], experiment: &Experiment, seed: u64) -> Translation {
+        let trace = ReleaseTrace::parse(trace).filter(|trace| trace.hash == hash);
+        let verification = trace.and_then(|trace| {
+            let warm_up = WarmUp::new(experiment.clone().into(), Some(trace.seed)).ok()?;
+            Some(Verification { trace, warm_up, run: None })
         });
 
         let mut todays_hash = TraceHash::default();
         todays_hash.bytes(&experiment.to_bytes());
-        let is_known = verification.is_some() || u64::from_str_radix(hash, 16) == Ok(todays_hash.value());
+        let matches_today = u64::from_str_radix(hash, 16) == Ok(todays_hash.value());
+        let matches_release = verification.is_some();
 
         let mut scheduled = Vec::new();
-        if is_known {
+        if matches_release || matches_today {
             scheduled.extend(
                 actions
                     .iter()
@@ -184,23 +186,26 @@ impl Translation {
         Translation { scheduled, seed, verification }
     }
 
-    /// Computes one event of the verifying run, and returns `None` while there is more to compute.
-    ///
-    /// At the end, it returns the actions that apply, and must not be called again.
-    pub(crate) fn advance(&mut self) -> Option<Vec<ScheduledAction>> {
-        let Some(verification) = &mut self.verification else { return Some(std::mem::take(&mut self.scheduled)) };
+    /// Computes one event of the verifying run. At the end, it returns `Break` with the actions that apply, and must
+    /// not be called again.
+    pub(crate) fn advance(&mut self) -> ControlFlow<Vec<ScheduledAction>> {
+        let Some(verification) = &mut self.verification else {
+            return ControlFlow::Break(std::mem::take(&mut self.scheduled));
+        };
 
-        let verdict = verification.advance();
-        let table = &verification.table;
-        match verdict {
-            Verdict::Undecided => None,
-            Verdict::Matches => Some(std::mem::take(&mut self.scheduled)),
-            // The ordinals no longer apply. The table translates the first action, but only for its own seed.
-            Verdict::Differs if self.seed == table.seed => {
-                let first = self.scheduled.first().and_then(|first| table.translate(first));
-                Some(Vec::from_iter(first))
+        let actions = match verification.advance() {
+            VerificationState::Running => return ControlFlow::Continue(()),
+            VerificationState::Matches => std::mem::take(&mut self.scheduled),
+            // The ordinals no longer apply. The trace translates the first action, but only for its own seed.
+            VerificationState::Differs if self.seed == verification.trace.seed => {
+                let first = self
+                    .scheduled
+                    .first()
+                    .and_then(|first| verification.trace.translate(first));
+                Vec::from_iter(first)
             }
-            Verdict::Differs | Verdict::DoesNotStart => Some(Vec::new()),
-        }
+            VerificationState::Differs | VerificationState::DoesNotStart => Vec::new(),
+        };
+        ControlFlow::Break(actions)
     }
 }

@@ -1,9 +1,9 @@
-//! Finds the events of a narration step that change the scene, and rates how much each matters to the reader.
+//! Finds the events of a narration step that change the picture of the cluster, and rates how much each matters.
 //!
 //! The changes come from messages that arrive, from the controller's decisions on leaders, and from the marks of the
 //! sequence diagram, such as "appended" or "killed" (see `history::diagram`).
 
-use super::StepEvents;
+use super::StepContext;
 use super::messages::Arrival;
 use crate::basics::ordered::BTreeMap;
 use crate::presentation::history::diagram::MarkRow;
@@ -15,11 +15,11 @@ use crate::simulator::script::MarkKind;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Importance {
     /// A minor change, such as a group's new state.
-    Detail,
+    Minor,
     /// A record or a group makes progress.
     Progress,
     /// A client receives a result, so a round trip is complete.
-    Result,
+    Completion,
     /// Something fails, or a partition's leader or ISR changes.
     Disruption,
 }
@@ -49,59 +49,59 @@ pub(super) struct Change {
 }
 
 /// The changes of a step, in the order of their events. Of several changes in one event, the most important is kept.
-pub(super) fn of(events: &StepEvents<'_>, arrivals: &[Arrival]) -> Vec<Change> {
+pub(super) fn find(step: &StepContext<'_>, arrivals: &[Arrival]) -> Vec<Change> {
     let mut changes = BTreeMap::<u64, Change>::new();
     let mut add = |event: u64, kind, importance| {
         if changes.get(&event).is_none_or(|known| known.importance < importance) {
-            changes.insert(event, Change { event, us: events.run.event_time_us(event), kind, importance });
+            changes.insert(event, Change { event, us: step.run.event_time_us(event), kind, importance });
         }
     };
 
-    for mark in events.marks(events.ordinals.clone()) {
+    for mark in step.marks(step.ordinals.clone()) {
         if let Some(importance) = importance(mark) {
             add(mark.event, ChangeKind::Mark(mark.what.kind()), importance);
         }
     }
 
-    for Arrival { event, message, importance, sent, .. } in arrivals {
-        // Records that leave the producer are a change too. That change gets the kind of the `send()` call, so that it
-        // forms one series with the call (see `selection`). The one scene for both then shows the records in flight.
+    for Arrival { event, message, importance, sent_in, .. } in arrivals {
+        // Records that leave the producer are a change too. That change gets the kind of the `send()` call, so that
+        // `selection` shows one picture for both, with the records in flight.
         let sends_records = !message.is_response && !message.records.is_empty() && message.acknowledgement.is_none();
-        if sends_records && events.ordinals.contains(sent) {
-            add(*sent, ChangeKind::Mark(MarkKind::SendCalled), Importance::Progress);
+        if sends_records && step.ordinals.contains(sent_in) {
+            add(*sent_in, ChangeKind::Mark(MarkKind::SendCalled), Importance::Progress);
         }
         add(*event, ChangeKind::Message { api: message.api, is_response: message.is_response }, *importance);
     }
 
     // `decisions` are the controller's changes of a partition's leader or ISR.
-    for decision in &events.diagram.decisions {
-        if events.ordinals.contains(&decision.event)
-            && let Some(partition) = events.diagram.partitions.get(decision.partition_index)
-            && events.draws(&partition.topic)
+    for decision in &step.diagram.decisions {
+        if step.ordinals.contains(&decision.event)
+            && let Some(partition) = step.diagram.partitions.get(decision.partition_index)
+            && step.draws(&partition.topic)
         {
             add(decision.event, ChangeKind::Leadership, Importance::Disruption);
         }
     }
 
     let cleans = |note: &Note| match note {
-        Note::SegmentsDeleted { partition, .. } | Note::LogCleaned { partition, .. } => events.draws(&partition.topic),
+        Note::SegmentsDeleted { partition, .. } | Note::LogCleaned { partition, .. } => step.draws(&partition.topic),
         _ => false,
     };
     let elects = |note: &Note| matches!(note, Note::QuorumLeader { .. });
-    for ordinal in events.ordinals.clone() {
-        let Some(event) = events.run.event(ordinal) else { continue };
+    for ordinal in step.ordinals.clone() {
+        let Some(event) = step.run.event(ordinal) else { continue };
         if event.notes().any(cleans) {
-            add(event.id.ordinal, ChangeKind::Cleanup, Importance::Result);
+            add(event.id.ordinal, ChangeKind::Cleanup, Importance::Completion);
         }
-        if events.presentation.shows(Detail::Quorum) && event.notes().any(elects) {
-            add(event.id.ordinal, ChangeKind::Election, Importance::Result);
+        if step.presentation.shows(Detail::Quorum) && event.notes().any(elects) {
+            add(event.id.ordinal, ChangeKind::Election, Importance::Completion);
         }
     }
 
     changes.into_values().collect()
 }
 
-/// The importance of a mark, or `None` if the scene does not show it.
+/// The importance of a mark, or `None` if the picture does not show it.
 fn importance(mark: &MarkRow) -> Option<Importance> {
     use MarkKind as Kind;
     Some(match mark.what.kind() {
@@ -111,8 +111,10 @@ fn importance(mark: &MarkRow) -> Option<Importance> {
         Kind::HighWatermark => return None,
         // A background mark is routine, and hidden by default.
         _ if mark.background => return None,
-        Kind::Ok | Kind::Polled | Kind::Processed | Kind::OffsetCommitted | Kind::MemberAssigned => Importance::Result,
-        Kind::Accepted => Importance::Result,
+        Kind::Ok | Kind::Polled | Kind::Processed | Kind::OffsetCommitted | Kind::MemberAssigned => {
+            Importance::Completion
+        }
+        Kind::Accepted => Importance::Completion,
         Kind::Acquired
         | Kind::LockRenewed
         | Kind::StartOffset
@@ -127,7 +129,7 @@ fn importance(mark: &MarkRow) -> Option<Importance> {
         | Kind::Serving
         | Kind::Closed
         | Kind::Called => Importance::Progress,
-        Kind::GroupState | Kind::TransactionState | Kind::LogLoaded | Kind::BecameLeader => Importance::Detail,
+        Kind::GroupState | Kind::TransactionState | Kind::LogLoaded | Kind::BecameLeader => Importance::Minor,
         Kind::Failed
         | Kind::CallFailed
         | Kind::BatchExpired

@@ -1,40 +1,41 @@
-//! The storyboard of a lesson: for each narration step, the short list of scenes that leads to it from the step before.
+//! Plans the animation that leads from one step of a lesson's narration to the next.
 //!
-//! A step can cover thousands of events, but its animation lasts about five seconds. So [`changes`] finds the events
-//! that change the scene, [`selection`] chooses the few that get a scene, and [`messages`] and [`waits`] say what is
-//! animated between two scenes. A scene together with the animation that leads to it is a [`Shot`].
+//! A step can cover thousands of events, but its animation lasts about five seconds. So it shows only a few
+//! [`Shot`]s. A shot is a *scene*, a picture of the cluster, together with the messages that travel before it. A step
+//! about a send might have three: the record in the producer, a Produce request and the append, and the response.
 //!
-//! `history::diagram` defines a *lane* (the column of a process) and a *mark* (an event on a lane). The scene draws a
-//! client or a broker as a box, which is called its *card*.
-//!
-//! The messages of one kind that are animated together, such as all Produce requests, form a *round*. A *wait* is a
-//! span in which a timeout runs, such as `linger.ms`, or in which nothing happens.
+//! 1. [`arrivals`] finds the requests and responses that are worth drawing.
+//! 2. [`changes`] finds the events that change the scene, and [`waits`] the timeouts that explain why time passes.
+//! 3. [`selection`] chooses the few changes that get a shot.
+//! 4. [`messages`] groups the messages of each shot into *rounds*, such as all Produce requests, which travel together.
 //!
 //! Nothing here reads the run beyond the step's event, so the result does not depend on how far the run is computed.
 
+mod arrivals;
+mod carried_records;
 mod changes;
+mod context;
 mod messages;
 mod selection;
 mod waits;
 
-use std::ops::Range;
-
 use serde::Serialize;
 
 use self::changes::Importance;
-use self::messages::{Round, ShotMessage};
+use self::context::StepContext;
+use self::messages::{Arrival, Round, ShotMessage};
 use self::selection::Repeats;
 use self::waits::{Wait, WaitKind};
-use crate::presentation::history::diagram::{ControllerDecision, Diagram, MarkRow};
 use crate::presentation::history::run::Run;
-use crate::presentation::history::state::node_of;
 use crate::presentation::view::narration::StepView;
 use crate::presentation::view::scene::{Scene, SceneOptions};
-use crate::simulator::experiment::{Presentation, Role};
+use crate::simulator::experiment::Presentation;
 use crate::simulator::sim::ReplayDiverged;
 
-/// The most columns of a log, and the most *chips*, which are the items in a card's list of records.
+/// The most records that a scene shows of a log.
 const COLUMNS_MAX: usize = 24;
+
+/// The most records that a scene lists for a client.
 const CHIPS_MAX: usize = 12;
 
 /// The most rounds of messages in one step. A reader cannot follow more in five seconds.
@@ -56,68 +57,14 @@ pub struct Shot {
 }
 
 /// A shot before its scene is computed.
-struct Transition {
+struct PlannedShot {
     event: u64,
     wait: Option<Wait>,
     rounds: Vec<Round>,
 }
 
-/// The events of one step, and what the lesson draws of them.
-struct StepEvents<'a> {
-    run: &'a Run,
-    diagram: &'a Diagram,
-    presentation: &'a Presentation,
-    /// The topics that are drawn. If there are none, all user topics are.
-    topics: &'a [String],
-    /// The ordinals of the step's events.
-    ordinals: Range<u64>,
-}
-
-impl StepEvents<'_> {
-    /// The name of the card that shows a lane's process: a client name or a node id.
-    ///
-    /// A dedicated controller has no card, nor has a client that the lesson does not draw. A producer that a consumer's
-    /// program uses is shown on that consumer's card.
-    fn card(&self, lane_index: usize) -> Option<&str> {
-        let lab = self.run.latest_lab();
-        let lane = self.diagram.lanes.get(lane_index)?;
-        let Some(client) = lane.client else {
-            let id = node_of(lab, lane.process)?;
-            let node = lab.experiment().cluster.nodes.iter().find(|node| node.id == id)?;
-            return node.roles.contains(&Role::Broker).then_some(&lane.name);
-        };
-
-        let owner = &lab.experiment().clients.get(lab.programs().owner_of(client))?.name;
-        [&lane.name, owner]
-            .into_iter()
-            .find(|name| self.presentation.clients.contains(name))
-            .map(String::as_str)
-    }
-
-    fn is_client(&self, lane: usize) -> bool {
-        self.diagram.lanes.get(lane).is_some_and(|lane| lane.client.is_some())
-    }
-
-    fn draws(&self, topic: &str) -> bool {
-        if self.topics.is_empty() { !topic.starts_with("__") } else { self.topics.iter().any(|drawn| drawn == topic) }
-    }
-
-    /// The marks of these events that the scene can show: their process has a card, and their topic, if any, is drawn.
-    fn marks(&self, ordinals: Range<u64>) -> impl DoubleEndedIterator<Item = &MarkRow> {
-        let index = |ordinal| self.diagram.marks.partition_point(|mark| mark.event < ordinal);
-        let marks = &self.diagram.marks[index(ordinals.start)..index(ordinals.end)];
-        marks.iter().filter(|mark| {
-            let is_topic_drawn = self
-                .diagram
-                .partition_of(mark)
-                .is_none_or(|shown| self.draws(&shown.topic));
-            is_topic_drawn && self.card(mark.lane).is_some()
-        })
-    }
-}
-
-/// The shots that lead to a step. The first is the state at `previous`, or at t = 0, and the last is the state at
-/// `step`. The run's position moves to the last.
+/// The shots that lead to a step. The initial shot is the state at `previous`, or at t = 0, and the last is the state
+/// at `step`. The run is left at the last.
 pub(super) fn shots(
     run: &mut Run,
     presentation: &Presentation,
@@ -126,44 +73,124 @@ pub(super) fn shots(
 ) -> Result<Vec<Shot>, ReplayDiverged> {
     // The waits depend on the leaders and ISRs at the end of the step, so read those first.
     run.seek_event(step.event)?;
-    let last_decisions = waits::committed_decisions(run);
+    let final_leadership = waits::leadership_at_position(run);
     run.seek_event(previous.map_or(0, |previous| previous.event))?;
-    // The previous step's last event is shown again as the initial shot. This step's own events follow it.
     let initial_event = run.last_event();
 
     let topics = if step.topics.is_empty() { &presentation.topics } else { &step.topics };
-    let ordinals = initial_event + 1..step.event + 1;
-    let events = StepEvents { run, diagram: run.diagram(), presentation, topics, ordinals };
-    let mut plan = plan_transitions(&events, &last_decisions, initial_event, step.event);
-    plan.insert(0, Transition { event: initial_event, wait: None, rounds: Vec::new() });
+    let mut plan = plan_shots(&StepContext {
+        run,
+        diagram: run.diagram(),
+        presentation,
+        topics,
+        ordinals: initial_event + 1..step.event + 1,
+        start_us: run.position_us(),
+        final_leadership,
+    });
+    plan.insert(0, PlannedShot { event: initial_event, wait: None, rounds: Vec::new() });
 
     let options =
         SceneOptions { topics: topics.clone(), is_narrowable: true, ..SceneOptions::new(COLUMNS_MAX, CHIPS_MAX) };
     let mut shots: Vec<Shot> = Vec::new();
-    for Transition { event, wait, rounds } in plan {
-        let rounds = rounds.into_iter().map(|round| round.messages).collect();
+    for PlannedShot { event, wait, rounds } in plan {
         run.seek_event(event)?;
-        let shot =
-            Shot { event, us: run.position_us(), wait, rounds, scene: run.snapshot().scene(presentation, &options) };
-        push_shot(&mut shots, shot);
+        let scene = run.snapshot().scene(presentation, &options);
+        let rounds = rounds.into_iter().map(|round| round.messages).collect();
+        push_or_merge(&mut shots, Shot { event, us: run.position_us(), wait, rounds, scene });
     }
 
-    place_session_waits(&mut shots);
+    move_heartbeat_waits_to_fencing(&mut shots);
     Ok(shots)
 }
 
-/// Appends a shot. If it would show nothing new, the last shot moves on to its event instead.
-fn push_shot(shots: &mut Vec<Shot>, shot: Shot) {
-    let shows_wait = match &shot.wait {
-        Some(wait) if wait.setting.is_some() => true,
-        // A wait without a setting is idle time. It is shown only if the step has nothing but its initial shot.
-        Some(_) => shots.len() == 1,
-        None => false,
+/// Plans the shots after the initial one, with at most [`ROUNDS_MAX`] rounds of messages.
+fn plan_shots(step: &StepContext<'_>) -> Vec<PlannedShot> {
+    let arrivals = arrivals::find(step);
+    let changes = changes::find(step, &arrivals);
+    let waits = waits::select(step, &changes);
+    let plan_with = |repeats| {
+        let shot_events = selection::shot_events(&changes, &waits, step.last_event(), repeats);
+        plan_shots_at(step, &shot_events, &arrivals, &waits)
     };
+
+    // If there are too many rounds, repeated changes first lose their own shots. Then single rounds are dropped.
+    let mut plan = plan_with(Repeats::Shown);
+    if round_count(&plan) > ROUNDS_MAX {
+        plan = plan_with(Repeats::Merged);
+    }
+    while round_count(&plan) > ROUNDS_MAX {
+        remove_least_important_round(&mut plan);
+    }
+    plan
+}
+
+/// Plans a shot for each of these events, with the messages that arrive and a wait that ends since the shot before.
+fn plan_shots_at(step: &StepContext<'_>, events: &[u64], arrivals: &[Arrival], waits: &[Wait]) -> Vec<PlannedShot> {
+    let mut plan = Vec::new();
+    let mut previous_event = step.initial_event();
+    for &event in events.iter().filter(|event| **event > step.initial_event()) {
+        let previous_us = step.run.event_time_us(previous_event).max(step.start_us);
+        let event_us = step.run.event_time_us(event);
+        let wait = waits
+            .iter()
+            .find(|wait| previous_us < wait.until_us && wait.until_us <= event_us);
+        let rounds = messages::rounds(arrivals, previous_event, event);
+
+        plan.push(PlannedShot { event, wait: wait.cloned(), rounds });
+        previous_event = event;
+    }
+    plan
+}
+
+fn round_count(plan: &[PlannedShot]) -> usize {
+    plan.iter().map(|shot| shot.rounds.len()).sum()
+}
+
+/// Removes the round that matters least. A round that repeats an earlier one matters less than any new one, and after
+/// that its importance decides. Among equals, the last is removed.
+fn remove_least_important_round(plan: &mut [PlannedShot]) {
+    /// How much a round matters. The fields are compared in their order.
+    #[derive(PartialEq, Eq, PartialOrd, Ord)]
+    struct Rank {
+        is_new: bool,
+        importance: Importance,
+    }
+
+    struct Candidate {
+        rank: Rank,
+        shot_index: usize,
+        round_index: usize,
+    }
+
+    let mut earlier: Vec<&Round> = Vec::new();
+    let mut least: Option<Candidate> = None;
+    for (shot_index, shot) in plan.iter().enumerate() {
+        for (round_index, round) in shot.rounds.iter().enumerate() {
+            let is_new = !earlier.iter().any(|other| round.repeats(other));
+            let rank = Rank { is_new, importance: round.importance };
+            if least.as_ref().is_none_or(|least| rank <= least.rank) {
+                least = Some(Candidate { rank, shot_index, round_index });
+            }
+            earlier.push(round);
+        }
+    }
+
+    if let Some(least) = least {
+        plan[least.shot_index].rounds.remove(least.round_index);
+    }
+}
+
+/// Appends a shot. If it would show nothing new, the last shot moves on to its event instead.
+fn push_or_merge(shots: &mut Vec<Shot>, shot: Shot) {
+    // Idle time is worth showing only if the step has nothing but its initial shot.
+    let shows_wait = shot
+        .wait
+        .as_ref()
+        .is_some_and(|wait| wait.kind != WaitKind::Idle || shots.len() == 1);
     let has_animation = shows_wait || !shot.rounds.is_empty();
 
     match shots.last_mut() {
-        Some(last) if !has_animation && visible(&last.scene) == visible(&shot.scene) => {
+        Some(last) if !has_animation && visible_part(&last.scene) == visible_part(&shot.scene) => {
             last.event = shot.event;
             last.us = shot.us;
             last.scene = shot.scene;
@@ -172,57 +199,28 @@ fn push_shot(shots: &mut Vec<Shot>, shot: Shot) {
     }
 }
 
-/// Divides the events after `initial_event`, up to `last_event`, into transitions with few enough rounds of messages.
-/// The run's position must be at `initial_event`.
-fn plan_transitions(
-    events: &StepEvents<'_>,
-    last_decisions: &[ControllerDecision],
-    initial_event: u64,
-    last_event: u64,
-) -> Vec<Transition> {
-    let run = events.run;
-    let start_us = run.position_us();
-    let arrivals = messages::arrivals(events);
-    let changes = changes::of(events, &arrivals);
-    let waits = waits::of(events, &changes, last_decisions, start_us);
-
-    // A `cut` is an event after which a scene is shown (see `selection`). Each transition covers the events from one
-    // cut to the next.
-    let plan_with = |repeats| {
-        let mut transitions = Vec::new();
-        let mut previous_cut = initial_event;
-        for cut in selection::cuts(&changes, &waits, last_event, repeats) {
-            if cut <= initial_event {
-                continue;
-            }
-
-            // The transition shows a wait that ends in the time of its events.
-            let previous_us = run.event_time_us(previous_cut).max(start_us);
-            let span_us = previous_us + 1..=run.event_time_us(cut);
-            let wait = waits.iter().find(|wait| span_us.contains(&wait.until_us)).cloned();
-            let rounds = messages::rounds(&arrivals, previous_cut + 1..cut + 1);
-            transitions.push(Transition { event: cut, wait, rounds });
-            previous_cut = cut;
+/// The part of a scene that decides whether it looks different from another. It leaves out what only the Code tab
+/// shows, and what changes just because time passes.
+fn visible_part(scene: &Scene) -> Scene {
+    let mut scene = Scene { lag_charts: Vec::new(), ..scene.clone() };
+    for client in &mut scene.clients {
+        client.blocked = false;
+        // The cluster view quotes the program only of a consumer that processes records.
+        if client.processed.is_none() {
+            client.line = None;
         }
-        transitions
-    };
-
-    // If there are too many rounds, repeated changes first lose their own scenes. Then single rounds are dropped.
-    let mut plan = plan_with(Repeats::Shown);
-    if round_count(&plan) > ROUNDS_MAX {
-        plan = plan_with(Repeats::Merged);
+        for gauge in &mut client.gauges {
+            gauge.ms = None;
+        }
     }
-    while round_count(&plan) > ROUNDS_MAX {
-        remove_least_round(&mut plan);
-    }
-    plan
+    scene
 }
 
 /// Moves each wait for a broker's heartbeat back to the latest shot in which the leaders or ISRs change.
 ///
 /// The wait ends when a broker applies the fencing. A scene shows the fencing as soon as the controller has committed
 /// it, which is earlier if no broker is up. The wait would then be animated after its own result.
-fn place_session_waits(shots: &mut [Shot]) {
+fn move_heartbeat_waits_to_fencing(shots: &mut [Shot]) {
     let leaders = |shot: &Shot| -> Vec<_> {
         let partitions = shot.scene.partitions.iter();
         partitions
@@ -243,60 +241,5 @@ fn place_session_waits(shots: &mut [Shot]) {
         if let Some(fencing) = (1..=index).rfind(changes_leaders) {
             shots[fencing].wait = shots[index].wait.take();
         }
-    }
-}
-
-/// The part of a scene that decides whether it looks different from another. It leaves out what only the Code tab
-/// shows, and what changes just because time passes.
-fn visible(scene: &Scene) -> Scene {
-    let mut scene = Scene { lag_charts: Vec::new(), ..scene.clone() };
-    for client in &mut scene.clients {
-        client.blocked = false;
-        // The cluster view quotes the program only of a consumer that processes records.
-        if client.processed.is_none() {
-            client.line = None;
-        }
-        for gauge in &mut client.gauges {
-            gauge.ms = None;
-        }
-    }
-    scene
-}
-
-fn round_count(plan: &[Transition]) -> usize {
-    plan.iter().map(|transition| transition.rounds.len()).sum()
-}
-
-/// Removes the round that matters least. A round that repeats an earlier one matters less than any new one, and after
-/// that its importance decides. Among equals, the last is removed.
-fn remove_least_round(plan: &mut [Transition]) {
-    /// How much a round matters. The fields are compared in their order.
-    #[derive(PartialEq, Eq, PartialOrd, Ord)]
-    struct Rank {
-        is_new: bool,
-        importance: Importance,
-    }
-
-    struct Candidate {
-        rank: Rank,
-        transition_index: usize,
-        round_index: usize,
-    }
-
-    let mut earlier: Vec<&Round> = Vec::new();
-    let mut least: Option<Candidate> = None;
-    for (transition_index, transition) in plan.iter().enumerate() {
-        for (round_index, round) in transition.rounds.iter().enumerate() {
-            let is_new = !earlier.iter().any(|other| round.repeats(other));
-            let rank = Rank { is_new, importance: round.importance };
-            if least.as_ref().is_none_or(|least| rank <= least.rank) {
-                least = Some(Candidate { rank, transition_index, round_index });
-            }
-            earlier.push(round);
-        }
-    }
-
-    if let Some(least) = least {
-        plan[least.transition_index].rounds.remove(least.round_index);
     }
 }

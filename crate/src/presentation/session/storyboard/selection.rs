@@ -1,127 +1,130 @@
-//! Chooses the changes of a narration step that get a scene of their own. A *change* is an event that alters the scene,
-//! such as an append. A chosen event is called a *cut*, and the animation shows the state after it.
+//! Chooses the few changes of a narration step, such as appends, after which the animation shows the cluster. Each such
+//! picture is a *shot*. Every change gets a [`Priority`], and the shots are filled from the highest priority down.
 //!
-//! A step has room for only a few cuts. So each change gets a [`Priority`], and the cuts are filled from the highest
-//! priority down.
-//!
-//! Consecutive changes of one kind, such as five appends, form a *series*. Its last change represents it, because that
-//! scene shows the result of all five. The first series of a kind ranks above the later ones, which are *repeats*. In
-//! `append, append, poll, append`, the second append and the poll rank above the other two.
+//! Consecutive changes of one kind form a *streak*. Its last change ranks highest, because its shot shows the result of
+//! them all. A kind's first streak ranks above its later ones, which show nothing new. So in `append, append, poll,
+//! append`, the second append and the poll rank above the first and the last append.
 
 use super::changes::{Change, ChangeKind, Importance, is_fault};
 use super::waits::Wait;
 use crate::basics::sorting::SharedSort;
 use crate::simulator::script::MarkKind;
 
-/// The most scenes of a step, besides its own last one. More do not fit into five seconds.
-const CUTS_MAX: usize = 8;
-
-/// The two lowest priorities get a scene only while the step has fewer cuts than this.
-const CUTS_WITH_REPEATS_MAX: usize = 6;
-
-/// A change gets no scene if the next one has the same kind and follows within this time.
-const SIMULTANEOUS_US: i64 = 5_000;
-
-/// Whether the changes of the two lowest priorities, which are mostly repeats, can get scenes of their own.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Repeats {
-    Shown,
-    /// Their effects appear in the next scene that is shown.
-    Merged,
-}
-
-/// How much a change deserves a scene, from least to most.
+/// How much a change deserves a shot, from least to most. [`priority`] has the rules.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Priority {
-    /// Any other change: one in the middle of a series, repeated progress, or one of the lowest importance.
-    Repeat,
-    /// A result or a disruption that ends a later series of its kind.
+    Low,
     RepeatedResult,
-    /// Progress or a result that ends the first series of its kind.
-    First,
-    /// A disruption that ends the first series of its kind, any change of a leader or an ISR, or a change for which
-    /// [`is_starting_scene`] holds.
+    FirstOfKind,
     Essential,
 }
 
-/// A change that may get a scene.
+/// The most shots of a step, besides the one at its end. More do not fit into five seconds.
+const SHOTS_MAX: usize = 8;
+
+/// The priorities `Low` and `RepeatedResult` get a shot only while the step has fewer shots than this.
+const SHOTS_WITH_REPEATS_MAX: usize = 6;
+
+/// A change gets no shot if the next one has the same kind and follows within this time.
+const SIMULTANEOUS_US: i64 = 5_000;
+
+/// Whether the priorities `Low` and `RepeatedResult` can get shots of their own.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Repeats {
+    Shown,
+    /// Their effects appear in the next shot.
+    Merged,
+}
+
+/// Where a change is among the streaks of its kind.
+#[derive(Clone, Copy)]
+enum StreakPlace {
+    BeforeEnd,
+    EndOfFirst,
+    EndOfLater,
+}
+
+/// A change that may get a shot.
 struct Candidate {
     event: u64,
     priority: Priority,
 }
 
-/// The events after which a scene is shown, in ascending order. The last is `last_event`.
-pub(super) fn cuts(changes: &[Change], waits: &[Wait], last_event: u64, repeats: Repeats) -> Vec<u64> {
+/// The events that get a shot, in ascending order. The last is `last_event`, with which the step ends.
+pub(super) fn shot_events(changes: &[Change], waits: &[Wait], last_event: u64, repeats: Repeats) -> Vec<u64> {
     let candidates = candidates(changes, waits, last_event);
-    let mut cuts = Vec::new();
-    for priority in [Priority::Essential, Priority::First, Priority::RepeatedResult, Priority::Repeat] {
-        let limit = match priority {
-            Priority::Essential | Priority::First => CUTS_MAX,
-            Priority::RepeatedResult | Priority::Repeat => match repeats {
-                Repeats::Shown => CUTS_WITH_REPEATS_MAX,
-                Repeats::Merged => 0,
-            },
-        };
+    let repeats_limit = match repeats {
+        Repeats::Shown => SHOTS_WITH_REPEATS_MAX,
+        Repeats::Merged => 0,
+    };
+
+    let mut chosen = Vec::new();
+    for priority in [Priority::Essential, Priority::FirstOfKind, Priority::RepeatedResult, Priority::Low] {
+        let limit = if priority >= Priority::FirstOfKind { SHOTS_MAX } else { repeats_limit };
         let matching = candidates.iter().filter(|candidate| candidate.priority == priority);
         let events: Vec<u64> = matching.map(|candidate| candidate.event).collect();
-
-        // If not all of them fit, divide them into `count` equal parts, and take the middle of each. With room for 2 of
-        // 10, that gives the indices 2 and 7.
-        let count = limit.saturating_sub(cuts.len()).min(events.len());
-        cuts.extend((0..count).map(|part| events[(2 * part + 1) * events.len() / (2 * count)]));
+        let room = limit.saturating_sub(chosen.len());
+        chosen.extend(evenly_spaced(&events, room));
     }
 
-    cuts.push(last_event);
-    cuts.shared_sort();
-    cuts
+    chosen.push(last_event);
+    chosen.shared_sort();
+    chosen
+}
+
+/// At most `count_max` of the events. If not all fit, they are divided into equal parts, and the middle of each part is
+/// taken. With room for 2 of 10, that gives the indices 2 and 7.
+fn evenly_spaced(events: &[u64], count_max: usize) -> impl Iterator<Item = u64> {
+    let count = count_max.min(events.len());
+    (0..count).map(move |part| events[(2 * part + 1) * events.len() / (2 * count)])
 }
 
 /// The changes before `last_event`, with their priorities.
 fn candidates(changes: &[Change], waits: &[Wait], last_event: u64) -> Vec<Candidate> {
-    let mut represented_kinds: Vec<ChangeKind> = Vec::new();
+    let mut kinds_with_streak: Vec<ChangeKind> = Vec::new();
     let mut candidates = Vec::new();
     for (index, change) in changes.iter().enumerate() {
         if change.event >= last_event {
             continue;
         }
 
-        // A change in the middle of a series is a candidate only if the next does not follow at once.
         let next = changes.get(index + 1);
-        let is_series_continued = next.is_some_and(|next| next.kind == change.kind);
-        if is_series_continued && next.is_some_and(|next| next.us - change.us < SIMULTANEOUS_US) {
-            continue;
-        }
-
-        // The first of its kind is the change that ends the kind's first series.
-        let is_first = !is_series_continued && !represented_kinds.contains(&change.kind);
-        if is_first {
-            represented_kinds.push(change.kind);
-        }
-
-        let priority = if is_starting_scene(change, next, waits) {
-            Priority::Essential
-        } else {
-            match change.importance {
-                Importance::Disruption if is_first || change.kind == ChangeKind::Leadership => Priority::Essential,
-                Importance::Progress | Importance::Result if is_first => Priority::First,
-                Importance::Result | Importance::Disruption if !is_series_continued => Priority::RepeatedResult,
-                _ => Priority::Repeat,
+        let place = match next.filter(|next| next.kind == change.kind) {
+            Some(same_kind) if same_kind.us - change.us < SIMULTANEOUS_US => continue,
+            Some(_) => StreakPlace::BeforeEnd,
+            None if kinds_with_streak.contains(&change.kind) => StreakPlace::EndOfLater,
+            None => {
+                kinds_with_streak.push(change.kind);
+                StreakPlace::EndOfFirst
             }
         };
+
+        let priority =
+            if starts_next_animation(change, next, waits) { Priority::Essential } else { priority(change, place) };
         candidates.push(Candidate { event: change.event, priority });
     }
     candidates
 }
 
-/// Whether the change needs a scene because the next animation starts from it. That is so in three cases:
+fn priority(change: &Change, place: StreakPlace) -> Priority {
+    match (change.importance, place) {
+        (Importance::Disruption, _) if change.kind == ChangeKind::Leadership => Priority::Essential,
+        (Importance::Disruption, StreakPlace::EndOfFirst) => Priority::Essential,
+        (Importance::Progress | Importance::Completion, StreakPlace::EndOfFirst) => Priority::FirstOfKind,
+        (Importance::Completion | Importance::Disruption, StreakPlace::EndOfLater) => Priority::RepeatedResult,
+        _ => Priority::Low,
+    }
+}
+
+/// Whether the change needs a shot because the next animation starts from it. That is so in three cases:
 ///
 /// - The next change is a fault, so the reader must see the state before it.
-/// - A wait, such as a running timeout, begins before the next change. It is drawn on this scene.
+/// - A wait, such as a running timeout, begins before the next change. It is drawn on this shot.
 /// - The change starts a process, which must be drawn as running before it sends messages.
-fn is_starting_scene(change: &Change, next: Option<&Change>, waits: &[Wait]) -> bool {
+fn starts_next_animation(change: &Change, next: Option<&Change>, waits: &[Wait]) -> bool {
     let precedes_fault = next.is_some_and(|next| matches!(next.kind, ChangeKind::Mark(kind) if is_fault(kind)));
     let until_next = change.us..next.map_or(i64::MAX, |next| next.us);
     let precedes_wait = waits.iter().any(|wait| until_next.contains(&wait.from_us));
-    let is_start = change.kind == ChangeKind::Mark(MarkKind::Started);
-    precedes_fault || precedes_wait || is_start
+    let starts_process = change.kind == ChangeKind::Mark(MarkKind::Started);
+    precedes_fault || precedes_wait || starts_process
 }

@@ -1,13 +1,15 @@
-//! The layouts of the files that consist of entries of a fixed size.
+//! Parses the files of a partition that consist of fixed-size entries: `.index`, `.timeindex`, `.txnindex` and the
+//! producer `.snapshot`. A [`Layout`] lists the fields of each kind, so that one parser serves them all.
 
 use super::{File, FileKind, IndexEntry, TimeIndexEntry};
-use crate::presentation::view::inspect::signed;
+use crate::presentation::view::inspect::batch::read_signed_be;
 use crate::presentation::view::safe_integer::js_safe;
 
 /// Consecutive big-endian integer fields, each with its name and its length in bytes.
 pub(super) type Integers = &'static [(&'static str, usize)];
 
 pub(super) struct Layout {
+    /// The fields at the start of the file, before the first entry.
     pub header: Integers,
     pub entry: Integers,
 }
@@ -49,18 +51,22 @@ impl Layout {
     pub(crate) fn entries<'a>(&self, file: &'a File) -> impl Iterator<Item = &'a [u8]> + use<'a> {
         let entries = file
             .bytes
-            .get(size_of(self.header)..)
+            .get(total_bytes(self.header)..)
             .unwrap_or_default()
-            .chunks_exact(size_of(self.entry));
+            .chunks_exact(total_bytes(self.entry));
         entries.take_while(|entry| entry.iter().any(|byte| *byte != 0))
     }
 
-    /// An entry's field.
+    /// The value of an entry's field, or `None` if this layout has no field of that name.
     pub(crate) fn value(&self, entry: &[u8], name: &str) -> Option<i64> {
-        let index = self.entry.iter().position(|(field, _)| *field == name)?;
-        let (before, from) = self.entry.split_at(index);
-        let (_, length) = from.first()?;
-        Some(signed(entry.get(size_of(before)..)?.get(..*length)?))
+        let mut start = 0;
+        for &(field_name, length) in self.entry {
+            if field_name == name {
+                return entry.get(start..start + length).map(read_signed_be);
+            }
+            start += length;
+        }
+        None
     }
 
     /// The offset that an entry refers to. The two indexes store it relative to the segment's base offset, and the
@@ -73,24 +79,27 @@ impl Layout {
     }
 }
 
-pub(super) fn size_of(integers: Integers) -> usize {
+pub(super) fn total_bytes(integers: Integers) -> usize {
     integers.iter().map(|(_, length)| length).sum()
 }
 
-pub(super) fn index(file: &File) -> Vec<IndexEntry> {
+pub(super) fn parse_offset_index(file: &File) -> Vec<IndexEntry> {
     let entry = |(offset, position)| Some(IndexEntry { offset, position: usize::try_from(position).ok()? });
-    pairs(file, "position").into_iter().filter_map(entry).collect()
+    offsets_with_field(file, "position")
+        .into_iter()
+        .filter_map(entry)
+        .collect()
 }
 
-pub(super) fn time_index(file: &File) -> Vec<TimeIndexEntry> {
-    pairs(file, "timestamp")
+pub(super) fn parse_time_index(file: &File) -> Vec<TimeIndexEntry> {
+    offsets_with_field(file, "timestamp")
         .into_iter()
         .map(|(offset, timestamp)| TimeIndexEntry { timestamp, offset })
         .collect()
 }
 
 /// The offset and one more field of each entry.
-fn pairs(file: &File, field: &str) -> Vec<(i64, i64)> {
+fn offsets_with_field(file: &File, field: &str) -> Vec<(i64, i64)> {
     let Some(layout) = Layout::of(file.info.kind) else { return Vec::new() };
     let pair = |entry| Some((layout.offset(file, entry)?, js_safe(layout.value(entry, field)?)));
     layout.entries(file).filter_map(pair).collect()

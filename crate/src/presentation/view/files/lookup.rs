@@ -1,4 +1,9 @@
-//! The steps by which a broker finds an offset or a timestamp: segment, index entry, position, scan.
+//! Repeats a broker's search for an offset or a timestamp in a partition's files, and records each step for the page.
+//!
+//! A search selects a segment, takes the nearest earlier entry of its sparse index, and scans the batches from that
+//! entry's byte position on.
+
+use std::ops::ControlFlow;
 
 use serde::Serialize;
 
@@ -23,6 +28,7 @@ pub struct TimeIndexEntry {
     pub offset: i64,
 }
 
+/// The steps of one search, and its result.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
@@ -30,13 +36,13 @@ pub struct Lookup {
     /// The name of the `.log` file.
     pub segment: String,
     pub base_offset: i64,
-    /// The last entry at or before the timestamp.
+    /// The last time index entry at or before the timestamp. A search by offset has none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub time_index_entry: Option<TimeIndexEntry>,
-    /// The last entry at or before the offset. Without one, the scan starts at position 0.
+    /// The last offset index entry at or before the offset. Without one, the scan starts at position 0.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub index_entry: Option<IndexEntry>,
-    /// The batches whose header is read, including the one that is found.
+    /// How many batch headers were read, including the one that is found.
     pub scanned: usize,
     pub found: Found,
 }
@@ -44,7 +50,7 @@ pub struct Lookup {
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 pub struct Found {
-    /// The position of the batch.
+    /// The byte position of the batch in its segment.
     pub position: usize,
     /// The offset that was found. It is larger than the requested one if compaction has removed that.
     pub offset: i64,
@@ -71,6 +77,16 @@ fn scan_for<'a>(
         }
     }
     None
+}
+
+/// The offset of a batch's first record whose timestamp is at least `timestamp`, or else of its last readable record.
+fn offset_for_timestamp(batch: &Batch<&[u8]>, timestamp: i64) -> i64 {
+    let mut offset = batch.base_offset();
+    visit_records(batch, &mut |record| {
+        offset = record.offset;
+        if record.timestamp >= timestamp { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+    });
+    offset
 }
 
 impl Directory {
@@ -109,18 +125,14 @@ impl Directory {
         let index_entry = self.index_entry(segment, start_offset);
         let ScanResult { batch, position, scanned } = scan_for(segment, index_entry, &reaches_timestamp)?;
 
-        // The visit stops at the batch's first record with a large enough timestamp, which leaves its offset here.
-        let mut offset = batch.base_offset();
-        visit_records(&batch, &mut |record| {
-            offset = record.offset;
-            record.timestamp < timestamp
-        });
-        let found = Found { position, offset: js_safe(offset) };
+        let found = Found { position, offset: js_safe(offset_for_timestamp(&batch, timestamp)) };
         Some(Lookup::new(segment, time_index_entry, index_entry, scanned, found))
     }
 
     fn index_entry(&self, segment: &File, offset: i64) -> Option<IndexEntry> {
-        self.index(segment).into_iter().rfind(|entry| entry.offset <= offset)
+        self.offset_index(segment)
+            .into_iter()
+            .rfind(|entry| entry.offset <= offset)
     }
 }
 

@@ -1,5 +1,8 @@
-//! A partition's directory as the Files tab shows it. The files come from a simulated disk or from the reader, and may
-//! hold any bytes.
+//! A partition's directory (segments, indexes and checkpoints), as the page's Files tab shows it.
+//!
+//! A [`Directory`] holds the files in memory. They come from a simulated disk, or the user has opened them from a real
+//! broker, so they may hold any bytes. The submodules add its queries: `segment` lists batches, `part` breaks bytes
+//! down into fields, and `lookup` finds an offset.
 
 mod entries;
 mod lookup;
@@ -14,9 +17,10 @@ pub(crate) use lookup::{IndexEntry, TimeIndexEntry};
 pub(crate) use replica::ReplicaDirectory;
 pub use segment::DamageKind;
 
-use crate::presentation::view::safe_integer::js_safe;
 use bytes::Bytes;
 use serde::Serialize;
+
+use crate::presentation::view::safe_integer::js_safe;
 
 /// The name of a segment's file begins with its base offset, in this many digits.
 const OFFSET_DIGITS: usize = 20;
@@ -46,14 +50,14 @@ pub struct FileInfo {
     /// Whether the name ends in `.deleted`, `.cleaned` or `.swap`. Such a file is not part of the log.
     pub is_temporary: bool,
     pub size: u64,
-    /// The bytes that would survive a power cut.
+    /// How many bytes would survive a power cut.
     pub flushed: u64,
 }
 
 #[derive(Debug, Clone)]
 struct File {
     info: FileInfo,
-    /// The file's first bytes. They are fewer than `size` for a large file that the reader has opened, and for an index
+    /// The file's first bytes. They are fewer than `size` for a large file that the user has opened, and for an index
     /// without its preallocated zeros.
     bytes: Bytes,
 }
@@ -90,6 +94,21 @@ impl Directory {
         Some(&self.file(name)?.bytes)
     }
 
+    /// The first offset that a power cut would lose, or the log's end.
+    pub(crate) fn flushed_offset(&self) -> Option<i64> {
+        let mut end = None;
+        for segment in self.segments() {
+            end = Some(segment.info.base_offset);
+            for (position, batch) in segment.scan(0) {
+                if position as u64 + batch.size_in_bytes() > segment.info.flushed {
+                    return Some(batch.base_offset());
+                }
+                end = Some(batch.next_offset());
+            }
+        }
+        end
+    }
+
     fn file(&self, name: &str) -> Option<&File> {
         self.files.iter().find(|file| file.info.name == name)
     }
@@ -110,26 +129,26 @@ impl Directory {
     }
 
     /// The entries of a segment's offset index. A missing index has none.
-    fn index(&self, segment: &File) -> Vec<IndexEntry> {
+    fn offset_index(&self, segment: &File) -> Vec<IndexEntry> {
         self.sibling(segment, FileKind::Index)
-            .map(entries::index)
+            .map(entries::parse_offset_index)
             .unwrap_or_default()
     }
 
     /// The entries of a segment's time index. A missing index has none.
     fn time_index(&self, segment: &File) -> Vec<TimeIndexEntry> {
         self.sibling(segment, FileKind::TimeIndex)
-            .map(entries::time_index)
+            .map(entries::parse_time_index)
             .unwrap_or_default()
     }
 }
 
 impl FileInfo {
     fn new(name: &str, size: u64, flushed: u64) -> FileInfo {
-        let original = [".deleted", ".cleaned", ".swap"]
+        let without_temporary_suffix = [".deleted", ".cleaned", ".swap"]
             .iter()
             .find_map(|suffix| name.strip_suffix(suffix));
-        let extension = original
+        let extension = without_temporary_suffix
             .unwrap_or(name)
             .rsplit_once('.')
             .map(|(_, extension)| extension);
@@ -144,7 +163,7 @@ impl FileInfo {
 
         let digits = name.get(..OFFSET_DIGITS);
         let base_offset = digits.and_then(|digits| digits.parse().ok()).map_or(0, js_safe);
-        let is_temporary = original.is_some();
+        let is_temporary = without_temporary_suffix.is_some();
         FileInfo { name: name.to_owned(), kind, base_offset, is_temporary, size, flushed }
     }
 }

@@ -1,29 +1,23 @@
-//! The functions with which a lesson's narration reads a replica's files, such as its segments' sizes.
-//! `docs/reference/narration.md` describes each function.
+//! What a lesson's steps can say about a partition's files. [`observe`] evaluates functions such as
+//! `segment_sizes(t-0)`, which `docs/reference/narration.md` describes. [`check_focus`] validates what a step selects
+//! in the Files tab.
+
+use std::ops::ControlFlow;
 
 use super::segment::visit_records;
-use super::{Directory, File, replica};
+use super::{File, replica};
 use crate::basics::message::{Message, message};
-use crate::kafka::log::log_directory_name;
 use crate::presentation::history::observer::Observer;
-use crate::protocol::node::TopicPartition;
 use crate::simulator::experiment::FilesFocus;
 use crate::simulator::script::expression::{Argument, FileObservation, Value};
-
-/// The files of a partition on `broker`. Without a broker, they are those of the replica that decides which records
-/// count, which is usually the leader.
-pub(crate) fn directory(observer: &Observer<'_>, partition: &TopicPartition, broker: Option<i32>) -> Option<Directory> {
-    let node = broker.or_else(|| Some(observer.logs().partitions.get(partition)?.reference_replica().node))?;
-    replica::read(observer.snapshot.lab, node, &log_directory_name(&partition.topic, partition.partition))
-}
 
 /// The value of the function `wanted`, or `None` if it has none. The first argument is the partition. The functions
 /// that look something up have a second one, which is an offset or a timestamp.
 pub(crate) fn observe(observer: &Observer<'_>, wanted: FileObservation, arguments: &[Argument]) -> Option<Value> {
     let [Argument::Partition(partition), rest @ ..] = arguments else { return None };
-    let directory = directory(observer, partition, None)?;
+    let directory = replica::read_partition(observer, partition, None)?;
 
-    let number = || match rest {
+    let search_target = || match rest {
         [Argument::Value(number)] => match number.evaluate(observer)? {
             Value::Int(number) => Some(number),
             _ => None,
@@ -31,49 +25,54 @@ pub(crate) fn observe(observer: &Observer<'_>, wanted: FileObservation, argument
         _ => None,
     };
 
-    // Most functions list or sum a value of each segment.
-    let each = |values: &dyn Fn(&File) -> Vec<i64>| Value::List(directory.segments().flat_map(values).collect());
-    let sum = |value: &dyn Fn(&File) -> u64| Value::Int(directory.segments().map(value).sum::<u64>() as i64);
+    let list_per_segment =
+        |values: &dyn Fn(&File) -> Vec<i64>| Value::List(directory.segments().flat_map(values).collect());
+    let sum_over_segments =
+        |value: &dyn Fn(&File) -> u64| Value::Int(directory.segments().map(value).sum::<u64>() as i64);
 
     Some(match wanted {
-        FileObservation::Segments => each(&|segment| vec![segment.info.base_offset]),
-        FileObservation::SegmentSizes => each(&|segment| vec![segment.info.size as i64]),
-        FileObservation::StoredOffsets => each(&stored_offsets),
-        FileObservation::FlushedOffset => Value::Int(flushed_offset(&directory)?),
-        FileObservation::UnflushedBytes => sum(&|segment| segment.info.size - segment.info.flushed),
-        FileObservation::TornBytes => sum(&torn_bytes),
-        FileObservation::IndexOffsets => {
-            each(&|segment| directory.index(segment).iter().map(|entry| entry.offset).collect())
-        }
-        FileObservation::IndexPositions => each(&|segment| {
+        FileObservation::Segments => list_per_segment(&|segment| vec![segment.info.base_offset]),
+        FileObservation::SegmentSizes => list_per_segment(&|segment| vec![segment.info.size as i64]),
+        FileObservation::StoredOffsets => list_per_segment(&stored_offsets),
+        FileObservation::FlushedOffset => Value::Int(directory.flushed_offset()?),
+        FileObservation::UnflushedBytes => sum_over_segments(&|segment| segment.info.size - segment.info.flushed),
+        FileObservation::TornBytes => sum_over_segments(&torn_bytes),
+        FileObservation::IndexOffsets => list_per_segment(&|segment| {
             directory
-                .index(segment)
+                .offset_index(segment)
+                .iter()
+                .map(|entry| entry.offset)
+                .collect()
+        }),
+        FileObservation::IndexPositions => list_per_segment(&|segment| {
+            directory
+                .offset_index(segment)
                 .iter()
                 .map(|entry| entry.position as i64)
                 .collect()
         }),
-        FileObservation::TimeIndexOffsets => each(&|segment| {
+        FileObservation::TimeIndexOffsets => list_per_segment(&|segment| {
             directory
                 .time_index(segment)
                 .iter()
                 .map(|entry| entry.offset)
                 .collect()
         }),
-        FileObservation::TimeIndexTimestamps => each(&|segment| {
+        FileObservation::TimeIndexTimestamps => list_per_segment(&|segment| {
             directory
                 .time_index(segment)
                 .iter()
                 .map(|entry| entry.timestamp)
                 .collect()
         }),
-        FileObservation::LookupSegment => Value::Int(directory.find_offset(number()?)?.base_offset),
+        FileObservation::LookupSegment => Value::Int(directory.find_offset(search_target()?)?.base_offset),
         FileObservation::LookupStart => {
-            let lookup = directory.find_offset(number()?)?;
+            let lookup = directory.find_offset(search_target()?)?;
             Value::Int(lookup.index_entry.map_or(0, |entry| entry.position as i64))
         }
-        FileObservation::LookupScanned => Value::Int(directory.find_offset(number()?)?.scanned as i64),
-        FileObservation::LookupPosition => Value::Int(directory.find_offset(number()?)?.found.position as i64),
-        FileObservation::OffsetForTime => Value::Int(directory.find_timestamp(number()?)?.found.offset),
+        FileObservation::LookupScanned => Value::Int(directory.find_offset(search_target()?)?.scanned as i64),
+        FileObservation::LookupPosition => Value::Int(directory.find_offset(search_target()?)?.found.position as i64),
+        FileObservation::OffsetForTime => Value::Int(directory.find_timestamp(search_target()?)?.found.offset),
     })
 }
 
@@ -88,32 +87,18 @@ fn stored_offsets(segment: &File) -> Vec<i64> {
     for (_, batch) in segment.scan(0) {
         visit_records(&batch, &mut |record| {
             offsets.push(record.offset);
-            true
+            ControlFlow::Continue(())
         });
     }
     offsets
 }
 
-/// The first offset that a power cut would lose, or the log's end.
-pub(crate) fn flushed_offset(directory: &Directory) -> Option<i64> {
-    let mut end = None;
-    for segment in directory.segments() {
-        end = Some(segment.info.base_offset);
-        for (position, batch) in segment.scan(0) {
-            if position as u64 + batch.size_in_bytes() > segment.info.flushed {
-                return Some(batch.base_offset());
-            }
-            end = Some(batch.next_offset());
-        }
-    }
-    end
-}
-
 /// Checks that the partition, file, batch and field in a step's `files` key exist at the step's event.
-pub(crate) fn check(observer: &Observer<'_>, focus: &FilesFocus) -> Result<(), Message> {
-    let directory =
-        directory(observer, &focus.partition, focus.broker).ok_or_else(|| message!("narration-no-partition"))?;
+pub(crate) fn check_focus(observer: &Observer<'_>, focus: &FilesFocus) -> Result<(), Message> {
+    let directory = replica::read_partition(observer, &focus.partition, focus.broker)
+        .ok_or_else(|| message!("narration-no-partition"))?;
 
+    // The field is looked up in the selected batch, or else at the start of the selected file.
     let mut part = None;
     if let Some(name) = &focus.file {
         let first_part = directory

@@ -8,12 +8,15 @@
 //!
 //! A `position` counts bytes from the start of the file, whereas a field's range counts from the start of its part.
 
+use std::ops::Range;
+
 use bytes::Bytes;
 use serde::Serialize;
 
-use super::entries::{Integers, Layout, size_of};
+use super::entries::{Integers, Layout, total_bytes};
 use super::{Directory, File, FileKind};
-use crate::presentation::view::inspect::{Field, add_batch, add_batch_header, signed};
+use crate::presentation::view::inspect::Field;
+use crate::presentation::view::inspect::batch::{add_batch, add_batch_header, read_signed_be};
 use crate::presentation::view::safe_integer::js_safe;
 
 const PAGE_ENTRIES: usize = 16;
@@ -67,16 +70,17 @@ impl Directory {
 }
 
 impl FilePart {
-    /// A part without fields. Another part follows it unless it reaches `last_part_end`.
-    fn new(file: &File, start: usize, length: usize, last_part_end: usize) -> FilePart {
-        let end = (start + length).min(file.bytes.len());
+    /// The part with this range of the file, without fields yet. It is the last part if it reaches `content_end`.
+    fn new(file: &File, range: Range<usize>, content_end: usize) -> FilePart {
+        let start = range.start;
+        let end = range.end.min(file.bytes.len());
         FilePart {
             start,
             bytes: file.bytes.slice(start.min(end)..end),
             fields: Vec::new(),
             links: Vec::new(),
             previous: start.checked_sub(1),
-            next: (end < last_part_end).then_some(end),
+            next: (end < content_end).then_some(end),
         }
     }
 
@@ -84,7 +88,8 @@ impl FilePart {
     fn page(file: &File, pages_start: usize, position: usize) -> FilePart {
         let last_position = file.bytes.len().saturating_sub(1);
         let page_index = position.min(last_position).saturating_sub(pages_start) / PAGE_BYTES;
-        FilePart::new(file, pages_start + page_index * PAGE_BYTES, PAGE_BYTES, file.bytes.len())
+        let start = pages_start + page_index * PAGE_BYTES;
+        FilePart::new(file, start..start + PAGE_BYTES, file.bytes.len())
     }
 
     /// Adds a field. Its `depth` is 0, or 1 if it is inside the previous field of depth 0.
@@ -96,7 +101,7 @@ impl FilePart {
     /// Adds a field for each of the consecutive `integers`, as far as the part's bytes go.
     fn push_integers(&mut self, integers: Integers, mut start: usize, depth: u8) {
         for &(name, length) in integers {
-            let Some(number) = self.bytes.get(start..start + length).map(signed) else { return };
+            let Some(number) = self.bytes.get(start..start + length).map(read_signed_be) else { return };
             // The CRC is the only unsigned field.
             let number = if name == "crc" { i64::from(number as u32) } else { number };
             self.push(name.to_owned(), number.to_string(), start, length, depth);
@@ -123,14 +128,14 @@ fn batch_part(file: &File, position: usize) -> FilePart {
     if let Some(damage) = scan.damage {
         let mut part = FilePart::page(file, damage.position, position);
         if part.start == damage.position {
-            add_batch_header(&mut part.fields, &part.bytes, 0, 0);
+            add_batch_header(&mut part.fields, &part.bytes, /* start */ 0, /* depth */ 0);
         }
         return part;
     }
 
     let Some((start, batch)) = last_scanned else { return FilePart::page(file, 0, position) };
-    let mut part = FilePart::new(file, start, batch.bytes().len(), file.bytes.len());
-    add_batch(&mut part.fields, &batch, 0, 0, RECORDS_MAX);
+    let mut part = FilePart::new(file, start..start + batch.bytes().len(), file.bytes.len());
+    add_batch(&mut part.fields, &batch, /* start */ 0, /* depth */ 0, RECORDS_MAX);
     for field in &mut part.fields {
         if let Some((cut, _)) = field.value.char_indices().nth(VALUE_CHARS_MAX) {
             field.value.replace_range(cut.., "…");
@@ -141,8 +146,8 @@ fn batch_part(file: &File, position: usize) -> FilePart {
 
 /// The page of entries that holds `position`. The first page also has the file's header.
 fn entries_part(file: &File, layout: &Layout, position: usize) -> FilePart {
-    let header_size = size_of(layout.header);
-    let entry_size = size_of(layout.entry);
+    let header_size = total_bytes(layout.header);
+    let entry_size = total_bytes(layout.entry);
     let entry_count = layout.entries(file).count();
     let position_of_entry = |index: usize| header_size + index * entry_size;
 
@@ -158,16 +163,15 @@ fn entries_part(file: &File, layout: &Layout, position: usize) -> FilePart {
     // If the file ends inside an entry, the bytes of that incomplete entry are shown on the last page.
     let bytes_after_page = file.bytes.len().saturating_sub(page_end);
     let incomplete_size = if bytes_after_page < entry_size { bytes_after_page } else { 0 };
-    let length = page_end + incomplete_size - page_start;
 
-    let mut part = FilePart::new(file, page_start, length, entries_end.min(file.bytes.len()));
+    let mut part = FilePart::new(file, page_start..page_end + incomplete_size, entries_end.min(file.bytes.len()));
     if is_first_page {
-        part.push_integers(layout.header, 0, 0);
+        part.push_integers(layout.header, /* start */ 0, /* depth */ 0);
     }
     for (index, entry) in layout.entries(file).enumerate().skip(first_index).take(PAGE_ENTRIES) {
         let start_in_part = position_of_entry(index) - page_start;
-        part.push(format!("entry [{index}]"), format!("{entry_size} B"), start_in_part, entry_size, 0);
-        part.push_integers(layout.entry, start_in_part, 1);
+        part.push(format!("entry [{index}]"), format!("{entry_size} B"), start_in_part, entry_size, /* depth */ 0);
+        part.push_integers(layout.entry, start_in_part, /* depth */ 1);
         part.links.extend(log_link(file, layout, entry));
     }
     part
@@ -206,7 +210,7 @@ fn lines_part(file: &File, position: usize) -> FilePart {
             Some(_) if is_first_page && index == 1 => "entry_count",
             Some(columns) => columns,
         };
-        part.push(name.to_owned(), line.trim_end().to_owned(), start, line.len(), 0);
+        part.push(name.to_owned(), line.trim_end().to_owned(), start, line.len(), /* depth */ 0);
         start += line.len();
     }
     part

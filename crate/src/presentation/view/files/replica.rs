@@ -1,12 +1,14 @@
-//! Reads partition directories from the brokers' simulated disks, also while a broker is down.
+//! Reads partition directories from the brokers' simulated disks, for the page's Files tab. [`list`] finds the
+//! directories, and [`read`] loads the files of one. Both work on a copy of the disk, and also while a broker is down.
 
 use bytes::Bytes;
 use serde::Serialize;
 
 use super::{Directory, File, FileInfo, FileKind};
-use crate::kafka::log::parse_log_directory_name;
+use crate::kafka::log::{log_directory_name, parse_log_directory_name};
 use crate::kafka::server::Server;
 use crate::lab::simulation::Lab;
+use crate::presentation::history::observer::Observer;
 use crate::presentation::history::run::RunSnapshot;
 use crate::presentation::history::state::{node_of, servers};
 use crate::presentation::view::safe_integer::js_safe;
@@ -36,7 +38,7 @@ pub struct ReplicaDirectory {
     pub(crate) limits: Option<SegmentLimits>,
 }
 
-/// The topic's settings that end a segment, and the time on the broker's clock.
+/// The topic's settings that roll and delete segments, and the broker's clock to compare them with.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
@@ -52,7 +54,7 @@ pub(crate) struct SegmentLimits {
 pub(crate) fn list(snapshot: &RunSnapshot<'_>) -> Vec<ReplicaDirectory> {
     let mut replicas = Vec::new();
     for (node, server) in servers(snapshot.lab) {
-        let disk = readable(server);
+        let disk = readable_disk_copy(server);
         for name in log_dirs(server).flat_map(|log_dir| disk.list(log_dir).unwrap_or_default()) {
             replicas.extend(describe(snapshot, node, server, name));
         }
@@ -68,8 +70,8 @@ fn describe(
     name: String,
 ) -> Option<ReplicaDirectory> {
     let (topic, partition) = parse_log_directory_name(&name)?;
-    let ends = server.partition_ends(topic, partition);
-    let is_leader = ends.is_some_and(|ends| ends.registration.leader == node);
+    let local_state = server.partition_ends(topic, partition);
+    let is_leader = local_state.is_some_and(|state| state.registration.leader == node);
 
     // A node that is down has no metadata, and so no configs.
     let configs = server
@@ -108,10 +110,20 @@ fn wall_clock_ms(snapshot: &RunSnapshot<'_>, node: i32) -> Option<i64> {
     Some(js_safe(snapshot.lab.world().clock(process).wall_ms))
 }
 
+/// The files of a partition on `broker`. The default is the reference replica, which is usually the leader.
+pub(crate) fn read_partition(
+    observer: &Observer<'_>,
+    partition: &TopicPartition,
+    broker: Option<i32>,
+) -> Option<Directory> {
+    let node = broker.or_else(|| Some(observer.logs().partitions.get(partition)?.reference_replica().node))?;
+    read(observer.snapshot.lab, node, &log_directory_name(&partition.topic, partition.partition))
+}
+
 /// The files in a node's partition directory with this name, and those of the log directory that holds it.
 pub(crate) fn read(lab: &Lab, node: i32, directory_name: &str) -> Option<Directory> {
     let (_, server) = servers(lab).find(|(id, _)| *id == node)?;
-    let mut disk = readable(server);
+    let mut disk = readable_disk_copy(server);
     // To learn how much of each file is flushed, cut the power of a second copy of the disk and see what survives.
     let mut after_power_cut = disk.clone();
     after_power_cut.power_cut();
@@ -143,7 +155,7 @@ pub(crate) fn read(lab: &Lab, node: i32, directory_name: &str) -> Option<Directo
 
 /// A copy of a server's disk for reading. The copy is treated as if its process had been killed, because that also
 /// clears the failure of a log directory, whose files could otherwise not be read.
-fn readable(server: &Server<MemoryDisk>) -> MemoryDisk {
+fn readable_disk_copy(server: &Server<MemoryDisk>) -> MemoryDisk {
     let mut disk = server.disk().clone();
     disk.process_kill();
     disk

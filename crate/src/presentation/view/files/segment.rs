@@ -4,6 +4,7 @@
 //! [`Damage`].
 
 use std::num::NonZeroUsize;
+use std::ops::ControlFlow;
 
 use serde::Serialize;
 
@@ -14,7 +15,7 @@ use crate::protocol::record::{
     Batch, EndTransactionMarker, LOG_OVERHEAD, MAGIC_VALUE_V2, MIN_RECORD_OVERHEAD, RECORD_BATCH_OVERHEAD, Record,
 };
 
-/// The records that are listed for one batch.
+/// How many records are listed for one batch.
 const RECORDS_MAX: usize = 6;
 /// A batch that decompresses to more is listed without its records.
 const DECOMPRESSED_BYTES_MAX: usize = 16 << 20;
@@ -36,7 +37,7 @@ pub struct SegmentPage {
     pub previous: Option<usize>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub next: Option<usize>,
-    /// What follows the file's last whole batch, on whichever page that is.
+    /// The invalid bytes after the file's last whole batch, if any. It is set on every page.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub damage: Option<Damage>,
 }
@@ -52,7 +53,7 @@ pub struct BatchInfo {
     pub record_count: i32,
     pub max_timestamp: i64,
     pub is_crc_valid: bool,
-    /// Whether the batch commits, if it is a transaction marker.
+    /// `true` for a COMMIT marker, `false` for an ABORT marker, and `None` for any other batch.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub commits: Option<bool>,
     /// The first few records. A control batch lists none.
@@ -159,18 +160,18 @@ impl<'a> Iterator for Scan<'a> {
     }
 }
 
-/// Calls `visit` with each record that can be read, until it returns false.
-pub(super) fn visit_records(batch: &Batch<&[u8]>, visit: &mut dyn FnMut(Record<'_>) -> bool) {
+/// Calls `visit` with each record that can be read, until it breaks.
+pub(super) fn visit_records(batch: &Batch<&[u8]>, visit: &mut dyn FnMut(Record<'_>) -> ControlFlow<()>) {
     if let Ok(bytes) = batch.decompressed_records(DECOMPRESSED_BYTES_MAX) {
-        batch.records_in(&bytes).map_while(Result::ok).all(visit);
+        let _ = batch.records_in(&bytes).map_while(Result::ok).try_for_each(visit);
     }
 }
 
 impl Directory {
-    /// The page of `length` batches that holds a byte position. Beyond the last batch, the last `length` batches.
-    pub fn page(&self, name: &str, position: usize, length: NonZeroUsize) -> Option<SegmentPage> {
+    /// The page that holds a byte position. A position after the last batch selects the file's last batches.
+    pub fn page(&self, name: &str, position: usize, batches_per_page: NonZeroUsize) -> Option<SegmentPage> {
         let file = self.file(name)?;
-        let length = length.get();
+        let batches_per_page = batches_per_page.get();
         let mut scan = file.scan(0);
         let batch_starts: Vec<usize> = scan.by_ref().map(|(start, _)| start).collect();
         let end_of_batches = scan.position;
@@ -179,29 +180,29 @@ impl Directory {
             let batch_index = batch_starts
                 .partition_point(|start| *start <= position)
                 .saturating_sub(1);
-            let page_index = batch_index / length;
-            page_index * length
+            let page_index = batch_index / batches_per_page;
+            page_index * batches_per_page
         } else {
-            batch_starts.len().saturating_sub(length)
+            batch_starts.len().saturating_sub(batches_per_page)
         };
 
         let page_start = batch_starts.get(skipped).copied().unwrap_or(0);
         Some(SegmentPage {
-            batches: self.describe_batches(file, page_start, length),
+            batches: self.describe_batches(file, page_start, batches_per_page),
             total: batch_starts.len(),
             skipped,
             previous: skipped
                 .checked_sub(1)
                 .and_then(|index| batch_starts.get(index))
                 .copied(),
-            next: batch_starts.get(skipped.saturating_add(length)).copied(),
+            next: batch_starts.get(skipped.saturating_add(batches_per_page)).copied(),
             damage: scan.damage,
         })
     }
 
     /// Describes at most `count` batches of a file, from the one at the byte position `start` on.
     fn describe_batches(&self, file: &File, start: usize, count: usize) -> Vec<BatchInfo> {
-        let offset_index = self.index(file);
+        let offset_index = self.offset_index(file);
         let time_index = self.time_index(file);
         let batches = file.scan(start).take(count).map(|(position, batch)| BatchInfo {
             position,
@@ -212,7 +213,7 @@ impl Directory {
             max_timestamp: js_safe(batch.max_timestamp()),
             is_crc_valid: batch.is_crc_valid(),
             commits: EndTransactionMarker::of(&batch).map(|marker| marker.committed),
-            records: records(&batch),
+            records: first_records(&batch),
             in_index: offset_index.iter().any(|entry| entry.position == position),
             in_time_index: time_index
                 .iter()
@@ -222,21 +223,21 @@ impl Directory {
     }
 }
 
-fn records(batch: &Batch<&[u8]>) -> Vec<RecordInfo> {
+fn first_records(batch: &Batch<&[u8]>) -> Vec<RecordInfo> {
     let mut records = Vec::new();
     if !batch.is_control_batch() {
         visit_records(batch, &mut |record| {
-            let key = record.key.map(label);
-            let value = record.value.map(label);
+            let key = record.key.map(text_or_size);
+            let value = record.value.map(text_or_size);
             records.push(RecordInfo { offset: js_safe(record.offset), key, value });
-            records.len() < RECORDS_MAX
+            if records.len() < RECORDS_MAX { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
         });
     }
     records
 }
 
 /// A key or value as text. Binary data, such as that of internal topics, is shown by its size.
-fn label(bytes: &[u8]) -> String {
+fn text_or_size(bytes: &[u8]) -> String {
     let text = display_text(bytes);
     let is_binary = as_text(bytes, bytes.len()).is_none() || text.chars().any(char::is_control);
     if is_binary { format!("{} B", bytes.len()) } else { text }

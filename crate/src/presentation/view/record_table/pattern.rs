@@ -12,7 +12,7 @@ pub(super) struct Pattern {
     is_whole_word: bool,
     /// The bytes that the text stands for, if it is `0x` and hex digits.
     hex: Vec<u8>,
-    /// The encodings of the text, if it is a number.
+    /// The text as a big-endian `i32`, `i64` and `f64`, as far as it parses as each.
     numbers: Vec<Vec<u8>>,
 }
 
@@ -45,26 +45,29 @@ impl Pattern {
     }
 
     pub(crate) fn matches(&self, record: &Record<'_>) -> bool {
-        let is_in = |bytes: Option<&[u8]>| bytes.is_some_and(|bytes| self.is_in(bytes));
-        is_in(record.key)
-            || is_in(record.value)
-            || record.headers().any(|(name, value)| self.is_in(name) || is_in(value))
+        let matches_nullable = |bytes: Option<&[u8]>| bytes.is_some_and(|bytes| self.matches_bytes(bytes));
+        matches_nullable(record.key)
+            || matches_nullable(record.value)
+            || record
+                .headers()
+                .any(|(name, value)| self.matches_bytes(name) || matches_nullable(value))
     }
 
-    fn is_in(&self, bytes: &[u8]) -> bool {
+    fn matches_bytes(&self, bytes: &[u8]) -> bool {
         self.numbers.iter().any(|number| number == bytes)
             || (!self.hex.is_empty() && bytes.windows(self.hex.len()).any(|window| window == self.hex))
             || self.has_text(bytes)
     }
 
     fn has_text(&self, bytes: &[u8]) -> bool {
-        let is_word = |at: usize| bytes.get(at).is_some_and(u8::is_ascii_alphanumeric);
-        let first = self.text[0] | CASE_BIT;
+        let is_word_byte = |at: usize| bytes.get(at).is_some_and(u8::is_ascii_alphanumeric);
+        let first_byte = self.text[0] | CASE_BIT;
         let len = self.text.len();
         // Comparing the first byte is only a fast filter before the full comparison.
         let is_text_at =
-            |at: usize| bytes[at] | CASE_BIT == first && bytes[at..at + len].eq_ignore_ascii_case(&self.text);
-        let is_inside_word = |at: usize| is_word(at.wrapping_sub(1)) || is_word(at + len);
+            |at: usize| bytes[at] | CASE_BIT == first_byte && bytes[at..at + len].eq_ignore_ascii_case(&self.text);
+        // At 0 the subtraction wraps to an index out of range, which counts as a word boundary.
+        let is_inside_word = |at: usize| is_word_byte(at.wrapping_sub(1)) || is_word_byte(at + len);
 
         let mut starts = 0..(bytes.len() + 1).saturating_sub(len);
         starts.any(|at| is_text_at(at) && !(self.is_whole_word && is_inside_word(at)))
@@ -77,7 +80,7 @@ mod tests {
 
     #[test]
     fn a_text_is_found_as_text_as_a_number_and_as_hex() {
-        let finds = |text, is_whole_word, bytes: &[u8]| Pattern::new(text, is_whole_word).unwrap().is_in(bytes);
+        let finds = |text, is_whole_word, bytes: &[u8]| Pattern::new(text, is_whole_word).unwrap().matches_bytes(bytes);
         assert!(finds("Order-1", false, b"{\"id\":\"ORDER-10\"}"));
         assert!(!finds("order-1", true, b"order-10"));
         assert!(finds("order-1", true, b"order-10 order-1"));

@@ -1,5 +1,5 @@
-//! Shows on a producer's card how each of its keys selects a partition. A *key path* is a key, the rule that applies to
-//! it, and the resulting partition. A *script* is a client's program in the experiment file's own language.
+//! Shows in the cluster view how each of a producer's keys selects a partition. A [`KeyPath`] is one line of that: a
+//! key, the partitioner's rule for it, and the result, such as "alice", hash modulo 3, `orders-1`.
 
 use serde::Serialize;
 
@@ -10,7 +10,7 @@ use crate::protocol::node::TopicPartition;
 use crate::protocol::record::payload::display_text;
 use crate::simulator::script::program::plugins::PartitionTarget;
 
-/// How many keys fit on a card. The first keys that were sent are shown, so that the lines never change places.
+/// How many keys fit in the producer's box. The first keys are shown, so that the lines never change places.
 const KEYS_MAX: usize = 4;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -30,9 +30,9 @@ pub(crate) enum KeyRule {
         hash: i32,
         count: i32,
     },
-    /// A script's partitioner names the partition.
+    /// The partitioner in the experiment's script names the partition.
     Fixed,
-    /// A script's partitioner hashes the key over these partitions.
+    /// The partitioner in the experiment's script hashes the key over these partitions.
     HashOver {
         partitions: Vec<i32>,
     },
@@ -42,7 +42,7 @@ pub(crate) enum KeyRule {
 }
 
 /// The path of each of a producer's first keys, taken from that key's latest send.
-pub(super) fn of(observer: &Observer<'_>, client: usize) -> Vec<KeyPath> {
+pub(super) fn key_paths(observer: &Observer<'_>, client: usize) -> Vec<KeyPath> {
     let mut latest: Vec<&TrackedSend> = Vec::new();
     for send in observer.history.sends.retained() {
         if send.sender != Some(ClientRef::Declared(client)) || send.key.is_none() || send.partition.is_none() {
@@ -60,11 +60,11 @@ pub(super) fn of(observer: &Observer<'_>, client: usize) -> Vec<KeyPath> {
 
     latest
         .into_iter()
-        .filter_map(|send| path(observer, client, send))
+        .filter_map(|send| key_path(observer, client, send))
         .collect()
 }
 
-fn path(observer: &Observer<'_>, client: usize, send: &TrackedSend) -> Option<KeyPath> {
+fn key_path(observer: &Observer<'_>, client: usize, send: &TrackedSend) -> Option<KeyPath> {
     let lab = observer.snapshot.lab;
     // The history keeps only the start of a very long key, whose hash would be wrong, so such a key has no path.
     let key = send.key.as_deref().filter(|key| key.len() < KEPT_BYTES_MAX)?;
@@ -76,11 +76,11 @@ fn path(observer: &Observer<'_>, client: usize, send: &TrackedSend) -> Option<Ke
         .program_of(&lab.experiment().clients.get(client)?.name);
 
     let mut partition = send.partition.clone()?;
-    let script_rule = script.and_then(|script| script.partitioner.as_ref()?.rule_for(Some(key)));
     if send.has_explicit_partition {
         return Some(KeyPath { key: display_text(key), rule: KeyRule::Program, partition });
     }
 
+    let script_rule = script.and_then(|script| script.partitioner.as_ref()?.rule_for(Some(key)));
     let rule = match script_rule {
         Some((_, PartitionTarget::Partition(_))) => KeyRule::Fixed,
         Some((_, PartitionTarget::Hash(partitions))) => KeyRule::HashOver { partitions: partitions.clone() },

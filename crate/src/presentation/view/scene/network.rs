@@ -1,8 +1,8 @@
-//! Finds the frame fault that a client's card reports: a frame that the network is holding, or has lost.
+//! Finds the network fault that a client's box in the cluster view reports: a request or response that the network is
+//! holding back, or has lost.
 //!
 //! A held frame is reported until it arrives. A lost frame is reported until a later request of the same API has
-//! succeeded. Frames are read from the rows of the sequence view, in which a client's column is its *lane*. Those rows
-//! also cover the events after the scene's, so each event is compared with `ordinal`, the number of events so far.
+//! succeeded. The frames come from the sequence diagram, in which the client's column is its *lane*.
 
 use super::types::{FrameFaultView, NetworkFault};
 use crate::basics::ordered::BTreeMap;
@@ -15,48 +15,58 @@ use crate::simulator::sim::FrameId;
 ///
 /// A request has succeeded when its response has arrived. If the client `expects_no_response`, as with acks=0, the
 /// arrival of the request is enough.
-pub(super) fn network(observer: &Observer<'_>, lane: usize, expects_no_response: bool) -> Option<FrameFaultView> {
-    let diagram = observer.snapshot.diagram;
-    let ordinal = observer.snapshot.event_count;
-    // A frame is identified by the socket write that sent it.
-    let faulted_writes = &observer.history.faulted_frames;
-    let is_in_lane = |frame: &&FrameRow| frame.from == lane || frame.to == lane;
+pub(super) fn latest_frame_fault(
+    observer: &Observer<'_>,
+    lane: usize,
+    expects_no_response: bool,
+) -> Option<FrameFaultView> {
+    // The user may have rewound the run, so the diagram can also have events that lie after the snapshot.
+    let has_happened = |event: u64| event < observer.snapshot.event_count;
 
-    // The search starts at the lane's first frame with a fault.
-    let mut faulted_ids = faulted_writes
-        .iter()
-        .filter_map(|write| diagram.frame_id_by_write(*write));
-    let first_id = faulted_ids.find(|id| diagram.frame(*id).is_some_and(|frame| is_in_lane(&frame)))?;
-    let frames = (first_id..).map_while(|id| diagram.frame(id)).filter(is_in_lane);
-
+    let mut held_or_lost: Vec<&FrameRow> = Vec::new();
     // For each API key, the event that sent the latest frame that shows a success.
     let mut last_success_by_api = BTreeMap::new();
-    let mut held_or_lost: Vec<&FrameRow> = Vec::new();
-    for frame in frames {
-        let has_arrived = frame.delivered_in().is_some_and(|event| event < ordinal);
-        if !has_arrived {
-            let write = frame.write().and_then(FrameId::of);
-            if write.is_some_and(|write| faulted_writes.contains(&write)) {
-                held_or_lost.push(frame);
-            }
-        } else if frame.to == lane || expects_no_response {
+    for frame in frames_since_first_fault(observer, lane)? {
+        let has_arrived = frame.delivered_in().is_some_and(has_happened);
+        let is_to_client = frame.to == lane;
+        if has_arrived && (is_to_client || expects_no_response) {
             last_success_by_api.insert(frame.api_key, frame.sent_in);
+        } else if !has_arrived && has_fault(observer, frame) {
+            held_or_lost.push(frame);
         }
     }
 
-    for frame in held_or_lost.into_iter().rev() {
-        // The frame has not arrived. So if its flight has ended, it was lost.
-        let lost_in = frame.ended_in.filter(|event| *event < ordinal);
-        if let Some(lost_in) = lost_in
-            && let Some(&succeeded_in) = last_success_by_api.get(&frame.api_key)
-            && succeeded_in > lost_in
-        {
-            continue;
-        }
+    held_or_lost.into_iter().rev().find_map(|frame| {
+        let last_success_event = last_success_by_api.get(&frame.api_key);
+        // A frame whose transit has ended without an arrival was lost.
+        let loss_event = frame.ended_in.filter(|event| has_happened(*event));
+        let fault = match (loss_event, last_success_event) {
+            (None, _) => NetworkFault::Held,
+            (Some(loss), Some(&success)) if success > loss => return None,
+            (Some(_), _) => NetworkFault::Lost,
+        };
+        Some(FrameFaultView { fault, api: ApiKey(frame.api_key).name(), response: frame.kind == FrameKind::Response })
+    })
+}
 
-        let fault = if lost_in.is_some() { NetworkFault::Lost } else { NetworkFault::Held };
-        let response = frame.kind == FrameKind::Response;
-        return Some(FrameFaultView { fault, api: ApiKey(frame.api_key).name(), response });
-    }
-    None
+/// The frames from and to a lane, starting at the first that a fault has affected. It is `None` if there is no such
+/// frame, which saves most clients the scan.
+fn frames_since_first_fault<'a>(
+    observer: &Observer<'a>,
+    lane: usize,
+) -> Option<impl Iterator<Item = &'a FrameRow> + use<'a>> {
+    let diagram = observer.snapshot.diagram;
+    let is_in_lane = move |frame: &FrameRow| frame.from == lane || frame.to == lane;
+
+    let faulted = observer.history.faulted_frames.iter();
+    let mut faulted_rows = faulted.filter_map(|frame_id| diagram.frame_id_by_write(*frame_id));
+    let first_row = faulted_rows.find(|row| diagram.frame(*row).is_some_and(is_in_lane))?;
+
+    let frames = (first_row..).map_while(move |row| diagram.frame(row));
+    Some(frames.filter(move |frame| is_in_lane(frame)))
+}
+
+fn has_fault(observer: &Observer<'_>, frame: &FrameRow) -> bool {
+    let frame_id = frame.write().and_then(FrameId::of);
+    frame_id.is_some_and(|frame_id| observer.history.faulted_frames.contains(&frame_id))
 }

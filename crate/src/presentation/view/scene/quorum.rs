@@ -1,4 +1,4 @@
-//! The controllers of a scene: their election, and the end of each one's metadata log.
+//! The KRaft quorum as the cluster view draws it: each voter's role in the election, and the end of its metadata log.
 
 use serde::Serialize;
 
@@ -16,10 +16,10 @@ const TAIL_OFFSETS: i64 = 6;
 pub(crate) struct VoterView {
     pub node: i32,
     pub role: VoterRole,
-    /// Whom it has voted for in its current epoch.
+    /// The node that this voter has voted for in its current epoch.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub voted_for: Option<i32>,
-    /// The votes or pre-votes that it has in its own election, including its own vote.
+    /// The votes or pre-votes that this voter has received as a candidate, including its own vote.
     pub votes: usize,
     /// The first offset that is drawn, which is the same for every voter.
     pub first_offset: i64,
@@ -29,8 +29,11 @@ pub(crate) struct VoterView {
 }
 
 pub(super) fn voters(lab: &Lab) -> Vec<VoterView> {
-    let voters = || servers(lab).filter_map(|(node, server)| Some((node, server.quorum()?)));
-    let end = voters().map(|(_, quorum)| quorum.end_offset()).max().unwrap_or(0);
+    let quorum_states = || servers(lab).filter_map(|(node, server)| Some((node, server.quorum()?)));
+    let end = quorum_states()
+        .map(|(_, quorum)| quorum.end_offset())
+        .max()
+        .unwrap_or(0);
     let first_offset = (end - TAIL_OFFSETS).max(0);
 
     let view = |(node, quorum): (i32, &Quorum)| {
@@ -47,5 +50,5 @@ pub(super) fn voters(lab: &Lab) -> Vec<VoterView> {
             high_watermark: quorum.high_watermark(),
         })
     };
-    voters().filter_map(view).collect()
+    quorum_states().filter_map(view).collect()
 }

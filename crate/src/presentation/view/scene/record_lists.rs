@@ -1,15 +1,13 @@
-//! The lists on a client's card: the records that it has sent, received and processed, and those of its worker threads.
+//! The lists in a client's box of the cluster view: the records that it has sent, received and processed, and those of
+//! its worker threads.
 //!
-//! Each list is made in two steps. First every record gets its *mark*, if it has one, such as lost or duplicate. Then
-//! [`shorten`] fits the list into a number of items, which are called *chips*. A chip shows one record, or is a *gap*
-//! that stands for several.
-//!
-//! A long live run keeps only its recent records, and counts the *older* ones. Those become a gap at the list's start.
+//! Each list is made in two steps. First every record gets its *mark*, a status such as lost or duplicate, if it has
+//! one. Then [`shorten`] fits the list into a few items, each of which is one record or a *gap* that hides several.
 
 use std::cmp::Reverse;
 use std::ops::Range;
 
-use super::elision::{Interest, elide, narrower, shared_mark};
+use super::elision::{CellPriorities, elide, narrower_layouts, shared_mark};
 use super::types::{ListItem, RecordList, RecordView, ThreadView};
 use crate::basics::sorting::SharedSort;
 use crate::presentation::history::accumulated::{ClientRef, Processed, ReceivedRecord, SendState, TrackedSend};
@@ -18,36 +16,35 @@ use crate::presentation::history::observer::consumption::Consumed;
 use crate::presentation::history::observer::logs::Presence;
 use crate::presentation::history::status::RecordStatus;
 use crate::protocol::node::{ConsumerRecord, TopicPartition};
-use crate::protocol::record::payload::{display_text, value_text};
 use crate::simulator::runner::Thread;
 
-/// How many worker threads fit on a card, each on one line.
+/// How many worker threads fit in a client's box, each on one line.
 const THREADS_MAX: usize = 4;
-const THREAD_LIMITS: ListLimits = ListLimits { chips: 3, is_narrowable: false, older: 0 };
+const THREAD_LIMITS: ListLimits = ListLimits { max_items: 3, is_narrowable: false, older_count: 0 };
 
 #[derive(Clone, Copy)]
 pub(super) struct ListLimits {
     /// The most items that the list may have.
-    pub chips: usize,
+    pub max_items: usize,
     /// Whether the list also gets layouts with fewer items.
     pub is_narrowable: bool,
-    /// How many older records come before the listed ones.
-    pub older: usize,
+    /// How many records come before the listed ones. A long run only counts its older records, which become a gap.
+    pub older_count: usize,
 }
 
-/// Fits marked records into a list. `view` is called only for the records that get a chip of their own.
+/// Fits marked records into a list. `view` is called only for the records that get an item of their own.
 fn shorten<T>(
     records: &[(T, Option<RecordStatus>)],
-    ListLimits { chips, is_narrowable, older }: ListLimits,
+    ListLimits { max_items, is_narrowable, older_count }: ListLimits,
     view: impl Fn(&T) -> RecordView,
 ) -> RecordList {
-    let mut interest = Interest::default();
-    interest.add_marks((0..).zip(records.iter().map(|(_, mark)| *mark)));
+    let mut priorities = CellPriorities::default();
+    priorities.add_marks((0..).zip(records.iter().map(|(_, mark)| *mark)));
 
-    let elide_to = |width| elide(0..records.len() as i64, width, &interest);
-    // The gap of the older records takes the place of one chip.
-    let ranges = elide_to(if older > 0 { chips.saturating_sub(1) } else { chips });
-    let narrower = if is_narrowable { narrower(&ranges, elide_to) } else { None };
+    let elide_to = |width| elide(0..records.len() as i64, width, &priorities);
+    // The gap of the older records takes the place of one item.
+    let ranges = elide_to(if older_count > 0 { max_items.saturating_sub(1) } else { max_items });
+    let narrower = if is_narrowable { narrower_layouts(&ranges, elide_to) } else { None };
 
     let item_of = |range: Range<i64>| match &records[range.start as usize..range.end as usize] {
         [(record, mark)] => ListItem::Record { record: Box::new(RecordView { mark: *mark, ..view(record) }) },
@@ -56,13 +53,13 @@ fn shorten<T>(
     let mut items: Vec<_> = ranges.into_iter().map(item_of).collect();
 
     // The older records have no mark, so they can join a first gap that has none either.
-    if older > 0 {
+    if older_count > 0 {
         match items.first_mut() {
-            Some(ListItem::Gap { gap: hidden_count, mark: None }) => *hidden_count += older,
-            _ => items.insert(0, ListItem::Gap { gap: older, mark: None }),
+            Some(ListItem::Gap { gap: hidden_count, mark: None }) => *hidden_count += older_count,
+            _ => items.insert(0, ListItem::Gap { gap: older_count, mark: None }),
         }
     }
-    RecordList { total: older + records.len(), items, narrower }
+    RecordList { total: older_count + records.len(), items, narrower }
 }
 
 // --- producers ---
@@ -90,11 +87,9 @@ pub(super) fn sends(
 
     shorten(&marked, limits, |send| RecordView {
         record: Some(send.id),
-        key: send.key.as_deref().map(display_text),
-        value: send.value.as_deref().map(value_text),
         partition: send.partition.clone(),
         offset: send.appends.last().map(|append| append.offset),
-        ..RecordView::default()
+        ..RecordView::with_payload(send.key.as_deref(), send.value.as_deref())
     })
 }
 
@@ -170,11 +165,9 @@ fn received_view(observer: &Observer<'_>, record: &ReceivedRecord) -> RecordView
         record: observer
             .history
             .send_at(&record.partition, record.leader_epoch, record.offset),
-        key: record.key.as_deref().map(display_text),
-        value: record.value.as_deref().map(value_text),
         partition: Some(record.partition.clone()),
         offset: Some(record.offset),
-        ..RecordView::default()
+        ..RecordView::with_payload(record.key.as_deref(), record.value.as_deref())
     }
 }
 
@@ -198,11 +191,9 @@ pub(super) fn processed(observer: &Observer<'_>, records: Vec<Consumed<'_>>, lim
         Consumed::Skipped(record) => received_view(observer, record),
         Consumed::Processed(Processed { record, leader_epoch, .. }) => RecordView {
             record: leader_epoch.and_then(|epoch| observer.history.send_at(&record.partition, epoch, record.offset)),
-            key: record.key.as_deref().map(display_text),
-            value: record.value.as_deref().map(value_text),
             partition: leader_epoch.map(|_| record.partition.clone()),
             offset: leader_epoch.map(|_| record.offset),
-            ..RecordView::default()
+            ..RecordView::with_payload(record.key.as_deref(), record.value.as_deref())
         },
     })
 }

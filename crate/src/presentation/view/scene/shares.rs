@@ -1,4 +1,5 @@
-//! The share groups (KIP-932) of a scene: the delivery state of each record in a partition.
+//! The share groups (KIP-932) as the cluster view draws them with a partition: the delivery state of each record, and
+//! which member has locked it.
 
 use serde::Serialize;
 
@@ -6,7 +7,7 @@ use crate::lab::simulation::Lab;
 use crate::presentation::history::diagram::{real_member_name, us_between};
 use crate::presentation::history::observer::Observer;
 use crate::presentation::history::state::servers;
-use crate::protocol::node::{RecordState, TopicPartition};
+use crate::protocol::node::{Instant, RecordState, TopicPartition};
 
 /// A share group's progress in one partition.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -41,17 +42,18 @@ pub struct ShareRange {
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
 pub struct LockView {
-    /// The name under which the page shows the member that holds the lock, or else its member id.
+    /// The client that holds the lock, by its name on the page. If that is unknown, this is its member id.
     pub holder: String,
+    /// When the lock expires, in microseconds since t = 0.
     pub until_us: i64,
 }
 
 /// The progress of each share group that has fetched from a partition.
 pub(super) fn of_partition(observer: &Observer<'_>, name: &TopicPartition, high_watermark: i64) -> Vec<ShareView> {
     let lab = observer.snapshot.lab;
-    let lock_view = |(member_id, until): (String, _)| LockView {
-        holder: card_name(observer, &member_id).cloned().unwrap_or(member_id),
-        until_us: us_between(lab.begun().unwrap_or_default(), until),
+    let lock_view = |(member_id, expires_at): (String, Instant)| LockView {
+        holder: client_name(observer, &member_id).cloned().unwrap_or(member_id),
+        until_us: us_between(lab.begun().unwrap_or_default(), expires_at),
     };
 
     let mut views = Vec::new();
@@ -76,8 +78,8 @@ pub(super) fn of_partition(observer: &Observer<'_>, name: &TopicPartition, high_
     views
 }
 
-/// The name under which the page shows a member, which is a real client or a simulated one.
-fn card_name<'a>(observer: &Observer<'a>, member_id: &str) -> Option<&'a String> {
+/// The name under which the page shows a member, which is an external Kafka client or a simulated one.
+fn client_name<'a>(observer: &Observer<'a>, member_id: &str) -> Option<&'a String> {
     if let Some(name) = real_member_name(observer.snapshot.lab, member_id) {
         return Some(name);
     }

@@ -1,7 +1,6 @@
 //! Counts the records of a run: those that were sent, those in the logs, and those that were consumed.
 //!
-//! A long live run keeps only each client's recent records, and has counts of the *older* ones. The totals include
-//! both.
+//! A long run keeps only each client's recent records, and has counts of the *older* ones. The totals include both.
 
 use super::types::Totals;
 use crate::presentation::history::accumulated::{ClientHistory, ClientRef, OlderRecordCounts};
@@ -11,7 +10,7 @@ use crate::presentation::history::state::GroupView;
 
 /// What programs have done with their recent records.
 #[derive(Default)]
-struct Processing {
+struct ProcessingCounts {
     /// The records that were processed, including the repeated ones.
     processed: usize,
     repeated: usize,
@@ -19,15 +18,14 @@ struct Processing {
 }
 
 impl Observer<'_> {
-    /// The totals so far. `declared` are indices of the experiment's clients. The counts of consumption cover only
-    /// those clients, and `received` also covers the real ones, which are Kafka clients outside the simulator.
+    /// The totals so far. `declared` are the indices of the experiment's clients whose consumption counts. `received`
+    /// also counts the real clients, which are Kafka clients outside the simulator.
     pub(in crate::presentation::view) fn totals(&self, declared: &[usize]) -> Totals {
         let sends = &self.history.sends;
-
         let logs = self.logs().totals(self.snapshot.lab);
 
         let clients = self.declared_and_real_clients(declared);
-        let older = |count: fn(&OlderRecordCounts) -> usize| -> usize {
+        let sum_older = |count: fn(&OlderRecordCounts) -> usize| -> usize {
             let older_by_topic = clients.iter().flat_map(|client| client.records.older_counts.values());
             older_by_topic.map(count).sum()
         };
@@ -46,10 +44,10 @@ impl Observer<'_> {
             lost: logs.lost,
             lost_with_acks_all: logs.lost_with_acks_all,
             duplicates: logs.duplicates,
-            received: recently_received + older(|counts| counts.received),
-            processed: recent.processed + older(|counts| counts.processed),
+            received: recently_received + sum_older(|counts| counts.received),
+            processed: recent.processed + sum_older(|counts| counts.processed),
             skipped: recent.skipped,
-            repeated: recent.repeated + older(|counts| counts.repeated),
+            repeated: recent.repeated + sum_older(|counts| counts.repeated),
             missed: missed_ranges.map(Iterator::count).sum(),
             lag: group_lags.reduce(i64::saturating_add),
             is_lag_partial: self.groups().iter().any(|group| group.is_lag_partial),
@@ -69,8 +67,8 @@ impl Observer<'_> {
         clients
     }
 
-    fn recent_processing(&self, clients: &[usize]) -> Processing {
-        let mut counts = Processing::default();
+    fn recent_processing(&self, clients: &[usize]) -> ProcessingCounts {
+        let mut counts = ProcessingCounts::default();
         for record in clients.iter().filter_map(|client| self.consumed(*client)).flatten() {
             match record {
                 Consumed::Skipped(_) => counts.skipped += 1,

@@ -24,22 +24,22 @@ pub(crate) struct CommittedPartition {
 
 impl CommittedPartition {
     /// Reads the newest metadata of a partition. Returns `None` if the partition does not exist.
-    pub(crate) fn read(lab: &Lab, history: &History, name: &TopicPartition) -> Option<CommittedPartition> {
+    pub(crate) fn read(lab: &Lab, history: &History, partition: &TopicPartition) -> Option<CommittedPartition> {
         let images = servers(lab).filter_map(|(_, server)| Some((server.metadata()?, server.config())));
         let newest = images.max_by_key(|(image, _)| image.end_offset);
-        let registration = newest.and_then(|(image, _)| image.topic(&name.topic)?.partitions.get(&name.partition));
+        let registration =
+            newest.and_then(|(image, _)| image.topic(&partition.topic)?.partitions.get(&partition.partition));
 
         // The newest image may lack the partition only because every node is down or still replaying the metadata log.
-        // The partition is deleted only if that image is newer than `listed_at`, the offset of the metadata log at
-        // which the history last saw the partition.
-        let known = history.partitions.get(name);
+        // The partition is deleted only if that image is newer than the metadata in which the history last saw it.
+        let partition_history = history.partitions.get(partition);
         let is_image_newer =
-            |known: &PartitionHistory| newest.is_some_and(|(image, _)| image.end_offset > known.listed_at);
-        if registration.is_none() && known.is_some_and(is_image_newer) {
+            |known: &PartitionHistory| newest.is_some_and(|(image, _)| image.end_offset > known.metadata_offset);
+        if registration.is_none() && partition_history.is_some_and(is_image_newer) {
             return None;
         }
 
-        let reported = known.and_then(|known| known.leadership.clone());
+        let reported = partition_history.and_then(|known| known.leadership.clone());
         let candidates = reported.into_iter().chain(registration.map(leadership_of));
         let mut leadership = candidates.max_by_key(|leadership| leadership.partition_epoch)?;
         leadership.isr.shared_sort();
@@ -47,13 +47,13 @@ impl CommittedPartition {
 
         let replicas = match registration {
             Some(registration) => registration.replicas.clone(),
-            None => known?.replicas.keys().copied().collect(),
+            None => partition_history?.replicas.keys().copied().collect(),
         };
         let min_isr =
-            newest.map_or(1, |(image, config)| image.topic_configs(&name.topic, config).min_insync_replicas());
-        let adding = registration.map(|partition| partition.adding_replicas.clone());
-        let removing = registration.map(|partition| partition.removing_replicas.clone());
-        let last_known_elr = registration.map(|partition| partition.last_known_elr.clone());
+            newest.map_or(1, |(image, config)| image.topic_configs(&partition.topic, config).min_insync_replicas());
+        let adding = registration.map(|registration| registration.adding_replicas.clone());
+        let removing = registration.map(|registration| registration.removing_replicas.clone());
+        let last_known_elr = registration.map(|registration| registration.last_known_elr.clone());
         Some(CommittedPartition {
             leadership,
             replicas,

@@ -1,28 +1,26 @@
 //! Finds the waits of a narration step: the spans in which a timeout runs, such as `linger.ms` or a session timeout.
-//! The storyboard shows a wait with its setting, so that the reader sees why time passes.
+//! The animation shows a wait with its setting, so that the reader sees why time passes.
 //!
-//! The history does not record the start of a timer. So each `wait_for_…` function recognizes the event that ends one
-//! kind of wait, and computes the start from the setting or from an earlier event. Most of those functions are in
-//! `replication` and `clients`. This file collects their results, and chooses the waits to show.
-//!
-//! A *decision* is a change of a partition's leader or ISR. `history::diagram` defines a *lane* (the column of a
-//! process) and a *mark* (an event on a lane).
+//! The history does not record when a timer starts. So each wait is recognized by the event that ends it, and its start
+//! is computed from the setting or from an earlier event. The submodules do that. This file collects their results,
+//! and chooses the waits to show.
 
 mod clients;
-mod limits;
+mod removals;
 mod replication;
+mod timeouts;
 
 use serde::Serialize;
 
-use self::limits::Limit;
-pub(super) use self::replication::committed_decisions;
-use super::StepEvents;
+pub(super) use self::removals::leadership_at_position;
+use self::timeouts::Timeout;
+use super::StepContext;
 use super::changes::{Change, is_fault};
 use crate::basics::sorting::SharedSort;
-use crate::presentation::history::diagram::{ControllerDecision, MarkEvent, MarkRow};
+use crate::presentation::history::diagram::{MarkEvent, MarkRow};
 use crate::protocol::node::{DeletionReason, Note};
 
-/// The shortest wait that is shown. It is also the tolerance when a duration is compared with a setting.
+/// The shortest wait that is shown.
 const WAIT_US_MIN: i64 = 20_000;
 
 /// The shortest idle time that is shown. No timeout explains it, as with a program's `wait`.
@@ -30,10 +28,6 @@ const IDLE_US_MIN: i64 = 1_000_000;
 
 /// The most waits of one step. The longest are kept.
 const WAITS_MAX: usize = 2;
-
-/// The time that a decision may need to reach the brokers. If they apply it this soon after a step's start, it was
-/// committed in the step before, and its wait belongs to that step.
-const PROPAGATION_US_MAX: i64 = 200_000;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -49,7 +43,7 @@ pub enum WaitKind {
     Response,
     /// A producer waits for a batch to be acknowledged, over all attempts.
     Delivery,
-    /// `send()` blocks.
+    /// `send()` blocks until it has the topic's metadata.
     Metadata,
     /// The broker holds a fetch.
     LongPoll,
@@ -61,9 +55,11 @@ pub enum WaitKind {
     Poll,
     /// The coordinator of a new group waits for more members.
     MoreMembers,
+    /// A consumer waits for its next automatic commit.
     AutoCommit,
     /// The coordinator waits for a transaction to end.
     Transaction,
+    /// A segment ages until retention deletes it.
     Retention,
     /// Nothing that is drawn happens.
     Idle,
@@ -78,7 +74,7 @@ pub struct Wait {
     pub kind: WaitKind,
     /// The client, broker id, transactional id or topic that the wait is about. It is empty if there is none.
     pub subject: String,
-    /// The key that bounds the wait, and its value in ms.
+    /// The key that bounds the wait, and its value in ms. Only idle time has none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub setting: Option<(&'static str, i64)>,
     pub from_us: i64,
@@ -97,24 +93,17 @@ impl Wait {
     }
 }
 
-/// The waits to show in the step, which begins at `first_us`. The candidates are the timeouts that end in it, longest
-/// first, and then its longest idle time. `changes` are the step's events that alter the scene, and `last_decisions`
-/// are the leaders and ISRs at its end.
-pub(super) fn of(
-    events: &StepEvents<'_>,
-    changes: &[Change],
-    last_decisions: &[ControllerDecision],
-    first_us: i64,
-) -> Vec<Wait> {
+/// The waits to show, at most [`WAITS_MAX`]. Longer timeouts are preferred to shorter ones, and any timeout to idle
+/// time. `changes` are the step's events that alter the picture of the cluster.
+pub(super) fn select(step: &StepContext<'_>, changes: &[Change]) -> Vec<Wait> {
     // Only the part of a wait that lies within the step counts.
-    let shown_us = |wait: &Wait| wait.until_us - wait.from_us.max(first_us);
-    let mut candidates = timeouts(events, last_decisions, first_us);
+    let shown_us = |wait: &Wait| wait.until_us - wait.from_us.max(step.start_us);
+    let mut candidates = timeout_waits(step);
     candidates.retain(|wait| shown_us(wait) >= WAIT_US_MIN);
     candidates.shared_sort_by_key(|wait| std::cmp::Reverse(shown_us(wait)));
 
-    // Idle time comes last, so a timeout that covers most of it makes it redundant.
-    let longest_gap = gaps(events, changes, first_us).into_iter().max_by_key(shown_us);
-    candidates.extend(longest_gap.filter(|wait| shown_us(wait) >= IDLE_US_MIN));
+    let longest_idle = idle_waits(step, changes).into_iter().max_by_key(shown_us);
+    candidates.extend(longest_idle.filter(|wait| shown_us(wait) >= IDLE_US_MIN));
 
     let mut waits: Vec<Wait> = Vec::new();
     for wait in candidates {
@@ -129,58 +118,41 @@ pub(super) fn of(
 }
 
 /// Every wait with a setting that ends in the step.
-fn timeouts(events: &StepEvents<'_>, last_decisions: &[ControllerDecision], first_us: i64) -> Vec<Wait> {
-    let ordinals = &events.ordinals;
-    let mut waits = Vec::new();
-
-    // A broker's removal ends a wait, and there are two sources of removals. `diagram.decisions` has a decision only
-    // once a broker has applied it, and the step may end before that. So `last_decisions` is examined too. It has each
-    // partition's state at the end of the step, which gives a wait only if it lacks a broker that the partition's
-    // previous decision had.
-    let decisions = events
-        .diagram
-        .decisions
-        .iter()
-        .filter(|decision| ordinals.contains(&decision.event));
-    for decision in decisions.chain(last_decisions) {
-        // A decision at the very start of the step had its wait in the step before.
-        if decision.at_us - first_us > PROPAGATION_US_MAX {
-            waits.extend(events.wait_for_decision(decision));
-        }
+fn timeout_waits(step: &StepContext<'_>) -> Vec<Wait> {
+    let ordinals = &step.ordinals;
+    let mut waits = step.removal_waits();
+    for mark in step.marks(ordinals.clone()) {
+        waits.extend(step.wait_ending_with_mark(mark));
     }
-    // The other waits end with a mark, with a frame, with a leader's request for a smaller ISR, or with a deletion.
-    for mark in events.marks(ordinals.clone()) {
-        waits.extend(events.wait_for_mark(mark));
-    }
-    for frame in events.diagram.frames.iter() {
+    for frame in step.diagram.frames.iter() {
         if frame.ended_in.is_some_and(|event| ordinals.contains(&event)) {
-            waits.extend(events.wait_for_frame(frame));
+            waits.extend(step.wait_ending_with_frame(frame));
         }
     }
     for ordinal in ordinals.clone() {
-        waits.extend(events.wait_for_proposal(ordinal, last_decisions));
+        waits.extend(step.isr_shrink_wait(ordinal));
     }
     for ordinal in ordinals.clone() {
-        waits.extend(events.wait_for_retention(ordinal));
+        waits.extend(step.retention_wait(ordinal));
     }
     waits
 }
 
 /// The idle time before each change of the step, and after the last one.
-fn gaps(events: &StepEvents<'_>, changes: &[Change], first_us: i64) -> Vec<Wait> {
-    let last_us = events.run.event_time_us(events.ordinals.end.saturating_sub(1));
-    let mut gaps = Vec::new();
-    let mut from_us = first_us;
-    for until_us in changes.iter().map(|change| change.us).chain([last_us]) {
-        gaps.push(Wait { kind: WaitKind::Idle, subject: String::new(), setting: None, from_us, until_us });
+fn idle_waits(step: &StepContext<'_>, changes: &[Change]) -> Vec<Wait> {
+    let end_us = step.run.event_time_us(step.last_event());
+    let mut waits = Vec::new();
+    let mut from_us = step.start_us;
+    for until_us in changes.iter().map(|change| change.us).chain([end_us]) {
+        waits.push(Wait { kind: WaitKind::Idle, subject: String::new(), setting: None, from_us, until_us });
         from_us = until_us;
     }
-    gaps
+    waits
 }
 
-impl StepEvents<'_> {
+impl StepContext<'_> {
     /// The wait that ends when this event deletes segments by time, if their topic sets `retention.ms` itself.
-    fn wait_for_retention(&self, ordinal: u64) -> Option<Wait> {
+    fn retention_wait(&self, ordinal: u64) -> Option<Wait> {
         let name = self.run.event(ordinal)?.notes().find_map(|note| match note {
             Note::SegmentsDeleted { partition, reason: DeletionReason::RetentionTime, .. } => Some(&partition.topic),
             _ => None,
@@ -188,10 +160,11 @@ impl StepEvents<'_> {
 
         let topics = &self.run.latest_lab().experiment().topics;
         let topic = topics.iter().find(|topic| topic.name == *name && self.draws(name))?;
-        let limit = Limit { key: "retention.ms", ms: topic.config.get("retention.ms")?.parse().ok()? };
-        Some(limit.expired(WaitKind::Retention, name, self.run.event_time_us(ordinal)))
+        let timeout = Timeout { key: "retention.ms", ms: topic.config.get("retention.ms")?.parse().ok()? };
+        Some(timeout.full_wait_until(WaitKind::Retention, name, self.run.event_time_us(ordinal)))
     }
 
+    /// The *lane* of the process with this name: the index of its column in the run's sequence diagram.
     fn lane_named(&self, name: &str) -> Option<usize> {
         self.diagram.lanes.iter().position(|lane| lane.name == name)
     }

@@ -1,0 +1,100 @@
+//! Chooses the columns in which a partition's log is drawn, when it has more offsets than fit on the screen.
+//!
+//! A column is a *cell* for one offset, or a *gap* for several. This file lists the offsets that deserve a cell, such
+//! as the high watermark and the lost records. [`elide`] then fits as many of them as it can.
+
+use std::ops::Range;
+
+use super::PartitionData;
+use crate::presentation::history::observer::Observer;
+use crate::presentation::history::status::RecordStatus;
+use crate::presentation::view::scene::elision::{CellPriorities, elide};
+use crate::presentation::view::scene::shares;
+use crate::presentation::view::scene::types::SceneOptions;
+
+/// A gap has at least this many offsets, because a single offset is a cell.
+const GAP_OFFSETS_MIN: i64 = 2;
+
+pub(super) struct ColumnChooser {
+    /// The offsets that the columns must cover.
+    offsets: Range<i64>,
+    priorities: CellPriorities,
+}
+
+impl ColumnChooser {
+    /// Returns `None` if the partition has no replica.
+    pub(super) fn new(
+        observer: &Observer<'_>,
+        partition: &PartitionData<'_>,
+        options: &SceneOptions,
+    ) -> Option<ColumnChooser> {
+        let offsets = drawn_offsets(partition)?;
+        let opened_gap = options.around.filter(|gap| gap.partition == partition.index);
+        let mut priorities = CellPriorities {
+            opened: opened_gap.map(|gap| gap.offset),
+            marked_ranges: Vec::new(),
+            first_cell_index: partition.logs.shown_from,
+            boundaries: boundaries(observer, partition, options),
+        };
+
+        for replica in &partition.replicas {
+            // Offsets that compaction has removed are left out, so that the cells go to the records that remain.
+            let remaining = replica
+                .entries
+                .iter()
+                .filter(|entry| entry.mark != Some(RecordStatus::Compacted));
+            priorities.add_marks(remaining.map(|entry| (entry.offset, entry.mark)));
+        }
+        for missed in partition.missed {
+            priorities.marked_ranges.push((missed.clone(), RecordStatus::Missed));
+        }
+        Some(ColumnChooser { offsets, priorities })
+    }
+
+    /// Splits the offsets into at most `width` columns.
+    pub(super) fn columns(&self, width: usize) -> Vec<Range<i64>> {
+        let Some(boundary) = self.boundary_in_unread_part() else {
+            return elide(self.offsets.clone(), width, &self.priorities);
+        };
+
+        let first_gap = self.offsets.start..boundary;
+        let other_columns = elide(boundary..self.offsets.end, width.saturating_sub(1), &self.priorities);
+        std::iter::once(first_gap).chain(other_columns).collect()
+    }
+
+    /// In a long run, only the end of a log is read, and the part before it is one gap. This finds a boundary at which
+    /// to split that gap in two. For example, a committed offset of 300 splits `0..900` into `0..300` and `300..900`.
+    fn boundary_in_unread_part(&self) -> Option<i64> {
+        let unread_end = self.priorities.first_cell_index.min(self.offsets.end);
+        let split_points = self.offsets.start + GAP_OFFSETS_MIN..=unread_end - GAP_OFFSETS_MIN;
+        let mut boundaries = self.priorities.boundaries.iter().copied();
+        boundaries.find(|boundary| split_points.contains(boundary))
+    }
+}
+
+/// The offsets of every replica, and those that were deleted before a consumer had read them.
+fn drawn_offsets(partition: &PartitionData<'_>) -> Option<Range<i64>> {
+    let log_starts = partition.logs.replicas.iter().map(|replica| replica.start);
+    let missed_starts = partition.missed.iter().map(|offsets| offsets.start);
+    let start = log_starts.chain(missed_starts).min()?;
+    let end = partition.logs.replicas.iter().map(|replica| replica.end).max()?;
+    Some(start..end)
+}
+
+/// The offsets at which a column should start, with the most important first.
+fn boundaries(observer: &Observer<'_>, partition: &PartitionData<'_>, options: &SceneOptions) -> Vec<i64> {
+    let group_offsets = observer.groups().iter().flat_map(|group| &group.offsets);
+    let committed_offsets = group_offsets
+        .filter(|offset| offset.partition == *partition.name)
+        .filter_map(|offset| offset.committed);
+
+    let mut boundaries = vec![partition.logs.reference_replica().high_watermark];
+    boundaries.extend(partition.last_stable_offset);
+    boundaries.extend(committed_offsets);
+    boundaries.extend(partition.positions.iter().map(|position| position.offset));
+    boundaries.extend(shares::notable_offsets(&partition.shares).take(options.max_columns));
+    for replica in &partition.logs.replicas {
+        boundaries.extend([replica.high_watermark, replica.end, replica.start]);
+    }
+    boundaries
+}
