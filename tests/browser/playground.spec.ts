@@ -92,6 +92,16 @@ test("a killed leader is replaced, and the work survives a reload, a link and un
   await expect(card(lab, "Broker 1")).toContainText("茶");
 });
 
+test("a crashed broker's session is counted down only while a controller can end it", async ({ lab }) => {
+  await lab.open("playground", PLAYGROUND);
+  const countdowns = lab.element.locator(".card .session");
+  await choose(lab, "Broker 1", "Kill");
+  await expect(countdowns).toHaveCount(1);
+  await choose(lab, "Broker 2", "Kill");
+  await expect(card(lab, "Broker 2")).toContainText("crashed");
+  expect(await countdowns.count()).toBe(0);
+});
+
 test("Share shows all that the link carries: files, variables and earlier code", async ({ lab }) => {
   await lab.open("playground-single", PLAYGROUND);
   await type(lab, "TOKEN=abc; echo host=db1 > mine.properties; echo done");

@@ -90,4 +90,11 @@ test("a lab's listing goes on after the reader has crashed it and started it aga
   await expect(block.locator(".listing [aria-current]")).toContainText("enable.auto.commit");
   await button(block, "Stop stepping").click();
   await expect(block.locator(".stdout").first()).toContainText("@0");
+
+  // The lab's facts were measured at other moments than they name, so they return only with a Run without the crash.
+  const facts = block.locator("step-scenario-result p");
+  await expect(button(block, "Run")).toBeVisible();
+  await expect(facts).toHaveCount(0);
+  await button(block, "Run").click();
+  await expect(facts.first()).toBeVisible();
 });

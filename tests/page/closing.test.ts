@@ -287,6 +287,16 @@ test("a crash of a consumer that only polls is never called harmless", () => {
   assert.doesNotMatch([...after(1), ...after(undefined)].join(), /No record was lost/);
 });
 
+test("a record that was received again, and processed only once, is not called processed again", () => {
+  const rows = [mark(10, LISTING, { type: "polled", records: 2, offset: 0 }), fault(20, LISTING, "kill", "killed")];
+  const clients = [{ ...card("Listing", "consumer", 2), receivedAgain: 2, processed: { total: 2, items: [] } }];
+  const after = (repeated: number): string => told(factsOf(rows, state({ clients }, { repeated }))).join();
+
+  assert.match(after(0), /Listing received 2 records again/);
+  assert.doesNotMatch(after(0), /processed/);
+  assert.match(after(1), /1 record was processed/);
+});
+
 test("the topics of a cluster that stops are not called deleted, nor created when it starts", () => {
   const up = state({}, {}, ["t"]);
   const down = state({ nodes: [{ id: 1, broker: true, status: "shut-down" }] });

@@ -49,7 +49,7 @@ const en = {
   receivedAgain: (who: string, count: number): string => `${who} received ${counted(count, "record")} again.`,
   resumesAtCommit: "The group resumes there, whether or not the earlier records were processed.",
   cutShort: (count: number): string => `${counted(count, "send")} had no acknowledgement yet.`,
-  notYetCommitted: (who: string): string => `${who} had not committed any offset.`,
+  notYetCommitted: (who: string): string => `${who} had not committed any offset by then.`,
   harmless: "No record was lost or duplicated.",
   minimumCapped: (topic: string, minimum: number, replicas: number): string =>
     `Topic ${topic} accepted the write with ${counted(replicas, "replica")}, because Kafka caps \`min.insync.replicas=${minimum}\` at the number of replicas.`,

@@ -76,7 +76,7 @@ fn options(arguments: &Arguments) -> JavaOptions {
 
     // With `--bootstrap` the cluster exists already, so no brokers are started.
     let brokers = arguments.bootstrap.is_none().then_some(brokers);
-    JavaOptions { brokers, topics, seed: seed.unwrap_or_else(random_seed), until, language }
+    JavaOptions { brokers, topics, seed: seed.unwrap_or_else(random_seed), until, has_event_limit: false, language }
 }
 
 /// Prints a program's output. Like `System.out`, it shows part of a line at once, and ignores a closed pipe.

@@ -22,7 +22,7 @@ use crate::simulator::sim::{EPOCH_MS, NoTrace};
 /// The time at which a simulated run stops its programs, unless `--until` is given.
 const DEFAULT_UNTIL: Duration = RUN_MAX;
 
-/// The most events that a run with [`DEFAULT_UNTIL`] simulates, which is about two million sends. Without this limit, a
+/// The most events that a run without `--until` simulates, which is about two million sends. Without this limit, a
 /// loop that sends without a pause would run for many minutes.
 const DEFAULT_EVENTS_MAX: u64 = 6_000_000;
 
@@ -41,6 +41,8 @@ pub(crate) struct JavaOptions {
     pub seed: u64,
     /// When the programs that are still running get Ctrl-C.
     pub until: Option<Duration>,
+    /// Whether the run also ends after [`DEFAULT_EVENTS_MAX`] events.
+    pub has_event_limit: bool,
     pub language: Language,
 }
 
@@ -54,8 +56,9 @@ impl JavaOptions {
         language: Language,
     ) -> JavaOptions {
         let seed = seed.unwrap_or(DEFAULT_SEED);
+        let has_event_limit = until.is_none();
         let until = until.or(Some(DEFAULT_UNTIL));
-        JavaOptions { brokers: Some(brokers), topics, seed, until, language }
+        JavaOptions { brokers: Some(brokers), topics, seed, until, has_event_limit, language }
     }
 
     pub(super) fn uses_existing_cluster(&self) -> bool {
@@ -131,7 +134,6 @@ impl JavaRun {
 
         // The programs stop themselves at the `until` time, so the simulator needs no deadline of its own.
         let no_deadline = Instant(u64::MAX);
-        let has_event_limit = self.options.until == Some(DEFAULT_UNTIL);
         let event_count = |lab: &Lab| lab.world().next_ordinal();
         loop {
             for (stream, text) in &lab.take_written() {
@@ -145,7 +147,7 @@ impl JavaRun {
             if !has_stepped {
                 return Ok(self.conclude(lab.programs(), RunMode::Run));
             }
-            if has_event_limit && event_count(&lab) > DEFAULT_EVENTS_MAX {
+            if self.options.has_event_limit && event_count(&lab) > DEFAULT_EVENTS_MAX {
                 return Ok(self.conclude_at_event_limit(&lab));
             }
         }
