@@ -9,6 +9,7 @@ use serde::Serialize;
 use super::fault_text::{ItemReference, describe_faults, describe_step};
 use super::incident_text::TrackedItems;
 use super::item_history::describe_history;
+use super::points::FaultPoint;
 use super::requirements::{Unmet, find_record};
 use super::round::Round;
 use super::share_link::link_actions;
@@ -156,9 +157,12 @@ fn instant_to_show(trial: &Trial, call: Option<CallSite>) -> Instant {
     trial.trace.steps.last().map_or(trial.trace.active_at, |step| step.at)
 }
 
-/// The call whose line the failure points to. That is the first of these that exists: the change in a data race, the
-/// call at the last fault or in the endless loop, the call that the unmet requirement blames, and the last call that
-/// concerns the offender.
+/// The call whose line the failure points to. That is the first of these that exists:
+///
+/// 1. the change in a data race;
+/// 2. the call at the last fault or, in a run without faults, the call in the endless loop;
+/// 3. the call that the unmet requirement blames;
+/// 4. the last call that concerns the offender.
 fn call_to_show(trial: &Trial, problem: &Problem, endless_loop: Option<EndlessLoop<'_>>) -> Option<CallSite> {
     if let Problem::Race(Race { changed_at, .. }) = problem {
         // A failure can point only into the program's main file.
@@ -167,7 +171,7 @@ fn call_to_show(trial: &Trial, problem: &Problem, endless_loop: Option<EndlessLo
     }
 
     let call_at_cause = match trial.faults.last() {
-        Some(fault) => fault.step.iter().chain(&fault.previous).find_map(Step::call_site),
+        Some(fault) => call_at_fault(fault),
         None => endless_loop.and_then(|endless_loop| endless_loop.step.call_site()),
     };
     if call_at_cause.is_some() {
@@ -185,14 +189,25 @@ fn call_to_show(trial: &Trial, problem: &Problem, endless_loop: Option<EndlessLo
         .find_map(Step::call_site)
 }
 
+/// The call that a fault has affected. A fault can also come at no call, such as at an automatic commit. The step
+/// before the fault is then used instead.
+fn call_at_fault(fault: &FaultPoint) -> Option<CallSite> {
+    let affected_call = fault.step.as_ref().and_then(Step::call_site);
+    affected_call.or_else(|| fault.previous_step.as_ref()?.call_site())
+}
+
 fn explain_with_faults(trial: &Trial, problem: &Problem) -> Explanation {
-    let offender = offender_of(problem);
     // The causes can call the offender "it" if the description has just named it.
-    let reference = match problem {
-        Problem::Unmet(Unmet::Requirement { offender: named, .. }) if offender == Some(named) => ItemReference::Pronoun,
-        _ => ItemReference::Name,
-    };
-    Explanation { description: describe_problem(problem), causes: describe_faults(&trial.faults, offender, reference) }
+    let reference = if requirement_names_offender(problem) { ItemReference::Pronoun } else { ItemReference::Name };
+    let causes = describe_faults(&trial.faults, offender_of(problem), reference);
+    Explanation { description: describe_problem(problem), causes }
+}
+
+/// Whether the problem is an unmet requirement whose text names the offender. Most such texts do. But the text about a
+/// wrong database row names the row's value and not its key, and the text about a limit names the measured number.
+fn requirement_names_offender(problem: &Problem) -> bool {
+    let Problem::Unmet(Unmet::Requirement { offender: named_in_text, .. }) = problem else { return false };
+    offender_of(problem) == Some(named_in_text)
 }
 
 /// Explains a run that has failed without any fault.
@@ -218,7 +233,8 @@ fn cause_without_fault(trial: &Trial, problem: &Problem, endless_loop: Option<En
 
     match problem {
         Problem::Stopped(_) | Problem::Incomplete(_) => None,
-        Problem::Unmet(_) if trial.ignores_handle() => Some(message!("check-no-handle")),
+        // A record counts as processed only if the program passes it to `handle`, a method that the exercise supplies.
+        Problem::Unmet(_) if trial.omits_expected_handle_call() => Some(message!("check-no-handle")),
         _ => Some(message!("check-no-fault")),
     }
 }
@@ -299,8 +315,8 @@ fn describe_exception(trial: &Trial) -> Option<Message> {
 
 fn describe_problem(problem: &Problem) -> Message {
     let describe_unmet = |unmet: &Unmet| match unmet {
-        Unmet::Requirement { text, offender, .. } => {
-            let item = excerpt(offender);
+        Unmet::Requirement { text, offender: named_in_text, .. } => {
+            let item = excerpt(named_in_text);
             Message::translated(text.en.replace(ITEM, &item), text.zh.replace(ITEM, &item))
         }
         Unmet::Offline(name) => message!("check-offline", partition = format!("{}-{}", name.topic, name.partition)),

@@ -37,7 +37,7 @@ pub(super) fn describe_faults(faults: &[FaultPoint], offender: Option<&str>, ref
 /// Describes one fault as a sentence.
 fn describe_fault(point: &FaultPoint, offender: Option<&str>, preferred_reference: ItemReference) -> Message {
     let interrupted = interrupted_step(point, offender);
-    let previous = point.previous.as_ref();
+    let previous = point.previous_step.as_ref();
 
     // "It" would be ambiguous in a sentence that also names another item.
     let is_about_other_item = |step: &Step| !step.items.is_empty() && !step.concerns(offender);

@@ -1,5 +1,6 @@
 //! Injects the faults that affect the requests of a program under test: a lost response, a late response, or an error
-//! code. A frame is one request or response on the simulated network.
+//! code. A frame is one request or response on the simulated network. A kind of fault has a default form, and may have
+//! named [`Variation`]s, such as one that lasts longer.
 //!
 //! [`FrameFaults::begin`] notes which request a fault is aimed at, before the program sends it. After each event of the
 //! simulator, [`FrameFaults::take_affected_frames`] returns the frames of that event that must get a fault.
@@ -46,6 +47,14 @@ enum Lifetime {
     },
 }
 
+impl Lifetime {
+    /// A temporary error outlasts one restart. A restarted program may take another path, such as its recovery code,
+    /// and that path must be tested with the error too.
+    fn temporary(until: Instant, start_count: usize) -> Lifetime {
+        Lifetime::Temporary { until, start_count_max: start_count + 1 }
+    }
+}
+
 impl InjectedProduceError {
     fn applies_to(&self, step: &Step, start_count: usize) -> bool {
         let StepKind::Produce { has_first_batch, .. } = &step.kind else { return false };
@@ -82,15 +91,16 @@ impl FrameFaults {
     /// whether the experiment restarts the program after it exits with an error.
     pub(crate) fn begin(&mut self, point: &FaultPoint, restarts_after_error: bool, start_count: usize) {
         let Some(step) = &point.step else { return };
-        // A temporary error outlasts one restart, because a program may recover with other code.
-        let lasting = |duration| Lifetime::Temporary { until: point.at + duration, start_count_max: start_count + 1 };
+        let lasting = |duration| Lifetime::temporary(point.at + duration, start_count);
 
         match point.kind {
-            // An `Expiry` is an outage that lasts until a send expires. Only its variation `ExpiryAfterRequest` gets
-            // here, and that begins with a lost response.
+            // An `Expiry` is a broker outage that lasts until a send expires. It gets here only in the variation
+            // `ExpiryAfterRequest`, in which a response is lost before the outage.
             ExerciseFault::LostResponse | ExerciseFault::Expiry => self.responses_to_drop.extend(step.request),
             ExerciseFault::Slow => self.responses_to_delay.extend(step.request),
             ExerciseFault::Reject => {
+                // A program that gets restarted may deal with a rejection by exiting without a commit. It then sends
+                // the record again after each restart, and can finish only if the rejection ends.
                 let lifetime = if restarts_after_error { lasting(LONG_FAULT_DURATION) } else { Lifetime::Permanent };
                 self.inject_error(step, ErrorCode::INVALID_RECORD, lifetime);
             }
@@ -174,8 +184,8 @@ impl FrameFaults {
 
 /// How long a retriable error lasts.
 ///
-/// The base form lasts twice as long as the program takes from the fault to its last send, up to a limit. So the batch
-/// is still being retried when a program that sleeps between its sends makes the next one.
+/// By default, the producer must still be retrying the failed request when the program makes its later sends, even if
+/// the program sleeps between them. So the error lasts twice the time from the fault to the last send, up to a limit.
 fn retriable_error_duration(point: &FaultPoint) -> Duration {
     if point.is(Variation::LongRetriableError) {
         return point.duration_max();

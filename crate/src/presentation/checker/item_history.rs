@@ -1,13 +1,17 @@
 //! Tells what happened to the record or the database row that has failed a requirement. For example: `order-7` was
 //! polled, its offset was committed, and the process then crashed before it had processed the record.
 //!
-//! [`describe_history`] goes through the incidents of the run, and makes a sentence of each one that helps to explain
-//! the [`TrackedItems`]. It then merges repeated sentences, and shortens the result.
+//! The history follows the [`TrackedItems`]. Their `items` are the values or database keys at fault, such as a
+//! duplicated `invoice-7`. Their `sources` are the input records that those come from, such as `order-7` at offset 6. A
+//! *tracked record* is one of these sources.
+//!
+//! [`describe_history`] goes through the incidents of the run, such as polls, commits and crashes, and makes a sentence
+//! of each one that concerns an item or a source. It then merges repeated sentences, and shortens the result.
 
 use std::sync::Arc;
 
 use super::incident_text::{TrackedItems, name_offset};
-use super::incidents::{Incident, IncidentLog, LoggedIncident};
+use super::incidents::{Incident, IncidentLog, LoggedIncident, Record};
 use super::step::{InstanceId, Step, StepKind};
 use crate::basics::message::{Message, message};
 use crate::basics::spelling::excerpt;
@@ -42,9 +46,8 @@ pub(super) fn describe_history(
 
     for (index, entry) in log.entries().iter().enumerate() {
         let LoggedIncident { instance, line, incident } = &**entry;
-        if let Incident::Polled { records, returned } = incident {
+        if let Some(polled) = polled_records(incident) {
             instances_with_record.retain(|other| other != instance);
-            let polled = if incident.unreadable_record().is_some() { &records[..] } else { &records[..*returned] };
             if tracked.has_source_in(polled) {
                 instances_with_record.push(*instance);
             }
@@ -74,6 +77,16 @@ pub(super) fn describe_history(
         messages.push(message!("history-incomplete"));
     }
     messages
+}
+
+/// The records that a poll has returned, or `None` if the incident is no poll.
+///
+/// A poll that throws because it cannot deserialize a record returns nothing. All the records that it has fetched count
+/// instead, because the program's next steps are its reaction to them.
+fn polled_records(incident: &Incident) -> Option<&[Record]> {
+    let Incident::Polled { records, returned } = incident else { return None };
+    let has_thrown = incident.unreadable_record().is_some();
+    Some(if has_thrown { records } else { &records[..*returned] })
 }
 
 /// Puts the name of the process and the line before a sentence.
@@ -137,7 +150,7 @@ impl IncidentContext<'_> {
             Incident::Started => self.earlier.is_empty(),
             // Likewise, a position of 0 matters only as a rewind.
             Incident::Positioned { offset: 0, .. } => self.is_first_sentence,
-            // A row matters only if it is tracked, or if the process has looked it up after polling the record.
+            // A row matters only if the process has looked it up after polling the record, or if its key is an item.
             Incident::FoundRow { key, .. } => !self.has_just_polled_record && !self.tracked.items.contains(key),
             // Every later transaction also commits an offset past the record. Only two matter: the one that processes
             // the record, and one that follows an aborted transaction with the record.
@@ -148,6 +161,7 @@ impl IncidentContext<'_> {
         }
     }
 
+    /// Whether the last transaction was aborted, and had sent a tracked item or the value of a tracked record.
     fn follows_aborted_transaction_with_record(&self) -> bool {
         for entry in self.earlier.iter().rev() {
             if let Incident::Step(Step { kind: StepKind::EndTransaction { commits }, items, .. }) = &entry.incident {
@@ -178,7 +192,7 @@ impl IncidentContext<'_> {
         }
     }
 
-    /// Whether the instance's last step, apart from commits, has worked on the tracked record without throwing.
+    /// Whether the instance's last step, apart from commits, has worked on a tracked item or record without throwing.
     fn was_last_step_on_record(&self) -> bool {
         let last_step = self.own_earlier_incidents().find_map(|incident| match incident {
             Incident::Step(step) if !step.kind.commits_offsets() => Some(step),

@@ -22,7 +22,8 @@ pub(super) const INJECTION_MARGIN: Duration = Duration::from_us(10);
 #[derive(Debug, Clone)]
 pub(super) struct FaultPoint {
     pub kind: ExerciseFault,
-    /// A special form of the fault. The base form has `None`.
+    /// A special form of the fault, or `None` for its base form. For example, a `Throw` also fails the retries of a
+    /// call, but with the variation `ThrowOnce` the first retry succeeds. Other variations make the fault last longer.
     pub variation: Option<Variation>,
     /// The instant of `step`. A hang, an exception or a shutdown in a call of `handle` is at the start of the call.
     pub at: Instant,
@@ -30,7 +31,7 @@ pub(super) struct FaultPoint {
     /// The step that the fault affects. There is none at the start of the process, and after its last step.
     pub step: Option<Step>,
     /// The last earlier step of the same process.
-    pub previous: Option<Step>,
+    pub previous_step: Option<Step>,
     /// All steps of the run in which the point was found. That run did not have this fault.
     pub run_steps: Arc<[Step]>,
 }
@@ -90,29 +91,35 @@ impl FaultPoint {
 
     /// Whether the process's previous step has committed offsets.
     pub(crate) fn is_right_after_commit(&self) -> bool {
-        self.previous.as_ref().is_some_and(|step| step.kind.commits_offsets())
+        self.previous_step
+            .as_ref()
+            .is_some_and(|step| step.kind.commits_offsets())
     }
 
-    /// Whether the fault is of one of these kinds. One that lasts until a send expires also counts as an `Expiry`.
-    pub(crate) fn counts_as_any_of(&self, faults: &[ExerciseFault]) -> bool {
-        faults.contains(&self.kind) || (self.is_extended_to_expiry() && faults.contains(&ExerciseFault::Expiry))
+    /// How long the fault lasts, if its variation extends it. A retriable error can be extended to about a minute, and
+    /// a failover or an outage until a send expires.
+    fn extended_duration(&self) -> Option<Duration> {
+        self.variation.and_then(Variation::long_duration)
     }
 
-    /// Whether the fault is a variation that lasts until a send exceeds its `delivery.timeout.ms`.
+    /// Whether the fault is a failover or an outage that is extended until a send exceeds its `delivery.timeout.ms`.
     pub(crate) fn is_extended_to_expiry(&self) -> bool {
         matches!(self.variation, Some(Variation::LongFailover | Variation::UntilExpiry(_)))
     }
 
     pub(crate) fn duration_max(&self) -> Duration {
-        self.variation
-            .and_then(Variation::long_duration)
-            .unwrap_or(self.kind.duration_max())
+        self.extended_duration().unwrap_or(self.kind.duration_max())
     }
 
-    /// Whether a run may combine this fault with another. The long form of a short fault is tried only alone, because a
-    /// second fault could then make a send expire.
+    /// Whether the fault is of one of these kinds. One that is extended until a send expires also counts as `Expiry`.
+    pub(crate) fn counts_as_any_of(&self, faults: &[ExerciseFault]) -> bool {
+        faults.contains(&self.kind) || (self.is_extended_to_expiry() && faults.contains(&ExerciseFault::Expiry))
+    }
+
+    /// Whether a run may combine this fault with another. An extended fault is tried only alone, because a second fault
+    /// could then make a send expire.
     pub(crate) fn can_be_paired(&self) -> bool {
-        self.kind.can_be_paired() && self.variation.and_then(Variation::long_duration).is_none()
+        self.kind.can_be_paired() && self.extended_duration().is_none()
     }
 }
 
@@ -121,11 +128,12 @@ impl FaultPoint {
 /// If there are more than `limit` steps for the fault, they are sampled evenly.
 pub(super) fn fault_points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usize) -> Vec<FaultPoint> {
     let point_at = |at, instance, step| {
-        let previous = steps
+        let previous_step = steps
             .iter()
-            .rfind(|earlier| earlier.instance == instance && earlier.at < at);
+            .rfind(|earlier| earlier.instance == instance && earlier.at < at)
+            .cloned();
         let run_steps = Arc::clone(steps);
-        FaultPoint { kind: fault, variation: None, at, instance, step, previous: previous.cloned(), run_steps }
+        FaultPoint { kind: fault, variation: None, at, instance, step, previous_step, run_steps }
     };
 
     let mut base_points = Vec::new();
@@ -138,8 +146,8 @@ pub(super) fn fault_points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usi
     {
         base_points.push(point_at(right_after(last.at), last.instance, None));
     }
-    // These faults affect a whole process or broker, so simultaneous steps of one process need only one point.
-    if fault == ExerciseFault::Crash || fault.is_once_in_a_run() {
+    // Such a fault affects simultaneous steps of a process together, so they need only one point.
+    if is_aimed_at_process_or_broker(fault) {
         base_points.dedup_by_key(|point| (point.at, point.instance));
     }
 
@@ -148,6 +156,12 @@ pub(super) fn fault_points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usi
         points.extend(variation.select_points(&base_points));
     }
     points
+}
+
+/// Whether the fault is aimed at a whole process or broker, and not at one call or request.
+fn is_aimed_at_process_or_broker(fault: ExerciseFault) -> bool {
+    use ExerciseFault::{Crash, Expiry, Failover, Outage, Pause, Rebalance, Shutdown};
+    matches!(fault, Crash | Shutdown | Pause | Rebalance | Outage | Failover | Expiry)
 }
 
 /// Whether the fault is tried at this step of `run`.

@@ -1,8 +1,18 @@
 //! Runs the program under test repeatedly on one set of input records: first without faults, then with one, and then
-//! with two. Each run is a [`Trial`].
+//! with two. Each run is a [`Trial`], and together they are a [`Round`].
 //!
 //! The trial without faults lists the program's steps, such as its sends and commits, at which the later trials inject
 //! their faults. It also leaves snapshots of itself, so that a later trial can start right before its first fault.
+//!
+//! A check has several rounds. The [`RoundKind`] decides which faults each one tries. An *early commit* is the commit
+//! of a record that the program has not finished, so that a crash then loses the record.
+//!
+//! | kind of round | one fault | two faults |
+//! |---|---|---|
+//! | `First` | all | a sample of all pairs, and a fault followed by a crash after an early commit |
+//! | other input or timing, such as `OtherData` | fewer | only a fault followed by a crash after an early commit |
+//! | `Races`, which fails only on a data race | a few | none |
+//! | `Backlog`, with many more records | only crashes after an early commit | none |
 
 use std::sync::Arc;
 
@@ -63,15 +73,19 @@ pub(super) struct Round {
     snapshots: Vec<Trial>,
     /// The single faults that are still to be tried, the next one last.
     untried: Vec<FaultPoint>,
+    /// Samples the pairs of faults to try after the single ones. Only the first round gives it any.
     pairs: PairSelector,
+    /// The pairs that are tried last: a fault that leads the program to an early commit, and a crash after that commit.
     early_commit_crashes: EarlyCommitCrashes,
-    /// Whether `drop_requirements_unmet_by_backlog` has dropped one that a trial with a crash would have had to meet.
+    /// Whether this is a `Backlog` round that cannot evaluate a requirement which its crashes should meet, because the
+    /// added records violate it even without a fault.
     has_dropped_backlog_requirement: bool,
 }
 
 impl Round {
     pub(crate) fn new(data_set: DataSet, kind: RoundKind) -> Result<Round, RunError> {
         let DataSet { experiment, mut exercise, knob_setting } = data_set;
+        // The search for data races disturbs the timing, so even a correct program could miss a requirement.
         if kind == RoundKind::Races {
             exercise.requirements.clear();
         }
@@ -170,7 +184,7 @@ impl Round {
     fn final_status(&self, status: TrialStatus) -> TrialStatus {
         match status {
             TrialStatus::Running | TrialStatus::Failed(Problem::Race(_)) => status,
-            // The search for data races disturbs the timing so much that no other problem proves a mistake.
+            // With the disturbed timing of the search for data races, no other problem proves a mistake.
             _ if self.kind == RoundKind::Races => TrialStatus::Passed,
             TrialStatus::Failed(problem) => TrialStatus::Failed(self.trial.downgrade_backlog_problem(problem)),
             // A pass does not count if the trial has left something unchecked.
@@ -182,8 +196,8 @@ impl Round {
     }
 
     fn coverage_gap(&self) -> Option<CoverageGap> {
-        // This trial crashes the program after a commit that came too early. The dropped requirement might have shown
-        // that a record is then lost.
+        // A `Backlog` round drops requirements after its trial without faults, and all its later trials are crashes
+        // after an early commit. So this trial may have lost a record, which only a dropped requirement would show.
         if self.has_dropped_backlog_requirement {
             return Some(CoverageGap::BacklogRequirementDropped);
         }
@@ -249,6 +263,7 @@ impl Round {
         let steps = self.trial.trace.steps.as_slice().into();
         let mut points = self.injectable_points(&steps);
         if self.kind == RoundKind::First {
+            // Some faults depend on the clients' settings, such as an outage that outlasts `delivery.timeout.ms`.
             points.extend(points_for_settings(&points, &self.trial.trace));
         }
         self.untried = sort_by_priority(points, priority_faults);
@@ -293,6 +308,8 @@ impl Round {
             let has_larger_poll = self.trial.trace.measurements.largest_poll > self.baseline.largest_poll;
             self.pairs.add_first_fault(first, points.into_iter(), has_larger_poll);
         }
+
+        // Every kind of round is ordinary, except for `Races` and `Backlog`.
         if self.kind.is_ordinary() && self.exercise.faults.contains(&ExerciseFault::Crash) {
             self.early_commit_crashes.add_after(first, &steps);
         }

@@ -113,12 +113,7 @@ impl ProgramTrace {
 
             if sender == Some(instance) {
                 requests = self.record_requests(process, event);
-                // A poll moves the positions too, but is recorded as an operation.
-                let has_polled =
-                    operations_of(lab, instance).any(|(operation, _)| matches!(operation, Operation::Polled(_)));
-                if !has_polled {
-                    self.record_positions(process, event, lab);
-                }
+                self.record_positions(process, event, lab);
             }
             for (operation, line) in operations_of(lab, instance) {
                 self.record_operation(process, operation, now, line);
@@ -139,7 +134,11 @@ impl ProgramTrace {
     fn update_lifecycle(&mut self, process: &mut Process, lifecycle: &ProgramStatus<'_>, now: Instant) {
         self.is_threaded |= lifecycle.is_threaded;
         process.is_stopping |= lifecycle.is_shutting_down;
-        if !process.has_failed_call && !process.is_stopping {
+
+        // After an exception or a shutdown signal, a correct program may stop polling and exit. The time since its last
+        // poll then counts as a gap only if it does poll again.
+        let may_stop_polling = process.has_failed_call || process.is_stopping;
+        if !may_stop_polling {
             self.measure_poll_gap(process, now);
         }
 
@@ -270,10 +269,14 @@ impl ProgramTrace {
         self.record_activity(process, now);
 
         let step = process.effect_step(call, now, line);
-        if !process.has_failed_call {
-            process.has_failed_call = true;
+        // The step lets a later run shut the process down while it deals with a failure. The first failure is enough
+        // for that, and a retry loop would otherwise add a step for each attempt.
+        let is_first_failure = !process.has_failed_call;
+        if is_first_failure {
             self.record_step(Step { at: now + WITHIN_CALL, kind: StepKind::ThrowingCall, ..step.clone() });
         }
+
+        process.has_failed_call = true;
         self.incidents
             .add(process.instance, line, Incident::InjectedException(step));
     }
@@ -352,21 +355,31 @@ impl ProgramTrace {
         self.incidents.add_poll(process.instance, process.poll_line, records);
     }
 
-    /// Records the positions that a seek, a committed offset or a reset has set.
+    /// Records the consumer positions that a seek, a committed offset or an offset reset has set.
+    ///
+    /// A poll sets positions too, in two ways that are recorded elsewhere: it moves past the records that it returns
+    /// (`Operation::Polled`), and back to those that it has fetched but cannot return (`ClientCall::Unread`).
     fn record_positions(&mut self, process: &mut Process, event: &Event, lab: &Lab) {
-        // A committed offset or a reset arrives in a response, and so outside any call of the program.
-        let is_response = !matches!(event.what, EventKind::Handled { input: Input::Command { .. }, .. });
+        let mut operations = operations_of(lab, process.instance);
+        let has_poll_returned = operations.any(|(operation, _)| matches!(operation, Operation::Polled(_)));
+        if has_poll_returned {
+            return;
+        }
+
+        let is_client_call = matches!(event.what, EventKind::Handled { input: Input::Command { .. }, .. });
         for note in event.notes() {
             let Note::PositionSet { partition, offset } = note else { continue };
             let seek_line = process.seek_line.take();
             let is_seek = seek_line.is_some();
-            // Otherwise a poll has merely read on.
-            if is_seek || is_response {
-                process.rewind(partition, *offset);
-                let cause = start_cause(event, lab, partition);
-                let incident = Incident::Positioned { partition: partition.clone(), offset: *offset, is_seek, cause };
-                self.incidents.add(process.instance, seek_line, incident);
+            // This skips a poll that moves back. A committed offset or a reset comes in a response, not in a call.
+            if is_client_call && !is_seek {
+                continue;
             }
+
+            process.rewind(partition, *offset);
+            let cause = start_cause(event, lab, partition);
+            let incident = Incident::Positioned { partition: partition.clone(), offset: *offset, is_seek, cause };
+            self.incidents.add(process.instance, seek_line, incident);
         }
     }
 

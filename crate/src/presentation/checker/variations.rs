@@ -156,7 +156,8 @@ fn first_calls(points: &[FaultPoint]) -> Vec<FaultPoint> {
 /// A point right after the start of the process that has the first of these points.
 fn at_start(points: &[FaultPoint]) -> Option<FaultPoint> {
     let first = points.first()?;
-    Some(FaultPoint { at: right_after(first.step.as_ref()?.started_at), step: None, previous: None, ..first.clone() })
+    let at = right_after(first.step.as_ref()?.started_at);
+    Some(FaultPoint { at, step: None, previous_step: None, ..first.clone() })
 }
 
 /// A point two thirds into the first successful call of `handle`, the method that processes a record, that takes any

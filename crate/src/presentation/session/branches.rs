@@ -4,6 +4,9 @@
 //! rewinds from 5 s to 2 s and kills a broker there, the old run is not overwritten. The kill starts a second branch,
 //! so the reader can return and compare.
 //!
+//! A branch is *scripted* if it runs as the lesson's author wrote it: the reader has picked among the lesson's choices
+//! (its *knobs*), and done nothing else. It is *narrated* if it is scripted and the lesson also has narration steps.
+//!
 //! `self.replay` must always compute the current branch. [`Session::replay_journal`] and [`Session::switch_to`] start a
 //! new replay. Actions and undo change the existing replay where they can, and then update the branches to match.
 
@@ -72,8 +75,8 @@ impl Session {
 
     /// Takes an action. If the action is refused, nothing changes.
     ///
-    /// A setting, an edited program or a knob (a choice that the lesson offers) applies from the start. It reruns the
-    /// experiment without the actions that were taken during the run, and moves to t = 0.
+    /// A setting, an edited program or a knob applies from the start. It reruns the experiment without the actions
+    /// that were taken during the run, and moves to t = 0.
     ///
     /// Any other action is *timed*: it happens at the position, the point of the run that the reader is viewing, and
     /// replaces the actions after it. The position then moves to just after the action's event, or in a live run to
@@ -150,13 +153,16 @@ impl Session {
         let us = run.position_us();
         let is_at_latest_event = run.events_at_position() >= run.diagram().next_ordinal();
 
-        let entries = self.replay.act(action);
-        let timed: Vec<ScheduledAction> = entries.into_iter().map(ScheduledAction::AtTime).collect();
+        // The replay drops the actions after the position, and adds the new one. So the list grows only if no action
+        // was dropped.
+        let all_actions = self.replay.act(action);
+        let keeps_old_actions = all_actions.len() > self.journal().timed.len();
+        let timed = all_actions.into_iter().map(ScheduledAction::AtTime).collect();
 
         // The current branch is extended only if the reader loses nothing by that: no computed events, no action and no
         // narration.
-        let keeps_all_actions = timed.len() > self.journal().timed.len();
-        if is_live && is_at_latest_event && keeps_all_actions && !self.journal().is_narrated(&self.lesson) {
+        let loses_nothing = is_at_latest_event && keeps_old_actions && !self.journal().is_narrated(&self.lesson);
+        if is_live && loses_nothing {
             self.replace_timed_actions(timed);
         } else {
             self.set_current_branch(Journal { timed, ..self.journal().without_timed() });
@@ -260,16 +266,17 @@ impl Session {
         self.branches[self.current_index].journal.timed = taken.into_iter().map(ScheduledAction::AtTime).collect();
         self.mark_link_actions_applied(taken_count);
 
-        let has_lost_all_actions = !was_scripted && self.journal().is_scripted();
-        if has_lost_all_actions {
-            self.restart_with_narration()?;
+        // If every action was rejected, what remains can be the run that the author wrote.
+        let has_become_scripted = !was_scripted && self.journal().is_scripted();
+        if has_become_scripted {
+            self.restart_as_scripted()?;
         }
         Ok(())
     }
 
-    /// Replays the current journal, which has no actions left, because only a replay that starts without actions has a
-    /// narrator. The branch that was added for the actions is discarded.
-    fn restart_with_narration(&mut self) -> Result<(), SessionError> {
+    /// Replays the current journal, which has just become scripted, because a replay plays the lesson's narration only
+    /// if it is scripted from its start. The branch that was added for the rejected actions is discarded.
+    fn restart_as_scripted(&mut self) -> Result<(), SessionError> {
         let journal = self.journal().clone();
         // Changing the branch resets `link`, but the reader must still learn why its actions were rejected.
         let link = std::mem::take(&mut self.link);
@@ -351,8 +358,7 @@ impl Session {
         self.previous_id = None;
     }
 
-    /// Discards the oldest branch, but spares the first, the previous one, and the newest that is as the author wrote
-    /// it.
+    /// Discards the oldest branch, but spares the first, the previous one, and the newest scripted one.
     fn discard_oldest_branch(&mut self, previous_id: u32) {
         let scripted = self.branches.iter().rfind(|branch| branch.journal.is_scripted());
         let spared_ids = [FIRST_BRANCH_ID, previous_id, scripted.map_or(FIRST_BRANCH_ID, |branch| branch.id)];

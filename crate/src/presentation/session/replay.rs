@@ -4,6 +4,9 @@
 //! 1. The warm-up starts the cluster, before t = 0.
 //! 2. The run is computed up to each of the journal's actions, and takes it.
 //! 3. The run is now *ready*, and can be viewed while the rest of it is computed.
+//!
+//! A run either has a fixed end, or is *live*, as in the playground. A live run has no end, so it is computed only up
+//! to a time limit, its *horizon*. The replay moves the horizon to each action in turn, and then as the page requests.
 
 use std::sync::Arc;
 
@@ -27,8 +30,7 @@ pub(super) struct Replay {
     stage: Stage,
     extent: Extent,
     pending: PendingActions,
-    /// Whether every action has been taken. A run with a fixed end must also have computed the event in which its last
-    /// action takes effect, because the view opens there. A live run is viewed at the action itself.
+    /// Whether the run can be viewed. The methods under "becoming ready" decide that.
     is_ready: bool,
     /// The narrator, unless the reader has changed the run that the author wrote.
     narrator: Option<Narrator>,
@@ -44,7 +46,7 @@ enum Stage {
 enum Extent {
     /// The run ends with its programs.
     ToEnd,
-    /// The run has no end, as in the playground. The page moves `until_us` forward as time passes.
+    /// The run has no end. The page moves `until_us` forward as time passes.
     Live { until_us: i64 },
 }
 
@@ -105,7 +107,7 @@ impl Replay {
         self.update_live_run();
     }
 
-    /// Tells a live run how far to compute: up to its next action, or else up to the requested time.
+    /// Sets the horizon of a live run to its next action, or else to the requested time.
     fn update_live_run(&mut self) {
         let Stage::Running(run) = &mut self.stage else { return };
         let Extent::Live { until_us } = self.extent else { return };
@@ -126,12 +128,7 @@ impl Replay {
                 }
             }
             Stage::Running(run) => {
-                // The horizon for an action on a frame depends on the frames computed so far, so it may have moved on.
-                let is_at_horizon = run.is_live() && run.is_fully_computed();
-                if is_at_horizon && let Some(horizon) = self.pending.next_horizon(run) {
-                    run.set_horizon(horizon);
-                }
-
+                extend_horizon_for_late_frame(run, &self.pending);
                 match self.pending.pop_due(run) {
                     Some(action) => self.take_due_action(&action),
                     None => self.compute_event()?,
@@ -154,7 +151,7 @@ impl Replay {
             None => self.pending.clear(),
         }
 
-        self.is_ready = run.is_live() && self.pending.is_empty();
+        self.update_readiness_after_action();
         self.update_live_run();
     }
 
@@ -175,21 +172,37 @@ impl Replay {
         if has_advanced && let Some(monitor) = &mut self.challenge_monitor {
             monitor.observe(run);
         }
-
-        let has_taken_all_actions = self.pending.is_empty() && (run.is_live() || !run.awaits_action());
-        if !self.is_ready && has_taken_all_actions {
-            self.is_ready = true;
-            if let Some(event) = run.action_event() {
-                run.seek_event(event)?;
-            }
-        }
-        Ok(())
+        self.update_readiness_after_event()
     }
 
     /// Computes the warm-up no further than `limit`. Returns whether the warm-up is over.
     pub(crate) fn warm_up_until(&mut self, limit: Instant) -> bool {
         let Stage::WarmingUp(warm_up) = &mut self.stage else { return true };
         warm_up.advance_until(limit)
+    }
+
+    // --- becoming ready ---
+
+    /// A live run is ready as soon as it has taken its last action. A run with a fixed end is not, because its view
+    /// opens at the event in which that action takes effect, and that event is still to be computed.
+    fn update_readiness_after_action(&mut self) {
+        let Stage::Running(run) = &self.stage else { return };
+        self.is_ready = run.is_live() && self.pending.is_empty();
+    }
+
+    /// Makes the run ready once it has no action left to wait for, and moves the view to its last action, if any.
+    fn update_readiness_after_event(&mut self) -> Result<(), RunError> {
+        let Stage::Running(run) = &mut self.stage else { return Ok(()) };
+        let awaits_last_effect = !run.is_live() && run.awaits_action();
+        if self.is_ready || !self.pending.is_empty() || awaits_last_effect {
+            return Ok(());
+        }
+
+        self.is_ready = true;
+        if let Some(event) = run.action_event() {
+            run.seek_event(event)?;
+        }
+        Ok(())
     }
 
     // --- changing the run in place ---
@@ -207,10 +220,11 @@ impl Replay {
             monitor.discard_future(run);
         }
 
-        self.is_ready = run.is_live();
         self.narrator = None;
         self.extent = if run.is_live() { Extent::Live { until_us: run.position_us() } } else { Extent::ToEnd };
-        run.journal_entries()
+        let all_actions = run.journal_entries();
+        self.update_readiness_after_action();
+        all_actions
     }
 
     /// Removes an action of a live run that is ready, with everything after it, and moves to where it was taken.
@@ -295,6 +309,17 @@ impl Replay {
 
         let run = self.run()?;
         run.has_ended().then(|| run.latest_snapshot().outcome(presentation))
+    }
+}
+
+/// Gives a live run that has reached its horizon more time, if its next action is a fault on a frame that may be late.
+///
+/// A share link from an earlier release names a frame by its send time, but today's clients may make extra requests
+/// first. That delay is known only as those requests are computed, so the action's horizon must be calculated again.
+fn extend_horizon_for_late_frame(run: &mut Run, pending: &PendingActions) {
+    let is_at_horizon = run.is_live() && run.is_fully_computed();
+    if is_at_horizon && let Some(horizon) = pending.next_horizon(run) {
+        run.set_horizon(horizon);
     }
 }
 

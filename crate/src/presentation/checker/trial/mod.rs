@@ -301,15 +301,17 @@ impl Trial {
             .unwrap_or_default()
     }
 
-    /// Whether the exercise's starter code processes records with the supplied method `handle`, and the program under
-    /// test does not.
-    pub(crate) fn ignores_handle(&self) -> bool {
-        // The starter declares a list of results, `kept`, only for the records of `handle`. The reader's program does
-        // not replace that declaration.
-        let starter = self.lab.experiment().program_of(&self.exercise.client);
-        let starter_may_call_handle = starter.is_some_and(|starter| !starter.kept.is_empty());
+    /// Whether the program has no call of `handle`, although the exercise expects one. `handle(record)` is the method
+    /// that an exercise supplies for processing a record.
+    pub(crate) fn omits_expected_handle_call(&self) -> bool {
         let calls_handle = |instance| self.lab.programs().calls_handle(instance);
-        starter_may_call_handle && !self.trace.instances().any(calls_handle)
+        self.exercise_expects_handle_call() && !self.trace.instances().any(calls_handle)
+    }
+
+    fn exercise_expects_handle_call(&self) -> bool {
+        // `handle` adds each record to a list. An exercise has such a list only if it expects calls of `handle`.
+        let handled_record_lists = self.lab.experiment().results_of(&self.exercise.client);
+        !handled_record_lists.is_empty()
     }
 
     pub(crate) fn instance_statuses(&self) -> impl Iterator<Item = ProgramStatus<'_>> {

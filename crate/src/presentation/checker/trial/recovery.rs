@@ -12,7 +12,8 @@ use crate::protocol::node::{Duration, GroupState};
 use crate::simulator::experiment::exercise::{ExerciseFault, LONG_FAULT_DURATION};
 use crate::simulator::experiment::{ClientCommand, Control, JavaFault};
 
-/// How long the clients of a paused process run before its own threads, if they do. This is time enough to rejoin.
+/// With [`Variation::ClientsResumeFirst`], how much earlier the Kafka clients of a paused process resume than the
+/// program's threads. This is time enough for a consumer to rejoin its group.
 const CLIENTS_AHEAD_BY: Duration = Duration::from_ms(1_000);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -127,9 +128,15 @@ impl Trial {
         })
     }
 
-    /// Whether the program has skipped the record whose processing `fault` makes throw: it has processed all records
-    /// that do not throw, and has not committed this one. Neither its `main` nor its consumer may have ended.
+    /// Whether the program has continued past the record whose processing `fault` makes throw, without committing it.
     fn has_skipped_record(&self, fault: &FaultPoint) -> bool {
+        // A process that stays alive after its `main` has thrown, or its consumer has closed, should have exited. A
+        // redeploy would hide that mistake.
+        let has_stopped_without_exiting = self.trace.has_zombie(&self.lab);
+        if has_stopped_without_exiting {
+            return false;
+        }
+
         let is_processing = |step: &&Step| matches!(step.kind, StepKind::Handle { .. });
         let Some(call) = fault.step.as_ref().filter(is_processing) else { return false };
         let Some(failed_value) = call.items.first() else { return false };
@@ -139,8 +146,9 @@ impl Trial {
             .iter()
             .filter(is_processing)
             .flat_map(|step| &step.items);
-        let is_done = all_values.all(|value| self.trace.handled.contains(value) || self.throws_at(value));
-        is_done && !self.trace.incidents.is_committed(failed_value) && !self.trace.has_zombie(&self.lab)
+        let has_processed_the_rest =
+            all_values.all(|value| self.trace.handled.contains(value) || self.throws_at(value));
+        has_processed_the_rest && !self.trace.incidents.is_committed(failed_value)
     }
 
     /// Whether the run injects an exception into a call that concerns the record with this value.

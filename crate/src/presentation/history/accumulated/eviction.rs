@@ -2,6 +2,8 @@
 //!
 //! The newest records are retained in full. An evicted record leaves only a count and its offset, which is enough to
 //! keep the totals of lost, duplicated and repeated records. A history that evicts records is called *summarized*.
+//!
+//! The experiment file declares most clients. The *undeclared* ones are console tools and real Kafka programs.
 
 use super::client_records::ClientRecords;
 use super::{ClientRef, History, PartitionHistory, Processed, ReceivedRecord, SendState, TrackedSend, is_user_topic};
@@ -10,7 +12,8 @@ use crate::lab::simulation::Lab;
 /// Eviction begins once a run has sent, appended and received more records than this in all.
 const EVICTION_THRESHOLD: u64 = 2_000;
 
-/// How many of the newest sends are retained, besides the unsettled ones and those at the end of each log.
+/// How many of the newest sends are retained. An older send stays too if it is at the end of its log, or if it is not
+/// yet *settled*: it has no result, or a request with its record is still on the way.
 const RECENT_SENDS: usize = 128;
 
 /// How many offsets at the end of each log a summarized history shows one by one.
@@ -19,7 +22,7 @@ pub(crate) const TAIL_OFFSETS: i64 = 32;
 /// How many of a client's newest received records are retained, and how many of its newest processed ones.
 const RECENT_RECORDS: usize = 64;
 
-/// The limit of [`ClientRecords::evicted_unprocessed`].
+/// How many records a client keeps that its program has received long ago, but never processed.
 const EVICTED_UNPROCESSED_MAX: usize = 2_000;
 
 /// A lost or delayed frame is forgotten after so many events.
@@ -38,6 +41,7 @@ impl History {
         // A summarized history no longer recognizes a record that the application sends again.
         self.sends.first_id_by_content.clear();
         self.forget_finished_batches(first_recent_id);
+        self.forget_evicted_batches();
 
         self.evict_consumed_records(lab);
         self.shares.evict_finished_ranges();
@@ -80,6 +84,7 @@ impl History {
 
     /// Adds the result of an evicted send to the totals of the run and of its client.
     fn count_result_of(&mut self, send: &TrackedSend) {
+        // A real Kafka program's retry can be tracked as a second send of the same record. Only one of the two counts.
         if send.is_extra_attempt {
             return;
         }
@@ -103,7 +108,7 @@ impl History {
         }
     }
 
-    /// Forgets the requests and batches to which no later event can refer, and the appends of only evicted sends.
+    /// Forgets the requests and batches to which no later event can refer.
     fn forget_finished_batches(&mut self, first_recent_id: usize) {
         // The requests are moved out, because the closure below borrows `self.sends` while they are filtered.
         let mut requests = std::mem::take(&mut self.sends.requests);
@@ -133,11 +138,15 @@ impl History {
                 .retain(|_, pending| pending.batch.send_ids.iter().any(may_be_referenced));
         }
         self.sends.requests = requests;
+    }
 
+    /// Forgets the appended batches whose sends have all been evicted.
+    fn forget_evicted_batches(&mut self) {
+        let is_retained = |id: &usize| self.sends.index_of(*id).is_some();
         for partition in self.partitions.values_mut() {
             partition
                 .send_ids_by_batch
-                .retain(|_, ids| ids.iter().any(|id| self.sends.index_of(*id).is_some()));
+                .retain(|_, ids| ids.iter().any(is_retained));
         }
     }
 
@@ -150,18 +159,27 @@ impl History {
         for (index, client) in lab.experiment().clients.iter().enumerate().take(self.clients.len()) {
             let records = &mut self.clients[index].records;
             records.evict_processed();
-            let mut evicted = std::mem::take(&mut records.evicted_unprocessed);
-            evicted.extend(records.evict_received());
+            let newly_evicted = records.evict_received();
 
-            // If the program reports what it processes, the unprocessed records are kept, to be shown as skipped.
+            // Only a program that reports what it processes can be seen to skip a record.
             if lab.programs().handles_records(index) {
                 let config = lab.config_of(client);
                 let group = config.get("group.id").map(String::as_str);
-                evicted.retain(|record| !self.is_processed(index, group, record));
-                evicted.drain(..evicted.len().saturating_sub(EVICTED_UNPROCESSED_MAX));
-                self.clients[index].records.evicted_unprocessed = evicted;
+                self.keep_unprocessed(index, group, newly_evicted);
+            } else {
+                records.evicted_unprocessed = Vec::new();
             }
         }
+    }
+
+    /// Keeps a client's evicted records that nobody in its group has processed, so that they can be shown as skipped.
+    /// The records kept by earlier evictions are checked again, because they may have been processed since.
+    fn keep_unprocessed(&mut self, client: usize, group: Option<&str>, newly_evicted: Vec<ReceivedRecord>) {
+        let mut kept = std::mem::take(&mut self.clients[client].records.evicted_unprocessed);
+        kept.extend(newly_evicted);
+        kept.retain(|record| !self.is_processed(client, group, record));
+        kept.drain(..kept.len().saturating_sub(EVICTED_UNPROCESSED_MAX));
+        self.clients[client].records.evicted_unprocessed = kept;
     }
 }
 

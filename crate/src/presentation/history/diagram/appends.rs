@@ -5,7 +5,7 @@
 //! caused the append. Partitions that the sequence diagram does not show are ignored.
 
 use super::DiagramBuilder;
-use super::frames::SimIndex;
+use super::frames::SimFrameIndex;
 use super::record_trace::AppendRow;
 use crate::lab::simulation::Lab;
 use crate::presentation::history::state::{MarkerView, marker_at};
@@ -33,7 +33,7 @@ impl DiagramBuilder {
     }
 
     /// The frames whose arrival caused an effect. They arrived in the effect's own event, or in earlier ones.
-    fn causing_frames(&self, event: EventId, effect: &Effect, events: &dyn Events) -> Vec<SimIndex> {
+    fn causing_frames(&self, event: EventId, effect: &Effect, events: &dyn Events) -> Vec<SimFrameIndex> {
         let arriving_frame = |cause: EventId| {
             let frame = self.sim_frames.of_event(events.get(cause)?)?;
             self.sim_frames.index_of(frame.write)

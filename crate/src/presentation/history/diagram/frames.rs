@@ -2,16 +2,19 @@
 //!
 //! A frame gets its row when it is sent, and the row is completed when the frame arrives or is lost. A frame gets no
 //! row unless both its sender and its receiver have a lane (a column) in the diagram.
+//!
+//! The simulator refers to a frame by its *write*: the `Send` effect that produced it. That write is also the `cause`
+//! of the event in which the frame arrives, and a response's header has the write of its request.
 
 use super::background::Exchange;
 use super::frame_row::connection_number;
 use super::{DiagramBuilder, FrameKind, FrameOutcome, FrameRow, FrameSource, WrittenFrame, us_between};
 use crate::basics::ordered::BTreeMap;
 use crate::protocol::node::Input;
-use crate::simulator::sim::{Event, EventKind, Events, FrameDelivery};
+use crate::simulator::sim::{Event, EventKind, Events, Frame, FrameDelivery};
 
 /// Identifies a frame among all frames of the simulator, in `DiagramBuilder::sim_frames`.
-pub(super) type SimIndex = usize;
+pub(super) type SimFrameIndex = usize;
 
 /// Identifies a frame among those that the diagram shows.
 type RowId = usize;
@@ -21,16 +24,20 @@ pub(super) struct FrameTracker {
     /// How many of the simulator's frames have been considered for a row.
     considered_count: usize,
     /// The frames in flight, each with its row if it has one.
-    in_flight: BTreeMap<SimIndex, Option<RowId>>,
+    in_flight: BTreeMap<SimFrameIndex, Option<RowId>>,
+}
+
+pub(super) fn is_response(frame: &Frame) -> bool {
+    frame.header.is_some_and(|header| header.request_write.is_some())
 }
 
 impl DiagramBuilder {
-    /// Adds the rows of the frames that an event sends, and completes those of the frames that arrive or are lost in
-    /// it.
+    /// Adds the rows of the frames that an event sends, and completes the rows of the frames that arrive or are lost in
+    /// it. A TCP segment (SYN, FIN or RST) that arrives in the event gets a row too.
     pub(super) fn observe_frames(&mut self, event: &Event, events: &dyn Events) {
         self.add_new_rows(events);
         self.complete_ended_rows(event, events);
-        self.observe_segment(event, events);
+        self.observe_tcp_segment(event, events);
     }
 
     fn add_new_rows(&mut self, events: &dyn Events) {
@@ -71,13 +78,12 @@ impl DiagramBuilder {
     }
 
     /// Adds the row of one of the simulator's frames, unless its sender or its receiver is not shown.
-    fn add_row(&mut self, sim_index: SimIndex) -> Option<RowId> {
+    fn add_row(&mut self, sim_index: SimFrameIndex) -> Option<RowId> {
         let frame = self.sim_frames.get(sim_index)?;
         let from = self.lane(frame.from)?;
         let to = self.lane(frame.to)?;
         let id = self.diagram.counts().frames;
         let (sender_conn, _) = frame.conns;
-        let is_response = frame.header.is_some_and(|header| header.request_write.is_some());
         // A frame that a fault has duplicated carries the records of the original.
         let original = frame
             .copy_of
@@ -97,7 +103,7 @@ impl DiagramBuilder {
             sent_us: us_between(self.start_instant, frame.sent_at),
             end_us: self.diagram.end_us,
             outcome: FrameOutcome::InFlight,
-            kind: if is_response { FrameKind::Response } else { FrameKind::Request },
+            kind: if is_response(frame) { FrameKind::Response } else { FrameKind::Request },
             api_key: frame.header.map_or(-1, |header| header.api_key),
             api_version: frame.header.map_or(-1, |header| header.api_version),
             correlation_id: frame.header.map_or(-1, |header| header.correlation_id),
@@ -109,8 +115,13 @@ impl DiagramBuilder {
         Some(id)
     }
 
+    /// Looks up a frame's row in `frames_by_write`, which `add_row` fills.
+    fn row_id_of(&self, frame: &Frame) -> Option<RowId> {
+        self.diagram.frame_id_by_cause(frame.write)
+    }
+
     /// Completes the row of a frame in flight, if the frame has now arrived or been lost.
-    fn complete_if_ended(&mut self, sim_index: SimIndex, events: &dyn Events) {
+    fn complete_if_ended(&mut self, sim_index: SimFrameIndex, events: &dyn Events) {
         let Some(frame) = self.sim_frames.get(sim_index) else { return };
         let (outcome, ended_in) = match frame.outcome {
             FrameDelivery::Pending => return,
@@ -135,9 +146,9 @@ impl DiagramBuilder {
 
     /// Decides again whether a frame is routine traffic, which is hidden by default. A response can change that, so it
     /// also updates the row of its request.
-    fn update_background(&mut self, sim_index: SimIndex, events: &dyn Events) {
+    fn update_background(&mut self, sim_index: SimFrameIndex, events: &dyn Events) {
         let Some(frame) = self.sim_frames.get(sim_index) else { return };
-        let Some(own_id) = self.diagram.frame_id_by_cause(frame.write) else { return };
+        let Some(own_id) = self.row_id_of(frame) else { return };
         let answered_request = frame
             .header
             .and_then(|header| self.sim_frames.by_write(header.request_write?));
@@ -146,7 +157,7 @@ impl DiagramBuilder {
             None => Exchange { request: frame, response: None, events },
         });
 
-        let request_id = answered_request.and_then(|request| self.diagram.frame_id_by_cause(request.write));
+        let request_id = answered_request.and_then(|request| self.row_id_of(request));
         for id in std::iter::once(own_id).chain(request_id) {
             let has_unused_client = self.diagram.frame(id).is_some_and(|row| self.has_unused_client(row));
             if let Some(row) = self.diagram.frame_mut(id) {

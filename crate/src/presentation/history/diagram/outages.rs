@@ -1,17 +1,40 @@
 //! Tracks the periods in which each process is paused or down, from the faults in the events. The sequence diagram
 //! shades the process's lane (its column) during such an [`Outage`].
+//!
+//! An outage has three phases between four times, and a phase can be empty. These events set the times:
+//!
+//! ```text
+//!               unresponsive_us     down_us       restarted_us      serving_us
+//!                      |--- frozen ----|---- down -----|--- booting ----|
+//! a crash:            Kill            Kill           Start         serves again
+//! a slow crash:       Die             Kill           Start         serves again
+//! a pause:           Pause           Resume          Resume           Resume
+//! ```
 
 use super::{DiagramBuilder, Outage};
 use crate::presentation::history::fault::ends_process;
 use crate::protocol::node::Note;
 use crate::simulator::sim::{Event, EventKind, Fault};
 
+impl Outage {
+    fn extend_frozen_phase(&mut self, until_us: i64) {
+        self.down_us = until_us;
+    }
+
+    /// Ends a pause. The process serves at once, so the down and booting phases are empty.
+    fn resume(&mut self, now_us: i64) {
+        self.extend_frozen_phase(now_us);
+        self.restarted_us = Some(now_us);
+        self.serving_us = Some(now_us);
+    }
+}
+
 impl DiagramBuilder {
     pub(super) fn observe_outages(&mut self, event: &Event) {
         let now_us = self.time_us(event);
-        // `down_us` is where the paused part of an outage ends, so it follows the clock while the pause lasts.
+        // The end of an ongoing pause is not known yet, so its frozen phase grows with every event.
         for index in &self.pause_outages {
-            self.diagram.outages[*index].down_us = now_us;
+            self.diagram.outages[*index].extend_frozen_phase(now_us);
         }
 
         // Console tools and real clients start and exit all the time, so they have no outages.
@@ -30,22 +53,21 @@ impl DiagramBuilder {
                 self.pause_outages.push(outages.len());
                 outages.push(new_outage);
             }
-            // A `restart` after `close` kills a client that has already ended.
+            // A program restarts its client with a `Kill` and a `Start`. Killing a closed client is no outage.
             (EventKind::Fault(Fault::Kill(_)), _) if self.is_closed_by_lane[lane] => {}
-            // A controlled shutdown counts from its start, although the broker serves until it has moved its leaders.
+            // The process goes down, as by a kill, a power cut or a controlled shutdown. A shutdown counts from its
+            // start, although the broker serves until it has moved its leaders.
             (EventKind::Fault(fault), _) if ends_process(fault) => {
                 self.pause_outages.retain(|index| Some(*index) != last_index);
                 // A process that was already frozen continues its outage.
                 match last_index {
-                    Some(last) if outages[last].restarted_us.is_none() => outages[last].down_us = now_us,
+                    Some(last) if outages[last].restarted_us.is_none() => outages[last].extend_frozen_phase(now_us),
                     _ => outages.push(new_outage),
                 }
             }
             (EventKind::Fault(Fault::Resume(_)), Some(last)) => {
                 self.pause_outages.retain(|index| *index != last);
-                outages[last].down_us = now_us;
-                outages[last].restarted_us = Some(now_us);
-                outages[last].serving_us = Some(now_us);
+                outages[last].resume(now_us);
             }
             (EventKind::Fault(Fault::Start { .. }), Some(last)) => {
                 outages[last].restarted_us.get_or_insert(now_us);

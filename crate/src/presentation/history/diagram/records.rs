@@ -7,18 +7,19 @@
 //!  (calls.rs)                                                      (appends.rs)
 //! ```
 //!
-//! A `lane` is the index of a process's column in the diagram, and an `ordinal` is an event's number.
+//! A `lane` is the index of a process's column in the diagram, and an `ordinal` is an event's number. A request
+//! is identified by the index of its frame among all frames that the simulator has sent.
 
 use std::sync::Arc;
 
-use super::frames::SimIndex;
+use super::frames::{SimFrameIndex, is_response};
 use super::record_trace::{Failure, Success};
 use super::{Diagram, DiagramBuilder, RecordIds};
 use crate::basics::ordered::BTreeMap;
 use crate::lab::simulation::Lab;
 use crate::protocol::node::{ConnId, EffectKind, EventId, Input, Note};
 use crate::protocol::wire::ErrorCode;
-use crate::simulator::sim::{Event, EventKind, Events, Frames, Header};
+use crate::simulator::sim::{Event, EventKind, Events, Frames};
 
 /// A producer's own number for a batch. A restarted producer uses the numbers again.
 type BatchId = u64;
@@ -34,7 +35,7 @@ pub(super) struct Batch {
 #[derive(Clone, Default)]
 pub(super) struct BatchTracker {
     by_lane_and_id: BTreeMap<(usize, BatchId), Batch>,
-    by_request: BTreeMap<SimIndex, Vec<Batch>>,
+    by_request: BTreeMap<SimFrameIndex, Vec<Batch>>,
 }
 
 impl BatchTracker {
@@ -50,17 +51,17 @@ impl BatchTracker {
         self.by_request.retain(|request, _| frames.get(*request).is_some());
     }
 
-    pub(super) fn batches_in(&self, request: SimIndex) -> impl Iterator<Item = &Batch> {
+    pub(super) fn batches_in(&self, request: SimFrameIndex) -> impl Iterator<Item = &Batch> {
         self.by_request.get(&request).into_iter().flatten()
     }
 
-    fn records_in(&self, request: SimIndex) -> impl Iterator<Item = usize> {
+    fn records_in(&self, request: SimFrameIndex) -> impl Iterator<Item = usize> {
         self.batches_in(request)
             .flat_map(|batch| batch.record_ids.iter().copied())
     }
 
     /// The lowest and the highest id of the records that a request carries.
-    pub(super) fn record_ids_in(&self, request: SimIndex) -> Option<RecordIds> {
+    pub(super) fn record_ids_in(&self, request: SimFrameIndex) -> Option<RecordIds> {
         Some(RecordIds { first: self.records_in(request).min()?, last: self.records_in(request).max()? })
     }
 }
@@ -135,18 +136,21 @@ impl DiagramBuilder {
     }
 
     /// Finds a request among the frames that `event`, the latest event, has sent.
-    fn find_sent_request(&self, event: EventId, conn: ConnId, correlation_id: i32) -> Option<SimIndex> {
+    fn find_sent_request(&self, event: EventId, conn: ConnId, correlation_id: i32) -> Option<SimFrameIndex> {
+        // A frame's `write` names the event and the `Send` effect that produced it, and is the frame's key.
         let newest_first = self.sim_frames.all().iter().rev();
-        let mut sent = newest_first.take_while(|frame| frame.write.event == event);
-        let is_request = |header: Header| header.correlation_id == correlation_id && header.request_write.is_none();
-        let request = sent.find(|frame| {
+        let mut sent_in_event = newest_first.take_while(|frame| frame.write.event == event);
+        let request = sent_in_event.find(|frame| {
             let (sender_conn, _) = frame.conns;
-            sender_conn == conn && frame.header.is_some_and(is_request)
+            let has_correlation_id = frame
+                .header
+                .is_some_and(|header| header.correlation_id == correlation_id);
+            sender_conn == conn && has_correlation_id && !is_response(frame)
         })?;
         self.sim_frames.index_of(request.write)
     }
 
-    fn add_produce_request(&mut self, request: SimIndex, lane: usize, batch_ids: &[BatchId]) {
+    fn add_produce_request(&mut self, request: SimFrameIndex, lane: usize, batch_ids: &[BatchId]) {
         let tracker = &mut self.batch_tracker;
         let batches = batch_ids
             .iter()
@@ -181,7 +185,7 @@ impl DiagramBuilder {
     }
 
     /// Notes the loss of a request in the records that it carried, unless a retry has carried them since.
-    pub(super) fn set_request_lost(&mut self, request: SimIndex, ordinal: u64) {
+    pub(super) fn set_request_lost(&mut self, request: SimFrameIndex, ordinal: u64) {
         for record_id in self.batch_tracker.records_in(request) {
             let Some(record) = self.diagram.record_mut(record_id) else { continue };
             if record.carried_by.last() == Some(&request) {

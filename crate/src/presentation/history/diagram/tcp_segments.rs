@@ -66,7 +66,7 @@ impl SegmentTracker {
 
 impl DiagramBuilder {
     /// Adds the row of the segment that arrives in this event, if any.
-    pub(super) fn observe_segment(&mut self, event: &Event, events: &dyn Events) {
+    pub(super) fn observe_tcp_segment(&mut self, event: &Event, events: &dyn Events) {
         let Some(cause) = event.cause.and_then(|cause| events.get(cause.event)) else { return };
         let Some(segment) = self.segment_tracker.track(event, cause) else { return };
         // The diagram may not show both processes.

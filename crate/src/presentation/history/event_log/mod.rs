@@ -8,6 +8,9 @@
 //! The position is the point that the reader looks at. The lab at that point is replayed from the nearest keyframe,
 //! which is a stored clone of the lab; see `replay`. The reader can also act there, for example by killing a broker.
 //! That discards everything after the position, so the log has no branches.
+//!
+//! Some entries of the simulator's queue change the lab without causing an event. So a search for the next event can
+//! change the lab even if it finds none. This is called *idling*, and a replay must repeat it before each action.
 
 mod idling;
 mod keyframes;
@@ -39,7 +42,7 @@ pub(crate) struct EventLog {
     hash_checks: Vec<HashCheck>,
     /// The lab after the last computed event and the last action.
     latest_lab: Lab,
-    /// How far `latest_lab` has since been run forward without producing an event.
+    /// How far `latest_lab` has idled since its last event or action.
     idling: Idling,
     /// Every event before this instant has been computed. It is later than the last event if a search for the next
     /// event has found none up to its limit.
@@ -63,6 +66,7 @@ struct RecordedAction {
     /// How many events had happened before the action.
     event_count: u64,
     at: Instant,
+    /// How far the lab had idled when the action was taken.
     idling_before: Idling,
     action: Action,
 }
@@ -160,13 +164,14 @@ impl EventLog {
         has_advanced
     }
 
-    /// Computes the next event, unless it is after `limit`. At the instant `limit` itself, at most `events_max` events
-    /// are computed. Returns whether there was an event.
-    pub(crate) fn compute_until(&mut self, limit: Instant, events_max: usize) -> bool {
-        // Callers pass `usize::MAX` to allow all events, and then none need to be counted.
-        let events_at_limit = self.events.iter().rev().take_while(|event| event.at == limit);
-        let is_limit_full = events_max < usize::MAX && events_at_limit.count() >= events_max;
-        let step_limit = if is_limit_full { microsecond_before(limit) } else { limit };
+    /// Computes the next event, unless it is after `limit`. Returns whether there was an event.
+    ///
+    /// Several events can share an instant, and a saved action may belong between two of them. So repeated calls stop
+    /// once the log has `events_at_limit_max` events at the instant `limit`. `usize::MAX` allows all of them.
+    pub(crate) fn compute_until(&mut self, limit: Instant, events_at_limit_max: usize) -> bool {
+        let is_capped = events_at_limit_max < usize::MAX;
+        let has_reached_cap = is_capped && self.count_newest_events_at(limit) >= events_at_limit_max;
+        let step_limit = if has_reached_cap { microsecond_before(limit) } else { limit };
 
         let has_advanced = self.latest_lab.step_until(step_limit, &mut self.events);
         if has_advanced {
@@ -176,6 +181,14 @@ impl EventLog {
             self.computed_until = self.computed_until.max(limit);
         }
         has_advanced
+    }
+
+    fn count_newest_events_at(&self, instant: Instant) -> usize {
+        self.events
+            .iter()
+            .rev()
+            .take_while(|event| event.at == instant)
+            .count()
     }
 
     /// Records what the newest event has changed.
@@ -212,9 +225,9 @@ impl EventLog {
     pub(crate) fn act(&mut self, action: Action) {
         let Position { event_count, at, .. } = self.position;
 
-        // The order of the simulator's queue must not depend on how far the first run had looked ahead, so the lab is
-        // always run up to just before the action. That is not safe beyond `computed_until`, where it could execute an
-        // event without recording it.
+        // The lab may have idled already, or not at all if it was just replayed. The action must have the same result
+        // in both cases, so the lab always idles up to just before it. The exception is an action after
+        // `computed_until`: running that far could execute an event without storing it.
         let mut idling_before = std::mem::take(&mut self.idling);
         if at <= self.computed_until {
             idling_before.extend_to(microsecond_before(at));

@@ -1,5 +1,6 @@
-//! Names for frames that do not depend on event numbers or correlation ids, which change between releases. Share links
-//! hold them, so the format must not change. `FROM` and `TO` are a client's name or a node id.
+//! Converts between a frame's *write* and its name in a share link. The write is a [`FrameId`]: the event and the
+//! effect with which a process wrote the frame to its socket. Event numbers change between releases, so links hold
+//! names instead, and their format must not change. `FROM` and `TO` are a client's name or a node id.
 //!
 //! A *counted* name of a request is `FROM.TO.API[_SUBJECT].N`, such as `producer.1.Produce_3-5.2`: the n-th request on
 //! that route with that subject. The subject of a Produce is its record ids, and the subject of a Fetch is its highest
@@ -21,7 +22,7 @@ use crate::simulator::sim::{Events, FrameId};
 pub(super) struct FrameNames {
     /// How many of the diagram's frames have been considered.
     considered_count: usize,
-    /// The named frames, sorted by write.
+    /// The named frames in the order in which they were sent, so sorted by [`NamedFrame::write`].
     frames: Vec<NamedFrame>,
     /// Indices into `frames`.
     by_name: BTreeMap<String, usize>,
@@ -35,7 +36,6 @@ pub(super) struct FrameNames {
 
 #[derive(Debug, Clone)]
 struct NamedFrame {
-    /// The effect that wrote the frame, which identifies it only in this particular run.
     write: FrameId,
     name: String,
 }
@@ -93,14 +93,17 @@ fn fetch_subject(frame: &FrameRow, events: &dyn Events) -> Option<String> {
     Some(format!("_{}", partitions.map(|partition| partition.fetch_offset).max()?))
 }
 
-/// A frame's name in a live run. A TCP control segment, and a frame that no process wrote, have none.
-fn timed_name(diagram: &Diagram, id: usize) -> Option<String> {
-    let frame = diagram.frame(id).filter(|frame| frame.write_id().is_some())?;
+/// The timed name of the frame in this row of the diagram. Only a frame that a process wrote has a name, so a TCP
+/// control segment and a duplicate that a fault injected have none.
+fn timed_name(diagram: &Diagram, row: usize) -> Option<String> {
+    let frame = diagram.frame(row).filter(|frame| frame.write_id().is_some())?;
 
-    let earlier_frames = (0..id)
+    // The number skips control segments, but counts injected duplicates although they have no name.
+    let is_control_segment = |other: &FrameRow| other.write().is_none();
+    let earlier_frames = (0..row)
         .rev()
-        .map_while(|earlier_id| diagram.frame(earlier_id))
-        .filter(|other| other.write().is_some());
+        .map_while(|earlier_row| diagram.frame(earlier_row))
+        .filter(|other| !is_control_segment(other));
     let simultaneous = earlier_frames.take_while(|other| other.sent_us == frame.sent_us);
     let number = 1 + simultaneous.filter(|other| has_same_route(other, frame)).count();
 
@@ -113,7 +116,7 @@ fn find_timed_frame(diagram: &Diagram, name: &str) -> Option<FrameId> {
     let named_us: i64 = name.rsplit('.').nth(1)?.strip_prefix("at")?.parse().ok()?;
     let (_, frame) = diagram
         .numbered_frames()
-        .find(|(id, frame)| frame.sent_us == named_us && timed_name(diagram, *id).as_deref() == Some(name))?;
+        .find(|(row, frame)| frame.sent_us == named_us && timed_name(diagram, *row).as_deref() == Some(name))?;
     frame.write_id()
 }
 
@@ -140,7 +143,8 @@ impl Run {
 
     pub(crate) fn frame_name(&self, write: FrameId) -> Option<String> {
         if self.is_live() {
-            return timed_name(self.diagram(), self.diagram().frame_id_by_write(write)?);
+            let row = self.diagram().frame_id_by_write(write)?;
+            return timed_name(self.diagram(), row);
         }
 
         self.update_counted_names();

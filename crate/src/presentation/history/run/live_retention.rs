@@ -43,7 +43,12 @@ impl Run {
     pub(super) fn update_live_checkpoints(&mut self, event_count: u64) {
         let is_due = (event_count.is_multiple_of(CHECKPOINT_EVERY) && self.is_keyframe_worth_its_size())
             || self.bytes_since_keyframe > CHECKPOINT_BYTES_MAX;
-        if !is_due || self.is_checkpoint_too_costly() || !self.is_diagram_current() {
+        if !is_due || self.is_checkpoint_too_costly() {
+            return;
+        }
+        // A checkpoint includes the sequence diagram, which must cover the same events as the keyframe. The diagram
+        // lags behind the simulation right after the cluster's startup, and after a user's action has rewound it.
+        if !self.is_diagram_current() {
             return;
         }
 
@@ -130,17 +135,19 @@ impl Run {
     /// Discards the oldest checkpoints and their events until the rest fit into the window.
     fn shrink_window(&mut self) {
         let kept_count = self.checkpoints_in_window().max(CHECKPOINTS_MIN);
-        let first_kept = self.checkpoints.len().saturating_sub(kept_count);
-        if first_kept == 0 {
-            return;
-        }
-        let Some(Checkpoint { diagram: Some(diagram), history, .. }) = self.checkpoints.get(first_kept) else { return };
+        let discarded_count = self.checkpoints.len().saturating_sub(kept_count);
+        let (discarded, kept) = self.checkpoints.split_at(discarded_count);
+        let Some(newest_discarded) = discarded.last() else { return };
+        let Some(oldest_kept) = kept.first() else { return };
+        let Some(diagram_checkpoint) = &oldest_kept.diagram else { return };
 
-        self.builder.diagram.discard_before(diagram);
-        // The events since the last discarded checkpoint stay, as the causes of later ones.
-        let first_kept_event = self.checkpoints[first_kept - 1].event_count();
-        self.event_log.discard_before(history.event_count, first_kept_event);
-        self.checkpoints.drain(..first_kept);
+        // The reader can rewind as far as the oldest kept checkpoint. The events are kept from one checkpoint earlier,
+        // because later events name them as their causes.
+        let first_seekable_event = oldest_kept.event_count();
+        let first_kept_event = newest_discarded.event_count();
+        self.event_log.discard_before(first_seekable_event, first_kept_event);
+        self.builder.diagram.discard_before(diagram_checkpoint);
+        self.checkpoints.drain(..discarded_count);
         self.clear_caches();
     }
 

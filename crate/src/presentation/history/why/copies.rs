@@ -64,7 +64,7 @@ impl Election<'_> {
 pub(super) struct Loss<'a> {
     pub election: Election<'a>,
     /// What had become of the new leader's copy. `None` if it had never received the record.
-    pub leader_copy: Option<RecordCopy<'a>>,
+    pub new_leader_copy: Option<RecordCopy<'a>>,
 }
 
 /// What has become of the copies of one appended record.
@@ -262,8 +262,8 @@ impl<'a> CopyTracker<'_, 'a> {
                 .cx
                 .step_in_lane_of(leader, event, CausalEvent::NewLeader { leader_epoch });
             self.history.steps.push(step);
-            let leader_copy = self.history.copies.get(&election.leader).copied();
-            self.history.loss = Some(Loss { election, leader_copy });
+            let new_leader_copy = self.history.copies.get(&election.leader).copied();
+            self.history.loss = Some(Loss { election, new_leader_copy });
         }
     }
 

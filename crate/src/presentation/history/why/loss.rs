@@ -1,6 +1,7 @@
 //! Explains a record that a leader appended, and that the log no longer has.
 //!
-//! A [`CopyHistory`] tells what became of the record on each replica. This file chooses the fault to blame:
+//! A [`CopyHistory`] tells what became of the record on each replica that ever received it. This file chooses the fault
+//! to blame:
 //!
 //! - If disk faults destroyed every copy, the last of them is the cause.
 //! - Otherwise a leader was elected without the record. The cause is the fault that led to that election, and the
@@ -130,13 +131,20 @@ impl<'run> MissingRecord<'_, 'run> {
     fn destruction_reason(&self) -> WhyReason {
         if self.log.metadata.replicas.len() == 1 {
             WhyReason::SingleReplica
-        } else if self.history.copies.len() != 1 {
-            WhyReason::AllCopiesLost
-        } else if self.send.acks_all {
-            WhyReason::AloneInIsr
+        } else if self.was_never_replicated() {
+            if self.send.acks_all {
+                WhyReason::AloneInIsr
+            } else {
+                WhyReason::NotReplicated { acks: self.inferred_acks(), leader: None }
+            }
         } else {
-            WhyReason::NotReplicated { acks: self.inferred_acks(), leader: None }
+            WhyReason::AllCopiesLost
         }
+    }
+
+    /// Whether only the leader that appended the record ever had a copy, because no follower fetched it.
+    fn was_never_replicated(&self) -> bool {
+        self.history.copies.len() == 1
     }
 
     /// The fault that led to the election of a leader without the record, and what allowed that election.
@@ -146,7 +154,7 @@ impl<'run> MissingRecord<'_, 'run> {
 
         // A clean election chose a replica that had received the record. If a disk fault then destroyed its copy, that
         // fault is to blame. Otherwise the blame goes to what removed the previous leader.
-        let blamed = match loss.leader_copy {
+        let blamed = match loss.new_leader_copy {
             Some(RecordCopy::Destroyed { disk_fault }) if !loss.election.is_unclean() => self.cx.fault_step(disk_fault),
             _ => self.failover_fault(&loss.election),
         };
@@ -171,11 +179,11 @@ impl<'run> MissingRecord<'_, 'run> {
                 .get(topic_key!("unclean.leader.election.enable" as bool));
             // A request is the reason only if the topic's setting would not have allowed the election anyway.
             let is_due_to_request = loss.election.is_requested && !topic_allows_unclean;
-            let was_alone = self.send.acks_all && self.history.copies.len() == 1;
+            let was_alone = self.send.acks_all && self.was_never_replicated();
             return Some(WhyReason::UncleanElection { leader, is_requested: is_due_to_request, was_alone });
         }
 
-        match loss.leader_copy {
+        match loss.new_leader_copy {
             Some(RecordCopy::Destroyed { .. }) if disabled_rules.contains(&Rule::UncleanStopCostsEligibility) => {
                 blame_disabled_rule(Rule::UncleanStopCostsEligibility, leader)
             }
@@ -186,6 +194,7 @@ impl<'run> MissingRecord<'_, 'run> {
             Some(RecordCopy::Truncated) if disabled_rules.contains(&Rule::TruncationByLeaderEpoch) => {
                 Some(WhyReason::TruncatedToHighWatermark { leader })
             }
+            // The new leader never received the record, and without acks=all the old one did not wait for that.
             None if !self.send.acks_all => {
                 Some(WhyReason::NotReplicated { acks: self.inferred_acks(), leader: Some(leader) })
             }

@@ -2,6 +2,9 @@
 //!
 //! Each explanation picks the Produce request that went wrong, and blames the fault that affected it. A duplicate can
 //! also come from the application, if that called `send` twice. A [`TrackedSend`] is one such call.
+//!
+//! A *real client* is a program outside the simulator, of which only the requests are visible. Its retry is tracked as
+//! a second send in two cases: the record was already acknowledged, or the retry went to another partition.
 
 use super::attempts::{attempts_of, frame_row};
 use super::context::Context;
@@ -59,7 +62,12 @@ pub(super) fn explain_duplicate(cx: &Context<'_>, send: &TrackedSend, offset: i6
     if original.id == send.id {
         return None;
     }
-    explain_second_send(cx, original, send).or_else(|| explain_real_client_retry(cx, original, send, copy))
+
+    let is_from_real_client = send.observed_id.is_some();
+    if is_from_real_client && original.state == SendState::Acknowledged {
+        return explain_retry_after_acknowledgement(cx, send);
+    }
+    explain_simulated_second_send(cx, original, send).or_else(|| explain_retry_on_other_partition(cx, original, copy))
 }
 
 /// Explains why the producer retried a batch whose `first` append had succeeded.
@@ -88,7 +96,7 @@ fn call_of<'a>(cx: &Context<'a>, send: &TrackedSend) -> Option<&'a Event> {
 
 /// Explains why the application sent the record of `original` again. Returns `None` unless both sends come from
 /// simulated clients.
-fn explain_second_send(cx: &Context<'_>, original: &TrackedSend, send: &TrackedSend) -> Option<Diagnosis> {
+fn explain_simulated_second_send(cx: &Context<'_>, original: &TrackedSend, send: &TrackedSend) -> Option<Diagnosis> {
     let ClientRef::Declared(first_client) = original.sender? else { return None };
     let ClientRef::Declared(second_client) = send.sender? else { return None };
     let first_call = call_of(cx, original)?;
@@ -125,20 +133,16 @@ fn crash_between(cx: &Context<'_>, first_call: &Event, second_call: &Event) -> O
     cx.fault_step(faults.iter().rfind(|active| active.fault == kill)?.event)
 }
 
-/// Explains the retry of a real client, which is a program outside the simulator. Such a retry counts as a send of its
-/// own if it came after the record's acknowledgement, or went to another partition.
-fn explain_real_client_retry(
-    cx: &Context<'_>,
-    original: &TrackedSend,
-    retry: &TrackedSend,
-    copy: &Append,
-) -> Option<Diagnosis> {
-    let is_from_real_client = retry.observed_id.is_some();
-    if is_from_real_client && original.state == SendState::Acknowledged {
-        let blamed = cx.step(call_of(cx, retry)?, CausalEvent::SentByApplication);
-        return Some(Diagnosis::blaming(blamed, WhyReason::RetriedAfterAcknowledgement, Vec::new()));
-    }
+/// Explains a real client's retry of an acknowledged record. Some clients retry all records of a call when one of its
+/// requests fails.
+fn explain_retry_after_acknowledgement(cx: &Context<'_>, retry: &TrackedSend) -> Option<Diagnosis> {
+    let blamed = cx.step(call_of(cx, retry)?, CausalEvent::SentByApplication);
+    Some(Diagnosis::blaming(blamed, WhyReason::RetriedAfterAcknowledgement, Vec::new()))
+}
 
+/// Explains a real client's retry of an unacknowledged record. The partitions need no comparison: a retry on the same
+/// partition would be tracked as part of `original`, and not as a second send.
+fn explain_retry_on_other_partition(cx: &Context<'_>, original: &TrackedSend, copy: &Append) -> Option<Diagnosis> {
     let blamed = attempts_of(cx, original)?.pop()?.step_to_blame(cx, copy.event)?;
     Some(Diagnosis::blaming(blamed, WhyReason::RetriedElsewhere, Vec::new()))
 }

@@ -34,7 +34,7 @@ pub(super) fn find(step: &StepContext<'_>) -> Vec<Arrival> {
 struct ArrivingFrame<'a> {
     step: &'a StepContext<'a>,
     frame: &'a FrameRow,
-    /// The event in which that happens.
+    /// The event in which the frame arrives or is lost.
     event: u64,
     delivery: Delivery,
     api: ApiKey,
@@ -140,13 +140,12 @@ impl<'a> ArrivingFrame<'a> {
         match self.api {
             ApiKey::SHARE_FETCH => None,
             ApiKey::FETCH => {
-                // A follower's fetch is drawn if it moves the high watermark. If its event also has an append, it is
-                // only the fetch of an internal topic that has completed a coordinator's write.
-                let appends = [MarkKind::Appended, MarkKind::CommitMarker, MarkKind::AbortMarker];
-                let has_append = appends.into_iter().any(|kind| self.has_mark(kind));
-                (self.has_mark(MarkKind::HighWatermark) && !has_append).then_some(Importance::Progress)
+                // A follower's fetch is drawn if it moves the high watermark, unless it only serves a coordinator.
+                let is_drawn = self.has_mark(MarkKind::HighWatermark) && !self.completes_coordinator_write();
+                is_drawn.then_some(Importance::Progress)
             }
-            // The `background` flag of a periodic request depends on its response, which may come after the step.
+            // `frame.background` is ignored for a periodic request, because that flag depends on the response, which
+            // may come after the step.
             _ if self.is_periodic() => self.has_effect().then_some(Importance::Minor),
             _ => (self.has_effect() || !self.frame.background).then_some(Importance::Minor),
         }
@@ -192,6 +191,14 @@ impl<'a> ArrivingFrame<'a> {
     /// Whether the frame's arrival changes something that is drawn.
     fn has_effect(&self) -> bool {
         self.marks().any(|mark| !mark.background)
+    }
+
+    /// Whether this fetch completes a coordinator's write to an internal topic, such as `__transaction_state`. The
+    /// coordinator then continues in the same event, for example by appending commit markers. A fetch itself appends
+    /// nothing on the leader, so an append in its event identifies this case.
+    fn completes_coordinator_write(&self) -> bool {
+        let appends = [MarkKind::Appended, MarkKind::CommitMarker, MarkKind::AbortMarker];
+        appends.into_iter().any(|kind| self.has_mark(kind))
     }
 
     /// Whether the frame has one of the APIs that the lesson is about.

@@ -18,6 +18,8 @@ const GAP_OFFSETS_MIN: i64 = 2;
 pub(super) struct ColumnChooser {
     /// The offsets that the columns must cover.
     offsets: Range<i64>,
+    /// A long run shows only the tail of each log, from this offset on. The offsets before it are hidden in a gap.
+    first_shown_offset: i64,
     priorities: CellPriorities,
 }
 
@@ -29,11 +31,14 @@ impl ColumnChooser {
         options: &SceneOptions,
     ) -> Option<ColumnChooser> {
         let offsets = drawn_offsets(partition)?;
+        let first_shown_offset = partition.logs.shown_from;
+
+        // The user opens a gap by clicking it. Its first offsets then get cells, so that their records can be seen.
         let opened_gap = options.around.filter(|gap| gap.partition == partition.index);
         let mut priorities = CellPriorities {
             opened: opened_gap.map(|gap| gap.offset),
             marked_ranges: Vec::new(),
-            first_cell_index: partition.logs.shown_from,
+            first_cell_index: first_shown_offset,
             boundaries: boundaries(observer, partition, options),
         };
 
@@ -48,12 +53,12 @@ impl ColumnChooser {
         for missed in partition.missed {
             priorities.marked_ranges.push((missed.clone(), RecordStatus::Missed));
         }
-        Some(ColumnChooser { offsets, priorities })
+        Some(ColumnChooser { offsets, first_shown_offset, priorities })
     }
 
     /// Splits the offsets into at most `width` columns.
     pub(super) fn columns(&self, width: usize) -> Vec<Range<i64>> {
-        let Some(boundary) = self.boundary_in_unread_part() else {
+        let Some(boundary) = self.boundary_in_hidden_part() else {
             return elide(self.offsets.clone(), width, &self.priorities);
         };
 
@@ -62,11 +67,11 @@ impl ColumnChooser {
         std::iter::once(first_gap).chain(other_columns).collect()
     }
 
-    /// In a long run, only the end of a log is read, and the part before it is one gap. This finds a boundary at which
-    /// to split that gap in two. For example, a committed offset of 300 splits `0..900` into `0..300` and `300..900`.
-    fn boundary_in_unread_part(&self) -> Option<i64> {
-        let unread_end = self.priorities.first_cell_index.min(self.offsets.end);
-        let split_points = self.offsets.start + GAP_OFFSETS_MIN..=unread_end - GAP_OFFSETS_MIN;
+    /// Finds a boundary at which to split the gap before `first_shown_offset` in two. For example, a committed offset
+    /// of 300 splits `0..900` into `0..300` and `300..900`.
+    fn boundary_in_hidden_part(&self) -> Option<i64> {
+        let hidden_end = self.first_shown_offset.min(self.offsets.end);
+        let split_points = self.offsets.start + GAP_OFFSETS_MIN..=hidden_end - GAP_OFFSETS_MIN;
         let mut boundaries = self.priorities.boundaries.iter().copied();
         boundaries.find(|boundary| split_points.contains(boundary))
     }
