@@ -15,11 +15,12 @@ use crate::lab::simulation::Lab;
 use crate::simulator::experiment::Control;
 use crate::simulator::experiment::exercise::{Condition, Exercise};
 
-/// A backlog is sent in two parts, with a pause between them. The first part has this many records.
+/// How many records the first part of a backlog has. `trial/with_backlog.rs` sends these, pauses, and sends the rest.
 ///
-/// The number is a prime because of programs that commit at every Nth record. Such a commit covers the whole poll, so
-/// it is too early unless the Nth record is the last of its poll. With N = 10 and polls of 10 records, it always is.
-/// After a first part of 101 records, the polls end at the counts 111, 121 and so on, and the mistake shows.
+/// The number is a prime, to catch a program that commits at every Nth record. Such a commit covers the whole poll,
+/// including the records that are still to be processed. With N = 10 and polls of 10 records, every commit comes at the
+/// end of a poll, so the mistake stays hidden. A first part of 101 records shifts the later polls: one has the records
+/// 102 to 111, and the commit at record 110 covers record 111 too early.
 pub(super) const FIRST_PART_RECORDS: usize = 101;
 const BACKLOG_RECORDS_MIN: usize = 2 * FIRST_PART_RECORDS;
 

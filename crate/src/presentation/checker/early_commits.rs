@@ -43,7 +43,7 @@ impl EarlyCommitCrashes {
         }
 
         let mut crashes = fault_points(ExerciseFault::Crash, steps, POINTS_MAX);
-        crashes.retain(|crash| crash.diverges_after() > first.at);
+        crashes.retain(|crash| crash.begins_after(first.at));
         let mut crash = crashes.iter().find(|crash| crash.is_after_early_commit());
 
         // The first rebalance gets a crash in any case: after the next commit, or else at the end of the run.

@@ -206,7 +206,7 @@ fn explain_with_faults(trial: &Trial, problem: &Problem) -> Explanation {
 /// Whether the problem is an unmet requirement whose text names the offender. Most such texts do. But the text about a
 /// wrong database row names the row's value and not its key, and the text about a limit names the measured number.
 fn requirement_names_offender(problem: &Problem) -> bool {
-    let Problem::Unmet(Unmet::Requirement { offender: named_in_text, .. }) = problem else { return false };
+    let Problem::Unmet(Unmet::Requirement { named_in_text, .. }) = problem else { return false };
     offender_of(problem) == Some(named_in_text)
 }
 
@@ -315,7 +315,7 @@ fn describe_exception(trial: &Trial) -> Option<Message> {
 
 fn describe_problem(problem: &Problem) -> Message {
     let describe_unmet = |unmet: &Unmet| match unmet {
-        Unmet::Requirement { text, offender: named_in_text, .. } => {
+        Unmet::Requirement { text, named_in_text, .. } => {
             let item = excerpt(named_in_text);
             Message::translated(text.en.replace(ITEM, &item), text.zh.replace(ITEM, &item))
         }

@@ -45,13 +45,7 @@ fn describe_fault(point: &FaultPoint, offender: Option<&str>, preferred_referenc
     let reference = if names_other_item { ItemReference::Name } else { preferred_reference };
     let previous_phrase = previous.map(|step| describe_step(step, offender, reference));
 
-    // A fault without a step is at the start of the process, or after its last step.
-    let Some(step) = interrupted else {
-        return match point.variation {
-            Some(Variation::InstanceAtStart) => message!("check-instance-at-start"),
-            _ => message!("check-crash-after", after = Message::list(Vec::from_iter(previous_phrase))),
-        };
-    };
+    let Some(step) = interrupted else { return describe_fault_without_step(point, previous_phrase) };
 
     let step_phrase = describe_step(step, offender, reference);
     let record = excerpt(step.items.first().map_or("", String::as_str));
@@ -98,15 +92,24 @@ fn describe_fault(point: &FaultPoint, offender: Option<&str>, preferred_referenc
     }
 }
 
+/// Describes one of the two faults that interrupt no step: a second instance that starts with the first, or a crash
+/// after the program's last step.
+fn describe_fault_without_step(point: &FaultPoint, last_step_phrase: Option<Message>) -> Message {
+    if point.is(Variation::InstanceAtStart) {
+        return message!("check-instance-at-start");
+    }
+    // Such a crash always has a last step. The list of one phrase only avoids an `unwrap`.
+    message!("check-crash-after", after = Message::list(Vec::from_iter(last_step_phrase)))
+}
+
 /// The step that the description of a fault names. For a crash, this is the first step with the offender that the crash
 /// has prevented, if there is one. For example, a crash right after a commit is described as coming before `order-7`
 /// was handled, even if other records were next. Otherwise it is the step at which the fault was injected.
 fn interrupted_step<'a>(point: &'a FaultPoint, offender: Option<&str>) -> Option<&'a Step> {
-    // The point's steps are from a run without this fault, so they include those that the crash has prevented.
     let is_prevented = |step: &Step| step.instance == point.instance && step.at >= point.at;
     if point.kind == ExerciseFault::Crash
         && let Some(step) = point
-            .run_steps
+            .steps_without_fault
             .iter()
             .find(|step| is_prevented(step) && step.concerns(offender))
     {

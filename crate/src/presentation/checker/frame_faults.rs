@@ -191,7 +191,10 @@ fn retriable_error_duration(point: &FaultPoint) -> Duration {
         return point.duration_max();
     }
 
-    let last_send = point.run_steps.iter().rfind(|step| step.kind == StepKind::Send);
+    let last_send = point
+        .steps_without_fault
+        .iter()
+        .rfind(|step| step.kind == StepKind::Send);
     let last_send_at = last_send.map_or(point.at, |send| send.at);
     let until_last_send = last_send_at.max(point.at).since(point.at);
     LONG_FAULT_DURATION.min(until_last_send + until_last_send)

@@ -152,13 +152,17 @@ impl IncidentContext<'_> {
             Incident::Positioned { offset: 0, .. } => self.is_first_sentence,
             // A row matters only if the process has looked it up after polling the record, or if its key is an item.
             Incident::FoundRow { key, .. } => !self.has_just_polled_record && !self.tracked.items.contains(key),
-            // Every later transaction also commits an offset past the record. Only two matter: the one that processes
-            // the record, and one that follows an aborted transaction with the record.
-            Incident::Committed { is_in_transaction: true, .. } => {
-                !self.has_just_polled_record && !self.follows_aborted_transaction_with_record()
-            }
+            Incident::Committed { is_in_transaction: true, .. } => !self.is_relevant_transaction(),
             _ => false,
         }
+    }
+
+    /// Whether the current transaction's offset commit deserves a sentence. Most do not, because every later
+    /// transaction also commits an offset past the tracked record.
+    fn is_relevant_transaction(&self) -> bool {
+        // A transaction processes the records of the last poll.
+        let processes_record = self.has_just_polled_record;
+        processes_record || self.follows_aborted_transaction_with_record()
     }
 
     /// Whether the last transaction was aborted, and had sent a tracked item or the value of a tracked record.

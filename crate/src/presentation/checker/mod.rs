@@ -67,8 +67,9 @@ pub(crate) enum CheckError {
 ///
 /// 1. Each of the exercise's data sets, which differ in their input records, has a round.
 /// 2. A program with threads has a round with another thread schedule.
-/// 3. If the exercise has `crash`, a consumer with `enable.auto.commit` has a further round with the last data set, in
-///    which it crashes right after an automatic commit.
+/// 3. A consumer with `enable.auto.commit` has a round in which it crashes right after an automatic commit. With
+///    `group.protocol=consumer`, that commit *races* with the processing, because it can cover the records that the
+///    same poll returns. The round then also tries exceptions and hangs. It uses only faults that the exercise has.
 /// 4. A program with threads has a round that searches for data races.
 /// 5. A consumer has a round with a backlog of many more records.
 ///
@@ -211,8 +212,10 @@ impl Checker {
         let has = |fault| round.exercise.faults.contains(&fault);
         let can_end_process = has(ExerciseFault::Crash) || has(ExerciseFault::Throw) || has(ExerciseFault::Hang);
         if trace.settings.has_racing_auto_commit && can_end_process {
+            // The commit can cover the records of the current poll, so any end of the process can lose them.
             self.auto_commit_round = Some(RoundKind::RacingAutoCommit);
         } else if trace.settings.commits_automatically && has(ExerciseFault::Crash) {
+            // The commit covers only earlier polls. A crash shows whether the program had finished their records.
             self.auto_commit_round.get_or_insert(RoundKind::DueAutoCommit);
         }
 

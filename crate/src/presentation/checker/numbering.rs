@@ -1,13 +1,14 @@
-//! Makes the copies of a value distinct, and keeps their format, so that a program can still parse them.
+//! Numbers the copies of a record's value. The checker builds a backlog from many copies of an exercise's few records.
+//! Each copy must be distinct, and must keep the original's format, so that the program under test can still parse it.
 //!
-//! A *word* is a run of letters and digits. A copy gets its number in the word that identifies the value: `order-7`
-//! becomes `order-1007`, and `{"id":"a","price":5}` becomes `{"id":"a-1","price":5}`.
+//! A *word* is a run of letters and digits. A copy gets its number in the word that identifies the value: copy 1 of
+//! `order-7` is `order-1007`, and that of `{"id":"a","price":5}` is `{"id":"a-1","price":5}`.
 
 use std::ops::Range;
 
 use crate::basics::ordered::BTreeSet;
 
-/// The fewest digits that follow a copy's number, so that the original number stays recognizable.
+/// An original's number is padded to at least this many digits, so that it stays recognizable, as `007` in `1007`.
 const WIDTH_MIN: usize = 3;
 /// How many words of a value are compared. An id is near the start, and the work is quadratic in this number.
 const WORDS_MAX: usize = 50;

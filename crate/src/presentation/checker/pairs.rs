@@ -76,8 +76,7 @@ impl PairSelector {
         has_larger_poll: bool,
     ) {
         let is_repeatable = !first.kind.is_once_in_a_run();
-        let can_follow =
-            |next: &FaultPoint| next.diverges_after() > first.at && (is_repeatable || next.kind != first.kind);
+        let can_follow = |next: &FaultPoint| next.begins_after(first.at) && (is_repeatable || next.kind != first.kind);
         let second_faults = points
             .filter(FaultPoint::can_be_paired)
             .filter(can_follow)
@@ -200,8 +199,7 @@ impl PairScenario {
         }
 
         let step = second.step.as_ref()?;
-        let steps_without_faults = &first.run_steps;
-        if is_absent_from(step, steps_without_faults) {
+        if is_absent_from(step, &first.steps_without_fault) {
             return Some(PairScenario::InErrorHandler { first: first.kind, second: second.kind, line: step.line });
         }
         if first.kind == ExerciseFault::Crash && has_larger_poll {
@@ -209,7 +207,7 @@ impl PairScenario {
         }
 
         let is_commit_between = |step: &Step| step.kind.commits_offsets() && first.at < step.at && step.at < second.at;
-        let is_repeated = first.kind == second.kind && !second.run_steps.iter().any(is_commit_between);
+        let is_repeated = first.kind == second.kind && !second.steps_without_fault.iter().any(is_commit_between);
         is_repeated.then_some(PairScenario::Repeated(second.kind))
     }
 }

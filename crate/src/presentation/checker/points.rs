@@ -33,7 +33,7 @@ pub(super) struct FaultPoint {
     /// The last earlier step of the same process.
     pub previous_step: Option<Step>,
     /// All steps of the run in which the point was found. That run did not have this fault.
-    pub run_steps: Arc<[Step]>,
+    pub steps_without_fault: Arc<[Step]>,
 }
 
 impl FaultPoint {
@@ -50,6 +50,11 @@ impl FaultPoint {
     /// The last instant before the margin. Until then, the run is the same as one without this fault.
     pub(crate) fn diverges_after(&self) -> Instant {
         Instant(self.at.0.saturating_sub(INJECTION_MARGIN.0 + 1))
+    }
+
+    /// Whether the fault leaves the run unchanged until after `instant`.
+    pub(crate) fn begins_after(&self, instant: Instant) -> bool {
+        self.diverges_after() > instant
     }
 
     pub(crate) fn is(&self, variation: Variation) -> bool {
@@ -70,23 +75,17 @@ impl FaultPoint {
             return false;
         }
 
-        let is_commit = |other: &Step| match other.kind {
-            StepKind::CommitOffsets => true,
-            // In every program, Produce and EndTxn requests can follow a transaction's offsets. Only a call of `send`
-            // after them shows that the offsets were sent early.
-            StepKind::SendOffsets => step.kind == StepKind::Send,
-            _ => false,
-        };
         let mut earlier_commits = self
-            .run_steps
+            .steps_without_fault
             .iter()
-            .filter(|other| is_commit(other) && other.at < self.at);
+            .filter(|other| other.at < self.at && is_commit_that_should_follow(&other.kind, &step.kind));
 
-        // Usually the step has the value of a committed record. But its value may also be derived from the record, as
-        // `invoice-7` is from `order-7`. Such a step is recognized only if the process has committed all the records
-        // that it has polled.
-        let shares_item_with = |commit: &Step| commit.items.iter().any(|item| step.items.contains(item));
-        earlier_commits.any(|commit| step.is_all_committed || shares_item_with(commit))
+        // If the process has committed all that it has polled, any step works on a committed record. This also finds a
+        // step whose value is derived from the record, as `invoice-7` is from `order-7`.
+        if step.is_all_committed {
+            return earlier_commits.next().is_some();
+        }
+        earlier_commits.any(|commit| commit.items.iter().any(|item| step.items.contains(item)))
     }
 
     /// Whether the process's previous step has committed offsets.
@@ -123,6 +122,17 @@ impl FaultPoint {
     }
 }
 
+/// Whether `candidate` is a kind of offset commit that a correct program makes only after `work` on the same record.
+fn is_commit_that_should_follow(candidate: &StepKind, work: &StepKind) -> bool {
+    match candidate {
+        StepKind::CommitOffsets => true,
+        // In every program, Produce and EndTxn requests can follow a transaction's offsets. Only a call of `send` after
+        // them shows that the offsets were sent early.
+        StepKind::SendOffsets => *work == StepKind::Send,
+        _ => false,
+    }
+}
+
 /// The points of one kind of fault in the order of their steps, followed by those of its variation.
 ///
 /// If there are more than `limit` steps for the fault, they are sampled evenly.
@@ -132,8 +142,8 @@ pub(super) fn fault_points(fault: ExerciseFault, steps: &Arc<[Step]>, limit: usi
             .iter()
             .rfind(|earlier| earlier.instance == instance && earlier.at < at)
             .cloned();
-        let run_steps = Arc::clone(steps);
-        FaultPoint { kind: fault, variation: None, at, instance, step, previous_step, run_steps }
+        let steps_without_fault = Arc::clone(steps);
+        FaultPoint { kind: fault, variation: None, at, instance, step, previous_step, steps_without_fault }
     };
 
     let mut base_points = Vec::new();
@@ -175,9 +185,10 @@ fn can_affect(fault: ExerciseFault, step: &Step, run: &[Step]) -> bool {
         (ExerciseFault::Slow, StepKind::Produce { has_response: false, .. }) => false,
         // A call that throws an injected exception changes nothing, so only a shutdown during it is of interest.
         (_, StepKind::ThrowingCall) => fault == ExerciseFault::Shutdown,
-        // A step that is a request gets the faults that apply to its API. The remaining arms are for other steps.
-        (_, kind) if let Some(api) = kind.api() => fault.apis().contains(&api),
+        // These faults affect the whole process, so they are tried at any remaining step, be it a call or a request.
         (ExerciseFault::Crash | ExerciseFault::Shutdown | ExerciseFault::Pause, _) => true,
+        // Each remaining fault lists the requests that it applies to. The arms below are for steps that are calls.
+        (_, kind) if let Some(api) = kind.api() => fault.apis().contains(&api),
         (ExerciseFault::Throw, kind) => *kind != StepKind::Send,
         (ExerciseFault::Hang | ExerciseFault::Rebalance, StepKind::Handle { .. }) => true,
         (ExerciseFault::Rebalance, StepKind::CommitDatabase) => true,

@@ -16,7 +16,8 @@ pub(super) struct Process {
     pub is_running: bool,
     /// The `main` thread has ended with an uncaught exception.
     pub has_main_thrown: bool,
-    /// A call has thrown. The process may now stop polling and exit, so the time between polls is no longer measured.
+    /// A call has thrown. The process may now stop polling and exit, so the time since its last poll counts as a gap
+    /// only if it polls again.
     pub has_failed_call: bool,
     /// The process has had a shutdown signal. This is remembered here, because the interpreter forgets the signal when
     /// the process exits.
@@ -51,8 +52,9 @@ pub(super) struct Process {
 #[derive(Debug, Clone)]
 pub(super) struct HandleCall {
     pub record: Record,
-    /// The step's instant is when the call will return.
+    /// The step that is recorded when the call returns.
     pub step: Step,
+    pub returns_at: Instant,
 }
 
 #[derive(Debug, Clone)]

@@ -19,8 +19,8 @@ use crate::simulator::sim::ProcessState;
 pub(super) enum Unmet {
     Requirement {
         text: Text,
-        /// The first item that violates the requirement. For a numeric limit, the measured number.
-        offender: String,
+        /// What `text` names: the first item that violates the requirement, a row's wrong value, or a measured number.
+        named_in_text: String,
         /// The items whose history explains the violation.
         related_items: Vec<String>,
         /// The program's call that the report points to: the one that reached the measured number, or the last commit.
@@ -82,7 +82,7 @@ impl RunState<'_> {
 
         let related_items = self.related_items(condition, &offender)?;
         let call = blamed_call(self.trace, condition);
-        Ok(Some(Unmet::Requirement { text: text.clone(), offender, related_items, call }))
+        Ok(Some(Unmet::Requirement { text: text.clone(), named_in_text: offender, related_items, call }))
     }
 
     /// The first item or the number that violates the condition.
@@ -279,8 +279,8 @@ fn first_duplicate(items: &[String]) -> Option<String> {
     Some(items[index].clone())
 }
 
-/// The first item that is out of order. Each item must be in `records`, with all its copies in one partition. That must
-/// be the previous item's partition, and its first copy must not come before the previous item's.
+/// The first item that is missing from `records`, or is out of order there. All items must be in one partition. Only
+/// the first copy of each counts for the order, so the records `a b a c` have the items `a b c` in order.
 fn first_out_of_order(items: Vec<String>, records: &[Record]) -> Option<String> {
     let mut previous: Option<&Record> = None;
     for item in items {

@@ -33,20 +33,13 @@ fn replay_to_journal(trial: &Trial, experiment: &Arc<Experiment>) -> Result<Vec<
     let mut replay = WarmUp::new(Arc::clone(experiment), None)?.finish()?;
     for AppliedAction { at, ordinal, trace_hash, action } in trial.applied_actions.iter().cloned() {
         let us = us_between(trial.lab.begun().unwrap_or_default(), at);
-        let (simulate_until, scheduled) = match action {
-            // A command, such as "kill this broker", comes before all events of its microsecond.
-            ResolvedAction::Control(control) => {
-                let position = before_events_of(us);
-                (position, ScheduledAction::AtTime(ActionEntry { position, action: UserAction::Control(control) }))
-            }
-            // A frame's fault is found by its event number, so the replay may first run the whole microsecond.
-            frame_fault => (after_events_of(us), ScheduledAction::AtOrdinal(ordinal, frame_fault)),
-        };
+        let scheduled = locate_in_replay(action, us, ordinal);
 
-        replay.set_horizon(simulate_until);
+        replay.set_horizon(horizon_for(&scheduled, us));
         while replay.advance() {}
 
-        // The replay must have reached the same state as the trial had at this action.
+        // The replay must have reached the same state as the trial had at this action. `act` then writes the action to
+        // the journal, with a time and a frame's name in place of event numbers.
         match replay.seek_to_action(&scheduled) {
             Some(action) if replay.lab().world().trace_hash().value() == trace_hash => replay.act(action),
             _ => return Err(ReplayDiverged { ordinal }.into()),
@@ -55,10 +48,25 @@ fn replay_to_journal(trial: &Trial, experiment: &Arc<Experiment>) -> Result<Vec<
     Ok(replay.journal_entries())
 }
 
-fn before_events_of(us: i64) -> TimePosition {
-    TimePosition { us, events: 0 }
+/// Tells the replay where to take an action that the trial took at the microsecond `us`, after `ordinal` events.
+fn locate_in_replay(action: ResolvedAction, us: i64, ordinal: u64) -> ScheduledAction {
+    match action {
+        // A command, such as "kill this broker", comes before all events of its microsecond.
+        ResolvedAction::Control(control) => {
+            let position = TimePosition { us, events: 0 };
+            ScheduledAction::AtTime(ActionEntry { position, action: UserAction::Control(control) })
+        }
+        // A trial's only other action is a frame's fault. The event number serves to find the frame in this replay,
+        // and does not get into the link.
+        frame_fault => ScheduledAction::AtOrdinal(ordinal, frame_fault),
+    }
 }
 
-fn after_events_of(us: i64) -> TimePosition {
-    TimePosition { us, events: usize::MAX }
+/// How far the replay must be simulated before it can seek to an action at the microsecond `us`.
+fn horizon_for(scheduled: &ScheduledAction, us: i64) -> TimePosition {
+    match scheduled {
+        ScheduledAction::AtTime(entry) => entry.position,
+        // The event may be any of those in its microsecond.
+        ScheduledAction::AtOrdinal(..) => TimePosition { us, events: usize::MAX },
+    }
 }

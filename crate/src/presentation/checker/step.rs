@@ -129,6 +129,11 @@ impl StepKind {
         }
     }
 
+    /// Whether the step is a request of a client. Every other step is a call in the program.
+    pub(crate) fn is_request(&self) -> bool {
+        self.api().is_some()
+    }
+
     /// The partitions that a Produce request writes to.
     pub(crate) fn partitions(&self) -> &[TopicIdPartition] {
         if let StepKind::Produce { partitions, .. } = self { partitions } else { &[] }

@@ -144,7 +144,7 @@ fn first_of_each_topic(points: &[FaultPoint]) -> Vec<FaultPoint> {
 
 /// The first few points whose steps are calls of the program, and not requests of its clients.
 fn first_calls(points: &[FaultPoint]) -> Vec<FaultPoint> {
-    let is_call = |point: &&FaultPoint| point.step.as_ref().is_some_and(|step| step.kind.api().is_none());
+    let is_call = |point: &&FaultPoint| point.step.as_ref().is_some_and(|step| !step.kind.is_request());
     points
         .iter()
         .filter(is_call)
@@ -160,11 +160,15 @@ fn at_start(points: &[FaultPoint]) -> Option<FaultPoint> {
     Some(FaultPoint { at, step: None, previous_step: None, ..first.clone() })
 }
 
-/// A point two thirds into the first successful call of `handle`, the method that processes a record, that takes any
-/// time. If the run has a call that throws, only the calls after it are considered.
+/// A point two thirds into a call of `handle`, the method that processes a record. The call is the first that takes any
+/// time and returns normally. In a run with an injected exception, the search starts after that exception.
 fn late_in_call(points: &[FaultPoint]) -> Option<FaultPoint> {
-    let first_considered = points.iter().position(FaultPoint::is_in_throwing_call).unwrap_or(0);
-    for point in &points[first_considered..] {
+    let after_exception = points
+        .iter()
+        .position(FaultPoint::is_in_throwing_call)
+        .map_or(0, |index| index + 1);
+    for point in &points[after_exception..] {
+        // Only a call that returns normally is a `Handle` step. One that throws is a `ThrowingCall`.
         let Some(Step { kind: StepKind::Handle { called_at }, at: returned_at, .. }) = &point.step else { continue };
         let two_thirds = Duration(returned_at.since(*called_at).0 / 3 * 2);
         let at = *called_at + two_thirds;

@@ -56,12 +56,13 @@ impl RunCounts {
         self.without_faults + self.single.iter().map(|(_, count)| count).sum::<usize>() + self.pairs
     }
 
-    /// The kinds of fault whose runs with the exercise's first data set have all passed. `round` is the current one.
+    /// The kinds of fault that the check's first round has finished trying. `round` is the current one, so in a later
+    /// round this is every kind that has had a run. If the last run has failed, the caller must exclude its kind.
     pub(super) fn survived(&self, round: &Round) -> impl Iterator<Item = ExerciseFault> {
         self.single
             .iter()
             .map(|(fault, _)| *fault)
-            .filter(|fault| !round.has_trials_left_with(*fault))
+            .filter(|fault| !round.is_first_round_still_trying(*fault))
     }
 
     /// Lists how many runs of each kind there were.

@@ -94,8 +94,8 @@ struct InputFile<'a> {
 
 /// Compiles the file at `index`, which may use the others.
 fn compile_file(inputs: &[InputFile<'_>], index: usize, arguments: &[String]) -> JavaCheck {
-    // The compiler expects the file to compile first, then the earlier files from the nearest one, then the later
-    // files. For the third of A, B, C and D, that gives C, B, A, D.
+    // The compiler's list begins with this file. The earlier files follow, nearest first, and then the later ones. For
+    // the third of A, B, C and D, the list is C, B, A, D.
     let mut sources: Vec<Source> = inputs.iter().map(|input| input.source.clone()).collect();
     sources[..=index].reverse();
     sources[0].arguments = arguments.to_vec();

@@ -23,9 +23,9 @@ pub struct ActionView {
     pub error: Option<Message>,
 }
 
-/// The sources of the actions.
+/// The actions that have been taken in a run, read from the reader's journal and the host's recording.
 #[derive(Clone, Copy)]
-pub(super) struct BranchActions<'a> {
+pub(super) struct TakenActions<'a> {
     /// The reader's actions.
     pub journal: &'a Journal,
     /// The recording with the host's actions, if the session replays one.
@@ -42,7 +42,7 @@ struct IndexedAction {
     control_index: Option<usize>,
 }
 
-impl BranchActions<'_> {
+impl TakenActions<'_> {
     /// The actions, oldest first. The choice of the lesson's variant is not listed.
     pub(super) fn views(self) -> Vec<ActionView> {
         let programs = self.run.map(|run| run.latest_lab().programs());
@@ -53,8 +53,8 @@ impl BranchActions<'_> {
         views.collect()
     }
 
-    /// The control with this index.
-    pub(super) fn control(self, index: usize) -> Option<UserAction> {
+    /// The control that the simulation refers to by this index.
+    pub(super) fn by_simulation_index(self, index: usize) -> Option<UserAction> {
         let found = self.indexed().find(|indexed| indexed.control_index == Some(index))?;
         Some(found.action)
     }

@@ -146,8 +146,11 @@ fn state_of(challenge: &Challenge, run: &Run, observer: &Observer<'_>) -> Challe
     for condition in failure_conditions(challenge) {
         match condition.evaluate(observer) {
             Some(Value::Bool(true)) => return ChallengeState::Failed,
+            // The value was computed from an incomplete history, so it may hide a failure.
             Some(_) if needs_discarded_part(condition) => return ChallengeState::Failed,
-            // A function that needs a whole log has no value at all once records have been discarded.
+            // A missing value is ambiguous. The condition may need the discarded records, or it may just be too early
+            // for it, as for the first item of an empty list. So the challenge stays open, but cannot count as solved
+            // while the value is missing.
             None if discarded.records => can_rule_out_failure = false,
             _ => {}
         }

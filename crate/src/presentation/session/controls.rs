@@ -3,7 +3,7 @@
 
 use serde::Serialize;
 
-use super::actions::BranchActions;
+use super::actions::TakenActions;
 use crate::lab::console::Reassignments;
 use crate::lab::simulation::{Lab, TopicSummary};
 use crate::presentation::history::action::UserAction;
@@ -71,7 +71,7 @@ pub struct ClientControls {
 }
 
 impl ControlsView {
-    pub(super) fn new(lab: &Lab, actions: BranchActions<'_>) -> ControlsView {
+    pub(super) fn new(lab: &Lab, actions: TakenActions<'_>) -> ControlsView {
         let experiment = lab.experiment();
         let reassignments = lab.reassignments();
         let nodes = experiment.cluster.nodes.iter();
@@ -84,12 +84,15 @@ impl ControlsView {
                 .collect(),
             topics: lab.topics(),
             programs_ended: lab.programs().ended(),
-            pending_request: lab
-                .programs()
-                .pending_admin_action()
-                .and_then(|index| actions.control(index)),
+            pending_request: pending_admin_request(lab, actions),
         }
     }
+}
+
+/// The reader's last action, such as creating a topic, whose admin request has no response yet.
+fn pending_admin_request(lab: &Lab, actions: TakenActions<'_>) -> Option<UserAction> {
+    let index = lab.programs().pending_admin_action()?;
+    actions.by_simulation_index(index)
 }
 
 fn node_controls(lab: &Lab, node: &ServerNode, reassignments: &Reassignments<'_>) -> NodeControls {

@@ -184,12 +184,12 @@ fn idleness(run: &Run, observer: &Observer<'_>, program: usize, activity: &Activ
 /// The line at which a program that has crashed was last killed.
 fn last_crash_line(run: &Run, program: usize, state: &JavaState) -> Option<u32> {
     // After "killed, restarted, exited", the crash is not the program's latest end, but the one before.
-    let ends_after_crash = match state {
+    let ends_to_skip = match state {
         JavaState::Running | JavaState::Stopping | JavaState::Killed => 0,
         JavaState::Exited { .. } | JavaState::Stopped { .. } => 1,
     };
     run.diagram()
-        .line_before_end(program, run.last_event() + 1, ends_after_crash)
+        .line_before_end(program, run.last_event() + 1, ends_to_skip)
 }
 
 /// Whether one of the reader's later actions starts the program again.

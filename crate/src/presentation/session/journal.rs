@@ -82,7 +82,9 @@ impl Journal {
     /// The journal with another value of a knob, and without timed actions. The reader's edits and settings are kept,
     /// except where they would hide what the knob changes.
     pub(crate) fn with_knob(&self, lesson: &Lesson, name: String, value: String) -> Result<Journal, UnknownChoice> {
-        let changes_only_input_data = self.variant(lesson).selects_data_set(&name);
+        // An exercise can have a knob that selects its input data. The edited program is the reader's solution, which
+        // is meant to run on each input, so that knob keeps every edit.
+        let selects_exercise_input = self.variant(lesson).selects_data_set(&name);
         let mut knobs = self.knobs.clone();
         knobs.insert(name, value);
         let mut journal = Journal::new(lesson, &knobs)?;
@@ -91,7 +93,7 @@ impl Journal {
         let new = &journal.variant(lesson).experiment;
 
         let keeps_edit = |edit: &&EditedProgram| {
-            changes_only_input_data || old.java_program(&edit.client) == new.java_program(&edit.client)
+            selects_exercise_input || old.java_program(&edit.client) == new.java_program(&edit.client)
         };
         journal.programs = self.programs.iter().filter(keeps_edit).cloned().collect();
 

@@ -112,7 +112,8 @@ pub struct ClientInfo {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub label: Option<Text>,
     pub kind: ClientRole,
-    /// Whether the views show the client: the lesson lists it. A run without a fixed end shows all but admin clients.
+    /// Whether the views show the client. They show the clients that the lesson lists. If the run has no fixed end, as
+    /// in the playground, they also show every other client that is not an admin client.
     pub drawn: bool,
     pub has_program: bool,
     /// Whether that program is Java.

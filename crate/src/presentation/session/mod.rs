@@ -5,13 +5,15 @@
 //!
 //! | file | methods |
 //! |---|---|
-//! | `branches` | actions, undo and branches |
+//! | `apply`, `undo` | taking and undoing the reader's actions |
+//! | `switch` | switching between branches |
 //! | `sharing` | share links |
 //! | `views` | the data for the page |
 //! | `native_nodes` | brokers that run as native processes |
 //! | `recording` | the replay of a cluster that real clients have used |
 
 mod actions;
+mod apply;
 mod branches;
 mod challenge;
 mod checks;
@@ -38,7 +40,9 @@ mod series;
 mod setting_keys;
 mod sharing;
 mod storyboard;
+mod switch;
 mod timeline;
+mod undo;
 mod views;
 
 pub use self::{
@@ -73,7 +77,7 @@ pub(crate) use self::{
 
 use serde::Serialize;
 
-use self::branches::{Branch, FIRST_BRANCH_ID};
+use self::branches::Branches;
 use self::journal::Journal;
 use self::recording::Recording;
 use self::replay::Replay;
@@ -117,13 +121,7 @@ pub struct Session {
     lesson: Lesson,
     /// A seed that replaces the experiment's seed.
     seed: Option<u64>,
-    /// The branches, oldest first. The first has the initial knobs and no settings.
-    branches: Vec<Branch>,
-    /// The index of the current branch in `branches`.
-    current_index: usize,
-    /// The id of the branch that was current before the last action.
-    previous_id: Option<u32>,
-    next_branch_id: u32,
+    branches: Branches,
     /// The replay of the current branch.
     replay: Replay,
     /// The share link that the current branch was opened from. Any change of the branch resets it.
@@ -170,12 +168,9 @@ impl Session {
         let journal = Journal::new(&lesson, knobs)?;
         Ok(Session {
             replay: Replay::new(&lesson, &journal, seed)?,
-            branches: vec![Branch { id: FIRST_BRANCH_ID, journal, outcome: None }],
+            branches: Branches::new(journal),
             lesson,
             seed,
-            current_index: 0,
-            previous_id: None,
-            next_branch_id: FIRST_BRANCH_ID + 1,
             link: OpenedLink::default(),
             is_always_live: false,
             recording: None,
@@ -195,7 +190,7 @@ impl Session {
             }
             if let Err(error) = self.advance() {
                 if self.recording.is_none() {
-                    self.discard_current_branch()?;
+                    self.discard_branch_and_replay_previous()?;
                 }
                 return Err(error);
             }
@@ -220,12 +215,14 @@ impl Session {
     /// an undo, a link or a branch switch moves that horizon back to the last action.
     pub fn run_until(&mut self, us: i64) {
         self.is_always_live = true;
+        // A long run discards its oldest events to save memory. A recording can return to them by replaying again.
         self.restart_recording_if_discarded(us);
         self.replay.run_until(self.clamp_to_recording(us));
     }
 
     fn is_done(&self) -> bool {
-        // A recording has nothing to compute until a status entry says how far it goes.
+        // The process that writes a recording regularly adds a *status*, which says how far it has got. There is
+        // nothing to compute before the first one.
         let awaits_first_status = self.recording.as_ref().is_some_and(|recording| !recording.has_status);
         awaits_first_status || (!self.link.is_being_translated() && self.replay.is_done())
     }
@@ -246,7 +243,7 @@ impl Session {
             self.on_replay_ready(run.journal_entries())?;
         }
 
-        let branch = &mut self.branches[self.current_index];
+        let branch = self.branches.current_mut();
         if branch.outcome.is_none() {
             let presentation = &branch.journal.variant(&self.lesson).presentation;
             branch.outcome = self.replay.outcome(presentation);
@@ -255,7 +252,7 @@ impl Session {
     }
 
     fn journal(&self) -> &Journal {
-        &self.branches[self.current_index].journal
+        &self.branches.current().journal
     }
 
     fn variant(&self) -> &Variant {

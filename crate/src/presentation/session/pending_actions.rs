@@ -1,7 +1,8 @@
 //! The reader's actions that a replay has still to take, and how far the run must be computed before the next one.
 //!
 //! A run with a fixed end is simply computed until it has reached the action. A live run has no end, and is computed
-//! only up to a *horizon*. That is set to each action in turn, so that the run never has to go back to take one.
+//! only up to a *horizon*. That is set to each action in turn, so that the run does not compute far past an action.
+//! Only a fault on a frame gets a slightly later horizon, because the frame may be late.
 
 use crate::presentation::history::action::{ActionEntry, TimePosition, UserAction};
 use crate::presentation::history::run::{Run, ScheduledAction};
@@ -37,7 +38,7 @@ impl PendingActions {
     /// Removes the next action, if the run has been computed far enough to take it.
     pub(super) fn pop_due(&mut self, run: &Run) -> Option<ScheduledAction> {
         self.stack.pop_if(|next| match next {
-            // A live run is fully computed when it has reached its horizon, which is at this action.
+            // A live run is fully computed when it has reached the horizon that `next_horizon` gave for this action.
             ScheduledAction::AtTime(_) if run.is_live() => run.is_fully_computed(),
             _ => run.has_reached(next),
         })
@@ -52,6 +53,7 @@ impl PendingActions {
 
         // A link names a frame by the time at which it was sent. An earlier release may have made the link, and today's
         // clients can send the same frame a little later, for example after a request that the release did not have.
+        // The *drift* is the most that a frame can be late. It is `None` if nothing in this run can delay one.
         let affects_frame = matches!(action, UserAction::FrameFault { .. } | UserAction::FrameError { .. });
         if affects_frame && let Some(drift_us) = run.frame_drift_us() {
             return Some(end_of_instant(position.us + drift_us));

@@ -5,7 +5,7 @@
 
 use std::ops::ControlFlow;
 
-use super::branches::check_limits;
+use super::apply::check_limits;
 use super::journal::Journal;
 use super::link::Translation;
 use super::link_prefix::LinkPrefix;
@@ -67,7 +67,7 @@ impl Session {
 
     /// The first branch's journal, which has the knobs with which the session was created.
     fn initial_journal(&self) -> &Journal {
-        &self.branches[0].journal
+        &self.branches.first().journal
     }
 
     // --- opening a link ---

@@ -4,7 +4,7 @@
 //! the run describes the *position*, which is the point that the reader is viewing. Such a method fails with
 //! [`SessionError::NotReady`] until the run is ready.
 
-use super::actions::{ActionView, BranchActions};
+use super::actions::{ActionView, TakenActions};
 use super::challenge::ChallengeView;
 use super::checks::Checks;
 #[cfg(target_arch = "wasm32")]
@@ -147,16 +147,16 @@ impl Session {
 
     /// The actions that have been taken in the current run, oldest first.
     pub fn actions(&self) -> Vec<ActionView> {
-        self.branch_actions().views()
+        self.taken_actions().views()
     }
 
     /// The nodes, clients and topics at the position, with the commands that apply to each.
     pub fn controls(&self) -> Result<ControlsView, SessionError> {
-        Ok(ControlsView::new(self.run()?.lab(), self.branch_actions()))
+        Ok(ControlsView::new(self.run()?.lab(), self.taken_actions()))
     }
 
-    fn branch_actions(&self) -> BranchActions<'_> {
-        BranchActions { journal: self.journal(), recording: self.recording.as_ref(), run: self.run().ok() }
+    fn taken_actions(&self) -> TakenActions<'_> {
+        TakenActions { journal: self.journal(), recording: self.recording.as_ref(), run: self.run().ok() }
     }
 
     /// A terminal of the console at the position.

@@ -117,8 +117,8 @@ impl Step<'_, '_> {
         }
     }
 
-    /// Whether a kill only means that a Java program has exited. That is so for each of the program's clients, unless
-    /// the experiment has a fault that kills that client.
+    /// Whether a kill only means that a Java program has exited: the client belongs to such a program, and no fault of
+    /// the experiment kills it.
     fn is_program_exit(&self, kill: &MarkRow) -> bool {
         let experiment = self.snapshot.lab.experiment();
         let name = &self.snapshot.diagram.lanes[kill.lane].name;

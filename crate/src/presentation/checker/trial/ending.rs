@@ -149,7 +149,10 @@ impl Trial {
 
     /// Whether nothing more is expected to happen, in the program or around it.
     fn is_settled(&self) -> bool {
+        // The restart after a shutdown and the resumption after a pause always come. Other recoveries, such as a
+        // redeploy, come only if the program is stuck, so the run does not wait for them.
         let is_recovering = self.recoveries.iter().any(PendingRecovery::is_unconditional);
+        // A program that should exit, but has not yet, may only look idle, such as in a `Thread.sleep` between sends.
         let may_be_sleeping = self.awaits_exit && !self.has_exited() && self.simulated_until < self.deadline();
         if is_recovering || may_be_sleeping {
             return false;

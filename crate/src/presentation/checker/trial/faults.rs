@@ -74,7 +74,7 @@ impl Trial {
                 self.schedule(latest, inject(JavaFault::ThrowOnce))
             }
             ExerciseFault::Throw => self.schedule(latest, inject(JavaFault::Throw)),
-            ExerciseFault::Hang => self.schedule_hang(latest, point),
+            ExerciseFault::Hang => self.schedule_hang(point),
             ExerciseFault::Rebalance => self.schedule_instance(latest),
             ExerciseFault::Pause => {
                 self.schedule(latest, inject(JavaFault::Pause));
@@ -92,7 +92,7 @@ impl Trial {
     }
 
     /// Slows down the point's call of `handle`, and no later one. Then the process crashes.
-    fn schedule_hang(&mut self, at: Instant, point: &FaultPoint) {
+    fn schedule_hang(&mut self, point: &FaultPoint) {
         let name = self.name_of(point.instance).clone();
         let usual_time = self
             .lab
@@ -108,8 +108,11 @@ impl Trial {
 
         let processing_time =
             |time: Duration| Control::ProcessingTime { client: name.clone(), ms: time.as_ms() as u32 };
-        self.schedule(at, processing_time(hanging_time));
-        self.schedule(Instant(point.at.0 + 1), processing_time(usual_time));
+        // The call begins at `point.at`, and keeps the processing time that is set then.
+        let before_call = point.margin_end();
+        let after_call_has_begun = point.at + Duration::from_us(1);
+        self.schedule(before_call, processing_time(hanging_time));
+        self.schedule(after_call_has_begun, processing_time(usual_time));
         self.schedule(point.at + LONG_FAULT_DURATION, Control::Client { name, command: ClientCommand::Crash });
     }
 

@@ -3,6 +3,9 @@
 //! A fault becomes one or more [`Control`]s, which are commands to the simulator such as "crash this process", each
 //! scheduled for an instant of its own. A reader can give the same commands on the page, so a share link can replay the
 //! run. Twice per simulated second, the trial also schedules the recovery from its faults, and checks if it is over.
+//!
+//! The experiment's list of clients has an entry for each running *instance* of the program, and one for each producer
+//! or consumer that an instance creates. Both are identified by their index in that list.
 
 mod ending;
 mod faults;
@@ -127,7 +130,8 @@ impl Trial {
 
         let name = trial.exercise.client.clone();
         trial.trace.active_at = trial.now();
-        trial.trace.add_instance(trial.client_named(&name).unwrap_or(0));
+        let first_instance = trial.client_named(&name).unwrap_or(0);
+        trial.trace.add_instance(first_instance);
         if let Some(fault) = timing {
             // The search for races must begin before the program's first statement, which may create a collection.
             let delay = if fault == JavaFault::FindRaces { Duration::from_us(1) } else { INJECTION_MARGIN };
@@ -285,6 +289,7 @@ impl Trial {
         &self.lab.experiment().clients[client].name
     }
 
+    /// The index of an instance of the program, or of any other entry in the experiment's list of clients.
     fn client_named(&self, name: &str) -> Option<usize> {
         self.lab
             .experiment()
@@ -320,7 +325,7 @@ impl Trial {
             .map(|instance| self.lab.programs().lifecycle(instance))
     }
 
-    /// The clients that the instances of the program have created.
+    /// The producers and consumers that the instances of the program have created.
     pub(crate) fn clients(&self) -> impl Iterator<Item = usize> {
         self.trace
             .instances()

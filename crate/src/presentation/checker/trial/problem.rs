@@ -42,7 +42,7 @@ pub(in crate::presentation::checker) enum CoverageGap {
     /// The program has not worked through the backlog, the many generated records that end a check. The first of them
     /// has this value.
     UnfinishedBacklog(String),
-    /// The program commits records of the backlog before it has finished them. But a requirement that might forbid that
-    /// was dropped, because the backlog's generated records violate it even without a fault.
+    /// A requirement holds only for the exercise's own records, such as "the total is 3", and so was dropped for the
+    /// backlog. The program commits a backlog record too early, and the other requirements show no harm from a crash.
     BacklogRequirementDropped,
 }

@@ -141,13 +141,14 @@ impl Trial {
         let Some(call) = fault.step.as_ref().filter(is_processing) else { return false };
         let Some(failed_value) = call.items.first() else { return false };
 
-        let mut all_values = fault
-            .run_steps
+        // Without this fault, the program has processed these values.
+        let mut expected_values = fault
+            .steps_without_fault
             .iter()
             .filter(is_processing)
             .flat_map(|step| &step.items);
         let has_processed_the_rest =
-            all_values.all(|value| self.trace.handled.contains(value) || self.throws_at(value));
+            expected_values.all(|value| self.trace.handled.contains(value) || self.throws_at(value));
         has_processed_the_rest && !self.trace.incidents.is_committed(failed_value)
     }
 

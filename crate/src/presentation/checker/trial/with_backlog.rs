@@ -91,7 +91,7 @@ impl Trial {
     }
 
     /// In a run with a backlog, only an unmet requirement proves a mistake. Any other problem becomes a coverage gap.
-    pub(crate) fn downgrade_backlog_problem(&self, problem: Problem) -> Problem {
+    pub(crate) fn unmet_or_unfinished_backlog(&self, problem: Problem) -> Problem {
         let Some(backlog) = &self.backlog else { return problem };
         match problem {
             Problem::Unmet(Unmet::Requirement { .. }) => problem,
@@ -121,10 +121,10 @@ impl Trial {
     }
 }
 
-/// An example of the call that the program most often makes with a record. Its clients' requests do not count.
+/// An example of the call that the program most often makes with a record, such as a database write.
 fn most_frequent_processing_step(steps: &[Step]) -> Option<&Step> {
     let calls = steps
         .iter()
-        .filter(|step| step.kind.api().is_none() && !step.items.is_empty());
+        .filter(|step| !step.kind.is_request() && !step.items.is_empty());
     calls.max_by_key(|step| steps.iter().filter(|other| other.is_same_operation(step)).count())
 }

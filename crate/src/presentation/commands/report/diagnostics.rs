@@ -52,8 +52,10 @@ impl<'a> FinishedRun<'a> {
             errors.extend(missed_fault_errors(variant, measures, results.report.elapsed));
         }
 
-        // The variant discards the comparisons that prove nothing, such as those recorded for other knob values.
-        let mut report = variant.report(results.report, measures);
+        // An experiment file can state the values that it expects. `Variant::report` drops each comparison that proves
+        // nothing in this run: the value was stated for other settings, or it matches while a fault was never injected.
+        let unfiltered_report = results.report;
+        let mut report = variant.report(unfiltered_report, measures);
         report.ok &= !has_program_error;
         let verdict = if has_program_error { RunVerdict::Failed } else { variant.verdict(&report, measures) };
 

@@ -94,7 +94,8 @@ fn early_drain_warning(program: &Program, measures: &Measures) -> Option<Message
 
 /// The warning for the first record of another client that the program's `drain` of this topic has missed.
 fn missed_record_warning(program: &Program, topic: &str, measures: &Measures) -> Option<Message> {
-    // The id of a send is its index in `measures.sends`.
+    // The expression `lost` lists the sends that were acknowledged, but whose records no `drain` has read. It gives
+    // each as an index into `measures.sends`.
     let Value::List(lost_ids) = Expr::Ids(Ids::Lost).value(measures)? else { return None };
     let mut lost = lost_ids
         .into_iter()

@@ -226,10 +226,10 @@ impl History {
                 ..record.clone()
             };
 
-            // A database row has its table's name as its topic, so it is in no known partition. Neither is a record of
-            // an internal topic, because those topics are not tracked.
-            let is_database_row =
-                !self.partitions.contains_key(&record.partition) && is_user_topic(&record.partition.topic);
+            // A database row has its table's name as its topic, so the history does not track its partition. Internal
+            // topics are not tracked either, so they are excluded.
+            let is_tracked = self.partitions.contains_key(&record.partition);
+            let is_database_row = !is_tracked && is_user_topic(&record.partition.topic);
             let is_repeated = if is_database_row {
                 records.has_processed_row(&record)
             } else {

@@ -181,9 +181,11 @@ impl History {
             Command::Close { .. } => client.close_call = Some(call),
             Command::Assign { partitions } => client.assigned = partitions.clone(),
             Command::Subscribe { .. } | Command::Unsubscribe => client.assigned.clear(),
-            // A deserializer has failed, so the consumer will deliver the rest of the last poll again.
-            Command::Unread { returned, .. } => {
-                self.consumed -= client.records.discard_undelivered(*returned) as u64;
+            // A deserializer has failed partway through the last poll. The program has got only the first
+            // `delivered_count` records, and the consumer will read the rest again.
+            Command::Unread { returned: delivered_count, .. } => {
+                let undelivered_count = client.records.discard_undelivered(*delivered_count);
+                self.consumed -= undelivered_count as u64;
             }
             Command::Transaction(TransactionCommand::Begin) => {
                 client.transaction_call = Some(TransactionCall::Begin(call))

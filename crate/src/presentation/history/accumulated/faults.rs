@@ -21,7 +21,10 @@ impl History {
     pub(super) fn apply_lost_frame(&mut self, sent_by: Cause, why: &FrameLossReason) {
         let Some(frame) = FrameId::of(sent_by) else { return };
         self.sends.end_transit(frame);
-        if self.sends.is_produce_request(frame) || *why == FrameLossReason::Cut {
+
+        // The page reports `faulted_frames` as network faults of their client. A loss without a cut, for example at a
+        // broker that is down, is reported only if records were lost with the frame.
+        if *why == FrameLossReason::Cut || self.sends.is_produce_request(frame) {
             self.faulted_frames.insert(frame);
         }
     }

@@ -16,7 +16,8 @@ impl History {
     pub(super) fn apply_observation(&mut self, gateway: ProcessId, observation: &Observation, at: Instant) {
         match observation {
             Observation::Batch { client, batch: batch_id, partition, records, .. } => {
-                // The batch's sends already exist, but have no sender, key or value yet.
+                // The gateway has just emitted a `RecordBatched` note for each record, from which `undeclared.rs` has
+                // put a send into the pending batch. Those notes have no sender, key or value, so they are added here.
                 let undeclared = self.undeclared_sends.entry(gateway).or_default();
                 if let Some(pending) = undeclared.batches.get(batch_id) {
                     for (send_id, record) in pending.batch.send_ids.iter().zip(records) {

@@ -3,7 +3,8 @@
 //!
 //! The API calls of these producers do not appear in events, so their sends are reconstructed from the [`Note`]s that
 //! their process emits. For example, `BatchCreated`, `RecordBatched`, `RequestSent` and `BatchCompleted` take a send
-//! from buffered through in flight to acknowledged.
+//! from buffered through in flight to acknowledged. A tool emits these notes itself. For an outside program, they come
+//! from its *gateway*, the simulated process that forwards its frames.
 
 use std::sync::Arc;
 
@@ -17,8 +18,10 @@ use crate::simulator::sim::{Event, EventKind, ProcessId};
 /// The pending sends of one process. Its notes name a record by the id of its `send` call.
 #[derive(Debug, Clone, Default)]
 pub(super) struct UndeclaredSends {
+    /// The send of each call, until its batch has a result. `apply_tool_event` enters a tool's send when the tool calls
+    /// `send`. An outside program's send is entered when its record is first batched.
     pub(super) send_id_by_call: BTreeMap<CallId, usize>,
-    /// The highest call id that has been added to a batch. Call ids ascend, so one that is no higher is a retry.
+    /// The highest call id that has been added to a batch. New records get ascending call ids.
     last_batched_call: Option<CallId>,
     /// The batches that have no result yet, by batch id. They are shared with checkpoints.
     pub(super) batches: BTreeMap<u64, Arc<PendingBatch>>,
@@ -32,8 +35,7 @@ pub(super) struct PendingBatch {
 }
 
 impl History {
-    /// Applies an event of a process that is neither a server nor a declared client. Such a process runs console tools,
-    /// or is the gateway that forwards the frames of programs outside the simulation.
+    /// Applies an event of a process that runs console tools, or of a gateway.
     pub(super) fn apply_undeclared_event(&mut self, process: ProcessId, event: &Event) {
         // A new start of the process abandons the sends of its previous run.
         if matches!(event.what, EventKind::Handled { input: Input::Started, .. }) {
@@ -82,9 +84,11 @@ impl UndeclaredSends {
             .insert(batch_id, Arc::new(PendingBatch { batch, calls: Vec::new() }));
     }
 
-    /// Adds a call's record to a batch, and creates its send if it has none.
+    /// Adds a call's record to a batch. A tool's record already has a send, and so has a record that is retried on the
+    /// same partition. Any other record of an outside program gets its send here.
     fn add_to_batch(&mut self, sends: &mut Sends, process: ProcessId, call: CallId, batch_id: u64) {
-        let known_send_id = self.find_send_id(sends, process, call);
+        let pending_send_id = self.send_id_by_call.get(&call).copied();
+        let known_send_id = pending_send_id.or_else(|| self.find_completed_send(sends, process, call));
         let Some(PendingBatch { batch, calls }) = self.batches.get_mut(&batch_id).map(Arc::make_mut) else { return };
         let send_id = known_send_id.unwrap_or_else(|| {
             // The note has no key or value. They are filled in later, if they become known.
@@ -98,20 +102,17 @@ impl UndeclaredSends {
         self.last_batched_call = self.last_batched_call.max(Some(call));
     }
 
-    /// The id of the send that a call already has.
-    fn find_send_id(&self, sends: &Sends, process: ProcessId, call: CallId) -> Option<usize> {
-        if let Some(pending_id) = self.send_id_by_call.get(&call) {
-            return Some(*pending_id);
-        }
+    /// The id of the send that an outside program retries although its batch already has a result, for example because
+    /// the acknowledgement arrived after the program's timeout. Returns `None` for a new record.
+    fn find_completed_send(&self, sends: &Sends, gateway: ProcessId, call: CallId) -> Option<usize> {
+        // The gateway gives a retried record the call id of its first attempt, so that id has been batched before.
         let is_retry = self.last_batched_call.is_some_and(|last| call <= last);
         if !is_retry {
             return None;
         }
 
-        // A program outside the simulation retries a record whose batch already has a result. Its gateway numbers the
-        // records that it observes, and uses that number as the call id of a first attempt.
-        let observed_id = call.0;
-        Some(sends.find_by_observed_id(process, observed_id)?.id)
+        // The call id of a first attempt is the gateway's number for the record, which the send keeps as `observed_id`.
+        Some(sends.find_by_observed_id(gateway, call.0)?.id)
     }
 
     fn complete_batch(&mut self, sends: &mut Sends, batch_id: u64, result: SendState) {

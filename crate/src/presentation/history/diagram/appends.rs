@@ -45,16 +45,15 @@ impl DiagramBuilder {
     /// Sets `dropped_in` on the appends that are missing from the log of a newly elected leader.
     pub(super) fn observe_election(&mut self, ordinal: u64, leader: ProcessId, partition: &TopicPartition) {
         let Some(partition_index) = self.shown_partition_index(partition) else { return };
+        // The invariant checker keeps a model of every replica's log, so the leader's disk need not be read.
+        let replica_logs = &self.invariants;
         let records = self
             .diagram
             .records
             .iter_mut()
             .filter(|record| record.partition == Some(partition_index));
         for append in records.flat_map(|record| &mut record.appends) {
-            let is_kept = self
-                .invariants
-                .has(leader, partition, append.offset, append.leader_epoch);
-            if !is_kept {
+            if !replica_logs.has(leader, partition, append.offset, append.leader_epoch) {
                 append.dropped_in.get_or_insert(ordinal);
             }
         }

@@ -117,6 +117,9 @@ impl DiagramBuilder {
 }
 
 /// Whether a reply returns control to the program. Callbacks and printed output are replies too, but do not.
+///
+/// `Failed` counts, because a blocking call such as `poll` fails with it. It is also the callback of a failed `send`,
+/// but `add_reply` keeps only a call's first return.
 fn returns_from_call(reply: &Reply) -> bool {
     !matches!(reply, Reply::Acked(_) | Reply::Printed(_) | Reply::Rebalance { .. })
 }

@@ -2,7 +2,7 @@
 //!
 //! The diagram's long lists (frames, records and so on) are only appended to, so a checkpoint stores their lengths and
 //! not their rows. Rewinding truncates the lists, and clears what later events have filled in, such as a record's
-//! acknowledgement.
+//! acknowledgement. The rest of the builder is cloned, so a long run prunes the builder first to keep the clone small.
 
 use std::ops::Range;
 
@@ -18,7 +18,7 @@ pub(crate) struct DiagramCheckpoint {
     builder: DiagramBuilder,
     outline: DiagramOutline,
     counts: RowCounts,
-    /// Copies of the frame rows that later events may still change, each with its id.
+    /// Copies of the frames that later events may still change, each with its row number.
     unfinished_frames: Vec<(usize, FrameRow)>,
 }
 
@@ -34,19 +34,6 @@ struct DiagramOutline {
 }
 
 impl DiagramBuilder {
-    /// Drops completed calls, frames and batches, so that the builder's size does not depend on the run's length.
-    pub(in crate::presentation::history) fn prune(&mut self) {
-        let first_recent = self.diagram.events.end.saturating_sub(RECENT_EVENTS);
-        self.sim_frames.prune(first_recent);
-        self.segment_tracker.prune(&self.sim_frames);
-        self.call_tracker.prune(&self.diagram, first_recent);
-        self.batch_tracker.prune(&self.diagram, &self.sim_frames);
-        self.marked_replies
-            .retain(|(lane, call), _| self.call_tracker.contains(*lane, *call));
-        // The invariant checker merges its model of each log into one entry per leader epoch.
-        self.invariants.merge(first_recent);
-    }
-
     pub(crate) fn checkpoint(&mut self) -> DiagramCheckpoint {
         // The diagram is moved out while the builder is cloned, so that its rows are not copied.
         let diagram = std::mem::take(&mut self.diagram);
@@ -61,11 +48,26 @@ impl DiagramBuilder {
         }
     }
 
-    /// The rows of the frames that the builder still tracks, each with its id. No other frame row can change.
+    /// The frames that the builder still tracks, each with its row number. No other frame can change.
     fn unfinished_frames(&self) -> Vec<(usize, FrameRow)> {
         let tracked = self.sim_frames.all().iter();
-        let ids = tracked.filter_map(|frame| self.diagram.frame_id_by_cause(frame.write));
-        ids.filter_map(|id| Some((id, *self.diagram.frame(id)?))).collect()
+        let rows = tracked.filter_map(|frame| self.diagram.row_sent_by(frame.write));
+        rows.filter_map(|row| Some((row, *self.diagram.frame(row)?)))
+            .collect()
+    }
+
+    /// Makes the next checkpoint small. A checkpoint clones the builder with all its trackers, which would grow with
+    /// the run, so each of them drops the calls, frames or batches that are long complete.
+    pub(in crate::presentation::history) fn prune(&mut self) {
+        let first_recent = self.diagram.events.end.saturating_sub(RECENT_EVENTS);
+        self.sim_frames.prune(first_recent);
+        self.segment_tracker.prune(&self.sim_frames);
+        self.call_tracker.prune(&self.diagram, first_recent);
+        self.batch_tracker.prune(&self.diagram, &self.sim_frames);
+        self.marked_replies
+            .retain(|(lane, call), _| self.call_tracker.contains(*lane, *call));
+        // The invariant checker is cloned too. Its model of each log shrinks to one entry per leader epoch.
+        self.invariants.merge(first_recent);
     }
 
     /// Rewinds the builder to one of its own checkpoints, which must not precede the diagram's oldest event.
@@ -74,9 +76,9 @@ impl DiagramBuilder {
         diagram.set_outline(checkpoint.outline.clone());
         diagram.truncate_rows(checkpoint);
         diagram.rewind_records(checkpoint);
-        for (id, saved_row) in &checkpoint.unfinished_frames {
-            if let Some(row) = diagram.frame_mut(*id) {
-                *row = *saved_row;
+        for (row, saved_frame) in &checkpoint.unfinished_frames {
+            if let Some(frame) = diagram.frame_mut(*row) {
+                *frame = *saved_frame;
             }
         }
 

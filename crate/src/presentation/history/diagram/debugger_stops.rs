@@ -16,15 +16,15 @@ pub(crate) struct DebuggerStop {
 impl Diagram {
     /// The last line of its first source file that a client's program executed before it ended, counting from 1.
     ///
-    /// A restarted program can end several times in the first `event_count` events, so `later_ends` says how many of
+    /// A restarted program can end several times in the first `event_count` events, so `ends_to_skip` says how many of
     /// the newest ends to skip. For the stops `3, 4, end, 3, 5, end`, skipping none gives 5, and skipping one gives 4.
-    pub(crate) fn line_before_end(&self, client: usize, event_count: u64, later_ends: usize) -> Option<u32> {
+    pub(crate) fn line_before_end(&self, client: usize, event_count: u64, ends_to_skip: usize) -> Option<u32> {
         let past_count = self.debugger_stops.partition_point(|stop| stop.event < event_count);
         let past_stops = &self.debugger_stops[..past_count];
         let is_end = |stop: &DebuggerStop| stop.client == client && stop.location.is_none();
 
         // The first slice has the stops after the newest end, so it is skipped too.
-        let stops = past_stops.rsplit(is_end).nth(later_ends + 1)?;
+        let stops = past_stops.rsplit(is_end).nth(ends_to_skip + 1)?;
         let mut locations = stops
             .iter()
             .filter(|stop| stop.client == client)

@@ -91,7 +91,7 @@ impl FrameRow {
     }
 
     /// The effect that sent the frame. `None` for a TCP control segment.
-    pub fn write(&self) -> Option<Cause> {
+    pub fn sending_effect(&self) -> Option<Cause> {
         match self.source {
             FrameSource::Written { write, .. } => Some(write),
             FrameSource::Control => None,
@@ -99,8 +99,8 @@ impl FrameRow {
     }
 
     /// The same effect, in the form in which a fault refers to a frame.
-    pub(crate) fn write_id(&self) -> Option<FrameId> {
-        FrameId::of(self.write()?)
+    pub(crate) fn frame_id(&self) -> Option<FrameId> {
+        FrameId::of(self.sending_effect()?)
     }
 
     /// The frame's bytes, with the size prefix.

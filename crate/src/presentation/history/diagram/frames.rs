@@ -117,7 +117,7 @@ impl DiagramBuilder {
 
     /// Looks up a frame's row in `frames_by_write`, which `add_row` fills.
     fn row_id_of(&self, frame: &Frame) -> Option<RowId> {
-        self.diagram.frame_id_by_cause(frame.write)
+        self.diagram.row_sent_by(frame.write)
     }
 
     /// Completes the row of a frame in flight, if the frame has now arrived or been lost.

@@ -205,7 +205,7 @@ impl Diagram {
     }
 
     /// The id of the frame that the `Send` effect `write` sent.
-    pub fn frame_id_by_cause(&self, write: Cause) -> Option<usize> {
+    pub fn row_sent_by(&self, write: Cause) -> Option<usize> {
         let index = self
             .frames_by_write
             .binary_search_by_key(&write, |frame| frame.write)
@@ -213,8 +213,8 @@ impl Diagram {
         Some(self.frames_by_write[index].id)
     }
 
-    /// Like [`Diagram::frame_id_by_cause`], for an effect that is given as a [`FrameId`], as in a fault.
-    pub(crate) fn frame_id_by_write(&self, write: FrameId) -> Option<usize> {
+    /// Like [`Diagram::row_sent_by`], for an effect that is given as a [`FrameId`], as in a fault.
+    pub(crate) fn row_of_frame(&self, write: FrameId) -> Option<usize> {
         let wanted = (write.ordinal, Some(write.effect));
         let key = |frame: &WrittenFrame| (frame.write.event.ordinal, frame.write.effect);
         let index = self.frames_by_write.binary_search_by_key(&wanted, key).ok()?;
@@ -233,14 +233,14 @@ impl Diagram {
 
     /// The stored frames up to and including this one.
     fn frames_up_to(&self, frame: &FrameRow) -> Option<&[FrameRow]> {
-        let id = self.frame_id_by_cause(frame.write()?)?;
+        let id = self.row_sent_by(frame.sending_effect()?)?;
         self.frames.get(..=id.checked_sub(self.discarded.frames)?)
     }
 
     /// The frame of which this one is a duplicate, or else this frame itself.
     fn original_of(&self, frame: &FrameRow) -> Option<&FrameRow> {
         let FrameSource::Written { original_write, .. } = frame.source else { return None };
-        self.frame(self.frame_id_by_cause(original_write)?)
+        self.frame(self.row_sent_by(original_write)?)
     }
 
     pub(crate) fn partition_of(&self, mark: &MarkRow) -> Option<&ShownPartition> {

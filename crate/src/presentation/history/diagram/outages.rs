@@ -17,13 +17,14 @@ use crate::protocol::node::Note;
 use crate::simulator::sim::{Event, EventKind, Fault};
 
 impl Outage {
-    fn extend_frozen_phase(&mut self, until_us: i64) {
+    /// Sets the end of the frozen phase, which is also the start of the down phase.
+    fn set_frozen_until(&mut self, until_us: i64) {
         self.down_us = until_us;
     }
 
     /// Ends a pause. The process serves at once, so the down and booting phases are empty.
     fn resume(&mut self, now_us: i64) {
-        self.extend_frozen_phase(now_us);
+        self.set_frozen_until(now_us);
         self.restarted_us = Some(now_us);
         self.serving_us = Some(now_us);
     }
@@ -34,7 +35,7 @@ impl DiagramBuilder {
         let now_us = self.time_us(event);
         // The end of an ongoing pause is not known yet, so its frozen phase grows with every event.
         for index in &self.pause_outages {
-            self.diagram.outages[*index].extend_frozen_phase(now_us);
+            self.diagram.outages[*index].set_frozen_until(now_us);
         }
 
         // Console tools and real clients start and exit all the time, so they have no outages.
@@ -59,9 +60,9 @@ impl DiagramBuilder {
             // start, although the broker serves until it has moved its leaders.
             (EventKind::Fault(fault), _) if ends_process(fault) => {
                 self.pause_outages.retain(|index| Some(*index) != last_index);
-                // A process that was already frozen continues its outage.
+                // If the process was already frozen, its outage goes on to the down phase.
                 match last_index {
-                    Some(last) if outages[last].restarted_us.is_none() => outages[last].extend_frozen_phase(now_us),
+                    Some(last) if outages[last].restarted_us.is_none() => outages[last].set_frozen_until(now_us),
                     _ => outages.push(new_outage),
                 }
             }

@@ -6,12 +6,13 @@
 //! ```
 //!
 //! The position is the point that the reader looks at. The lab at that point is replayed from the nearest keyframe,
-//! which is a stored clone of the lab; see `replay`. The reader can also act there, for example by killing a broker.
-//! That discards everything after the position, so the log has no branches.
+//! which is a stored clone of the lab. The reader can also act there, for example by killing a broker. That discards
+//! everything after the position, so the log has no branches.
 //!
-//! Some entries of the simulator's queue change the lab without causing an event. So a search for the next event can
-//! change the lab even if it finds none. This is called *idling*, and a replay must repeat it before each action.
+//! This file has the stored data. `compute` adds events, `actions` adds actions, and `replay` moves the position.
 
+mod actions;
+mod compute;
 mod idling;
 mod keyframes;
 mod program_activity;
@@ -22,11 +23,12 @@ pub(crate) use program_activity::{JavaNote, ProcessedRecords};
 use std::cell::OnceCell;
 use std::collections::VecDeque;
 
+use self::actions::RecordedAction;
 use self::idling::Idling;
 use self::keyframes::{Keyframes, ReplayState};
 use self::program_activity::ProgramActivity;
 use self::replay::HashCheck;
-use crate::lab::simulation::{Action, Lab};
+use crate::lab::simulation::Lab;
 use crate::protocol::node::{EventId, Instant};
 use crate::simulator::sim::{Event, Events, Replayable, Trace};
 
@@ -42,10 +44,11 @@ pub(crate) struct EventLog {
     hash_checks: Vec<HashCheck>,
     /// The lab after the last computed event and the last action.
     latest_lab: Lab,
-    /// How far `latest_lab` has idled since its last event or action.
+    /// The instant up to which `latest_lab` has run, if it has run on since its last event or action. That changes
+    /// the lab, because some of its work, such as handling a TCP ACK, causes no event.
     idling: Idling,
-    /// Every event before this instant has been computed. It is later than the last event if a search for the next
-    /// event has found none up to its limit.
+    /// Every event before this instant has been computed. For example, if the last event is at 10 ms, and a search
+    /// up to 15 ms has found no other, this is 15 ms.
     computed_until: Instant,
     position: Position,
     /// The lab at the position, replayed on demand. Unused while that is `latest_lab`.
@@ -58,24 +61,6 @@ pub(crate) struct Position {
     pub event_count: u64,
     pub action_count: usize,
     pub at: Instant,
-}
-
-/// An action of the reader, with what a replay needs to repeat it.
-#[derive(Clone)]
-struct RecordedAction {
-    /// How many events had happened before the action.
-    event_count: u64,
-    at: Instant,
-    /// How far the lab had idled when the action was taken.
-    idling_before: Idling,
-    action: Action,
-}
-
-impl RecordedAction {
-    fn apply(&self, lab: &mut Lab) {
-        self.idling_before.apply(lab);
-        lab.act(self.at, &self.action);
-    }
 }
 
 impl EventLog {
@@ -149,101 +134,35 @@ impl EventLog {
         self.program_activity.java_notes_in(ordinal)
     }
 
-    /// Whether, before this event, the reader has sent a direct command to the cluster, such as killing a broker.
-    pub(crate) fn has_direct_control(&self, ordinal: u64) -> bool {
-        let mut earlier = self.actions.iter().take_while(|taken| taken.event_count <= ordinal);
-        earlier.any(|taken| matches!(taken.action, Action::Control(_)))
-    }
-
-    /// Computes the next event, unless the programs have ended. Returns whether there was an event.
-    pub(crate) fn compute(&mut self) -> bool {
-        let has_advanced = self.latest_lab.step(&mut self.events);
-        if has_advanced {
-            self.finish_event();
-        }
-        has_advanced
-    }
-
-    /// Computes the next event, unless it is after `limit`. Returns whether there was an event.
-    ///
-    /// Several events can share an instant, and a saved action may belong between two of them. So repeated calls stop
-    /// once the log has `events_at_limit_max` events at the instant `limit`. `usize::MAX` allows all of them.
-    pub(crate) fn compute_until(&mut self, limit: Instant, events_at_limit_max: usize) -> bool {
-        let is_capped = events_at_limit_max < usize::MAX;
-        let has_reached_cap = is_capped && self.count_newest_events_at(limit) >= events_at_limit_max;
-        let step_limit = if has_reached_cap { microsecond_before(limit) } else { limit };
-
-        let has_advanced = self.latest_lab.step_until(step_limit, &mut self.events);
-        if has_advanced {
-            self.finish_event();
-        } else {
-            self.idling.extend_to(step_limit);
-            self.computed_until = self.computed_until.max(limit);
-        }
-        has_advanced
-    }
-
-    fn count_newest_events_at(&self, instant: Instant) -> usize {
-        self.events
-            .iter()
-            .rev()
-            .take_while(|event| event.at == instant)
-            .count()
-    }
-
-    /// Records what the newest event has changed.
-    fn finish_event(&mut self) {
-        self.idling = Idling::default();
-        self.computed_until = self.computed_until.max(self.latest_lab.now());
-        self.hash_checks.extend(HashCheck::if_due(&self.latest_lab));
-        self.program_activity.record_java_notes(&self.latest_lab);
-        self.program_activity.record_processed(&self.latest_lab);
-        self.add_temporary_keyframe(&self.latest_lab, self.actions.len());
-    }
-
     /// Stops the programs if `bytes`, the estimated memory of the stored run, is over the lab's limit.
     pub(crate) fn enforce_memory_limit(&mut self, bytes: usize) {
         self.latest_lab.enforce_memory_limit(bytes);
     }
 
-    /// Returns whether the newest keyframe is after exactly `event_count` events. If that keyframe is missing, it is
-    /// cloned from the latest lab, provided that the lab is right after the last of those events and unchanged since.
+    /// Adds a keyframe after `event_count` events, if it is missing and the latest lab is still in exactly that state.
+    /// Returns whether the newest keyframe is now at that point.
     pub(crate) fn ensure_keyframe(&mut self, event_count: u64) -> bool {
-        let has_acted_since = self
-            .actions
-            .last()
-            .is_some_and(|taken| taken.event_count >= event_count);
-        let can_clone = event_count == self.event_count() && !self.idling.has_begun() && !has_acted_since;
-        if can_clone && self.keyframes.last_event_count() < event_count {
+        if self.keyframes.last_event_count() < event_count && self.is_latest_lab_right_after(event_count) {
             self.keyframes
                 .push(ReplayState { lab: self.latest_lab.clone(), action_count: self.actions.len() });
         }
         self.keyframes.last_event_count() == event_count
     }
 
-    /// Applies and records an action at the position. Call [`EventLog::discard_future`] first.
-    pub(crate) fn act(&mut self, action: Action) {
-        let Position { event_count, at, .. } = self.position;
-
-        // The lab may have idled already, or not at all if it was just replayed. The action must have the same result
-        // in both cases, so the lab always idles up to just before it. The exception is an action after
-        // `computed_until`: running that far could execute an event without storing it.
-        let mut idling_before = std::mem::take(&mut self.idling);
-        if at <= self.computed_until {
-            idling_before.extend_to(microsecond_before(at));
-        }
-
-        let taken = RecordedAction { event_count, at, idling_before, action };
-        taken.apply(&mut self.latest_lab);
-        self.actions.push(taken);
-        self.position.action_count = self.actions.len();
-        self.replayed.take();
+    /// Whether the latest lab has had exactly so many events, and has not changed since the last of them.
+    fn is_latest_lab_right_after(&self, event_count: u64) -> bool {
+        let has_acted_since = self
+            .actions
+            .last()
+            .is_some_and(|taken| taken.event_count >= event_count);
+        event_count == self.event_count() && !self.idling.has_begun() && !has_acted_since
     }
 
     /// Discards everything after the position, so that the lab at the position becomes the latest one.
     pub(crate) fn discard_future(&mut self) {
         let Position { event_count, action_count, at } = self.position;
         self.computed_until = self.computed_until.min(at);
+
         // If nothing has happened after the position, no replay is needed.
         if self.is_position_at_latest() && self.latest_lab.now() <= at {
             self.idling.cap_at(at);
@@ -275,10 +194,6 @@ impl EventLog {
             self.replayed.take();
         }
     }
-}
-
-fn microsecond_before(instant: Instant) -> Instant {
-    Instant(instant.0.saturating_sub(1))
 }
 
 impl Events for EventLog {

@@ -38,12 +38,13 @@ pub(super) struct ReplayOutcome {
 }
 
 impl EventLog {
+    /// The simulation at the position. That is `latest_lab` at the end of the log, and a replayed copy anywhere else.
     pub(crate) fn lab_at_position(&self) -> &Lab {
         if self.is_position_at_latest() {
             return &self.latest_lab;
         }
-        // A seek fills the cell, unless it went to the latest lab, which has since moved on. A divergence is ignored
-        // here, because only a seek can report one.
+        // `replayed` is empty if no seek has led here, as when the position was at the end of the log and more events
+        // were then computed. A divergence is ignored, because only a seek can report one.
         &self.replayed.get_or_init(|| self.replay(None).state).lab
     }
 

@@ -158,22 +158,18 @@ impl<'a> Observer<'a> {
             return None;
         }
 
-        // Each restart begins a new run of the program. A run's skipped records follow its processed ones. The
-        // fields `run` and `restarts` both count the restarts before a record.
-        let mut by_run: BTreeMap<u32, Vec<Consumed<'a>>> = BTreeMap::new();
+        // The records are grouped by how often the program had restarted before them. In each group, the skipped
+        // records follow the processed ones.
+        let mut by_restarts: BTreeMap<u32, Vec<Consumed<'a>>> = BTreeMap::new();
+        let mut add = |restarts, consumed| by_restarts.entry(restarts).or_default().push(consumed);
         for processed in &history.records.processed {
-            by_run
-                .entry(processed.record.run)
-                .or_default()
-                .push(Consumed::Processed(processed));
+            let restarts = processed.record.run;
+            add(restarts, Consumed::Processed(processed));
         }
         for record in self.skipped(client, history) {
-            by_run
-                .entry(record.restarts)
-                .or_default()
-                .push(Consumed::Skipped(record));
+            add(record.restarts, Consumed::Skipped(record));
         }
-        Some(by_run.into_values().flatten().collect())
+        Some(by_restarts.into_values().flatten().collect())
     }
 
     /// The records that are [`Consumed::Skipped`], each once.
@@ -196,8 +192,8 @@ impl<'a> Observer<'a> {
         let mut skipped = Vec::new();
         let records = &history.records;
         for record in records.evicted_unprocessed.iter().chain(&records.received) {
-            let has_run_ended = has_ended || record.restarts < history.restarts;
-            let is_skipped = has_run_ended
+            let has_stopped_since = has_ended || record.restarts < history.restarts;
+            let is_skipped = has_stopped_since
                 && is_committed(record)
                 && !self.history.is_processed(client, group_id.as_deref(), record);
             if !is_skipped {

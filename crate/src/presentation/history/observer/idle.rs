@@ -202,7 +202,8 @@ impl Observer<'_> {
             Some(StartCause::Commit) => message!("idle-committed", group),
             Some(_) if is_tool => message!("idle-tool-at-end"),
             Some(_) => message!("idle-at-end"),
-            // The consumer has fetched its partitions from their starts, and yet no poll has returned a record.
+            // The consumer has fetched its partitions from their starts, and yet no poll has returned a record. So with
+            // read_committed, the records all belong to aborted transactions.
             None if consumer.is_read_committed => message!("idle-aborted"),
             None => message!("idle-reached-end"),
         }

@@ -13,8 +13,8 @@ use crate::presentation::history::status::ProcessStatus;
 use crate::protocol::node::Instant;
 use crate::simulator::runner::ProcessExit;
 
-/// Why a client makes no progress at this instant. A run without an end samples these reasons, so that it can still
-/// show the last one after the client has ended.
+/// Why a client makes no progress at this instant. A live run, as in the playground, samples these reasons, so that it
+/// can still show the last one after the client has ended.
 pub(crate) fn current_reason(snapshot: RunSnapshot<'_>, client_ref: ClientRef, now: Instant) -> StallStatus {
     let observer = Observer::new(snapshot);
     if !observer.is_expected_to_progress(client_ref) {

@@ -74,9 +74,14 @@ impl Observer<'_> {
     fn why_leader_does_not_acknowledge(&self, batch: &UnacknowledgedBatch<'_>) -> Option<Message> {
         let CommittedPartition { leadership, replicas, min_isr, .. } = self.metadata(batch.partition)?;
         let leader = leadership.leader?;
-        // A producer forgets the leader when it loses its connection. That loss is then the cause, and not an election.
-        let has_forgotten_leader = batch.known_leader.is_none() && batch.stage == BatchStage::AwaitsRetry;
-        if batch.known_leader != Some(leader) && !has_forgotten_leader {
+
+        let has_stale_leader = match batch.known_leader {
+            Some(known_leader) => known_leader != leader,
+            // A producer also forgets the leader when it loses its connection. So if the batch awaits a retry, an
+            // unknown leader is no proof of an election.
+            None => batch.stage != BatchStage::AwaitsRetry,
+        };
+        if has_stale_leader {
             return Some(message!("stall-stale-leader", node = leader));
         }
         if !batch.is_acks_all {

@@ -80,12 +80,12 @@ impl Observer<'_> {
             return true;
         }
 
-        // When a program crashes, its client's process is killed only in a later event. The user can see the moment in
-        // between if the run ends with the crash, if the run is stepped live, or in a Java program, whose crash is
-        // drawn before the kill. In those cases the program's own state counts.
+        // A program's crash kills its client's process only in a later event. Normally the page draws that kill as the
+        // crash, so the status must not change any earlier. But the kill may never come if the programs have ended, a
+        // live run may be paused just before it, and a Java program's crash is drawn at once.
         let programs = lab.programs();
-        let is_visible_before_kill =
-            programs.ended() || self.snapshot.is_live() || programs.is_started_by_program(client);
-        is_visible_before_kill && programs.is_down(client)
+        let is_java = programs.is_started_by_program(client);
+        let shows_crash_before_kill = programs.ended() || self.snapshot.is_live() || is_java;
+        shows_crash_before_kill && programs.is_down(client)
     }
 }

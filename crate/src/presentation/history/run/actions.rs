@@ -14,8 +14,7 @@ use crate::simulator::experiment::java::schedule_generation;
 use crate::simulator::experiment::{CONTROL_TOKEN, Control};
 use crate::simulator::sim::{Event, EventKind, Fault, FrameAction, FrameId, ReplayDiverged};
 
-/// An action that can be applied to this particular run. It identifies a frame by the effect that wrote it (a `write`),
-/// and not by name.
+/// An action that can be applied to this particular run. It identifies a frame by its id, and not by name.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum ResolvedAction {
     Reconfigure(Setting),
@@ -30,11 +29,11 @@ impl ResolvedAction {
             ResolvedAction::Reconfigure(Setting { client, key, value }) => {
                 UserAction::Reconfigure { client, key, value }
             }
-            ResolvedAction::FrameFault(write, FrameAction::Error(code)) => {
-                UserAction::FrameError { frame: frame_name(write)?, code }
+            ResolvedAction::FrameFault(frame, FrameAction::Error(code)) => {
+                UserAction::FrameError { frame: frame_name(frame)?, code }
             }
-            ResolvedAction::FrameFault(write, action) => UserAction::FrameFault {
-                frame: frame_name(write)?,
+            ResolvedAction::FrameFault(frame, action) => UserAction::FrameFault {
+                frame: frame_name(frame)?,
                 fault: FrameFaultKind::named(action.name())?,
                 span_us: action.span().0,
             },
@@ -69,8 +68,8 @@ impl TakenAction {
     /// Remembers the first event in which the action takes effect.
     pub(super) fn observe(&mut self, event: &Event) {
         let is_effect = match (&self.resolved, &event.what) {
-            (ResolvedAction::FrameFault(write, _), EventKind::Fault(Fault::Frame { write: affected, .. })) => {
-                write == affected
+            (ResolvedAction::FrameFault(frame, _), EventKind::Fault(Fault::Frame { write: affected, .. })) => {
+                frame == affected
             }
             (ResolvedAction::Reconfigure(_), EventKind::Handled { input: Input::Command(_, command), .. }) => {
                 matches!(command, Command::Configure { .. })
@@ -99,7 +98,7 @@ impl Run {
         self.prepare_java(&resolved);
         self.event_log.act(match resolved.clone() {
             ResolvedAction::Reconfigure(setting) => Action::Set(setting),
-            ResolvedAction::FrameFault(write, action) => Action::Fault(Fault::Frame { write, action }),
+            ResolvedAction::FrameFault(frame, action) => Action::Fault(Fault::Frame { write: frame, action }),
             ResolvedAction::Control(control) => Action::Control(control),
         });
         self.taken_actions
@@ -108,7 +107,7 @@ impl Run {
 
     /// The saved form of an action that is taken at the position.
     fn entry_at_position(&self, resolved: &ResolvedAction) -> Option<ActionEntry> {
-        let action = resolved.user_action(|write| self.frame_name(write))?;
+        let action = resolved.user_action(|frame| self.frame_name(frame))?;
         let us = self.position_us();
         Some(ActionEntry { position: TimePosition { us, events: self.past_events_in_microsecond(us) }, action })
     }
@@ -143,16 +142,16 @@ impl Run {
                 .is_some_and(|taken| taken.effect_event.is_none())
     }
 
-    pub(crate) fn is_in_flight(&self, write: FrameId) -> bool {
-        self.lab().world().is_in_flight(write)
+    pub(crate) fn is_in_flight(&self, frame: FrameId) -> bool {
+        self.lab().world().is_in_flight(frame)
     }
 
     /// Moves to just after a frame was sent, unless it is in flight at the position. False if no fault can affect it.
-    pub(crate) fn seek_in_flight(&mut self, write: FrameId) -> Result<bool, ReplayDiverged> {
-        if !self.is_in_flight(write) {
-            self.seek_event(write.ordinal)?;
+    pub(crate) fn seek_in_flight(&mut self, frame: FrameId) -> Result<bool, ReplayDiverged> {
+        if !self.is_in_flight(frame) {
+            self.seek_event(frame.ordinal)?;
         }
-        Ok(self.is_in_flight(write))
+        Ok(self.is_in_flight(frame))
     }
 
     /// Whether enough has been computed for [`Run::seek_to_action`].
@@ -167,9 +166,9 @@ impl Run {
         let diagram = self.diagram();
         match scheduled {
             ScheduledAction::AtOrdinal(event_count, _) => diagram.next_ordinal() >= *event_count,
-            ScheduledAction::AtTime(ActionEntry { position, action }) => {
+            ScheduledAction::AtTime(ActionEntry { position: saved_time, action }) => {
                 // The diagram must be past the action's microsecond, so that it has all events of that microsecond.
-                if diagram.end_us <= position.us {
+                if diagram.end_us <= saved_time.us {
                     return false;
                 }
                 // The frame of a fault may be sent later in this run than in the one in which the action was saved.
@@ -192,15 +191,15 @@ impl Run {
                 self.seek_ordinal(event_count_min.max(*event_count)).ok()?;
                 resolved.clone()
             }
-            ScheduledAction::AtTime(ActionEntry { position, action }) => {
+            ScheduledAction::AtTime(ActionEntry { position: saved_time, action }) => {
                 let resolved = self.resolve(action)?;
-                self.seek_position(*position, event_count_min).ok()?;
-                // If the frame is not in flight at that position, the fault is injected right after the frame was sent,
+                self.seek_saved_time(*saved_time, event_count_min).ok()?;
+                // If the frame is not in flight at that time, the fault is injected right after the frame was sent,
                 // which has the same effect.
-                if let ResolvedAction::FrameFault(write, _) = resolved
-                    && !self.is_in_flight(write)
+                if let ResolvedAction::FrameFault(frame, _) = resolved
+                    && !self.is_in_flight(frame)
                 {
-                    self.seek_ordinal(event_count_min.max(write.ordinal + 1)).ok()?;
+                    self.seek_ordinal(event_count_min.max(frame.ordinal + 1)).ok()?;
                 }
                 resolved
             }
@@ -208,7 +207,7 @@ impl Run {
 
         let is_possible = match &resolved {
             ResolvedAction::Reconfigure(setting) => self.lab().check_setting(setting).is_ok(),
-            ResolvedAction::FrameFault(write, _) => self.is_in_flight(*write),
+            ResolvedAction::FrameFault(frame, _) => self.is_in_flight(*frame),
             ResolvedAction::Control(control) => self.lab().check_control(control).is_ok(),
         };
         is_possible.then_some(resolved)
@@ -232,14 +231,14 @@ impl Run {
         }
     }
 
-    /// Moves to a position given by time, but to at least `event_count_min` events.
-    fn seek_position(&mut self, position: TimePosition, event_count_min: u64) -> Result<(), ReplayDiverged> {
-        self.seek(position.us)?;
+    /// Moves to just after the first `saved.events` events of the microsecond `saved.us`, or to `event_count_min`
+    /// events if that is later.
+    fn seek_saved_time(&mut self, saved: TimePosition, event_count_min: u64) -> Result<(), ReplayDiverged> {
+        self.seek(saved.us)?;
 
-        // The seek has passed all events of that microsecond, so step back over those that come after the position.
-        let surplus = self
-            .past_events_in_microsecond(position.us)
-            .saturating_sub(position.events);
+        // The seek has passed all events of that microsecond. If there are five, and the action came after the second,
+        // then three are surplus.
+        let surplus = self.past_events_in_microsecond(saved.us).saturating_sub(saved.events);
         let event_count = event_count_min.max(self.events_at_position() - surplus as u64);
         if event_count == self.events_at_position() { Ok(()) } else { self.seek_ordinal(event_count) }
     }

@@ -42,7 +42,7 @@ pub(super) fn find_drifted_frame(diagram: &Diagram, name: &str) -> Option<FrameI
     let is_match = |frame: &&FrameRow| {
         let undelayed_us = frame.sent_us - validation_delay_us(&validations, frame);
         (is_near(frame.sent_us) || is_near(undelayed_us))
-            && frame.write_id().is_some()
+            && frame.frame_id().is_some()
             && route_name(diagram, frame) == route
     };
 
@@ -51,7 +51,7 @@ pub(super) fn find_drifted_frame(diagram: &Diagram, name: &str) -> Option<FrameI
     if matches.next().is_some() || is_ambiguous(diagram, frame) {
         return None;
     }
-    frame.write_id()
+    frame.frame_id()
 }
 
 /// Whether a name that is close to this frame's time may have meant a neighbouring frame.

@@ -1,6 +1,5 @@
-//! Converts between a frame's *write* and its name in a share link. The write is a [`FrameId`]: the event and the
-//! effect with which a process wrote the frame to its socket. Event numbers change between releases, so links hold
-//! names instead, and their format must not change. `FROM` and `TO` are a client's name or a node id.
+//! Converts between a frame's [`FrameId`] and its name in a share link. The id contains the number of the event that
+//! sent the frame, and event numbers change between releases. So links hold names, whose format must not change.
 //!
 //! A *counted* name of a request is `FROM.TO.API[_SUBJECT].N`, such as `producer.1.Produce_3-5.2`: the n-th request on
 //! that route with that subject. The subject of a Produce is its record ids, and the subject of a Fetch is its highest
@@ -8,11 +7,14 @@
 //!
 //! A live run has no end, and discards old frames, so it cannot count them. Its *timed* names are `FROM.TO.API.atUS.N`,
 //! such as `producer.1.Produce.at52000.1`: the n-th frame on that route that was sent in this microsecond.
+//!
+//! `FROM` and `TO` are a client's name or a node id. The frames are read from the rows of the sequence diagram. TCP
+//! control segments and duplicates that a fault has injected also have rows, but they have no id, and so no name.
 
 use super::Run;
 use super::frame_drift::find_drifted_frame;
 use crate::basics::ordered::BTreeMap;
-use crate::presentation::history::diagram::{Diagram, FrameKind, FrameRow, RecordIds};
+use crate::presentation::history::diagram::{Diagram, FrameKind, FrameRow, FrameSource, RecordIds};
 use crate::protocol::wire::messages::fetch::FetchRequest;
 use crate::protocol::wire::{ApiKey, RequestFrame, Uuid};
 use crate::simulator::sim::{Events, FrameId};
@@ -22,7 +24,7 @@ use crate::simulator::sim::{Events, FrameId};
 pub(super) struct FrameNames {
     /// How many of the diagram's frames have been considered.
     considered_count: usize,
-    /// The named frames in the order in which they were sent, so sorted by [`NamedFrame::write`].
+    /// The named frames in the order in which they were sent, so sorted by [`NamedFrame::id`].
     frames: Vec<NamedFrame>,
     /// Indices into `frames`.
     by_name: BTreeMap<String, usize>,
@@ -36,7 +38,7 @@ pub(super) struct FrameNames {
 
 #[derive(Debug, Clone)]
 struct NamedFrame {
-    write: FrameId,
+    id: FrameId,
     name: String,
 }
 
@@ -45,7 +47,7 @@ impl FrameNames {
     fn update(&mut self, diagram: &Diagram, events: &dyn Events) {
         let first_new = std::mem::replace(&mut self.considered_count, diagram.frames.len());
         for frame in &diagram.frames[first_new..] {
-            let Some(write) = frame.write_id() else { continue };
+            let Some(id) = frame.frame_id() else { continue };
             let exchange = (frame.conn, frame.correlation_id);
             let name = match (frame.kind, self.latest_by_exchange.get(&exchange)) {
                 // A request that was sent twice has two responses; the second gets the suffix twice.
@@ -56,7 +58,7 @@ impl FrameNames {
 
             self.latest_by_exchange.insert(exchange, self.frames.len());
             self.by_name.insert(name.clone(), self.frames.len());
-            self.frames.push(NamedFrame { write, name });
+            self.frames.push(NamedFrame { id, name });
         }
     }
 
@@ -93,21 +95,24 @@ fn fetch_subject(frame: &FrameRow, events: &dyn Events) -> Option<String> {
     Some(format!("_{}", partitions.map(|partition| partition.fetch_offset).max()?))
 }
 
-/// The timed name of the frame in this row of the diagram. Only a frame that a process wrote has a name, so a TCP
-/// control segment and a duplicate that a fault injected have none.
+/// The timed name of the frame in this row of the diagram, if that frame has an id.
 fn timed_name(diagram: &Diagram, row: usize) -> Option<String> {
-    let frame = diagram.frame(row).filter(|frame| frame.write_id().is_some())?;
+    let frame = diagram.frame(row).filter(|frame| frame.frame_id().is_some())?;
 
-    // The number skips control segments, but counts injected duplicates although they have no name.
-    let is_control_segment = |other: &FrameRow| other.write().is_none();
-    let earlier_frames = (0..row)
+    // Injected duplicates are counted, although they have no name of their own.
+    let earlier_count = (0..row)
         .rev()
         .map_while(|earlier_row| diagram.frame(earlier_row))
-        .filter(|other| !is_control_segment(other));
-    let simultaneous = earlier_frames.take_while(|other| other.sent_us == frame.sent_us);
-    let number = 1 + simultaneous.filter(|other| has_same_route(other, frame)).count();
+        .filter(|other| !is_control_segment(other))
+        .take_while(|other| other.sent_us == frame.sent_us)
+        .filter(|other| has_same_route(other, frame))
+        .count();
 
-    Some(format!("{}.at{}.{number}", route_name(diagram, frame), frame.sent_us))
+    Some(format!("{}.at{}.{}", route_name(diagram, frame), frame.sent_us, earlier_count + 1))
+}
+
+fn is_control_segment(frame: &FrameRow) -> bool {
+    matches!(frame.source, FrameSource::Control)
 }
 
 /// The frame that has exactly this timed name.
@@ -117,7 +122,7 @@ fn find_timed_frame(diagram: &Diagram, name: &str) -> Option<FrameId> {
     let (_, frame) = diagram
         .numbered_frames()
         .find(|(row, frame)| frame.sent_us == named_us && timed_name(diagram, *row).as_deref() == Some(name))?;
-    frame.write_id()
+    frame.frame_id()
 }
 
 /// The `FROM.TO.API` with which a frame's name begins.
@@ -141,32 +146,33 @@ impl Run {
         }
     }
 
-    pub(crate) fn frame_name(&self, write: FrameId) -> Option<String> {
+    /// A frame's timed name in a live run, and its counted name in any other.
+    pub(crate) fn frame_name(&self, id: FrameId) -> Option<String> {
         if self.is_live() {
-            let row = self.diagram().frame_id_by_write(write)?;
+            let row = self.diagram().row_of_frame(id)?;
             return timed_name(self.diagram(), row);
         }
 
         self.update_counted_names();
         let frames = &self.frame_names.borrow().frames;
-        let index = frames.binary_search_by_key(&write, |frame| frame.write).ok()?;
+        let index = frames.binary_search_by_key(&id, |frame| frame.id).ok()?;
         Some(frames[index].name.clone())
     }
 
-    /// Finds a frame by its exact timed name, or else by a timed name whose time is slightly off, or else by its
-    /// counted name.
+    /// Finds a frame by its exact timed name, or else by a timed name whose time is slightly off because an older
+    /// release wrote it (see `frame_drift`), or else by its counted name.
     pub(crate) fn find_frame_by_name(&self, name: &str) -> Option<FrameId> {
-        if let Some(write) = find_timed_frame(self.diagram(), name) {
-            return Some(write);
+        if let Some(id) = find_timed_frame(self.diagram(), name) {
+            return Some(id);
         }
         if self.frame_drift_us().is_some()
-            && let Some(write) = find_drifted_frame(self.diagram(), name)
+            && let Some(id) = find_drifted_frame(self.diagram(), name)
         {
-            return Some(write);
+            return Some(id);
         }
 
         self.update_counted_names();
         let names = self.frame_names.borrow();
-        Some(names.frames[*names.by_name.get(name)?].write)
+        Some(names.frames[*names.by_name.get(name)?].id)
     }
 }

@@ -23,6 +23,9 @@ const REAL_CLIENT_BYTES_MAX: u64 = 72 << 20;
 /// A checkpoint is due after this many bytes of events, even before [`CHECKPOINT_EVERY`] events. Large records thus
 /// cause an earlier check of the limits.
 const CHECKPOINT_BYTES_MAX: usize = 12 << 20;
+/// A run that is catching up may postpone a checkpoint until it has this many bytes of events. The window must still
+/// have room for several checkpoints.
+const CATCH_UP_CHECKPOINT_BYTES_MAX: usize = WINDOW_BYTES_MAX / 3;
 
 // --- estimates of a checkpoint's memory ---
 
@@ -66,11 +69,14 @@ impl Run {
             return false;
         }
 
-        // While the run catches up, the events must be eight times as large as the copy, so that it catches up sooner.
+        // A checkpoint waits until the new events are as large as the copy. A run that is catching up waits eight times
+        // as long, so that it spends less time on copying. Both waits are capped, because only a checkpoint lets the
+        // run discard old events.
+        let copied_bytes = self.tracked_send_bytes();
         let event_bytes_min = if self.is_catching_up() {
-            (8 * self.tracked_send_bytes()).min(WINDOW_BYTES_MAX / 3)
+            (8 * copied_bytes).min(CATCH_UP_CHECKPOINT_BYTES_MAX)
         } else {
-            self.tracked_send_bytes().min(CHECKPOINT_BYTES_MAX)
+            copied_bytes.min(CHECKPOINT_BYTES_MAX)
         };
         self.bytes_since_keyframe < event_bytes_min
     }

@@ -120,11 +120,14 @@ impl Run {
         }
     }
 
-    /// Adds one event to the diagram, and simulates it first if it is new. False at the end or the horizon.
+    /// Adds one event to the diagram and the history. Returns false at the end or the horizon.
+    ///
+    /// The diagram can lag behind the event log, as it does after the warm-up. It then takes the next stored event. A
+    /// new event is simulated only once the diagram has caught up.
     pub(crate) fn advance(&mut self) -> bool {
         let ordinal = self.diagram().next_ordinal();
-        let is_new = self.is_diagram_current();
-        if is_new && !self.compute() {
+        let is_new_event = self.is_diagram_current();
+        if is_new_event && !self.compute() {
             return false;
         }
 
@@ -139,7 +142,7 @@ impl Run {
         if let Some(taken) = self.taken_actions.last_mut() {
             taken.observe(event);
         }
-        if is_new && let Some(change) = self.stall_reason_change(event) {
+        if is_new_event && let Some(change) = self.stall_reason_change(event) {
             self.stall_reasons.add(change);
         }
 

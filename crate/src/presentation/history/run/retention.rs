@@ -21,7 +21,7 @@ const CHECKPOINT_GAP_DIVISOR: u64 = 8;
 pub(super) const KEYFRAME_BYTES_PER_FILE: usize = 1_000;
 
 impl Run {
-    /// Adds a keyframe or a checkpoint if one is due. Call this after each event that is added to the diagram.
+    /// Adds a keyframe or a checkpoint if one is due. Call this after each event that is added to the sequence diagram.
     pub(super) fn update_checkpoints(&mut self) {
         let event_count = self.history.event_count;
         let event_bytes = self.event(event_count - 1).map_or(0, Event::estimated_bytes);
@@ -33,10 +33,17 @@ impl Run {
 
         self.retained_bytes += event_bytes;
         self.add_keyframe_if_due(event_count);
+        self.stop_programs_if_too_large();
+        self.add_checkpoint_if_due(event_count);
+    }
+
+    /// The run cannot discard events to free memory, so at the limit it ends by stopping its programs.
+    fn stop_programs_if_too_large(&mut self) {
+        // After a rewind, the diagram is rebuilt from the stored events, and `retained_bytes` is counted again with it.
+        // That count is complete only when the diagram has caught up with the simulation.
         if self.is_diagram_current() {
             self.event_log.enforce_memory_limit(self.retained_bytes);
         }
-        self.add_checkpoint_if_due(event_count);
     }
 
     fn add_keyframe_if_due(&mut self, event_count: u64) {

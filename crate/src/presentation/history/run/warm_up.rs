@@ -1,5 +1,8 @@
 //! The warm-up of an experiment: the simulated cluster's startup. It ends at t = 0, where the experiment's programs
 //! begin, and yields the [`Run`].
+//!
+//! There are two clocks. An [`Instant`] is the simulator's time, which counts from the start of the warm-up. The time
+//! t, which the reader sees, counts from its end.
 
 use std::sync::Arc;
 

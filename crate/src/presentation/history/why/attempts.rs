@@ -73,7 +73,7 @@ fn record_failure<'a>(attempts: &mut [Attempt<'a>], event: &'a Event, error_code
 
 /// The sequence diagram's row for a frame, which has its connection, its receiver and its timing.
 pub(super) fn frame_row<'a>(cx: &Context<'a>, frame: FrameId) -> Option<&'a FrameRow> {
-    cx.diagram().frame(cx.diagram().frame_id_by_write(frame)?)
+    cx.diagram().frame(cx.diagram().row_of_frame(frame)?)
 }
 
 impl Attempt<'_> {

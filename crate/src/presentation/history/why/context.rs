@@ -107,7 +107,7 @@ impl<'a> Context<'a> {
 
         // The fault of a request or a response is drawn in the lane of its receiver.
         if let Fault::Frame { write, .. } = *fault {
-            let frame = self.diagram().frame_id_by_write(write);
+            let frame = self.diagram().row_of_frame(write);
             let lane = frame.and_then(|id| self.receiver_lane(id));
             return Some(CausalStep { lane, frame, ..step });
         }

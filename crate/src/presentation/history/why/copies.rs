@@ -212,7 +212,7 @@ impl<'a> CopyTracker<'_, 'a> {
         self.history.steps.push(self.cx.step(event, what));
     }
 
-    /// Handles a change of the partition's leader or ISR. A change of leader becomes the pending election.
+    /// Handles a report of the partition's leader and ISR.
     fn handle_partition_change(&mut self, event: &'a Event, new: Leadership) {
         // Every broker reports the same change, and reports it again after a restart.
         let is_known = self
@@ -223,16 +223,23 @@ impl<'a> CopyTracker<'_, 'a> {
             return;
         }
 
-        let old = self.leadership.replace(new.clone());
+        if let Some(old) = self.leadership.take() {
+            self.track_election_or_isr_change(event, &old, &new);
+        }
+        self.last_leader = new.leader.or(self.last_leader);
+        self.leadership = Some(new);
+    }
+
+    /// Makes a change of leader the pending election. Under the same leader, it tracks the last shrink of the ISR.
+    fn track_election_or_isr_change(&mut self, event: &'a Event, old: &Leadership, new: &Leadership) {
         let Some(leader) = new.leader else { return };
-        let previous = self.last_leader.replace(leader);
-        let Some(old) = old else { return };
 
         if old.leader != new.leader {
             self.pending_election = Some(Election {
                 event,
                 leader,
-                previous,
+                // Unlike `old.leader`, this is known even if the partition has been without a leader in between.
+                previous: self.last_leader,
                 was_ineligible: !old.isr.contains(&leader) && !old.elr.contains(&leader),
                 is_requested: std::mem::take(&mut self.is_election_requested),
                 last_isr_shrink: self.history.last_isr_shrink.take(),

@@ -63,6 +63,14 @@ impl Diagnosis {
         steps.push(blamed.clone());
         Diagnosis { cause: Some(RootCause { step: blamed, reason }), steps }
     }
+
+    /// Appends the steps of `other`. Its cause is taken only if this diagnosis has none.
+    fn supplement(&mut self, other: Diagnosis) {
+        self.steps.extend(other.steps);
+        if self.cause.is_none() {
+            self.cause = other.cause;
+        }
+    }
 }
 
 /// Explains a record as of the moment in the run that the reader is looking at.
@@ -116,18 +124,12 @@ fn combine_diagnoses(cx: &Context<'_>, query: &WhyQuery) -> Diagnosis {
     // do not apply.
     let is_share_duplicate =
         in_share_group.cause.is_some() && query.group.is_some() && query.anomaly == Some(Anomaly::Duplicate);
+    let of_anomaly = if is_share_duplicate { None } else { diagnose_anomaly(cx, query) };
 
-    let mut diagnosis = in_share_group;
-    if !is_share_duplicate && let Some(Diagnosis { cause, mut steps }) = diagnose_anomaly(cx, query) {
-        steps.extend(diagnosis.steps);
-        diagnosis = Diagnosis { cause: cause.or(diagnosis.cause), steps };
-    }
-
+    let mut diagnosis = of_anomaly.unwrap_or_default();
+    diagnosis.supplement(in_share_group);
     if let Some(marker) = abort_marker(cx, query) {
-        diagnosis.steps.push(marker.clone());
-        diagnosis
-            .cause
-            .get_or_insert(RootCause { step: marker, reason: WhyReason::Aborted });
+        diagnosis.supplement(Diagnosis::blaming(marker, WhyReason::Aborted, Vec::new()));
     }
     diagnosis
 }

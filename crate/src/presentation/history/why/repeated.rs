@@ -47,16 +47,18 @@ fn explain_second_poll(record: &PolledRecord<'_, '_>) -> Option<Diagnosis> {
     Some(Diagnosis::blaming(blamed, reason, steps))
 }
 
-/// Two successive polls that returned the record, oldest first. Usually they are the client's last poll, and the poll
-/// before that by any member of its group.
-///
-/// If the client's last poll is the group's first, it is paired with the poll after it. That client can still be the
-/// one that repeats the record: having lost its partition, it may process the record after its successor has.
+/// Two successive polls that returned the record, oldest first. One is the client's last such poll, and the other is by
+/// any member of its group.
 fn two_successive_polls<'run>(record: &PolledRecord<'_, 'run>) -> Option<[Poll<'run>; 2]> {
     let polls = record.polls();
     let last_of_client = polls.iter().rposition(|poll| poll.client == record.client)?;
-    let first_of_pair = last_of_client.saturating_sub(1);
-    polls[first_of_pair..].first_chunk().copied()
+    if last_of_client > 0 {
+        return Some([polls[last_of_client - 1], polls[last_of_client]]);
+    }
+
+    // The client was the first to get the record. It can still be the one that repeats it: having lost its partition,
+    // it may process the record after its successor has.
+    Some([polls[0], *polls.get(1)?])
 }
 
 /// The polling consumer's last seek in the partition, from event `from` to `poll`. A seek before the consumer's last

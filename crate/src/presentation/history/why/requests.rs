@@ -73,8 +73,10 @@ pub(super) fn explain_duplicate(cx: &Context<'_>, send: &TrackedSend, offset: i6
 /// Explains why the producer retried a batch whose `first` append had succeeded.
 fn explain_batch_retry(cx: &Context<'_>, send: &TrackedSend, first: &Append, copy: &Append) -> Option<Diagnosis> {
     let attempts = attempts_of(cx, send)?;
-    // Of the attempts before the first append, the last one that failed is blamed. That need not be the last one sent,
-    // because a delayed request can be appended after its retry.
+
+    // The failure that made the producer retry is blamed. For example, attempt 1 is delayed and times out, attempt 2 is
+    // appended, and then attempt 1 arrives too. Both were sent before the first append, but only attempt 1 has failed.
+    // If none has failed, as when a fault repeats a request, the last one sent is blamed.
     let mut sent_before = attempts.iter().filter(|attempt| attempt.frame.ordinal < first.event);
     let last_failed = sent_before.clone().rfind(|attempt| attempt.has_failed());
     let attempt = last_failed.or(sent_before.next_back())?;

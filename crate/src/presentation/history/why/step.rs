@@ -14,7 +14,7 @@ pub(crate) struct CausalStep {
     /// The column of the sequence diagram in which the step is drawn.
     pub lane: Option<usize>,
     pub what: CausalEvent,
-    /// The frame that the step is about, by its id in the sequence diagram.
+    /// The frame that the step is about, by its row in the sequence diagram.
     pub frame: Option<usize>,
 }
 
@@ -29,8 +29,8 @@ pub enum CausalEvent {
         kind: WhyKind,
     },
     // --- producers ---
-    /// A program called `send`. If the call sent the record, `record_id` is the record's id. It is `None` for the call
-    /// that sent the original of a duplicate.
+    /// A program called `send`. `record_id` is the id of the record being explained. If that record is a duplicate, the
+    /// earlier call that sent its original is a step too, and has `None`.
     SendCalled {
         record_id: Option<usize>,
     },

@@ -1,8 +1,10 @@
 //! Builds the chain of events that led to a record's append, callback or lost request.
 //!
 //! Each event of the simulator knows the events that caused it. A [`Walk`] follows those causes backwards to the
-//! record's `send` call, and makes a [`CausalStep`] of each event on the way that concerns the record. The page draws a
-//! step in a *lane*, which is the column of one process in the sequence diagram.
+//! record's `send` call, and makes a [`CausalStep`] of each event on the way that concerns the record. So each chain is
+//! listed effect first and cause last, for example: appended, request delivered, request sent, `send` called.
+//!
+//! The page draws a step in a *lane*, which is the column of one process in the sequence diagram.
 
 use super::context::Context;
 use super::{CausalEvent, CausalStep};
@@ -24,7 +26,8 @@ pub(super) fn steps_of_record(cx: &Context<'_>, send_id: usize) -> Vec<CausalSte
     }
 }
 
-/// Whether the steps from [`steps_of_record`] are those of a record whose last request was lost.
+/// Whether the steps from [`steps_of_record`] are those of a record whose last request was lost. Such a loss is the
+/// final effect of its chain, so it is listed first.
 pub(super) fn starts_at_lost_request(steps: &[CausalStep]) -> bool {
     steps
         .first()
@@ -33,18 +36,21 @@ pub(super) fn starts_at_lost_request(steps: &[CausalStep]) -> bool {
 
 /// The steps of a record from a real client, which is a program outside the simulator.
 ///
-/// Only the requests of such a client are visible, so a retry can be tracked as a send of its own. This joins the steps
-/// of all sends of the record, of which `first_send_id` is the first.
-fn steps_of_real_client(cx: &Context<'_>, first_send_id: usize) -> Vec<CausalStep> {
-    let sends = cx.observer.history.sends.retained().iter().rev();
+/// Such a record can have several sends. For example, it fails on partition 0 as send 4, and is retried on partition 1
+/// as send 7. Both have the `original_id` 4, and this lists the steps of send 7 and then those of send 4.
+fn steps_of_real_client(cx: &Context<'_>, original_id: usize) -> Vec<CausalStep> {
+    let newest_first = cx.observer.history.sends.retained().iter().rev();
 
     let mut steps = Vec::new();
-    for send in sends.filter(|send| send.original_id == first_send_id) {
+    for send in newest_first.filter(|send| send.original_id == original_id) {
+        let is_retry = send.id != original_id;
         for step in steps_of_send(cx, send.id) {
             match step.what {
-                // The page shows the result of another attempt, so this failure is not the record's result.
+                // One of the sends gives the record its result. The others are extra, so their failures are hidden.
                 CausalEvent::Failed { .. } if send.is_extra_attempt => {}
-                CausalEvent::SendCalled { .. } if send.id != first_send_id => {
+                // Requests do not show whether the client library has retried or the application has called `send`
+                // again. `SentByApplication` stands for both, and the page words it as "retried the record".
+                CausalEvent::SendCalled { .. } if is_retry => {
                     steps.push(CausalStep { what: CausalEvent::SentByApplication, ..step })
                 }
                 _ => steps.push(step),
@@ -55,7 +61,7 @@ fn steps_of_real_client(cx: &Context<'_>, first_send_id: usize) -> Vec<CausalSte
 }
 
 /// The steps of one send. The walk starts at the loss of its last request, if it was never appended, then at each of
-/// its appends, and then at its callback.
+/// its appends from the newest to the oldest, and then at its callback.
 fn steps_of_send(cx: &Context<'_>, send_id: usize) -> Vec<CausalStep> {
     let diagram = cx.diagram();
     let Some(record) = diagram.record(send_id) else { return Vec::new() };
@@ -162,13 +168,13 @@ impl Walk<'_, '_> {
         Some(CausalEvent::Appended { offset, partition_index: index })
     }
 
-    /// The steps of one event. Its effects come before the call or the input that caused them.
+    /// The steps of one event. As in the whole chain, effects are listed first, and the event's call or input last.
     fn steps_of_event(&self, event: &Event) -> Vec<CausalStep> {
         let mut steps = self.callback_steps(event);
         match &event.what {
             EventKind::Lost { write, why, .. } => {
                 let what = if *why == FrameLossReason::Cut { CausalEvent::FrameCut } else { CausalEvent::FrameLost };
-                steps.push(self.frame_step(event, what, self.diagram.frame_id_by_cause(*write)));
+                steps.push(self.frame_step(event, what, self.diagram.row_sent_by(*write)));
             }
             EventKind::Fault(_) => steps.extend(self.cx.fault_step(event)),
             EventKind::Handled { input, effects, .. } => {
@@ -232,9 +238,9 @@ impl Walk<'_, '_> {
     /// The step of the frame that this event sent with the record in it, if it sent one.
     fn sent_request_step(&self, event: &Event) -> Option<CausalStep> {
         let mut frames = self.diagram.numbered_frames();
-        let (id, _) =
+        let (row, _) =
             frames.find(|(_, frame)| frame.sent_in == event.id.ordinal && self.frame_carries_record(frame))?;
-        Some(self.frame_step(event, CausalEvent::FrameSent, Some(id)))
+        Some(self.frame_step(event, CausalEvent::FrameSent, Some(row)))
     }
 
     /// The step of an input which reports that a frame with the record, or its response, was written or received.
@@ -245,14 +251,14 @@ impl Walk<'_, '_> {
             _ => return None,
         };
 
-        let id = self.diagram.frame_id_by_cause(event.cause?)?;
-        let frame = self.diagram.frame(id)?;
+        let row = self.diagram.row_sent_by(event.cause?)?;
+        let frame = self.diagram.frame(row)?;
         let concerns_record = self.frame_carries_record(frame)
             || self
                 .diagram
                 .request_of(frame)
                 .is_some_and(|request| self.frame_carries_record(request));
-        concerns_record.then(|| self.frame_step(event, what, Some(id)))
+        concerns_record.then(|| self.frame_step(event, what, Some(row)))
     }
 
     fn frame_carries_record(&self, frame: &FrameRow) -> bool {
@@ -261,9 +267,10 @@ impl Walk<'_, '_> {
             .is_some_and(|index| self.record.carried_by.contains(&index))
     }
 
-    /// A step about a frame. If no process handled the event, as for a lost frame, it is in the receiver's lane.
-    fn frame_step(&self, event: &Event, what: CausalEvent, frame: Option<usize>) -> CausalStep {
-        let lane = self.lane_of(event).or_else(|| self.cx.receiver_lane(frame?));
-        CausalStep { lane, frame, ..self.cx.step(event, what) }
+    /// A step about the frame in this row of the diagram. If no process handled the event, as for a lost frame, the
+    /// step is in the receiver's lane.
+    fn frame_step(&self, event: &Event, what: CausalEvent, row: Option<usize>) -> CausalStep {
+        let lane = self.lane_of(event).or_else(|| self.cx.receiver_lane(row?));
+        CausalStep { lane, frame: row, ..self.cx.step(event, what) }
     }
 }

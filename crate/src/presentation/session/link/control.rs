@@ -16,7 +16,7 @@
 //! | `stream/CLIENT/TOPIC/PER_SECOND/KEYS` | |
 //! | `processing-time/CLIENT/MS` | |
 //! | `configure/TARGET/KEY=VALUE` | `client/NAME`, `topic/NAME`, `node/ID` or `brokers` |
-//! | `console/TERMINAL/LINE`, `shell/TERMINAL/LINE` | both enter a line; [`may_have_delays`] says how they differ |
+//! | `console/TERMINAL/LINE`, `shell/TERMINAL/LINE` | both enter a line in a terminal; see below |
 //! | `signal/TERMINAL/SIGNAL` | |
 //! | `run-java/NAME/FILE_NAME/TEXT/SETUP…` | `FILE_NAME/TEXT/SETUP` repeats for each file |
 //! | `run-listing/NAME/COUNT/SUPPLIED…/COUNT/ARGUMENT…/FILE_NAME/TEXT/SETUP…` | `run-java` with two lists; see below |
@@ -31,6 +31,15 @@
 //! `SETUP` is hidden Java code that runs before a file's `TEXT`. `SUPPLIED` is a declaration that steplog has added for
 //! a name that the file uses without declaring it. `SUPPLIED` and `ARGUMENT` belong to the first file. Each `COUNT` is
 //! the length of the list that follows it.
+//!
+//! `shell` exists for backward compatibility. Killing or starting a container, as with `docker kill`, takes simulated
+//! time today, but took none in older releases, whose links must still replay that way:
+//!
+//! | line | written as | control |
+//! |---|---|---|
+//! | kills or starts a container | `shell/…` | [`Control::Console`] |
+//! | the same, in an old link | `console/…` | [`Control::ConsoleWithoutDelays`] |
+//! | any other | `console/…` | [`Control::Console`] |
 
 use std::fmt::Display;
 
@@ -152,10 +161,12 @@ pub(super) fn to_text(control: &Control) -> String {
             }
             parts.add_pair(key, value);
         }
-        Control::Console { terminal, line } if may_have_delays(line) => parts.add(&[&"shell", terminal, line]),
-        Control::Console { terminal, line } | Control::ConsoleWithoutDelays { terminal, line } => {
-            parts.add(&[&"console", terminal, line])
+        Control::Console { terminal, line } => {
+            let kind = if may_kill_or_start_container(line) { "shell" } else { "console" };
+            parts.add(&[&kind, terminal, line]);
         }
+        // This control comes only from an old link, and keeps that link's text.
+        Control::ConsoleWithoutDelays { terminal, line } => parts.add(&[&"console", terminal, line]),
         Control::Signal { terminal, signal } => parts.add(&[&"signal", terminal, &signal.name()]),
         Control::AddInstance { name, of } => parts.add(&[&"add-instance", name, of]),
         Control::Java { name, fault } => parts.add(&[&"java", name, &fault.name()]),
@@ -256,7 +267,8 @@ pub(super) fn parse(text: &str) -> Option<Control> {
         ["configure", "topic", name, pair] => configure(Target::Topic { name: name.into() }, pair)?,
         ["configure", "node", id, pair] => configure(Target::Node { id: id.parse().ok()? }, pair)?,
         ["configure", "brokers", pair] => configure(Target::Brokers, pair)?,
-        ["console", terminal, line] if may_have_delays(line) => {
+        // Only an old link has such a line under `console/`, and its release ran the line in no time.
+        ["console", terminal, line] if may_kill_or_start_container(line) => {
             Control::ConsoleWithoutDelays { terminal: terminal.parse().ok()?, line: line.into() }
         }
         ["console" | "shell", terminal, line] => {
@@ -279,11 +291,7 @@ pub(super) fn parse(text: &str) -> Option<Control> {
     })
 }
 
-/// Whether the line may kill or start a container, as `docker kill` does, which takes simulated time.
-///
-/// Older releases wrote every line as `console/…`, and ran such a line in no time. Their links must still replay that
-/// way, so today such a line is written as `shell/…`.
-fn may_have_delays(line: &str) -> bool {
+fn may_kill_or_start_container(line: &str) -> bool {
     let mentions_container_tool = line.contains("docker") || line.contains("podman");
     mentions_container_tool && (line.contains("kill") || line.contains("start"))
 }

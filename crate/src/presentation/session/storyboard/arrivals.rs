@@ -52,7 +52,7 @@ enum Delivery {
 impl<'a> ArrivingFrame<'a> {
     /// Returns `None` unless the frame is a request or response that arrives or is lost during the step.
     fn new(step: &'a StepContext<'a>, frame: &'a FrameRow) -> Option<ArrivingFrame<'a>> {
-        let is_tcp_control_segment = frame.write().is_none();
+        let is_tcp_control_segment = frame.sending_effect().is_none();
         if is_tcp_control_segment {
             return None;
         }
@@ -70,8 +70,8 @@ impl<'a> ArrivingFrame<'a> {
     fn to_arrival(&self) -> Option<Arrival> {
         let ArrivingFrame { step, frame, event, api, is_response, .. } = *self;
         let is_lost = self.is_lost();
-        let from = step.card(frame.from)?;
-        let to = step.card(frame.to)?;
+        let from = step.card_name(frame.from)?;
+        let to = step.card_name(frame.to)?;
 
         let records = CarriedRecords::of(step, frame, event);
         let base_importance = self.base_importance(&records)?;
@@ -254,7 +254,8 @@ fn buffered_while_paused(step: &StepContext<'_>, frame: &FrameRow) -> Option<u64
     if frame.kind != FrameKind::Request || ApiKey(frame.api_key) != ApiKey::PRODUCE {
         return None;
     }
-    let sending_effect = frame.write()?;
+    // The simulator's events identify a frame by the effect that sent it.
+    let sending_effect = frame.sending_effect()?;
     let search_end = frame.ended_in.unwrap_or(u64::MAX).min(step.ordinals.end);
     // A frame that has ended before the step is not drawn in it.
     if search_end < step.ordinals.start {
@@ -263,7 +264,7 @@ fn buffered_while_paused(step: &StepContext<'_>, frame: &FrameRow) -> Option<u64
 
     let is_buffered = |ordinal: &u64| {
         let what = step.run.event(*ordinal).map(|event| &event.what);
-        matches!(what, Some(EventKind::Buffered { write: buffered, .. }) if *buffered == sending_effect)
+        matches!(what, Some(EventKind::Buffered { write: effect, .. }) if *effect == sending_effect)
     };
     let event = (frame.sent_in..search_end).find(is_buffered)?;
     is_paused(step, frame.to, event).then_some(event)

@@ -9,7 +9,6 @@ use crate::presentation::view::scene::RecordView;
 use crate::protocol::node::{EffectKind, Note, Reply, TopicPartition};
 use crate::protocol::record::payload::{display_text, value_text};
 use crate::protocol::wire::ApiKey;
-use crate::simulator::sim::FrameId;
 
 pub(super) enum CarriedRecords {
     /// A share consumer acquires or acknowledges these records.
@@ -115,6 +114,6 @@ fn sends_fetched_in(step: &StepContext<'_>, event: u64) -> Option<Vec<usize>> {
 /// The ids of the sends in a Produce request. For a response, they are those of its request.
 fn produced_sends(step: &StepContext<'_>, frame: &FrameRow) -> Vec<usize> {
     let request = step.diagram.request_of(frame);
-    let Some(request_id) = request.and_then(FrameRow::write).and_then(FrameId::of) else { return Vec::new() };
+    let Some(request_id) = request.and_then(FrameRow::frame_id) else { return Vec::new() };
     step.run.latest_snapshot().history.sends.ids_in_request(request_id)
 }

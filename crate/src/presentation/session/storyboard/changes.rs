@@ -4,7 +4,7 @@
 //! sequence diagram, such as "appended" or "killed" (see `history::diagram`).
 
 use super::StepContext;
-use super::messages::Arrival;
+use super::messages::{Arrival, ShotMessage};
 use crate::basics::ordered::BTreeMap;
 use crate::presentation::history::diagram::MarkRow;
 use crate::protocol::node::Note;
@@ -40,6 +40,10 @@ pub(super) enum ChangeKind {
     Election,
 }
 
+/// The departure of records counts as the same kind of change as the `send()` call before it. Consecutive changes of
+/// one kind tend to share a picture, so the reader sees just one, with the records in flight.
+const RECORDS_LEAVE_PRODUCER: ChangeKind = ChangeKind::Mark(MarkKind::SendCalled);
+
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Change {
     pub event: u64,
@@ -64,11 +68,8 @@ pub(super) fn find(step: &StepContext<'_>, arrivals: &[Arrival]) -> Vec<Change> 
     }
 
     for Arrival { event, message, importance, sent_in, .. } in arrivals {
-        // Records that leave the producer are a change too. That change gets the kind of the `send()` call, so that
-        // `selection` shows one picture for both, with the records in flight.
-        let sends_records = !message.is_response && !message.records.is_empty() && message.acknowledgement.is_none();
-        if sends_records && step.ordinals.contains(sent_in) {
-            add(*sent_in, ChangeKind::Mark(MarkKind::SendCalled), Importance::Progress);
+        if is_produce_with_records(message) && step.ordinals.contains(sent_in) {
+            add(*sent_in, RECORDS_LEAVE_PRODUCER, Importance::Progress);
         }
         add(*event, ChangeKind::Message { api: message.api, is_response: message.is_response }, *importance);
     }
@@ -99,6 +100,12 @@ pub(super) fn find(step: &StepContext<'_>, arrivals: &[Arrival]) -> Vec<Change> 
     }
 
     changes.into_values().collect()
+}
+
+/// Whether the message is a Produce request with records. The only other request that lists records is a share
+/// consumer's acknowledgement.
+fn is_produce_with_records(message: &ShotMessage) -> bool {
+    !message.is_response && !message.records.is_empty() && message.acknowledgement.is_none()
 }
 
 /// The importance of a mark, or `None` if the picture does not show it.

@@ -38,7 +38,7 @@ impl StepContext<'_> {
     ///
     /// A dedicated controller has no card, nor has a client that the lesson does not draw. A producer that a consumer's
     /// program uses is shown on that consumer's card.
-    pub(super) fn card(&self, lane_index: usize) -> Option<&str> {
+    pub(super) fn card_name(&self, lane_index: usize) -> Option<&str> {
         let lab = self.run.latest_lab();
         let lane = self.diagram.lanes.get(lane_index)?;
         let Some(client) = lane.client else {
@@ -71,7 +71,7 @@ impl StepContext<'_> {
                 .diagram
                 .partition_of(mark)
                 .is_none_or(|shown| self.draws(&shown.topic));
-            is_topic_drawn && self.card(mark.lane).is_some()
+            is_topic_drawn && self.card_name(mark.lane).is_some()
         })
     }
 }

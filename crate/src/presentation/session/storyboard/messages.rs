@@ -13,7 +13,7 @@ use crate::protocol::wire::ApiKey;
 const RECORDS_MAX: usize = 3;
 
 /// One frame, or several of the same kind between the same two processes. A message for several frames lists the
-/// records of them all, and has the other fields of the first frame.
+/// records of them all, and `is_background` considers them all. The other fields are those of the first frame.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
 #[serde(rename_all = "camelCase")]
@@ -41,8 +41,8 @@ pub struct ShotMessage {
     pub is_lost: bool,
     /// Whether the message has reached the socket of a paused broker.
     pub is_unread: bool,
-    /// Whether the message is drawn as routine traffic: its first frame is not lost, has neither records nor an error,
-    /// and has an API that the lesson is not about.
+    /// Whether the message is drawn as routine traffic: the lesson is not about its API, and none of its frames is
+    /// lost, has records or has an error.
     pub(crate) is_background: bool,
 }
 

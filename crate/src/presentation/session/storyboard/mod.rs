@@ -218,8 +218,9 @@ fn visible_part(scene: &Scene) -> Scene {
 
 /// Moves each wait for a broker's heartbeat back to the latest shot in which the leaders or ISRs change.
 ///
-/// The wait ends when a broker applies the fencing. A scene shows the fencing as soon as the controller has committed
-/// it, which is earlier if no broker is up. The wait would then be animated after its own result.
+/// A scene shows a fencing as soon as the controller has committed it, but the wait ends only when some broker applies
+/// the fencing. If all brokers are down, none can apply it until one returns, which may be several shots later. The
+/// wait would then be animated after its own result.
 fn move_heartbeat_waits_to_fencing(shots: &mut [Shot]) {
     let leaders = |shot: &Shot| -> Vec<_> {
         let partitions = shot.scene.partitions.iter();

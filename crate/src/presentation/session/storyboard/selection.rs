@@ -1,5 +1,6 @@
 //! Chooses the few changes of a narration step, such as appends, after which the animation shows the cluster. Each such
-//! picture is a *shot*. Every change gets a [`Priority`], and the shots are filled from the highest priority down.
+//! picture is a *shot*. Every change gets a [`Priority`], from its importance and its place among similar changes. The
+//! shots are filled from the highest priority down.
 //!
 //! Consecutive changes of one kind form a *streak*. Its last change ranks highest, because its shot shows the result of
 //! them all. A kind's first streak ranks above its later ones, which show nothing new. So in `append, append, poll,
@@ -106,11 +107,15 @@ fn candidates(changes: &[Change], waits: &[Wait], last_event: u64) -> Vec<Candid
     candidates
 }
 
+/// Ranks a change by its place and its importance. For example, an append is `Progress`, a send's acknowledgement is a
+/// `Completion`, and a crash or an error is a `Disruption`.
 fn priority(change: &Change, place: StreakPlace) -> Priority {
     match (change.importance, place) {
+        // Every new leader or ISR is essential, even within a streak.
         (Importance::Disruption, _) if change.kind == ChangeKind::Leadership => Priority::Essential,
         (Importance::Disruption, StreakPlace::EndOfFirst) => Priority::Essential,
         (Importance::Progress | Importance::Completion, StreakPlace::EndOfFirst) => Priority::FirstOfKind,
+        // A result or a failure is worth showing again, but mere progress is not.
         (Importance::Completion | Importance::Disruption, StreakPlace::EndOfLater) => Priority::RepeatedResult,
         _ => Priority::Low,
     }

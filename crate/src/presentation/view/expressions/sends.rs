@@ -35,9 +35,14 @@ pub(super) fn id_list(observer: &Observer<'_>, wanted: Ids) -> Option<Vec<i64>> 
         Ids::FailedButLanded => {
             Some(ids_where(observer, &|send| send.state == SendState::Failed && observer.logs().is_in_log(send.id)))
         }
-        // The clients' programs record the other lists themselves.
-        _ => Context::ids(observer.measures(), wanted),
+        _ => ids_recorded_by_programs(observer, wanted),
     }
+}
+
+/// A list that does not depend on the logs, such as the acknowledged sends. The clients' programs record what they
+/// observe in their *measures*, which are a [`Context`] for evaluating expressions too.
+fn ids_recorded_by_programs(observer: &Observer<'_>, wanted: Ids) -> Option<Vec<i64>> {
+    Context::ids(observer.measures(), wanted)
 }
 
 /// Puts [`UNKNOWN_SEND_ID`] before `ids` until the list has `total` items.

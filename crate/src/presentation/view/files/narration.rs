@@ -98,11 +98,12 @@ pub(crate) fn check_focus(observer: &Observer<'_>, focus: &FilesFocus) -> Result
     let directory = replica::read_partition(observer, &focus.partition, focus.broker)
         .ok_or_else(|| message!("narration-no-partition"))?;
 
-    // The field is looked up in the selected batch, or else at the start of the selected file.
+    // A *part* is the decoded piece of a file at a byte position, such as one batch of a segment. The field is looked
+    // up in the selected batch, or else in the first part of the selected file.
     let mut part = None;
     if let Some(name) = &focus.file {
         let first_part = directory
-            .part(name, 0)
+            .part(name, /* position */ 0)
             .ok_or_else(|| message!("narration-no-file", name))?;
         part = Some(first_part);
     }

@@ -100,20 +100,22 @@ fn owner_name(observer: &Observer<'_>, client: usize) -> Option<String> {
 
 /// The line, from 0, that a client's program is executing, or at which it has crashed.
 fn current_line(observer: &Observer<'_>, client: usize, status: ProcessStatus, history: &ClientHistory) -> Option<u32> {
-    let snapshot = &observer.snapshot;
-    let programs = snapshot.lab.programs();
+    let programs = observer.snapshot.lab.programs();
     let has_own_program_crashed = status == ProcessStatus::Crashed && programs.owner_of(client) == client;
     if !has_own_program_crashed {
         return programs.line_of(client);
     }
 
-    history.crash_line.or_else(|| {
-        let java_line_from_one =
-            snapshot
-                .diagram
-                .line_before_end(client, snapshot.event_count, /* later_ends */ 0)?;
-        Some(java_line_from_one - 1)
-    })
+    // The history has the line only if one of the program's own statements has caused the crash.
+    history.crash_line.or_else(|| last_java_line(observer, client))
+}
+
+/// The line, from 0, that a client's Java program executed last before it ended. `None` for any other program.
+fn last_java_line(observer: &Observer<'_>, client: usize) -> Option<u32> {
+    let diagram = observer.snapshot.diagram;
+    // A restarted program has ended several times. Its latest end is the one wanted here.
+    let line_from_one = diagram.line_before_end(client, observer.snapshot.event_count, /* ends_to_skip */ 0)?;
+    Some(line_from_one - 1)
 }
 
 fn is_group_member(observer: &Observer<'_>, client: usize, status: ProcessStatus, history: &ClientHistory) -> bool {

@@ -30,8 +30,8 @@ pub(super) struct CellPriorities {
     pub marked_ranges: Vec<(Range<i64>, RecordStatus)>,
     /// The indices at which a column should start, such as the high watermark. The most important is first.
     pub boundaries: Vec<i64>,
-    /// The first index that may get a cell. The earlier ones form a gap, unless there is only one of them.
-    pub first_cell_index: i64,
+    /// The indices before this one get no cells. They form one gap, unless there is only one of them.
+    pub hidden_before: i64,
 }
 
 impl CellPriorities {
@@ -63,9 +63,8 @@ fn is_transaction_marker(mark: RecordStatus) -> bool {
 /// Splits `all` into at most `width` ranges. A range of one record is a cell, and a longer one is a gap.
 pub(super) fn elide(all: Range<i64>, width: usize, priorities: &CellPriorities) -> Vec<Range<i64>> {
     let width = width.max(WIDTH_MIN);
-    // The records before `first_cell_index` form a gap. A single record cannot be a gap, so it may get a cell.
-    let first_allowed =
-        if priorities.first_cell_index > all.start + 1 { priorities.first_cell_index } else { all.start };
+    // The records before `hidden_before` form a gap. A single record cannot be a gap, so it may get a cell.
+    let first_allowed = if priorities.hidden_before > all.start + 1 { priorities.hidden_before } else { all.start };
     let allowed = first_allowed..all.end;
     let fits_without_gaps = usize::try_from(all.end - all.start).is_ok_and(|len| len <= width);
     if allowed == all && fits_without_gaps {

@@ -9,7 +9,6 @@ use crate::basics::ordered::BTreeMap;
 use crate::presentation::history::diagram::{FrameKind, FrameRow};
 use crate::presentation::history::observer::Observer;
 use crate::protocol::wire::ApiKey;
-use crate::simulator::sim::FrameId;
 
 /// The fault of the latest frame in this lane that is still reported.
 ///
@@ -58,8 +57,9 @@ fn frames_since_first_fault<'a>(
     let diagram = observer.snapshot.diagram;
     let is_in_lane = move |frame: &FrameRow| frame.from == lane || frame.to == lane;
 
+    // The history has the ids of the affected frames. The diagram has a row for each frame, in the order of sending.
     let faulted = observer.history.faulted_frames.iter();
-    let mut faulted_rows = faulted.filter_map(|frame_id| diagram.frame_id_by_write(*frame_id));
+    let mut faulted_rows = faulted.filter_map(|frame_id| diagram.row_of_frame(*frame_id));
     let first_row = faulted_rows.find(|row| diagram.frame(*row).is_some_and(is_in_lane))?;
 
     let frames = (first_row..).map_while(move |row| diagram.frame(row));
@@ -67,6 +67,6 @@ fn frames_since_first_fault<'a>(
 }
 
 fn has_fault(observer: &Observer<'_>, frame: &FrameRow) -> bool {
-    let frame_id = frame.write().and_then(FrameId::of);
+    let frame_id = frame.frame_id();
     frame_id.is_some_and(|frame_id| observer.history.faulted_frames.contains(&frame_id))
 }

@@ -32,7 +32,8 @@ pub(super) struct ListLimits {
     pub older_count: usize,
 }
 
-/// Fits marked records into a list. `view` is called only for the records that get an item of their own.
+/// Fits records, each given with its mark, into a list. The newest and the marked records are the first to get an item
+/// of their own, and `view` is called only for the records that get one.
 fn shorten<T>(
     records: &[(T, Option<RecordStatus>)],
     ListLimits { max_items, is_narrowable, older_count }: ListLimits,
@@ -41,9 +42,11 @@ fn shorten<T>(
     let mut priorities = CellPriorities::default();
     priorities.add_marks((0..).zip(records.iter().map(|(_, mark)| *mark)));
 
+    // `elide` returns a range of indices for each item, such as `0..1, 1..97, 97..98` for a record, a gap and a record.
     let elide_to = |width| elide(0..records.len() as i64, width, &priorities);
     // The gap of the older records takes the place of one item.
     let ranges = elide_to(if older_count > 0 { max_items.saturating_sub(1) } else { max_items });
+    // A narrower layout tells the page which of these items to merge on a small screen.
     let narrower = if is_narrowable { narrower_layouts(&ranges, elide_to) } else { None };
 
     let item_of = |range: Range<i64>| match &records[range.start as usize..range.end as usize] {

@@ -10,10 +10,6 @@ use crate::presentation::history::status::ProcessStatus;
 use crate::simulator::experiment::Presentation;
 use crate::simulator::script::ClientKind;
 
-/// A live run draws an ended client only if it is among this many newest clients of its kind in its program. A lesson
-/// draws only the newest, but a user's program may have run several clients side by side in threads.
-const ENDED_CLIENTS_MAX: usize = 3;
-
 /// A selection of topics by name. The empty list selects all topics.
 #[derive(Clone, Copy)]
 pub(super) struct TopicFilter<'a>(&'a [String]);
@@ -73,6 +69,10 @@ pub(super) fn presented_clients(observer: &Observer<'_>, presentation: &Presenta
 /// Whether a client has ended, and its Java program has since created enough others of the same kind. Such a client is
 /// hidden, because a program that creates a producer for each record would otherwise fill the view.
 pub(super) fn is_replaced(observer: &Observer<'_>, client: usize) -> bool {
+    /// In a lesson, one successor is enough. A live run needs more, because a user's program may have run several
+    /// clients side by side in threads.
+    const LIVE_SUCCESSORS_MIN: usize = 3;
+
     let clients = &observer.snapshot.lab.experiment().clients;
     let programs = observer.snapshot.lab.programs();
 
@@ -85,6 +85,6 @@ pub(super) fn is_replaced(observer: &Observer<'_>, client: usize) -> bool {
     let is_successor =
         |later: &usize| programs.owner_of(*later) == owner && clients[*later].kind == clients[client].kind;
     let successor_count = (client + 1..clients.len()).filter(is_successor).count();
-    let kept_count = if observer.snapshot.is_live() { ENDED_CLIENTS_MAX } else { 1 };
-    successor_count >= kept_count
+    let successors_min = if observer.snapshot.is_live() { LIVE_SUCCESSORS_MIN } else { 1 };
+    successor_count >= successors_min
 }

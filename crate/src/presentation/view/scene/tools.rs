@@ -60,8 +60,13 @@ impl DrawnTool<'_> {
         let is_running = observer.running_client(client_ref).is_some();
 
         let member_id = consumer.as_ref().and_then(|consumer| consumer.member_id.as_ref());
-        let group = tool.group.as_ref().and_then(|id| observer.group(id));
-        let mut members = group.into_iter().flat_map(|group| &group.members);
+        let group_id = tool.group.as_ref();
+        let group_at_coordinator = group_id.and_then(|id| observer.group(id));
+        // With `--partition`, the tool has a group id but never joins. So the card names the group only if the tool has
+        // joined it, or if the coordinator knows it, as it still does after a member has left.
+        let shows_group = member_id.is_some() || group_at_coordinator.is_some();
+
+        let mut members = group_at_coordinator.into_iter().flat_map(|group| &group.members);
         let member = members.find(|member| Some(&member.id) == member_id);
         // A consumer outside a group is assigned the partitions in which it has a position.
         let assigned = consumer
@@ -72,8 +77,7 @@ impl DrawnTool<'_> {
         Some(ClientView {
             status: if is_running { ProcessStatus::Running } else { ProcessStatus::Closed },
             acks: tool.acks.map(acks_text),
-            // With `--partition`, the tool has a group id but never joins that group, so the card omits it.
-            group: if member_id.is_some() || group.is_some() { tool.group.clone() } else { None },
+            group: if shows_group { group_id.cloned() } else { None },
             is_member: member.is_some(),
             read_committed: tool.is_read_committed,
             assignment: member.map_or_else(|| assigned.collect(), |member| member.assignment.clone()),

@@ -8,7 +8,7 @@ use crate::presentation::history::run::Run;
 use crate::protocol::node::{Command, Input};
 use crate::protocol::record::payload::display_text;
 use crate::protocol::wire::ApiKey;
-use crate::simulator::sim::{EventKind, FrameId};
+use crate::simulator::sim::EventKind;
 
 #[derive(Debug, Clone, PartialEq, Serialize)]
 #[cfg_attr(target_arch = "wasm32", derive(tsify::Tsify))]
@@ -78,7 +78,7 @@ fn frame_name(run: &Run, frame: &FrameRow) -> Option<String> {
     if is_warm_up {
         return None;
     }
-    run.frame_name(frame.write().and_then(FrameId::of)?)
+    run.frame_name(frame.frame_id()?)
 }
 
 fn first_and_last_values(run: &Run, RecordIds { first, last }: RecordIds) -> Vec<String> {

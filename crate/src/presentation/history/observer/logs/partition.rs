@@ -88,12 +88,16 @@ impl PartitionLogs {
         {
             return if entry.leader_epoch == leader_epoch { CopyState::InLog } else { CopyState::Missing };
         }
-        if !log.contains_or_deleted(leader_epoch, offset) {
+
+        // There is no record to compare, because the offset is compacted or outside the part that was read. The log's
+        // leader epochs still tell whether it has received the copy and never truncated it.
+        let is_received_and_untruncated = log.contains_or_deleted(leader_epoch, offset);
+        if !is_received_and_untruncated {
             return CopyState::Missing;
         }
 
-        let is_in_unread_part = entry.is_none() && offset >= log.start;
-        if is_in_unread_part { CopyState::InLog } else { CopyState::Deleted }
+        let is_compacted = entry.is_some_and(|entry| entry.mark == Some(RecordStatus::Compacted));
+        if is_compacted || offset < log.start { CopyState::Deleted } else { CopyState::InLog }
     }
 
     /// Whether any replica has this copy of a record, or has removed it only by retention or compaction.

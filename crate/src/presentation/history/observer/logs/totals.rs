@@ -92,7 +92,11 @@ impl PartitionLogs {
         RecordCount { in_log, deleted }
     }
 
-    /// Adds the lost and duplicated records of the evicted sends, of which the history has only the offsets.
+    /// Adds the lost and duplicated records of the evicted sends. Of those, the history has only sets of offsets for
+    /// each leader epoch, and a set's `count` tells how many of its offsets are in a range.
+    ///
+    /// For example, if the offsets 0 to 9 were acknowledged in an epoch, and the log has only 0 to 6 from that epoch,
+    /// three records are lost.
     fn add_evicted_totals(&self, partition_history: &PartitionHistory, totals: &mut LogTotals) {
         let reference = self.reference_replica();
         for (epoch, offsets) in &partition_history.offsets_by_epoch {
@@ -100,8 +104,9 @@ impl PartitionLogs {
             totals.lost += offsets.evicted.acknowledged.count(missing.clone());
             totals.lost_with_acks_all += offsets.evicted.acknowledged_with_acks_all.count(missing);
 
-            for range in reference.ranges_of(*epoch) {
-                let undeleted = range.start.max(reference.start)..range.end;
+            // A duplicate counts only if the log has received it from this epoch's leader, and has not deleted it.
+            for received in reference.ranges_of(*epoch) {
+                let undeleted = received.start.max(reference.start)..received.end;
                 totals.duplicates += offsets.evicted.duplicates.count(undeleted);
             }
         }

@@ -19,7 +19,7 @@ const TOLERANCE_US: i64 = WAIT_US_MIN;
 impl StepContext<'_> {
     /// The wait that ends with this mark, if the mark is the result of a timeout.
     pub(super) fn wait_ending_with_mark(&self, mark: &MarkRow) -> Option<Wait> {
-        let process_name = self.card(mark.lane)?;
+        let process_name = self.card_name(mark.lane)?;
         let full_client_wait = |kind, key| {
             let timeout = self.client_timeout(mark.lane, key)?;
             Some(timeout.full_wait_until(kind, process_name, mark.at))
@@ -134,7 +134,7 @@ impl StepContext<'_> {
             return None;
         }
 
-        let client_name = self.card(requester)?;
+        let client_name = self.card_name(requester)?;
         match ApiKey(frame.api_key) {
             ApiKey::PRODUCE if is_request => self.linger_wait(frame, client_name),
             ApiKey::OFFSET_COMMIT if is_request => self.auto_commit_wait(frame, client_name),

@@ -121,14 +121,11 @@ impl StepContext<'_> {
         let mut notes = self.run.event(ordinal)?.notes();
         let follower = notes.find_map(|note| self.pending_isr_removal(note, ordinal))?;
 
-        // Any later decision of the step, even for another partition, is left to `removal_waits`.
+        // If the step goes on to a decision, `removal_waits` explains that one instead. Its partition does not matter:
+        // a stalled follower usually leaves all its ISRs together, and a step shows only one wait of each kind.
         let rest_of_step = ordinal..self.ordinals.end;
-        if self
-            .diagram
-            .decisions
-            .iter()
-            .any(|decision| rest_of_step.contains(&decision.event))
-        {
+        let mut decisions = self.diagram.decisions.iter();
+        if decisions.any(|decision| rest_of_step.contains(&decision.event)) {
             return None;
         }
 

@@ -45,7 +45,7 @@ impl StepContext<'_> {
 
         let timeout = self.node_timeout(Role::Broker, "replica.fetch.wait.max.ms")?;
         let request = self.diagram.request_of(response)?;
-        let follower = self.card(response.to)?;
+        let follower = self.card_name(response.to)?;
         Some(timeout.wait_between(WaitKind::LongPoll, follower, request.end_us, response.sent_us))
     }
 }

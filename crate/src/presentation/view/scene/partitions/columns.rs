@@ -1,7 +1,8 @@
 //! Chooses the columns in which a partition's log is drawn, when it has more offsets than fit on the screen.
 //!
-//! A column is a *cell* for one offset, or a *gap* for several. This file lists the offsets that deserve a cell, such
-//! as the high watermark and the lost records. [`elide`] then fits as many of them as it can.
+//! A column is a *cell* for one offset, or a *gap* for several. This file lists the offsets that deserve a cell, and
+//! [`elide`] fits in as many as it can. Those are the notable records, such as lost ones, and the *boundaries*: offsets
+//! that the view points at, such as the high watermark or a committed offset, where a column should therefore start.
 
 use std::ops::Range;
 
@@ -18,8 +19,6 @@ const GAP_OFFSETS_MIN: i64 = 2;
 pub(super) struct ColumnChooser {
     /// The offsets that the columns must cover.
     offsets: Range<i64>,
-    /// A long run shows only the tail of each log, from this offset on. The offsets before it are hidden in a gap.
-    first_shown_offset: i64,
     priorities: CellPriorities,
 }
 
@@ -31,34 +30,26 @@ impl ColumnChooser {
         options: &SceneOptions,
     ) -> Option<ColumnChooser> {
         let offsets = drawn_offsets(partition)?;
-        let first_shown_offset = partition.logs.shown_from;
 
         // The user opens a gap by clicking it. Its first offsets then get cells, so that their records can be seen.
         let opened_gap = options.around.filter(|gap| gap.partition == partition.index);
         let mut priorities = CellPriorities {
             opened: opened_gap.map(|gap| gap.offset),
-            marked_ranges: Vec::new(),
-            first_cell_index: first_shown_offset,
             boundaries: boundaries(observer, partition, options),
+            // A long run shows only the tail of each log. The offsets before that are *hidden*, and get no cells.
+            hidden_before: partition.logs.shown_from,
+            marked_ranges: Vec::new(),
         };
+        add_notable_records(&mut priorities, partition);
 
-        for replica in &partition.replicas {
-            // Offsets that compaction has removed are left out, so that the cells go to the records that remain.
-            let remaining = replica
-                .entries
-                .iter()
-                .filter(|entry| entry.mark != Some(RecordStatus::Compacted));
-            priorities.add_marks(remaining.map(|entry| (entry.offset, entry.mark)));
-        }
-        for missed in partition.missed {
-            priorities.marked_ranges.push((missed.clone(), RecordStatus::Missed));
-        }
-        Some(ColumnChooser { offsets, first_shown_offset, priorities })
+        Some(ColumnChooser { offsets, priorities })
     }
 
     /// Splits the offsets into at most `width` columns.
     pub(super) fn columns(&self, width: usize) -> Vec<Range<i64>> {
-        let Some(boundary) = self.boundary_in_hidden_part() else {
+        // `elide` makes a single gap of all hidden offsets, even if a boundary lies among them. So one such boundary is
+        // handled here: if `0..900` is hidden and a group has committed 300, the gaps are `0..300` and `300..900`.
+        let Some(boundary) = self.hidden_boundary() else {
             return elide(self.offsets.clone(), width, &self.priorities);
         };
 
@@ -67,11 +58,10 @@ impl ColumnChooser {
         std::iter::once(first_gap).chain(other_columns).collect()
     }
 
-    /// Finds a boundary at which to split the gap before `first_shown_offset` in two. For example, a committed offset
-    /// of 300 splits `0..900` into `0..300` and `300..900`.
-    fn boundary_in_hidden_part(&self) -> Option<i64> {
-        let hidden_end = self.first_shown_offset.min(self.offsets.end);
-        let split_points = self.offsets.start + GAP_OFFSETS_MIN..=hidden_end - GAP_OFFSETS_MIN;
+    /// The most important boundary that has enough hidden offsets for a gap on each side.
+    fn hidden_boundary(&self) -> Option<i64> {
+        let hidden = self.offsets.start..self.priorities.hidden_before.min(self.offsets.end);
+        let split_points = hidden.start + GAP_OFFSETS_MIN..=hidden.end - GAP_OFFSETS_MIN;
         let mut boundaries = self.priorities.boundaries.iter().copied();
         boundaries.find(|boundary| split_points.contains(boundary))
     }
@@ -86,7 +76,7 @@ fn drawn_offsets(partition: &PartitionData<'_>) -> Option<Range<i64>> {
     Some(start..end)
 }
 
-/// The offsets at which a column should start, with the most important first.
+/// The partition's boundaries, with the most important first.
 fn boundaries(observer: &Observer<'_>, partition: &PartitionData<'_>, options: &SceneOptions) -> Vec<i64> {
     let group_offsets = observer.groups().iter().flat_map(|group| &group.offsets);
     let committed_offsets = group_offsets
@@ -102,4 +92,17 @@ fn boundaries(observer: &Observer<'_>, partition: &PartitionData<'_>, options: &
         boundaries.extend([replica.high_watermark, replica.end, replica.start]);
     }
     boundaries
+}
+
+/// Adds the records that have a *mark*, a status such as lost or duplicate, and those that a consumer has missed.
+fn add_notable_records(priorities: &mut CellPriorities, partition: &PartitionData<'_>) {
+    for replica in &partition.replicas {
+        // Offsets that compaction has removed are left out, so that the cells go to the records that remain.
+        let entries = replica.entries.iter();
+        let remaining = entries.filter(|entry| entry.mark != Some(RecordStatus::Compacted));
+        priorities.add_marks(remaining.map(|entry| (entry.offset, entry.mark)));
+    }
+    for missed in partition.missed {
+        priorities.marked_ranges.push((missed.clone(), RecordStatus::Missed));
+    }
 }

@@ -61,7 +61,8 @@ pub struct RecordList {
     /// How many records the items stand for.
     pub total: usize,
     pub items: Vec<ListItem>,
-    /// The layouts with fewer items, in the form of [`super::PartitionView::narrower`].
+    /// Layouts for narrow screens, one for each smaller number of items from 4 up. A layout lists the indices of the
+    /// `items` that remain. For example, `[0, 1, 3, 4]` merges item 2 into item 1, which gives one gap.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub narrower: Option<Vec<Vec<usize>>>,
 }
