@@ -102,6 +102,21 @@ test("a crashed broker's session is counted down only while a controller can end
   expect(await countdowns.count()).toBe(0);
 });
 
+test("a committed offset among deleted records is not drawn at the start of the log", async ({ lab }) => {
+  await lab.open("playground", PLAYGROUND);
+  await lab.button("+10 s").click();
+  const bars = lab.element.locator("svg .committedOffset");
+  await expect(bars).toHaveCount(2);
+
+  for (const consumer of ["Billing 1", "Billing 2"]) await choose(lab, consumer, "Shut down");
+  await send(lab, "alice: fig");
+  const partitions = [0, 1].map((partition) => ({ topic: "orders", partition, offset: -1 }));
+  await type(lab, `echo '${JSON.stringify({ version: 1, partitions })}' > all.json`);
+  await type(lab, "kafka-delete-records.sh --bootstrap-server localhost:9092 --offset-json-file all.json");
+  await expect(output(lab)).toContainText("low_watermark");
+  await expect(bars).toHaveCount(1);
+});
+
 test("Share shows all that the link carries: files, variables and earlier code", async ({ lab }) => {
   await lab.open("playground-single", PLAYGROUND);
   await type(lab, "TOKEN=abc; echo host=db1 > mine.properties; echo done");

@@ -294,8 +294,9 @@ test("inline code that changes nothing does not keep an update from correcting a
   const prose = "`kafka-topics.sh` has `--create`, and `kafka-topics.sh --list` shows `t`. Use `acks=all`.\n\n";
   const text = prose + CREATE + sh(tool("topics", "--list"));
   const folder = folderWith(text + prints("u"));
-  await folder.run("--update");
+  const { stderr } = await folder.run("--update");
   expect(folder.texts).toEqual([text + prints("t")]);
+  expect(stderr).toContain("updated\n  - u\n  + t");
 });
 
 test("an excluded step does not keep an update from correcting an output, once a set-up provides its effect", async () => {

@@ -24,6 +24,7 @@ const command = (changes: Partial<CommandOutcome>, output = ""): Outcome => ({
       hasRun: true,
       isHarmless: false,
       hasGuessedFile: false,
+      isKeptInForeground: false,
       failures: [],
       repairs: [],
       edits: [],

@@ -53,8 +53,11 @@ export function missedStepOf(outcome: Outcome): Message | undefined {
   const leftOut = leftOutOf(outcome).find(({ mayChangeCluster }) => mayChangeCluster);
   if (leftOut) return leftOutMessage(leftOut);
 
-  // The cluster lacks Kafka's delay of a first rebalance, which matters to this block.
   const { program, commands = [] } = outcome;
+  const background = commands.slice(0, -1).find(({ isKeptInForeground }) => isKeptInForeground);
+  if (background) return inBoth((language) => planMessages[language].notInBackground(firstLineOf(background.text)));
+
+  // The cluster lacks Kafka's delay of a first rebalance, which matters to this block.
   if ([program, ...commands].some((part) => part?.reliesOnEarlyAssignment))
     return inBoth((language) => planMessages[language].earlyAssignment);
   return reductionOf(outcome);

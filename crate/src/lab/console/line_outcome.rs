@@ -26,6 +26,8 @@ pub struct LineOutcome {
     /// Whether the line has read a file in place of one that does not exist. That is right only if the author's working
     /// directory is the one that the console has guessed.
     pub(super) has_guessed_file: bool,
+    /// Whether the line has started a tool with `&`. The next line waits for that tool all the same.
+    pub(super) is_kept_in_foreground: bool,
     /// The commands that have failed. As with `set -o pipefail`, one in front of a pipe counts. One in front of `||`
     /// does not, nor does Ctrl-C.
     pub(super) failures: Vec<CommandFailure>,

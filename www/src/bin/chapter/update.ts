@@ -13,6 +13,7 @@ import { overwriteRefusals } from "./overwriting.js";
 import { isBlockIncluded } from "./parts.js";
 import { isContradicted, isMarkedAfterMissedStep, preparationMarkup, unpreparedClusters } from "./preparation.js";
 import type { JudgedBlock } from "./report.js";
+import { diffLines } from "./revision.js";
 import { type ReadOptions, readAgain, runBlocks } from "./run-blocks.js";
 import { generalized } from "./variation.js";
 
@@ -141,9 +142,12 @@ export async function updateOutputs(
   const proposals = proposalsOf(labs, judged, await otherResults(labs, options), files, kept);
   const results = await updateFile(source, proposals);
 
-  for (const { line, revised, refusal } of results) {
+  for (const { line, written, revised, refusal } of results) {
     const updated = matchesAnything(revised) ? source.say.updatedToAnything : source.say.updated;
-    console.error(printable(`${path}:${line}: ${refusal ? source.say.notUpdated[refusal] : updated}`));
+    // What the author had written stays on the screen, in case it was no output.
+    const diff = written.length > 0 ? diffLines(written, revised).map((text) => `  ${text}`) : [];
+    const result = refusal ? source.say.notUpdated[refusal] : [updated, ...diff].join("\n");
+    console.error(printable(`${path}:${line}: ${result}`));
   }
 
   const refused = results.filter(({ refusal }) => refusal);

@@ -14,7 +14,7 @@ import { grouped } from "../../basics/format.js";
 import { partitionName } from "../../basics/partition-name.js";
 import type { Column, PartitionView, RecordView, ReplicaView, Scene } from "../../engine/index.js";
 import { opens, raises } from "../commands.js";
-import { boundariesOf, placeBoundaries, type PlacedBoundary } from "./boundaries.js";
+import { boundariesOf, placeBoundaries, type Boundary, type PlacedBoundary } from "./boundaries.js";
 import type { Picture } from "./cluster-view.js";
 import { backlogs, cursors } from "./cursors.js";
 import { keyClass, keyLabel } from "./keys.js";
@@ -130,7 +130,9 @@ function stripSvg(
   const { layout, text } = picture;
   const { cellHeight, rulerHeight, stripWidth } = layout;
 
-  const boundaries = placeBoundaries(boundariesOf(partition, replica, picture), xOf, stripWidth);
+  // A committed offset can lie among deleted records. A bar without its label would then claim the first column's offset.
+  const isDrawable = ({ offset }: Boundary): boolean => layout.labelLines > 0 || offset >= (columns[0]?.from ?? 0);
+  const boundaries = placeBoundaries(boundariesOf(partition, replica, picture).filter(isDrawable), xOf, stripWidth);
   // If the labels of the boundaries need more lines than the layout has reserved, the strip grows.
   const usedLines = Math.max(layout.labelLines, ...boundaries.map(({ line }) => line + 1));
   const labelsHeight = layout.labelLines > 0 ? usedLines * LABEL_LINE : 0;

@@ -28,9 +28,21 @@ impl Observer<'_> {
         Some(match self.group(group) {
             Some(view) if self.has_departed_member(view) => message!("idle-departed-member", group),
             Some(view) if is_left_out(view, consumer, subscribed) => message!("idle-no-partition", group),
-            Some(view) if is_assigned_at_coordinator(view, consumer) => message!("idle-assignment-pending", group),
+            Some(view) if self.is_assigned_at_coordinator(client_ref, consumer, view) => {
+                message!("idle-assignment-pending", group)
+            }
             _ => message!("idle-joining", group),
         })
+    }
+
+    /// Whether the coordinator lists partitions for this consumer. The page shows those before the consumer has them.
+    fn is_assigned_at_coordinator(&self, client_ref: ClientRef, consumer: &ConsumerState, group: &GroupView) -> bool {
+        if let ClientRef::Declared(client) = client_ref {
+            return !self.assignment(client).is_empty();
+        }
+
+        let mut members = group.members.iter();
+        members.any(|member| Some(&member.id) == consumer.member_id.as_ref() && !member.assignment.is_empty())
     }
 
     /// Whether a group has more members than running consumers, as it does until a crashed member's session times out.
@@ -69,10 +81,4 @@ fn is_left_out(group: &GroupView, consumer: &ConsumerState, subscribed: &[&Topic
             .any(|member| member.target_assignment.contains(partition))
     };
     group.state == GroupState::Stable && !own.is_empty() && subscribed.iter().all(is_taken)
-}
-
-/// Whether the coordinator lists partitions for this consumer. The page shows those even before the consumer has them.
-fn is_assigned_at_coordinator(group: &GroupView, consumer: &ConsumerState) -> bool {
-    let mut members = group.members.iter();
-    members.any(|member| Some(&member.id) == consumer.member_id.as_ref() && !member.assignment.is_empty())
 }
