@@ -19,13 +19,13 @@ const PARTS: &[(&str, &str)] = &[
     ),
     (
         "presentation::view",
-        "inspect log_sizes files format expressions scene step_action step_frame narration scope sequence why flow \
+        "safe_integer inspect log_sizes files format expressions scene step_action step_frame narration scope sequence why flow \
          record_table java_editor",
     ),
     (
         "presentation::commands",
-        "output table topic_option file_text explanation report input_kind java_files java_run submissions grade search listing \
-         new_lesson cluster_command",
+        "output table topic_option file_text explanation report input_kind java_files java_options \
+         java_experiment java_run submissions answer_check grade_report grade search listing new_lesson cluster_command",
     ),
 ];
 

@@ -295,6 +295,15 @@ fn a_program_that_printed_nothing_says_what_it_did() {
         ["Received 5 records from `t`: `v0`, `v1`, `v2`, …", "The group `my-group` has now committed `t-0@5`"]
     );
     assert!(summary(PRODUCER).is_empty());
+
+    let share = r#"props.remove("auto.offset.reset");
+        props.put("group.id", "workers");
+        try (var share = new KafkaShareConsumer<String, String>(props)) {
+            share.subscribe(List.of("t"));
+            share.poll(Duration.ofSeconds(8));
+        }"#;
+    let lines = summary(share);
+    assert!(!lines.is_empty() && !format!("{lines:?}").contains("commit"), "{lines:?}");
 }
 
 #[test]

@@ -11,7 +11,8 @@ use crate::java::Stream;
 use crate::native::experiment::compile_java;
 use crate::native::{random_seed, run_mode};
 use crate::presentation::commands::java_files::{self, check_arguments};
-use crate::presentation::commands::java_run::{JavaOptions, JavaRun, JavaRunOutcome};
+use crate::presentation::commands::java_options::JavaOptions;
+use crate::presentation::commands::java_run::{JavaRun, JavaRunOutcome};
 use crate::simulator::experiment::RunMode;
 
 pub(crate) fn is_java_file(path: &str) -> bool {

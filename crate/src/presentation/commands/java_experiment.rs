@@ -2,7 +2,7 @@
 //! line, and a client for each runnable file.
 
 use super::java_files::CompiledFile;
-use super::java_run::JavaOptions;
+use super::java_options::JavaOptions;
 use crate::basics::message::{Message, message};
 use crate::basics::ordered::{BTreeMap, BTreeSet};
 use crate::basics::sh::file_name;

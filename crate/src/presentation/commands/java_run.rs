@@ -8,19 +8,16 @@ use std::sync::Arc;
 
 use super::java_experiment::{build_experiment, program_name};
 use super::java_files::{CompiledFile, refuse_sample_data};
+use super::java_options::JavaOptions;
 use super::output::escape_controls;
 use crate::basics::message::{Language, Message, message};
 use crate::java::Stream;
-use crate::lab::simulation::{Lab, RUN_MAX};
+use crate::lab::simulation::Lab;
 use crate::presentation::history::error::RunError;
-use crate::protocol::node::{Duration, Instant, NewTopic};
-use crate::simulator::experiment::reader::DEFAULT_SEED;
+use crate::protocol::node::{Duration, Instant};
 use crate::simulator::experiment::{Experiment, RunMode};
 use crate::simulator::runner::{Activity, JavaSetup, ProcessExit, Programs, SHUTDOWN_HOOK_TIMEOUT};
 use crate::simulator::sim::{EPOCH_MS, NoTrace};
-
-/// The time at which a simulated run stops its programs, unless `--until` is given.
-const DEFAULT_UNTIL: Duration = RUN_MAX;
 
 /// The most events that a run without `--until` simulates, which is about two million sends. Without this limit, a
 /// loop that sends without a pause would run for many minutes.
@@ -31,40 +28,6 @@ const PROGRESS_EVENTS: u64 = 500_000;
 
 /// Receives what the programs print, as they print it.
 pub(crate) type Print<'a> = &'a mut dyn FnMut(Stream, &str);
-
-/// The options of `steplog run` that apply to Java files.
-#[derive(Debug)]
-pub(crate) struct JavaOptions {
-    /// The number of brokers to start, or `None` to use an existing cluster.
-    pub brokers: Option<usize>,
-    pub topics: Vec<NewTopic>,
-    pub seed: u64,
-    /// When the programs that are still running get Ctrl-C.
-    pub until: Option<Duration>,
-    /// Whether the run also ends after [`DEFAULT_EVENTS_MAX`] events.
-    pub has_event_limit: bool,
-    pub language: Language,
-}
-
-impl JavaOptions {
-    /// The options of a simulated run. It always has a time limit, because nobody can press Ctrl-C there.
-    pub(crate) fn simulated(
-        brokers: usize,
-        topics: Vec<NewTopic>,
-        seed: Option<u64>,
-        until: Option<Duration>,
-        language: Language,
-    ) -> JavaOptions {
-        let seed = seed.unwrap_or(DEFAULT_SEED);
-        let has_event_limit = until.is_none();
-        let until = until.or(Some(DEFAULT_UNTIL));
-        JavaOptions { brokers: Some(brokers), topics, seed, until, has_event_limit, language }
-    }
-
-    pub(super) fn uses_existing_cluster(&self) -> bool {
-        self.brokers.is_none()
-    }
-}
 
 /// How the command ends, after the programs' own output.
 #[derive(Debug)]

@@ -27,6 +27,7 @@ mod grade_report;
 pub(crate) mod input_kind;
 mod java_experiment;
 pub(crate) mod java_files;
+pub(crate) mod java_options;
 pub(crate) mod java_run;
 pub(crate) mod listing;
 pub(crate) mod new_lesson;

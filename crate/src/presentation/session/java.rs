@@ -219,6 +219,11 @@ fn summary(activity: &Activity, observer: &Observer<'_>) -> Vec<Message> {
     let mut lines = activity.summary();
     for (client, _) in activity.consumers.iter() {
         let Some(group) = observer.group_of(*client) else { continue };
+        // A share group has start offsets, which no member commits.
+        if group.is_share_group() {
+            continue;
+        }
+
         let mut offsets = Vec::new();
         for offset in &group.offsets {
             if let Some(committed) = offset.committed {

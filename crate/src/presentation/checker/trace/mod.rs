@@ -15,7 +15,7 @@ mod operations;
 mod positions;
 mod requests;
 
-use self::operations::operations_of;
+use self::operations::operations_in_last_event;
 use super::incidents::{Incident, IncidentLog};
 use super::measurements::{ClientSettings, Measurements};
 use super::process::Process;
@@ -119,7 +119,7 @@ impl ProgramTrace {
                 requests = self.record_requests(process, event);
                 self.record_positions(process, event, lab);
             }
-            for (operation, line) in operations_of(lab, instance) {
+            for (operation, line) in operations_in_last_event(lab, instance) {
                 self.record_operation(process, operation, now, line);
             }
 

@@ -16,7 +16,10 @@ use crate::simulator::runner::{Operation, ProgramEffect, ProgramNote};
 const WITHIN_CALL: Duration = Duration::from_us(500);
 
 /// The operations of an instance in the last event, each with its source line.
-pub(super) fn operations_of(lab: &Lab, instance: InstanceId) -> impl Iterator<Item = (&Operation, Option<u32>)> {
+pub(super) fn operations_in_last_event(
+    lab: &Lab,
+    instance: InstanceId,
+) -> impl Iterator<Item = (&Operation, Option<u32>)> {
     lab.programs()
         .notes()
         .iter()

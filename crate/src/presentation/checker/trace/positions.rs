@@ -4,7 +4,7 @@
 //! A consumer emits the same note, `PositionSet`, whatever has moved it. [`take_source`] tells the cases apart.
 
 use super::ProgramTrace;
-use super::operations::operations_of;
+use super::operations::operations_in_last_event;
 use crate::kafka::client::StartCause;
 use crate::lab::simulation::Lab;
 use crate::presentation::checker::incidents::Incident;
@@ -38,6 +38,7 @@ impl ProgramTrace {
                 PositionSource::PollAdvance | PositionSource::PollRewind => continue,
             };
 
+            // After a jump back, the process polls the records from there on again.
             process.rewind(partition, *offset);
             let incident = Incident::Positioned {
                 partition: partition.clone(),
@@ -52,7 +53,7 @@ impl ProgramTrace {
 
 /// Finds what has set a position in this event. A seek accounts for only one position, so it is taken from `process`.
 fn take_source(process: &mut Process, event: &Event, lab: &Lab) -> PositionSource {
-    let mut operations = operations_of(lab, process.instance);
+    let mut operations = operations_in_last_event(lab, process.instance);
     if operations.any(|(operation, _)| matches!(operation, Operation::Polled(_))) {
         return PositionSource::PollAdvance;
     }

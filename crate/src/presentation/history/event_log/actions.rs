@@ -38,21 +38,23 @@ impl EventLog {
         taken.apply(&mut self.latest_lab);
 
         self.actions.push(taken);
-        self.idling = Idling::default();
         self.position.action_count = self.actions.len();
+        // `idling` is how far the lab has idled since its last event or action, so it starts over here.
+        self.idling = Idling::default();
+        // The cached copy of the lab at the position lacks the action.
         self.replayed.take();
     }
 
     /// How far the lab must idle before an action at the instant `at`.
     fn idling_before_action(&self, at: Instant) -> Idling {
-        // A seek can move the position to a time that has not been computed yet. An event may be due before that time,
-        // and idling any further would execute that event without storing it.
+        // A seek can move the position beyond the time up to which events have been computed. An event may be due in
+        // between, and idling would execute it without storing it. So the lab idles no further than it already has.
         if at > self.computed_until {
             return self.idling;
         }
 
-        // A lab that has run up to the position has idled already, but one that was replayed there has stopped at its
-        // last event. Both idle up to just before the action, so that the action has the same result in both.
+        // If the reader has let the lab run up to the position, it has idled already. After a rewind, it has stopped at
+        // its last event. In both cases it idles up to just before the action, so the action has the same result.
         let mut idling = self.idling;
         idling.extend_to(microsecond_before(at));
         idling
