@@ -19,8 +19,9 @@ const LINKS_MAX: usize = 40;
 pub(super) fn write(path: &Path, contents: &[u8]) -> io::Result<()> {
     let replace = || {
         let target = follow_links(path)?;
-        temporary_beside(&target, contents, replaced_file(&target)?)?.persist(&target)?;
-        Ok(())
+        let temporary = temporary_beside(&target, contents, replaced_file(&target)?)?.into_temp_path();
+        // Unlike `persist`, this waits on Windows for a virus scanner or an editor that has the file open.
+        os::rename(&temporary, &target)
     };
     replace().map_err(|error| with_outcome(&error, path))
 }

@@ -87,7 +87,7 @@ fn node(node: &ServerNode) -> Json {
     json!({ "id": node.id, "roles": node.roles.iter().copied().map(Role::name).collect::<Vec<_>>(), "config": node.config })
 }
 
-/// A client with its compiled program, whose steps are [`crate::simulator::script::program::What`] values.
+/// A client with its compiled program, whose steps are [`crate::simulator::script::program::StatementKind`] values.
 fn client(experiment: &Experiment, client: &Client) -> Json {
     let program = experiment.program_of(&client.name);
     json!({

@@ -1,7 +1,6 @@
 //! `steplog log-sizes`: the size of each field of a batch described by options, or of the batches in a log file.
 //!
 //! The output is a table of fields, summed over all batches. For a file, a table with a row for each batch comes first.
-//! In [`BatchSizes`], `packed` is the size of the records as stored, and `unpacked` is their size without compression.
 
 use std::path::PathBuf;
 

@@ -149,8 +149,8 @@ fn state_of(challenge: &Challenge, run: &Run, observer: &Observer<'_>) -> Challe
             // The value was computed from an incomplete history, so it may hide a failure.
             Some(_) if needs_discarded_part(condition) => return ChallengeState::Failed,
             // A missing value is ambiguous. The condition may need the discarded records, or it may just be too early
-            // for it, as for the first item of an empty list. So the challenge stays open, but cannot count as solved
-            // while the value is missing.
+            // for it, as for the first item of an empty list. So the challenge stays open until the goal is reached,
+            // and then fails if the value is still missing.
             None if discarded.records => can_rule_out_failure = false,
             _ => {}
         }

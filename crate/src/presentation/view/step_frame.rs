@@ -1,6 +1,6 @@
 //! Finds the request or response that a step of a lesson shows, and the values of the fields that the step names.
 //!
-//! For example, a step can select the last Produce response and its `partitions.error_code`, which the page then shows
+//! For example, a step can select the last Fetch response and its `partitions.error_code`, which the page then shows
 //! as `NOT_ENOUGH_REPLICAS`.
 
 use serde::Serialize;

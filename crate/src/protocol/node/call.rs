@@ -164,6 +164,7 @@ pub enum Command {
     /// passed only markers and aborted records, if there are any.
     WatchSkips,
     /// The `partitionsFor()` of a consumer or producer. With `None`, a consumer's `listTopics()`. Reply: `Metadata`.
+    /// Unlike with `PartitionsFor`, a consumer does not wait for the topic to exist.
     TopicMetadata { topic: Option<String> },
     /// Runs the first part of a producer's `send()`, which waits for metadata before the serializers run. The next
     /// `Send` to the topic may then block only for the rest of `max.block.ms`, and its partition need not exist. From

@@ -126,7 +126,7 @@ pub struct TransactionDescription {
     pub producer_epoch: i16,
     pub timeout_ms: i32,
     pub partitions: Vec<TopicPartition>,
-    /// When its latest transaction began. It is not part of the trace hash, which released runs must keep.
+    /// When its latest transaction began. It is not part of the trace hash.
     #[serde(skip)]
     pub start_time_ms: Option<i64>,
 }

@@ -193,7 +193,7 @@ impl FaultSchedule {
 
     /// Resolves the fault's node selector. A selector keeps the first node that it resolves to, so that the fault ends
     /// where it started.
-    pub(crate) fn select_target(&mut self, index: usize, experiment: &Experiment, recorder: &Recorder) -> Option<i32> {
+    fn select_target(&mut self, index: usize, experiment: &Experiment, recorder: &Recorder) -> Option<i32> {
         let selector = experiment.faults.get(index)?.what.node()?;
         let node = self.target(index).or_else(|| selector.node(recorder.measures()))?;
         self.targets.insert(index, node);
@@ -233,11 +233,6 @@ impl Programs {
 
     pub(crate) fn process_of(&self, party: &Party, ids: ProcessIds<'_>) -> Option<ProcessId> {
         ids.of(party, &self.experiment)
-    }
-
-    /// The node that the fault with this index affects. A selector keeps the first node that it resolves to.
-    pub fn fault_target(&mut self, index: usize) -> Option<i32> {
-        self.faults.select_target(index, &self.experiment, &self.recorder)
     }
 
     /// The indexes of the faults whose start or end condition has become true since the last call.

@@ -95,8 +95,6 @@ impl Clone for Box<dyn Program> {
 /// Where a program is in its loops and calls. It reports its line with [`Context::enter_line`].
 #[derive(Debug, Clone, Copy, Default)]
 pub(super) struct Position {
-    /// The iteration of the innermost loop.
-    pub iteration: Option<u64>,
     /// It is in a loop that is meant to have no end.
     pub is_endless: bool,
     /// It has started an iteration of that loop and not finished it.

@@ -34,11 +34,6 @@ impl Programs {
         self.processes.get(client).and_then(Process::line)
     }
 
-    /// The iteration of the innermost loop that a client's program is in.
-    pub fn turn_of(&self, client: usize) -> Option<u64> {
-        self.position(client).iteration
-    }
-
     /// The number of lines run so far. Stepping by program line stops when it increases.
     pub fn lines_run(&self) -> u64 {
         self.limits.statements()

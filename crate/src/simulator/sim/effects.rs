@@ -110,12 +110,11 @@ impl<M: Machine> World<M> {
 
         let connection = self.next_connection;
         self.next_connection += 1;
-        let specs = [self.link(process, target), self.link(target, process)];
         let opener = End::new(process, run);
         // The target's run is not known until the SYN arrives, so 0 is a placeholder.
         let acceptor = End::new(target, 0);
         self.connections
-            .insert(connection, Connection::new(opener, acceptor, specs, token, address.clone()));
+            .insert(connection, Connection::new(opener, acceptor, self.setup.link, token, address.clone()));
 
         if let Some(at) = self.arrival(connection, CONNECTING, self.now) {
             self.queue.push(at, Some(cause), Item::Syn { connection });

@@ -277,8 +277,8 @@ pub(super) struct Connection {
 }
 
 impl Connection {
-    pub(crate) fn new(from: End, to: End, specs: [LinkSpec; 2], token: ConnectToken, address: Address) -> Connection {
-        let pipes = specs.map(|spec| Pipe { spec, ..Pipe::default() });
+    pub(crate) fn new(from: End, to: End, spec: LinkSpec, token: ConnectToken, address: Address) -> Connection {
+        let pipes = std::array::from_fn(|_| Pipe { spec, ..Pipe::default() });
         Connection { ends: [from, to], pipes, token, address, established: false }
     }
 

@@ -30,7 +30,7 @@ pub struct WorldSetup {
     pub seed: u64,
     /// Milliseconds since the Unix epoch at [`Instant::ZERO`].
     pub epoch_ms: i64,
-    /// The default link, which [`World::set_link`] overrides.
+    /// The properties of every link.
     pub link: LinkSpec,
 }
 
@@ -90,7 +90,6 @@ pub struct World<M> {
     hashes_inputs: bool,
     pub(super) queue: Queue,
     pub(super) processes: Vec<Process<M>>,
-    links: BTreeMap<(ProcessId, ProcessId), LinkSpec>,
     /// One generator per link direction, created on first use.
     pub(super) link_rngs: BTreeMap<(ProcessId, ProcessId), Rng>,
     pub(super) connections: BTreeMap<u64, Connection>,
@@ -115,7 +114,6 @@ impl<M: Machine> World<M> {
             hashes_inputs: true,
             queue: Queue::default(),
             processes: Vec::new(),
-            links: BTreeMap::new(),
             link_rngs: BTreeMap::new(),
             connections: BTreeMap::new(),
             next_connection: 0,
@@ -133,11 +131,6 @@ impl<M: Machine> World<M> {
         id
     }
 
-    /// Overrides the default link in this direction. Existing connections are not affected.
-    pub fn set_link(&mut self, from: ProcessId, to: ProcessId, spec: LinkSpec) {
-        self.links.insert((from, to), spec);
-    }
-
     /// Leaves inputs and effects out of the trace hash, which speeds up a run that is never replayed or compared.
     pub(crate) fn skip_hashing(&mut self) {
         self.hashes_inputs = false;
@@ -146,10 +139,6 @@ impl<M: Machine> World<M> {
     /// Makes every wall clock jump. Timers are not affected.
     pub(crate) fn set_epoch_ms(&mut self, epoch_ms: i64) {
         self.setup.epoch_ms = epoch_ms;
-    }
-
-    pub(super) fn link(&self, from: ProcessId, to: ProcessId) -> LinkSpec {
-        self.links.get(&(from, to)).copied().unwrap_or(self.setup.link)
     }
 
     // --- interventions ---

@@ -93,7 +93,7 @@ pub struct GroupConfig {
 }
 
 impl GroupConfig {
-    /// Validates the group keys. Returns the config if they are used and include a `group.id`.
+    /// Validates the group keys. Returns the config if they include a `group.id`.
     pub(super) fn read(keys: &mut Reader<'_>, protocol: GroupProtocol) -> Result<Option<GroupConfig>, ConfigError> {
         let strategy = keys.string("partition.assignment.strategy", DEFAULT_ASSIGNORS);
         let config = GroupConfig {

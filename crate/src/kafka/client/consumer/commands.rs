@@ -336,6 +336,9 @@ impl Consumer {
                 "The target time for partition {partition} is {time}. The target time cannot be negative."
             )));
         }
+        if timestamps.is_empty() {
+            return Ok(Some(Reply::Timestamps(Vec::new())));
+        }
         self.list_offsets(call, timestamps, timeout_ms, outbox)
     }
 

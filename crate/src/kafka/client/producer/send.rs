@@ -197,13 +197,10 @@ impl Producer {
             _ => format!("Topic {topic} not present in metadata after {max_ms} ms."),
         };
 
-        // The topic's error becomes the exception's cause only for the extended commands. The exceptions of the other
-        // commands appear in the traces of scripts, where they have no cause.
-        let is_extended = matches!(kind, CallKind::TopicMetadata { .. } | CallKind::PrepareSend { .. });
         let failure = exceptions::timeout(message);
         match self.network.metadata.error(topic) {
-            Some(error) if is_extended => failure.caused_by(exceptions::exception(error)),
-            _ => failure,
+            Some(error) => failure.caused_by(exceptions::exception(error)),
+            None => failure,
         }
     }
 

@@ -33,7 +33,7 @@ use crate::simulator::sim::NoTrace;
 pub(crate) struct RunOptions {
     /// A seed that replaces the experiment's seed.
     pub seed: Option<u64>,
-    /// `--until`: the cluster time at which to stop on purpose. The run is then at worst incomplete.
+    /// `--until`: the cluster time at which to stop on purpose. Reaching it is no failure.
     pub until: Option<Duration>,
     /// `--time-limit`: the cluster time at which the run fails. It applies only without `until`.
     pub time_limit: Duration,

@@ -269,7 +269,7 @@ impl History {
                 client.revoked.extend_from_slice(partitions);
             }
             Reply::Rebalance { partitions, .. } => client.revoked.retain(|revoked| !partitions.contains(revoked)),
-            Reply::Offsets(_) => client.error = None,
+            Reply::Offsets(_) | Reply::CommittedOffsets(_) | Reply::Timestamps(_) => client.error = None,
             // This reply does not say what has completed, so its call is compared with the remembered ones.
             Reply::Done => {
                 client.is_closed |= client.close_call == Some(call);

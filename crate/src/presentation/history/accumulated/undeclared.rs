@@ -103,9 +103,10 @@ impl UndeclaredSends {
     }
 
     /// The id of the send that an outside program retries although its batch already has a result, for example because
-    /// the acknowledgement arrived after the program's timeout. Returns `None` for a new record.
+    /// the acknowledgement arrived after the program's timeout. Returns `None` for any other record.
     fn find_completed_send(&self, sends: &Sends, gateway: ProcessId, call: CallId) -> Option<usize> {
-        // The gateway gives a retried record the call id of its first attempt, so that id has been batched before.
+        // A record that is retried on the same partition gets the call id of its first attempt from the gateway, so that
+        // id has been batched before.
         let is_retry = self.last_batched_call.is_some_and(|last| call <= last);
         if !is_retry {
             return None;

@@ -21,8 +21,9 @@ impl Observer<'_> {
         }
 
         let group = consumer.group.as_deref()?;
+        // A consumer may have joined its group before the coordinator failed, so this does not say that it cannot join.
         if let Some(why) = self.why_no_coordinator(client_ref, group) {
-            return Some(message!("idle-cannot-join", group, why));
+            return Some(message!("idle-no-coordinator", group, why));
         }
 
         Some(match self.group(group) {

@@ -11,7 +11,7 @@ use crate::simulator::sim::Event;
 /// The fewest events between two keyframes. They replay in well under a millisecond.
 const KEYFRAME_EVERY: u64 = 256;
 
-/// The fewest events between two checkpoints.
+/// The fewest events between two checkpoints of a run that has an end.
 pub(super) const CHECKPOINT_EVERY: u64 = 8 * KEYFRAME_EVERY;
 
 /// Checkpoints get larger as the run grows, so the gap between two is at least the number of events divided by this.

@@ -4,7 +4,8 @@
 //! also come from the application, if that called `send` twice. A [`TrackedSend`] is one such call.
 //!
 //! A *real client* is a program outside the simulator, of which only the requests are visible. Its retry is tracked as
-//! a second send in two cases: the record was already acknowledged, or the retry went to another partition.
+//! a second send in two cases: it went to another partition, or it repeats a record without a key that was sent in
+//! parallel with a failed request.
 
 use super::attempts::{attempts_of, frame_row};
 use super::context::Context;

@@ -189,7 +189,6 @@ impl Program for Script {
     fn position(&self) -> Position {
         let cursor = &self.scope.cursor;
         Position {
-            iteration: cursor.iteration(),
             is_endless: cursor.endless_head().is_some(),
             // Between two iterations, the cursor's location is the head of the loop.
             is_in_iteration: cursor

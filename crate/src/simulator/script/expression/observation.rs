@@ -148,7 +148,6 @@ pub enum Argument {
     Name(String),
     /// A node id, an offset, a timestamp or a list of send ids.
     Value(Expr),
-    /// The number of a [`crate::presentation::history::kinds::MarkKind`].
     MarkKind(crate::simulator::script::MarkKind),
     ApiKey(i16),
 }

@@ -1,5 +1,5 @@
 //! A producer's gauges. Each compares sizes or times with the settings that limit them, such as a batch's bytes with
-//! `batch.size`. They are about the topic of the producer's last send, so a producer that has sent nothing has none.
+//! `batch.size`. A producer that has sent nothing has none.
 
 use super::{Gauge, GaugeKind, Level};
 use crate::kafka::client::ProducerState;
