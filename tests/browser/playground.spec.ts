@@ -110,6 +110,7 @@ test("a committed offset among deleted records is not drawn at the start of the 
 
   for (const consumer of ["Billing 1", "Billing 2"]) await choose(lab, consumer, "Shut down");
   await send(lab, "alice: fig");
+  await lab.tab("Console").click();
   const partitions = [0, 1].map((partition) => ({ topic: "orders", partition, offset: -1 }));
   await type(lab, `echo '${JSON.stringify({ version: 1, partitions })}' > all.json`);
   await type(lab, "kafka-delete-records.sh --bootstrap-server localhost:9092 --offset-json-file all.json");

@@ -1,7 +1,7 @@
 // The consumer that sweep.spec.ts crashes, with its set-up and its check. The first argument selects which.
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import kafkajs from "kafkajs";
 
 const [role, flag] = process.argv.slice(2);
@@ -15,6 +15,7 @@ const kafka = new kafkajs.Kafka({
 
 if (role === "setup") {
   writeFileSync("bills", "");
+  rmSync("lock", { force: true });
   const producer = kafka.producer();
   await producer.connect();
   await producer.send({ topic, messages: orders.map((value) => ({ value })) });
@@ -108,9 +109,10 @@ if (role === "setup") {
   assert.match(role, /^(commit-first|not-idempotent|correct|stalls|leaves-batch)$/);
   // A killed process leaves its lock behind, and no later one starts.
   if (flag === "locks") writeFileSync("lock", "", { flag: "wx" });
+  const isRunWithoutFault = !existsSync("instances");
   appendFileSync("instances", process.env.STEPLOG_INSTANCE);
-  // The first process keeps its first record until the signal, however late that is.
-  const stopping = flag === "stops" && bills().length === 0 && once(process, "SIGTERM");
+  // In a run with a fault, the first process keeps its first record until the signal, however late that is.
+  const stopping = flag === "stops" && !isRunWithoutFault && bills().length === 0 && once(process, "SIGTERM");
   // The sweep would time out if it waited for this session.
   const consumer = kafka.consumer({ groupId: "billing", sessionTimeout: 300_000, maxWaitTimeInMs: 50 });
   consumer.on(consumer.events.CRASH, () => process.exit(role === "stalls" ? 0 : 1));
