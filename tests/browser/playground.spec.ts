@@ -108,8 +108,12 @@ test("a committed offset among deleted records is not drawn at the start of the 
   const bars = lab.element.locator("svg .committedOffset");
   await expect(bars).toHaveCount(2);
 
-  for (const consumer of ["Billing 1", "Billing 2"]) await choose(lab, consumer, "Shut down");
+  for (const consumer of ["Billing 1", "Billing 2"]) {
+    await choose(lab, consumer, "Shut down");
+    await expect(card(lab, consumer)).toContainText("closed");
+  }
   await send(lab, "alice: fig");
+  await expect(card(lab, "Broker 3")).toContainText("fig");
   await lab.tab("Console").click();
   const partitions = [0, 1].map((partition) => ({ topic: "orders", partition, offset: -1 }));
   await type(lab, `echo '${JSON.stringify({ version: 1, partitions })}' > all.json`);
