@@ -1,4 +1,4 @@
-//! The engine's JavaScript interface, and three built-in experiments.
+//! The engine's JavaScript interface, and the built-in experiments.
 //!
 //! The engine and the codecs are linked into this test, so the module that the runner generates has their exports.
 
@@ -67,15 +67,15 @@ fn files<'a>(directory: &'a Dir) -> BTreeMap<&'a str, &'a str> {
 /// The compiled experiments by name. The first use gives the engine its codecs and the Java library.
 pub static EXPERIMENTS: LazyLock<BTreeMap<String, Vec<u8>>> = LazyLock::new(|| {
     static JAVA: Dir = include_dir!("$CARGO_MANIFEST_DIR/crate/java");
+    static SOURCES: Dir = include_dir!("$CARGO_MANIFEST_DIR/book/experiments");
     set_codecs(&COMPRESS.with(JsValue::clone), &DECOMPRESS.with(JsValue::clone));
     let library: Vec<_> = files(&JAVA).into_iter().collect();
     set_java_library(&to_js(json!(library)));
-    let sources = [
-        ("acks-0", include_str!("../../book/experiments/acks-0/experiment.toml")),
-        ("compression", include_str!("../../book/experiments/compression/experiment.toml")),
-        ("at-least-once", include_str!("../../book/experiments/at-least-once/experiment.toml")),
-    ];
-    let compiled = compile_catalog(&to_js(json!({ "experiments": sources, "files": [] })));
+    let sources = files(&SOURCES);
+    let named = sources
+        .iter()
+        .filter_map(|(path, text)| Some((path.strip_suffix("/experiment.toml")?, text)));
+    let compiled = compile_catalog(&to_js(json!({ "experiments": named.collect::<Vec<_>>(), "files": [] })));
     let entry = |one| (get(one, "name").as_string().unwrap(), Uint8Array::new(&get(one, "bytes")).to_vec());
     compiled.iter().map(entry).collect()
 });

@@ -46,7 +46,7 @@ fn check_facts(name: &str) -> usize {
 /// `native.test.ts` compares every experiment with the native build, in the wasm that is published.
 #[wasm_bindgen_test]
 fn experiments_with_a_script_a_codec_and_java_have_their_recorded_facts() {
-    for name in EXPERIMENTS.keys() {
+    for name in ["acks-0", "compression", "at-least-once"] {
         assert!(check_facts(name) > 0, "{name}: no fact was checked");
     }
 }
