@@ -103,6 +103,17 @@ test("Step reads the records of the last Run again, and a crash stays at its lin
   await expect(page.locator(".card.consumer")).toContainText("crashed");
 });
 
+test("a consumer whose program ends without closing it has not crashed", async ({ host, page }) => {
+  const listing = `var own = new KafkaConsumer<String, String>(props);
+own.subscribe(List.of("t"));
+own.poll(Duration.ofSeconds(9));`;
+  await host.open(chapter(sh(PRODUCE), pre(listing, "java")));
+  await run(page, 0);
+  await run(page, 1);
+  await expect(page.locator(".card.consumer")).toContainText("ended without close()");
+  await expect(page.locator(".cluster")).not.toContainText("crashed");
+});
+
 test("a stepped consumer gets sample records", async ({ host, page }) => {
   await host.open(chapter(LOOP));
   const block = page.locator("step-command");

@@ -19,6 +19,7 @@ mod late_requests;
 mod lesson_files;
 mod partition_errors;
 mod playground;
+mod process;
 mod recording;
 mod replication;
 mod request_faults;

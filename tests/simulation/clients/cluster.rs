@@ -6,13 +6,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 use steplog::client::{Client, ConsumerConfig, ProducerConfig};
 use steplog::config::ServerConfig;
-use steplog::disk::{DiskError, FileId, MemoryDisk};
+use steplog::disk::MemoryDisk;
 use steplog::internals::client::AdminConfig;
 use steplog::internals::experiment::Member;
-use steplog::internals::sim::{DiskLoss, Fault, Machine, ProcessId, ProcessSpec, World, WorldSetup};
+use steplog::internals::sim::{Fault, ProcessId, ProcessSpec, World, WorldSetup};
 use steplog::node::*;
 use steplog::server::Server;
 use steplog::sim::NoTrace;
+
+use crate::process::Process;
 
 pub type Keys<'a> = &'a [(&'a str, &'a str)];
 
@@ -21,60 +23,6 @@ pub const KIP_848: (&str, &str) = ("group.protocol", "consumer");
 pub const COOPERATIVE: (&str, &str) =
     ("partition.assignment.strategy", "org.apache.kafka.clients.consumer.CooperativeStickyAssignor");
 pub const MANUAL: (&str, &str) = ("enable.auto.commit", "false");
-pub const FRAGILE: &str = "fragile";
-
-#[derive(Clone)]
-pub enum Process {
-    Server(Member),
-    Client(Client),
-    /// Receives [`FRAGILE`] with one bit flipped.
-    CorruptingClient(Client),
-}
-
-impl Node for Process {
-    fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
-        match self {
-            Process::Server(server) => server.handle(at, input, out),
-            Process::Client(client) => client.handle(at, input, out),
-            Process::CorruptingClient(client) => client.handle(at, corrupted(input), out),
-        }
-    }
-
-    fn next_timeout(&self) -> Option<Instant> {
-        match self {
-            Process::Server(server) => server.next_timeout(),
-            Process::Client(client) | Process::CorruptingClient(client) => client.next_timeout(),
-        }
-    }
-}
-
-fn corrupted(input: Input) -> Input {
-    let Input::Bytes { conn, bytes } = input else { return input };
-    let mut bytes = bytes.to_vec();
-    if let Some(at) = bytes
-        .windows(FRAGILE.len())
-        .position(|window| window == FRAGILE.as_bytes())
-    {
-        bytes[at] ^= 1;
-    }
-    Input::Bytes { conn, bytes: bytes.into() }
-}
-
-impl Machine for Process {
-    fn boot(&mut self, seed: u64) {
-        if let Process::Server(server) = self {
-            server.boot(seed);
-        }
-    }
-
-    fn flush(&mut self, file: FileId) -> Result<(), DiskError> {
-        if let Process::Server(server) = self { server.flush(file) } else { Ok(()) }
-    }
-
-    fn lose(&mut self, _: DiskLoss) {
-        unreachable!("these tests lose no disk");
-    }
-}
 
 pub struct Cluster {
     pub world: World<Process>,

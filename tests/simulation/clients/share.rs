@@ -8,6 +8,7 @@ use steplog::node::AcknowledgeType::{Accept, Reject, Release, Renew};
 use steplog::node::*;
 
 use super::cluster::*;
+use crate::process::{FRAGILE, Process};
 
 const EXPLICIT: (&str, &str) = ("share.acknowledgement.mode", "explicit");
 const RECORD_LIMIT: (&str, &str) = ("share.acquire.mode", "record_limit");

@@ -292,8 +292,13 @@ fn a_program_that_printed_nothing_says_what_it_did() {
     assert_eq!(summary(send), ["Sent 5 records to `t`: `v0`, `v1`, `v2`, …"]);
     assert_eq!(
         summary("consumer.poll(Duration.ofSeconds(8));"),
-        ["Received 5 records from `t`: `v0`, `v1`, `v2`, …", "The group `my-group` has now committed `t-0@5`"]
+        [
+            "Received 5 records from `t`: `v0`, `v1`, `v2`, …",
+            "The committed offsets of the group `my-group` are `t-0@5`"
+        ]
     );
+    let equal = r#"for (int i = 0; i < 2; i++) producer.send(new ProducerRecord<>("t", "v"));"#;
+    assert_eq!(summary(equal), ["Sent 2 records to `t`: `v`, `v`"]);
     assert!(summary(PRODUCER).is_empty());
 
     let share = r#"props.remove("auto.offset.reset");

@@ -4,14 +4,16 @@ use std::collections::BTreeMap;
 
 use steplog::client::{Client, ProducerConfig};
 use steplog::config::ServerConfig;
-use steplog::disk::{DiskError, FileId, MemoryDisk};
+use steplog::disk::MemoryDisk;
 use steplog::internals::experiment::Member;
 use steplog::internals::node::{ConsoleInput, ConsoleOutput};
-use steplog::internals::sim::{DiskLoss, Fault, Machine, ProcessId, ProcessSpec, World, WorldSetup};
+use steplog::internals::sim::{Fault, ProcessId, ProcessSpec, World, WorldSetup};
 use steplog::internals::tools::{Environment, Tool, ToolKind};
 use steplog::node::*;
 use steplog::server::Server;
 use steplog::sim::NoTrace;
+
+use crate::process::Process;
 
 pub const BOOTSTRAP: &str = "127.0.0.1:28092";
 /// The settings with which the share session was recorded.
@@ -23,47 +25,6 @@ pub const SHARE_CONFIG: &[(&str, &str)] = &[
     ("group.share.heartbeat.interval.ms", "500"),
 ];
 const STDIN: &str = "/dev/stdin";
-
-#[derive(Clone)]
-enum Process {
-    Server(Member),
-    Client(Client),
-    Tool(Tool),
-}
-
-impl Node for Process {
-    fn handle(&mut self, at: At, input: Input, out: &mut Vec<Effect>) {
-        match self {
-            Process::Server(server) => server.handle(at, input, out),
-            Process::Client(client) => client.handle(at, input, out),
-            Process::Tool(tool) => tool.handle(at, input, out),
-        }
-    }
-
-    fn next_timeout(&self) -> Option<Instant> {
-        match self {
-            Process::Server(server) => server.next_timeout(),
-            Process::Client(client) => client.next_timeout(),
-            Process::Tool(tool) => tool.next_timeout(),
-        }
-    }
-}
-
-impl Machine for Process {
-    fn boot(&mut self, seed: u64) {
-        if let Process::Server(server) = self {
-            server.boot(seed);
-        }
-    }
-
-    fn flush(&mut self, file: FileId) -> Result<(), DiskError> {
-        if let Process::Server(server) = self { server.flush(file) } else { Ok(()) }
-    }
-
-    fn lose(&mut self, _: DiskLoss) {
-        unreachable!("these tests lose no disk");
-    }
-}
 
 #[derive(Debug, Clone, Default, PartialEq, serde::Deserialize)]
 pub struct Output {

@@ -1,7 +1,7 @@
 // Runs the commands, such as `kill 1`, that `steplog broker` reads from standard input. The native `steplog cluster`
 // has the same parser and gives the same responses, which tests/package/transcript.txt checks.
 
-import { type Verb, parseClusterCommand } from "../../pkg/steplog.js";
+import { type ClusterCommand, type Verb, parseClusterCommand } from "../../pkg/steplog.js";
 import type { WasmCluster } from "../cluster/cluster.js";
 import { partitionsOf } from "../cluster/topics.js";
 import type { Broker } from "../cluster/types.js";
@@ -16,14 +16,32 @@ export const COMMANDS_HELP = [
 ];
 const HELP = `${COMMANDS_HELP.join(", ")}; Ctrl-C stops the cluster`;
 
+/** The verb that undoes a fault on a node. */
+const REPAIRS: Partial<Record<Verb, Verb>> = {
+  kill: "restart",
+  shutdown: "restart",
+  "power-cut": "restart",
+  pause: "resume",
+  isolate: "heal",
+};
+
+export interface Response {
+  /** One line. */
+  text: string;
+  /** The command that undoes the fault which this one has caused. */
+  repair?: ClusterCommand | undefined;
+  /** The id of the request fault that it has cancelled. */
+  cancelled?: number;
+}
+
 /** Runs one command at a time, until the end of the input or `signal`. */
 export async function serveCommands(cluster: WasmCluster, signal: AbortSignal): Promise<void> {
   for await (const line of inputLines(signal)) {
     if (line.trim() === "") continue;
 
-    const response = await respond(cluster, line);
+    const { text } = await respond(cluster, line);
     if (signal.aborted) return;
-    console.log(response);
+    console.log(text);
   }
 }
 
@@ -31,44 +49,52 @@ const oneLine = (text: string): string => text.replace(/[\r\n]/g, " ");
 
 export const errorResponse = (error: unknown): string => oneLine(`error: ${messageOf(error)}`);
 
-/** Runs a command, and resolves to its one line of response even if it fails. */
-export const respond = (cluster: WasmCluster, line: string): Promise<string> =>
-  execute(cluster, line).then(oneLine, errorResponse);
+/** Runs the command of a line. If that fails, the response says so. */
+export async function respond(cluster: WasmCluster, line: string): Promise<Response> {
+  try {
+    const ids = Int32Array.from(cluster.brokers, ({ id }) => id);
+    const response = await execute(cluster, parseClusterCommand(line, ids, HELP));
+    return { ...response, text: oneLine(response.text) };
+  } catch (error) {
+    return { text: errorResponse(error) };
+  }
+}
 
-async function execute(cluster: WasmCluster, line: string): Promise<string> {
+export async function execute(cluster: WasmCluster, command: ClusterCommand): Promise<Response> {
   const { loop, brokers } = cluster;
-  const ids = Int32Array.from(brokers, ({ id }) => id);
-  const command = parseClusterCommand(line, ids, HELP);
-
   switch (command.name) {
     case "help":
-      return HELP;
+      return { text: HELP };
     case "nodes":
-      return brokers.map((broker) => describeNode(cluster, broker)).join("; ");
-    case "on-node":
-      return actOnNode(cluster, command.verb, command.node);
+      return { text: brokers.map((broker) => describeNode(cluster, broker)).join("; ") };
+    case "on-node": {
+      const verb = REPAIRS[command.verb];
+      return { text: await actOnNode(cluster, command.verb, command.node), repair: verb && { ...command, verb } };
+    }
     case "on-link":
       throw new Error("cut needs the native `steplog cluster --links`. Use `isolate N` and `heal N`");
     case "leader":
-      return leader(cluster, command.topic, command.partition);
+      return { text: await leader(cluster, command.topic, command.partition) };
     case "move-leader":
-      return moveLeader(cluster, command);
-    case "inject":
-      return `injected ${loop.input((engine) => engine.inject(command.fault))}`;
+      return { text: await moveLeader(cluster, command) };
+    case "inject": {
+      const id = loop.input((engine) => engine.inject(command.fault));
+      return { text: `injected ${id}`, repair: { name: "cancel", id } };
+    }
     case "cancel":
       loop.input((engine) => engine.cancelFault(command.id));
-      return `cancelled ${command.id}`;
+      return { text: `cancelled ${command.id}`, cancelled: command.id };
     case "faults":
-      return JSON.stringify(loop.engine.faults());
+      return { text: JSON.stringify(loop.engine.faults()) };
     case "requests":
-      return `[${loop.engine.requests(command.filter).join(",")}]`;
+      return { text: `[${loop.engine.requests(command.filter).join(",")}]` };
     case "findings":
       requireRecording(cluster, command.name);
-      return JSON.stringify(await cluster.findings());
+      return { text: JSON.stringify(await cluster.findings()) };
     case "save-report":
       requireRecording(cluster, command.name);
       await cluster.saveReport(command.file);
-      return `saved ${command.file}`;
+      return { text: `saved ${command.file}` };
   }
 }
 

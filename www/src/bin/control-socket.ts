@@ -8,26 +8,17 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 
+import type { ClusterCommand } from "../../pkg/steplog.js";
 import type { WasmCluster } from "../cluster/cluster.js";
 import { KafkaError } from "../cluster/kafka-error.js";
 import { LOOPBACK } from "../cluster/loopback.js";
-import { errorResponse, respond } from "./broker-commands.js";
+import { errorResponse, execute, respond } from "./broker-commands.js";
 import { brokerOptions } from "./broker.js";
 import { isToken, newToken } from "./token.js";
 
 /** Far above any line of options or command. */
 const LINE_BYTES_MAX = 1 << 20;
 const LINE_FEED = 10;
-
-/** The command that undoes a fault, by the first word of the response to it. `killed 2` is undone by `restart 2`. */
-const REPAIRS = new Map([
-  ["injected", "cancel"],
-  ["killed", "restart"],
-  ["stopped", "restart"],
-  ["powered-off", "restart"],
-  ["paused", "resume"],
-  ["isolated", "heal"],
-]);
 
 /** What the connections of all helpers share. */
 interface Control {
@@ -95,14 +86,13 @@ async function serveHelper(control: Control, socket: Socket): Promise<void> {
     }
   }
 
-  const repairs: string[] = [];
+  const repairs: ClusterCommand[] = [];
   for await (const line of lines) {
-    const response = await respond(cluster, line);
-    const [word = "", id] = response.split(" ", 2);
-    if (REPAIRS.has(word)) repairs.push(`${REPAIRS.get(word)} ${id}`);
-    if (word === "injected") injected.add(Number(id));
-    if (word === "cancelled") injected.delete(Number(id));
-    socket.write(`${response}\n`);
+    const { text, repair, cancelled } = await respond(cluster, line);
+    if (repair) repairs.push(repair);
+    if (repair?.name === "cancel") injected.add(repair.id);
+    if (cancelled !== undefined) injected.delete(cancelled);
+    socket.write(`${text}\n`);
   }
 
   socket.destroySoon();
@@ -126,11 +116,11 @@ async function handshake({ cluster, token, cleanups }: Control, socket: Socket, 
 }
 
 /** Runs the commands that undo faults. If the test has undone a fault itself, its command fails, which is harmless. */
-async function runRepairs(cluster: WasmCluster, repairs: string[]): Promise<void> {
+async function runRepairs(cluster: WasmCluster, repairs: ClusterCommand[]): Promise<void> {
   // An isolated broker cannot restart, so restarts come last.
-  const restarts = repairs.filter((repair) => repair.startsWith("restart"));
-  const others = repairs.filter((repair) => !repair.startsWith("restart"));
-  for (const repair of [...others, ...restarts]) await respond(cluster, repair);
+  const isRestart = (repair: ClusterCommand): number => Number(repair.name === "on-node" && repair.verb === "restart");
+  for (const repair of repairs.toSorted((one, other) => isRestart(one) - isRestart(other)))
+    await execute(cluster, repair).catch(() => {});
 }
 
 /** The lines that a helper sends. The socket is destroyed if a line exceeds `LINE_BYTES_MAX`. */

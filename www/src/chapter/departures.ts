@@ -30,10 +30,13 @@ export const leftOutMessage = ({ command, why }: Pick<LeftOut, "command" | "why"
 /** The commands that the plan has left out, and then those that the console could not carry out, or only in part. */
 export function leftOutOf({ leftOut = [], commands = [] }: Outcome): LeftOut[] {
   const all = [...leftOut];
-  for (const { text, failures, leftOut: withoutEffect, isForKafka, isHarmless } of commands) {
+  for (const entry of commands) {
+    const { text, failures, isForKafka, isHarmless } = entry;
     for (const { command, limit } of failures) {
       if (limit) all.push({ command: firstLineOf(command), why: limit, isForKafka, mayChangeCluster: !isHarmless });
     }
+
+    const withoutEffect = entry.leftOut ?? (entry === commands.at(-1) ? undefined : entry.leftOutIfContinued);
     if (withoutEffect) all.push({ command: firstLineOf(text), why: withoutEffect, isForKafka, mayChangeCluster: true });
   }
   return all;
@@ -53,11 +56,8 @@ export function missedStepOf(outcome: Outcome): Message | undefined {
   const leftOut = leftOutOf(outcome).find(({ mayChangeCluster }) => mayChangeCluster);
   if (leftOut) return leftOutMessage(leftOut);
 
-  const { program, commands = [] } = outcome;
-  const background = commands.slice(0, -1).find(({ isKeptInForeground }) => isKeptInForeground);
-  if (background) return inBoth((language) => planMessages[language].notInBackground(firstLineOf(background.text)));
-
   // The cluster lacks Kafka's delay of a first rebalance, which matters to this block.
+  const { program, commands = [] } = outcome;
   if ([program, ...commands].some((part) => part?.reliesOnEarlyAssignment))
     return inBoth((language) => planMessages[language].earlyAssignment);
   return reductionOf(outcome);

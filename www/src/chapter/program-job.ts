@@ -35,8 +35,8 @@ export class ProgramJob extends Job {
     super(run, block);
     this.name = name;
     this.check = check;
-    // The latest entry of the journal is the program's own start, unless its lab starts it.
-    this.earlierActions = Math.max(0, run.journal.length - 1);
+    // A lab starts the program without an action. Otherwise the latest entry of the journal is the program's start.
+    this.earlierActions = run.journal.length - (this.isScenario ? 0 : 1);
     this.#actionCount = run.actionCount;
   }
 

@@ -55,6 +55,7 @@ const en = {
   settingsOf: (name: string): string => `Settings of ${name}`,
   actionsOf: (name: string): string => `Actions for ${name}`,
   clientCrashed: "crashed",
+  leftOpen: "ended without close()",
   status: {
     idle: "not started",
     running: "running",
@@ -235,6 +236,7 @@ const zh: ClusterMessages = {
   actionsOf: (name) => `操作 ${name}`,
   settingsOf: (name) => `${name} 的配置`,
   clientCrashed: "崩溃",
+  leftOpen: "未 close() 就结束",
   status: {
     idle: "未启动",
     running: "运行中",

@@ -65,11 +65,6 @@ pub(super) fn says_file_guessed(message: &Message) -> bool {
     message.has_any(ids!["console-other-file-read"])
 }
 
-/// Whether the message says that a tool with `&` runs in the foreground.
-pub(super) fn says_not_in_background(message: &Message) -> bool {
-    message.has_any(ids!["console-no-background"])
-}
-
 /// The message, if it names a limit.
 pub(super) fn as_limit(message: &Message) -> Option<Message> {
     message.has_any(LIMITS).then(|| message.clone())

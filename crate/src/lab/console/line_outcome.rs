@@ -26,8 +26,9 @@ pub struct LineOutcome {
     /// Whether the line has read a file in place of one that does not exist. That is right only if the author's working
     /// directory is the one that the console has guessed.
     pub(super) has_guessed_file: bool,
-    /// Whether the line has started a tool with `&`. The next line waits for that tool all the same.
-    pub(super) is_kept_in_foreground: bool,
+    /// What is left out if another command follows. A tool with `&` sets it, because that command waits for the tool.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) left_out_if_continued: Option<Message>,
     /// The commands that have failed. As with `set -o pipefail`, one in front of a pipe counts. One in front of `||`
     /// does not, nor does Ctrl-C.
     pub(super) failures: Vec<CommandFailure>,
@@ -76,6 +77,10 @@ impl CommandFailure {
 }
 
 impl LineOutcome {
+    pub(super) fn begin_command(&mut self) {
+        self.left_out = self.left_out.take().or(self.left_out_if_continued.take());
+    }
+
     pub(super) fn add_failure(&mut self, failure: CommandFailure) {
         if self.failures.len() < FAILURES_MAX && !self.failures.contains(&failure) {
             self.failures.push(failure);

@@ -139,6 +139,7 @@ impl Shell<'_> {
 
     /// Starts a stage together with the filters that follow it. The stage ends at once, unless it starts a process.
     pub(crate) fn start_stage(&mut self, mut stage: Stage) -> Check {
+        self.line_outcome().begin_command();
         self.connect_to_previous_stage(&mut stage);
         let launch = Launch::of(&stage.words);
         let call = self.call(&stage, &launch);
@@ -249,13 +250,15 @@ impl Shell<'_> {
     }
 
     /// Adds a hint if a tool does not run as it would in a shell with several processes.
-    fn with_foreground_hint(&self, outcome: Outcome, stage: &Stage, round_stdout: &Sink) -> Outcome {
+    fn with_foreground_hint(&mut self, outcome: Outcome, stage: &Stage, round_stdout: &Sink) -> Outcome {
         if !self.job.has_process {
             outcome
         } else if *round_stdout == Sink::Pipe {
             outcome.hint(message!("console-sequential-pipe"))
         } else if stage.is_background && stage.input.is_none() {
-            outcome.hint(message!("console-no-background"))
+            let hint = message!("console-no-background");
+            self.line_outcome().left_out_if_continued = Some(hint.clone());
+            outcome.hint(hint)
         } else {
             outcome
         }

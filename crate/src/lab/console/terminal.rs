@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use super::limits::{says_file_guessed, says_left_out, says_not_in_background};
+use super::limits::{says_file_guessed, says_left_out};
 use super::{ClusterAccess, Job, LineOutcome, Process, Trial};
 use crate::basics::message::{Language, Message};
 use crate::basics::scrollback::Scrollback;
@@ -164,7 +164,6 @@ impl Terminal {
             self.outcome.left_out.get_or_insert_with(|| message.clone());
         }
         self.outcome.has_guessed_file |= says_file_guessed(message);
-        self.outcome.is_kept_in_foreground |= says_not_in_background(message);
         self.push_translated(TerminalLineKind::Hint, &message.to_string(), message);
     }
 

@@ -2,10 +2,11 @@
 // The author's value may be right, and the difference may come from a guess of steplog's, or from code that has not run.
 
 import { BROKERS, SUPPLIED } from "../../chapter/attributes.js";
-import { hasSuppliedMarkup, type Block, type Fence } from "../../chapter/blocks.js";
-import { stepsAmong } from "../../chapter/plan/missed-steps.js";
+import { hasSuppliedMarkup, type Block, type Fence, type Skipped } from "../../chapter/blocks.js";
+import { withStepTest } from "../../chapter/plan/missed-steps.js";
 import { planOf } from "../../chapter/plan/plan.js";
 import { outcomeOf } from "../../chapter/runner.js";
+import type { Engine } from "../../engine/index.js";
 import { writtenAddresses } from "./broker-address.js";
 import type { FileLabs } from "./file-labs.js";
 import { textContent } from "./html-text.js";
@@ -44,24 +45,28 @@ function unrunCode({ chapter }: FileLabs, judged: JudgedBlock[], { section }: Bl
 }
 
 /** The line of the first piece of inline code that is a step, as in "Set `num.partitions=3`". */
-async function lineOfFirstInlineStep(labs: FileLabs): Promise<number> {
-  const codes = labs.file.tags.filter(({ localName }) => localName === "code");
+function lineOfFirstInlineStep(engine: Engine, { file }: FileLabs): number {
+  const codes = file.tags.filter(({ localName }) => localName === "code");
   const fences = codes.map((tag): Fence => ({ text: textContent(tag.element), language: "prose", tags: [tag] }));
-  const [first] = stepsAmong(await labs.loadEngine(), fences);
+  const first = withStepTest(engine, (isStep) => fences.find(isStep));
   return first ? lineOf(first) : Infinity;
 }
 
-/** Whether the author has excluded a step before this block, and no set-up since then provides its effect. */
-async function followsExcludedStep(labs: FileLabs, block: Block): Promise<boolean> {
-  const { blocks, java, skipped } = labs.chapter;
+function excludedSteps(engine: Engine, { chapter }: FileLabs): Skipped[] {
+  return withStepTest(engine, (isStep) =>
+    chapter.skipped.filter(({ isExcluded, fence }) => isExcluded && isStep(fence)),
+  );
+}
+
+/** Whether one of the steps that the author has excluded precedes this block, and no set-up since provides its effect. */
+function followsExcludedStep({ chapter: { blocks, java } }: FileLabs, steps: Skipped[], block: Block): boolean {
   const hasSetup = (other: Block): boolean =>
     other.shellSetup.length > 0 || java.some(({ fence, setup }) => fence === other && setup?.length);
   const lastSetUp = blocks.findLast((other) => lineOf(other) <= lineOf(block) && hasSetup(other));
   const firstLine = lastSetUp ? lineOf(lastSetUp) : 0;
 
-  const excluded = skipped.filter(({ isExcluded, section }) => isExcluded && section === block.section);
-  const since = excluded.map(({ fence }) => fence).filter((fence) => lineOf(fence) > firstLine);
-  return stepsAmong(await labs.loadEngine(), since).some((step) => lineOf(step) < lineOf(block));
+  const lines = steps.filter(({ section }) => section === block.section).map(({ fence }) => lineOf(fence));
+  return lines.some((line) => line > firstLine && line < lineOf(block));
 }
 
 /** Whether an update would delete a remark that the author has put among the printed lines. */
@@ -81,9 +86,7 @@ async function mayDependOnUnrunCode(labs: FileLabs, judged: JudgedBlock[], resul
 }
 
 /** The sections in which only steplog's guess makes one cluster of several addresses. */
-async function sectionsWithSeveralAddresses(labs: FileLabs, blocks: Block[]): Promise<Block["section"][]> {
-  const { chapter } = labs;
-  const engine = await labs.loadEngine();
+function sectionsWithSeveralAddresses(engine: Engine, { chapter }: FileLabs, blocks: Block[]): Block["section"][] {
   return [...new Set(blocks.map(({ section }) => section))].filter((section) => {
     const inSection = chapter.blocks.filter((block) => block.section === section);
     const addresses = writtenAddresses(engine, chapter, inSection);
@@ -113,16 +116,18 @@ export async function overwriteRefusals(
   const beforeFailure = firstFailure < 0 ? withoutGuesses : withoutGuesses.slice(0, firstFailure);
   const unaided = beforeFailure.filter(({ verdict }) => !verdict.isSupplied);
 
-  const inlineStepLine = await lineOfFirstInlineStep(labs);
+  const engine = await labs.loadEngine();
+  const inlineStepLine = lineOfFirstInlineStep(engine, labs);
+  const excluded = excludedSteps(engine, labs);
   const guessed = overwriting.map(({ block }) => block).filter((block) => hasGuessedCluster(labs, block));
-  const ambiguous = await sectionsWithSeveralAddresses(labs, guessed);
+  const ambiguous = sectionsWithSeveralAddresses(engine, labs, guessed);
 
   const refusals = new Map<Block, Refusal>();
   for (const result of overwriting) {
     const { block } = result;
     if (!printsSameIn(unaided, result)) refusals.set(block, "supplied");
     else if (inlineStepLine < lineOf(block)) refusals.set(block, "unrunProgram");
-    else if (await followsExcludedStep(labs, block)) refusals.set(block, "unrunProgram");
+    else if (followsExcludedStep(labs, excluded, block)) refusals.set(block, "unrunProgram");
     else if (await mayDependOnUnrunCode(labs, judged, result)) refusals.set(block, "unrunProgram");
     else if (guessed.includes(block) && ambiguous.includes(block.section)) refusals.set(block, "severalAddresses");
     else if (dropsNote(result)) refusals.set(block, "note");

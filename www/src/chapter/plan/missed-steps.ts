@@ -54,10 +54,10 @@ function rootCommandsIn(engine: Engine, fences: Fence[]): Map<Tag, Message> {
   return found;
 }
 
-/** The pieces of code that have a broker's setting, are its key, or have a command that could change a cluster. */
-export function stepsAmong(engine: Engine, codes: Fence[]): Fence[] {
+/** Calls `use` with a test for code that has a broker's setting, is its key, or has a command that could change a cluster. */
+export function withStepTest<Result>(engine: Engine, use: (isStep: (code: Fence) => boolean) => Result): Result {
   return withReader(engine, { fences: [], hasLab: false }, (reader) =>
-    codes.filter((code) => {
+    use((code) => {
       // A sentence or a table may give a key's value apart from the key, as in "Set `num.partitions` to 2".
       if (engine.isClusterSetting(code.text) || engine.brokerSettingIn(code.text) !== undefined) return true;
       return mayHaveCommands(code) && reader.read({ ...code, isOptional: true }).firstChange !== undefined;
@@ -158,6 +158,10 @@ export class MissedSteps {
     return this.#fences.slice(0, this.#indexOf(last) + 1).flatMap((fence) => this.#callsIn(fence));
   }
 
+  #callsFrom(first: Fence): Call[] {
+    return this.#fences.slice(this.#indexOf(first)).flatMap((fence) => this.#callsIn(fence));
+  }
+
   #missedIn(fence: Fence): Message | undefined {
     const unread = this.#unreadIn(fence);
     const block = this.#text.blocks.find((block) => block === fence);
@@ -177,7 +181,7 @@ export class MissedSteps {
     if (this.#text.hasLab) return undefined;
 
     // A compose file can take its values from the shell's variables.
-    const mayHaveVariables = isShell(fence) ? this.#callsIn(fence).some(isComposeUp) : fence.language !== "java";
+    const mayHaveVariables = isShell(fence) ? this.#callsFrom(fence).some(isComposeUp) : fence.language !== "java";
     const definesBroker = KAFKA_IMAGE.test(fence.text) || (mayHaveVariables && BROKER_VARIABLE.test(fence.text));
     return definesBroker ? inBoth((language) => planMessages[language].containersNotRead) : undefined;
   }

@@ -84,11 +84,12 @@ export function clientCard(client: ClientView, picture: Picture): TemplateResult
 
   const hasEnded = live && status === "closed" && !client.real;
   const isOutsideGroup = !hasEnded && group !== undefined && !isMember;
+  const downLabel = client.wasLeftOpen ? text.leftOpen : text.clientCrashed;
   const groupText = shareText(client, picture) ?? text;
   const pills = html`
     ${live || client.role === "admin" ? nothing : html`<span class="kind">${text.kinds[kind]}</span>`}
     ${hasEnded ? pill(text.ended, "plain") : nothing}
-    ${status === "crashed" ? pill(text.clientCrashed, "bad") : statusPill(status, picture)}
+    ${status === "crashed" ? pill(downLabel, "bad") : statusPill(status, picture)}
     ${client.restarts > 0 && !troubleOf(status) ? pill(text.restarted, "accent") : nothing} ${cutPill(name, picture)}
   `;
 

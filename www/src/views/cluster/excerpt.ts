@@ -87,7 +87,7 @@ export function excerpt(picture: Picture): TemplateResult | typeof nothing {
 
   const lines = relevantLines(program);
   const wrapped = wrapLines(lines, program, picture);
-  const crashLine = picture.crashLine ?? (client.status === "crashed" ? client.line : undefined);
+  const crashLine = picture.crashLine ?? (client.status === "crashed" && !client.wasLeftOpen ? client.line : undefined);
   const hasCrashed = crashLine !== undefined;
 
   // If the program is at an omitted line, the relevant line before that one is marked. `current` is -1 if there is

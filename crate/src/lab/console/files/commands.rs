@@ -109,7 +109,8 @@ impl Files {
         for path in call.operands() {
             let absolute = self.absolute(path);
             let count_before = self.texts.len();
-            Arc::make_mut(&mut self.texts).retain(|known, _| !is_removed(known, &absolute, is_recursive));
+            let is_removed = removed_by(&absolute, is_recursive);
+            Arc::make_mut(&mut self.texts).retain(|known, _| !is_removed(known));
             let has_removed_file = self.texts.len() < count_before;
             if has_removed_file {
                 continue;
@@ -141,12 +142,12 @@ impl Files {
     }
 }
 
-/// Whether `rm` with this absolute operand removes the file at `path`.
-fn is_removed(path: &str, operand: &str, is_recursive: bool) -> bool {
-    if operand.contains('*') {
-        let glob = if is_recursive { Glob::recursive(operand) } else { Glob::new(operand) };
-        glob.matches(path)
-    } else {
-        path == operand || (is_recursive && is_below(path, operand))
+/// Tells whether `rm` with this absolute operand removes the file at a path.
+fn removed_by(operand: &str, is_recursive: bool) -> impl Fn(&str) -> bool {
+    let compile = if is_recursive { Glob::recursive } else { Glob::new };
+    let glob = operand.contains('*').then(|| compile(operand));
+    move |path| match &glob {
+        Some(glob) => glob.matches(path),
+        None => path == operand || (is_recursive && is_below(path, operand)),
     }
 }

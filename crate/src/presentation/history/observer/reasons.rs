@@ -11,7 +11,6 @@ use crate::presentation::history::accumulated::ClientRef;
 use crate::presentation::history::run::{RunSnapshot, StallStatus};
 use crate::presentation::history::status::ProcessStatus;
 use crate::protocol::node::Instant;
-use crate::simulator::runner::ProcessExit;
 
 /// Why a client makes no progress at this instant. A live run, as in the playground, samples these reasons, so that it
 /// can still show the last one after the client has ended.
@@ -52,10 +51,6 @@ impl Observer<'_> {
 
     fn is_killed(&self, client_ref: ClientRef) -> bool {
         let ClientRef::Declared(client) = client_ref else { return false };
-        // A client also has the status `Crashed` if its Java program has exited without closing it.
-        let programs = self.snapshot.lab.programs();
-        let ending = programs.lifecycle(programs.owner_of(client)).ending;
-        let has_program_exited = matches!(ending, Some(ProcessExit::Exited { code: Some(_), .. }));
-        self.client_status(client) == ProcessStatus::Crashed && !has_program_exited
+        self.client_status(client) == ProcessStatus::Crashed && !self.has_program_exited(client)
     }
 }

@@ -2,6 +2,7 @@
 
 use super::Observer;
 use crate::presentation::history::status::ProcessStatus;
+use crate::simulator::runner::ProcessExit;
 use crate::simulator::sim::ProcessState;
 
 impl Observer<'_> {
@@ -71,6 +72,14 @@ impl Observer<'_> {
 
         let has_started = client_history.is_some_and(|history| history.has_started);
         if has_started { ProcessStatus::Running } else { ProcessStatus::Idle }
+    }
+
+    /// Whether the client's Java program has ended with an exit code. A client that it has not closed has the status
+    /// `Crashed` then, because the cluster cannot tell the difference.
+    pub(crate) fn has_program_exited(&self, client: usize) -> bool {
+        let programs = self.snapshot.lab.programs();
+        let ending = programs.lifecycle(programs.owner_of(client)).ending;
+        matches!(ending, Some(ProcessExit::Exited { code: Some(_), .. }))
     }
 
     fn is_client_down(&self, client: usize) -> bool {

@@ -30,6 +30,7 @@ impl CardBuilder<'_, '_> {
             name: name.to_owned(),
             role: kind.into(),
             status: ProcessStatus::Idle,
+            was_left_open: false,
             restarts: history.restarts,
             line: None,
             blocked: false,

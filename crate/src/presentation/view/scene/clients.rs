@@ -47,6 +47,7 @@ pub(super) fn declared_client_card(
     Some(ClientView {
         producer_id_and_epoch: shown_producer_id(observer, index, presentation, transactional_id.is_some()),
         status,
+        was_left_open: status == ProcessStatus::Crashed && observer.has_program_exited(index),
         line: current_line(observer, index, status, history),
         blocked: is_running && is_blocked(observer, index),
         owner: owner_name(observer, index),

@@ -329,7 +329,7 @@ struct Tally {
     /// The topic if records are counted, or the method's name if calls are.
     subject: String,
     count: usize,
-    /// Distinct values or names to quote. It keeps one more than is quoted, to show that there are others.
+    /// The first records' values, or distinct names or errors, to quote. It keeps one more than is quoted, to show that there are others.
     examples: Vec<String>,
 }
 
@@ -396,9 +396,11 @@ impl Tallies {
 
 impl Tally {
     fn add_example(&mut self, example: &dyn Fn() -> Option<String>) {
+        use Outcome::{Aborted, Received, Sent, Uncommitted, Unsent};
+        let quotes_values = matches!(self.outcome, Sent | Aborted | Uncommitted | Unsent | Received);
         if self.examples.len() <= EXAMPLES_MAX
             && let Some(example) = example()
-            && !self.examples.contains(&example)
+            && (quotes_values || !self.examples.contains(&example))
         {
             self.examples.push(example);
         }

@@ -18,6 +18,10 @@ pub struct ClientView {
     pub name: String,
     pub role: ClientRole,
     pub status: ProcessStatus,
+    /// Whether the status is `Crashed` only because the client's Java program has exited without closing it.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(target_arch = "wasm32", tsify(optional))]
+    pub(crate) was_left_open: bool,
     pub restarts: u32,
     /// The line that the client's program is executing, from 0.
     #[serde(skip_serializing_if = "Option::is_none")]
