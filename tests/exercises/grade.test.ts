@@ -162,7 +162,7 @@ for (const [name, command] of Object.entries({ npm: npmSteplog, native: () => [s
         /ann.A.java +passed\n.*bob.java +failed +order-1 .*\n.*Broken.java +error +Broken.java:1:.*\n(.* skipped .*\n){3}\n1 of 3 passed, and 3 skipped/,
       );
       assert.equal(stderr, "");
-      assert.match(grade("send-before-exit", "Gbk.java", "class").stdout, /line 2 is not valid UTF-8: .*iconv/);
+      assert.match(grade("send-before-exit", "Gbk.java", "class").stdout, /line 2 is not UTF-8 text: .*iconv/);
       const { passed, files } = JSON.parse(grade("send-before-exit", "class", "Absent.java", "--json").stdout);
       const rows = files.map(({ file, passed, error }: Report & { file: string }) => [
         file,

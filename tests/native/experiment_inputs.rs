@@ -137,8 +137,10 @@ fn utf_16_is_read_and_other_encodings_are_named() {
     assert_result(
         run_bytes(b"seed = 1\n# \xb6\xa9\xb5\xa5\n", ""),
         2,
-        "line 2 is not valid UTF-8: save the file as UTF-8",
+        "line 2 is not UTF-8 text: save the file as UTF-8",
     );
+    // UTF-16 without a byte order mark.
+    assert_result(run_bytes(b"seed = 1\n#\0\n\0", ""), 2, "line 2 is not UTF-8 text");
 }
 
 #[test]

@@ -311,7 +311,7 @@ fn invalid_files_and_options_exit_with_2() {
     let large = files.write("C.java", " ".repeat(5 << 20));
     let cases: &[(&[&str], &str)] = &[
         (&[&no_main], "there is no `public static void main"),
-        (&[&binary], "line 2 is not valid UTF-8"),
+        (&[&binary], "line 2 is not UTF-8 text"),
         (&[&large], "a Java file can have at most 4 MiB"),
         (&["Absent.java"], "cannot read Absent.java"),
         (&[PRODUCER, PRODUCER], "is given twice"),

@@ -86,6 +86,7 @@ const killWhen = (condition: string): string => `[[fault]]\nkind = "kill"\nnode 
 const FILES = {
   "orders.toml": ORDERS,
   "utf-16.toml": Buffer.from(`\ufeff${ORDERS}`, "utf16le"),
+  "appended.toml": Buffer.concat([Buffer.from("seed = 1\n"), Buffer.from(ORDERS, "utf16le")]),
   "wrong-fact.toml": ORDERS.replace("expected = 3", "expected = 4"),
   "failing.toml": ORDERS.replace("close", "close\nawait send(orders, late)"),
   "slow.toml": ORDERS.replace("close", "wait 61 s"),
@@ -100,6 +101,7 @@ const COMMAND_LINES: [line: string, status: number, output: RegExp][] = [
   ["run acks-1-loss --knob acks=all --seed 2 --json", 0, /"knobs":\{[^}]*"acks":"all"/],
   ["run hello --full", 0, /\nfetched batches\n/],
   ["run utf-16.toml", 0, /acknowledged +structural +3 +3 +yes.*1 of 1 structural facts hold/s],
+  ["run appended.toml", 2, /line 2 is not UTF-8 text: .*UTF-16LE/],
   ["run wrong-fact.toml", 1, /3 +4 +NO/],
   ["run failing.toml", 1, /FAILED: a program failed.*client Shop failed at line 4 of its program/s],
   ["run failing.toml --json", 1, /"errors":\["client Shop failed/],

@@ -142,7 +142,7 @@ file-not-found = cannot read { $path }: { $why }
 file-warning = warning: { $warning }
 file-error-count = { $count } errors in { $path }
 file-too-large = an experiment file can have at most { $max } MiB
-file-invalid-utf8 = line { $line } is not valid UTF-8: save the file as UTF-8, or convert it with `iconv -f ENCODING -t UTF-8`, where ENCODING is the one that it has, such as GBK or ISO-8859-1
+file-invalid-utf8 = line { $line } is not UTF-8 text: save the file as UTF-8, or convert it with `iconv -f ENCODING -t UTF-8`, where ENCODING is the one that it has, such as GBK, ISO-8859-1 or UTF-16LE
 
 ## Steps, counters and the console
 

@@ -142,7 +142,7 @@ file-not-found = 无法读取 { $path }：文件不存在（{ $why }）
 file-warning = 警告：{ $warning }
 file-error-count = { $path } 中有 { $count } 个错误
 file-too-large = 实验文件不能超过 { $max } MiB
-file-invalid-utf8 = 第 { $line } 行不是有效的 UTF-8：请把文件另存为 UTF-8，或者用 `iconv -f ENCODING -t UTF-8` 转换，其中 ENCODING 是文件现在的编码，例如 GBK 或 ISO-8859-1
+file-invalid-utf8 = 第 { $line } 行不是 UTF-8 文本：请把文件另存为 UTF-8，或者用 `iconv -f ENCODING -t UTF-8` 转换，其中 ENCODING 是文件现在的编码，例如 GBK、ISO-8859-1 或 UTF-16LE
 
 ## Steps, counters and the console
 

@@ -4,7 +4,8 @@ use std::io::{self, BufReader, Read};
 
 use crate::basics::message::message;
 
-/// Decodes UTF-8, or UTF-16 if a byte order mark says so. The error names the first line with other bytes.
+/// Decodes UTF-8, or UTF-16 if a byte order mark says so. The error names the first line with other bytes, or with a
+/// NUL, of which UTF-16 without that mark is full.
 pub(super) fn decode(bytes: &[u8]) -> io::Result<String> {
     decode_except(bytes, |_| false)
 }
@@ -16,11 +17,12 @@ pub(super) fn decode_properties(bytes: &[u8]) -> io::Result<String> {
 
 fn decode_except(bytes: &[u8], is_ignored: fn(&str) -> bool) -> io::Result<String> {
     let (text, _encoding, has_errors) = encoding_rs::UTF_8.decode(bytes);
-    let is_invalid = |line: &str| line.contains(char::REPLACEMENT_CHARACTER) && !is_ignored(line);
-    if has_errors
-        && let Some(index) = crate::basics::pasted::with_line_feeds(&text)
-            .lines()
-            .position(is_invalid)
+    let is_invalid = |line: &str| {
+        line.contains('\0') || (has_errors && line.contains(char::REPLACEMENT_CHARACTER) && !is_ignored(line))
+    };
+    if let Some(index) = crate::basics::pasted::with_line_feeds(&text)
+        .lines()
+        .position(is_invalid)
     {
         return Err(io::Error::new(io::ErrorKind::InvalidData, message!("file-invalid-utf8", line = index + 1)));
     }

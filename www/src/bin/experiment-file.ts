@@ -29,7 +29,10 @@ export function experimentName(file: string): string {
 
 export const readTextFile = (file: string | Buffer): string => readTextWithBytes(file).text;
 
-/** Reads UTF-8, or UTF-16 if a byte order mark says so. The error for other bytes names their first line. */
+/**
+ * Reads UTF-8, or UTF-16 if a byte order mark says so. The error names the first line with other bytes, or with a NUL,
+ * of which UTF-16 without that mark is full.
+ */
 export function readTextWithBytes(file: string | Buffer): TextFile {
   const unreadable = (why: (say: CommandMessages) => string): UsageError =>
     new UsageError((say) => say.unreadable(String(file), why(say)));
@@ -47,10 +50,17 @@ export function readTextWithBytes(file: string | Buffer): TextFile {
   }
 
   const encoding = { fffe: "utf-16le", feff: "utf-16be" }[bytes.toString("hex", 0, 2)] ?? "utf-8";
-  try {
-    return { bytes, text: new TextDecoder(encoding, { fatal: true }).decode(bytes) };
-  } catch {
+  const notText = (character: string): UsageError => {
     const lines = new TextDecoder(encoding).decode(bytes).split(/\r\n?|\n/);
-    throw unreadable((say) => say.notUtf8(1 + lines.findIndex((line) => line.includes("\uFFFD"))));
+    return unreadable((say) => say.notUtf8(1 + lines.findIndex((line) => line.includes(character))));
+  };
+
+  let text: string;
+  try {
+    text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
+  } catch {
+    throw notText("\uFFFD");
   }
+  if (text.includes("\0")) throw notText("\0");
+  return { bytes, text };
 }

@@ -32,7 +32,7 @@ const en = {
   notRegularFile: "it is not a regular file",
   tooLarge: (mebibytes: number) => `a file can have at most ${mebibytes} MiB`,
   notUtf8: (line: number) =>
-    `line ${line} is not valid UTF-8: save the file as UTF-8, or convert it with \`iconv -f ENCODING -t UTF-8\`, where ENCODING is the one that it has, such as GBK or ISO-8859-1`,
+    `line ${line} is not UTF-8 text: save the file as UTF-8, or convert it with \`iconv -f ENCODING -t UTF-8\`, where ENCODING is the one that it has, such as GBK, ISO-8859-1 or UTF-16LE`,
   pageRunTooLarge: (bytes: number) => `The file must be at most ${bytes} bytes.`,
   pageRunBusy: "Another run is in progress. Try again when it has ended.",
   pageRunTimedOut: (seconds: number) => `The run was stopped after ${seconds} s.`,
@@ -72,7 +72,7 @@ const zh: CommandMessages = {
   notRegularFile: "它不是普通文件",
   tooLarge: (mebibytes) => `文件最大 ${mebibytes} MiB`,
   notUtf8: (line) =>
-    `第 ${line} 行不是有效的 UTF-8：请把文件另存为 UTF-8，或者用 \`iconv -f ENCODING -t UTF-8\` 转换，其中 ENCODING 是文件现在的编码，例如 GBK 或 ISO-8859-1`,
+    `第 ${line} 行不是 UTF-8 文本：请把文件另存为 UTF-8，或者用 \`iconv -f ENCODING -t UTF-8\` 转换，其中 ENCODING 是文件现在的编码，例如 GBK、ISO-8859-1 或 UTF-16LE`,
   pageRunTooLarge: (bytes) => `文件最多 ${bytes} 字节。`,
   pageRunBusy: "另一次运行还在进行，请等它结束后再试。",
   pageRunTimedOut: (seconds) => `运行已在 ${seconds} 秒后停止。`,

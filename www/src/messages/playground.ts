@@ -207,8 +207,8 @@ const en = {
     simulated: "Simulator",
     real: "Real processes",
     outcome: "Outcome",
-    completed: "as expected",
-    failed: "not as expected",
+    completed: "no error",
+    failed: "failed",
   },
   editor: {
     run: "Run this file",
@@ -405,8 +405,8 @@ const zh: PlaygroundMessages = {
     simulated: "模拟器",
     real: "真实进程",
     outcome: "结果",
-    completed: "符合预期",
-    failed: "不符合预期",
+    completed: "没有出错",
+    failed: "失败",
   },
   editor: {
     run: "运行此文件",

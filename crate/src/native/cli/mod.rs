@@ -245,7 +245,9 @@ fn invalid_command_line(error: &clap::Error) -> Outcome {
         && let (Some(name), Some(option)) = (arguments().first(), error.get(ContextKind::InvalidArg))
         && options::is_only_in_npm(name, &option.to_string())
     {
-        return Outcome::Wrong(format!("{option} is an option of the npm package: run `npx steplog {name} --help`"));
+        return Outcome::Wrong(format!(
+            "{option} is an option of the npm package: install that, and run `npx steplog {name} --help`"
+        ));
     }
 
     let language = language::of_errors(&arguments());
@@ -283,7 +285,7 @@ fn advice_for_absent_command(name: &str) -> Option<String> {
     } else if ToolKind::from_name(name) == Some(ToolKind::Kcat) {
         Some("kcat is not built in. The real kcat works against a steplog broker.".to_owned())
     } else if commands::is_only_in_npm(name) {
-        Some(format!("`{name}` is a command of the npm package: run `npx steplog {name} --help`"))
+        Some(format!("`{name}` is a command of the npm package: install that, and run `npx steplog {name} --help`"))
     } else {
         None
     }

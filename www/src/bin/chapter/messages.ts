@@ -134,7 +134,7 @@ const en = {
     shown:
       "not fixed, because the block seems to show the old form on purpose. If it does, put <div data-step-fails> around it",
     otherOutput: "not fixed, because its marked output would differ. Add --update to rewrite that too",
-    encoding: "not fixed, because the file is not UTF-8",
+    encoding: "not fixed, because the file is UTF-16. Save it as UTF-8, or convert it with `iconv -f UTF-16 -t UTF-8`",
     included: "not fixed, because it is included from another file. Edit that file",
     shared: "not fixed, because another chapter includes it. To fix it, check this file alone",
     notFence: "not fixed, because it is no plain fenced block",
@@ -154,7 +154,8 @@ const en = {
     severalAddresses:
       "not updated, because the text has several addresses, which may belong to different clusters. To accept the new output, empty the mark",
     note: "not updated, because it has a note of yours, which would be lost. Move the note out of the marked output",
-    encoding: "not updated, because the file is not UTF-8",
+    encoding:
+      "not updated, because the file is UTF-16. Save it as UTF-8, or convert it with `iconv -f UTF-16 -t UTF-8`",
     included: "not updated, because it is included from another file. Edit that file",
     shared: "not updated, because another chapter includes it. If it is wrong there too, check this file alone",
     notFence: "not updated, because it is no plain fenced block",
@@ -287,7 +288,7 @@ const zh: ChapterMessages = {
       "没有修正：文章中有多个 broker 或 ZooKeeper 地址，或在不同的容器中使用它们。请把 --zookeeper 换成 --bootstrap-server 和正确的地址",
     shown: "没有修正：这个代码块似乎是有意展示旧的写法。如果是这样，请用 <div data-step-fails> 包住它",
     otherOutput: "没有修正：修正后的输出与标记的输出不同。加上 --update 可以一并改写",
-    encoding: "没有修正：文件不是 UTF-8 编码",
+    encoding: "没有修正：文件是 UTF-16 编码。请另存为 UTF-8，或者用 `iconv -f UTF-16 -t UTF-8` 转换",
     included: "没有修正：它引入自另一个文件。请修改那个文件",
     shared: "没有修正：另一篇文章引入了它。如需修正，请单独检查这个文件",
     notFence: "没有修正：它不是普通的围栏代码块",
@@ -305,7 +306,7 @@ const zh: ChapterMessages = {
     unrunProgram: "没有更新：输出可能取决于正文中没有完整运行的代码。如果接受新的输出，请清空标记的输出",
     severalAddresses: "没有更新：正文中有多个地址，它们可能属于不同的集群。如果接受新的输出，请清空标记的输出",
     note: "没有更新：其中有你写的注释，更新会把它删掉。请把注释移到标记的输出之外",
-    encoding: "没有更新：文件不是 UTF-8 编码",
+    encoding: "没有更新：文件是 UTF-16 编码。请另存为 UTF-8，或者用 `iconv -f UTF-16 -t UTF-8` 转换",
     included: "未更新，因为它引入自另一个文件。请修改那个文件",
     shared: "没有更新：另一篇文章引入了它。如果它在那篇文章中也不对，请单独检查这个文件",
     notFence: "没有更新：它不是普通的围栏代码块",
