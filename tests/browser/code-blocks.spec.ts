@@ -327,7 +327,7 @@ const OUTPUT = {
 };
 
 for (const [chapter, output] of Object.entries(OUTPUT))
-  test(`the commands of ${chapter} run as printed`, async ({ page }) => {
+  test(`the commands of ${chapter} run as printed`, { tag: "@long" }, async ({ page }) => {
     await page.goto(`/book/en/${chapter}.html`);
     const commands = await page.locator("step-command:has(.language-sh)").all();
     for (const command of commands) {

@@ -102,24 +102,28 @@ for (const [theme, lang] of [
   ["light", "en"],
   ["dark", "zh"],
 ])
-  test(`axe finds nothing in the other tabs and the details (${theme}, ${lang})`, async ({ lab, page }) => {
-    test.slow();
-    await page.emulateMedia({ reducedMotion: "reduce" });
-    await lab.open("acks-1-loss", `step="last" theme="${theme}" lang="${lang}"`);
-    await lab.knob("0").click();
-    await lab.expectStatus({ knobs: { acks: "0" } });
-    for (const [opener, shown] of [
-      [".record.lost", "step-why"],
-      [".knobs > button", "step-settings"],
-      [".comparison button", ".history"],
-      [".footer .checks", "step-checks"],
-      ["[role=tab]:last-child", "step-code .listing"],
-      ["[role=tab]:nth-last-child(3)", "step-sequence .frame"],
-      ["step-sequence .frame text", "step-bytes"],
-    ] as const) {
-      await lab.press("Escape");
-      await lab.element.locator(opener).last().click();
-      await lab.element.locator(shown).first().waitFor({ state: "attached" });
-      expect.soft(await axeViolations(page, "step-lab"), shown).toEqual([]);
-    }
-  });
+  test(
+    `axe finds nothing in the other tabs and the details (${theme}, ${lang})`,
+    { tag: lang === "en" ? "@long" : [] },
+    async ({ lab, page }) => {
+      test.slow();
+      await page.emulateMedia({ reducedMotion: "reduce" });
+      await lab.open("acks-1-loss", `step="last" theme="${theme}" lang="${lang}"`);
+      await lab.knob("0").click();
+      await lab.expectStatus({ knobs: { acks: "0" } });
+      for (const [opener, shown] of [
+        [".record.lost", "step-why"],
+        [".knobs > button", "step-settings"],
+        [".comparison button", ".history"],
+        [".footer .checks", "step-checks"],
+        ["[role=tab]:last-child", "step-code .listing"],
+        ["[role=tab]:nth-last-child(3)", "step-sequence .frame"],
+        ["step-sequence .frame text", "step-bytes"],
+      ] as const) {
+        await lab.press("Escape");
+        await lab.element.locator(opener).last().click();
+        await lab.element.locator(shown).first().waitFor({ state: "attached" });
+        expect.soft(await axeViolations(page, "step-lab"), shown).toEqual([]);
+      }
+    },
+  );

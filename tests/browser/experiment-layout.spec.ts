@@ -18,11 +18,8 @@ const catalog = JSON.parse(readFileSync(index, "utf8")) as Catalog;
 const all = catalog.experiments.flatMap(({ name, isExercise }) =>
   isExercise || name === "playground-single" ? [] : name,
 );
-/** Between them, these open on every view, and have the largest cluster, a database and transactions. */
-const SAMPLE = [
-  ...["acks-and-failover", "async-and-sync-sends", "batch-anatomy", "compression-ratio", "consumer-groups"],
-  ...["exactly-once", "external-database", "hot-key", "join-group", "playground-large"],
-];
+/** These have a fault, transactions and the largest cluster. */
+const SAMPLE = ["acks-and-failover", "exactly-once", "playground-large"];
 const selection = process.env["EXPERIMENTS"];
 const names = selection === "all" ? all : (selection?.split(",") ?? SAMPLE);
 const lessons = catalog.groups.flatMap((group) => group.lessons);

@@ -28,22 +28,26 @@ for (const [how, wrap] of [
   ["data-step-commands", (blocks: string) => `<div data-step-commands>${blocks}</div>`],
   ["<step-command>", (blocks: string) => `<step-command>${blocks}</step-command>`],
 ] as const)
-  test(`${how} reads the commands as the reader sees them`, async ({ host, page }) => {
-    test.slow();
-    await host.open(
-      FORMS.map(
-        ({ name, commands, experiment }) => `<section id="${name}">${wrap(commands + experiment)}</section>`,
-      ).join(""),
-    );
-    await expect(button(page, "Run")).toHaveCount(FORMS.length);
-    for (const { name } of FORMS) {
-      await button(section(page, name), "Edit").dispatchEvent("click");
-      const text = await section(page, name)
-        .locator("step-block-editor")
-        .evaluate((editor: BlockEditor) => editor.text);
-      expect.soft(lines(text), name).toEqual(lines(read("commands.sh")));
-    }
-  });
+  test(
+    `${how} reads the commands as the reader sees them`,
+    { tag: how === "<step-command>" ? "@long" : [] },
+    async ({ host, page }) => {
+      test.slow();
+      await host.open(
+        FORMS.map(
+          ({ name, commands, experiment }) => `<section id="${name}">${wrap(commands + experiment)}</section>`,
+        ).join(""),
+      );
+      await expect(button(page, "Run")).toHaveCount(FORMS.length);
+      for (const { name } of FORMS) {
+        await button(section(page, name), "Edit").dispatchEvent("click");
+        const text = await section(page, name)
+          .locator("step-block-editor")
+          .evaluate((editor: BlockEditor) => editor.text);
+        expect.soft(lines(text), name).toEqual(lines(read("commands.sh")));
+      }
+    },
+  );
 
 const DIFFS = readdirSync(new URL("diffs", DIRECTORY)).map((file) => ({
   name: file.replace(".html", ""),

@@ -114,9 +114,15 @@ test("a run that stopped early gives no figure", async ({ host, page }) => {
 const linksOf = (language: string, chapter: string) =>
   readFileSync(`book/${language}/src/${chapter}`, "utf8").match(/<step-link for="[\w-]+" .*?>/g) ?? [];
 
-for (const chapter of readdirSync("book/en/src").filter((chapter) => linksOf("en", chapter).length > 0))
-  test(`every link of ${chapter} can be followed, and both languages have the same`, async ({ page }) => {
-    expect(linksOf("zh", chapter).toSorted()).toEqual(linksOf("en", chapter).toSorted());
+const chaptersWithLinks = readdirSync("book/en/src").filter((chapter) => linksOf("en", chapter).length > 0);
+
+test("both languages of the book have the same links", () => {
+  for (const chapter of chaptersWithLinks)
+    expect(linksOf("zh", chapter).toSorted(), chapter).toEqual(linksOf("en", chapter).toSorted());
+});
+
+for (const chapter of chaptersWithLinks)
+  test(`every link of ${chapter} can be followed`, { tag: chapter === "acks.md" ? [] : "@long" }, async ({ page }) => {
     await page.goto(`/book/en/${chapter.replace(".md", ".html")}`);
     for (const link of await page.locator("step-link").all()) {
       const lab = page.locator(`step-lab[experiment="${await link.getAttribute("for")}"]`);

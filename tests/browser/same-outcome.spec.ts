@@ -100,7 +100,7 @@ async function expectLayout(block: Locator, index: number): Promise<void> {
 }
 
 for (const [index, example] of EXAMPLES.entries())
-  if (isAll || CONCURRENT.slice(0, 2).includes(example) || index % 9 === 0)
+  if (isAll || CONCURRENT.slice(0, 2).includes(example) || index % 36 === 0)
     test(`example ${index} has the same outcomes in the page and in check`, async ({ page }, { outputDir }) => {
       mkdirSync(outputDir, { recursive: true });
       writeFileSync(join(outputDir, "a.md"), example[0]);
@@ -113,7 +113,7 @@ for (const language of isAll ? ["en", "zh"] : ["en"]) {
   const source = join(root, "book", language, "src");
   const hasBlocks = (file: string): boolean =>
     file.endsWith(".md") && readFileSync(join(source, file), "utf8").includes("<step-command");
-  for (const file of isAll ? readdirSync(source).filter(hasBlocks) : ["first-steps.md", "delivery.md"])
+  for (const file of isAll ? readdirSync(source).filter(hasBlocks) : ["first-steps.md"])
     test(`the book's ${language}/${file} has the same outcomes in the page and in check, and its pictures fit`, async ({
       page,
     }) => {

@@ -28,6 +28,7 @@ test("CI runs each test file once, except for those of a release", () => {
       "tests/ci/documented-api.test.ts",
       "tests/exercises/jvm.test.ts",
       "tests/exercises/mutants.test.ts",
+      "tests/java/release/absent.test.ts",
       "tests/java/release/listings.test.ts",
     ],
   );

@@ -120,7 +120,7 @@ export const CI: Parts = {
     check("clippy for the page", `cargo clippy ${wasmTargets} -- -D warnings`),
     check("tsc", "npm run typecheck", site),
   ].map(atLowPriority),
-  browser: [browserTests("browser", "", 4791)],
+  browser: [browserTests("browser", "--grep-invert=@long", 4791)],
   // One file at a time: the first run fetches the jars.
   java: [
     using(
@@ -184,6 +184,7 @@ export const RELEASE: Parts = {
       EXPERIMENTS: "all",
     }),
     browserTests("random walks over the controls", "walk", 4793, { WALKS: "20" }),
+    browserTests("the long tests of the page", "--grep=@long", 4794),
     browserTests("every chapter in the page and in check", "same-outcome", 4795, { CHAPTERS: "all" }),
   ],
   chapters: [
@@ -199,6 +200,7 @@ export const RELEASE: Parts = {
   ].map((one) => using([install.crossTargets], one)),
   java: [
     using([install.java, install.jdk17], tests("300 random Java programs", randomJava, native)),
+    using([install.java, install.jdk17], nodeTests("the absent classes", "tests/java/release/absent.test.ts")),
     using(
       [install.java],
       nodeTests("completed listings on a JVM", "tests/java/release/listings.test.ts", site, native),

@@ -1,18 +1,14 @@
 // The interpreter's class library declares only what Java 17, kafka-clients 4.3.0, slf4j and JUnit have.
 import assert from "node:assert/strict";
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 
 import { temporaryDirectory } from "../support/processes.mjs";
-import { ABSENT_FILE, absent, differences } from "./signatures.js";
+import { differences } from "./signatures.js";
 
 test("the library's public members have the real signatures, and no call selects another overload", () => {
   assert.deepEqual(differences(), []);
-});
-
-test("the list of absent classes and members is current: `npm run record:absent` writes it", () => {
-  assert.deepEqual(readFileSync(ABSENT_FILE, "utf8").split("\n"), absent().split("\n"));
 });
 
 test("each kind of difference is reported", () => {

@@ -86,7 +86,8 @@ for (const file of ["README.md", "README.zh.md", ...firstChapters, ...manual.map
   if (steps.every(({ kind }) => kind === "save")) continue;
   const language = /\bzh\b/.test(file) ? "zh" : "en";
 
-  test(`the examples of ${file} work`, async ({ page }, { config }) => {
+  // A translation has the same commands, with other words.
+  test(`the examples of ${file} work`, { tag: language === "zh" ? "@long" : [] }, async ({ page }, { config }) => {
     test.skip(isWindows, "the manual's commands are for a POSIX shell");
     test.slow();
     const reader = new Reader();

@@ -1,6 +1,7 @@
 // Packs the npm package that `npm run build` has left in dist, installs it in an empty directory, and tests it there.
-// `--long` runs the tests that are tagged @long in place of the others. They install many packages, and need Python.
-// Other arguments go to Playwright. Without any, the tests of `createCluster` in *.test.ts also run.
+// `--long` runs the tests that are tagged @long in place of the others. Some install many packages, or need Python.
+// Other arguments go to Playwright, and select among all tests. Without any, the tests of `createCluster` in
+// *.test.ts also run.
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -41,7 +42,8 @@ try {
   const passes = (...command: string[]): boolean =>
     spawnSync(process.execPath, command, { cwd: root, env, stdio: "inherit" }).status === 0;
   const playwright = ["node_modules/@playwright/test/cli.js", "test", "-c", "tests/package"];
-  const options = ["--output=target/playwright/package", isLong ? "--grep=@long" : "--grep-invert=@long"];
+  const selection = isLong ? ["--grep=@long"] : args.length > 0 ? [] : ["--grep-invert=@long"];
+  const options = ["--output=target/playwright/package", ...selection];
   const results = [
     passes(...playwright, ...options, ...args),
     isLong || args.length > 0 || passes("--import=tsx", "--test", "--test-reporter=tap", ...nodeTests),
