@@ -120,6 +120,20 @@ fn a_new_leader_has_no_locks() {
 }
 
 #[test]
+fn a_lock_ends_with_its_leader_although_no_member_has_fetched_from_another() {
+    for (command, wait_ms) in [(NodeCommand::Kill, 100), (NodeCommand::ShutDown, 2_000), (NodeCommand::Isolate, 18_000)]
+    {
+        let mut playground = with_one_record("playground", 3);
+        playground.act(add_worker("w1", "g", Accept, 60_000)).wait(8_000);
+        assert_eq!(playground.share_states("g"), [(RecordState::Acquired, 1)]);
+
+        let leader = playground.scene().partitions.last().unwrap().leader.unwrap();
+        playground.act(node(leader, command)).wait(wait_ms);
+        assert_eq!(playground.share_states("g"), [(RecordState::Available, 0)], "{command:?}");
+    }
+}
+
+#[test]
 fn a_long_run_forgets_the_states_of_old_records() {
     let mut playground = with_one_record("playground-single", 1);
     playground

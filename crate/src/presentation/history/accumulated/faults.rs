@@ -58,10 +58,11 @@ impl History {
             if let Some(client) = client_of(lab, process).and_then(|index| self.clients.get_mut(index)) {
                 client.crash_line = causing_program_line(event, event_log);
             }
-            if fault.disk_loss().is_some()
-                && let Some(node) = node_of(lab, process)
-            {
-                self.apply_data_loss(node);
+            if let Some(node) = node_of(lab, process) {
+                self.shares.apply_broker_down(node);
+                if fault.disk_loss().is_some() {
+                    self.apply_data_loss(node);
+                }
             }
         }
     }

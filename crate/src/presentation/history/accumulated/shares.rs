@@ -38,8 +38,8 @@ pub(crate) struct SharePartitionHistory {
     pub group: String,
     pub partition: TopicPartition,
     pub start_offset: i64,
-    /// The broker that loaded the state last. Only its notes count, because a former leader still reports locks that
-    /// expire, although they have no effect.
+    /// The broker that last became the leader, or loaded the state. Only its notes count, because a former leader still
+    /// reports locks that expire, although they have no effect.
     leader: i32,
     /// The state of each range of offsets. The ranges are ascending and disjoint.
     ranges: Vec<(Range<i64>, DeliveryState)>,
@@ -136,6 +136,16 @@ impl SharePartitionHistory {
         self.ranges.insert(index, (offsets, state));
     }
 
+    /// Undoes the current acquisitions. They are only in the leader's memory, and so is their part of a delivery count.
+    fn forget_locks(&mut self) {
+        for (_, delivery) in &mut self.ranges {
+            if delivery.lock.take().is_some() {
+                delivery.state = RecordState::Available;
+                delivery.delivery_count -= 1;
+            }
+        }
+    }
+
     /// Moves the start offset. A leader may crash before it reports how a record ended, so unfinished states below the
     /// new start are forgotten.
     fn set_start_offset(&mut self, offset: i64) {
@@ -183,6 +193,17 @@ impl ShareGroupHistory {
                     known.set_start_offset(*offset);
                 }
             }
+            // A new leader loads the state only when a member fetches from it.
+            Note::BecameLeader { partition, .. } => {
+                let of_partition = self
+                    .partitions
+                    .iter_mut()
+                    .filter(|known| known.partition == *partition);
+                for known in of_partition.filter(|known| known.leader != node) {
+                    known.leader = node;
+                    known.forget_locks();
+                }
+            }
             Note::OffsetDeleted { group, partition } => {
                 if let Some(index) = self.index_of(group, partition) {
                     self.partitions.remove(index);
@@ -193,6 +214,12 @@ impl ShareGroupHistory {
             }
             _ => {}
         }
+    }
+
+    /// Applies the end of a broker's process.
+    pub(super) fn apply_broker_down(&mut self, node: i32) {
+        let led = self.partitions.iter_mut().filter(|known| known.leader == node);
+        led.for_each(SharePartitionHistory::forget_locks);
     }
 
     /// Starts over from `start_offset`, because `leader` has loaded the share partition.
