@@ -60,3 +60,14 @@ fn the_tools_read_the_files_of_the_console_also_after_an_export() {
         );
     }
 }
+
+#[test]
+fn a_row_that_is_processed_again_after_many_others_counts_as_repeated() {
+    let program = "repeat 300:\\n  db.insert(outbox, k{i}, v)\\nrepeat 2:\\n  db.select(outbox)\\n  for each record:\\n    \
+                   await send(t, {key}, {value})\\n    handle\\n    wait 100 ms";
+    let mut playground = open(&format!("{SCENARIO}program = \"{program}\""));
+    for _ in 0..80 {
+        playground.wait(1_000);
+    }
+    assert_eq!((playground.processed("P"), playground.scene().totals.repeated), (600, 300));
+}

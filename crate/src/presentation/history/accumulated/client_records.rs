@@ -11,10 +11,11 @@ use bytes::Bytes;
 use super::meter::TopicMeters;
 use super::offset_set::OffsetSet;
 use super::{ClientHistory, History, is_user_topic, truncated_copy};
-use crate::basics::ordered::BTreeMap;
+use crate::basics::ordered::{BTreeMap, BTreeSet};
 use crate::presentation::history::event_log::ProcessedRecords;
 use crate::protocol::node::{ConsumerRecord, TopicPartition};
 use crate::simulator::runner::ProcessedRecord;
+use crate::simulator::sim::TraceHash;
 
 /// How many ranges of missed offsets a client keeps.
 const MISSED_MAX: usize = 64;
@@ -50,6 +51,8 @@ pub(crate) struct ClientRecords {
     /// record at the same offset, and that record is no repeat.
     received_offsets: BTreeMap<i32, OffsetsByPartition>,
     processed_offsets: OffsetsByPartition,
+    /// The hashes of the database rows that the client has processed. Eviction keeps them.
+    processed_rows: BTreeSet<u64>,
 }
 
 /// Offsets that were deleted before a consumer had read them.
@@ -174,15 +177,14 @@ impl ClientRecords {
         }
     }
 
-    /// Whether the client has processed a database row with the same table, key and value. The offset is not compared,
-    /// because it is the row's index in one select, which changes when another row is deleted.
-    ///
-    /// This searches only the retained records, because eviction keeps no keys or values. So in a long run, a row that
-    /// is processed again after its eviction is not flagged or counted as repeated.
-    fn has_processed_row(&self, row: &ProcessedRecord) -> bool {
-        self.processed.iter().any(|Processed { record, .. }| {
-            record.partition == row.partition && record.key == row.key && record.value == row.value
-        })
+    /// Records that the client has processed a database row, and returns whether it is new. A row is identified by its
+    /// table, key and value. Its offset is only its index in one select, which changes when another row is deleted.
+    fn insert_row(&mut self, row: &ProcessedRecord) -> bool {
+        let mut hash = TraceHash::default();
+        hash.bytes(row.partition.topic.as_bytes());
+        hash.bytes(row.key.as_deref().unwrap_or_default());
+        hash.bytes(row.value.as_deref().unwrap_or_default());
+        self.processed_rows.insert(hash.value())
     }
 
     /// The leader epoch with which the client last received a record that it has now processed.
@@ -231,7 +233,7 @@ impl History {
             let is_tracked = self.partitions.contains_key(&record.partition);
             let is_database_row = !is_tracked && is_user_topic(&record.partition.topic);
             let is_repeated = if is_database_row {
-                records.has_processed_row(&record)
+                !records.insert_row(&record)
             } else {
                 let is_new_to_client = insert_offset(&mut records.processed_offsets, &record);
                 let is_new_to_group = match &mut group_offsets {
