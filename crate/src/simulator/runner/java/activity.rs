@@ -329,7 +329,8 @@ struct Tally {
     /// The topic if records are counted, or the method's name if calls are.
     subject: String,
     count: usize,
-    /// The first records' values, or distinct names or errors, to quote. It keeps one more than is quoted, to show that there are others.
+    /// The first records' values, or distinct names or errors, to quote. It keeps one more than is quoted, to show that
+    /// there are others.
     examples: Vec<String>,
 }
 
