@@ -24,7 +24,6 @@ const command = (changes: Partial<CommandOutcome>, output = ""): Outcome => ({
       hasRun: true,
       isHarmless: false,
       hasGuessedFile: false,
-      isKeptInForeground: false,
       failures: [],
       repairs: [],
       edits: [],

@@ -43,7 +43,7 @@ test("every experiment has the native trace hash and facts", async () => {
   setJavaLibrary(readJavaLibrary());
   assert.ok(experiments.map(compiled).some(namesCodec));
   for (const [index, name] of experiments.entries()) {
-    const seed = SEEDS[index % SEEDS.length];
+    const seed = SEEDS[index % SEEDS.length] ?? assert.fail("no seed");
     const { report, stderr } = await run(name, "--seed", seed);
     assert.ok(report, `${name}, seed ${seed}: ${stderr}`);
     assertSameRun(name, seed, report as Report);

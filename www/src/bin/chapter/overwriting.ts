@@ -58,7 +58,7 @@ function excludedSteps(engine: Engine, { chapter }: FileLabs): Skipped[] {
   );
 }
 
-/** Whether one of the steps that the author has excluded precedes this block, and no set-up since provides its effect. */
+/** Whether one of the excluded `steps` precedes this block, and no set-up since then provides its effect. */
 function followsExcludedStep({ chapter: { blocks, java } }: FileLabs, steps: Skipped[], block: Block): boolean {
   const hasSetup = (other: Block): boolean =>
     other.shellSetup.length > 0 || java.some(({ fence, setup }) => fence === other && setup?.length);

@@ -54,7 +54,7 @@ function rootCommandsIn(engine: Engine, fences: Fence[]): Map<Tag, Message> {
   return found;
 }
 
-/** Calls `use` with a test for code that has a broker's setting, is its key, or has a command that could change a cluster. */
+/** Gives `use` a test for code with a broker's setting, its key, or a command that could change a cluster. */
 export function withStepTest<Result>(engine: Engine, use: (isStep: (code: Fence) => boolean) => Result): Result {
   return withReader(engine, { fences: [], hasLab: false }, (reader) =>
     use((code) => {

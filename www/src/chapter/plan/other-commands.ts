@@ -7,7 +7,7 @@ import { looksLikeCommand, type PastedLine } from "../../run/transcript.js";
 /** A line such as `java -jar shop.jar` or `python3 shop.py`. */
 const CALL_WITH_OPTION_OR_SCRIPT =
   /^\s*(\$ )?((docker|kubectl|sudo) .*)?[\w$./{}-]+ +--?[a-z]|^(\$ )?[a-z]\w* [\w./-]+\.(py|[mc]?js|sh)\s*$/m;
-/** A line such as `npm start`. A tool that is named by a word and has fixed verbs needs one, since `go home` is a record. */
+/** A line such as `npm start`. The second list needs a verb that the tool has, since `go home` is a record. */
 const CALL_OF_BUILD_TOOL =
   /^\s*(\$ )?((npm|npx|yarn|pnpm|deno|mvnw?|gradlew?|sbt|make|just|dotnet|uv) +[\w:.@/-]+|(ant|bun|bundle|cargo|go|poetry) +(exec|run|start|test)( +[\w:.@/-]+)?)\s*(\s-.*)?$/m;
 /** A line such as `./run` or `kt topic --create`. In a listing, `return self.key` would match too. */
