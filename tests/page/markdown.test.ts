@@ -136,7 +136,7 @@ test("an include that cannot be followed is a mistake, and none leaves the proje
     ["<!--@include: @/.env-->", /hidden file/],
     ["<<< @/.git/config", /hidden file/],
     ["<<< gone.java", /cannot read gone.java/],
-    ["<<< binary.txt", /not a text file/],
+    ["<<< binary.txt", /binary.txt: line 1 is not UTF-8 text/],
     ["<<< A.java#sned", /no region or anchor "sned"/],
     ["<<< Open.java#send", /region "send" of Open.java has no end/],
     ["<<< scripts/craete", /cannot read scripts.craete/],

@@ -165,7 +165,6 @@ export class Project {
   readIncluded(path: string): string {
     this.checkText(path);
     const text = readTextFile(path);
-    if (text.includes("\0")) throw refusal((say) => say.notText(path));
     this.read.add(path);
     return text;
   }
