@@ -200,7 +200,7 @@ test("a Run ends with a lost response and what came of it, and each sentence lea
   const sentences = second.locator(".closing").getByRole("button");
   const told = [
     "The Produce response to Console producer was lost.",
-    "Console producer sent the batch again.",
+    "Console producer queued the batch for a retry.",
     "Broker 1 discarded the duplicate.",
   ];
   await expect(sentences).toHaveText(told);

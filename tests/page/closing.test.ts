@@ -117,12 +117,12 @@ test("a lost response is followed by the retry, and by the duplicate that is dis
   const facts = factsOf([...LOST_RESPONSE, ...discard], state(PRODUCER));
   assert.deepEqual(told(facts), [
     "11 The Produce response to Console producer was lost.",
-    "20 Console producer sent the batch again.",
+    "20 Console producer queued the batch for a retry.",
     "30 Broker 1 discarded the duplicate.",
   ]);
   assert.deepEqual(told(facts, "zh"), [
     "11 发给控制台生产者的 Produce 响应丢失。",
-    "20 控制台生产者重发了这个批次。",
+    "20 控制台生产者把这个批次放回队列等待重试。",
     "30 Broker 1 丢弃了重复的批次。",
   ]);
 });

@@ -117,7 +117,7 @@ const JUDGES: [RegExp, Judge][] = [
   ],
   [/^.+ received (\d+) records? again\.$/, ({ polled }, count) => isEqual(Number(count), repeatsIn(polled))],
   [
-    /^(?:Records were processed again, )?(\d+) (?:times in all|record was processed again)\.$/,
+    /^(?:Records were then processed again )?(\d+) (?:times|record was processed again)\.$/,
     ({ polled, handled }, count) => {
       if (handled) return isEqual(Number(count), repeatsIn(handled));
       if (polled) assert.ok(Number(count) <= (repeatsIn(polled) ?? 0));
@@ -158,7 +158,7 @@ const UNJUDGED = [
   /^(The group committed|Before that,|The group already had)/,
   /^(Transaction \S+ (was|is)|Of the transactions of)/,
   / (accepted|released|rejected) \d+ records?/,
-  / (started again|committed no offset|had not committed any offset|sent the batch again|retried \d+ times)/,
+  / (started again|committed no offset|had not committed any offset|queued the batch for a retry|queued \d+ retries)/,
   / (failed to send|has no acknowledgement for|was removed from the group) /,
   /^(It overrides|Topic \S+ now has `|All replicas are in sync|The cluster has no|No running broker leads)/,
 ];

@@ -34,8 +34,9 @@ const en = {
   // ---- a fault, and what came of it ----
   responseLost: (api: string, client: string): string => `The ${api} response to ${client} was lost.`,
   requestLost: (api: string, client: string): string => `A ${api} request from ${client} was lost.`,
+  // A queued batch may never be sent, as when its partition has gone.
   retried: (who: string, times: number, error: string): string =>
-    `${who} ${times === 1 ? "sent the batch again" : `retried ${times} times`}${error && ` after ${error}`}.`,
+    `${who} ${times === 1 ? "queued the batch for a retry" : `queued ${times} retries`}${error && ` after ${error}`}.`,
   discarded: (who: string, batches: number): string =>
     `${who} discarded ${batches === 1 ? "the duplicate" : `${batches} duplicate batches`}.`,
   duplicates: (count: number): string =>
@@ -43,9 +44,9 @@ const en = {
   lost: (count: number): string =>
     `${counted(count, "record")} ${were(count)} reported as sent, but ${were(count)} lost.`,
   skipped: (count: number): string => `${counted(count, "record")} ${were(count)} never processed.`,
-  // A record that is processed three times counts twice.
+  // A record that is processed three times counts twice. The picture's counter also has the repeats of earlier actions.
   repeated: (count: number): string =>
-    count === 1 ? "1 record was processed again." : `Records were processed again, ${count} times in all.`,
+    count === 1 ? "1 record was processed again." : `Records were then processed again ${count} times.`,
   receivedAgain: (who: string, count: number): string => `${who} received ${counted(count, "record")} again.`,
   resumesAtCommit: "The group resumes there, whether or not the earlier records were processed.",
   cutShort: (count: number): string => `${counted(count, "send")} had no acknowledgement yet.`,
@@ -166,12 +167,12 @@ const zh: typeof en = {
   responseLost: (api, client) => `发给 ${client} 的 ${api} 响应丢失。`,
   requestLost: (api, client) => `${client} 的一个 ${api} 请求丢失。`,
   retried: (who, times, error) =>
-    `${who} ${error && `遇到 ${error}，`}${times === 1 ? "重发了这个批次" : `重试了 ${times} 次`}。`,
+    `${who} ${error && `遇到 ${error}，`}${times === 1 ? "把这个批次放回队列等待重试" : `安排了 ${times} 次重试`}。`,
   discarded: (who, batches) => `${who} 丢弃了${batches === 1 ? "" : ` ${batches} 个`}重复的批次。`,
   duplicates: (count) => `日志中多了 ${count} 条重复消息。`,
   lost: (count) => `${count} 条消息已报告发送成功，却丢失了。`,
   skipped: (count) => `${count} 条消息从未被处理。`,
-  repeated: (count) => (count === 1 ? "1 条消息被重复处理。" : `消息被重复处理，共 ${count} 次。`),
+  repeated: (count) => (count === 1 ? "1 条消息被重复处理。" : `随后消息被重复处理了 ${count} 次。`),
   receivedAgain: (who, count) => `${who} 再次收到了 ${count} 条消息。`,
   resumesAtCommit: "消费组会从那里继续，无论之前的消息是否已经处理完。",
   cutShort: (count) => `当时还有 ${count} 次发送没有得到确认。`,
