@@ -181,8 +181,9 @@ export class MissedSteps {
     if (this.#text.hasLab) return undefined;
 
     // A compose file can take its values from the shell's variables.
-    const mayHaveVariables = isShell(fence) ? this.#callsFrom(fence).some(isComposeUp) : fence.language !== "java";
-    const definesBroker = KAFKA_IMAGE.test(fence.text) || (mayHaveVariables && BROKER_VARIABLE.test(fence.text));
+    const mayHaveVariables = (): boolean =>
+      isShell(fence) ? this.#callsFrom(fence).some(isComposeUp) : fence.language !== "java";
+    const definesBroker = KAFKA_IMAGE.test(fence.text) || (BROKER_VARIABLE.test(fence.text) && mayHaveVariables());
     return definesBroker ? inBoth((language) => planMessages[language].containersNotRead) : undefined;
   }
 
